@@ -13,6 +13,7 @@ export interface Layer {
 
 const core = "packages/swarmd/src/core";
 const shell = "packages/swarmd/src/shell";
+const swarmctl = "packages/swarmctl/src";
 const spec = "@swarmkit/spec";
 const wireTypes = ["@swarmkit/proto/types"];
 
@@ -25,6 +26,27 @@ function component(name: string, ...more: readonly string[]): Layer {
     mayImport: [...below, ...more],
     mayImportTypes: wireTypes,
   };
+}
+
+/** A directory of swarmctl that uses no Node API. */
+function pure(name: string, ...lower: readonly string[]): Layer {
+  const mayImport = [spec, ...lower.map((other) => `${swarmctl}/${other}`)];
+  return { path: `${swarmctl}/${name}`, mayImport, mayImportTypes: wireTypes };
+}
+
+/** A directory of swarmctl that may use Node and the pure directories. */
+function cli(name: string, ...lower: readonly string[]): Layer {
+  const layer = pure(name, "base", "args", "format", "filters", "rollout", "view", ...lower);
+  return withPackage(layer, "@swarmkit/proto", "node:");
+}
+
+/** A directory of swarmctl that builds on the operations. */
+function feature(name: string, ...lower: readonly string[]): Layer {
+  return cli(name, "diff", "client", "framework", "history", "operations", ...lower);
+}
+
+function withPackage(layer: Layer, ...packages: readonly string[]): Layer {
+  return { ...layer, mayImport: [...layer.mayImport, ...packages] };
 }
 
 /** A file belongs to the last layer whose path is a prefix of the file's path. */
@@ -292,18 +314,54 @@ export const layers: readonly Layer[] = [
     path: "packages/swarmd/src/testing",
     mayImport: [core, shell, "@swarmkit/proto", "@swarmkit/raft", "node:"],
   },
-  {
-    path: "packages/swarmctl/src",
-    mayImport: ["@swarmkit/proto", spec, "commander", "node:"],
-  },
-  { path: "packages/swarmctl/src/args", mayImport: [spec], mayImportTypes: wireTypes },
-  { path: "packages/swarmctl/src/format", mayImport: [spec], mayImportTypes: wireTypes },
+  // swarmctl's layers, lowest first.
+  pure("base"),
+  pure("args"),
+  pure("format"),
+  pure("filters", "args", "format"),
+  withPackage(pure("rollout", "base", "format"), "node:util"),
+  pure("view", "base", "format", "rollout"),
   {
     path: "packages/swarmctl/src/top",
     mayImport: [spec, "packages/swarmctl/src/format"],
     mayImportTypes: wireTypes,
   },
   { path: "packages/swarmctl/src/ui", mayImport: ["packages/swarmctl/src/top", "ink", "react"] },
+  cli("web"),
+  cli("diff"),
+  cli("client"),
+  cli("system"),
+  cli("ssh", "client"),
+  cli("contexts", "system", "ssh"),
+  cli("framework", "top", "client", "system", "ssh", "contexts"),
+  cli("history", "diff", "client", "framework"),
+  cli("operations", "diff", "client", "framework", "history"),
+  feature("flags"),
+  feature("output", "flags"),
+  feature("gateway"),
+  feature("images", "system"),
+  feature("stack", "system", "flags", "images"),
+  feature("versions", "flags", "stack"),
+  feature("service-settings", "flags", "stack"),
+  feature("hosts", "ssh", "contexts", "stack"),
+  feature(
+    "commands",
+    "top",
+    "system",
+    "ssh",
+    "contexts",
+    "flags",
+    "output",
+    "gateway",
+    "images",
+    "stack",
+    "versions",
+    "service-settings",
+    "hosts",
+  ),
+  feature("completion", "contexts", "commands"),
+  withPackage(feature("program", "contexts", "commands", "completion"), "commander"),
+  { path: `${swarmctl}/main.ts`, mayImport: [swarmctl, "node:"] },
 ];
 
 const importPattern =
@@ -311,7 +369,7 @@ const importPattern =
 
 /** Returns one message for each import in the file that its layer does not allow. */
 export function findViolations(file: string, source: string): readonly string[] {
-  const layer = layers.findLast(({ path }) => file.startsWith(`${path}/`));
+  const layer = layers.findLast(({ path }) => `${file}/`.startsWith(`${path}/`));
   const violations: string[] = [];
   for (const match of source.matchAll(importPattern)) {
     const specifier = match[3] ?? match[4] ?? match[5] ?? "";
@@ -336,11 +394,11 @@ function isAllowed(layer: Layer, target: string, isTypeOnly: boolean): boolean {
   );
 }
 
-/** Finds rules that let a swarmd layer import a layer listed after it. Forbidding these prevents import cycles. */
+/** Finds rules that let a program's layer import a layer listed after it. Forbidding these prevents import cycles. */
 export function findArrowsUp(drawn: readonly Layer[]): readonly string[] {
   const paths = drawn.map(({ path }) => path);
   return drawn
-    .filter(({ path }) => path.startsWith(core) || path.startsWith(shell))
+    .filter(({ path }) => [core, shell, swarmctl].some((root) => path.startsWith(root)))
     .flatMap(({ path, mayImport }) =>
       mayImport
         .filter((target) => paths.indexOf(target) > paths.indexOf(path))

@@ -1,7 +1,7 @@
 // Assembles the install tree from the build outputs and the repository.
 import { readdirSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
-import { completionScripts } from "../../packages/swarmctl/src/completion/scripts.ts";
+import { completionScripts } from "../../packages/swarmctl/src/format/completion-scripts.ts";
 import { parseFlags } from "../../packages/swarmd/src/shell/node/flags.ts";
 import { builtFiles } from "../build.ts";
 import type { BundledPackage } from "./bundled-packages.ts";

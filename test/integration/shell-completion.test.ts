@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { completionScripts } from "../../packages/swarmctl/src/completion/scripts.ts";
+import { completionScripts } from "../../packages/swarmctl/src/format/completion-scripts.ts";
 import { aNode } from "../../packages/swarmctl/src/testing/builders.ts";
 import { fakeCluster } from "../../packages/swarmctl/src/testing/fake-cluster.ts";
 import { runSwarmctl } from "../../packages/swarmctl/src/testing/run-swarmctl.ts";

@@ -104,7 +104,7 @@ test("every layer's directory exists", () => {
   expect(layers.filter(({ path }) => !existsSync(path)).map(({ path }) => path)).toEqual([]);
 });
 
-test("arrows between swarmd's layers point down only", () => {
+test("arrows between a program's layers point down only", () => {
   expect(findArrowsUp(layers)).toEqual([]);
   const wing = (name: string, ...below: readonly string[]): Layer => ({
     path: `${swarmd}/shell/${name}`,
@@ -183,7 +183,22 @@ const planted: readonly (readonly [string, string, string])[] = [
     "packages/spec/src/x.ts",
     'import { getCodec } from "@swarmkit/proto";',
   ],
-  ["a swarmctl that imports raft", "packages/swarmctl/src/x.ts", 'import "@swarmkit/raft";'],
+  [
+    "a swarmctl that imports raft",
+    "packages/swarmctl/src/commands/x.ts",
+    'import "@swarmkit/raft";',
+  ],
+  ["a loose file in swarmctl", "packages/swarmctl/src/x.ts", 'import "node:fs";'],
+  [
+    "an operation that imports a command",
+    "packages/swarmctl/src/operations/x.ts",
+    'import "../commands/up.ts";',
+  ],
+  [
+    "a view that imports the client",
+    "packages/swarmctl/src/view/x.ts",
+    'import "../client/records.ts";',
+  ],
   [
     "a parser of swarmctl that imports lazily",
     "packages/swarmctl/src/args/x.ts",

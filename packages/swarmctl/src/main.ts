@@ -1,4 +1,5 @@
 // The entry point of swarmctl. Builds the real `World`, runs the program and sets the exit code.
+
 import { setTimeout } from "node:timers/promises";
 import { isatty } from "node:tty";
 import { isDeepStrictEqual } from "node:util";
@@ -7,7 +8,8 @@ import { CliError } from "./base/errors.ts";
 import type { ControlClient } from "./client/control-client.ts";
 import { ContextStore, findSettingsFolder } from "./contexts/context-store.ts";
 import { startEarly } from "./contexts/start-early.ts";
-import type { ConnectOptions, ShowTop, Terminal, World } from "./framework/world.ts";
+import type { ShowTop, Terminal, World } from "./framework/world.ts";
+import type { ConnectOptions } from "./ssh/connect-options.ts";
 import type { ManagerPlace } from "./ssh/manager-place.ts";
 import { openTunnel, type Tunnel } from "./ssh/open-tunnel.ts";
 

@@ -1,5 +1,5 @@
 import { usageError } from "../base/errors.ts";
-import { completionScripts } from "../completion/scripts.ts";
+import { completionScripts } from "../format/completion-scripts.ts";
 import { type AnyCommand, defineCommand } from "../framework/define-command.ts";
 
 const shells = Object.keys(completionScripts);

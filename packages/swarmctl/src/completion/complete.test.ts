@@ -3,10 +3,10 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { completionScripts } from "../format/completion-scripts.ts";
 import { aNode, aService, aTask } from "../testing/builders.ts";
 import { fakeCluster } from "../testing/fake-cluster.ts";
 import { runSwarmctl } from "../testing/run-swarmctl.ts";
-import { completionScripts } from "./scripts.ts";
 
 const handlers = fakeCluster({
   nodes: [aNode("alpha"), aNode("beta")],

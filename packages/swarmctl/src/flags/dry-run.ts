@@ -1,16 +1,9 @@
-// `--dry-run` for the commands that start, stop or move tasks. The leader computes the plan.
-import type {
-  DeepPartial,
-  PlanChangesResponse,
-  PlannedChange,
-  Service,
-  ServiceSpec,
-} from "@swarmkit/proto/types";
-import { CliError, CommandExit, exitCodes, usageError } from "../base/errors.ts";
-import { isUnknownCall } from "../client/rpc-error.ts";
+import type { DeepPartial, PlanChangesResponse, PlannedChange } from "@swarmkit/proto/types";
+import { CommandExit, exitCodes, usageError } from "../base/errors.ts";
 import { formatTaskPlan } from "../format/task-plan.ts";
 import type { CommandContext } from "../framework/context.ts";
 import type { FlagRecords, FlagValues } from "../framework/define-command.ts";
+import { loadTaskPlan } from "../operations/task-plan.ts";
 
 export interface DryRunFlags {
   readonly dryRun: boolean;
@@ -52,42 +45,10 @@ export async function showTaskPlan(
   exitAsFlagged(flags, plan);
 }
 
-/** The plan lists the waiting tasks of the changed services and of `others`. Throws CliError if the leader cannot compute plans. */
-export async function loadTaskPlan(
-  { client }: CommandContext,
-  changes: readonly DeepPartial<PlannedChange>[],
-  others: readonly string[] = [],
-): Promise<PlanChangesResponse> {
-  const changed = changes.flatMap(
-    (change) =>
-      change.rebalance?.serviceIds ??
-      (change.updateService ?? change.restoreService)?.serviceId ??
-      [],
-  );
-  return await client
-    .call("PlanChanges", { changes, serviceIds: [...changed, ...others] })
-    .catch((cause: unknown) => {
-      if (!isUnknownCall(cause)) throw cause;
-      const parts = {
-        what: "cannot show what would happen to the tasks",
-        why: "the leader cannot compute plans",
-        remedy: "upgrade the managers",
-      };
-      throw new CliError("failed", parts, { cause });
-    });
-}
-
 export function exitAsFlagged(
   { exitCode }: FlagValues<DryRunFlags>,
   { counts, partial, tasks }: PlanChangesResponse,
 ): void {
   if (exitCode !== true || (tasks.length === 0 && !partial)) return;
   throw new CommandExit((counts["WAIT"] ?? 0) > 0 ? exitCodes["not-converged"] : changesExitCode);
-}
-
-export function toUpdate(
-  { id: serviceId }: Service,
-  spec: ServiceSpec,
-): DeepPartial<PlannedChange> {
-  return { updateService: { serviceId, spec } };
 }

@@ -1,5 +1,20 @@
-import type { HostPackage } from "../hosts/run/host-package.ts";
 import type { RunScript } from "../ssh/run-script.ts";
+
+export type PackageFormat = "deb" | "tar.gz";
+
+export interface Release {
+  readonly format: PackageFormat;
+  readonly bytes: Uint8Array;
+  /** The digest of the package, because two builds of the same version can differ. */
+  readonly digest: string;
+}
+
+export interface HostPackage extends Release {
+  /** The name used in messages. */
+  readonly name: string;
+  /** `amd64` or `arm64`. */
+  readonly architecture: string;
+}
 
 /** Access to remote hosts, and to the release packages that can be installed on them. */
 export interface HostAccess {

@@ -2,26 +2,13 @@ import type { ByteOutputs } from "../base/byte-output.ts";
 import type { Pause } from "../base/timed-iterator.ts";
 import type { ControlClient } from "../client/control-client.ts";
 import type { ContextStore } from "../contexts/context-store.ts";
-import type { ManagerPlace } from "../ssh/manager-place.ts";
+import type { ConnectOptions } from "../ssh/connect-options.ts";
 import type { FoundFile } from "../system/find-file.ts";
 import type { LocalEngine } from "../system/local-engine.ts";
 import type { LocalFiles } from "../system/local-files.ts";
 import type { CreateFile } from "../system/new-file.ts";
 import type { SwarmSnapshot } from "../top/swarm.ts";
 import type { HostAccess } from "./host-access.ts";
-
-/** Options for connecting to a manager. */
-export interface ConnectOptions {
-  readonly place: ManagerPlace;
-  /** The timeout of each call. */
-  readonly timeoutMs: number;
-  /** Cancels all calls. */
-  readonly signal: AbortSignal;
-  /** Whether the user may be prompted, for example for a passphrase. */
-  readonly mayAsk: boolean;
-  /** Called when the transport is lost and a new client is needed. */
-  readonly onLost: () => void;
-}
 
 export interface Terminal {
   readonly columns: number;

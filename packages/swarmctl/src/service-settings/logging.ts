@@ -3,8 +3,8 @@ import { parseName } from "../args/text.ts";
 import { usageError } from "../base/errors.ts";
 import { keyValueFlag } from "../flags/key-value-flag.ts";
 import { logDriverDetails } from "../format/inspect-container.ts";
+import { changeTask } from "../operations/service/change-spec.ts";
 import { value } from "./flags.ts";
-import { changeTask } from "./parts.ts";
 import { type Setting, spell, type Topic } from "./setting.ts";
 import { valueSetting } from "./value-setting.ts";
 

@@ -1,4 +1,5 @@
 // Accessors for the nested messages of a service spec, with the defaults that apply when a message is absent.
+
 import type {
   ContainerSpec,
   ContainerSpecDNSConfig,
@@ -7,26 +8,17 @@ import type {
   ResourceRequirements,
   Resources,
   RestartPolicy,
-  ServiceSpec,
-  TaskSpec,
   UpdateConfig,
 } from "@swarmkit/proto/types";
 import { defaultPlacement, defaultRestartPolicy, defaultUpdateConfig } from "@swarmkit/spec";
-import { usageError } from "../base/errors.ts";
+import { changeContainer, changeTask } from "../operations/service/change-spec.ts";
 import type { Part } from "./value-setting.ts";
 
 export const containerPart: Part<ContainerSpec> = {
   path: "task.container",
   place: "container",
   read: ({ task }) => task.container,
-  change: (spec, changes) => {
-    const { container } = spec.task;
-    if (container === undefined) {
-      const why = "the service's tasks are not containers";
-      throw usageError("container flags cannot be used", why, "omit them");
-    }
-    return changeTask(spec, { container: { ...container, ...changes } });
-  },
+  change: changeContainer,
 };
 
 export const dnsPart: Part<ContainerSpecDNSConfig> = {
@@ -106,8 +98,4 @@ function rolloutPart(kind: "update" | "rollback"): Part<UpdateConfig> {
       [kind]: { ...(spec[kind] ?? defaultUpdateConfig), ...changes },
     }),
   };
-}
-
-export function changeTask(spec: ServiceSpec, changes: Partial<TaskSpec>): ServiceSpec {
-  return { ...spec, task: { ...spec.task, ...changes } };
 }

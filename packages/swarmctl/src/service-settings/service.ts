@@ -1,12 +1,13 @@
 // Settings for a service's name, mode, replica count and labels.
+
 import type { ServiceMode } from "@swarmkit/spec";
 import { parseChoice } from "../args/choice.ts";
 import { parseName } from "../args/text.ts";
 import { parseWholeNumber } from "../args/whole-number.ts";
 import { usageError } from "../base/errors.ts";
+import { changeTask } from "../operations/service/change-spec.ts";
 import { toggle, value } from "./flags.ts";
 import { mapSetting } from "./map-setting.ts";
-import { changeTask } from "./parts.ts";
 import { type Setting, spell, type Topic } from "./setting.ts";
 import { valueSetting } from "./value-setting.ts";
 

@@ -1,7 +1,7 @@
 import { CliError } from "../base/errors.ts";
 import type { ControlClient } from "../client/control-client.ts";
 import { createGrpcClient } from "../client/grpc-client.ts";
-import type { ConnectOptions } from "../framework/world.ts";
+import type { ConnectOptions } from "./connect-options.ts";
 import { explainRefusal } from "./explain-refusal.ts";
 import { explainSshEnd } from "./explain-ssh.ts";
 import type { Tunnel } from "./open-tunnel.ts";

@@ -3,11 +3,12 @@
 import { getCodec } from "@swarmkit/proto";
 import { CliError } from "../base/errors.ts";
 import { RpcError } from "../client/rpc-error.ts";
-import { type DryRunFlags, exitAsFlagged, loadTaskPlan } from "../flags/dry-run.ts";
+import { type DryRunFlags, exitAsFlagged } from "../flags/dry-run.ts";
 import { toPrintable } from "../format/printable.ts";
 import { formatTaskPlan } from "../format/task-plan.ts";
 import type { CommandContext } from "../framework/context.ts";
 import type { FlagValues } from "../framework/define-command.ts";
+import { loadTaskPlan } from "../operations/task-plan.ts";
 import { toRequests } from "./list-changes.ts";
 import type { Prepared } from "./plan-and-check.ts";
 import { withoutPlainData } from "./validate-changes.ts";

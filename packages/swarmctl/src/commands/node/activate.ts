@@ -1,5 +1,5 @@
 import type { AnyCommand } from "../../framework/define-command.ts";
-import { defineAvailabilityCommand } from "../../operations/node/change-node.ts";
+import { defineAvailabilityCommand } from "./availability-command.ts";
 
 export const nodeActivate: AnyCommand = defineAvailabilityCommand(
   "Allow new tasks to be scheduled on nodes",

@@ -1,5 +1,5 @@
 import type { AnyCommand } from "../../framework/define-command.ts";
-import { defineAvailabilityCommand } from "../../operations/node/change-node.ts";
+import { defineAvailabilityCommand } from "./availability-command.ts";
 
 export const nodePause: AnyCommand = defineAvailabilityCommand(
   "Stop scheduling new tasks on nodes; existing tasks keep running",

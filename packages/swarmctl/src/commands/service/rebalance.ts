@@ -9,13 +9,7 @@ import {
 import { isCronJob } from "@swarmkit/spec/releases";
 import { CliError, usageError } from "../../base/errors.ts";
 import { listRecords } from "../../client/records.ts";
-import {
-  type DryRunFlags,
-  dryRunFlags,
-  exitAsFlagged,
-  isDryRun,
-  loadTaskPlan,
-} from "../../flags/dry-run.ts";
+import { type DryRunFlags, dryRunFlags, exitAsFlagged, isDryRun } from "../../flags/dry-run.ts";
 import { type WaitFlags, waitFlags } from "../../flags/wait-flags.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { formatTaskPlan } from "../../format/task-plan.ts";
@@ -23,6 +17,7 @@ import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
 import { poll } from "../../operations/poll.ts";
+import { loadTaskPlan } from "../../operations/task-plan.ts";
 
 interface Flags extends DryRunFlags, WaitFlags {
   readonly all: boolean;

@@ -2,17 +2,12 @@ import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isUpdatePaused } from "@swarmkit/spec";
 import { parseServiceSize, type ServiceSize } from "../../args/service-size.ts";
 import { usageError } from "../../base/errors.ts";
-import {
-  type DryRunFlags,
-  dryRunFlags,
-  isDryRun,
-  showTaskPlan,
-  toUpdate,
-} from "../../flags/dry-run.ts";
+import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../flags/dry-run.ts";
 import { type WaitFlags, waitAsFlagged, waitFlags } from "../../flags/wait-flags.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
 import { changeService } from "../../operations/service/change-service.ts";
+import { toUpdate } from "../../operations/task-plan.ts";
 
 interface Resizing {
   readonly service: Service;

@@ -3,13 +3,7 @@ import { getCodec } from "@swarmkit/proto";
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { parseName } from "../../args/text.ts";
 import { CliError, usageError } from "../../base/errors.ts";
-import {
-  type DryRunFlags,
-  dryRunFlags,
-  isDryRun,
-  showTaskPlan,
-  toUpdate,
-} from "../../flags/dry-run.ts";
+import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../flags/dry-run.ts";
 import { type WaitFlags, waitAsFlagged, waitFlags } from "../../flags/wait-flags.ts";
 import {
   type AnyCommand,
@@ -20,6 +14,7 @@ import {
 import { findService } from "../../operations/find-object.ts";
 import { changeService } from "../../operations/service/change-service.ts";
 import { checkPolicies } from "../../operations/service/check-policies.ts";
+import { toUpdate } from "../../operations/task-plan.ts";
 import { findChange, flagsOf } from "../../service-settings/table.ts";
 import { rollBack } from "./roll-back.ts";
 import { tellUnpacked } from "./tell-unpacked.ts";

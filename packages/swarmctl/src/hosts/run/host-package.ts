@@ -1,4 +1,3 @@
-// Release packages to install on hosts: files that the user specifies, or the release that this swarmctl belongs to.
 import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFile, realpath, stat } from "node:fs/promises";
@@ -7,14 +6,7 @@ import { buffer } from "node:stream/consumers";
 import { createGzip } from "node:zlib";
 import { CliError } from "../../base/errors.ts";
 import { describeFileTrouble } from "../../base/file-trouble.ts";
-import type { PackageFormat, Release } from "../up/steps.ts";
-
-export interface HostPackage extends Release {
-  /** The name used in messages. */
-  readonly name: string;
-  /** `amd64` or `arm64`. */
-  readonly architecture: string;
-}
+import type { HostPackage, PackageFormat } from "../../framework/host-access.ts";
 
 /** A release is about 50 MiB. */
 const packageBytesMax = 512 * 2 ** 20;

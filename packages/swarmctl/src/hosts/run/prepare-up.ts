@@ -1,10 +1,12 @@
 // The preflight phase of `up`: inspects the hosts, finds blocking problems and builds the plan, without changing
 // anything.
+
 import type { Node } from "@swarmkit/proto/types";
 import { CliError } from "../../base/errors.ts";
 import { inTurns } from "../../base/in-turns.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../framework/context.ts";
+import type { HostPackage } from "../../framework/host-access.ts";
 import type { DesiredHost } from "../up/desired-host.ts";
 import { findPackageObstacles } from "../up/package-preflight.ts";
 import { type HostPlan, planUp, type UpPlan } from "../up/plan.ts";
@@ -15,7 +17,6 @@ import { isManagerNow, type SurveyedHost } from "../up/survey.ts";
 import { isManager, isReachable } from "../up/swarm-node.ts";
 import { findOutdated } from "../up/upgrade.ts";
 import { findSwarm } from "./find-swarm.ts";
-import type { HostPackage } from "./host-package.ts";
 import type { HostRunner } from "./host-runner.ts";
 import type { Progress } from "./progress.ts";
 import { checkInterruption, hostsAtOnceMax, surveyHosts } from "./survey-hosts.ts";

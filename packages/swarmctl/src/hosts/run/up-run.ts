@@ -1,6 +1,8 @@
 // Executes an `up` plan in phases and stops at the first failure. Existing members are changed before new hosts join.
+
 import type { Node } from "@swarmkit/proto/types";
 import { inTurns } from "../../base/in-turns.ts";
+import type { Release } from "../../framework/host-access.ts";
 import type { Role } from "../up/desired-host.ts";
 import type { HostPlan, UpPlan } from "../up/plan.ts";
 import { orderRestarts } from "../up/restart-order.ts";
@@ -10,7 +12,7 @@ import {
   readSettings,
   toJoinAddress,
 } from "../up/settings-file.ts";
-import { installStep, type NodeChange, type Release } from "../up/steps.ts";
+import { installStep, type NodeChange } from "../up/steps.ts";
 import { isManagerNow } from "../up/survey.ts";
 import { isManager, isReachable } from "../up/swarm-node.ts";
 import {

@@ -1,5 +1,5 @@
+import type { PackageFormat } from "../../framework/host-access.ts";
 import type { Obstacle } from "./preflight.ts";
-import type { PackageFormat } from "./steps.ts";
 import type { SurveyedHost } from "./survey.ts";
 
 /** The release's Node binary requires glibc 2.28. */

@@ -1,6 +1,7 @@
 // The steps that run on a host, each a root `sh` script with optional input. Every step is idempotent, so it can resume
 // after an interrupted run.
 
+import type { Release } from "../../framework/host-access.ts";
 import type { Role } from "./desired-host.ts";
 import { releaseFile, settingsFile, takeLockScript, unfinishedMark } from "./host-files.ts";
 
@@ -48,15 +49,6 @@ export const dpkgFunction: string = `run_dpkg() {
   done
 }
 `;
-
-export type PackageFormat = "deb" | "tar.gz";
-
-export interface Release {
-  readonly format: PackageFormat;
-  readonly bytes: Uint8Array;
-  /** The digest of the package, because two builds of the same version can differ. */
-  readonly digest: string;
-}
 
 /** Installs a release without touching a running swarmd. */
 export function installStep(release: Release): Step {

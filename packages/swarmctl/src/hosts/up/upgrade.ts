@@ -1,7 +1,8 @@
 // Upgrades the release on hosts that already have one.
+import type { Release } from "../../framework/host-access.ts";
 import { takeLockScript } from "./host-files.ts";
 import type { HostPlan, UpPlan } from "./plan.ts";
-import { beginScript, noteScript, type Release, type Step, unpackScript } from "./steps.ts";
+import { beginScript, noteScript, type Step, unpackScript } from "./steps.ts";
 import { type HealthCheck, printStatusScript, restartFunction } from "./swarmd-steps.ts";
 
 /** Returns the hosts whose release differs from the package for their architecture. */

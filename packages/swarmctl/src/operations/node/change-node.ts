@@ -1,7 +1,6 @@
-import type { Node, NodeSpec, NodeSpecAvailability } from "@swarmkit/proto/types";
+import type { Node, NodeSpec } from "@swarmkit/proto/types";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../framework/context.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { changeNewest } from "../change-newest.ts";
 import { findNode } from "../find-object.ts";
 
@@ -28,24 +27,5 @@ export function noChange(what: string): CliError {
     what,
     why: "there is nothing to change",
     remedy: "run 'swarmctl node ls' to see the state of each node",
-  });
-}
-
-/** Defines a command that sets a node's availability. `state` completes the sentence "node X …". */
-export function defineAvailabilityCommand(
-  summary: string,
-  availability: NodeSpecAvailability,
-  state: string,
-): AnyCommand {
-  return defineCommand<object>({
-    summary,
-    argument: { name: "node", completes: "node", isVariadic: true },
-    flags: {},
-    async run(context, { names }) {
-      const nodes = await Promise.all(names.map((name) => findNode(context, name)));
-      const changing = nodes.filter(({ spec }) => spec.availability !== availability);
-      if (changing.length === 0) throw noChange(`node ${names.join(", ")} ${state}`);
-      for (const node of changing) await changeNode(context, node, { availability });
-    },
   });
 }

@@ -6,7 +6,7 @@ import { isPushedImage } from "@swarmkit/spec/images";
 import { CliError } from "../../base/errors.ts";
 import { RpcError } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../framework/context.ts";
-import { changeTask, containerPart } from "../../service-settings/parts.ts";
+import { changeContainer, changeTask } from "./change-spec.ts";
 
 /** The image-related flags. */
 interface ImageValues {
@@ -54,7 +54,7 @@ export async function findImageChange(
       const pullOptions =
         login.auth === undefined ? container?.pullOptions : { registryAuth: login.auth };
       const image = version.image ?? container?.image ?? "";
-      const changed = containerPart.change(spec, { image, pullOptions });
+      const changed = changeContainer(spec, { image, pullOptions });
       const placement = applyPlatforms(spec.task.placement, version.platforms);
       return changeTask(changed, { placement });
     },

@@ -1,0 +1,15 @@
+import type { ContainerSpec, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
+import { usageError } from "../../base/errors.ts";
+
+export function changeTask(spec: ServiceSpec, changes: Partial<TaskSpec>): ServiceSpec {
+  return { ...spec, task: { ...spec.task, ...changes } };
+}
+
+export function changeContainer(spec: ServiceSpec, changes: Partial<ContainerSpec>): ServiceSpec {
+  const { container } = spec.task;
+  if (container === undefined) {
+    const why = "the service's tasks are not containers";
+    throw usageError("container flags cannot be used", why, "omit them");
+  }
+  return changeTask(spec, { container: { ...container, ...changes } });
+}

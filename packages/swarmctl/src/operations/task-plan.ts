@@ -1,0 +1,42 @@
+import type {
+  DeepPartial,
+  PlanChangesResponse,
+  PlannedChange,
+  Service,
+  ServiceSpec,
+} from "@swarmkit/proto/types";
+import { CliError } from "../base/errors.ts";
+import { isUnknownCall } from "../client/rpc-error.ts";
+import type { CommandContext } from "../framework/context.ts";
+
+/** The plan lists the waiting tasks of the changed services and of `others`. Throws CliError if the leader cannot compute plans. */
+export async function loadTaskPlan(
+  { client }: CommandContext,
+  changes: readonly DeepPartial<PlannedChange>[],
+  others: readonly string[] = [],
+): Promise<PlanChangesResponse> {
+  const changed = changes.flatMap(
+    (change) =>
+      change.rebalance?.serviceIds ??
+      (change.updateService ?? change.restoreService)?.serviceId ??
+      [],
+  );
+  return await client
+    .call("PlanChanges", { changes, serviceIds: [...changed, ...others] })
+    .catch((cause: unknown) => {
+      if (!isUnknownCall(cause)) throw cause;
+      const parts = {
+        what: "cannot show what would happen to the tasks",
+        why: "the leader cannot compute plans",
+        remedy: "upgrade the managers",
+      };
+      throw new CliError("failed", parts, { cause });
+    });
+}
+
+export function toUpdate(
+  { id: serviceId }: Service,
+  spec: ServiceSpec,
+): DeepPartial<PlannedChange> {
+  return { updateService: { serviceId, spec } };
+}
