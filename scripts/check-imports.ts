@@ -97,6 +97,7 @@ export const layers: readonly Layer[] = [
   component("images"),
   component("role-manager"),
   component("scheduler"),
+  component("usage", `${core}/engine-exchange`),
   component("volume-copy", `${core}/container`),
   // The only layer that knows which components run on the leader.
   component(
@@ -138,6 +139,7 @@ export const layers: readonly Layer[] = [
       "pino",
       "prom-client",
     ],
+    mayImportTypes: [`${core}/usage`],
   },
   {
     path: `${shell}/tls`,
@@ -204,6 +206,7 @@ export const layers: readonly Layer[] = [
       `${core}/container`,
       `${core}/lib`,
       `${core}/model`,
+      `${core}/usage`,
       `${shell}/base`,
       `${shell}/gossip`,
       `${shell}/grpc`,
@@ -238,6 +241,7 @@ export const layers: readonly Layer[] = [
       `${core}/container`,
       `${core}/lib`,
       `${core}/model`,
+      `${core}/usage`,
       `${shell}/base`,
       `${shell}/worker/executor`,
       `${shell}/worker/network`,

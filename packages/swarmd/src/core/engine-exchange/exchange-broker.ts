@@ -63,11 +63,15 @@ export class ExchangeBroker {
     return { name: "engine-exchanges", used: this.#exchanges.size, max: exchangesMax };
   }
 
-  /** Admits a client's request for an exchange with a node's engine. */
-  open(nodeId: string, view: ReadView): Outcome<OpenedExchange> {
+  /** Admits a client's request for an exchange with a node's engine or its usage sampler. */
+  open(
+    nodeId: string,
+    view: ReadView,
+    target: "engine" | "usage" = "engine",
+  ): Outcome<OpenedExchange> {
     const node = view.get("node", nodeId);
     if (node === undefined) return nodeUnknown(nodeId);
-    const unavailable = checkEngineAvailable(node);
+    const unavailable = target === "engine" ? checkEngineAvailable(node) : undefined;
     if (unavailable !== undefined) return unavailable;
     if (this.#exchanges.size >= exchangesMax) return tooManyExchanges;
     const nodeName = nameOf(node);

@@ -1,5 +1,6 @@
 // Wires the agent to the node's other components: manager selection, certificate renewal and storage plugins.
 
+import { usagePathPrefix } from "../../core/model/usage.ts";
 import { systemClock } from "../base/clock.ts";
 import type { SwarmdError } from "../base/errors.ts";
 import type { Logger } from "../base/log.ts";
@@ -10,6 +11,7 @@ import { NodePlugins } from "../plugins/csi/node-plugins.ts";
 import { Agent } from "../worker/agent/agent.ts";
 import { Journal } from "../worker/agent/journal.ts";
 import { PressureGauge } from "../worker/agent/pressure-gauge.ts";
+import type { UsageSampler } from "../worker/usage/usage-sampler.ts";
 import { journalPath, type NodeParts } from "./assemble-node.ts";
 import type { ConditionKeeper } from "./condition-keeper.ts";
 import { describeNode } from "./describe-node.ts";
@@ -21,6 +23,7 @@ export interface NodeAgentOptions {
   readonly log: Logger;
   readonly condition: ConditionKeeper;
   readonly gossip: SwarmGossip;
+  readonly usage: UsageSampler;
   /** Called on an unrecoverable error. The process must exit. */
   readonly fatal: (error: Error) => void;
 }
@@ -59,6 +62,7 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
       const { identity } = security;
       return condition.hear(describeNode(executor, { identity, flags, storage, gauge }));
     },
+    exchangeTargets: new Map([[usagePathPrefix, (query) => options.usage.serve(query)]]),
     callForVolume: (request) => storage.perform(request),
     log,
     observer: {

@@ -5,6 +5,7 @@ import { withNodeAddresses } from "@swarmkit/spec/overlay";
 import { isCdiName, leaderFeatures } from "@swarmkit/spec/policies";
 import { withSwarmdVersion } from "@swarmkit/spec/swarmd-version";
 import { standaloneLabel } from "../../core/model/engine-support.ts";
+import { usageFeature } from "../../core/model/usage.ts";
 import { readHostSubnets } from "../base/host-subnets.ts";
 import type { SwarmdFlags } from "../base/swarmd-flags.ts";
 import { version } from "../base/version.ts";
@@ -48,7 +49,7 @@ export async function describeNode(
   const labels = {
     ...engine?.labels,
     [standaloneLabel]: "true",
-    [reportedLabels.features]: leaderFeatures.join(","),
+    [reportedLabels.features]: [...leaderFeatures, usageFeature].join(","),
     ...(pressure && { [reportedLabels.pressure]: pressure }),
   };
   const { genericResources: given } = flags;

@@ -28,6 +28,7 @@ import type { Agent } from "../worker/agent/agent.ts";
 import { chooseExecutor } from "../worker/choose-executor.ts";
 import type { Executor } from "../worker/executor/port.ts";
 import { createExecutorFactory } from "../worker/executor-factory.ts";
+import { UsageSampler } from "../worker/usage/usage-sampler.ts";
 import { assembleNode, journalPath, type NodeParts } from "./assemble-node.ts";
 import { ConditionKeeper } from "./condition-keeper.ts";
 import { createAgent } from "./create-agent.ts";
@@ -65,6 +66,7 @@ export class SwarmNode {
   #executor: Executor | undefined;
   #parts: NodeParts | undefined;
   #agent: Agent | undefined;
+  #usage: UsageSampler | undefined;
 
   constructor(options: SwarmNodeOptions) {
     this.#options = options;
@@ -109,6 +111,7 @@ export class SwarmNode {
   /** Closes all connections and releases all locks. Tasks keep running. */
   async stop(): Promise<void> {
     this.#parts?.renewer.stop();
+    this.#usage?.stop();
     await this.#agent?.stop();
     await this.#manager?.drain();
     await this.#parts?.supervisor.stop();
@@ -191,7 +194,14 @@ export class SwarmNode {
       const facts = this.#executor?.networks?.facts;
       const networks = facts === undefined ? {} : { networks: facts };
       const loads = this.#dockerApi === undefined ? [] : [this.#dockerApi.load];
-      return { nodeId, swarmId, isManager: role === "swarm-manager", loads, ...networks };
+      return {
+        nodeId,
+        swarmId,
+        isManager: role === "swarm-manager",
+        loads,
+        usage: () => this.#usage?.summarize(),
+        ...networks,
+      };
     });
     const parts = await this.#assemble(paths, security, membership);
     this.#parts = parts;
@@ -295,10 +305,26 @@ export class SwarmNode {
     const { fatal, flags, log } = this.#options;
     const { security } = parts;
     const condition = this.#condition;
-    this.#agent = await createAgent(parts, { flags, log, fatal, condition, gossip: this.#gossip });
+    const usage = new UsageSampler({
+      executor: parts.executor,
+      tasks: () => this.#agent?.tasks() ?? [],
+      stateDir: flags.stateDir,
+      clock: systemClock,
+      log,
+    });
+    this.#usage = usage;
+    this.#agent = await createAgent(parts, {
+      flags,
+      log,
+      fatal,
+      condition,
+      usage,
+      gossip: this.#gossip,
+    });
     // The description includes the certificate issuer and the CA certificate, and CA rotation waits for both.
     security.onChange(() => this.#agent?.describeAgain());
     await this.#agent.start();
+    usage.start();
   }
 }
 

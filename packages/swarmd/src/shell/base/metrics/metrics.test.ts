@@ -85,6 +85,7 @@ test("whatever has a bound shows how full it is", async () => {
     "task-statuses",
     "log-subscriptions",
     "engine-exchanges",
+    "usage-history-requests",
     "certificate-waiters",
   ]);
   expect(max).toContain('swarm_manager_load_max{name="agent-sessions"} 20000');

@@ -11,8 +11,10 @@ import type { Load } from "../../../core/lib/load.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { findRecord, listRecords } from "../../../core/store/records.ts";
 import type { TableName } from "../../../core/store/types.ts";
+import type { UsageSummary } from "../../../core/usage/usage-recorder.ts";
 import { countCalls } from "./count-calls.ts";
 import type { ManagerFacts, Meter, Timed } from "./meter.ts";
+import { addUsageMetrics } from "./usage-metrics.ts";
 
 const timed: Readonly<Record<Timed, string>> = {
   raft_transaction_latency: "Time to commit a Raft transaction.",
@@ -63,6 +65,7 @@ const networkFacts: Readonly<Record<keyof NetworkFacts, readonly [string, string
 export interface NodeFacts {
   /** Absent if the node does not support overlay networks. */
   readonly networks?: NetworkFacts;
+  readonly usage?: () => UsageSummary | undefined;
   readonly swarmId: string;
   readonly nodeId: string;
   readonly isManager: boolean;
@@ -90,6 +93,7 @@ export class Metrics implements Meter {
     );
     this.#addNode();
     this.#addNetworks();
+    addUsageMetrics(this.#registry, () => this.#lookAtNode?.().usage?.());
     this.#addManager();
     this.#addResilience();
     this.#addCertificates();

@@ -7,6 +7,7 @@ import { exchangeUnknown, leaderLost, notLeading } from "../../../core/engine-ex
 import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Refusal } from "../../../core/lib/outcome.ts";
+import { usagePathPrefix } from "../../../core/model/usage.ts";
 import type { Commit } from "../../../core/store/types.ts";
 import type { Clock } from "../../base/clock.ts";
 import { DeadlineTimer } from "../../base/deadline-timer.ts";
@@ -81,9 +82,10 @@ export class ExchangeApi {
         "the first message of a request must contain its headers",
       );
     }
-    const { nodeId } = first.value.head;
+    const { nodeId, path } = first.value.head;
+    const target = path.startsWith(usagePathPrefix) ? "usage" : "engine";
     const broker = this.#leading();
-    const { id, nodeLost } = unwrap(broker.open(nodeId, this.#options.store.view()));
+    const { id, nodeLost } = unwrap(broker.open(nodeId, this.#options.store.view(), target));
     const junction = new Junction({ first: first.value, requests: rest, nodeLost });
     this.#junctions.set(id, junction);
     const leave = (): void => junction.end();

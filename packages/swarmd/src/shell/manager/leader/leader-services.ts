@@ -13,9 +13,10 @@ import { BackupApi } from "../api/backup-api.ts";
 import { CaApi } from "../api/ca-api.ts";
 import { DispatcherApi, type DispatcherApiOptions } from "../api/dispatcher-api.ts";
 import { DrainApi } from "../api/drain-api.ts";
-import { callNode } from "../api/engine-api.ts";
+import { callNode, type EngineCall, type EngineReply } from "../api/engine-api.ts";
 import { ExchangeApi } from "../api/exchange-api.ts";
 import { LogApi } from "../api/log-api.ts";
+import { UsageApi } from "../api/usage-api.ts";
 import { BackupSchedule } from "../backup/backup-schedule.ts";
 import { CertificateSigner } from "../ca/certificate-signer.ts";
 import { CertificateOrders } from "../gateway/certificate-orders.ts";
@@ -54,6 +55,7 @@ export class LeaderServices implements LeaderService {
   readonly ca: CaApi;
   readonly drains: DrainApi;
   readonly exchanges: ExchangeApi;
+  readonly usage: UsageApi;
   readonly backups: BackupApi;
   readonly #all: readonly LeaderService[];
 
@@ -65,6 +67,13 @@ export class LeaderServices implements LeaderService {
     this.ca = new CaApi({ store, ids });
     this.drains = new DrainApi(store);
     this.exchanges = new ExchangeApi({ store, clock, ids });
+    const callOverExchange = (
+      id: string,
+      call: EngineCall,
+      signal: AbortSignal,
+    ): Promise<EngineReply> =>
+      callNode(id, call, (requests) => this.exchanges.request(requests, signal));
+    this.usage = new UsageApi({ store, clock, callNode: callOverExchange });
     const signer = new CertificateSigner({
       store,
       clock,
@@ -79,13 +88,7 @@ export class LeaderServices implements LeaderService {
       callPlugin: (call, signal) => callController(call, storagePlugins, signal),
     });
     const { dispatcher, logs, exchanges, ca, drains } = this;
-    const copies = new CopyService({
-      store,
-      clock,
-      log,
-      callNode: (id, call, signal) =>
-        callNode(id, call, (requests) => exchanges.request(requests, signal)),
-    });
+    const copies = new CopyService({ store, clock, log, callNode: callOverExchange });
     this.backups = new BackupApi({ takeState: options.facts.takeState, wallNow: Date.now });
     const schedule = new BackupSchedule({
       store,
@@ -100,6 +103,7 @@ export class LeaderServices implements LeaderService {
       dispatcher,
       logs,
       copies,
+      this.usage,
       exchanges,
       signer,
       ca,
@@ -114,7 +118,13 @@ export class LeaderServices implements LeaderService {
 
   /** The loads of this manager while it is the leader. */
   get loads(): readonly Load[] {
-    return [...this.dispatcher.loads, ...this.logs.loads, ...this.exchanges.loads, this.ca.load];
+    return [
+      ...this.dispatcher.loads,
+      ...this.logs.loads,
+      ...this.exchanges.loads,
+      ...this.usage.loads,
+      this.ca.load,
+    ];
   }
 
   start(): void {

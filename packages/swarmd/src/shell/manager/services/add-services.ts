@@ -43,6 +43,7 @@ import { addPlacementService } from "./placement-service.ts";
 import { addBlobService, addPushedImageService } from "./pushed-image-service.ts";
 import { addRaftMembershipService } from "./raft-membership-service.ts";
 import { addReleaseService } from "./release-service.ts";
+import { addUsageService } from "./usage-service.ts";
 import { addWatchService } from "./watch-service.ts";
 
 export interface ManagerServices {
@@ -60,7 +61,7 @@ export interface ManagerServices {
   readonly images: ImageApi;
   readonly leaderServices: Pick<
     LeaderServices,
-    "ca" | "dispatcher" | "drains" | "exchanges" | "logs"
+    "ca" | "dispatcher" | "drains" | "exchanges" | "logs" | "usage"
   >;
   readonly leftovers: LeftoversApi;
   readonly lists: ListApi;
@@ -94,6 +95,7 @@ export function addServices(
   addLogServices(server, logs, proxied);
   addDrainService(server, drains, proxied);
   addExchangeService(server, exchanges, proxied);
+  addUsageService(server, services.leaderServices.usage, proxied);
   services.health.addTo(server, { gate: raftGate, log });
   addAdmissionService(server, services.admission, proxied);
   addControlService(server, services.control, proxied);

@@ -14,7 +14,7 @@ import type { Executor } from "../executor/port.ts";
 import { LocalVolumes } from "../volumes/local-volumes.ts";
 import { ControllerRunner } from "./controller-runner.ts";
 import type { ConnectDispatcher } from "./dispatcher-connection.ts";
-import { EngineExchanges } from "./engine-exchanges.ts";
+import { EngineExchanges, type ExchangeTargets } from "./engine-exchanges.ts";
 import type { AgentJournal } from "./journal.ts";
 import { LeftoverSweeper } from "./leftover-sweeper.ts";
 import { LogSender } from "./log-sender.ts";
@@ -40,6 +40,7 @@ export interface AgentOptions {
    * Mounts or unmounts a cluster volume through a storage plugin. Never rejects. If omitted, no volumes are mounted.
    */
   readonly callForVolume?: (request: NodeVolumeRequest) => Promise<ResourceOutcome>;
+  readonly exchangeTargets?: ExchangeTargets;
   readonly log: Logger;
   readonly observer?: AgentObserver;
 }
@@ -76,6 +77,7 @@ export class Agent {
     this.#connections = new SessionRunner({ connect, feed: (input) => this.#step(input) });
     this.#logs = new LogSender({ executor, clock, log, tasks: () => core.tasks() });
     this.#exchanges = new EngineExchanges({
+      targets: options.exchangeTargets,
       socketPath: executor.engineSocket,
       volumes: executor.volumeEngine && new LocalVolumes(executor.volumeEngine),
       clock,
@@ -97,6 +99,10 @@ export class Agent {
     // A resumed task may never change state again, and the networks would not learn of it.
     for (const { task } of tasks) executor.networks?.taskChanged(task);
     this.#step({ type: "start", tasks });
+  }
+
+  tasks(): readonly Task[] {
+    return this.#core.tasks();
   }
 
   /** Sends an updated node description to the manager immediately. */

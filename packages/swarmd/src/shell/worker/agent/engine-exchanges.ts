@@ -1,6 +1,7 @@
-// Proxies allowed requests from the managers to this host's Docker Engine, or serves them from its local volumes.
-// Failures here never close the dispatcher session.
+// Proxies allowed requests from the managers to this host's Docker Engine, or serves them from its local volumes or
+// another target. Failures here never close the dispatcher session.
 
+import { Readable } from "node:stream";
 import type { EngineRefusal, EngineRequest, EngineRequestHead } from "@swarmkit/proto/types";
 import { exchangesPerNodeMax, pieceBytesMax } from "../../../core/model/engine-limits.ts";
 import { readEngineRequest } from "../../../core/model/engine-request.ts";
@@ -18,7 +19,11 @@ import type { ExchangeConnection, ExchangeLine } from "./exchange-connection.ts"
 /** Delay before reopening the stream of request notices, in milliseconds. */
 const listenAgainDelayMs = 1000;
 
+/** Read-only endpoints that swarmd serves to the leader, by path prefix. Each maps the rest of the path to a body. */
+export type ExchangeTargets = ReadonlyMap<string, (rest: string) => Uint8Array>;
+
 export interface EngineExchangesOptions {
+  readonly targets?: ExchangeTargets | undefined;
   /** The engine's Unix socket. Undefined if the node has no engine. */
   readonly socketPath: string | undefined;
   readonly volumes?: LocalVolumes | undefined;
@@ -40,7 +45,9 @@ export class EngineExchanges {
   /** Starts listening for requests on a new session. */
   sessionBegan(connection: ExchangeConnection): void {
     this.#abort = new AbortController();
-    if (this.#options.socketPath !== undefined) void this.#listen(connection, this.#abort.signal);
+    const { socketPath, targets } = this.#options;
+    if (socketPath !== undefined || targets !== undefined)
+      void this.#listen(connection, this.#abort.signal);
   }
 
   /** Requests in progress continue, because each has its own stream. */
@@ -80,7 +87,7 @@ export class EngineExchanges {
   }
 
   async #take(connection: ExchangeConnection, exchangeId: string): Promise<void> {
-    const { socketPath = "", volumes, log } = this.#options;
+    const { socketPath, targets, volumes, log } = this.#options;
     const abort = new AbortController();
     const { signal } = abort;
     this.#exchanges.set(exchangeId, abort);
@@ -89,7 +96,7 @@ export class EngineExchanges {
       line = await connection.open(signal);
       await line.send({ exchangeId });
       const isBusy = this.#exchanges.size > exchangesPerNodeMax;
-      await answer(line, { socketPath, volumes, signal, isBusy });
+      await answer(line, { socketPath, targets, volumes, signal, isBusy });
     } catch (error) {
       // The client or the manager has disconnected.
       log.debug("a proxied Docker Engine request was interrupted", { error: String(error) });
@@ -100,10 +107,11 @@ export class EngineExchanges {
   }
 }
 
-type Connection = EngineConnection | VolumeConnection;
+type Connection = Pick<VolumeConnection, "response" | "write" | "end">;
 
 interface Place {
-  readonly socketPath: string;
+  readonly socketPath: string | undefined;
+  readonly targets: ExchangeTargets | undefined;
   readonly volumes: LocalVolumes | undefined;
   readonly signal: AbortSignal;
   readonly isBusy: boolean;
@@ -131,13 +139,19 @@ async function answer(line: ExchangeLine, place: Place): Promise<void> {
 
 function connect(
   head: EngineRequestHead,
-  { socketPath, volumes, signal, isBusy }: Place,
+  { socketPath, targets, volumes, signal, isBusy }: Place,
 ): Connection | EngineRefusal {
   if (isBusy)
     return {
       reason: "NODE_BUSY",
       message: "too many concurrent requests to this node's Docker Engine",
     };
+  for (const [prefix, serve] of targets ?? []) {
+    if (head.method === "GET" && head.path.startsWith(prefix))
+      return respondWith(serve(head.path.slice(prefix.length)));
+  }
+  if (socketPath === undefined)
+    return { reason: "NOT_LET_THROUGH", message: "this node has no Docker Engine" };
   const action = readEngineRequest(head.method, head.path);
   if (!action.ok) return { reason: "NOT_LET_THROUGH", message: action.message };
   const { path, target: name, volumeOperation } = action.value;
@@ -146,6 +160,11 @@ function connect(
     return { reason: "NOT_LET_THROUGH", message: "this node has no volumes" };
   const query = new URLSearchParams(path.split("?")[1]);
   return new VolumeConnection(volumeOperation, { volumes, name, query, signal });
+}
+
+function respondWith(body: Uint8Array): Connection {
+  const response = Promise.resolve({ status: 200, headers: {}, output: Readable.from([body]) });
+  return { response, write: async () => {}, end: async () => {} };
 }
 
 /** Forwards the client's data to the engine until the stream closes. */

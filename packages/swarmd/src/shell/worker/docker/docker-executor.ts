@@ -14,6 +14,7 @@ import type {
   FetchBlob,
   OutputOptions,
   OutputPiece,
+  TaskReadings,
   TaskTrace,
 } from "../executor/port.ts";
 import type { VolumeEngine } from "../executor/volume-engine.ts";
@@ -25,6 +26,7 @@ import { taskLabels } from "./container-config.ts";
 import { readContainerLogs } from "./container-logs.ts";
 import { listSandboxes, readContainerNames } from "./container-names.ts";
 import { isRunning } from "./container-state.ts";
+import { ContainerUsage } from "./container-usage.ts";
 import { DockerController } from "./docker-controller.ts";
 import { Engine } from "./engine.ts";
 import { containerNameEvents, EngineEvents } from "./engine-events.ts";
@@ -68,6 +70,7 @@ export class DockerExecutor implements Executor {
   readonly #images: ImagePuller;
   readonly #localNetworks: LocalNetworks;
   readonly #socketMounts: SocketMounts;
+  readonly #usage: ContainerUsage;
   readonly #allowed: readonly Permission[];
   readonly #signatureKeys: readonly string[];
   #cdi: CdiDevices | undefined;
@@ -95,6 +98,7 @@ export class DockerExecutor implements Executor {
       log,
     });
     this.#log = log;
+    this.#usage = new ContainerUsage(socketPath, clock);
     this.#images = new ImagePuller(this.#engine);
     this.#socketMounts = new SocketMounts({ engine: this.#engine, clock, log });
     const networks = overlays?.({
@@ -212,6 +216,10 @@ export class DockerExecutor implements Executor {
   ): AsyncIterable<readonly OutputPiece[]> {
     const options = { engine: this.#engine, events: this.#events, signal };
     return readContainerLogs(task, wanted, options);
+  }
+
+  readUsage(tasks: readonly Task[], isWatched: boolean): Promise<TaskReadings> {
+    return this.#usage.read(tasks, isWatched);
   }
 
   async close(): Promise<void> {

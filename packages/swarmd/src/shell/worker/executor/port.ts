@@ -25,6 +25,7 @@ import type {
   Timestamp,
 } from "@swarmkit/proto/types";
 import type { TaskFile } from "../../../core/container/task-files.ts";
+import type { UsageCounters } from "../../../core/model/usage.ts";
 import type { NetworkFacts } from "../../base/metrics/metrics.ts";
 import type { ExecutorKind } from "../../base/swarmd-flags.ts";
 import type { VolumeEngine } from "./volume-engine.ts";
@@ -121,6 +122,14 @@ export type FetchBlob = (
   signal: AbortSignal,
 ) => AsyncIterable<Uint8Array>;
 
+/** The resource usage of running tasks. */
+export interface TaskReadings {
+  /** By task ID. A task that has just exited is missing. */
+  readonly counters: ReadonlyMap<string, UsageCounters>;
+  /** Why other tasks are missing. Users see it after the node's name. */
+  readonly problem?: string | undefined;
+}
+
 /** Runs tasks on this host. */
 export interface Executor {
   /** Called before the first task, if the executor can run pushed images. */
@@ -163,6 +172,8 @@ export interface Executor {
     options: OutputOptions,
     signal: AbortSignal,
   ): AsyncIterable<readonly OutputPiece[]>;
+  /** Reads the usage of all running tasks. Costly sources are read only if someone is watching. */
+  readUsage?(tasks: readonly Task[], isWatched: boolean): Promise<TaskReadings>;
   /** Releases connections and timers. Tasks keep running. */
   close(): Promise<void>;
 }

@@ -1,7 +1,8 @@
 // A task's cgroup. It enforces the task's limits and contains all of its processes, including daemons that have left
 // the process group.
-import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { readKernelFile } from "../executor/kernel-file.ts";
 import { ExecutorError } from "../executor/port.ts";
 import { type Controller, type ControlTree, enableController } from "./control-trees.ts";
 import { signalIfThere } from "./host-process.ts";
@@ -43,7 +44,7 @@ export class ControlGroup {
    * it disables controllers that no unit needs, and on v1 it moves processes out. Throws if the kernel rejects a limit.
    */
   restore(limits: ControlLimits): readonly string[] {
-    const pids = new Set(this.#directories.flatMap(readPids));
+    const { pids } = this;
     if (pids.size === 0) return [];
     return toSettings(limits).flatMap((setting) => {
       const tree = this.#trees.find(({ controllers }) => controllers.includes(setting.controller));
@@ -63,25 +64,28 @@ export class ControlGroup {
     });
   }
 
+  get pids(): ReadonlySet<string> {
+    return new Set(this.#directories.flatMap(readPids));
+  }
+
   /** Whether the OOM killer has killed a process in the cgroup. */
   get hasRunOutOfMemory(): boolean {
     const files = ["memory.events", "memory.oom_control"];
     return this.#directories.some((directory) =>
-      files.some((file) => /^oom_kill [1-9]/m.test(readOrEmpty(join(directory, file)))),
+      files.some((file) => /^oom_kill [1-9]/m.test(readKernelFile(join(directory, file)))),
     );
   }
 
   /** Kills all processes in the cgroup and removes it. Returns false while some are still exiting. */
   remove(): boolean {
-    const pids = new Set(this.#directories.flatMap(readPids));
-    for (const pid of pids) signalIfThere(Number(pid), "SIGKILL");
+    for (const pid of this.pids) signalIfThere(Number(pid), "SIGKILL");
     return this.#directories.map(removeGroup).every(Boolean);
   }
 
   #isKept({ files }: Setting, tree: ControlTree, pids: ReadonlySet<string>): boolean {
     const directories = placesOf(tree).map((place) => join(place, this.#name));
     const kept = directories.filter((directory) =>
-      files[tree.version].every(([file]) => /^\d/.test(readOrEmpty(join(directory, file)))),
+      files[tree.version].every(([file]) => /^\d/.test(readKernelFile(join(directory, file)))),
     );
     const within = new Set(kept.flatMap(readPids));
     return [...pids].every((pid) => within.has(pid));
@@ -174,7 +178,7 @@ function removeGroup(directory: string): boolean {
  * itself.
  */
 function readPids(directory: string): readonly string[] {
-  return readOrEmpty(join(directory, "cgroup.procs")).match(/^[1-9]\d*$/gm) ?? [];
+  return readKernelFile(join(directory, "cgroup.procs")).match(/^[1-9]\d*$/gm) ?? [];
 }
 
 function enterIfThere(directory: string, pid: string): void {
@@ -183,14 +187,5 @@ function enterIfThere(directory: string, pid: string): void {
   } catch (error) {
     // The process has exited in the meantime.
     if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
-  }
-}
-
-function readOrEmpty(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    // A cgroup has files only for the controllers of its hierarchy.
-    return "";
   }
 }

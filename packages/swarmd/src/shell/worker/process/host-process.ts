@@ -1,5 +1,6 @@
 // Host processes, as seen in /proc. PIDs are reused, so a process is identified by its PID, start time and boot ID.
 import { readFileSync } from "node:fs";
+import { readKernelFile } from "../executor/kernel-file.ts";
 
 /** Uniquely identifies a process on this host. */
 export interface HostProcess {
@@ -27,7 +28,7 @@ export function parseStat(line: string): ProcessStat | undefined {
 
 /** Whether the process is still running. A zombie is not. */
 export function isAlive({ pid, startTicks, bootId }: HostProcess): boolean {
-  const stat = parseStat(readOrEmpty(`/proc/${pid}/stat`));
+  const stat = parseStat(readKernelFile(`/proc/${pid}/stat`));
   if (stat === undefined || stat.startTicks !== startTicks) return false;
   return stat.state !== "Z" && stat.state !== "X" && bootId === currentBootId();
 }
@@ -47,13 +48,4 @@ let bootId: string | undefined;
 function currentBootId(): string {
   bootId ??= readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
   return bootId;
-}
-
-function readOrEmpty(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    // A process can exit between being listed and being read.
-    return "";
-  }
 }

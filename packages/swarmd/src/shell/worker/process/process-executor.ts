@@ -13,13 +13,16 @@ import {
   ExecutorError,
   type OutputOptions,
   type OutputPiece,
+  type TaskReadings,
   type TaskTrace,
 } from "../executor/port.ts";
 import { type ControlTree, findControlTrees } from "./control-trees.ts";
 import { ProcessController } from "./process-controller.ts";
 import { readProcessLogs } from "./process-logs.ts";
+import { readProcessUsage } from "./process-usage.ts";
 import { endForgotten } from "./strays.ts";
 import { TaskDirectory } from "./task-directory.ts";
+import { TaskProcesses } from "./task-processes.ts";
 import { hostNetwork, logDrivers } from "./unsupported.ts";
 
 /** How often task logs are checked, in milliseconds. This is also the precision of their timestamps. */
@@ -116,6 +119,16 @@ export class ProcessExecutor implements Executor {
     const hasEnded = (): boolean =>
       !directory.exists() || (directory.findExit() !== undefined && !directory.hasKeepers);
     yield* readProcessLogs({ wanted, files, clock, signal, hasEnded });
+  }
+
+  readUsage(tasks: readonly Task[]): Promise<TaskReadings> {
+    const listCgroup = ({ id }: Task): readonly string[] =>
+      new TaskProcesses(this.#directoryOf(id), this.#trees).pids;
+    return readProcessUsage(
+      tasks,
+      this.#trees.length > 0 ? listCgroup : undefined,
+      this.#options.clock,
+    );
   }
 
   async close(): Promise<void> {

@@ -24,6 +24,11 @@ export class TaskProcesses {
     return this.#group.entrances;
   }
 
+  /** Empty on a node without cgroups. */
+  get pids(): readonly string[] {
+    return [...this.#group.pids];
+  }
+
   get hasRunOutOfMemory(): boolean {
     return this.#group.hasRunOutOfMemory;
   }
