@@ -102,6 +102,9 @@ catalogs:
     sorted-btree:
       specifier: 2.1.0
       version: 2.1.0
+    string-width:
+      specifier: 8.3.0
+      version: 8.3.0
     typescript:
       specifier: 7.0.2
       version: 7.0.2
@@ -180,6 +183,9 @@ importers:
       react-dom:
         specifier: 'catalog:'
         version: 19.3.1(react@19.3.1)
+      string-width:
+        specifier: 'catalog:'
+        version: 8.3.0
       uplot:
         specifier: 'catalog:'
         version: 1.6.32

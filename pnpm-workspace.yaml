@@ -52,6 +52,7 @@ catalog:
   react: 19.3.1
   react-dom: 19.3.1
   sorted-btree: 2.1.0
+  string-width: 8.3.0
   typescript: 7.0.2
   uplot: 1.6.32
   vitest: 5.1.1

@@ -9,6 +9,7 @@ const terminalCellsMax = 0xffff;
 
 type Check = (value: unknown) => boolean;
 type Fields = Readonly<Record<string, Check>>;
+type RequestField<Name extends QueryName> = Exclude<keyof QueryRequest<Name>, `$${string}`>;
 
 const text: Check = (value) => typeof value === "string";
 const flag: Check = (value) => typeof value === "boolean";
@@ -17,7 +18,7 @@ const objectId = matching(/^[\w.-]{1,128}$/);
 const objectIds: Check = (value) => Array.isArray(value) && value.every(objectId);
 const size = { columns: integer(1, terminalCellsMax), rows: integer(1, terminalCellsMax) };
 
-const queries: { readonly [Name in QueryName]: Record<keyof QueryRequest<Name>, Check> } = {
+const queries: { readonly [Name in QueryName]: Record<RequestField<Name>, Check> } = {
   usage: {
     nodeIds: optional(objectIds),
     serviceIds: optional(objectIds),
