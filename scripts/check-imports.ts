@@ -68,7 +68,7 @@ export const layers: readonly Layer[] = [
     path: "packages/spec/src/releases",
     mayImport: ["packages/spec/src", "@swarmkit/proto"],
   },
-  { path: `${core}/lib`, mayImport: [], mayImportTypes: wireTypes },
+  { path: `${core}/lib`, mayImport: [spec], mayImportTypes: wireTypes },
   { path: `${core}/model`, mayImport: [`${core}/lib`, spec], mayImportTypes: wireTypes },
   {
     path: `${core}/store`,
@@ -324,7 +324,7 @@ export const layers: readonly Layer[] = [
   pure("format"),
   pure("filters", "args", "format"),
   withPackage(pure("rollout", "base", "format"), "node:util"),
-  pure("view", "base", "format", "rollout"),
+  pure("view", "format"),
   {
     path: "packages/swarmctl/src/top",
     mayImport: [spec, "packages/swarmctl/src/format"],
@@ -348,6 +348,7 @@ export const layers: readonly Layer[] = [
   feature("stack", "system", "flags", "images"),
   feature("versions", "flags", "stack"),
   feature("service-settings", "flags", "stack"),
+  feature("session", "service-settings"),
   feature("hosts", "ssh", "contexts", "stack"),
   feature(
     "commands",
@@ -362,6 +363,7 @@ export const layers: readonly Layer[] = [
     "stack",
     "versions",
     "service-settings",
+    "session",
     "hosts",
   ),
   feature("completion", "contexts", "commands"),

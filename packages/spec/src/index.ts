@@ -16,6 +16,7 @@ export {
   parseConstraints,
 } from "./constraint.ts";
 export { fromDuration, toDuration } from "./duration.ts";
+export { isEqual } from "./equal.ts";
 export { expiryGraceLabel, expiryGraceOf } from "./expiry-grace.ts";
 export { forceDemotionLabel, isDemotionForced, withoutForcedDemotion } from "./force-demotion.ts";
 export { lacksCommand } from "./health-check.ts";
@@ -72,6 +73,7 @@ export {
   subnetAt,
   usableRange,
 } from "./subnet.ts";
+export { isTaskDirty } from "./task-dirty.ts";
 export { compareSlots, compareText, countOwn, countTasks, type TaskCounts } from "./task-lists.ts";
 export { taskName } from "./task-name.ts";
 export { compareTaskStates, engineShutdownMessage, isTerminal, taskStates } from "./task-state.ts";

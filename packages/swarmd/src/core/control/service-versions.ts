@@ -8,12 +8,12 @@ import {
   fromDuration,
   isJob,
   isOfThisRun,
+  isTaskDirty,
   isUpdatePaused,
 } from "@swarmkit/spec";
 import { isCronJob } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
-import { isTaskDirty } from "../model/task-dirty.ts";
 import { statusTime } from "../model/task-time.ts";
 import { findRollbackSpec } from "../store/holds.ts";
 import type { ReadView } from "../store/types.ts";

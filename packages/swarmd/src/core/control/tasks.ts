@@ -8,9 +8,8 @@ import type {
   RemoveTaskResponse,
   Task,
 } from "@swarmkit/proto/types";
-import { runtimeName, taskName } from "@swarmkit/spec";
+import { isTaskDirty, runtimeName, taskName } from "@swarmkit/spec";
 import { type Outcome, succeed } from "../lib/outcome.ts";
-import { isTaskDirty } from "../model/task-dirty.ts";
 import type { Query, ReadView, WriteTransaction } from "../store/types.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 import { passes, selectAll, type Traits } from "./select.ts";

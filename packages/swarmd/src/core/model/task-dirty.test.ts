@@ -1,7 +1,7 @@
 import type { DeepPartial, Service, Task } from "@swarmkit/proto/types";
+import { isTaskDirty } from "@swarmkit/spec";
 import { expect, test } from "vitest";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
-import { isTaskDirty } from "./task-dirty.ts";
 
 const service = aService({ specVersion: { index: 8 } });
 

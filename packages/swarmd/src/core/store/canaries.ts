@@ -1,9 +1,8 @@
 // Finds the instances and tasks that a held update has given the new version.
 import type { Service, Task } from "@swarmkit/proto/types";
-import { isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
+import { isGlobal, isTaskDirty, isTerminal, isWanted } from "@swarmkit/spec";
 import type { HoldRecord } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
-import { isTaskDirty } from "../model/task-dirty.ts";
 import { creationTime, statusTime } from "../model/task-time.ts";
 import type { ReadView } from "./types.ts";
 

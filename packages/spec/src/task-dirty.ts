@@ -1,6 +1,7 @@
 import type { Node, Service, Task, TaskSpec } from "@swarmkit/proto/types";
-import { compareTaskStates, meetsConstraints } from "@swarmkit/spec";
-import { isEqual } from "../lib/equal.ts";
+import { meetsConstraints } from "./constraint.ts";
+import { isEqual } from "./equal.ts";
+import { compareTaskStates } from "./task-state.ts";
 
 /**
  * Whether the task differs from the service's spec, so that a rolling update must replace it (swarmkit
