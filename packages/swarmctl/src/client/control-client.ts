@@ -42,7 +42,7 @@ export type ManagerMethod = keyof Methods;
 export type ManagerRequest<Name extends ManagerMethod> = MessageTypes[Methods[Name]["request"]];
 export type ManagerResponse<Name extends ManagerMethod> = MessageTypes[Methods[Name]["response"]];
 
-/** The interface through which commands talk to a manager. */
+/** The interface through which commands talk to a manager. `cancel` interrupts a stream even while it is idle. */
 export interface ControlClient {
   /**
    * Makes a unary call. Omitted request fields have their protobuf defaults. Throws RpcError if the manager rejects the
@@ -65,17 +65,20 @@ export interface ControlClient {
    * Streams task logs, with backpressure. Throws like `call`, and also at the end if some logs were unavailable. A
    * followed stream has no timeout.
    */
-  subscribeLogs(request: DeepPartial<SubscribeLogsRequest>): AsyncIterable<SubscribeLogsMessage>;
+  subscribeLogs(
+    request: DeepPartial<SubscribeLogsRequest>,
+    cancel?: AbortSignal,
+  ): AsyncIterable<SubscribeLogsMessage>;
   /**
    * Streams store events. The first message is empty and confirms that the watch is established. Throws like `call`,
    * and has no timeout.
    */
-  watch(request: DeepPartial<WatchRequest>): AsyncIterable<WatchMessage>;
+  watch(request: DeepPartial<WatchRequest>, cancel?: AbortSignal): AsyncIterable<WatchMessage>;
   /**
    * Sends a request to a node's Docker Engine and resolves when the response starts. Throws like `call` if there is no
    * response. An upgraded connection has no timeout.
    */
-  callEngine(call: EngineCall): Promise<EngineReply>;
+  callEngine(call: EngineCall, cancel?: AbortSignal): Promise<EngineReply>;
   /** Uploads a blob as a Zstandard stream. Throws like `call`, and has no timeout. */
   pushBlob(head: PushBlobHead, data: AsyncIterable<Uint8Array>): Promise<void>;
   /** Throws like `call`. It has no timeout, because the managers may still be copying blobs. */

@@ -11,7 +11,7 @@ import { keepAwake } from "./keep-awake.ts";
 import { leaveSwarm } from "./leave-swarm.ts";
 import { findMethod } from "./methods.ts";
 import { readNodeStatus } from "./node-status.ts";
-import { callStream } from "./stream-call.ts";
+import { callStream, type StreamCall } from "./stream-call.ts";
 import { callUnary } from "./unary-call.ts";
 
 /** About twice the size of a list of 100,000 tasks. */
@@ -48,42 +48,35 @@ export function createGrpcClient(options: ClientOptions): ControlClient {
   async function* stream<Q extends MessageName, R extends MessageName>(
     { path, request, response }: Method<Q, R>,
     parts: DeepPartial<MessageTypes[Q]>,
-    limits: { readonly timeoutMs: number; readonly replyBytesMax: number },
+    limits: Pick<StreamCall, "replyBytesMax" | "signal" | "timeoutMs">,
     following?: AsyncIterable<DeepPartial<MessageTypes[Q]>>,
   ): AsyncGenerator<MessageTypes[R], void, undefined> {
     const codec = getCodec(request);
     const message = codec.encode(codec.create(parts));
     const userAgent = `swarmctl/${version}`;
     const more = following && encodeAll(codec, following);
-    const sent = {
-      path,
-      message,
-      userAgent,
-      signal,
-      socketPath,
-      ...limits,
-      ...(more && { more }),
-    };
+    const sent = { path, message, userAgent, socketPath, ...limits, ...(more && { more }) };
     for await (const reply of callStream(await open(), sent)) {
       yield getCodec(response).decode(reply);
     }
   }
-  const ofPages = { timeoutMs, replyBytesMax };
-  const ofPieces = (isEndless = false) => ({
+  const ofPages = { signal, timeoutMs, replyBytesMax };
+  const ofPieces = (isEndless = false, cancel?: AbortSignal) => ({
+    signal: cancel === undefined ? signal : AbortSignal.any([signal, cancel]),
     timeoutMs: isEndless ? Infinity : timeoutMs,
     replyBytesMax: streamedBytesMax,
   });
   return {
     call: call as ControlClient["call"],
     saveSnapshot: () => stream(services.Backup.SaveSnapshot, {}, ofPieces()),
-    subscribeLogs: (request) =>
-      stream(services.Logs.SubscribeLogs, request, ofPieces(request.options?.follow)),
+    subscribeLogs: (request, cancel) =>
+      stream(services.Logs.SubscribeLogs, request, ofPieces(request.options?.follow, cancel)),
     listTasks: (request) => stream(services.Lists.ListTasksInPages, request, ofPages),
     listServices: (request) => stream(services.Lists.ListServicesInPages, request, ofPages),
-    watch: (request) => stream(services.Watch.Watch, request, ofPieces(true)),
-    callEngine: async (engineCall) => {
+    watch: (request, cancel) => stream(services.Watch.Watch, request, ofPieces(true, cancel)),
+    callEngine: async (engineCall, cancel) => {
       const { first, more } = toEngineRequests(engineCall);
-      const limits = ofPieces(engineCall.input !== undefined || engineCall.isTransfer);
+      const limits = ofPieces(engineCall.input !== undefined || engineCall.isTransfer, cancel);
       return await readEngineReply(stream(services.Engines.CallEngine, first, limits, more));
     },
     pushBlob: (head, data) =>

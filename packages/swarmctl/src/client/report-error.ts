@@ -43,7 +43,7 @@ function reportEach(errors: readonly unknown[], options: ReportOptions): ErrorRe
   return { text: reports.map(({ text }) => text).join(""), exitCode };
 }
 
-function toCliError(error: unknown, command: string): CliError {
+export function toCliError(error: unknown, command: string): CliError {
   if (error instanceof CliError) return error;
   if (error instanceof RpcError) return describeRpcError(error, command);
   return new CliError(

@@ -198,7 +198,7 @@ function explainWaiting(task: Task, { service, siblings }: TaskFacts): Reason {
 }
 
 /** The task statuses of an unreachable node may be stale. */
-function explainNode(node: Node): readonly Reason[] {
+export function explainNode(node: Node): readonly Reason[] {
   if (node.status.state === "READY") return [];
   const why = `node ${nodeName(node)} is ${node.status.state}: the status of its tasks may be stale`;
   return [{ why, remedy: "check that swarmd is running on it and can reach a manager" }];

@@ -96,7 +96,7 @@ export function describeProblems(
   );
 }
 
-function stateOf({ problem, state }: CertificateStatus): string {
+export function stateOf({ problem, state }: CertificateStatus): string {
   return state === "PENDING" && problem !== "" ? "failed" : state.toLowerCase();
 }
 

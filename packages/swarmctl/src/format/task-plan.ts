@@ -12,15 +12,21 @@ const totals: Readonly<Record<PlannedAction, string>> = {
 };
 
 export function formatTaskPlan(plan: PlanChangesResponse): string {
-  const { heldServices, partial, skippedServices, tasks } = plan;
-  const rows = tasks.map((task) => [
+  const rows = plan.tasks.map((task) => [
     task.action.toLowerCase(),
-    nameOf(task),
+    plannedTaskName(task),
     task.fromNode,
     task.toNode,
   ]);
-  const lines = [
-    summarize(plan),
+  const lines = [summarizePlan(plan), ...listPlanWarnings(plan)];
+  const table =
+    rows.length === 0 ? "" : formatTable({ columns: ["Action", "Task", "From", "To"], rows });
+  return table + lines.map((line) => `${toPrintable(line)}\n`).join("");
+}
+
+export function listPlanWarnings(plan: PlanChangesResponse): readonly string[] {
+  const { heldServices, partial, skippedServices, tasks } = plan;
+  return [
     ...new Set(tasks.filter(({ action }) => action === "WAIT").map(explainWait)),
     ...heldServices.map((name) => `${name}: the update would be held or paused at this point`),
     ...Object.entries(skippedServices)
@@ -28,16 +34,13 @@ export function formatTaskPlan(plan: PlanChangesResponse): string {
       .map(([name, why]) => `${name}: not rebalanced, because ${why}`),
     ...(partial ? ["The leader ran out of time, so later changes are missing from this plan"] : []),
   ];
-  const table =
-    rows.length === 0 ? "" : formatTable({ columns: ["Action", "Task", "From", "To"], rows });
-  return table + lines.map((line) => `${toPrintable(line)}\n`).join("");
 }
 
-function nameOf({ global, serviceName, slot }: PlannedTask): string {
+export function plannedTaskName({ global, serviceName, slot }: PlannedTask): string {
   return global ? serviceName : `${serviceName}.${slot}`;
 }
 
-function summarize({ counts, tasks }: PlanChangesResponse): string {
+export function summarizePlan({ counts, tasks }: PlanChangesResponse): string {
   const parts = Object.entries(totals).flatMap(([action, words]) =>
     counts[action] ? [`${counts[action]} ${words}`] : [],
   );

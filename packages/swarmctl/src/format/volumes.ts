@@ -18,7 +18,7 @@ export function toVolumeTable(volumes: readonly Volume[]): Table {
 }
 
 /** Returns a volume's status in a few words. */
-function describeState({ volumeInfo, pendingDelete, publishStatus }: Volume): string {
+export function describeState({ volumeInfo, pendingDelete, publishStatus }: Volume): string {
   if (pendingDelete) return "being deleted";
   if (volumeInfo === undefined || volumeInfo.volumeId === "") return "being made";
   if (publishStatus.length === 0) return "free";

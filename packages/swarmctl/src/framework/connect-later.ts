@@ -36,13 +36,13 @@ export function connectLater(
     async *saveSnapshot() {
       yield* (await connect()).saveSnapshot();
     },
-    async *subscribeLogs(request) {
-      yield* (await connect()).subscribeLogs(request);
+    async *subscribeLogs(request, cancel) {
+      yield* (await connect()).subscribeLogs(request, cancel);
     },
-    async *watch(request) {
-      yield* (await connect()).watch(request);
+    async *watch(request, cancel) {
+      yield* (await connect()).watch(request, cancel);
     },
-    callEngine: async (call) => await (await connect()).callEngine(call),
+    callEngine: async (call, cancel) => await (await connect()).callEngine(call, cancel),
     pushBlob: async (head, data) => await (await connect()).pushBlob(head, data),
     commitImage: async (request) => await (await connect()).commitImage(request),
     leaveSwarm: async (request, timeoutMs) =>

@@ -5,7 +5,7 @@ import { parseChoice } from "../args/choice.ts";
 import { parseName } from "../args/text.ts";
 import { parseWholeNumber } from "../args/whole-number.ts";
 import { usageError } from "../base/errors.ts";
-import { changeTask } from "../operations/service/change-spec.ts";
+import { forceUpdate } from "../operations/service/change-spec.ts";
 import { toggle, value } from "./flags.ts";
 import { mapSetting } from "./map-setting.ts";
 import { type Setting, spell, type Topic } from "./setting.ts";
@@ -90,8 +90,7 @@ const force: Setting = valueSetting({
   spellings: spell<boolean>("force", toggle("replace the tasks even if nothing changed"), {
     uses: ["update"],
   }),
-  write: (spec, isForced: boolean) =>
-    isForced ? changeTask(spec, { forceUpdate: spec.task.forceUpdate + 1 }) : spec,
+  write: (spec, isForced: boolean) => (isForced ? forceUpdate(spec) : spec),
 });
 
 const labels: Setting = mapSetting({

@@ -1,21 +1,14 @@
 import type { Service } from "@swarmkit/proto/types";
-import { compareText } from "@swarmkit/spec";
-import { cronRecords, isCronJob, type RunRecord, runRecords } from "@swarmkit/spec/releases";
+import { cronRecords, type RunRecord } from "@swarmkit/spec/releases";
 import { listRecords } from "../../client/records.ts";
 import { type FilterKeys, filterObjects, prefixKey } from "../../filters/filter-key.ts";
-import {
-  describeCronJob,
-  describePlainJob,
-  describeSkip,
-  type ListedJob,
-  toJobValues,
-  toRunValues,
-} from "../../format/jobs.ts";
+import { describeSkip, type ListedJob, toJobValues, toRunValues } from "../../format/jobs.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand, type FlagValues } from "../../framework/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
 import { findRuns, isPlainJob } from "../../operations/job/find-runs.ts";
+import { loadJobs } from "../../operations/job/load-jobs.ts";
 import { type ListFlags, type Listing, listFlags, writeList } from "../../output/output-flags.ts";
 
 const keys: FilterKeys<{ readonly name: string; readonly result: string }> = {
@@ -44,40 +37,8 @@ async function listJobs(
   flags: FlagValues<ListFlags>,
   services: readonly Service[],
 ): Promise<void> {
-  const { client, nowMs } = context;
-  const plain = services.filter(isPlainJob);
-  const [crons, runs] = await Promise.all([
-    listRecords(client, cronRecords),
-    listRecords(client, runRecords),
-  ]);
-  const active = runs.flatMap(({ record }) =>
-    record.result === "running" ? [record.serviceId] : [],
-  );
-  const serviceIds = [...plain.map(({ id }) => id), ...active];
-  const { tasks } =
-    serviceIds.length === 0
-      ? { tasks: [] }
-      : await client.call("ListTasks", { filters: { serviceIds } });
-  const cronsById = new Map(crons.map(({ key, record }) => [key, record]));
-  const inOrder = runs
-    .map(({ record }) => record)
-    .sort((left, right) => left.number - right.number);
-  const lastRuns = new Map(inOrder.map((run) => [run.ownerId, run]));
-  const tasksById = Map.groupBy(tasks, ({ serviceId }) => serviceId);
-  const all: readonly ListedJob[] = [
-    ...services
-      .filter(({ spec }) => isCronJob(spec))
-      .map((job) => {
-        const last = lastRuns.get(job.id);
-        return describeCronJob(
-          job,
-          cronsById.get(job.id),
-          last,
-          tasksById.get(last?.serviceId ?? "") ?? [],
-        );
-      }),
-    ...plain.map((job) => describePlainJob(job, tasksById.get(job.id) ?? [])),
-  ].sort((left, right) => compareText(left.name, right.name));
+  const { nowMs } = context;
+  const { all, skips } = await loadJobs(context, services);
   const jobs = filterObjects<ListedJob>(keys, flags.filter, all);
   const objects = jobs.map((job) => ({
     ...job,
@@ -93,12 +54,7 @@ async function listJobs(
       jobs.map((job) => toJobValues(job, nowMs)),
     ),
   );
-  for (const { id, name } of jobs) {
-    const cron = cronsById.get(id);
-    // A skip is old news once a later time has had its run.
-    if (cron?.skippedAt === cron?.lastAt || cron?.nextAt === 0)
-      tellSkip(context, flags, cron && describeSkip(name, cron, nowMs));
-  }
+  for (const { id } of jobs) tellSkip(context, flags, skips.get(id));
 }
 
 async function listRuns(

@@ -4,6 +4,7 @@ import { findService } from "../../operations/find-object.ts";
 import { awaitRun } from "../../operations/job/await-run.ts";
 import { isPlainJob } from "../../operations/job/find-runs.ts";
 import { changeService } from "../../operations/service/change-service.ts";
+import { forceUpdate } from "../../operations/service/change-spec.ts";
 
 export const jobRun: AnyCommand = defineCommand<WaitFlags>({
   summary: "Run a job now and wait for its result",
@@ -19,10 +20,7 @@ export const jobRun: AnyCommand = defineCommand<WaitFlags>({
   async run(context, { names: [wanted], flags }) {
     const job = await findService(context, wanted);
     if (isPlainJob(job)) {
-      const response = await changeService(context, job, (spec) => ({
-        ...spec,
-        task: { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 },
-      }));
+      const response = await changeService(context, job, forceUpdate);
       context.write(`${job.spec.annotations.name}\n`);
       return await waitAsFlagged(context, flags, response);
     }

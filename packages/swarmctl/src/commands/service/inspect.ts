@@ -6,6 +6,7 @@ import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
 import { toNodeNames } from "../../operations/load-names.ts";
+import { withNetworkNames } from "../../operations/service/network-names.ts";
 import { formatTasksBelow } from "../../output/format-tasks-below.ts";
 import {
   type InspectFlags,
@@ -54,18 +55,4 @@ async function formatWithTasks(
     { depth: 0, label: "What to do", value: remedy },
   ]);
   return summary + formatDetails(taken) + formatTasksBelow(context, tasks, { all, nodeNames });
-}
-
-/** Replaces network IDs with names, for display only. */
-async function withNetworkNames(context: CommandContext, service: Service): Promise<Service> {
-  const { spec } = service;
-  const idPrefixes = spec.task.networks.map(({ target }) => target);
-  if (idPrefixes.length === 0 || !context.resolvesNames) return service;
-  const found = await context.client.call("ListNetworks", { filters: { idPrefixes } });
-  const names = new Map(found.networks.map(({ id, spec }) => [id, spec.annotations.name]));
-  const networks = spec.task.networks.map((attachment) => ({
-    ...attachment,
-    target: names.get(attachment.target) ?? attachment.target,
-  }));
-  return { ...service, spec: { ...spec, task: { ...spec.task, networks } } };
 }

@@ -5,6 +5,7 @@ import { type WaitFlags, waitAsFlagged } from "../../flags/wait-flags.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import type { FlagValues } from "../../framework/define-command.ts";
+import { toRollback } from "../../operations/service/rollback.ts";
 
 /** Reverts a service to its previous spec. */
 export async function rollBack(
@@ -12,13 +13,7 @@ export async function rollBack(
   service: Service,
   flags: FlagValues<DryRunFlags & WaitFlags>,
 ): Promise<void> {
-  const request = {
-    serviceId: service.id,
-    serviceVersion: service.meta.version,
-    // The manager validates this spec but applies the previous one.
-    spec: service.spec,
-    rollback: "PREVIOUS",
-  } as const;
+  const request = toRollback(service);
   if (isDryRun(flags)) return await showTaskPlan(context, flags, [{ updateService: request }]);
   const response = await context.client.call("UpdateService", request);
   context.write(`${response.service?.id ?? service.id}\n`);

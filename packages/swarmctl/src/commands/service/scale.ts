@@ -1,5 +1,4 @@
-import type { Service, ServiceSpec } from "@swarmkit/proto/types";
-import { isUpdatePaused } from "@swarmkit/spec";
+import type { Service } from "@swarmkit/proto/types";
 import { parseServiceSize, type ServiceSize } from "../../args/service-size.ts";
 import { usageError } from "../../base/errors.ts";
 import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../flags/dry-run.ts";
@@ -7,12 +6,8 @@ import { type WaitFlags, waitAsFlagged, waitFlags } from "../../flags/wait-flags
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
 import { changeService } from "../../operations/service/change-service.ts";
+import { isChange, type Resizing, resize } from "../../operations/service/scale.ts";
 import { toUpdate } from "../../operations/task-plan.ts";
-
-interface Resizing {
-  readonly service: Service;
-  readonly replicas: number;
-}
 
 export const serviceScale: AnyCommand = defineCommand<DryRunFlags & WaitFlags>({
   summary: "Set the number of replicas of services",
@@ -48,11 +43,6 @@ export const serviceScale: AnyCommand = defineCommand<DryRunFlags & WaitFlags>({
   },
 });
 
-/** Sending the same spec again would resume a paused update. */
-function isChange({ service, replicas }: Resizing): boolean {
-  return !isUpdatePaused(service) || service.spec.replicated?.replicas !== replicas;
-}
-
 /** Accepts `web 5` as `web=5`. */
 function joinWords(words: readonly string[]): readonly string[] {
   const isPair = words.length === 2 && /^[^=]+ \d+$/.test(words.join(" "));
@@ -63,19 +53,4 @@ function parseSize(text: string): ServiceSize {
   const size = parseServiceSize(text);
   if (!size.ok) throw usageError(`cannot scale "${text}"`, size.why, size.remedy);
   return size.value;
-}
-
-/** Throws for a global service. For a job, the count is the total number of completions. */
-function resize(spec: ServiceSpec, replicas: number): ServiceSpec {
-  const { replicated, replicatedJob } = spec;
-  if (replicated !== undefined) return { ...spec, replicated: { ...replicated, replicas } };
-  if (replicatedJob !== undefined) {
-    return { ...spec, replicatedJob: { ...replicatedJob, totalCompletions: replicas } };
-  }
-  const what = `cannot scale service ${spec.annotations.name}`;
-  throw usageError(
-    what,
-    "a global service runs one task per node",
-    "scale only replicated services",
-  );
 }

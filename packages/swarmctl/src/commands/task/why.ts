@@ -1,17 +1,15 @@
 import type { Node, Service } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
 import { findHoldReason, isCronJob } from "@swarmkit/spec/releases";
-import { moveMarkerOf, moveRecords, slotKey } from "@swarmkit/spec/stateful";
 import { CliError } from "../../base/errors.ts";
-import { listRecords } from "../../client/records.ts";
-import { chooseTask, explainTask, formatExplanation } from "../../format/explain-task.ts";
+import { chooseTask, formatExplanation } from "../../format/explain-task.ts";
 import { adviseOnPause } from "../../format/explain-update.ts";
-import { placeOf } from "../../format/predecessor.ts";
 import { latestTask } from "../../format/slot-task.ts";
 import { placeName } from "../../format/task-event.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findTask } from "../../operations/find-object.ts";
+import { loadExplanation, loadFacts } from "../../operations/task/explain.ts";
 import { type ReportFlags, reportFlags, writeReport } from "../../output/inspect-output.ts";
 
 export const taskWhy: AnyCommand = defineCommand<ReportFlags>({
@@ -22,23 +20,11 @@ export const taskWhy: AnyCommand = defineCommand<ReportFlags>({
     const named = await findNamedService(context, wanted);
     const asked = named === undefined ? await findTask(context, wanted, latestTask) : undefined;
     const serviceId = named?.id ?? asked?.serviceId ?? "";
-    const [service, { tasks }, { nodes }] = await Promise.all([
-      named ?? findServiceById(context, serviceId),
-      context.client.call("ListTasks", { filters: { serviceIds: [serviceId] } }),
-      context.client.call("ListNodes", {}),
-    ]);
-    const facts = { service, nodes, tasks, nowMs: context.nowMs };
+    const facts = await loadFacts(context, serviceId, named);
+    const { nodes, service } = facts;
     const task = asked ?? chooseTask(facts);
     if (task === undefined) throw noTasks(wanted, service, nodes);
-    const siblings = tasks.filter((other) => placeOf(other) === placeOf(task));
-    const move = siblings.some((other) => moveMarkerOf(other) !== undefined)
-      ? await listRecords(
-          context.client,
-          moveRecords,
-          slotKey(task.serviceAnnotations.name, task.slot),
-        )
-      : [];
-    const explanation = explainTask(task, { ...facts, siblings, move: move[0]?.record });
+    const explanation = await loadExplanation(context, task, facts);
     const name = placeName(
       task,
       task.slot === 0 && service !== undefined && isGlobal(service.spec),
@@ -57,15 +43,6 @@ async function findNamedService(
   if (name === "") return undefined;
   const { services } = await client.call("ListServices", { filters: { names: [name] } });
   return services.length === 1 ? services[0] : undefined;
-}
-
-/** Returns undefined for a removed service, whose tasks can briefly outlive it. */
-async function findServiceById(
-  { client }: CommandContext,
-  serviceId: string,
-): Promise<Service | undefined> {
-  const { services } = await client.call("ListServices", { filters: { idPrefixes: [serviceId] } });
-  return services.find(({ id }) => id === serviceId);
 }
 
 function noTasks(name: string, service: Service | undefined, nodes: readonly Node[]): CliError {

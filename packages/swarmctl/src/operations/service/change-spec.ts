@@ -13,3 +13,8 @@ export function changeContainer(spec: ServiceSpec, changes: Partial<ContainerSpe
   }
   return changeTask(spec, { container: { ...container, ...changes } });
 }
+
+/** Makes the managers replace a service's tasks, or run a job again. */
+export function forceUpdate(spec: ServiceSpec): ServiceSpec {
+  return changeTask(spec, { forceUpdate: spec.task.forceUpdate + 1 });
+}

@@ -1,0 +1,47 @@
+import type { Service, Task } from "@swarmkit/proto/types";
+import { moveMarkerOf, moveRecords, slotKey } from "@swarmkit/spec/stateful";
+import { listRecords } from "../../client/records.ts";
+import { explainTask, type TaskExplanation, type TaskFacts } from "../../format/explain-task.ts";
+import { placeOf } from "../../format/predecessor.ts";
+import type { CommandContext } from "../../framework/context.ts";
+
+type ServiceFacts = Omit<TaskFacts, "siblings">;
+
+/** `named` is the service, if the caller has read it already. */
+export async function loadFacts(
+  context: CommandContext,
+  serviceId: string,
+  named?: Service,
+): Promise<ServiceFacts> {
+  const [service, { tasks }, { nodes }] = await Promise.all([
+    named ?? findServiceById(context, serviceId),
+    context.client.call("ListTasks", { filters: { serviceIds: [serviceId] } }),
+    context.client.call("ListNodes", {}),
+  ]);
+  return { service, nodes, tasks, nowMs: context.nowMs };
+}
+
+export async function loadExplanation(
+  context: CommandContext,
+  task: Task,
+  facts: ServiceFacts,
+): Promise<TaskExplanation> {
+  const siblings = facts.tasks.filter((other) => placeOf(other) === placeOf(task));
+  const move = siblings.some((other) => moveMarkerOf(other) !== undefined)
+    ? await listRecords(
+        context.client,
+        moveRecords,
+        slotKey(task.serviceAnnotations.name, task.slot),
+      )
+    : [];
+  return explainTask(task, { ...facts, siblings, move: move[0]?.record });
+}
+
+/** Returns undefined for a removed service, whose tasks can briefly outlive it. */
+async function findServiceById(
+  { client }: CommandContext,
+  serviceId: string,
+): Promise<Service | undefined> {
+  const { services } = await client.call("ListServices", { filters: { idPrefixes: [serviceId] } });
+  return services.find(({ id }) => id === serviceId);
+}
