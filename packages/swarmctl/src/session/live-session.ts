@@ -1,0 +1,51 @@
+// The view session of a real swarm. All subscribers share one watch and one store.
+import type { CommandContext } from "../framework/context.ts";
+import type { ViewSession } from "../view/session.ts";
+import { ViewStore } from "../view/store.ts";
+import type { ViewUpdate } from "../view/summaries.ts";
+import { applyAction, planAction } from "./actions.ts";
+import { openConsole } from "./console.ts";
+import { startFeed } from "./feed.ts";
+import { streamLogs } from "./logs.ts";
+import { queries } from "./queries.ts";
+import { attempt, withCancel } from "./scope.ts";
+
+const flushIntervalMs = 100;
+
+export interface LiveSession extends ViewSession {
+  /** Stops the watch and all streams. */
+  close(): void;
+}
+
+/** Throws like a command if the swarm cannot be loaded. Later failures appear in the connection state. */
+export async function openSession(command: CommandContext): Promise<LiveSession> {
+  const over = new AbortController();
+  const context = withCancel(command, over.signal);
+  const { now, pause, signal } = context;
+  const current = (): CommandContext => ({ ...context, nowMs: now() });
+  const store = new ViewStore();
+  const listeners = new Set<(update: ViewUpdate) => void>();
+  const publish = async (): Promise<void> => {
+    while (!signal.aborted) {
+      const update = store.flush(now());
+      if (update !== undefined) for (const listener of listeners) listener(update);
+      await pause(flushIntervalMs, signal);
+    }
+  };
+  await startFeed(context, store);
+  void publish();
+  return {
+    subscribe(listener) {
+      listener(store.snapshot());
+      listeners.add(listener);
+      return () => void listeners.delete(listener);
+    },
+    query: (name, request) =>
+      attempt(`the ${name} request`, () => queries[name](current(), request)),
+    plan: (action) => attempt(action.kind, () => planAction(current(), action)),
+    apply: (action, basis) => attempt(action.kind, () => applyAction(current(), action, basis)),
+    followLogs: (request, listener) => streamLogs(context, store, request, listener),
+    openConsole: (request, listener) => openConsole(context, request, listener),
+    close: () => over.abort(),
+  };
+}

@@ -1,0 +1,91 @@
+import type { Node, Service } from "@swarmkit/proto/types";
+import { isUpdatePaused } from "@swarmkit/spec";
+import { type AutoscaleRecord, isAutoscaleProblem } from "@swarmkit/spec/autoscale";
+import { findHoldReason } from "@swarmkit/spec/releases";
+import { dataLeftOn } from "@swarmkit/spec/stateful";
+import { explainTask } from "../format/explain-task.ts";
+import { explainUpdate } from "../format/explain-update.ts";
+import { findPortProblems } from "../format/taken-ports.ts";
+import { toMs } from "../format/time.ts";
+import type { SlotState } from "./slot-state.ts";
+import type { Problem, Reason, ServiceSummary } from "./summaries.ts";
+import type { SwarmObjects } from "./swarm-objects.ts";
+import { nameTask } from "./task-row.ts";
+
+interface Facts {
+  readonly row: ServiceSummary;
+  readonly worst: SlotState | undefined;
+  readonly objects: SwarmObjects;
+  readonly nowMs: number;
+}
+
+export function findServiceProblem(
+  service: Service,
+  { nowMs, objects, row, worst }: Facts,
+): Problem | undefined {
+  const { health, id, name, ownerId, updatedAt } = row;
+  if (ownerId !== "" && !objects.isLatestCronRun(service, ownerId)) return undefined;
+  if (worst !== undefined && (health === "failing" || health === "degraded")) {
+    const { siblings, task } = worst;
+    const nodes = findRelevantNodes(worst, objects);
+    const { reasons, summary, taskId } = explainTask(task, {
+      service,
+      nodes,
+      tasks: siblings,
+      siblings,
+      nowMs,
+    });
+    return {
+      id,
+      kind: "service",
+      name,
+      severity: row.counts.failing > 0 ? "error" : "warning",
+      title: `Task ${nameTask(task, objects.nodes.get(task.nodeId))} ${summary}`,
+      reasons,
+      taskId,
+      changedAt: toMs(task.status.timestamp),
+    };
+  }
+  // A running hook releases its update by itself.
+  const isPaused = isUpdatePaused(service) && findHoldReason(service) !== "hook";
+  const findings: readonly (readonly [string, readonly Reason[]])[] = [
+    [`The update of ${name} is paused`, isPaused ? explainUpdate(service, [], nowMs) : []],
+    [
+      `A port of ${name} is not served on every node`,
+      [...findPortProblems(service, objects.nodesWithPortProblems).values()],
+    ],
+    [
+      `Service ${name} cannot scale with its load`,
+      explainAutoscaling(name, row.autoscale && objects.autoscaling.get(id)),
+    ],
+  ];
+  const [title] = findings.find(([, found]) => found.length > 0) ?? [];
+  if (title === undefined) return undefined;
+  const reasons = findings.flatMap(([, found]) => found);
+  return {
+    id,
+    kind: "service",
+    name,
+    severity: "warning",
+    title,
+    reasons,
+    taskId: "",
+    changedAt: updatedAt,
+  };
+}
+
+/** Only the explanation of a failed placement needs every node. */
+function findRelevantNodes({ task }: SlotState, objects: SwarmObjects): readonly Node[] {
+  if (task.status.state === "PENDING") return objects.sortedNodes;
+  const own = [task.nodeId, dataLeftOn(task) ?? ""].flatMap((id) => objects.nodes.get(id) ?? []);
+  return [...new Set([...objects.nodesWithPortProblems, ...own])];
+}
+
+function explainAutoscaling(name: string, record: AutoscaleRecord | undefined): readonly Reason[] {
+  if (record === undefined || !isAutoscaleProblem(record)) return [];
+  const remedy =
+    record.state === "limited"
+      ? `raise the maximum ('swarmctl service update ${name} --autoscale'), or add nodes if tasks are pending`
+      : `run 'swarmctl service ps ${name} --usage' to see which tasks report no usage`;
+  return [{ why: record.message, remedy }];
+}

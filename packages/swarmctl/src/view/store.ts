@@ -1,0 +1,177 @@
+// Derives the rows from the swarm's objects. A flush visits only what the events since the last one have affected.
+import type { Node, Resource, Service, Task, WatchMessage } from "@swarmkit/proto/types";
+import { compareSlots } from "@swarmkit/spec";
+import { findNodeProblem } from "./node-problem.ts";
+import { toNodeRow } from "./node-row.ts";
+import { drain, RowTable } from "./row-table.ts";
+import { findServiceProblem } from "./service-problem.ts";
+import { toServiceRow } from "./service-row.ts";
+import { SlotIndex } from "./slot-index.ts";
+import { toSlotState } from "./slot-state.ts";
+import {
+  type Connection,
+  type Health,
+  healthOrder,
+  type ServiceSummary,
+  type StackSummary,
+  type TableName,
+  type TablePatches,
+  type ViewRows,
+  type ViewUpdate,
+} from "./summaries.ts";
+import { SwarmObjects } from "./swarm-objects.ts";
+import { nameTask, toTaskRow } from "./task-row.ts";
+import { Totals } from "./totals.ts";
+
+/** Explanations also depend on the time and on other nodes. They catch up at this interval. */
+export const refreshIntervalMs = 5000;
+
+export interface ListedSwarm {
+  readonly nodes: readonly Node[];
+  readonly services: readonly Service[];
+  readonly tasks: readonly Task[];
+  /** The autoscaler's records. */
+  readonly resources?: readonly Resource[];
+}
+
+type Tables = { readonly [Name in TableName]: RowTable<ViewRows[Name]> };
+type StackField = Health | "services" | "running" | "desired";
+
+export class ViewStore {
+  #objects = new SwarmObjects();
+  #slots = new SlotIndex();
+  readonly #stacks = new Totals<StackField>();
+  readonly #dirtyStacks = new Set<string>();
+  readonly #tables: Tables = {
+    problems: new RowTable(),
+    stacks: new RowTable(),
+    services: new RowTable(),
+    nodes: new RowTable(),
+    tasks: new RowTable(),
+  };
+  #connection: Connection = { state: "connecting", message: "" };
+  #flushedConnection = this.#connection;
+  #refreshedMs = -Infinity;
+
+  /** Works before the task's row is flushed, because its first log line can arrive earlier. */
+  nameTask(id: string): string | undefined {
+    const task = this.#objects.tasks.get(id);
+    return task && nameTask(task, this.#objects.nodes.get(task.nodeId));
+  }
+
+  /** Replaces all objects. The next patch still has only the rows that differ. */
+  reset({ nodes, resources = [], services, tasks }: ListedSwarm): void {
+    const objects = new SwarmObjects();
+    for (const node of nodes) objects.putNode(node);
+    for (const service of services) objects.putService(service);
+    for (const task of tasks) objects.putTask(task);
+    for (const resource of resources) objects.putResource(resource);
+    objects.setManagers(nodes);
+    for (const name of ["nodes", "services", "tasks"] as const) {
+      for (const id of this.#tables[name].rows.keys()) objects.dirty[name].add(id);
+    }
+    this.#objects = objects;
+    this.#slots = new SlotIndex();
+    this.#connection = { state: "live", message: "" };
+  }
+
+  apply({ events }: WatchMessage): void {
+    for (const event of events) this.#objects.apply(event);
+  }
+
+  setManagers(listed: readonly Node[]): void {
+    this.#objects.setManagers(listed);
+  }
+
+  setConnection(connection: Connection): void {
+    this.#connection = connection;
+  }
+
+  /** Brings the rows up to date. Returns undefined if nothing has changed. */
+  flush(nowMs: number): ViewUpdate | undefined {
+    const { dirty, services } = this.#objects;
+    // Without a connection, silence does not mean that a task has recovered.
+    if (
+      this.#connection.state === "live" &&
+      Math.abs(nowMs - this.#refreshedMs) >= refreshIntervalMs
+    ) {
+      this.#refreshedMs = nowMs;
+      for (const key of this.#slots.recovering) dirty.slots.add(key);
+      for (const id of services.keys()) dirty.services.add(id);
+    }
+    for (const id of drain(dirty.tasks)) this.#updateTask(id);
+    for (const key of drain(dirty.slots)) this.#updateSlot(key, nowMs);
+    for (const id of drain(dirty.services)) this.#updateService(id, nowMs);
+    for (const id of drain(dirty.nodes)) this.#updateNode(id);
+    for (const name of drain(this.#dirtyStacks))
+      this.#tables.stacks.put(name, this.#toStackRow(name));
+    const patches = this.#collect("takePatch");
+    if (Object.keys(patches).length === 0 && this.#connection === this.#flushedConnection)
+      return undefined;
+    this.#flushedConnection = this.#connection;
+    return { kind: "patch", connection: this.#connection, ...patches };
+  }
+
+  /** All rows as of the last flush. */
+  snapshot(): ViewUpdate {
+    return { kind: "snapshot", connection: this.#flushedConnection, ...this.#collect("snapshot") };
+  }
+
+  #collect(read: "snapshot" | "takePatch"): TablePatches {
+    const patches = Object.entries(this.#tables).map(([name, table]) => [name, table[read]()]);
+    return Object.fromEntries(patches.filter(([, patch]) => patch !== undefined));
+  }
+
+  #updateTask(id: string): void {
+    const { nodes, services, tasks } = this.#objects;
+    const task = tasks.get(id);
+    this.#tables.tasks.put(
+      id,
+      task && toTaskRow(task, services.get(task.serviceId), nodes.get(task.nodeId)),
+    );
+  }
+
+  #updateSlot(key: string, nowMs: number): void {
+    const { dirty, nodes, services, tasksBySlot } = this.#objects;
+    const tasks = [...tasksBySlot.get(key).values()].sort(compareSlots);
+    const service = services.get(tasks[0]?.serviceId ?? "");
+    const serviceId = this.#slots.put(
+      key,
+      service && toSlotState(tasks, { service, nodes, nowMs }),
+    );
+    if (serviceId !== undefined) dirty.services.add(serviceId);
+  }
+
+  #updateService(id: string, nowMs: number): void {
+    const { problems, services } = this.#tables;
+    const objects = this.#objects;
+    const service = objects.services.get(id);
+    const row = service && toServiceRow(service, this.#slots.countsOf(id));
+    this.#addToStack(services.rows.get(id), -1);
+    this.#addToStack(row, 1);
+    services.put(id, row);
+    const worst = this.#slots.worstOf(id);
+    problems.put(id, service && row && findServiceProblem(service, { row, worst, objects, nowMs }));
+  }
+
+  #updateNode(id: string): void {
+    const node = this.#objects.findNodeWithStatus(id);
+    this.#tables.nodes.put(id, node && toNodeRow(node, this.#objects.loads.get(id)));
+    this.#tables.problems.put(id, node && findNodeProblem(node));
+  }
+
+  #addToStack(row: ServiceSummary | undefined, sign: 1 | -1): void {
+    if (row === undefined || row.stack === "" || row.ownerId !== "") return;
+    const { running } = row.counts;
+    const desired = row.health === "completed" ? 0 : row.counts.desired;
+    this.#stacks.add(row.stack, { [row.health]: 1, services: 1, running, desired }, sign);
+    this.#dirtyStacks.add(row.stack);
+  }
+
+  #toStackRow(name: string): StackSummary | undefined {
+    const sums = this.#stacks.get(name);
+    const { desired = 0, running = 0, services = 0 } = sums;
+    const health = healthOrder.find((word) => (sums[word] ?? 0) > 0);
+    return health && { id: name, name, health, services, running, desired };
+  }
+}

@@ -1,0 +1,47 @@
+import type { Node, Service, Task } from "@swarmkit/proto/types";
+import { isTaskDirty, isTerminal, isWanted, shortenImageName } from "@swarmkit/spec";
+import { nodeName } from "../format/names.ts";
+import { toMs } from "../format/time.ts";
+import type { TaskPhase, TaskSummary } from "./summaries.ts";
+
+export function toTaskRow(
+  task: Task,
+  service: Service | undefined,
+  node: Node | undefined,
+): TaskSummary {
+  const { desiredState, id, nodeId, serviceId, slot, spec, status } = task;
+  return {
+    id,
+    name: nameTask(task, node),
+    serviceId,
+    nodeId,
+    slot,
+    image: shortenImageName(spec.container?.image ?? ""),
+    state: status.state,
+    desiredState,
+    phase: phaseOf(task),
+    isActive: isActive(task),
+    isOutdated: service !== undefined && isTaskDirty(service, task, node),
+    error: status.err,
+    changedAt: Math.floor(toMs(status.timestamp)),
+  };
+}
+
+/** A task without a slot is named after its node. */
+export function nameTask({ serviceAnnotations, slot }: Task, node: Node | undefined): string {
+  return `${serviceAnnotations.name}.${slot === 0 && node !== undefined ? nodeName(node) : slot}`;
+}
+
+export function isActive(task: Task): boolean {
+  return isWanted(task) && !isTerminal(task.status.state);
+}
+
+export function phaseOf(task: Task): TaskPhase {
+  const { state } = task.status;
+  if (state === "FAILED" || state === "REJECTED") return "failed";
+  if (state === "COMPLETE") return "completed";
+  if (isTerminal(state)) return "stopped";
+  if (!isWanted(task)) return "stopping";
+  if (state === "RUNNING") return "running";
+  return state === "NEW" || state === "PENDING" ? "pending" : "starting";
+}
