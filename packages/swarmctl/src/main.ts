@@ -33,6 +33,12 @@ const world: World = {
   columns: process.stdout.columns ?? 80,
   terminal: findTerminal(),
   showTop: findScreen(),
+  serveWeb: async (options) => {
+    const { runWeb } = await import("./web/server/run-web.ts").catch(
+      missingPart("web UI", "swarmctl-web.mjs"),
+    );
+    await runWeb(options, interruption.signal);
+  },
   now: () => Date.now(),
   random: () => Math.random(),
   pause: async (delayMs, signal) => {
@@ -101,9 +107,13 @@ function findTerminal(): Terminal | undefined {
 function findScreen(): ShowTop | undefined {
   const isTerminal = isInputTerminal && process.stdout.isTTY;
   if (!isTerminal || process.env["TERM"] === "dumb") return undefined;
-  return async (snapshots) => {
-    const { runTop } = await loadView();
-    await runTop(snapshots, { hasColor: !process.env["NO_COLOR"] });
+  return async (options) => {
+    const { runTop } = await import("./ui/run-top.tsx").catch(
+      missingPart("terminal UI", "swarmctl-ui.mjs"),
+    );
+    const { stdin, stdout, env } = process;
+    const props = { ...options, stdin, stdout, now: world.now, hasColor: !env["NO_COLOR"] };
+    return await runTop(props, interruption.signal);
   };
 }
 
@@ -143,19 +153,17 @@ function takeEarlyTunnel(place: ManagerPlace): Tunnel | undefined {
   return undefined;
 }
 
-/** Loads the `top` UI, which is a separate bundle because no other command needs it. */
-async function loadView(): Promise<typeof import("./ui/run-top.tsx")> {
-  try {
-    return await import("./ui/run-top.tsx");
-  } catch (error) {
+/** Each UI is a separate bundle, because no other command needs it. */
+function missingPart(name: string, file: string): (error: unknown) => never {
+  return (error) => {
     const why = error instanceof Error ? error.message : String(error);
-    const remedy = "install swarmctl-ui.mjs in the same directory as swarmctl";
+    const remedy = `install ${file} in the same directory as swarmctl`;
     throw new CliError(
       "failed",
-      { what: "cannot load the terminal UI", why, remedy },
+      { what: `cannot load the ${name}`, why, remedy },
       { cause: error },
     );
-  }
+  };
 }
 
 function toByteOutput(stream: NodeJS.WriteStream): ByteOutput {

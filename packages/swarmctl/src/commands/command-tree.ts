@@ -249,6 +249,7 @@ export const topLevelVerbs: readonly Verb[] = [
   verb("top", async () => (await import("./top.ts")).topCommand),
   verb("up", async () => (await import("./up.ts")).upCommand),
   verb("version", async () => (await import("./version.ts")).versionCommand),
+  verb("web", async () => (await import("./web.ts")).webCommand),
 ];
 
 /** Whether `word` is the name or an alias of the noun or verb. */

@@ -1,11 +1,11 @@
-import { usageError } from "../base/errors.ts";
+import { CliError, usageError } from "../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../framework/define-command.ts";
-import { watchSwarm } from "./watch-swarm.ts";
+import { readOnlyFlag, withSession } from "./with-session.ts";
 
-export const topCommand: AnyCommand = defineCommand<object>({
-  summary: "Show a live, full-screen view of nodes, services and tasks",
-  flags: {},
-  async run(context) {
+export const topCommand: AnyCommand = defineCommand<{ readonly readOnly: boolean }>({
+  summary: "Monitor and manage the swarm in a full-screen terminal UI",
+  flags: { readOnly: readOnlyFlag },
+  async run(context, { flags }) {
     if (context.showTop === undefined) {
       const remedy = "use 'swarmctl service ls' for a list, or 'swarmctl events' for changes";
       throw usageError(
@@ -14,11 +14,13 @@ export const topCommand: AnyCommand = defineCommand<object>({
         remedy,
       );
     }
-    const over = new AbortController();
-    try {
-      await context.showTop(watchSwarm(context, over.signal));
-    } finally {
-      over.abort();
+    const why = await withSession(context, flags.readOnly === true, context.showTop);
+    if (why !== undefined) {
+      throw new CliError("failed", {
+        what: "cannot watch the swarm",
+        why,
+        remedy: "run 'swarmctl top' again",
+      });
     }
   },
 });

@@ -48,6 +48,7 @@ const firstWords: readonly string[] = [
   "top",
   "up",
   "version",
+  "web",
 ];
 
 describe("completion of words", () => {

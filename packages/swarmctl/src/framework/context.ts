@@ -8,7 +8,7 @@ import type { LocalEngine } from "../system/local-engine.ts";
 import type { LocalFiles } from "../system/local-files.ts";
 import type { CreateFile } from "../system/new-file.ts";
 import type { HostAccess } from "./host-access.ts";
-import type { Keyboard, ShowTop, Terminal, ThisHost } from "./world.ts";
+import type { Keyboard, ServeWeb, ShowTop, Terminal, ThisHost } from "./world.ts";
 
 /** Everything that a command can use to interact with its environment. */
 export interface CommandContext {
@@ -55,6 +55,7 @@ export interface CommandContext {
   readonly terminal: Terminal | undefined;
   /** Undefined if stdin or stdout is not a terminal. */
   readonly showTop: ShowTop | undefined;
+  readonly serveWeb: ServeWeb;
   /** The command's start time, in Unix milliseconds. */
   readonly nowMs: number;
   /** Returns the current time, in Unix milliseconds. */

@@ -7,7 +7,7 @@ import type { FoundFile } from "../system/find-file.ts";
 import type { LocalEngine } from "../system/local-engine.ts";
 import type { LocalFiles } from "../system/local-files.ts";
 import type { CreateFile } from "../system/new-file.ts";
-import type { SwarmSnapshot } from "../top/swarm.ts";
+import type { ViewSession } from "../view/session.ts";
 import type { HostAccess } from "./host-access.ts";
 
 export interface Terminal {
@@ -31,8 +31,20 @@ export interface Keyboard {
   close(): void;
 }
 
-/** Shows the full-screen view until the user quits. Rethrows errors from the snapshot stream. */
-export type ShowTop = (snapshots: AsyncGenerator<SwarmSnapshot, void, undefined>) => Promise<void>;
+export interface UiOptions {
+  readonly session: ViewSession;
+  /** The manager's SSH destination or local socket. */
+  readonly target: string;
+  readonly isReadOnly: boolean;
+}
+
+/** Shows the terminal UI until the user quits. If the session fails for good, it resolves with the cause. */
+export type ShowTop = (options: UiOptions) => Promise<string | undefined>;
+
+/** Serves the web UI until the user interrupts. Rejects with the system's error if it cannot listen. */
+export type ServeWeb = (
+  options: UiOptions & { readonly port: number; readonly onListening: (url: string) => void },
+) => Promise<void>;
 
 /** Whether a manager's address responds, and the time on its clock. */
 export type ManagerProbe =
@@ -57,6 +69,7 @@ export interface World {
   readonly terminal: Terminal | undefined;
   /** Undefined if stdin or stdout is not a terminal. */
   readonly showTop: ShowTop | undefined;
+  readonly serveWeb: ServeWeb;
   now(): number;
   /** Returns a random number in [0, 1), for generated names. */
   random(): number;

@@ -1,6 +1,7 @@
 // Standard input and terminal handling for remote commands.
-import { spawnSync } from "node:child_process";
+
 import type { Keyboard, Terminal } from "../framework/world.ts";
+import { enterRawMode } from "../system/raw-mode.ts";
 
 /** Signals that terminate the process by default, which would leave the terminal in raw mode. */
 const endingSignals = ["SIGHUP", "SIGTERM", "SIGQUIT"] as const;
@@ -29,9 +30,7 @@ export function openKeyboard(): Keyboard {
       if (!stdin.isTTY) return;
       process.once("exit", restore);
       for (const signal of endingSignals) process.on(signal, endBy);
-      stdin.setRawMode(true);
-      // Node's raw mode still translates LF to CRLF on output, which full-screen programs do not expect.
-      spawnSync("stty", ["-opost"], { stdio: ["inherit", "ignore", "ignore"] });
+      enterRawMode(stdin);
     },
     close: () => {
       restore();

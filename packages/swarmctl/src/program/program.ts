@@ -89,6 +89,7 @@ async function runCommand(
         tell: (text) => world.writeError(text),
         terminal: world.terminal,
         showTop: world.showTop,
+        serveWeb: world.serveWeb,
         nowMs: world.now(),
         now: () => world.now(),
         random: () => world.random(),

@@ -2,7 +2,7 @@
 
 import { ContextStore } from "../contexts/context-store.ts";
 import type { HostAccess } from "../framework/host-access.ts";
-import type { ShowTop, Terminal, World } from "../framework/world.ts";
+import type { ServeWeb, ShowTop, Terminal, World } from "../framework/world.ts";
 import { runProgram } from "../program/program.ts";
 import type { ManagerPlace } from "../ssh/manager-place.ts";
 import { testNowMs } from "./builders.ts";
@@ -49,6 +49,10 @@ export interface RunOptions {
   readonly world?: Partial<World>;
 }
 
+/** Stops as soon as it has started. */
+const serveWeb: ServeWeb = async ({ onListening }) =>
+  onListening("http://127.0.0.1:40000/#key=KEY");
+
 /** Runs a command line. Arguments are split on whitespace, except inside single quotes. */
 export async function runSwarmctl(line: string, options: RunOptions = {}): Promise<Run> {
   let [stdout, stderr] = ["", ""];
@@ -62,6 +66,7 @@ export async function runSwarmctl(line: string, options: RunOptions = {}): Promi
     columns: options.columns ?? 100,
     terminal: options.terminal,
     showTop: options.showTop,
+    serveWeb,
     now: () => nowMs,
     random: () => 0.5,
     // The fake clock advances when the program is idle.
@@ -130,14 +135,8 @@ export async function runSwarmctl(line: string, options: RunOptions = {}): Promi
     },
     ...options.world,
   });
-  return {
-    stdout,
-    stderr,
-    exitCode,
-    calls: client?.calls ?? [],
-    socketPath: place?.socketPath,
-    place,
-  };
+  const calls = client?.calls ?? [];
+  return { stdout, stderr, exitCode, calls, socketPath: place?.socketPath, place };
 }
 
 /** Runs command lines and returns a transcript of their output and their mutating requests. */

@@ -1,145 +1,84 @@
-// Lays out the screen. Each pane shows as many rows as fit, centered on the selected one.
-import type { Node, Service, Task } from "@swarmkit/proto/types";
-import { compareTaskStates, isWanted } from "@swarmkit/spec";
-import { managerStatus } from "../format/node-table.ts";
-import { toPrintable } from "../format/printable.ts";
-import { formatReplicas } from "../format/service-table.ts";
-import type { Overview } from "./swarm.ts";
-import {
-  findSelected,
-  listPane,
-  listTasks,
-  type PaneName,
-  paneNames,
-  type Viewpoint,
-} from "./viewpoint.ts";
+// Composes the whole screen. No line is wider than the terminal, and none has a control character.
+import type { ConsoleSize } from "../view/session.ts";
+import { bindingsOf } from "./bindings.ts";
+import type { Body } from "./body.ts";
+import type { TopData } from "./data.ts";
+import { breadcrumbLine, statusLine, tabsLine } from "./header.ts";
+import { logBody } from "./log-body.ts";
+import { promptLine } from "./prompt.ts";
+import type { Page, TopState } from "./state.ts";
+import { tableBody } from "./table-body.ts";
+import { clipLine, type Line, lineWidth, type Span, span, toHeight, wrap } from "./text.ts";
+import { textBody } from "./text-body.ts";
 
-export interface Row {
-  readonly id: string;
-  readonly isSelected: boolean;
-  /** Whether the object has a problem. */
-  readonly isBad: boolean;
-  readonly cells: readonly string[];
+/** A lower terminal has no list of views, and one line of hints. */
+const roomyRowsMin = 12;
+
+export interface Screen {
+  readonly lines: readonly Line[];
+  readonly body: Body;
 }
 
-export interface Column {
-  readonly title: string;
-  /** The cells hold text of unbounded length, such as names or errors. */
-  readonly isLong?: boolean;
-}
-
-export interface Pane {
-  readonly name: PaneName;
-  readonly isFocused: boolean;
-  readonly columns: readonly Column[];
-  readonly rows: readonly Row[];
-}
-
-/** The columns after the name column. */
-const columns: Readonly<Record<PaneName, readonly Column[]>> = {
-  nodes: [
-    { title: "STATE" },
-    { title: "AVAILABILITY" },
-    { title: "MANAGER" },
-    { title: "RUNNING" },
-  ],
-  services: [{ title: "RUNNING" }, { title: "UPDATE" }],
-  tasks: [{ title: "STATE" }, { title: "NODE", isLong: true }, { title: "REASON", isLong: true }],
-};
-
-/** The status line and the help line. */
-const frameLines = 2;
-/** A pane's header and the blank line below the pane. */
-const paneLines = 2;
-/** If fewer rows are available for all panes together, only the focused pane is shown. */
-const sharedRowsMin = 6;
-
-/** Returns the panes that fit on a terminal of the given height. */
-export function composePanes(
-  overview: Overview,
-  viewpoint: Viewpoint,
-  lines: number,
-): readonly Pane[] {
-  const room = lines - frameLines - paneNames.length * paneLines;
-  if (room < sharedRowsMin) {
-    return [composePane(overview, viewpoint, viewpoint.pane, lines - frameLines - paneLines)];
-  }
-  // Tasks are the longest list, so they get the remaining space.
-  const third = Math.floor(room / 3);
-  const nodes = Math.min(overview.nodes.length, third);
-  const services = Math.min(overview.services.length, third);
-  const rooms = { nodes, services, tasks: room - nodes - services };
-  return paneNames.map((name) => composePane(overview, viewpoint, name, rooms[name]));
-}
-
-function composePane(overview: Overview, viewpoint: Viewpoint, name: PaneName, room: number): Pane {
-  const count = listPane(overview, viewpoint, name).length;
-  const selected = findSelected(overview, viewpoint, name);
-  const size = Math.max(0, room);
-  const start = Math.max(0, Math.min(selected - Math.floor(size / 2), count - size));
-  const cut = <T>(all: readonly T[]): readonly T[] => all.slice(start, start + size);
-  const toRow = (id: string, index: number, isBad: boolean, cells: readonly string[]): Row => {
-    return { id, isSelected: start + index === selected, isBad, cells: cells.map(toPrintable) };
-  };
-  const first: Column = { title: `${name.toUpperCase()} (${count})`, isLong: true };
-  const toPane = (rows: readonly Row[]): Pane => {
-    return { name, isFocused: name === viewpoint.pane, columns: [first, ...columns[name]], rows };
-  };
-  switch (name) {
-    case "nodes":
-      return toPane(
-        cut(overview.nodes).map((node, index) =>
-          toRow(node.id, index, node.status.state !== "READY", nodeCells(overview, node)),
-        ),
-      );
-    case "services":
-      return toPane(
-        cut(overview.services).map((service, index) =>
-          toRow(service.id, index, isStuck(service), serviceCells(overview, service)),
-        ),
-      );
-    case "tasks":
-      return toPane(
-        cut(listTasks(overview, viewpoint)).map((task, index) =>
-          toRow(task.id, index, shownStatus(task).err !== "", taskCells(overview, task)),
-        ),
-      );
-  }
-}
-
-function nodeCells({ nodeNames, runningOn }: Overview, node: Node): readonly string[] {
-  return [
-    nodeNames.get(node.id) ?? node.id,
-    node.status.state,
-    node.spec.availability,
-    managerStatus(node),
-    String(runningOn.get(node.id) ?? 0),
+export function composeScreen(
+  state: TopState,
+  data: TopData,
+  { columns, rows }: ConsoleSize,
+): Screen {
+  const isRoomy = rows >= roomyRowsMin;
+  const header = [statusLine(data, columns), ...(isRoomy ? [tabsLine(state, columns)] : [])];
+  const notice = state.notice
+    ? wrap(state.notice, columns, span(" ")).slice(0, Math.ceil(rows / 4))
+    : [];
+  const message = state.prompt ? [...notice, promptLine(state.prompt)] : notice;
+  const footerRows = Math.max(isRoomy ? 2 : 1, message.length);
+  const bodyRows = Math.max(0, rows - header.length - 1 - footerRows);
+  const body = bodyOf(state.page, data, { columns, rows: bodyRows });
+  const lines = [
+    ...header,
+    breadcrumbLine(state, body.status, columns),
+    ...toHeight(body.lines, bodyRows),
+    ...message,
+    ...hintLines(hintsOf(state, body, data), columns, footerRows - message.length),
   ];
+  return { body, lines: toHeight(lines, rows).map((line) => clipLine(line, columns)) };
 }
 
-function serviceCells({ taskCounts }: Overview, service: Service): readonly string[] {
-  const counts = taskCounts.get(service.id);
-  return [
-    service.spec.annotations.name,
-    formatReplicas(service, counts),
-    service.updateStatus?.state ?? "",
-  ];
+function bodyOf(page: Page, data: TopData, size: ConsoleSize): Body {
+  if (page.kind === "table") return tableBody(page, data, size);
+  return page.kind === "logs" ? logBody(page, data, size) : textBody(page, data, size);
 }
 
-function isStuck({ updateStatus }: Service): boolean {
-  const { state } = updateStatus ?? {};
-  return state === "PAUSED" || state === "ROLLBACK_PAUSED";
+/** Keys by label, the most useful first. */
+function hintsOf(
+  { page, parents, prompt }: TopState,
+  body: Body,
+  data: TopData,
+): Readonly<Record<string, string>> {
+  if (prompt !== undefined) return { accept: "enter", cancel: "esc" };
+  const allowed = bindingsOf(body, data).filter(({ isChange }) => !(isChange && data.isReadOnly));
+  const own = Object.fromEntries(allowed.map(({ label, key }) => [label, key]));
+  if (page.kind === "plan") return own;
+  return {
+    help: "?",
+    ...own,
+    filter: "/",
+    ...(page.kind === "table" && { sort: "<>" }),
+    ...(parents.length > 0 && { back: "esc" }),
+    quit: "q",
+  };
 }
 
-function taskCells({ nodeNames }: Overview, task: Task): readonly string[] {
-  const { state, err } = shownStatus(task);
-  const name =
-    task.slot === 0 ? task.serviceAnnotations.name : `${task.serviceAnnotations.name}.${task.slot}`;
-  return [name, state, nodeNames.get(task.nodeId) ?? task.nodeId, err];
-}
-
-/** A task that is stopped before it starts keeps its last state and error until it is removed. */
-function shownStatus(task: Task): { readonly state: string; readonly err: string } {
-  const isCancelled = !isWanted(task) && compareTaskStates(task.status.state, "RUNNING") < 0;
-  return isCancelled ? { state: "CANCELLED", err: "" } : task.status;
+function hintLines(
+  hints: Readonly<Record<string, string>>,
+  width: number,
+  rows: number,
+): readonly Line[] {
+  const lines: Span[][] = [];
+  for (const [label, key] of Object.entries(hints)) {
+    const hint = [span(` ${key}`, "accent"), span(` ${label} `)];
+    const last = lines.at(-1);
+    if (last !== undefined && lineWidth([...last, ...hint]) <= width) last.push(...hint);
+    else if (lines.length < rows) lines.push(hint);
+  }
+  return [...toHeight([], rows - lines.length), ...lines];
 }

@@ -1,29 +1,15 @@
 // The entry point of dist/swarmctl-ui.mjs.
 import { render } from "ink";
-import type { ReactNode } from "react";
-import type { SwarmSnapshot } from "../top/swarm.ts";
-import { Top } from "./top.tsx";
+import { Top, type TopProps } from "./top.tsx";
 
-export interface TopOptions {
-  readonly hasColor: boolean;
-  /** The terminal streams. Default to those of the process. */
-  readonly stdin?: NodeJS.ReadStream;
-  readonly stdout?: NodeJS.WriteStream;
-}
-
-/** Renders each snapshot until the user quits, then restores the terminal. */
-export async function runTop(
-  snapshots: AsyncGenerator<SwarmSnapshot, void, undefined>,
-  { hasColor, ...streams }: TopOptions,
-): Promise<void> {
-  const toView = (snapshot: SwarmSnapshot): ReactNode => (
-    <Top snapshot={snapshot} hasColor={hasColor} />
-  );
-  // An error before the first snapshot is reported like that of any other command.
-  const first = await snapshots.next();
-  if (first.done === true) return;
-  const app = render(toView(first.value), {
-    ...streams,
+/**
+ * Shows the UI until the user quits or the signal aborts, then restores the terminal. If the session fails for good,
+ * it resolves with the cause.
+ */
+export async function runTop(props: TopProps, signal: AbortSignal): Promise<string | undefined> {
+  const app = render(<Top {...props} />, {
+    stdin: props.stdin,
+    stdout: props.stdout,
     // Ink would otherwise assume that there is no terminal when $CI is set.
     interactive: true,
     alternateScreen: true,
@@ -32,13 +18,9 @@ export async function runTop(
     patchConsole: false,
   });
   const exit = app.waitUntilExit();
-  const follow = async (): Promise<void> => {
-    for await (const snapshot of snapshots) app.rerender(toView(snapshot));
-  };
-  try {
-    await Promise.race([exit, follow()]);
-  } finally {
-    app.unmount();
-    await exit;
-  }
+  const stop = (): void => app.unmount();
+  signal.addEventListener("abort", stop);
+  if (signal.aborted) stop();
+  const failure = await exit.finally(() => signal.removeEventListener("abort", stop));
+  return typeof failure === "string" ? failure : undefined;
 }

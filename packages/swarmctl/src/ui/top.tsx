@@ -1,45 +1,79 @@
-import { type Key, useApp, useInput, useWindowSize } from "ink";
-import { type ReactNode, useMemo, useState } from "react";
-import { type SwarmSnapshot, toOverview } from "../top/swarm.ts";
-import { firstViewpoint, type Press, pressKey } from "../top/viewpoint.ts";
-import { TopScreen } from "./top-screen.tsx";
+import { Box, Text, type TextProps, useApp, useInput } from "ink";
+import { memo, type ReactNode, useEffect, useState } from "react";
+import type { Line, Tone } from "../top/text.ts";
+import { Controller } from "./controller.ts";
+import type { FeedOptions } from "./feed.ts";
+import { toKeyNames } from "./key-names.ts";
+import { runShell, type Streams, sizeOf } from "./shell.ts";
 
-export interface TopProps {
-  readonly snapshot: SwarmSnapshot;
+export interface TopProps extends FeedOptions, Streams {
   readonly hasColor: boolean;
 }
 
-/** The root component, which handles key presses. */
-export function Top({ snapshot: { swarm, trouble }, hasColor }: TopProps): ReactNode {
-  const size = useWindowSize();
-  const { exit } = useApp();
-  const [viewpoint, setViewpoint] = useState(firstViewpoint);
-  const overview = useMemo(() => toOverview(swarm), [swarm]);
+type Palette = Readonly<Partial<Record<Tone, TextProps>>>;
+
+const monochrome: Palette = {
+  dim: { dimColor: true },
+  strong: { bold: true },
+  bad: { bold: true },
+  selected: { inverse: true },
+};
+
+/** The terminal's own colors, which suit its light or dark theme. */
+const colored: Palette = {
+  ...monochrome,
+  accent: { color: "cyan" },
+  good: { color: "green" },
+  warning: { color: "yellow" },
+  bad: { color: "red" },
+};
+
+/** The root component. It draws the controller's lines, and passes keys and resizes to it. */
+export function Top(props: TopProps): ReactNode {
+  const { session, stdout, hasColor } = props;
+  const { exit, suspendTerminal } = useApp();
+  const [lines, show] = useState<readonly Line[]>([]);
+  const [controller] = useState(
+    () =>
+      new Controller(props, {
+        size: () => sizeOf(stdout),
+        show,
+        exit,
+        runShell: async (task) => {
+          const suspension = await suspendTerminal();
+          return await runShell(session, task, props).finally(() => suspension.resume());
+        },
+      }),
+  );
   useInput((input, key) => {
-    if (input.includes("q")) return exit();
-    setViewpoint((before) =>
-      toPresses(input, key).reduce((at, press) => pressKey(overview, at, press), before),
-    );
+    for (const name of toKeyNames(input, key)) controller.press(name);
   });
+  useEffect(() => controller.start(), [controller]);
+  useEffect(() => {
+    const draw = (): void => controller.draw();
+    stdout.on("resize", draw);
+    return () => void stdout.off("resize", draw);
+  }, [controller, stdout]);
   return (
-    <TopScreen
-      overview={overview}
-      viewpoint={viewpoint}
-      trouble={trouble}
-      hasColor={hasColor}
-      {...size}
-    />
+    <Box flexDirection="column">
+      {Array.from(lines.entries(), ([row, line]) => (
+        <Row key={row} line={line} palette={hasColor ? colored : monochrome} />
+      ))}
+    </Box>
   );
 }
 
-const letters: Readonly<Record<string, Press>> = { j: "down", k: "up" };
-
-/** Letters that are typed quickly arrive in one input string. */
-function toPresses(input: string, key: Key): readonly Press[] {
-  if (key.upArrow) return ["up"];
-  if (key.downArrow) return ["down"];
-  if (key.pageUp) return ["page-up"];
-  if (key.pageDown) return ["page-down"];
-  if (key.tab) return [key.shift ? "previous-pane" : "next-pane"];
-  return [...input].flatMap((letter) => letters[letter] ?? []);
-}
+/** One `Text` for a line is five times as fast as a `Box` for each cell. */
+const Row = memo(
+  ({ line, palette }: { readonly line: Line; readonly palette: Palette }) => (
+    <Text wrap="truncate">
+      {line.length === 0 && " "}
+      {Array.from(line.entries(), ([position, { text, tone }]) => (
+        <Text key={position} {...palette[tone]}>
+          {text}
+        </Text>
+      ))}
+    </Text>
+  ),
+  (before, after) => JSON.stringify(before.line) === JSON.stringify(after.line),
+);

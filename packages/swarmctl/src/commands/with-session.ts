@@ -1,0 +1,23 @@
+// What `top` and `web` share.
+import type { CommandContext } from "../framework/context.ts";
+import type { SwitchFlag } from "../framework/define-command.ts";
+import type { UiOptions } from "../framework/world.ts";
+import { describeTarget } from "../ssh/target.ts";
+
+export const readOnlyFlag: SwitchFlag = { kind: "switch", summary: "disable actions and shells" };
+
+export async function withSession<Result>(
+  context: CommandContext,
+  isReadOnly: boolean,
+  show: (options: UiOptions) => Promise<Result>,
+): Promise<Result> {
+  const { ssh, socketPath } = context.findPlace();
+  // Help and completion load every top-level command, and do not need the session.
+  const { openSession } = await import("../session/live-session.ts");
+  const session = await openSession(context);
+  try {
+    return await show({ session, isReadOnly, target: ssh ? describeTarget(ssh) : socketPath });
+  } finally {
+    session.close();
+  }
+}

@@ -1,0 +1,84 @@
+import { compareTaskStates } from "@swarmkit/spec";
+import type { TaskPhase, TaskSummary } from "../../view/summaries.ts";
+import type { TopData } from "../data.ts";
+import type { TablePage } from "../state.ts";
+import type { Tone } from "../text.ts";
+import { ageColumn, nameColumn, nodeNameOf, usageColumns } from "./columns.ts";
+import { compareNames, type Table } from "./table.ts";
+
+/** In sort order. */
+const phaseTones: Readonly<Record<TaskPhase, Tone>> = {
+  failed: "bad",
+  pending: "warning",
+  starting: "accent",
+  stopping: "warning",
+  running: "good",
+  completed: "dim",
+  stopped: "dim",
+};
+const phases = Object.keys(phaseTones);
+
+export const taskTable: Table<TaskSummary> = {
+  empty: "No tasks.",
+  list: listTasks,
+  target: ({ id, name }) => ({ kind: "task", id, name }),
+  detail: (task) => [
+    `ID: ${task.id}   Image: ${task.image}${task.isOutdated ? " (outdated)" : ""}`,
+    errorOf(task) && `Error: ${task.error}`,
+  ],
+  columns: [
+    {
+      ...nameColumn,
+      tone: ({ isActive }) => (isActive ? "plain" : "dim"),
+      rank: (_task, _data, index) => index,
+    },
+    {
+      title: "STATUS",
+      key: "S",
+      text: (task) => (isCanceled(task) ? "canceled" : task.state.toLowerCase()),
+      tone: ({ phase }) => phaseTones[phase],
+      rank: ({ phase }) => phases.indexOf(phase),
+    },
+    { title: "NODE", text: ({ nodeId }, data) => nodeNameOf(nodeId, data) },
+    ...usageColumns,
+    { ...ageColumn("CHANGED", ({ changedAt }) => changedAt), hideOrder: 2 },
+    {
+      title: "IMAGE",
+      text: ({ image }) => image.replace(/@.*/, ""),
+      tone: ({ isOutdated }) => (isOutdated ? "dim" : "plain"),
+      hideOrder: 5,
+    },
+    { title: "ERROR", text: errorOf, tone: () => "bad", hideOrder: 2 },
+  ],
+};
+
+/** Sorts by name without collating every task: by service, then by slot, with the current task first. */
+function listTasks(
+  { mirror }: TopData,
+  { scope, showsInactive }: TablePage,
+): readonly TaskSummary[] {
+  let tasks = mirror.tasks.rows;
+  if (scope?.kind === "service") tasks = mirror.tasksOfService(scope.id);
+  if (scope?.kind === "node") tasks = mirror.tasksOnNode(scope.id);
+  const listed = [...tasks.values()].filter(({ isActive }) => isActive || showsInactive);
+  return [...Map.groupBy(listed, ({ serviceId }) => serviceId).values()]
+    .sort((left, right) => compareNames(left[0]?.name ?? "", right[0]?.name ?? ""))
+    .flatMap((group) => group.sort(compareSiblings));
+}
+
+function compareSiblings(left: TaskSummary, right: TaskSummary): number {
+  return (
+    left.slot - right.slot ||
+    Number(right.isActive) - Number(left.isActive) ||
+    right.changedAt - left.changedAt
+  );
+}
+
+/** A task that is stopped before it starts keeps its last state and error until it is removed. */
+function isCanceled({ isActive, state }: TaskSummary): boolean {
+  return !isActive && compareTaskStates(state, "RUNNING") < 0;
+}
+
+function errorOf(task: TaskSummary): string {
+  return isCanceled(task) ? "" : task.error;
+}
