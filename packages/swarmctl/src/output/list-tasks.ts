@@ -11,7 +11,13 @@ import type { CommandContext } from "../framework/context.ts";
 import type { FlagRecords, FlagValues } from "../framework/define-command.ts";
 import { findNode, findService } from "../operations/find-object.ts";
 import { loadNodeNames, loadServiceNames } from "../operations/load-names.ts";
-import { type ListFlags, listFlags, writeList } from "./output-flags.ts";
+import {
+  type ListFlags,
+  type Listing,
+  listFlags,
+  type UsageFlags,
+  writeList,
+} from "./output-flags.ts";
 import { tellCrashLoops } from "./tell-crash-loops.ts";
 
 /** Flags of `service ps` and `node ps`. */
@@ -35,7 +41,7 @@ export interface TaskSelection {
 
 export async function listTasks(
   context: CommandContext,
-  flags: FlagValues<ListFlags>,
+  flags: FlagValues<ListFlags & UsageFlags>,
   selection: TaskSelection,
 ): Promise<void> {
   const wanted = await resolveNames(context, flags.filter);
@@ -53,7 +59,7 @@ export async function listTasks(
   const tasks = sortTasks(shown, serviceNames);
   if (selection.hasErrors) tellCrashLoops(context, flags, listed.tasks);
   const facts = { serviceNames, nodeNames, nowMs: context.nowMs };
-  await writeList(context, flags, {
+  let listing: Listing = {
     objects: tasks,
     makeTable: () => toTaskTable(tasks, facts, { errors: selection.hasErrors }),
     makeRows: async () =>
@@ -62,7 +68,12 @@ export async function listTasks(
         facts,
         flags.noTrunc === true,
       ),
-  });
+  };
+  if (flags.usage === true && flags.quiet !== true) {
+    const { withTaskUsage } = await import("./with-usage.ts");
+    listing = await withTaskUsage(context, listing, tasks);
+  }
+  await writeList(context, flags, listing);
 }
 
 /** Replaces the node and service names in the filters with IDs. */

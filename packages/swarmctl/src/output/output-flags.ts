@@ -58,6 +58,14 @@ export const allTasksFlag: SwitchFlag = {
   summary: "show all tasks, including task history",
 };
 
+export interface UsageFlags {
+  readonly usage: boolean;
+}
+
+export const usageFlags: FlagRecords<UsageFlags> = {
+  usage: { kind: "switch", summary: "show CPU, memory, disk and network usage" },
+};
+
 /** A list in each output format. Only the requested format is built. */
 export interface Listing {
   readonly objects: readonly ({ readonly id: string } | { readonly name: string })[];

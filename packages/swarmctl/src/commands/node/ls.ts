@@ -3,18 +3,25 @@ import { narrowNodes, nodeKeys } from "../../filters/keys/node.ts";
 import { sortNodes, toNodeTable } from "../../format/node-table.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { type ListFlags, listFlags, writeList } from "../../output/output-flags.ts";
+import {
+  type ListFlags,
+  type Listing,
+  listFlags,
+  type UsageFlags,
+  usageFlags,
+  writeList,
+} from "../../output/output-flags.ts";
 
-export const nodeLs: AnyCommand = defineCommand<ListFlags>({
+export const nodeLs: AnyCommand = defineCommand<ListFlags & UsageFlags>({
   summary: "List nodes",
-  flags: listFlags(nodeKeys),
+  flags: { ...listFlags(nodeKeys), ...usageFlags },
   async run(context, { flags }) {
     const [listed, ownNodeId] = await Promise.all([
       context.client.call("ListNodes", { filters: narrowNodes(flags.filter) }),
       flags.quiet === true ? undefined : context.client.findNodeId(),
     ]);
     const nodes = sortNodes(filterObjects(nodeKeys, flags.filter, listed.nodes));
-    await writeList(context, flags, {
+    let listing: Listing = {
       objects:
         ownNodeId === undefined
           ? nodes
@@ -25,7 +32,12 @@ export const nodeLs: AnyCommand = defineCommand<ListFlags>({
           ownNodeId,
           issuerKey: await loadIssuerKey(context),
         }),
-    });
+    };
+    if (flags.usage === true && flags.quiet !== true) {
+      const { withNodeUsage } = await import("../../output/with-usage.ts");
+      listing = await withNodeUsage(context, listing, nodes);
+    }
+    await writeList(context, flags, listing);
   },
 });
 

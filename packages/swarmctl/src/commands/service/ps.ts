@@ -7,11 +7,12 @@ import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
 import { listTasks, type TaskListFlags, taskListFlags } from "../../output/list-tasks.ts";
+import { type UsageFlags, usageFlags } from "../../output/output-flags.ts";
 
-export const servicePs: AnyCommand = defineCommand<TaskListFlags>({
+export const servicePs: AnyCommand = defineCommand<TaskListFlags & UsageFlags>({
   summary: "List the tasks of services and their errors",
   argument: { name: "service", completes: "service", isVariadic: true },
-  flags: taskListFlags,
+  flags: { ...taskListFlags, ...usageFlags },
   async run(context, { names, flags }) {
     const services: Service[] = [];
     for (const name of names) services.push(await findService(context, name));
