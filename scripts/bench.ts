@@ -26,7 +26,9 @@ import { measureRestart } from "./bench/restart.ts";
 import { measureScale, type ScaleSize } from "./bench/scale.ts";
 import { measureScaleFailover } from "./bench/scale-failover.ts";
 import { measureScalePlan } from "./bench/scale-plan.ts";
+import { measureScaleUsage } from "./bench/scale-usage.ts";
 import { measureScheduling } from "./bench/scheduling.ts";
+import { measureUsageSampling } from "./bench/usage-sampling.ts";
 import { measureVolumeMove } from "./bench/volume-move.ts";
 import { type World, withWorld } from "./bench/world.ts";
 import { buildPrograms } from "./build.ts";
@@ -58,6 +60,7 @@ const shared: Readonly<Record<string, Measure<World>>> = {
   "create-service": measureCreateService,
   "create-to-running": measureCreateToRunning,
   "image-lookups": measureImageLookups,
+  "usage-sampling": measureUsageSampling,
 };
 
 /** Benchmarks that start their own swarms. They run after the shared ones. */
@@ -76,6 +79,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   scale: measureScale,
   "scale-failover": measureScaleFailover,
   "scale-plan": measureScalePlan,
+  "scale-usage": measureScaleUsage,
   scheduling: measureScheduling,
   "volume-move": measureVolumeMove,
 };
@@ -145,8 +149,8 @@ async function bench(options: Options, signal: AbortSignal): Promise<void> {
       );
     }
   };
-  const wantsEngine = ["create-to-running", "idle-memory", "image-lookups"].some((name) =>
-    names.includes(name),
+  const wantsEngine = ["create-to-running", "idle-memory", "image-lookups", "usage-sampling"].some(
+    (name) => names.includes(name),
   );
   if (names.some((name) => Object.hasOwn(shared, name))) {
     await withWorld({ parent, wantsEngine, install, signal }, async (world) => {

@@ -1,6 +1,8 @@
 // Calls the Control API through a plain gRPC client, so that measurements exclude swarmctl's startup time.
 import {
   type DeepPartial,
+  type GetUsageRequest,
+  type GetUsageResponse,
   getCodec,
   type PlanChangesResponse,
   type PlannedChange,
@@ -52,6 +54,11 @@ export class Control {
   async plan(change: DeepPartial<PlannedChange>): Promise<PlanChangesResponse> {
     const request = getCodec("PlanChangesRequest").create({ changes: [change] });
     return await this.#client.call(services.Placements.PlanChanges, request, { timeoutMs });
+  }
+
+  async getUsage(fields: Partial<GetUsageRequest>): Promise<GetUsageResponse> {
+    const request = getCodec("GetUsageRequest").create(fields);
+    return await this.#client.call(services.Usage.GetUsage, request, { timeoutMs });
   }
 
   async removeService(serviceId: string): Promise<void> {

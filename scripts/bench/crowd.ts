@@ -34,7 +34,10 @@ export interface Crowd {
 /** Starts nodes in child processes, which run until they are stopped. */
 export async function startNodes(
   { launcher, ...entrance }: Entrance,
-  { signal, ...what }: Pick<ManyNodes, "as" | "count" | "atOnce"> & Pick<Place, "signal">,
+  {
+    signal,
+    ...what
+  }: Pick<ManyNodes, "as" | "count" | "atOnce" | "hasUsage"> & Pick<Place, "signal">,
 ): Promise<Crowd> {
   const request = { ...what, ...entrance };
   const node = [process.execPath, ...process.execArgv, ...swarmdOptions];

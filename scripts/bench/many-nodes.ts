@@ -21,12 +21,15 @@ import { Agent } from "../../packages/swarmd/src/shell/worker/agent/agent.ts";
 import type { AgentJournal } from "../../packages/swarmd/src/shell/worker/agent/journal.ts";
 import { FakeExecutor, FakeHost } from "../../packages/swarmd/src/shell/worker/executor/fake.ts";
 import { describeError, say } from "../lib/base/run.ts";
+import { simulateUsage } from "./simulated-usage.ts";
 
 /** The request from the parent process. */
 export interface ManyNodes {
   /** What to create: running agents, certificates only, or connections that make one call each. */
   readonly as: "agents" | "certificates" | "connections";
   readonly count: number;
+  /** Whether agents serve usage reports. */
+  readonly hasUsage?: boolean;
   /** The number of nodes that start concurrently. */
   readonly atOnce: number;
   /** Manager addresses. A node connects to one of them and fails over to another. */
@@ -111,7 +114,7 @@ async function joinUntilIn({ addresses, token }: ManyNodes): Promise<NodeIdentit
 
 /** Resolves when the manager has registered the node. */
 async function startAgent(
-  { addresses }: ManyNodes,
+  { addresses, hasUsage }: ManyNodes,
   { number, identity }: { readonly number: number; readonly identity: NodeIdentity },
 ): Promise<void> {
   const hostname = `node-${number}`;
@@ -125,7 +128,8 @@ async function startAgent(
   const prng = createPrng(number);
   const remotes = await Remotes.open("", addresses);
   let address = "";
-  const agent = new Agent({
+  const agent: Agent = new Agent({
+    ...(hasUsage && { exchangeTargets: simulateUsage(() => agent.tasks()) }),
     executor,
     journal: forgetful,
     connect: () => {
