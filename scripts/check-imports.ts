@@ -362,7 +362,7 @@ export const layers: readonly Layer[] = [
     "hosts",
   ),
   feature("completion", "contexts", "commands"),
-  withPackage(feature("program", "contexts", "commands", "completion"), "commander"),
+  withPackage(feature("program", "system", "contexts", "commands", "completion"), "commander"),
   { path: `${swarmctl}/main.ts`, mayImport: [swarmctl, "node:"] },
 ];
 
