@@ -82,6 +82,7 @@ export const layers: readonly Layer[] = [
   },
   component("agent"),
   component("allocator"),
+  component("autoscale"),
   component("ca"),
   component("control", `${core}/container`),
   component("csi"),

@@ -22,6 +22,7 @@ import { NodeInfo } from "../../packages/swarmd/src/core/scheduler/node-info.ts"
 import { TaskGroup } from "../../packages/swarmd/src/core/scheduler/task-group.ts";
 import { VolumeSet } from "../../packages/swarmd/src/core/scheduler/volume-set.ts";
 import { agentBugs } from "./agent-bugs.ts";
+import { autoscaleBugs } from "./autoscale-bugs.ts";
 import type { Random } from "./engine/random.ts";
 import type { MakeManager } from "./machine/cluster.ts";
 import { type Recovered, SimDisk } from "./machine/disk.ts";
@@ -197,6 +198,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...statefulBugs,
   ...releaseBugs,
   ...placementBugs,
+  ...autoscaleBugs,
   {
     title: "a new leader gives out addresses without looking at those in use",
     breaks: ["one owner"],

@@ -55,6 +55,8 @@ export interface RunConfig {
   readonly hasReleases: boolean;
   /** Whether there are services with affinity rules and a zone limit. They need services and two agents. */
   readonly hasPlacements: boolean;
+  /** Whether there is an autoscaled service. Never drawn, because its load needs a much longer run. */
+  readonly hasAutoscaling: boolean;
   /** The number of root CA rotations during the fault phase. */
   readonly rotationsCount: number;
   readonly snapshotIntervalEntries: number;
@@ -117,6 +119,7 @@ export function drawConfig(seed: number, forced: Partial<RunConfig> = {}): RunCo
     hasStateful: new Random(seed, "stateful").chance(0.4),
     hasReleases: new Random(seed, "has releases").chance(0.3),
     hasPlacements: new Random(seed, "has placements").chance(0.3),
+    hasAutoscaling: false,
     rotationsCount: new Random(seed, "rotations").pick([0, 0, 1, 2]),
     snapshotIntervalEntries: random.pick([10, 20, 50, 200]),
     keptEntries: random.pick([0, 0, 5, 20, 100]),

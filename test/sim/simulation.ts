@@ -12,6 +12,7 @@ import { Violation, World } from "./engine/world.ts";
 import { Cluster, type MakeManager } from "./machine/cluster.ts";
 import { Faults } from "./machine/faults.ts";
 import { findLeftover } from "./machine/leftovers.ts";
+import { ElasticService } from "./machine/load.ts";
 import { SimManager } from "./machine/manager.ts";
 import { findMoveTrouble } from "./machine/moves.ts";
 import type { Wish } from "./machine/named-services.ts";
@@ -77,6 +78,7 @@ class Simulation {
   readonly #faults: Faults;
   readonly #releases: Releases;
   readonly #placements: Placements | undefined;
+  readonly #elastic: ElasticService | undefined;
   #isJudged = false;
 
   constructor(config: RunConfig, { makeManager, watcher }: RunOptions) {
@@ -98,6 +100,7 @@ class Simulation {
       hasPlacements && hasServices && agentsCount > 1
         ? new Placements(seed, agentsCount, wish)
         : undefined;
+    this.#elastic = config.hasAutoscaling ? new ElasticService(wish) : undefined;
     this.#checks.log.momentFound = (moment, raftId) => this.#faults.momentFound(moment, raftId);
   }
 
@@ -138,6 +141,7 @@ class Simulation {
     const untilMs = this.#world.nowMs + faultsMs;
     while (this.#world.nowMs < untilMs) {
       if (hasServices) this.#changeServices();
+      this.#elastic?.change(this.#world.nowMs);
       if (rotationsLeft > 0) this.#cluster.operator.rotateRoot();
       rotationsLeft -= 1;
       this.#world.runUntil(Math.min(untilMs, this.#world.nowMs + serviceChangeMs));
@@ -194,7 +198,7 @@ class Simulation {
       if (manager.isUp) this.#checks.store.compareView(manager, manager.view());
     }
     if (this.#placements !== undefined) this.#rebalanceTwice(this.#placements);
-    if (this.#config.hasServices) this.#removeAll();
+    if (this.#config.hasServices || this.#config.hasAutoscaling) this.#removeAll();
   }
 
   #rebalanceTwice(placements: Placements): void {
@@ -247,6 +251,7 @@ class Simulation {
     operator.removeAll();
     if (this.#hasReleases) this.#releases.removeAll();
     this.#placements?.removeAll();
+    this.#elastic?.remove();
     const untilMs = this.#world.nowMs + removalMsMax;
     const findTrouble = (): string | undefined =>
       operator.isContent ? findLeftover(this.#cluster) : "services or networks cannot be removed";
@@ -316,6 +321,7 @@ class Simulation {
     if (leader === undefined) return undefined;
     return (
       this.#releases.settle(leader.view(), leader.now(), agents) ??
+      this.#elastic?.findTrouble(leader.view(), agents) ??
       this.#placements?.findTrouble(leader.view(), agents)
     );
   }

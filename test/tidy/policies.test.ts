@@ -20,6 +20,7 @@ function toRow({
   protectsData,
   controlsReleases,
   restrictsPlacement,
+  controlsReplicas,
   modes,
 }: Policy): string {
   const value = (type.placeholder ?? "true|false").replaceAll("|", " or ");
@@ -27,6 +28,7 @@ function toRow({
     modes && `${modes.join(" and ")} services only`,
     protectsData && "protects data",
     controlsReleases && "controls releases",
+    controlsReplicas && "controls replicas",
     restrictsPlacement && "restricts placement",
   ];
   const description = [summary, ...notes.filter(Boolean)].join("; ");

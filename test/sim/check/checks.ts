@@ -6,6 +6,7 @@ import type { Work } from "../../../packages/swarmd/src/core/replica/replica.ts"
 import type { Commit } from "../../../packages/swarmd/src/core/store/types.ts";
 import { LocalDisks } from "../machine/local-disks.ts";
 import type { SimManager } from "../machine/manager.ts";
+import { checkAutoscaling } from "./autoscale-check.ts";
 import { checkBudgets } from "./budget-check.ts";
 import { CronCheck } from "./cron-check.ts";
 import { LogCheck } from "./log-check.ts";
@@ -55,6 +56,7 @@ export class Checks {
     this.#lastIndex = commit.index;
     checkBudgets(commit, manager.view());
     checkPlacement(commit, manager.view());
+    checkAutoscaling(commit, this.#now());
     this.#crons.take(commit);
     this.releases.take(commit);
     for (const { object, table } of commit.events) {

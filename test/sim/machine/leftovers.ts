@@ -1,3 +1,4 @@
+import { autoscaleRecords } from "../../../packages/spec/src/autoscale/index.ts";
 import { isIngress, isPredefined } from "../../../packages/spec/src/index.ts";
 import { rebalanceRecords } from "../../../packages/spec/src/placement/index.ts";
 import {
@@ -17,6 +18,7 @@ export function findLeftover(cluster: Cluster): string | undefined {
     return `task ${task.id} is ${task.desiredState}/${task.status.state} on ${task.nodeId}`;
   }
   const kinds: readonly string[] = [
+    autoscaleRecords,
     cronRecords,
     holdRecords,
     rebalanceRecords,

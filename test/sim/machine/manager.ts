@@ -8,6 +8,7 @@ import {
   type Message,
 } from "../../../packages/raft/src/index.ts";
 import { Allocator } from "../../../packages/swarmd/src/core/allocator/allocator.ts";
+import type { UsageQuery } from "../../../packages/swarmd/src/core/autoscale/autoscaler.ts";
 import type { JobResult } from "../../../packages/swarmd/src/core/csi/volume-results.ts";
 import type { EndpointFollower } from "../../../packages/swarmd/src/core/endpoints/endpoint-follower.ts";
 import type { IdSource } from "../../../packages/swarmd/src/core/lib/ids.ts";
@@ -25,6 +26,7 @@ import { LocalClock } from "../engine/local-clock.ts";
 import type { Endpoint, Network } from "../engine/network.ts";
 import { Random } from "../engine/random.ts";
 import { Violation, type World } from "../engine/world.ts";
+import { AutoscaleHost } from "./autoscale-host.ts";
 import type { Call, Reply } from "./calls.ts";
 import { codec } from "./codec.ts";
 import { CopyHost, type RunningCopy } from "./copy-host.ts";
@@ -71,6 +73,7 @@ export class SimManager implements Endpoint {
   readonly timers: Timers;
   dispatcher: DispatcherHost;
   #volumes: VolumeHost;
+  #autoscale: AutoscaleHost;
   readonly #copies: CopyHost;
   #endpoints: EndpointHost;
   readonly links: PeerLinks;
@@ -99,6 +102,7 @@ export class SimManager implements Endpoint {
     this.disk = this.createDisk(new Random(options.seed, `${this.name} disk`));
     this.dispatcher = new DispatcherHost(this);
     this.#volumes = new VolumeHost(this);
+    this.#autoscale = new AutoscaleHost(this);
     this.#endpoints = new EndpointHost(this);
     this.#copies = new CopyHost(this, new Random(options.seed, `${this.name} copies`));
     this.links = new PeerLinks(this);
@@ -161,6 +165,7 @@ export class SimManager implements Endpoint {
     this.#storage = storage;
     this.dispatcher = new DispatcherHost(this);
     this.#volumes = new VolumeHost(this);
+    this.#autoscale = new AutoscaleHost(this);
     this.#endpoints = new EndpointHost(this);
     this.#core = this.createCore(founding);
     this.#replica = this.createReplica({
@@ -261,6 +266,7 @@ export class SimManager implements Endpoint {
           this.options.world.note(this.name, "leads", this.replica.lastIndex());
           this.dispatcher.start();
           this.#volumes.start();
+          this.#autoscale.autoscaler.start(this.now());
         },
         componentsStarted: (components) => {
           this.allocator = components.find((component) => component instanceof Allocator);
@@ -270,6 +276,7 @@ export class SimManager implements Endpoint {
           this.dispatcher.stop();
           this.#volumes.stop();
           this.#copies.stop();
+          this.#autoscale.autoscaler.stop();
         },
         neverFounded: () => {
           throw new Violation("founding", `${this.name} leads a log without a cluster object`);
@@ -278,6 +285,7 @@ export class SimManager implements Endpoint {
           this.options.checks.sawCommit(this, commit);
           this.dispatcher.handle(commit);
           this.#volumes.handle(commit);
+          this.#autoscale.autoscaler.handle(commit, this.now());
           this.#copies.handle(commit);
           this.#endpoints.handle(commit);
         },
@@ -396,6 +404,8 @@ export class SimManager implements Endpoint {
         return this.#volumes.answered(first as StorageCall, second as JobResult);
       case "copy-finished":
         return this.#copies.finish(first as RunningCopy);
+      case "usage-answered":
+        return this.#autoscale.answer(first as UsageQuery);
       case "removed":
         this.retire();
         return true;
@@ -414,6 +424,7 @@ export class SimManager implements Endpoint {
       this.#log?.tick();
     } else if (name === "core") this.core.tick();
     else if (name === "volumes") this.#volumes.tick();
+    else if (name === "autoscale") this.#autoscale.tick();
     else this.dispatcher.tick();
     return true;
   }
@@ -433,6 +444,7 @@ export class SimManager implements Endpoint {
     this.timers.arm("core", this.core.nextDeadline());
     this.timers.arm("dispatcher", this.dispatcher.nextDeadline());
     this.timers.arm("volumes", this.#volumes.nextDeadline());
+    this.timers.arm("autoscale", this.#autoscale.autoscaler.nextDeadline());
   }
 
   /** Bootstraps a new Raft group with an entry that adds this manager as its first member. */

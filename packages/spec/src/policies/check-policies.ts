@@ -6,6 +6,7 @@ import { refuse, type SpecRefusal } from "../checks/refusal.ts";
 import { type Labels, labelPrefix, nodeMarkers, readLabel, serviceMarkers } from "../labels.ts";
 import { modeOf } from "../service-mode.ts";
 import { suggest } from "../words/suggest.ts";
+import { findAutoscaleProblem } from "./autoscale-policy.ts";
 import { findCronProblem } from "./check-cron.ts";
 import { clusterPolicies } from "./cluster-policies.ts";
 import { containerPolicies, loopbackPortsPolicy, networkModePolicy } from "./container-policies.ts";
@@ -112,6 +113,7 @@ function checkCombination(
   const problem =
     findModeProblem(spec, added) ??
     findCronProblem(spec, before, added) ??
+    findAutoscaleProblem(spec, before) ??
     findZoneProblem(spec, before);
   return problem === undefined ? undefined : refuse("invalid-argument", problem);
 }

@@ -1,5 +1,5 @@
 // Any manager can become the leader, and a leader that runs Docker or an older swarmd ignores the policies. That is
-// acceptable for a convenience, but not for a policy that protects data, controls releases or restricts placement.
+// acceptable for a convenience, but not for a policy that protects data, controls releases or replicas, or restricts placement.
 import type { ClusterSpec, Node } from "@swarmkit/proto/types";
 import { refuse, type SpecRefusal } from "../checks/refusal.ts";
 import { readLabel, reportedLabels } from "../labels.ts";
@@ -11,12 +11,14 @@ export const statefulFeature = "stateful";
 export const imagesFeature = "images";
 const releasesFeature = "releases";
 const placementFeature = "placement";
+const autoscaleFeature = "autoscale";
 
 export const leaderFeatures: readonly string[] = [
   statefulFeature,
   imagesFeature,
   releasesFeature,
   placementFeature,
+  autoscaleFeature,
 ];
 
 /** Whether the node can enforce the policies as a leader, and copy volumes as an agent. */
@@ -52,9 +54,11 @@ export function findUnawareManagers(
 /** Returns the feature that every manager must have for the policy to be accepted. */
 export function requiredFeature({
   controlsReleases,
+  controlsReplicas,
   protectsData,
   restrictsPlacement,
 }: Policy): string | undefined {
+  if (controlsReplicas === true) return autoscaleFeature;
   if (restrictsPlacement === true) return placementFeature;
   if (controlsReleases === true) return releasesFeature;
   return protectsData === true ? statefulFeature : undefined;

@@ -2,6 +2,7 @@
 // so a change takes effect without replacing tasks. The container policies are the exception.
 
 import { accept, refuse } from "../words/parsed.ts";
+import { autoscalePolicy } from "./autoscale-policy.ts";
 import { containerPolicies } from "./container-policies.ts";
 import { cronPolicies } from "./cron-policies.ts";
 import { type Dependencies, dependenciesType } from "./dependencies-type.ts";
@@ -85,6 +86,7 @@ export const routesPolicy: Policy<readonly Route[]> = definePolicy<readonly Rout
 });
 
 export const servicePolicies: readonly Policy[] = [
+  autoscalePolicy,
   dependsOnPolicy,
   maxUnavailablePolicy,
   replaceAfterPolicy,

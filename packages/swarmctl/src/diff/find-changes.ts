@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { shortenImageName } from "@swarmkit/spec";
+import { autoscaleOf } from "@swarmkit/spec/autoscale";
 import { dependenciesLabel, imageLabel } from "@swarmkit/spec/stack";
 import { type Comparable, toComparable } from "./comparable-spec.ts";
 
@@ -51,7 +52,9 @@ const keys: readonly (readonly [path: string, key: string])[] = [
 ];
 
 export function findChanges(before: ServiceSpec, after: ServiceSpec): Changes {
-  const [old, present] = [toComparable(before), toComparable(after)];
+  // The replica count of an autoscaled service is state, not configuration.
+  const replicated = (autoscaleOf(after) && before.replicated) ?? after.replicated;
+  const [old, present] = [toComparable(before), toComparable({ ...after, replicated })];
   const paths = findPaths(old, present, "");
   const fields = [...new Set(paths.map(toKey))].map((key) => describe(key, before, after));
   // Tasks hold a copy of the service's endpoint spec, if it has one.

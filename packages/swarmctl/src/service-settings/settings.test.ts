@@ -84,6 +84,7 @@ const samples: Readonly<Record<string, string>> = {
   dependsOn: "db=healthy",
   maxUnavailable: "25%",
   replaceAfter: "never",
+  autoscale: "min=2,max=10,cpu=70",
   affinity: "service!=db",
   autoRebalance: "",
   strategy: "random",

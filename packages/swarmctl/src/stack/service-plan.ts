@@ -3,6 +3,7 @@
 import { getCodec } from "@swarmkit/proto";
 import type { Service, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { isJob, modeOf } from "@swarmkit/spec";
+import { withLiveReplicas } from "@swarmkit/spec/autoscale";
 import type { StackService } from "@swarmkit/spec/compose";
 import { withTaskPolicies } from "@swarmkit/spec/policies";
 import { type Changes, findChanges } from "../diff/find-changes.ts";
@@ -90,7 +91,7 @@ function planService(
   changed: ReadonlySet<string>,
 ): ServiceStep {
   const service = facts.present.get(wanted.name);
-  const spec = toSpec(wanted, facts);
+  const spec = withLiveReplicas(toSpec(wanted, facts), service?.spec);
   if (service === undefined) return { wanted, kind: "create", spec };
   if (modeOf(spec) !== modeOf(service.spec)) return { wanted, kind: "replace", service, spec };
   const update = (forceUpdate: number): Extract<ServiceStep, { kind: "update" }> => {

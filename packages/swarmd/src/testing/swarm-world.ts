@@ -4,6 +4,7 @@
 
 import { getCodec } from "@swarmkit/proto";
 import type { PlanChangesResponse, PlannedChange } from "@swarmkit/proto/types";
+import { Autoscaler } from "../core/autoscale/autoscaler.ts";
 import type { ControlContext } from "../core/control/context.ts";
 import { controlHandlers } from "../core/control/handlers.ts";
 import { Dispatcher } from "../core/dispatcher/dispatcher.ts";
@@ -33,6 +34,11 @@ const roundsMax = 20_000;
 
 export class SwarmWorld {
   readonly agents: Map<string, FakeAgent> = new Map();
+  /** Follows the commits. A test that has a load ticks it and answers its queries. */
+  readonly autoscaler: Autoscaler = new Autoscaler({
+    view: () => this.view,
+    batch: (run) => this.batch(run),
+  });
   now: Millis = testEpoch;
   readonly #store = new MemoryStore({ encodeAction: getCodec("StoreAction").encode });
   readonly #prng: Prng;
@@ -108,6 +114,8 @@ export class SwarmWorld {
     this.#components = createComponents({ ids: this.#ids, randomBytes, readRoot });
     this.#dispatcher = new Dispatcher({ ids: this.#ids, prng: this.#prng, leaderId: "leader" });
     this.batch((store) => this.#dispatcher?.start(store, this.now));
+    this.autoscaler.stop();
+    this.autoscaler.start(this.now);
     for (const component of this.#components) {
       this.batch((store) => component.start(store, this.now));
       this.#checkDeadline(component.name, component.nextDeadline());
@@ -162,6 +170,7 @@ export class SwarmWorld {
       this.batch((store) => component.handle(commit, store, this.now));
       this.#checkDeadline(component.name, component.nextDeadline());
     }
+    this.autoscaler.handle(commit, this.now);
     this.#performAll(this.#dispatcher?.handle(commit, this.view, this.now) ?? []);
     this.#checkDeadline("dispatcher", this.#dispatcher?.nextDeadline());
     return true;

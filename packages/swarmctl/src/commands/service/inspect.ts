@@ -17,6 +17,7 @@ import {
 } from "../../output/inspect-output.ts";
 import { allTasksFlag } from "../../output/output-flags.ts";
 import { formatService } from "../../service-settings/format-service.ts";
+import { loadAutoscaleStatus } from "./autoscale-status.ts";
 
 interface Flags extends InspectFlags, PrettyFlag {
   readonly all: boolean;
@@ -42,10 +43,11 @@ async function formatWithTasks(
   all: boolean | undefined,
 ): Promise<string> {
   const filters = { serviceIds: [service.id] };
-  const [{ tasks }, { nodes }, shown] = await Promise.all([
+  const [{ tasks }, { nodes }, shown, autoscale] = await Promise.all([
     context.client.call("ListTasks", { filters }),
     context.client.call("ListNodes", {}),
     withNetworkNames(context, service),
+    loadAutoscaleStatus(context, service),
   ]);
   const counts = countTasks([service], tasks, nodes).get(service.id);
   const nodeNames = toNodeNames(context, nodes);
@@ -54,5 +56,9 @@ async function formatWithTasks(
     { depth: 0, label: "What is wrong", value: why },
     { depth: 0, label: "What to do", value: remedy },
   ]);
-  return summary + formatDetails(taken) + formatTasksBelow(context, tasks, { all, nodeNames });
+  return (
+    summary +
+    formatDetails([...autoscale, ...taken]) +
+    formatTasksBelow(context, tasks, { all, nodeNames })
+  );
 }

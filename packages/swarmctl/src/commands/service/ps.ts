@@ -8,6 +8,7 @@ import { type AnyCommand, defineCommand } from "../../framework/define-command.t
 import { findService } from "../../operations/find-object.ts";
 import { listTasks, type TaskListFlags, taskListFlags } from "../../output/list-tasks.ts";
 import { type UsageFlags, usageFlags } from "../../output/output-flags.ts";
+import { loadAutoscaleStatus } from "./autoscale-status.ts";
 
 export const servicePs: AnyCommand = defineCommand<TaskListFlags & UsageFlags>({
   summary: "List the tasks of services and their errors",
@@ -19,6 +20,7 @@ export const servicePs: AnyCommand = defineCommand<TaskListFlags & UsageFlags>({
     const isForPeople = flags.quiet !== true && (flags.format ?? "table") === "table";
     if (isForPeople) await tellTakenPorts(context, services);
     if (isForPeople) for (const service of services) tellHold(context, service);
+    if (isForPeople) for (const service of services) await tellAutoscaling(context, service);
     await listTasks(context, flags, {
       filters: { serviceIds: services.map(({ id }) => id) },
       isCurrent: flags.current === true,
@@ -34,6 +36,13 @@ function tellHold({ tell }: CommandContext, service: Service): void {
   tell(
     `${toPrintable(`${name}: ${service.updateStatus?.message}; ${adviseOnPause(hold, name)}`)}\n`,
   );
+}
+
+async function tellAutoscaling(context: CommandContext, service: Service): Promise<void> {
+  for (const { label, value } of await loadAutoscaleStatus(context, service)) {
+    const line = `${service.spec.annotations.name}: ${label.toLowerCase()}: ${value}`;
+    context.tell(`${toPrintable(line)}\n`);
+  }
 }
 
 /** Reports published ports that a node cannot open. The task list does not show this problem. */

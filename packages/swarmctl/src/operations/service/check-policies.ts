@@ -1,6 +1,7 @@
 // Validates policy labels in the client too, because a leader that runs Docker or an older swarmd accepts any label.
 
 import type { ServiceSpec } from "@swarmkit/proto/types";
+import { findManualScaling } from "@swarmkit/spec/autoscale";
 import { routesPolicy } from "@swarmkit/spec/gateway";
 import {
   checkManagersSupport,
@@ -19,8 +20,8 @@ export async function checkPolicies(
   spec: ServiceSpec,
   before: ServiceSpec | undefined,
 ): Promise<void> {
-  const refusal = checkServicePolicies(spec, before);
-  if (refusal !== undefined) throw new RpcError("INVALID_ARGUMENT", refusal.message);
+  const problem = checkServicePolicies(spec, before)?.message ?? findManualScaling(spec, before);
+  if (problem !== undefined) throw new RpcError("INVALID_ARGUMENT", problem);
   await checkManagers(context, findNewPolicies(servicePolicies, spec, before));
 }
 

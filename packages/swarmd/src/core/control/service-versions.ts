@@ -11,8 +11,11 @@ import {
   isTaskDirty,
   isUpdatePaused,
 } from "@swarmkit/spec";
+import { findManualScaling, withLiveReplicas } from "@swarmkit/spec/autoscale";
 import { isCronJob } from "@swarmkit/spec/releases";
+import { stackLabel } from "@swarmkit/spec/stack";
 import { isEqual } from "../lib/equal.ts";
+import { type Refusal, refuse } from "../lib/outcome.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { statusTime } from "../model/task-time.ts";
 import { findRollbackSpec } from "../store/holds.ts";
@@ -34,7 +37,23 @@ export function replaceSpec(
   // Scaling during an incident must not resume a paused update and start more tasks of the failing version.
   const staysPaused = isUpdatePaused(service) && isScaled(service.spec, next.spec);
   const updateStatus = staysPaused ? service.updateStatus : undefined;
-  return { ...service, ...next, ...versionsToKeep(service, moment), updateStatus };
+  const spec = withLiveReplicas(next.spec, service.spec);
+  return { ...service, ...next, spec, ...versionsToKeep(service, moment), updateStatus };
+}
+
+/**
+ * Rejects an update that only scales an autoscaled service. A stack's services are exempt, because `docker stack deploy`
+ * sends the same request for an unchanged file. A stale request is left to fail as out of sequence, so that it is retried.
+ */
+export function checkManualScaling(
+  service: Service,
+  spec: ServiceSpec,
+  version: Version,
+): Refusal | undefined {
+  const problem = findManualScaling(spec, service.spec);
+  if (problem === undefined || stackLabel in spec.annotations.labels) return undefined;
+  const isManual = version.index === service.meta.version.index && isScaled(service.spec, spec);
+  return isManual ? refuse("invalid-argument", problem) : undefined;
 }
 
 /**

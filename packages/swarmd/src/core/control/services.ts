@@ -21,6 +21,7 @@ import {
   modeOf,
   runtimeName,
 } from "@swarmkit/spec";
+import { withLiveReplicas } from "@swarmkit/spec/autoscale";
 import { withTaskPolicies } from "@swarmkit/spec/policies";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";
@@ -40,7 +41,7 @@ import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 import { checkRoutes, withRoutes } from "./routes.ts";
 import { passes, selectAll, type Traits } from "./select.ts";
 import { checkServiceNetworks } from "./service-networks.ts";
-import { replaceSpec, rollBack } from "./service-versions.ts";
+import { checkManualScaling, replaceSpec, rollBack } from "./service-versions.ts";
 import { holdUpdate, skipHold } from "./update-holds.ts";
 
 const traits: Traits<"service"> = {
@@ -93,7 +94,7 @@ export function createService(
   const service: Service = {
     id: context.ids(),
     meta: emptyMeta,
-    spec: withRoutes(withTaskPolicies(signed.value), undefined, tx),
+    spec: withRoutes(withTaskPolicies(withLiveReplicas(signed.value, undefined)), undefined, tx),
     pendingDelete: false,
     specVersion: { index: 0 },
     jobStatus: isJob(spec) ? startJob(undefined, context) : undefined,
@@ -136,7 +137,9 @@ export function updateService(
   }
   const misplaced = isRollback
     ? undefined
-    : (checkContainerChange(spec, service.spec) ?? checkServiceLabels(spec, service.spec, tx));
+    : (checkContainerChange(spec, service.spec) ??
+      checkServiceLabels(spec, service.spec, tx) ??
+      checkManualScaling(service, spec, serviceVersion));
   if (misplaced !== undefined) return misplaced;
   const signed = isRollback
     ? succeed(spec)

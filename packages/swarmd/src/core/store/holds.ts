@@ -1,5 +1,7 @@
 // Reads and writes the hold on a service's update, together with the update status that mirrors it.
+
 import type { Service, ServiceSpec, UpdateStatus } from "@swarmkit/proto/types";
+import { withLiveReplicas } from "@swarmkit/spec/autoscale";
 import { readPolicy } from "@swarmkit/spec/policies";
 import {
   canaryPolicy,
@@ -32,7 +34,8 @@ export function findHold(view: ReadView, service: Service): HoldRecord | undefin
  * because the next attempt would otherwise replace every task at once.
  */
 export function findRollbackSpec(view: ReadView, service: Service): ServiceSpec | undefined {
-  const { previousSpec, spec } = service;
+  const { spec } = service;
+  const previousSpec = service.previousSpec && withLiveReplicas(service.previousSpec, spec);
   if (previousSpec === undefined || findHold(view, service) === undefined) return previousSpec;
   if (readPolicy(canaryPolicy, previousSpec).amount > 0) return previousSpec;
   const kept = Object.entries(spec.annotations.labels).filter(([label]) => canaryLabels.has(label));

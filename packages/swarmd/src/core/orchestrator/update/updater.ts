@@ -10,6 +10,7 @@
 
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isTerminal, isUpdatePaused, isWanted } from "@swarmkit/spec";
+import { withLiveReplicas } from "@swarmkit/spec/autoscale";
 import { moveMarkerOf } from "@swarmkit/spec/stateful";
 import { isEqual } from "../../lib/equal.ts";
 import { earliest, type Millis } from "../../lib/time.ts";
@@ -113,10 +114,16 @@ export class Updater {
     return this.#isOver;
   }
 
-  /** Whether this update targets the service's current spec. */
+  /**
+   * Whether this update targets the service's current spec. An autoscaling step must not restart the update, which
+   * would forget its failures and cut its delay short.
+   */
   isFor(service: Service): boolean {
     const isRollback = service.updateStatus?.state === "ROLLBACK_STARTED";
-    return isRollback === this.#plan.isRollback && isEqual(service.spec, this.#spec);
+    return (
+      isRollback === this.#plan.isRollback &&
+      isEqual(service.spec, withLiveReplicas(this.#spec, service.spec))
+    );
   }
 
   /** Advances the update as far as possible. */

@@ -1,5 +1,6 @@
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { insertDefaults, modeOf } from "@swarmkit/spec";
+import { findManualScaling } from "@swarmkit/spec/autoscale";
 import { readServiceSpec, toDockerService } from "@swarmkit/spec/docker";
 import { matches, readFilters } from "../../../core/docker-api/filters.ts";
 import { filterKeys, toServiceFilters } from "../../../core/docker-api/list-filters.ts";
@@ -92,7 +93,8 @@ async function updateService(node: DockerApiNode, call: ApiCall): Promise<Answer
   const rollback = readRollback(call);
   const { spec, warnings } = await completeService(read, { call, swarm, stored: found });
   await swarm.call("UpdateService", { serviceId: found.id, serviceVersion, spec, rollback });
-  return answerJson({ entries: { Warnings: warnings.length === 0 ? null : warnings } });
+  const all = warnings.concat(findManualScaling(spec, found.spec) ?? []);
+  return answerJson({ entries: { Warnings: all.length === 0 ? null : all } });
 }
 
 function readRollback({ query }: ApiCall): "NONE" | "PREVIOUS" {

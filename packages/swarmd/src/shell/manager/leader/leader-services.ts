@@ -24,6 +24,7 @@ import { ImageCollector } from "../images/image-collector.ts";
 import type { ServiceFacts } from "../service-facts.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import { CopyService } from "../volumes/copy-service.ts";
+import { AutoscaleService } from "./autoscale-service.ts";
 import { DownNodeReaper } from "./down-node-reaper.ts";
 import { VolumeService } from "./volume-service.ts";
 
@@ -111,6 +112,7 @@ export class LeaderServices implements LeaderService {
       volumes,
       schedule,
       reaper,
+      new AutoscaleService(store, clock, this.usage),
       new ImageCollector(store, clock),
       new CertificateOrders({ store, clock, log, wallNow: Date.now }),
     ];

@@ -1,0 +1,77 @@
+// Evaluates one service, and writes its replica count and its record in one transaction.
+import type { Service } from "@swarmkit/proto/types";
+import { isUpdatePaused, isUpdateUnderWay, replicasOf } from "@swarmkit/spec";
+import {
+  type Autoscale,
+  autoscaleOf,
+  autoscaleRecords,
+  clampReplicas,
+  findAutoscaleProblem,
+  newAutoscaleRecord,
+} from "@swarmkit/spec/autoscale";
+import { assert } from "../lib/assert.ts";
+import type { Millis } from "../lib/time.ts";
+import { findHold } from "../store/holds.ts";
+import { findRecord, putRecord } from "../store/records.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
+import { observe, type Usage } from "./observe.ts";
+import { activeStatus, type Recommendation, recommend, type Situation } from "./recommend.ts";
+import type { Stabilizer } from "./stabilizer.ts";
+
+interface Input {
+  readonly usage: Usage;
+  readonly stabilizer: Stabilizer;
+  readonly now: Millis;
+}
+
+export function evaluate(tx: WriteTransaction, serviceId: string, input: Input): void {
+  const service = tx.get("service", serviceId);
+  const autoscale = service && autoscaleOf(service.spec);
+  if (service === undefined || autoscale === undefined) return;
+  const { reason, replicas: to, status } = decide(tx, service, autoscale, input);
+  const from = replicasOf(service);
+  putRecord(tx, autoscaleRecords, serviceId, {
+    ...(findRecord(tx, autoscaleRecords, serviceId) ?? newAutoscaleRecord),
+    ...status,
+    ...(to !== from && { scaledAt: Math.floor(input.now), from, to, reason }),
+    serviceName: service.spec.annotations.name,
+  });
+  if (to === from) return;
+  // The spec version, the previous spec and the update status stay, so a step is no update and no rollback target.
+  const spec = { ...service.spec, replicated: { ...service.spec.replicated, replicas: to } };
+  assert(tx.update("service", { ...service, spec }).ok, "a stale service was scaled");
+}
+
+function decide(
+  view: ReadView,
+  service: Service,
+  autoscale: Autoscale,
+  { now, stabilizer, usage }: Input,
+): Recommendation {
+  // A leader without autoscaling accepts any count and any combination of settings.
+  const replicas = clampReplicas(autoscale, replicasOf(service));
+  if (replicas !== replicasOf(service)) {
+    const reason = `the count was outside min=${autoscale.min},max=${autoscale.max}`;
+    return { replicas, reason, status: activeStatus };
+  }
+  const problem = findAutoscaleProblem(service.spec, undefined);
+  if (problem !== undefined)
+    return { replicas, reason: "", status: { state: "limited", message: problem } };
+
+  const observation = observe(view, service, usage, now - autoscale.warmupMs);
+  const wanted = recommend({
+    ...observation,
+    autoscale,
+    replicas,
+    update: classifyUpdate(view, service),
+  });
+  const stable = stabilizer.stabilize(replicas, wanted.replicas, autoscale.stabilizationMs, now);
+  if (stable === wanted.replicas) return wanted;
+  const message = "scaling down once usage has stayed low for the stabilization window";
+  return { ...wanted, replicas: stable, status: { state: "waiting", message } };
+}
+
+function classifyUpdate(view: ReadView, service: Service): Situation["update"] {
+  if (isUpdateUnderWay(service) || findHold(view, service) !== undefined) return "unfinished";
+  return isUpdatePaused(service) ? "failed" : "none";
+}

@@ -1,0 +1,92 @@
+// Sorts a service's replicas by what is known about their usage. It counts slots, because a slot has two tasks during
+// a start-first update or a move.
+import type { GetUsageResponse, Service, Task } from "@swarmkit/proto/types";
+import { isWanted } from "@swarmkit/spec";
+import type { AutoscaleMetric } from "@swarmkit/spec/autoscale";
+import type { Millis } from "../lib/time.ts";
+import { statusTime } from "../model/task-time.ts";
+import type { ReadView } from "../store/types.ts";
+
+type Amounts = Readonly<Record<AutoscaleMetric["resource"], number>>;
+
+export interface Usage {
+  readonly byTask: ReadonlyMap<string, Amounts>;
+  /** Returns why a node's tasks are absent, if that is known. */
+  explain(nodeId: string): string | undefined;
+}
+
+export interface Observation {
+  /** The usage of each measured slot, as a fraction of its reservation. */
+  readonly measured: readonly Amounts[];
+  /** Slots whose task has started too recently for its usage to be typical. */
+  readonly warmingCount: number;
+  /** Slots that run nothing because no node has accepted their task. */
+  readonly unscheduledCount: number;
+  /** One reason for each slot that should have reported its usage and has not. */
+  readonly missing: readonly string[];
+}
+
+export type UsageResult =
+  | Pick<GetUsageResponse, "tasks" | "unavailable">
+  | { readonly error: string };
+
+export function toUsage(result: UsageResult): Usage {
+  if ("error" in result) return { byTask: new Map(), explain: () => result.error };
+  const reasons = new Map(result.unavailable.map(({ nodeId, reason }) => [nodeId, reason]));
+  const byTask = new Map(
+    result.tasks.map(({ latest, recentCpuCores, taskId }) => [
+      taskId,
+      { nanoCpus: recentCpuCores * 1e9, memoryBytes: latest.memoryBytes },
+    ]),
+  );
+  return { byTask, explain: (nodeId) => reasons.get(nodeId) };
+}
+
+/** A task is warm if it was already running at `warmSince`. */
+export function observe(
+  view: ReadView,
+  service: Service,
+  usage: Usage,
+  warmSince: Millis,
+): Observation {
+  const measured: Amounts[] = [];
+  const missing: string[] = [];
+  let [warmingCount, unscheduledCount] = [0, 0];
+  for (const task of listSlotTasks(view, service)) {
+    const used = usage.byTask.get(task.id);
+    if (task.nodeId === "") unscheduledCount += 1;
+    if (task.status.state !== "RUNNING") continue;
+    if (statusTime(task) > warmSince) warmingCount += 1;
+    else if (used !== undefined) measured.push(toShares(used, task, service));
+    else missing.push(usage.explain(task.nodeId) ?? explainAbsence(view, task));
+  }
+  return { measured, warmingCount, unscheduledCount, missing: missing.sort() };
+}
+
+/** Returns one task for each slot, preferring the one that has been running for longest. */
+function listSlotTasks(view: ReadView, { id: serviceId }: Service): Iterable<Task> {
+  const runningSince = (task: Task): Millis =>
+    task.status.state === "RUNNING" ? statusTime(task) : Number.POSITIVE_INFINITY;
+  const slots = new Map<number, Task>();
+  for (const task of view.find("task", { by: "service", serviceId }).filter(isWanted)) {
+    const other = slots.get(task.slot);
+    if (other === undefined || runningSince(task) < runningSince(other)) slots.set(task.slot, task);
+  }
+  return slots.values();
+}
+
+/** A task of an earlier version may have a different reservation, or none. */
+function toShares(used: Amounts, task: Task, { spec }: Service): Amounts {
+  const share = (resource: keyof Amounts): number => {
+    const reserved =
+      task.spec.resources?.reservations?.[resource] ||
+      spec.task.resources?.reservations?.[resource];
+    return reserved ? used[resource] / reserved : 0;
+  };
+  return { nanoCpus: share("nanoCpus"), memoryBytes: share("memoryBytes") };
+}
+
+function explainAbsence(view: ReadView, { nodeId }: Task): string {
+  const name = view.get("node", nodeId)?.description?.hostname || nodeId;
+  return `node ${name} has not reported the usage of a running task`;
+}
