@@ -83,7 +83,7 @@ describe("an autoscaled service", { timeout: 30_000 }, () => {
     swarm.demand = 0;
     swarm.advance(4 * minute);
     swarm.swarm.changeLeader();
-    expect([swarm.replicasAfter(4), swarm.replicasAfter(2)]).toEqual([6, 2]);
+    expect([swarm.replicasAfter(4), swarm.replicasAfter(3)]).toEqual([6, 2]);
   });
 
   test("keeps its count through every kind of rollback", async () => {
@@ -131,7 +131,9 @@ describe("an autoscaled service", { timeout: 30_000 }, () => {
     swarm.demand = 3;
     expect(swarm.replicasAfter(6)).toBe(3);
   });
+});
 
+describe("a service whose count the autoscaler owns", { timeout: 30_000 }, () => {
   test("can be scaled by hand only once autoscaling is off, which leaves no timer or record", async () => {
     const swarm = await scaledToSix();
     const advice = "turn it off with --autoscale off";

@@ -281,6 +281,7 @@ const emptySpec = specAfter("service create -d --name x y");
 
 /** What it takes for a flag to have an effect at all. */
 const neededFlags: Readonly<Record<string, string>> = {
+  autoscale: "--reserve-cpu 0.1",
   loopbackPorts: "--publish-add published=9090,target=90,mode=host",
   networkMode: "--network-rm back --publish-rm 80",
   zoneMax: "--placement-pref-add spread=node.labels.zone",
