@@ -1,0 +1,103 @@
+// Chooses the screen from the state of the connection and the location.
+import { type ReactNode, useEffect } from "react";
+import { ErrorBoundary } from "./components/error-boundary.tsx";
+import { Loading, Notice } from "./components/states.tsx";
+import { capitalize } from "./components/status.tsx";
+import { useLive, useMirror } from "./data/live.ts";
+import { type Location, useLocation } from "./location.ts";
+import { ActionScope } from "./panels/actions.tsx";
+import { Events, Jobs, Routes, Volumes } from "./screens/listings.tsx";
+import { Node } from "./screens/node.tsx";
+import { Nodes } from "./screens/nodes.tsx";
+import { NotFound } from "./screens/not-found.tsx";
+import { Overview } from "./screens/overview.tsx";
+import { Service } from "./screens/service.tsx";
+import { Services } from "./screens/services.tsx";
+import { Task } from "./screens/task.tsx";
+import { focusHeading, Sidebar } from "./sidebar.tsx";
+
+export function App() {
+  const { session } = useLive();
+  const state = useMirror(({ connection }) => connection.state);
+  const message = capitalize(useMirror(({ connection }) => connection.message));
+  const hasData = useMirror(({ nodes }) => nodes.rows.size > 0);
+  const location = useLocation();
+  if (session.isKeyRefused) {
+    return (
+      <Standalone title="This page needs its key">
+        <p className="muted">
+          Open the full link that <code>swarmctl web</code> printed. The key changes each time the
+          command starts.
+        </p>
+      </Standalone>
+    );
+  }
+  if (state === "failed")
+    return (
+      <Standalone title="Disconnected">
+        <Notice tone="error">{message}</Notice>
+      </Standalone>
+    );
+  if (!hasData)
+    return (
+      <Standalone title="SwarmKit">
+        <Loading>{message || "Connecting to the swarm…"}</Loading>
+      </Standalone>
+    );
+  return (
+    <div className="frame">
+      <Sidebar current={location.section === "tasks" ? "services" : location.section} />
+      <main>
+        {state !== "live" && (
+          <Notice tone="warning">
+            <strong>Reconnecting. The data below may be out of date.</strong>
+            <p>{message}</p>
+          </Notice>
+        )}
+        <ActionScope>
+          <ErrorBoundary key={`${location.section}/${location.id}`}>
+            <Screen {...location} />
+          </ErrorBoundary>
+        </ActionScope>
+      </main>
+    </div>
+  );
+}
+
+function Standalone({ title, children }: { title: string; children: ReactNode }) {
+  return (
+    <main className="standalone">
+      <img src="/icon.svg" alt="" width={48} height={48} />
+      <h1>{title}</h1>
+      {children}
+    </main>
+  );
+}
+
+function Screen({ section, id, tab }: Location) {
+  // As after a page load, reading starts at the top of the new screen.
+  useEffect(() => {
+    focusHeading();
+    scrollTo(0, 0);
+  }, []);
+  switch (section) {
+    case "overview":
+      return <Overview />;
+    case "services":
+      return id ? <Service id={id} tab={tab} /> : <Services />;
+    case "nodes":
+      return id ? <Node id={id} tab={tab} /> : <Nodes />;
+    case "tasks":
+      return <Task id={id} tab={tab} />;
+    case "jobs":
+      return <Jobs />;
+    case "routes":
+      return <Routes />;
+    case "volumes":
+      return <Volumes />;
+    case "events":
+      return <Events />;
+    default:
+      return <NotFound kind="page" />;
+  }
+}

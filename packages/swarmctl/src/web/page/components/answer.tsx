@@ -1,0 +1,47 @@
+// The loading and failure states of a query.
+import type { ReactNode } from "react";
+import type { Failure } from "../../../view/session.ts";
+import type { Answer } from "../data/query.ts";
+import { Loading, Notice } from "./states.tsx";
+import { capitalize } from "./status.tsx";
+
+const notesMax = 3;
+
+export function FailureNotice({ failure: { what, why, remedy } }: { failure: Failure }) {
+  return (
+    <Notice tone="error">
+      <strong>{capitalize(what)}</strong>
+      <p>{why}</p>
+      <p>{remedy}</p>
+    </Notice>
+  );
+}
+
+export function Notes({ notes }: { notes: readonly string[] }) {
+  if (notes.length === 0) return null;
+  return (
+    <Notice tone="idle">
+      {notes.slice(0, notesMax).map((note) => (
+        <p key={note}>{note}</p>
+      ))}
+      {notes.length > notesMax && <p>and {notes.length - notesMax} more</p>}
+    </Notice>
+  );
+}
+
+export function Answered<Value extends object>({
+  answer: { value, failure },
+  children,
+}: {
+  answer: Answer<Value & { readonly notes?: readonly string[] }>;
+  children: (value: Value) => ReactNode;
+}) {
+  if (value === undefined && failure === undefined) return <Loading>Loading…</Loading>;
+  return (
+    <>
+      {failure && <FailureNotice failure={failure} />}
+      <Notes notes={value?.notes ?? []} />
+      {value && children(value)}
+    </>
+  );
+}

@@ -1,0 +1,40 @@
+// Routing by URL fragment, such as `#/services/ID/logs?q=error`, so that every view has a link.
+import { useMemo, useSyncExternalStore } from "react";
+
+export interface Location {
+  readonly section: string;
+  readonly id: string;
+  readonly tab: string;
+  readonly query: URLSearchParams;
+}
+
+export function href(...segments: readonly string[]): string {
+  return `#/${segments.filter((segment) => segment !== "").join("/")}`;
+}
+
+function subscribe(listener: () => void): () => void {
+  addEventListener("hashchange", listener);
+  return () => removeEventListener("hashchange", listener);
+}
+
+export function useLocation(): Location {
+  const hash = useSyncExternalStore(subscribe, () => location.hash);
+  return useMemo(() => {
+    const [path = "", query] = hash.split("?");
+    const [, section = "", id = "", tab = ""] = path.split("/");
+    return { section: section || "overview", id, tab, query: new URLSearchParams(query) };
+  }, [hash]);
+}
+
+/** State that is kept in the link. Changing it adds no history entry. */
+export function useParameter(name: string): readonly [string, (value: string) => void] {
+  const { section, id, tab, query } = useLocation();
+  const set = (value: string): void => {
+    const next = new URLSearchParams(query);
+    if (value === "") next.delete(name);
+    else next.set(name, value);
+    history.replaceState(null, "", href(section, id, tab) + (next.size > 0 ? `?${next}` : ""));
+    dispatchEvent(new Event("hashchange"));
+  };
+  return [query.get(name) ?? "", set];
+}

@@ -1,0 +1,131 @@
+// The main navigation and its keyboard shortcuts.
+import { useEffect, useState } from "react";
+import { Dialog } from "./components/dialog.tsx";
+import { Icon, type IconName } from "./components/icon.tsx";
+import { Facts } from "./components/layout.tsx";
+import { Badge, capitalize } from "./components/status.tsx";
+import { useIsReadOnly, useLive, useMirror } from "./data/live.ts";
+import { href } from "./location.ts";
+import { toggleTheme } from "./theme.ts";
+
+/** The letter opens the section when it follows `g`. */
+const sections = new Map<string, IconName>([
+  ["o", "overview"],
+  ["s", "services"],
+  ["n", "nodes"],
+  ["j", "jobs"],
+  ["r", "routes"],
+  ["v", "volumes"],
+  ["e", "events"],
+]);
+
+export function Sidebar({ current }: { current: string }) {
+  const { session } = useLive();
+  const isLive = useMirror(({ connection }) => connection.state === "live");
+  const problems = useMirror((mirror) => mirror.problems.rows.size);
+  const liveLabel = useIsReadOnly() ? "read-only" : "live";
+  const [isHelpOpen, setHelpOpen] = useState(false);
+  useEffect(() => listenForShortcuts(() => setHelpOpen(true)), []);
+  return (
+    <header className="sidebar">
+      <button type="button" className="button skip" onClick={focusHeading}>
+        Skip to content
+      </button>
+      <div className="brand">
+        <img src="/icon.svg" alt="" width={28} height={28} />
+        <div>
+          <strong>SwarmKit</strong>
+          <p className="muted" title={session.info?.target}>
+            {session.info?.target}
+          </p>
+        </div>
+      </div>
+      <nav className="sections" aria-label="Main">
+        {[...sections.values()].map((name) => (
+          <a key={name} href={href(name)} aria-current={name === current ? "page" : undefined}>
+            <Icon name={name} />
+            {capitalize(name)}
+            {name === "overview" && problems > 0 && (
+              <span className="count" data-tone="error">
+                <span className="visually-hidden">problems: </span>
+                {problems}
+              </span>
+            )}
+          </a>
+        ))}
+      </nav>
+      <div className="sidebar-foot">
+        <div role="status">
+          <Badge tone={isLive ? "ok" : "warning"} label={isLive ? liveLabel : "disconnected"} />
+        </div>
+        <IconButton icon="keyboard" label="Keyboard shortcuts" onClick={() => setHelpOpen(true)} />
+        <IconButton icon="theme" label="Switch theme" onClick={toggleTheme} />
+      </div>
+      {isHelpOpen && <Help onClose={() => setHelpOpen(false)} />}
+    </header>
+  );
+}
+
+export function focusHeading(): void {
+  document.querySelector("h1")?.focus();
+}
+
+function IconButton({
+  icon,
+  label,
+  onClick,
+}: {
+  icon: IconName;
+  label: string;
+  onClick: () => void;
+}) {
+  return (
+    <button
+      type="button"
+      className="button quiet"
+      aria-label={label}
+      title={label}
+      onClick={onClick}
+    >
+      <Icon name={icon} />
+    </button>
+  );
+}
+
+function Help({ onClose }: { onClose: () => void }) {
+  const jumps = [...sections].map(([key, name]) => [`Go to ${name}`, <kbd key={key}>g {key}</kbd>]);
+  return (
+    <Dialog title="Keyboard shortcuts" onClose={onClose}>
+      <Facts
+        facts={{
+          ...Object.fromEntries(jumps),
+          "Filter the list": <kbd>/</kbd>,
+          "Show this help": <kbd>?</kbd>,
+        }}
+      />
+      <div className="dialog-foot">
+        <button type="button" className="button" onClick={onClose}>
+          Close
+        </button>
+      </div>
+    </Dialog>
+  );
+}
+
+function listenForShortcuts(showHelp: () => void): () => void {
+  let previous = "";
+  const onKey = (event: KeyboardEvent): void => {
+    const { key, target, ctrlKey, metaKey, altKey } = event;
+    const isTyping = target instanceof Element && target.closest("input, select, textarea, dialog");
+    if (isTyping || ctrlKey || metaKey || altKey) return;
+    const section = previous === "g" ? sections.get(key) : undefined;
+    previous = key;
+    if (section !== undefined) location.hash = href(section);
+    else if (key === "/") document.querySelector<HTMLElement>("input[type=search]")?.focus();
+    else if (key === "?") showHelp();
+    else return;
+    event.preventDefault();
+  };
+  addEventListener("keydown", onKey);
+  return () => removeEventListener("keydown", onKey);
+}
