@@ -20,7 +20,17 @@ const actionKinds: Readonly<Record<StoreEvent["kind"], StoreActionKind>> = {
 
 /** Converts an event to its protobuf form. A removal includes the whole object, as in SwarmKit's log. */
 export function toStoreAction(event: StoreEvent): StoreAction {
-  return { action: actionKinds[event.kind], [event.table]: event.object };
+  return { action: actionKinds[event.kind], [event.table]: withChangeTime(event) };
+}
+
+/**
+ * Returns the event's object with the time of the change as `updatedAt`. A Raft entry has no time of its own, so this
+ * is how a manager that applies a removal later learns when it happened.
+ */
+export function withChangeTime(event: StoreEvent | Change): Tables[TableName] {
+  const { object } = event;
+  if (!("removedAt" in event)) return object;
+  return { ...object, meta: { ...object.meta, updatedAt: event.removedAt } };
 }
 
 /**

@@ -1,5 +1,6 @@
-import type { Meta } from "@swarmkit/proto/types";
+import type { Meta, Timestamp } from "@swarmkit/proto/types";
 import { assert } from "../lib/assert.ts";
+import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import type { Change } from "./actions.ts";
 import { deepFreeze } from "./freeze.ts";
@@ -112,7 +113,7 @@ export class Draft implements WriteTransaction {
     this.#assertOpen();
     const old = this.get(table, id);
     if (old === undefined) return refuse("not-found");
-    this.#write(table, "remove", old);
+    this.#remove(table, old, toTimestamp(this.#stamp.now));
     return { ok: true };
   }
 
@@ -133,7 +134,8 @@ export class Draft implements WriteTransaction {
       refusal === undefined,
       `a committed entry cannot ${kind} ${table} ${object.id}: ${refusal}`,
     );
-    this.#write(table, kind, kind === "remove" && old !== undefined ? old : object);
+    if (kind === "remove") this.#remove(table, old ?? object, object.meta.updatedAt);
+    else this.#write(table, kind, object);
   }
 
   /** Undoes all writes after the first `count` events, and returns the undone events. */
@@ -150,21 +152,28 @@ export class Draft implements WriteTransaction {
   /** Replays events undone in another draft, with this draft's version. */
   redo(events: readonly StoreEvent[]): void {
     for (const { table, kind, object } of events) {
-      const meta = kind === "remove" ? object.meta : this.#restampMeta(object.meta);
-      this.#write(
-        table,
-        kind,
-        kind === "remove" ? (this.get(table, object.id) ?? object) : { ...object, meta },
-      );
+      if (kind === "remove")
+        this.#remove(table, this.get(table, object.id) ?? object, toTimestamp(this.#stamp.now));
+      else this.#write(table, kind, { ...object, meta: this.#restampMeta(object.meta) });
     }
   }
 
-  #write<T extends TableName>(table: T, kind: StoreEvent["kind"], object: Tables[T]): void {
+  #remove<T extends TableName>(
+    table: T,
+    object: Tables[T],
+    removedAt: Timestamp | undefined,
+  ): void {
+    this.#own(table).delete(object.id);
+    const event = { table, kind: "remove", object };
+    const hasOwnTime = removedAt !== undefined && !isEqual(removedAt, object.meta.updatedAt);
+    this.#events.push(Object.freeze(hasOwnTime ? { ...event, removedAt } : event) as StoreEvent);
+  }
+
+  #write<T extends TableName>(table: T, kind: "create" | "update", object: Tables[T]): void {
     const objects = this.#own(table);
     const old = kind === "update" ? objects.get(object.id) : undefined;
     const stored = deepFreeze(object);
-    if (kind === "remove") objects.delete(object.id);
-    else if (kind === "create") objects.add(stored);
+    if (kind === "create") objects.add(stored);
     else objects.put(stored);
     const event =
       kind === "update" ? { table, kind, object: stored, old } : { table, kind, object: stored };

@@ -13,6 +13,7 @@ import type {
   StoreAction,
   Task,
   TaskState,
+  Timestamp,
   Volume,
 } from "@swarmkit/proto/types";
 
@@ -102,7 +103,13 @@ export type StoreEvent = {
         readonly object: Tables[T];
         readonly old: Tables[T];
       }
-    | { readonly table: T; readonly kind: "remove"; readonly object: Tables[T] };
+    | {
+        readonly table: T;
+        readonly kind: "remove";
+        readonly object: Tables[T];
+        /** Unset if it equals the object's `updatedAt`, or if the leader runs Docker or an older release. */
+        readonly removedAt?: Timestamp;
+      };
 }[TableName];
 
 /** The changes made by one committed Raft entry, in the order of its actions. */

@@ -1,7 +1,7 @@
 import type { Object as AnyObject, WatchActionKind, WatchMessage } from "@swarmkit/proto/types";
 import { redactCluster } from "../control/clusters.ts";
 import { redactSecret } from "../control/secrets-and-configs.ts";
-import type { Change } from "../store/actions.ts";
+import { type Change, withChangeTime } from "../store/actions.ts";
 import type { StoreEvent, TableName, Tables } from "../store/types.ts";
 import type { EventFilter } from "./event-filter.ts";
 
@@ -33,7 +33,7 @@ export function toWatchMessage(
   return {
     events: wanted.map((event) => ({
       action: actions[event.kind],
-      object: toObject(event.table, event.object),
+      object: toObject(event.table, withChangeTime(event)),
       ...(includeOldObject && "old" in event
         ? { oldObject: toObject(event.table, event.old) }
         : {}),
