@@ -9,6 +9,7 @@ import { describeConditions, watchStolenTime } from "./bench/conditions.ts";
 import { measureCreateService } from "./bench/create-service.ts";
 import { measureCreateToRunning } from "./bench/create-to-running.ts";
 import { measureDockerApi } from "./bench/docker-api.ts";
+import { measureEventHistory } from "./bench/event-history.ts";
 import { measureFailover } from "./bench/failover.ts";
 import { measureGateway } from "./bench/gateway.ts";
 import { measureIdleCron } from "./bench/idle-cron.ts";
@@ -80,6 +81,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   "scale-failover": measureScaleFailover,
   "scale-plan": measureScalePlan,
   "scale-usage": measureScaleUsage,
+  "event-history": measureEventHistory,
   scheduling: measureScheduling,
   "volume-move": measureVolumeMove,
 };

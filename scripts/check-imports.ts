@@ -90,6 +90,7 @@ export const layers: readonly Layer[] = [
   component("dispatcher"),
   component("endpoints"),
   component("engine-exchange"),
+  component("events"),
   component("gateway"),
   component("gossip", "@swarmkit/proto"),
   component("log-broker"),

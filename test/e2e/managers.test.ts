@@ -43,7 +43,7 @@ test("a follower that missed more than the log keeps is given a snapshot", async
   const swarm = await startManagers(3);
   const [leader, , follower] = await swarm.order();
   if (follower === undefined) throw new Error("there is no follower");
-  await takeSnapshotsOften(swarm, leader);
+  await swarm.takeSnapshotsOften(leader);
   await swarm.kill(follower);
   const names = await swarm.writeMany(leader, "missed", 300);
   await swarm.restart(follower);
@@ -199,18 +199,6 @@ async function expectNoQuorum(swarm: ManagersWorld, node: LocalNode): Promise<vo
     expect(stderr).toMatch(/The swarm does not have a leader/);
     expect(status).toBe(6);
   }
-}
-
-async function takeSnapshotsOften(swarm: ManagersWorld, node: LocalNode): Promise<void> {
-  const caller = swarm.caller(node);
-  const [cluster] = (await caller.must("ListClusters", {})).clusters;
-  if (cluster === undefined) throw new Error("there is no cluster");
-  const raft = { ...cluster.spec.raft, snapshotInterval: 50, logEntriesForSlowFollowers: 10 };
-  await caller.must("UpdateCluster", {
-    clusterId: cluster.id,
-    clusterVersion: cluster.meta.version,
-    spec: { ...cluster.spec, raft },
-  });
 }
 
 function snapshotsOf({ stateDirectory }: LocalNode): readonly string[] {

@@ -755,7 +755,13 @@ export const messages: Readonly<Record<string, string>> = {
   EventGap: `swarmkit.extension.v1.EventGap
 1 category string
 2 version uint64
-3 time_ms uint64`,
+3 time_ms double`,
+  EventSegment: `swarmkit.extension.v1.EventSegment
+1 first_version uint64
+2 last_version uint64
+3 earliest_ms double
+4 latest_ms double
+5 data bytes`,
   ExchangeNotice: `swarmkit.extension.v1.ExchangeNotice
 1 exchange_id string
 2 is_over bool`,
@@ -1040,14 +1046,15 @@ export const messages: Readonly<Record<string, string>> = {
   ListConfigsResponse: `docker.swarmkit.v1.ListConfigsResponse
 1 configs Config repeated`,
   ListEventsRequest: `swarmkit.extension.v1.ListEventsRequest
-1 since_ms uint64
-2 until_ms uint64
+1 since_ms double
+2 until_ms double
 3 kinds string repeated
 4 actions string repeated
 5 service string
 6 node string
 7 after_version uint64
-8 newest uint32`,
+8 newest uint32
+9 alias string`,
   ListEventsResponse: `swarmkit.extension.v1.ListEventsResponse
 1 events SwarmEvent repeated
 2 version uint64
@@ -1739,6 +1746,12 @@ export const messages: Readonly<Record<string, string>> = {
 8 extensions Extension repeated
 9 configs Config repeated
 10 volumes Volume repeated`,
+  StoredEventHistory: `swarmkit.extension.v1.StoredEventHistory
+1 logs StoredEventLog repeated`,
+  StoredEventLog: `swarmkit.extension.v1.StoredEventLog
+1 category string
+2 segments EventSegment repeated
+3 gap EventGap`,
   StreamRaftMessageRequest: `docker.swarmkit.v1.StreamRaftMessageRequest
 1 message RaftpbMessage`,
   StreamRaftMessageResponse: `docker.swarmkit.v1.StreamRaftMessageResponse`,
@@ -1754,7 +1767,7 @@ export const messages: Readonly<Record<string, string>> = {
 4 close bool`,
   SwarmEvent: `swarmkit.extension.v1.SwarmEvent
 1 version uint64
-2 time_ms uint64
+2 time_ms double
 3 kind string
 4 action string
 5 object_id string
@@ -1764,7 +1777,8 @@ export const messages: Readonly<Record<string, string>> = {
 9 service_name string
 10 node_id string
 11 node_name string
-12 changes string map`,
+12 changes string map
+13 position uint32`,
   Task: `docker.swarmkit.v1.Task
 1 id string
 2 meta Meta non-nullable

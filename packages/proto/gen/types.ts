@@ -1353,6 +1353,16 @@ export interface EventGap extends Message {
   readonly timeMs: number;
 }
 
+/** Consecutive events of one category. */
+export interface EventSegment extends Message {
+  readonly firstVersion: number;
+  readonly lastVersion: number;
+  readonly earliestMs: number;
+  readonly latestMs: number;
+  /** One JSON array per line, compressed with Zstandard. */
+  readonly data: Uint8Array;
+}
+
 /** Tells a node to open a stream for an exchange, or to cancel the exchange. */
 export interface ExchangeNotice extends Message {
   readonly exchangeId: string;
@@ -1995,6 +2005,8 @@ export interface ListEventsRequest extends Message {
   readonly afterVersion: number;
   /** Returns only this many of the newest matches, at most 1,000. */
   readonly newest: number;
+  /** If `service` or `node` is an ID, also selects the services or nodes that had this name. */
+  readonly alias: string;
 }
 
 /** A page of events. */
@@ -2003,7 +2015,7 @@ export interface ListEventsResponse extends Message {
   readonly events: readonly SwarmEvent[];
   /** The version up to which the history was searched. */
   readonly version: number;
-  /** Whether the history continues after `version`. The page may be empty even so. */
+  /** Whether the history continues after `version`. */
   readonly hasMore: boolean;
   /** The gaps that may hide matching events. */
   readonly gaps: readonly EventGap[];
@@ -3500,6 +3512,19 @@ export interface StoreSnapshot extends Message {
   readonly volumes: readonly Volume[];
 }
 
+/** The history in a Raft snapshot, as field 1000 of docker.swarmkit.v1.Snapshot. Other implementations ignore it. */
+export interface StoredEventHistory extends Message {
+  readonly logs: readonly StoredEventLog[];
+}
+
+/** The events of one category. */
+export interface StoredEventLog extends Message {
+  readonly category: string;
+  /** Oldest first. */
+  readonly segments: readonly EventSegment[];
+  readonly gap?: EventGap | undefined;
+}
+
 /** Carries a Raft message or one chunk of it. */
 export interface StreamRaftMessageRequest extends Message {
   readonly message?: RaftpbMessage | undefined;
@@ -3548,6 +3573,8 @@ export interface SwarmEvent extends Message {
   readonly nodeName: string;
   /** What an update changed in a service or node, under Docker's keys, such as `replicas.old` and `replicas.new`. */
   readonly changes: Readonly<Record<string, string>>;
+  /** The order of the event within its transaction. */
+  readonly position: number;
 }
 
 /**
@@ -4156,6 +4183,7 @@ export interface MessageTypes {
   readonly EngineRequestEnd: EngineRequestEnd;
   readonly EngineRequestHead: EngineRequestHead;
   readonly EventGap: EventGap;
+  readonly EventSegment: EventSegment;
   readonly ExchangeNotice: ExchangeNotice;
   readonly Extension: Extension;
   readonly ExternalCA: ExternalCA;
@@ -4422,6 +4450,8 @@ export interface MessageTypes {
   readonly StackSnapshot: StackSnapshot;
   readonly StoreAction: StoreAction;
   readonly StoreSnapshot: StoreSnapshot;
+  readonly StoredEventHistory: StoredEventHistory;
+  readonly StoredEventLog: StoredEventLog;
   readonly StreamRaftMessageRequest: StreamRaftMessageRequest;
   readonly StreamRaftMessageResponse: StreamRaftMessageResponse;
   readonly SubscribeLogsMessage: SubscribeLogsMessage;

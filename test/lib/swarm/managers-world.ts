@@ -130,6 +130,19 @@ export class ManagersWorld {
     }
   }
 
+  /** Makes the managers compact their logs every 50 entries. */
+  async takeSnapshotsOften(node: LocalNode): Promise<void> {
+    const caller = this.caller(node);
+    const [cluster] = (await caller.must("ListClusters", {})).clusters;
+    if (cluster === undefined) throw new Error("there is no cluster");
+    const raft = { ...cluster.spec.raft, snapshotInterval: 50, logEntriesForSlowFollowers: 10 };
+    await caller.must("UpdateCluster", {
+      clusterId: cluster.id,
+      clusterVersion: cluster.meta.version,
+      spec: { ...cluster.spec, raft },
+    });
+  }
+
   async kill(...nodes: readonly LocalNode[]): Promise<void> {
     await Promise.all(nodes.map((node) => node.stop("SIGKILL")));
   }

@@ -6,6 +6,7 @@ export {
   isTemplated,
   isWritableBind,
   localVolumesOf,
+  nameVolumes,
   readOnlyVolumesOf,
   replaceAfterMs,
   volumeRequestPrefix,

@@ -2,6 +2,7 @@
 import type { Mount, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { readPolicy } from "../policies/policy.ts";
 import { replaceAfterPolicy, stickyVolumesPolicy } from "../policies/service-policies.ts";
+import { nameSome } from "../words/name-some.ts";
 
 /** The path of the requests that swarmd serves for its node's volumes. A volume's name and an operation follow. */
 export const volumeRequestPrefix = "/swarmd/volumes/";
@@ -55,4 +56,10 @@ export function isStateful(spec: ServiceSpec): boolean {
 export function replaceAfterMs(spec: ServiceSpec): number {
   if (spec.replicated === undefined) return 0;
   return hasStickyVolumes(spec) ? Number.POSITIVE_INFINITY : readPolicy(replaceAfterPolicy, spec);
+}
+
+/** Returns `volume a` or `volumes a, b`. */
+export function nameVolumes({ task }: { readonly task: TaskSpec }): string {
+  const names = localVolumesOf(task);
+  return `${names.length === 1 ? "volume" : "volumes"} ${nameSome(names)}`;
 }

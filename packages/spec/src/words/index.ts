@@ -4,6 +4,7 @@ export { parseCapability } from "./capability.ts";
 export { parseCpus } from "./cpus.ts";
 export { parseDuration } from "./duration.ts";
 export { formatDuration } from "./format-duration.ts";
+export { nameSome } from "./name-some.ts";
 export { accept, type Parsed, parseEach, refuse } from "./parsed.ts";
 export { type PortRange, parsePortRange, portMax } from "./port-range.ts";
 export { formatShellLine } from "./shell-line.ts";

@@ -1,11 +1,10 @@
 import type { Node } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { localVolumesOf } from "@swarmkit/spec/stateful";
+import { localVolumesOf, nameVolumes } from "@swarmkit/spec/stateful";
 import { CliError, usageError } from "../base/errors.ts";
 import { inTurns } from "../base/in-turns.ts";
 import { type YesFlag, yesFlag } from "../flags/yes-flag.ts";
 import { placeName } from "../format/task-event.ts";
-import { nameVolumes } from "../format/unprotected-volumes.ts";
 import type { CommandContext } from "../framework/context.ts";
 import { type AnyCommand, defineCommand, type FlagValues } from "../framework/define-command.ts";
 import { readTasks, tasksStep } from "../hosts/down/down-steps.ts";

@@ -1,4 +1,11 @@
-import type { DeepPartial, WatchMessage, WatchRequest } from "@swarmkit/proto/types";
+import type {
+  DeepPartial,
+  ListEventsRequest,
+  ListEventsResponse,
+  WatchMessage,
+  WatchRequest,
+} from "@swarmkit/proto/types";
+import { autoscaleRecords } from "@swarmkit/spec/autoscale";
 import { certificateRecords, noCertificate } from "@swarmkit/spec/gateway";
 import { expect, test } from "vitest";
 import { connectionLost, interrupted } from "../client/call-errors.ts";
@@ -70,6 +77,10 @@ test("the manager is asked for what the flags say", async () => {
       entries: [
         { kind: "service", action: 5, filters: [{ id: "servicewebid" }] },
         { kind: "task", action: 5, filters: [{ serviceId: "servicewebid" }] },
+        {
+          kind: autoscaleRecords.kind,
+          filters: [{ id: `${autoscaleRecords.namePrefix}servicewebid` }],
+        },
       ],
     },
     { entries: [{ kind: "task", action: 7, filters: [{ nodeId: "nodeaid" }] }] },
@@ -128,21 +139,107 @@ test("a manager that is not there from the beginning is not waited for", async (
   expect(resumedFrom).toHaveLength(1);
 });
 
-test.each(["10m", "1h30m", "2026-01-02", "2026-01-02T15:04:05Z", "1767366245.5", "1767366245"])(
-  "--since %s is refused with what the flag takes",
-  async (since) => {
-    async function* watch(): AsyncGenerator<never> {
-      yield* [];
-      throw new RpcError("UNAVAILABLE", `this manager has not heard of version ${since} yet`);
-    }
-    const handlers = { ...fakeCluster({}), watch };
-    const { exitCode, stderr } = await runSwarmctl(`events --since ${since}`, { handlers });
-    expect([exitCode, stderr]).toEqual([
-      2,
-      expect.stringContaining("a version number, not a time"),
-    ]);
-  },
-);
+const nowMs = secondsAgo(0).seconds * 1000;
+const recorded = {
+  version: 20,
+  timeMs: nowMs - 3000,
+  kind: "service",
+  action: "update",
+  objectId: "oldid",
+  name: "old",
+  message: "2 replicas",
+  serviceId: "oldid",
+};
+const recordedLine = "2026-03-01T11:59:57Z  service   update  old  2 replicas\n";
+
+/** Runs a command against a manager that returns these pages. The user interrupts after the last one. */
+async function runWithHistory(
+  line: string,
+  pages: readonly (DeepPartial<ListEventsResponse> | Error)[],
+  watched: readonly (DeepPartial<WatchMessage> | Error)[] = [
+    new RpcError("UNAVAILABLE", "this manager has not heard of version 1767366245 yet"),
+  ],
+) {
+  const requests: ListEventsRequest[] = [];
+  const ListEvents = (request: ListEventsRequest) => {
+    const page = pages[requests.push(request) - 1] ?? interrupted();
+    if (page instanceof Error) throw page;
+    return page;
+  };
+  const handlers = { ...restarting([watched]).options.handlers, ListEvents };
+  return { ...(await runSwarmctl(line, { handlers })), requests };
+}
+
+test.each([
+  ["--since 8h", { sinceMs: nowMs - 8 * 3_600_000, untilMs: 0 }],
+  ["--since 2026-01-02T15:04:05Z", { sinceMs: 1767366245000 }],
+  ["--since 1767366245", { sinceMs: 1767366245000, afterVersion: 0 }],
+  ["--since 1767366245.5", { sinceMs: 1767366245500 }],
+  ["--since 7 --until 1m", { sinceMs: 0, afterVersion: 7, untilMs: nowMs - 60_000 }],
+  [
+    "--until 1960-01-01 --kind node --action remove",
+    { untilMs: 1, kinds: ["node"], actions: ["remove"] },
+  ],
+])("events %s reads the history", async (flags, request) => {
+  expect((await runWithHistory(`events ${flags}`, [])).requests).toMatchObject([request]);
+});
+
+test("the history continues with new events across a restart, and reports a gap once", async () => {
+  const gaps = [{ category: "tasks", version: 25, timeMs: nowMs - 1000 }];
+  const { requests, stderr, stdout } = await runWithHistory("events --since 1h", [
+    { events: [recorded], version: 20, hasMore: true, gaps },
+    { version: 30, gaps },
+    away,
+    { events: [recorded], version: 31 },
+  ]);
+  expect(requests.map(({ afterVersion }) => afterVersion)).toEqual([0, 20, 30, 30, 31]);
+  expect(stdout).toBe(recordedLine.repeat(2));
+  expect(stderr).toBe(
+    "Warning: the event history is incomplete: routine task events up to 2026-03-01T11:59:59Z may be missing\n",
+  );
+});
+
+test("--until exits after the last page, and --service finds a removed service", async () => {
+  const page = { events: [recorded] };
+  const { exitCode, requests, stdout } = await runWithHistory(
+    "events --until 1s --service old --format json",
+    [page, { hasMore: true }, page],
+  );
+  expect(exitCode).toBe(0);
+  expect(requests[1]).toMatchObject({ service: "oldid", alias: "old" });
+  expect(JSON.parse(stdout)).toMatchObject({
+    version: 20,
+    object: { id: "oldid" },
+    time: "2026-03-01T11:59:57.000Z",
+  });
+});
+
+test("recorded text cannot control the terminal", async () => {
+  const events = [{ ...recorded, name: "\x1b[2J", changes: { "image.new": "web:2\x1b[2J" } }];
+  const { stdout } = await runWithHistory("events --until 1s", [{ events }]);
+  expect(stdout).toContain("2 replicas, image web:2");
+  expect(stdout).not.toContain("\x1b");
+});
+
+test.each([
+  ["--since yesterday", {}, 2, "neither a duration nor a time"],
+  ["--since 1h --until 2h", {}, 2, "--until is earlier than --since"],
+  ["--since 1h --node nosuch", {}, 3, "node nosuch not found"],
+  ["--since 1h", new RpcError("UNIMPLEMENTED", "unknown service"), 1, "keeps no event history"],
+])("events %s fails with its cause", async (flags, page, exitCode, cause) => {
+  expect(await runWithHistory(`events ${flags}`, [page])).toMatchObject({
+    exitCode,
+    stderr: expect.stringContaining(cause),
+  });
+});
+
+test("a watch shows the autoscaler's decisions, but not its other writes", async () => {
+  const object = { resource: { id: "oldid", meta, kind: autoscaleRecords.kind } };
+  const watched = [20, 21].map((index) => ({ version: { index }, events: [{ object }] }));
+  const page = { events: [{ ...recorded, kind: "autoscale", message: "scaled up" }] };
+  const { stdout } = await runWithHistory("events", [page, page], watched);
+  expect(stdout).toBe("2026-03-01T11:59:57Z  autoscale  update  old  scaled up\n");
+});
 
 test("certificate events give the expiry and the cause of a failure", async () => {
   const states = [

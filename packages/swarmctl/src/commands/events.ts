@@ -1,13 +1,11 @@
-import type { DeepPartial, WatchRequest } from "@swarmkit/proto/types";
-import { certificateRecords } from "@swarmkit/spec/gateway";
-import { type Parsed, parseEach, refuse } from "@swarmkit/spec/words";
+import { type EventKind, eventActions, eventKinds } from "@swarmkit/spec/events";
+import { type Parsed, parseEach } from "@swarmkit/spec/words";
 import { parseChoice } from "../args/choice.ts";
-import { parseSince } from "../args/since.ts";
+import { parseSince, type Since, toTimestamp } from "../args/since.ts";
 import { parseWholeNumber } from "../args/whole-number.ts";
 import { CliError, usageError } from "../base/errors.ts";
 import { RpcError } from "../client/rpc-error.ts";
-import { actionName, formatEvent, kindOf } from "../format/events.ts";
-import { formatJsonLine } from "../format/json.ts";
+import { toMs } from "../format/time.ts";
 import type { CommandContext } from "../framework/context.ts";
 import {
   type AnyCommand,
@@ -16,70 +14,49 @@ import {
   type FlagValues,
   type ListFlag,
 } from "../framework/define-command.ts";
-import { findNode, findService } from "../operations/find-object.ts";
-import { followEvents } from "../operations/follow-events.ts";
-import { loadNodeNames } from "../operations/load-names.ts";
+import type { HistoryFilter } from "../operations/event-history.ts";
+import { type EventSelection, printHistory, printWatch } from "./print-events.ts";
 
 interface Flags {
-  readonly kind: readonly Kind[];
-  readonly action: readonly number[];
+  readonly kind: readonly EventKind[];
+  readonly action: EventSelection["actions"];
   readonly service: string;
   readonly node: string;
-  readonly since: number;
+  /** A number is a version or a Unix timestamp. */
+  readonly since: Since | number;
+  readonly until: Since;
   readonly format: "text" | "json";
 }
 
-const kinds = [
-  "certificate",
-  "cluster",
-  "config",
-  "network",
-  "node",
-  "secret",
-  "service",
-  "task",
-  "volume",
-] as const;
-type Kind = (typeof kinds)[number];
+/** September 2001. Smaller numbers are always versions. */
+const unixTimeMin = 1e9;
 
-function words<T>(
+const kindsByOwner = { service: ["service", "task", "autoscale"], node: ["node", "task"] } as const;
+
+function words<T extends string>(
   placeholder: string,
   summary: string,
-  choices: Readonly<Record<string, T>>,
+  choices: readonly T[],
 ): ListFlag<readonly T[]> {
-  const parse: ListFlag<readonly T[]>["parse"] = (items) => parseEach(items, parseChoice(choices));
-  return { kind: "list", placeholder, summary, choices: Object.keys(choices), parse };
+  const parseOne = parseChoice(Object.fromEntries(choices.map((choice) => [choice, choice])));
+  const parse: ListFlag<readonly T[]>["parse"] = (items) => parseEach(items, parseOne);
+  return {
+    kind: "list",
+    placeholder,
+    summary: `${summary}: ${choices.join(", ")}`,
+    choices,
+    parse,
+  };
 }
 
-const timeRefusal = "the flag takes a version number, not a time or duration";
-const sinceRemedy =
-  "use the version number that 'swarmctl events --format json' prints with each event; " +
-  "for task history, use 'swarmctl service ps SERVICE'";
-
-/** Parses --since. Docker's flag of the same name takes a time, so a time gets a specific error. */
-function parseVersion(text: string): Parsed<number> {
+function parseStart(text: string): Parsed<Flags["since"]> {
   const version = parseWholeNumber(text);
-  if (version.ok) return version;
-  return refuse(parseSince(text).ok ? timeRefusal : "it is not a version number", sinceRemedy);
-}
-
-/** A Unix timestamp parses as a version. It is only detected when the manager rejects the version as unknown. */
-function isUnixTime(since: number | undefined, error: unknown): boolean {
-  const isUnknown = error instanceof RpcError && error.message.includes("has not heard of version");
-  return isUnknown && since !== undefined && since >= 1e9;
+  return version.ok ? version : parseSince(text);
 }
 
 const flags: FlagRecords<Flags> = {
-  kind: words(
-    "kind",
-    `show only these kinds of objects: ${kinds.join(", ")}`,
-    Object.fromEntries(kinds.map((kind) => [kind, kind])),
-  ),
-  action: words("action", "show only these actions: create, update, remove", {
-    create: 1,
-    update: 2,
-    remove: 4,
-  }),
+  kind: words("kind", "show only these kinds of objects", eventKinds),
+  action: words("action", "show only these actions", eventActions),
   service: {
     kind: "value",
     placeholder: "service",
@@ -96,9 +73,16 @@ const flags: FlagRecords<Flags> = {
   },
   since: {
     kind: "value",
-    placeholder: "version",
-    summary: "show events after this version number (see --format json for each event's version)",
-    parse: parseVersion,
+    placeholder: "time",
+    summary:
+      "start with past events: since a duration ago (8h) or a time (2026-01-02T15:04), or after a version number from --format json",
+    parse: parseStart,
+  },
+  until: {
+    kind: "value",
+    placeholder: "time",
+    summary: "show events up to a duration ago (0s for now) or a time, then exit",
+    parse: parseSince,
   },
   format: {
     kind: "value",
@@ -110,42 +94,51 @@ const flags: FlagRecords<Flags> = {
 };
 
 export const eventsCommand: AnyCommand = defineCommand<Flags>({
-  summary: "Stream events from the swarm in real time",
+  summary: "Show past events and stream new ones",
   flags,
   async run(context, { flags: given }) {
-    const entries = await toEntries(context, given);
-    if (entries.length === 0) {
-      const why = "--kind excludes both the selected service or node and its tasks";
-      throw usageError("no events can match", why, "omit --kind");
-    }
-    const nodeNames = given.format === "json" ? new Map() : await loadNodeNames(context);
-    const resumeFrom = given.since === undefined ? undefined : { index: given.since };
     try {
-      for await (const { events, version } of followEvents(context, { entries, resumeFrom })) {
-        for (const event of events) {
-          const [kind, object] = kindOf(event.object);
-          const line = { version: version?.index, action: actionName(event), kind, object };
-          context.write(
-            given.format === "json" ? formatJsonLine(line) : formatEvent(event, nodeNames),
-          );
-        }
-      }
+      await printEvents(context, given);
     } catch (error) {
-      if (isUnixTime(given.since, error)) {
-        throw usageError(`invalid value "${given.since}" for --since`, timeRefusal, sinceRemedy);
-      }
       if (!(error instanceof CliError) || error.kind !== "interrupted") throw error;
       throw new CliError(error.kind, error.parts, { cause: error, isSilent: true });
     }
   },
 });
 
-type Entry = WatchRequest["entries"][number];
+async function printEvents(context: CommandContext, given: FlagValues<Flags>): Promise<void> {
+  const { since, until } = given;
+  const selection = toSelection(given);
+  if (until === undefined && typeof since !== "object") {
+    try {
+      return await printWatch(context, selection, since);
+    } catch (error) {
+      // A large number is a Unix timestamp unless the swarm has reached that version.
+      const isUnknown =
+        error instanceof RpcError && error.message.includes("has not heard of version");
+      if (!isUnknown || (since ?? 0) < unixTimeMin) throw error;
+    }
+  }
+  await printHistory(context, selection, toRange(given, context.nowMs));
+}
 
-async function toEntries(
-  context: CommandContext,
-  { kind, action, service, node }: FlagValues<Flags>,
-): Promise<readonly DeepPartial<Entry>[]> {
+function toRange({ since = 0, until }: FlagValues<Flags>, nowMs: number): HistoryFilter {
+  // In a request, zero means no limit.
+  const resolve = (time: Since): number => Math.max(1, toMs(toTimestamp(time, nowMs)));
+  const end = until && { untilMs: resolve(until) };
+  if (typeof since === "number" && since < unixTimeMin) return { afterVersion: since, ...end };
+  const sinceMs = typeof since === "number" ? since * 1000 : resolve(since);
+  if (end !== undefined && end.untilMs < sinceMs) {
+    throw usageError(
+      "no events can match",
+      "--until is earlier than --since",
+      "swap the two values",
+    );
+  }
+  return { sinceMs, ...end };
+}
+
+function toSelection({ action, format, kind, node, service }: FlagValues<Flags>): EventSelection {
   if (service !== undefined && node !== undefined) {
     throw usageError(
       "--service and --node cannot be used together",
@@ -153,27 +146,15 @@ async function toEntries(
       "omit one of them",
     );
   }
-  const actions = (action ?? [7]).reduce((sum, bit) => sum | bit, 0);
-  const wanted = (all: readonly Kind[]): readonly Kind[] =>
-    all.filter((one) => kind === undefined || kind.includes(one));
-  if (service !== undefined) {
-    const { id } = await findService(context, service);
-    return wanted(["service", "task"]).map((one) => ({
-      kind: one,
-      action: actions,
-      filters: [one === "task" ? { serviceId: id } : { id }],
-    }));
+  const name = service ?? node;
+  const owner: EventSelection["owner"] =
+    name === undefined ? undefined : { kind: node === undefined ? "service" : "node", name };
+  const possible: readonly EventKind[] = owner ? kindsByOwner[owner.kind] : eventKinds;
+  const kinds = possible.filter((one) => kind?.includes(one) ?? true);
+  if (kinds.length === 0) {
+    const why = "--kind excludes both the selected service or node and its tasks";
+    throw usageError("no events can match", why, "omit --kind");
   }
-  if (node !== undefined) {
-    const { id } = await findNode(context, node);
-    return wanted(["node", "task"]).map((one) => ({
-      kind: one,
-      action: actions,
-      filters: [one === "task" ? { nodeId: id } : { id }],
-    }));
-  }
-  return wanted(kinds).map((one) => ({
-    kind: one === "certificate" ? certificateRecords.kind : one,
-    action: actions,
-  }));
+  const actions = eventActions.filter((one) => action?.includes(one) ?? true);
+  return { kinds, actions, owner, isJson: format === "json" };
 }

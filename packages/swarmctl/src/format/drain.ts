@@ -2,10 +2,14 @@
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isTerminal, isUpdateUnderWay, isWanted } from "@swarmkit/spec";
 import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
-import { hasStickyVolumes, isStateful, readOnlyVolumesOf } from "@swarmkit/spec/stateful";
+import {
+  hasStickyVolumes,
+  isStateful,
+  nameVolumes,
+  readOnlyVolumesOf,
+} from "@swarmkit/spec/stateful";
 import { nodeName } from "./names.ts";
 import { placeName } from "./task-event.ts";
-import { nameVolumes } from "./unprotected-volumes.ts";
 
 /** Whether a drain still has to wait for the task. */
 export function isOccupying({ serviceId, status }: Task): boolean {

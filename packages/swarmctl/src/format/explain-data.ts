@@ -1,6 +1,7 @@
 // Explains the tasks that wait for the node with their data, or that run without that data.
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
+import { describeLeftData } from "@swarmkit/spec/events";
 import {
   dataLeftOn,
   hasStickyVolumes,
@@ -10,7 +11,6 @@ import {
   replaceAfterMs,
 } from "@swarmkit/spec/stateful";
 import type { Reason } from "./explain-placement.ts";
-import { describeLeftData } from "./local-data.ts";
 import { nodeName } from "./names.ts";
 import { placeName } from "./task-event.ts";
 

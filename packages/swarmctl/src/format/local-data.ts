@@ -1,9 +1,8 @@
 // Detects node-local task data, so that advice to move a task can warn that the data stays behind.
 import type { Node, Task } from "@swarmkit/proto/types";
-import { dataLeftOn, isLocalVolume, isWritableBind } from "@swarmkit/spec/stateful";
-import { type NamesById, nameSome, nodeName } from "./names.ts";
+import { isLocalVolume, isWritableBind } from "@swarmkit/spec/stateful";
+import { nameSome, nodeName } from "./names.ts";
 import { toMs } from "./time.ts";
-import { nameVolumes } from "./unprotected-volumes.ts";
 
 export interface LocalData {
   /** For example `volume db_data`. */
@@ -32,11 +31,4 @@ export function findLocalData(
 export function warnOfMove({ node, what }: LocalData): string {
   const place = node === undefined ? "the node where it ran" : nodeName(node);
   return `the task's data (${what}) is stored on ${place} and does not move with it to another node`;
-}
-
-/** Warns that a task was scheduled away from its slot's data. Undefined if it was not. */
-export function describeLeftData(task: Task, nodeNames: NamesById): string | undefined {
-  const nodeId = dataLeftOn(task);
-  if (nodeId === undefined) return undefined;
-  return `without the current data in ${nameVolumes({ task: task.spec })}, which is on ${nodeNames.get(nodeId) ?? nodeId}`;
 }

@@ -12,11 +12,4 @@ export function serviceName(service: Service): string {
   return service.spec.annotations.name || service.id;
 }
 
-/** Maximum number of names to list. */
-const namesMax = 5;
-
-/** Lists the first few names and counts the rest. */
-export function nameSome(names: readonly string[]): string {
-  const more = names.length > namesMax ? `, and ${names.length - namesMax} more` : "";
-  return names.slice(0, namesMax).join(", ") + more;
-}
+export { nameSome } from "@swarmkit/spec/words";

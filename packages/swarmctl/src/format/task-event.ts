@@ -1,8 +1,8 @@
 import type { Task } from "@swarmkit/proto/types";
+import { describeLeftData } from "@swarmkit/spec/events";
 import { hasDiagnosis, parseReasons } from "@swarmkit/spec/placement";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
 import { isAwaitingNode } from "@swarmkit/spec/stateful";
-import { describeLeftData } from "./local-data.ts";
 import type { NamesById } from "./names.ts";
 import { findPredecessor, wasAlive } from "./predecessor.ts";
 import { toPrintable } from "./printable.ts";

@@ -3,7 +3,6 @@ import type { Node, ServiceSpec } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import { hasStickyVolumes, localVolumesOf } from "@swarmkit/spec/stateful";
 import { isPending } from "./membership.ts";
-import { nameSome } from "./names.ts";
 
 /** Cheap, so that most commands need not list the nodes. */
 export function hasUnboundVolumes(spec: ServiceSpec): boolean {
@@ -15,12 +14,6 @@ export function hasUnboundVolumes(spec: ServiceSpec): boolean {
 export function isUnprotected(spec: ServiceSpec, nodes: readonly Node[]): boolean {
   const isEligible = (node: Node): boolean => !isPending(node) && meetsConstraints(spec.task, node);
   return hasUnboundVolumes(spec) && nodes.filter(isEligible).length > 1;
-}
-
-/** Returns `volume a` or `volumes a, b`. */
-export function nameVolumes({ task }: Pick<ServiceSpec, "task">): string {
-  const names = localVolumesOf(task);
-  return `${names.length === 1 ? "volume" : "volumes"} ${nameSome(names)}`;
 }
 
 export const unprotectedRisk =

@@ -1,7 +1,8 @@
 // Warns about new and changed services whose tasks could start without their local volumes.
 import type { Problems } from "@swarmkit/spec/compose";
 import { stickyVolumesPolicy } from "@swarmkit/spec/policies";
-import { isUnprotected, nameVolumes, unprotectedRisk } from "../format/unprotected-volumes.ts";
+import { nameVolumes } from "@swarmkit/spec/stateful";
+import { isUnprotected, unprotectedRisk } from "../format/unprotected-volumes.ts";
 import type { StackPlan } from "./plan.ts";
 import type { Present } from "./present.ts";
 

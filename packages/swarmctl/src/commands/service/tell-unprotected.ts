@@ -1,8 +1,8 @@
 import type { ServiceSpec } from "@swarmkit/proto/types";
+import { nameVolumes } from "@swarmkit/spec/stateful";
 import {
   hasUnboundVolumes,
   isUnprotected,
-  nameVolumes,
   unprotectedRisk,
 } from "../../format/unprotected-volumes.ts";
 import type { CommandContext } from "../../framework/context.ts";

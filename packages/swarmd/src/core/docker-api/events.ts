@@ -1,12 +1,7 @@
 // Converts changes to swarm objects into Docker API events.
-import type {
-  Meta,
-  Node,
-  Service,
-  Object as StoreObject,
-  Timestamp,
-  WatchMessageEvent,
-} from "@swarmkit/proto/types";
+import type { Meta, Node, SwarmEvent, Timestamp, WatchMessageEvent } from "@swarmkit/proto/types";
+import { toTimestamp } from "../lib/time.ts";
+import { findChanges } from "../model/object-changes.ts";
 import { type Filters, hasLabel, matches, matchesPrefix } from "./filters.ts";
 
 export interface ClusterEvent {
@@ -28,8 +23,8 @@ const actions: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Returns undefined if the Docker API has no event for the change. `now` is used for removals, which have no stored
- * timestamp.
+ * Returns undefined if the Docker API has no event for the change. `now` is used for removals, which not every leader
+ * timestamps.
  */
 export function toClusterEvent(
   { action: code, object, oldObject }: WatchMessageEvent,
@@ -65,48 +60,25 @@ function timeOf(meta: Meta, action: string): Timestamp | undefined {
   return action === "create" ? meta.createdAt : meta.updatedAt;
 }
 
-function findChanges(
-  object: StoreObject | undefined,
-  old: StoreObject | undefined,
-): Readonly<Record<string, string>> {
-  const [before, after] = [old, object].map(describe);
-  const changes = Object.entries(after ?? {}).flatMap(([name, value]) => {
-    const earlier = before?.[name];
-    if (before === undefined || earlier === value) return [];
-    return [
-      ...(earlier ? [[`${name}.old`, earlier]] : []),
-      ...(value ? [[`${name}.new`, value]] : []),
-    ];
-  });
-  return Object.fromEntries(changes);
-}
-
-function describe(object: StoreObject | undefined): Readonly<Record<string, string>> | undefined {
-  if (object?.service !== undefined) return describeService(object.service);
-  return object?.node === undefined ? undefined : describeNode(object.node);
-}
-
-function describeService({ spec, updateStatus }: Service): Readonly<Record<string, string>> {
-  const { replicated, task } = spec;
+/** Converts an event from the history. Its kind must be one of `eventKinds`. */
+export function fromHistory({
+  action,
+  changes,
+  kind,
+  name,
+  nodeName,
+  objectId,
+  timeMs,
+}: SwarmEvent): ClusterEvent {
+  // A node has no name until it connects, and Docker does not substitute the ID.
+  const attributes = { name: kind === "node" ? nodeName : name, ...changes };
   return {
-    image: task.container?.image ?? "",
-    replicas: replicated === undefined ? "" : String(replicated.replicas),
-    updatestate: updateStatus?.state.toLowerCase() ?? "",
-  };
-}
-
-function describeNode({
-  managerStatus,
-  role,
-  spec,
-  status,
-}: Node): Readonly<Record<string, string>> {
-  return {
-    availability: spec.availability.toLowerCase(),
-    role: role.toLowerCase(),
-    state: status.state.toLowerCase(),
-    leader: managerStatus === undefined ? "" : String(managerStatus.leader),
-    reachability: managerStatus?.reachability.toLowerCase() ?? "",
+    type: kind,
+    action,
+    id: objectId,
+    attributes,
+    scope: "swarm",
+    time: toTimestamp(timeMs),
   };
 }
 

@@ -126,7 +126,7 @@ export class Applier {
     const { codec, host } = this.#options;
     const parts = codec.splitSnapshot(snapshot.data, `the raft snapshot at entry ${index}`);
     this.membership.restore(parts.membership);
-    host.restoreSnapshot(parts.store, index);
+    host.restoreSnapshot(parts.store, index, parts.events);
     this.#confState = confState;
     this.#appliedIndex = index;
     this.#appliedTerm = snapshot.metadata.term;

@@ -15,11 +15,15 @@ export interface MembershipCodec {
   encodeMember(member: RaftMember): Uint8Array;
   decodeMember(bytes: Uint8Array): RaftMember;
   encodeMembership(membership: ClusterSnapshot): Uint8Array;
-  /** Splits a snapshot's data into membership and store. `what` describes the snapshot in error messages. */
+  /** Splits a snapshot's data into membership, store and event history. `what` describes the snapshot in error messages. */
   splitSnapshot(
     data: Uint8Array,
     what: string,
-  ): { readonly membership: ClusterSnapshot; readonly store: Uint8Array };
+  ): {
+    readonly membership: ClusterSnapshot;
+    readonly store: Uint8Array;
+    readonly events?: Uint8Array | undefined;
+  };
 }
 
 /** Encodes and decodes the store's entries and snapshots. */

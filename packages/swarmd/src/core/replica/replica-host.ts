@@ -16,8 +16,11 @@ export interface ReplicaHost {
   confChangeApplied(index: number): void;
   /** Throws if an encoded StoreSnapshot cannot be decoded. Has no side effects. */
   checkSnapshot(store: Uint8Array): void;
-  /** Replaces the store with an encoded StoreSnapshot that covers all entries up to `index`. */
-  restoreSnapshot(store: Uint8Array, index: number): void;
+  /**
+   * Replaces the store with an encoded StoreSnapshot that covers all entries up to `index`. `events` is the snapshot's
+   * event history, if it has one.
+   */
+  restoreSnapshot(store: Uint8Array, index: number, events?: Uint8Array): void;
   /**
    * Reports when the manager should start or stop acting as leader. It starts once all earlier entries are applied.
    * When it stops, this member treats in-flight proposals as lost, even though they may still be committed.

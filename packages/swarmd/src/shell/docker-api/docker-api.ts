@@ -48,7 +48,7 @@ export class DockerApi {
     const { manager } = options.node;
     const publish = (event: ClusterEvent): void => this.#feed.publish(event);
     const engines = new EngineEvents({ ...options, manager, publish });
-    this.#feed = new EventFeed({ ...options, listenToEngines: () => engines.listen() });
+    this.#feed = new EventFeed({ ...options, manager, listenToEngines: () => engines.listen() });
   }
 
   /** Connection usage, summed over all listeners. */
@@ -62,7 +62,7 @@ export class DockerApi {
   async open(): Promise<void> {
     const { addresses, authorization, log, node, ready } = this.#options;
     const routes = listRoutes(node, this.#feed);
-    void this.#feed.follow(node.manager, this.#closing.signal);
+    void this.#feed.follow(this.#closing.signal);
     for (const address of addresses) {
       const tls = address.kind === "tcp" ? address.tls : undefined;
       const server = new ApiServer({

@@ -12,6 +12,7 @@ import { LeaderConnections } from "../grpc/forward/leader-route.ts";
 import { SecretProvider } from "../plugins/secret-provider.ts";
 import { readRoot } from "../tls/root-certificate.ts";
 import { EndpointApi } from "./api/endpoint-api.ts";
+import { EventApi } from "./api/event-api.ts";
 import { WatchApi } from "./api/watch-api.ts";
 import { RootChanges } from "./ca/root-changes.ts";
 import { ClusterFollower } from "./cluster/cluster-follower.ts";
@@ -55,6 +56,7 @@ export interface ManagerParts {
   readonly leaderServices: LeaderServices;
   readonly roots: RootChanges;
   readonly watches: WatchApi;
+  readonly events: EventApi;
   readonly endpoints: EndpointApi;
   readonly gatewayStreams: GatewayStreams;
   readonly listeners: ManagerListeners;
@@ -106,8 +108,11 @@ export function assembleManager(options: ManagerOptions, links: ManagerLinks): M
   });
   const membership = createMembership(options, links, core);
   const replica = { clock, view: () => store.view(), newestIndex: () => core.replica.appliedIndex };
+  const isReplaying = (): boolean => core.replica.leader === undefined;
+  const events = new EventApi({ clock, log, view: replica.view, isReplaying });
   return {
     core,
+    events,
     timer,
     store,
     secrets,
@@ -127,7 +132,7 @@ export function assembleManager(options: ManagerOptions, links: ManagerLinks): M
     keyKeeper,
     cluster: new ClusterFollower({ flags, log, keyKeeper, listeners }),
     blobs: createBlobParts(options, links, { core, store }),
-    raftLog: createLog(options, links, { core, store, keyKeeper, membership }),
+    raftLog: createLog(options, links, { core, store, events, keyKeeper, membership }),
   };
 }
 
@@ -224,14 +229,14 @@ function createMembership(
 function createLog(
   options: ManagerOptions,
   links: ManagerLinks,
-  parts: Pick<ManagerParts, "core" | "store" | "keyKeeper" | "membership">,
+  parts: Pick<ManagerParts, "core" | "store" | "events" | "keyKeeper" | "membership">,
 ): ManagerLog {
-  const { core, keyKeeper, membership, store } = parts;
+  const { core, events, keyKeeper, membership, store } = parts;
   return new ManagerLog({
     manager: options,
     membership,
     driver: {
-      host: createRaftHost(core, (error) => links.fail(error)),
+      host: createRaftHost(core, events, (error) => links.fail(error)),
       keyRotated: () => keyKeeper.keyRotated(),
       send: (messages) => links.transport()?.send(messages),
       ticked: () => core.store.tick(),

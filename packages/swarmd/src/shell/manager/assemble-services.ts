@@ -60,6 +60,7 @@ export function assembleServices(
       trust: () => trustOf(options),
     }),
     watches: parts.watches,
+    events: parts.events,
     endpoints,
     inbox: membership,
     leader,
@@ -71,11 +72,11 @@ export function assembleServices(
 /** Creates the API for clients that do not use gRPC. */
 export function createManagerApi(
   services: Omit<ManagerServices, "health">,
-  { store }: ManagerParts,
+  { events, store }: ManagerParts,
 ): ManagerApi {
   const { attachments, authorization, control, engines, images, leader, leaderServices, watches } =
     services;
   const { ca: certificates, logs } = leaderServices;
-  const parts = { attachments, certificates, control, engines, images, logs, watches };
+  const parts = { attachments, certificates, control, engines, events, images, logs, watches };
   return new ManagerApi({ ...parts, leader, authorization, view: () => store.view() });
 }

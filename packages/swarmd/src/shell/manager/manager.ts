@@ -227,6 +227,7 @@ export class Manager {
 
   #handleCommit(commit: Commit): void {
     this.#parts.cluster.look(findCluster(this.#parts.store.view()));
+    this.#parts.events.handle(commit);
     this.#parts.watches.handle(commit);
     this.#parts.endpoints.handle(commit);
     this.#parts.gatewayStreams.handle(commit);

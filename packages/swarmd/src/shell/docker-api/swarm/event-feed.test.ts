@@ -1,5 +1,4 @@
 import { getCodec } from "@swarmkit/proto";
-import type { WatchMessage } from "@swarmkit/proto/types";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { ClusterEvent } from "../../../core/docker-api/events.ts";
 import { readFilters } from "../../../core/docker-api/filters.ts";
@@ -7,38 +6,34 @@ import { aService } from "../../../testing/builders.ts";
 import { systemClock } from "../../base/clock.ts";
 import { silentLogger } from "../../base/log.ts";
 import type { ManagerApi } from "../../manager/api/manager-api.ts";
+import { EventSource } from "../testing/event-source.ts";
 import { EventFeed, type EventSpan, type WantedPast } from "./event-feed.ts";
 
-/** More than are remembered, and more than wait for one reader. */
+/** More events than can be queued for one reader. */
 const manyEvents = 2000;
 
 const allPast = { since: 0, until: Infinity, askEngines: async () => [] };
 
 let feed: EventFeed;
 let closing: AbortController;
-let tell: (message: WatchMessage) => void;
+let source: EventSource;
 
-beforeEach(async () => {
+beforeEach(() => {
+  source = new EventSource();
   feed = new EventFeed({
     clock: systemClock,
     log: silentLogger,
+    manager: () => source as unknown as ManagerApi,
     listenToEngines: () => () => undefined,
   });
   closing = new AbortController();
-  const { promise: isFollowed, resolve } = Promise.withResolvers<void>();
-  async function* watch(): AsyncGenerator<WatchMessage, void, undefined> {
-    while (!closing.signal.aborted) {
-      const next = Promise.withResolvers<WatchMessage>();
-      tell = next.resolve;
-      resolve();
-      yield await next.promise;
-    }
-  }
-  void feed.follow(() => ({ watch }) as unknown as ManagerApi, closing.signal);
-  await isFollowed;
+  void feed.follow(closing.signal);
 });
 
-afterEach(() => closing.abort());
+afterEach(() => {
+  closing.abort();
+  source.close();
+});
 
 /** Resolves when all readers have been told. */
 async function create(...names: readonly string[]): Promise<void> {
@@ -46,7 +41,7 @@ async function create(...names: readonly string[]): Promise<void> {
     action: "WATCH_ACTION_CREATE" as const,
     object: { service: aService({ spec: { annotations: { name } } }) },
   }));
-  tell(getCodec("WatchMessage").create({ events }));
+  source.publish(getCodec("WatchMessage").create({ events }));
   await new Promise(setImmediate);
 }
 
@@ -83,12 +78,21 @@ test("readers hear of what they have asked for, in order", async () => {
 });
 
 test("who asks for the past gets the newest that there are, also when it is over", async () => {
-  await create(...Array.from({ length: manyEvents }, (_, index) => `s${index}`));
+  await create(...Array.from({ length: 10_500 }, (_, index) => `s${index}`));
   const lines: string[] = [];
   for await (const text of read("", { past: allPast, signal: AbortSignal.abort() }))
     lines.push(text);
   const names = namesIn(lines.join(""));
-  expect([names.length, names.at(0), names.at(-1)]).toEqual([256, "s1744", "s1999"]);
+  expect([names.length, names.at(0), names.at(-1)]).toEqual([10_000, "s500", "s10499"]);
+});
+
+test("an event that is both in the history and in the watch stream is delivered once", async () => {
+  const created = create("a");
+  const reader = read("", { past: allPast });
+  expect(namesIn((await reader.next()).value)).toEqual(["a"]);
+  await created;
+  await create("b");
+  expect(namesIn((await reader.next()).value)).toEqual(["b"]);
 });
 
 function aContainerEvent(action: string, seconds: number): ClusterEvent {

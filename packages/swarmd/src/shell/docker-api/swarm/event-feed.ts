@@ -1,4 +1,4 @@
-// Broadcasts swarm events to subscribers, and keeps recent ones for requests with `since`.
+// Broadcasts swarm events to subscribers, after replaying past ones for requests with `since`.
 import { getCodec } from "@swarmkit/proto";
 import type { WatchMessage } from "@swarmkit/proto/types";
 import { hideDigests } from "../../../core/docker-api/content-digests.ts";
@@ -20,9 +20,8 @@ import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
 import type { ManagerApi } from "../../manager/api/manager-api.ts";
+import { readPastEvents } from "./past-events.ts";
 
-/** Number of past events to keep; the same as Docker Engine. */
-const pastEventsMax = 256;
 /** Maximum queued events per subscriber. A slower subscriber is disconnected. */
 const waitingEventsMax = 1024;
 const retryDelayMs: Millis = 1000;
@@ -47,8 +46,16 @@ export interface EventSelection {
   readonly isReadOnly: boolean;
 }
 
+interface QueuedEvent {
+  readonly line: string;
+  /** Infinity for an engine's event. */
+  readonly version: number;
+}
+
 interface Reader extends EventSelection {
-  readonly waiting: string[];
+  readonly waiting: QueuedEvent[];
+  /** Swarm events up to this version are delivered by the replay. */
+  pastVersion: number;
   /** Engine events up to this time are delivered by the replay. */
   readonly pastUntil: Millis;
   wake: () => void;
@@ -57,14 +64,14 @@ interface Reader extends EventSelection {
 export interface EventFeedOptions {
   readonly clock: Clock;
   readonly log: Logger;
+  /** Returns the local manager, or undefined on a worker. */
+  readonly manager: () => ManagerApi | undefined;
   /** Starts publishing the engines' events, and returns a function that stops it. */
   readonly listenToEngines: () => () => void;
 }
 
 export class EventFeed {
   readonly #options: EventFeedOptions;
-  /** Swarm events only; each engine keeps its own history. */
-  readonly #past: ClusterEvent[] = [];
   readonly #readers = new Set<Reader>();
 
   constructor(options: EventFeedOptions) {
@@ -72,14 +79,14 @@ export class EventFeed {
   }
 
   /** Watches the local manager's store whenever the node is a manager, until the signal is aborted. */
-  async follow(manager: () => ManagerApi | undefined, signal: AbortSignal): Promise<void> {
+  async follow(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      await this.#followOne(manager(), signal);
+      await this.#followOne(this.#options.manager(), signal);
       await pause(this.#options.clock, retryDelayMs, signal);
     }
   }
 
-  /** Returns when the manager stops or restores a snapshot. Events covered by the snapshot are lost. */
+  /** Returns when the manager stops or restores a snapshot. Events covered by the snapshot are not broadcast. */
   async #followOne(manager: ManagerApi | undefined, signal: AbortSignal): Promise<void> {
     const request = getCodec("WatchRequest").create({
       entries: eventKinds.map((kind) => ({ kind, action: anyAction as never })),
@@ -103,13 +110,19 @@ export class EventFeed {
   ): AsyncGenerator<string, void, undefined> {
     const pastUntil = past === undefined ? -Infinity : Math.min(past.until, Date.now());
     const { filters } = selection;
-    const reader: Reader = { ...selection, waiting: [], pastUntil, wake: () => undefined };
+    const reader: Reader = {
+      ...selection,
+      waiting: [],
+      pastUntil,
+      pastVersion: 0,
+      wake: () => undefined,
+    };
     const isEngineWanted = mayWantEngines(filters);
-    const told = past === undefined ? [] : this.#findPast(selection, past);
     this.#readers.add(reader);
     const leave = isEngineWanted ? this.#options.listenToEngines() : undefined;
     try {
       if (past !== undefined) {
+        const told = await this.#findPast(reader, past);
         const others = isEngineWanted
           ? await past.askEngines({ since: past.since, until: pastUntil })
           : [];
@@ -121,7 +134,10 @@ export class EventFeed {
       }
       while (true) {
         const isOver = signal.aborted || !this.#readers.has(reader);
-        const lines = reader.waiting.splice(0);
+        const lines = reader.waiting
+          .splice(0)
+          .filter(({ version }) => version > reader.pastVersion)
+          .map(({ line }) => line);
         if (lines.length > 0) yield lines.join("");
         if (isOver) return;
         if (lines.length === 0) await nextEvent(reader, signal);
@@ -132,37 +148,39 @@ export class EventFeed {
     }
   }
 
-  publish(event: ClusterEvent): void {
-    if (event.scope === "swarm") this.#past.push(event);
-    if (this.#past.length > pastEventsMax) this.#past.shift();
+  publish(event: ClusterEvent, version: number = Infinity): void {
     const line = writeEvent(event);
     const hidden = hideInEvent(event);
     const hiddenLine = hidden === event ? line : writeEvent(hidden);
     for (const reader of this.#readers) {
-      if (reader.isReadOnly) this.#tell(reader, hidden, hiddenLine);
-      else this.#tell(reader, event, line);
+      if (reader.isReadOnly) this.#tell(reader, hidden, { line: hiddenLine, version });
+      else this.#tell(reader, event, { line, version });
     }
   }
 
-  #findPast({ filters, isReadOnly }: EventSelection, { since, until }: EventSpan): ClusterEvent[] {
-    return (isReadOnly ? this.#past.map(hideInEvent) : this.#past).filter((event) => {
-      const moment = fromTimestamp(event.time);
-      return moment >= since && moment <= until && isWanted(event, filters);
+  async #findPast(reader: Reader, span: EventSpan): Promise<readonly ClusterEvent[]> {
+    const manager = this.#options.manager();
+    if (manager === undefined) return [];
+    const { events, version } = await readPastEvents(manager, span, (event) => {
+      const shown = reader.isReadOnly ? hideInEvent(event) : event;
+      return isWanted(shown, reader.filters) ? shown : undefined;
     });
+    reader.pastVersion = version;
+    return events;
   }
 
-  #publishAll({ events }: WatchMessage): void {
+  #publishAll({ events, version }: WatchMessage): void {
     const now = toTimestamp(Date.now());
     for (const change of events) {
       const event = toClusterEvent(change, now);
-      if (event !== undefined) this.publish(event);
+      if (event !== undefined) this.publish(event, version?.index);
     }
   }
 
-  #tell(reader: Reader, event: ClusterEvent, line: string): void {
+  #tell(reader: Reader, event: ClusterEvent, queued: QueuedEvent): void {
     if (event.scope === "local" && fromTimestamp(event.time) <= reader.pastUntil) return;
     if (!isWanted(event, reader.filters)) return;
-    if (reader.waiting.push(line) > waitingEventsMax) this.#readers.delete(reader);
+    if (reader.waiting.push(queued) > waitingEventsMax) this.#readers.delete(reader);
     reader.wake();
   }
 }

@@ -1,7 +1,6 @@
 // Test fixture: the Docker API on temporary sockets, backed by an in-memory store, with an HTTP client.
 import { type IncomingHttpHeaders, request } from "node:http";
 import { join } from "node:path";
-import { PassThrough } from "node:stream";
 import type {
   ResolveImageRequest,
   SubscribeLogsMessage,
@@ -20,6 +19,7 @@ import { makeTempDir } from "../../manager/raft/testing/temp-dir.ts";
 import type { ImageDescription } from "../../manager/registry/registry-client.ts";
 import { DockerApi } from "../docker-api.ts";
 import type { AuthorizationPlugins } from "../http/authorization.ts";
+import { EventSource } from "./event-source.ts";
 
 /** The digest that the fake registry reports for every image. */
 export const testDigest: string = `sha256:${"0".repeat(64)}`;
@@ -70,7 +70,7 @@ export class DockerApiWorld {
   };
   isManager = true;
   readonly #folder = makeTempDir();
-  readonly #changes = new PassThrough({ objectMode: true });
+  readonly #events = new EventSource();
   readonly #api: DockerApi;
 
   constructor({ authorization }: { readonly authorization?: AuthorizationPlugins } = {}) {
@@ -112,7 +112,7 @@ export class DockerApiWorld {
 
   /** Emits a watch event. */
   tell(message: WatchMessage): void {
-    this.#changes.write(message);
+    this.#events.publish(message);
   }
 
   async open(): Promise<void> {
@@ -121,7 +121,7 @@ export class DockerApiWorld {
 
   close(): void {
     this.#api.close();
-    this.#changes.destroy();
+    this.#events.close();
     this.#folder.remove();
   }
 
@@ -152,6 +152,7 @@ export class DockerApiWorld {
       this.describeImage(image, registryAuth),
     measure: <T>(compute: (view: ReadView) => T) => compute(this.control.store.view()),
     logs: () => this.output(),
-    watch: () => this.#changes,
+    watch: this.#events.watch,
+    listEvents: this.#events.listEvents,
   } as unknown as ManagerApi;
 }

@@ -71,6 +71,7 @@ beforeEach(async () => {
     control: parts[0].control,
     logs: parts[0].logs,
     watches: { watch: async function* () {} },
+    events: { list: () => Promise.reject(new Error("not requested")) },
     ...notAsked,
     leader: first.route,
     authorization: {

@@ -7,6 +7,8 @@ import type {
   AttachContainerRequest,
   AttachContainerResponse,
   GetUnlockKeyResponse,
+  ListEventsRequest,
+  ListEventsResponse,
   ResolveImageRequest,
   ResolveImageResponse,
   SubscribeLogsMessage,
@@ -29,6 +31,7 @@ import type { AttachmentApi } from "./attachment-api.ts";
 import type { CaApi } from "./ca-api.ts";
 import type { ControlApi } from "./control-api.ts";
 import type { EngineApi, EngineCall, EngineCaller, EngineReply } from "./engine-api.ts";
+import type { EventApi } from "./event-api.ts";
 import type { ImageApi } from "./image-api.ts";
 import type { LogApi } from "./log-api.ts";
 import type { WatchApi } from "./watch-api.ts";
@@ -38,6 +41,7 @@ export interface ManagerApiParts {
   readonly certificates: Pick<CaApi, "getUnlockKey">;
   readonly control: Pick<ControlApi, "call">;
   readonly engines: Pick<EngineApi, "exchange">;
+  readonly events: Pick<EventApi, "list">;
   readonly images: Pick<ImageApi, "describe" | "resolve">;
   readonly logs: Pick<LogApi, "subscribe">;
   readonly watches: Pick<WatchApi, "watch">;
@@ -116,7 +120,16 @@ export class ManagerApi {
     yield* this.#parts.watches.watch(request, caller.signal);
   }
 
-  #identify(method: Method, { peer }: Origin): void {
+  /** Searches this manager's event history; see `EventApi`. */
+  async listEvents(
+    request: ListEventsRequest,
+    caller: Pick<Origin, "peer">,
+  ): Promise<ListEventsResponse> {
+    this.#identify(services.Events.ListEvents, caller);
+    return await this.#parts.events.list(request);
+  }
+
+  #identify(method: Method, { peer }: Pick<Origin, "peer">): void {
     identify(method, peer, this.#parts.authorization);
   }
 }

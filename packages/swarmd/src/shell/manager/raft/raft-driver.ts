@@ -335,10 +335,11 @@ export class RaftDriver {
 
   async #encodeState(): Promise<Uint8Array> {
     const encodeStore = this.#options.host.takeSnapshot();
+    const events = this.#options.host.saveEvents?.();
     const membership = replicaCodec.encodeMembership(this.replica.membership.toSnapshot());
     // Encoding can take a long time, so process waiting entries first.
     await new Promise(setImmediate);
-    return composeSnapshotData({ membership, store: await encodeStore() });
+    return composeSnapshotData({ membership, store: await encodeStore(), events });
   }
 
   #endSnapshot({ index, error }: SnapshotOver): void {

@@ -12,8 +12,8 @@ export const replicaCodec: EntryCodec & MembershipCodec = {
   decodeMember: (bytes) => getCodec("RaftMember").decode(bytes),
   encodeMembership: (membership) => getCodec("ClusterSnapshot").encode(membership),
   splitSnapshot: (data, what) => {
-    const { membership, store } = splitSnapshotData(data, what);
-    return { membership: getCodec("ClusterSnapshot").decode(membership), store };
+    const { events, membership, store } = splitSnapshotData(data, what);
+    return { membership: getCodec("ClusterSnapshot").decode(membership), store, events };
   },
   encodeAction,
   encodeEntry: encodeRaftEntry,

@@ -7,15 +7,21 @@ export interface SnapshotParts {
   readonly membership: Uint8Array;
   /** A StoreSnapshot. */
   readonly store: Uint8Array;
+  /** A StoredEventHistory. */
+  readonly events?: Uint8Array | undefined;
 }
+
+/** Far from the field numbers that SwarmKit may add. Docker and older releases skip the field. */
+const eventsField = 1000;
 
 /** Builds the message without decoding its parts, which may be large. */
 export function composeSnapshotData(parts: SnapshotParts): Uint8Array {
-  const { membership, store } = parts;
-  return new WireWriter(membership.length + store.length + 24)
+  const { events, membership, store } = parts;
+  const writer = new WireWriter(membership.length + store.length + (events?.length ?? 0) + 48)
     .bytes(2, membership)
-    .bytes(3, store)
-    .finish();
+    .bytes(3, store);
+  if (events !== undefined) writer.bytes(eventsField, events);
+  return writer.finish();
 }
 
 /** Splits the message into its parts. `what` names the snapshot in a `wal-unsupported` error. */
@@ -24,12 +30,14 @@ export function splitSnapshotData(data: Uint8Array, what: string): SnapshotParts
     version: number;
     membership: Uint8Array;
     store: Uint8Array;
+    events?: Uint8Array;
   };
   try {
     for (const field of readFields(data)) {
       if (field.field === 1) parts.version = toNumber(field);
       else if (field.field === 2) parts.membership = toBytes(field);
       else if (field.field === 3) parts.store = toBytes(field);
+      else if (field.field === eventsField) parts.events = toBytes(field);
     }
   } catch (cause) {
     if (!(cause instanceof WireError)) throw cause;

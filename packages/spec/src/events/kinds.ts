@@ -1,0 +1,18 @@
+export const eventKinds = [
+  "autoscale",
+  "certificate",
+  "cluster",
+  "config",
+  "network",
+  "node",
+  "secret",
+  "service",
+  "task",
+  "volume",
+] as const;
+export type EventKind = (typeof eventKinds)[number];
+
+export const eventActions = ["create", "update", "remove"] as const;
+
+/** The parts of the event history, each with its own size limit. */
+export type EventCategory = "objects" | "task-failures" | "tasks";

@@ -1,0 +1,134 @@
+// The two sources of `swarmctl events`: the Watch API, which has whole objects, and the history, which has summaries.
+import type { DeepPartial, Resource, SwarmEvent, WatchRequest } from "@swarmkit/proto/types";
+import { autoscaleRecords } from "@swarmkit/spec/autoscale";
+import type { EventKind, eventActions } from "@swarmkit/spec/events";
+import { certificateRecords } from "@swarmkit/spec/gateway";
+import { CliError } from "../base/errors.ts";
+import { isUnknownCall } from "../client/rpc-error.ts";
+import {
+  formatEvent,
+  formatEventJson,
+  formatGaps,
+  formatRecordedEvent,
+  formatRecordedEventJson,
+} from "../format/events.ts";
+import { toMs } from "../format/time.ts";
+import type { CommandContext } from "../framework/context.ts";
+import {
+  followHistory,
+  type HistoryFilter,
+  listEvents,
+  selectInHistory,
+} from "../operations/event-history.ts";
+import { findNode, findService } from "../operations/find-object.ts";
+import { followEvents } from "../operations/follow-events.ts";
+import { loadNodeNames } from "../operations/load-names.ts";
+
+export interface EventSelection {
+  readonly kinds: readonly EventKind[];
+  readonly actions: readonly (typeof eventActions)[number][];
+  readonly owner: { readonly kind: "service" | "node"; readonly name: string } | undefined;
+  readonly isJson: boolean;
+}
+
+const actionBits = { create: 1, update: 2, remove: 4 } as const;
+const resourceKinds: Partial<Record<EventKind, string>> = {
+  autoscale: autoscaleRecords.kind,
+  certificate: certificateRecords.kind,
+};
+
+export async function printHistory(
+  context: CommandContext,
+  { actions, isJson, kinds, owner }: EventSelection,
+  range: HistoryFilter,
+): Promise<void> {
+  const reported = new Set<string>();
+  try {
+    const selected = owner && (await selectInHistory(context, owner.kind, owner.name));
+    for await (const page of followHistory(context, { ...range, ...selected, kinds, actions })) {
+      const gaps = page.gaps.filter(({ category }) => !reported.has(category));
+      if (gaps.length > 0) context.tell(formatGaps(gaps));
+      // Consecutive pages repeat a gap until they have passed it.
+      reported.clear();
+      for (const { category } of page.gaps) reported.add(category);
+      printRecorded(context, page.events, isJson);
+    }
+  } catch (cause) {
+    if (!isUnknownCall(cause)) throw cause;
+    const parts = {
+      what: "cannot select events by time",
+      why: "this manager keeps no event history",
+      remedy: "connect to a manager that runs a newer swarmd, or omit --since and --until",
+    };
+    throw new CliError("failed", parts, { cause });
+  }
+}
+
+export async function printWatch(
+  context: CommandContext,
+  selection: EventSelection,
+  afterVersion: number | undefined,
+): Promise<void> {
+  const { isJson } = selection;
+  const entries = await toEntries(context, selection);
+  const nodeNames = isJson ? new Map() : await loadNodeNames(context);
+  const resumeFrom = afterVersion === undefined ? undefined : { index: afterVersion };
+  for await (const { events, version } of followEvents(context, { entries, resumeFrom })) {
+    for (const event of events) {
+      const resource = event.object?.resource;
+      if (resource?.kind === autoscaleRecords.kind) {
+        printRecorded(context, await findDecision(context, resource, version?.index), isJson);
+      } else {
+        context.write(
+          isJson ? formatEventJson(event, version?.index) : formatEvent(event, nodeNames),
+        );
+      }
+    }
+  }
+}
+
+function printRecorded(
+  { resolvesNames, write }: CommandContext,
+  events: readonly SwarmEvent[],
+  isJson: boolean,
+): void {
+  const lines = events.map((event) =>
+    isJson ? formatRecordedEventJson(event) : formatRecordedEvent(event, resolvesNames),
+  );
+  if (lines.length > 0) write(lines.join(""));
+}
+
+/** An autoscaler decision is the difference between two records. A resumed watch lacks the old one; the history does not. */
+async function findDecision(
+  context: CommandContext,
+  { id, meta }: Resource,
+  version: number | undefined,
+): Promise<readonly SwarmEvent[]> {
+  const timeMs = toMs(meta.updatedAt);
+  try {
+    const { events } = await listEvents(context, {
+      kinds: ["autoscale"],
+      sinceMs: timeMs,
+      untilMs: timeMs,
+    });
+    return events.filter((event) => event.objectId === id && event.version === version);
+  } catch (error) {
+    if (isUnknownCall(error)) return [];
+    throw error;
+  }
+}
+
+async function toEntries(
+  context: CommandContext,
+  { actions, kinds, owner }: EventSelection,
+): Promise<readonly DeepPartial<WatchRequest["entries"][number]>[]> {
+  const action = actions.reduce((sum, name) => sum | actionBits[name], 0);
+  const toEntry = (kind: EventKind) => ({ kind: resourceKinds[kind] ?? kind, action });
+  if (owner === undefined) return kinds.map(toEntry);
+  const { id } = await (owner.kind === "node" ? findNode : findService)(context, owner.name);
+  return kinds.map((kind) => {
+    const ownId = kind === "autoscale" ? autoscaleRecords.namePrefix + id : id;
+    const filter = kind === "task" ? { [`${owner.kind}Id`]: id } : { id: ownId };
+    return { ...toEntry(kind), filters: [filter] };
+  });
+}

@@ -1,0 +1,148 @@
+// Summarizes the changes of a commit for the event history. Specs, labels and payloads are never copied.
+import type { Object as AnyObject, SwarmEvent, Task } from "@swarmkit/proto/types";
+import { autoscaleRecords, describeAutoscaleChange } from "@swarmkit/spec/autoscale";
+import {
+  describeObject,
+  type EventCategory,
+  type EventNames,
+  type ObjectDescription,
+} from "@swarmkit/spec/events";
+import { ownerIdOf } from "@swarmkit/spec/releases";
+import { isEqual } from "../lib/equal.ts";
+import { fromTimestamp, type Millis } from "../lib/time.ts";
+import { findChanges } from "../model/object-changes.ts";
+import { changedKey } from "../store/records.ts";
+import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
+
+/** Nodes and users control the length of errors and names. */
+const textLengthMax = 1000;
+/** Shorter environment values, such as `1` or `true`, occur in errors by coincidence. */
+const hiddenLengthMin = 6;
+const failedStates: ReadonlySet<string> = new Set(["FAILED", "REJECTED", "ORPHANED"]);
+
+export interface DerivedEvent {
+  readonly category: EventCategory;
+  readonly event: SwarmEvent;
+}
+
+/** `view` includes the commit. `fallbackMs` is the time of changes that the leader did not timestamp. */
+export function deriveEvents(
+  commit: Commit,
+  view: ReadView,
+  fallbackMs: Millis,
+): readonly DerivedEvent[] {
+  const names = namesIn(view);
+  const derived: DerivedEvent[] = [];
+  for (const change of commit.events) {
+    if (change.table === "secret" && change.object.internal) continue;
+    const object: AnyObject =
+      change.table === "task"
+        ? { task: hideEnvironment(change.object) }
+        : { [change.table]: change.object };
+    const description = describeObject(object, names) ?? describeAutoscaling(change);
+    if (description === undefined) continue;
+    const time = change.kind === "remove" ? change.removedAt : change.object.meta.updatedAt;
+    const timeMs = time === undefined ? estimateTime(change, fallbackMs) : fromTimestamp(time);
+    const stamp = { version: commit.index, position: derived.length, timeMs };
+    derived.push({
+      category: categoryOf(change),
+      event: toEvent(change, description, stamp, names),
+    });
+  }
+  return derived;
+}
+
+function estimateTime({ object: { meta } }: StoreEvent, fallbackMs: Millis): Millis {
+  return Math.max(fallbackMs, meta.updatedAt ? fromTimestamp(meta.updatedAt) : 0);
+}
+
+function toEvent(
+  change: StoreEvent,
+  { kind, name, nodeId = "", serviceId = "", serviceName = "", state }: ObjectDescription,
+  { position, timeMs, version }: Pick<SwarmEvent, "position" | "timeMs" | "version">,
+  names: EventNames,
+): SwarmEvent {
+  return {
+    version,
+    position,
+    timeMs,
+    kind,
+    action: change.kind,
+    objectId: change.object.id,
+    name: truncate(name || change.object.id),
+    message: change.kind === "remove" ? "" : truncate(state),
+    serviceId,
+    serviceName,
+    nodeId,
+    nodeName: truncate(kind === "node" ? name : (names.get(nodeId) ?? "")),
+    changes: changesOf(change),
+  };
+}
+
+function describeAutoscaling(change: StoreEvent): ObjectDescription | undefined {
+  const serviceId = changedKey(change, autoscaleRecords);
+  if (change.table !== "resource" || change.kind === "remove" || serviceId === undefined)
+    return undefined;
+  const record = autoscaleRecords.read(change.object);
+  const old = change.kind === "update" ? autoscaleRecords.read(change.old) : undefined;
+  const state = describeAutoscaleChange(old, record);
+  if (state === undefined) return undefined;
+  const { serviceName } = record;
+  return { kind: "autoscale", name: serviceName, state, serviceId, serviceName };
+}
+
+function namesIn(view: ReadView): EventNames {
+  return {
+    get: (id) => {
+      const node = view.get("node", id);
+      return node && (node.spec.annotations.name || node.description?.hostname || id);
+    },
+  };
+}
+
+function changesOf(change: StoreEvent): SwarmEvent["changes"] {
+  if (change.kind !== "update" || change.table === "task") return {};
+  const changes = Object.entries(
+    findChanges({ [change.table]: change.object }, { [change.table]: change.old }),
+  );
+  return Object.fromEntries(changes.map(([key, value]) => [key, truncate(value)]));
+}
+
+function categoryOf(change: StoreEvent): EventCategory {
+  if (change.table === "task") {
+    const { state } = change.object.status;
+    const isNewState = change.kind === "update" && change.old.status.state !== state;
+    return isNewState && failedStates.has(state) ? "task-failures" : "tasks";
+  }
+  // Each run of a cron job is a short-lived service.
+  if (change.table === "service" && ownerIdOf(change.object.spec) !== undefined) return "tasks";
+  if (change.table === "node" && change.kind === "update") {
+    // A node's network attachments come and go with its tasks.
+    const { attachments, meta } = change.object;
+    if (isEqual({ ...change.old, attachments, meta }, change.object)) return "tasks";
+  }
+  if (change.table === "volume" && change.kind === "update") {
+    // So do a volume's publications.
+    const { meta, publishStatus } = change.object;
+    if (isEqual({ ...change.old, meta, publishStatus }, change.object)) return "tasks";
+  }
+  return "objects";
+}
+
+/** An error from a template or a runtime can quote a variable, and the history outlives the service. */
+function hideEnvironment(task: Task): Task {
+  let { err } = task.status;
+  if (err === "") return task;
+  const values = (task.spec.container?.env ?? [])
+    .map((variable) => /=(.*)/s.exec(variable)?.[1] ?? "")
+    .filter((value) => value.length >= hiddenLengthMin)
+    .sort((left, right) => right.length - left.length);
+  for (const value of values) {
+    err = err.replaceAll(value, "***").replaceAll(JSON.stringify(value).slice(1, -1), "***");
+  }
+  return { ...task, status: { ...task.status, err } };
+}
+
+function truncate(text: string): string {
+  return text.length > textLengthMax ? `${text.slice(0, textLengthMax).toWellFormed()}...` : text;
+}

@@ -1,0 +1,36 @@
+// The stored form of an event: a JSON array on one line. A search can skip lines by substring, without parsing them.
+// Later releases may append elements, but must not reorder them.
+import type { SwarmEvent } from "@swarmkit/proto/types";
+
+const numberFields = ["version", "position", "timeMs"] as const;
+const textFields = [
+  "kind",
+  "action",
+  "objectId",
+  "name",
+  "message",
+  "serviceId",
+  "serviceName",
+  "nodeId",
+  "nodeName",
+] as const;
+const fields = [...numberFields, ...textFields, "changes"] as const;
+
+export function toEventLine(event: SwarmEvent): string {
+  return JSON.stringify(fields.map((field) => event[field]));
+}
+
+/** Throws if the line is malformed. */
+export function parseEventLine(line: string): SwarmEvent {
+  const values: readonly unknown[] = JSON.parse(line);
+  const event: Record<string, unknown> = {};
+  for (const [position, field] of fields.entries()) event[field] = values[position];
+  const { changes } = event;
+  const isValid =
+    numberFields.every((field) => Number.isFinite(event[field])) &&
+    textFields.every((field) => typeof event[field] === "string") &&
+    changes instanceof Object &&
+    Object.values(changes).every((value) => typeof value === "string");
+  if (!isValid) throw new Error("a stored event is malformed");
+  return event as unknown as SwarmEvent;
+}
