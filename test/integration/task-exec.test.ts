@@ -4,7 +4,8 @@ import { createHash, randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { observeSession } from "../../packages/swarmctl/src/testing/observed-session.ts";
 import { type RunResult, run } from "../../scripts/lib/base/run.ts";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
@@ -71,6 +72,12 @@ describe.runIf(isPossible)(
       expect(stdout.replaceAll("\r", "")).toBe("40 120\nrestored\n");
     });
 
+    test("a console follows its size, reports its exit code, and hangs up when it is closed", async () => {
+      const pid = await useConsoles(must(asked));
+      const wait = `while test -d /proc/${pid}; do sleep 0.1; done`;
+      expect((await exec("far", "sh", "-c", wait)).status).toBe(0);
+    });
+
     test("shows what tasks use, and what nodes keep", async () => {
       const ctl = (...words: readonly string[]) => hosts.local.mustCtlOn(must(asked), ...words);
       const format = "{{.Name}} {{.Node}} {{.PIDs}}";
@@ -102,6 +109,32 @@ describe.runIf(isPossible)(
   },
   120_000,
 );
+
+/** Exits from one shell, and closes the session while another is open. Returns the process ID of the latter. */
+async function useConsoles(manager: LocalNode): Promise<string> {
+  const session = await observeSession(manager.controlSocket);
+  onTestFinished(session.close);
+  const { id: taskId } = await session.until(({ tasks }) =>
+    [...tasks.rows.values()].find(({ phase }) => phase === "running"),
+  );
+  const request = { taskId, columns: 80, rows: 24 };
+  const [ended, started] = [Promise.withResolvers(), Promise.withResolvers<string>()];
+  const first = session.openConsole(request, {
+    onData: () => first.resize({ columns: 132, rows: 50 }),
+    onEnd: ended.resolve,
+  });
+  first.write(Buffer.from("until stty size 2> /dev/null | grep 132; do :; done; exit 7\n"));
+  expect(await ended.promise).toEqual({ ok: true, value: { exitCode: 7 } });
+  let output = "";
+  const onData = (bytes: Uint8Array): void => {
+    output += Buffer.from(bytes).toString();
+    const pid = /pid=(\d+)\s/.exec(output)?.[1];
+    if (pid !== undefined) started.resolve(pid);
+  };
+  const second = session.openConsole(request, { onData, onEnd: started.reject });
+  second.write(Buffer.from("echo pid=$$\n"));
+  return await started.promise.finally(session.close);
+}
 
 function must<T>(value: T | undefined): T {
   if (value === undefined) throw new Error("there is no such host");

@@ -18,6 +18,6 @@ export async function withSession<Result>(
   try {
     return await show({ session, isReadOnly, target: ssh ? describeTarget(ssh) : socketPath });
   } finally {
-    session.close();
+    await session.close();
   }
 }

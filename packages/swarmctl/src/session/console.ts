@@ -4,22 +4,29 @@ import { CommandExit } from "../base/errors.ts";
 import type { CommandContext } from "../framework/context.ts";
 import type { Keyboard } from "../framework/world.ts";
 import { execute } from "../operations/task/exec.ts";
-import { findRunning } from "../operations/task/find-running.ts";
+import { findRunning, type RunningContainer } from "../operations/task/find-running.ts";
 import type { ConsoleListener, ConsoleRequest, ConsoleSize, TaskConsole } from "../view/session.ts";
 import { attempt, withCancel } from "./scope.ts";
 
 /** Input that the shell has not read yet. */
 export const inputBytesMax: number = 4 * 2 ** 20;
 
+export const hangUpTimeoutMs = 3000;
+
 /** Reports the shell's process ID first, in an escape sequence that terminals ignore. */
 const script = String.raw`printf '\033]7770;%s\007' $$; command -v bash >/dev/null && exec bash; exec sh`;
-const pidPattern = /^\p{Cc}\]7770;(\d+)\p{Cc}/u;
+const pidPattern = /\p{Cc}\]7770;(\d+)\p{Cc}/u;
+
+export interface OpenConsole extends TaskConsole {
+  /** Resolves once the shell has exited or was told to. */
+  readonly done: Promise<void>;
+}
 
 export function openConsole(
   context: CommandContext,
   request: ConsoleRequest,
   listener: ConsoleListener,
-): TaskConsole {
+): OpenConsole {
   const over = new AbortController();
   const input = new PassThrough();
   let size: ConsoleSize = request;
@@ -42,10 +49,11 @@ export function openConsole(
     keyboard.close();
     listener.onEnd(outcome);
   };
-  void attempt("task exec", () =>
+  const done = attempt("task exec", () =>
     runShell(context, request.taskId, { keyboard, listener, cancel: over.signal }),
   ).then(finish);
   return {
+    done,
     write(bytes) {
       if (over.signal.aborted) return;
       if (input.writableLength + bytes.length <= inputBytesMax) input.write(bytes);
@@ -79,9 +87,10 @@ async function runShell(
   const container = await findRunning(context, taskId);
   let pid: string | undefined;
   const write = async (bytes: Uint8Array): Promise<void> => {
-    const match = pid === undefined ? pidPattern.exec(Buffer.from(bytes).toString("latin1")) : null;
-    pid ??= match?.[1] ?? "";
-    const shown = bytes.subarray(match?.[0].length);
+    const text = Buffer.from(bytes).toString("latin1");
+    // The echo of early input can arrive before the process ID.
+    pid ??= pidPattern.exec(text)?.[1];
+    const shown = Buffer.from(text.replace(pidPattern, ""), "latin1");
     if (shown.length > 0 && !cancel.aborted) await listener.onData(shown);
   };
   const stdout = { isTerminal: true, write };
@@ -94,13 +103,24 @@ async function runShell(
     return { exitCode: 0 };
   } catch (error) {
     if (error instanceof CommandExit) return { exitCode: error.exitCode };
-    // The engine leaves a shell running when its client disconnects.
-    if (pid && cancel.aborted) {
-      await execute(context, container, ["sh", "-c", `kill -HUP ${pid}`], {
-        keyboard: undefined,
-        options: { detach: true },
-      });
-    }
+    if (pid !== undefined) await hangUp(context, container, pid);
     throw error;
   }
+}
+
+/** The engine leaves a shell running when its client disconnects. */
+async function hangUp(
+  context: CommandContext,
+  container: RunningContainer,
+  pid: string,
+): Promise<void> {
+  const spare = context.signal.aborted ? context.connectAgain() : undefined;
+  const signal = AbortSignal.timeout(hangUpTimeoutMs);
+  const limited = withCancel({ ...context, client: spare ?? context.client, signal }, signal);
+  const detached = { keyboard: undefined, options: { detach: true } };
+  // The error that stopped the console is the one to report.
+  await execute(limited, container, ["sh", "-c", `kill -HUP ${pid}`], detached).catch(
+    () => undefined,
+  );
+  spare?.close();
 }

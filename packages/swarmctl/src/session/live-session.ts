@@ -4,7 +4,7 @@ import type { ViewSession } from "../view/session.ts";
 import { ViewStore } from "../view/store.ts";
 import type { ViewUpdate } from "../view/summaries.ts";
 import { applyAction, planAction } from "./actions.ts";
-import { openConsole } from "./console.ts";
+import { hangUpTimeoutMs, type OpenConsole, openConsole } from "./console.ts";
 import { startFeed } from "./feed.ts";
 import { streamLogs } from "./logs.ts";
 import { queries } from "./queries.ts";
@@ -13,8 +13,8 @@ import { attempt, withCancel } from "./scope.ts";
 const flushIntervalMs = 100;
 
 export interface LiveSession extends ViewSession {
-  /** Stops the watch and all streams. */
-  close(): void;
+  /** Stops the watch and all streams, and waits briefly for the consoles to hang up. */
+  close(): Promise<void>;
 }
 
 /** Throws like a command if the swarm cannot be loaded. Later failures appear in the connection state. */
@@ -25,6 +25,7 @@ export async function openSession(command: CommandContext): Promise<LiveSession>
   const current = (): CommandContext => ({ ...context, nowMs: now() });
   const store = new ViewStore();
   const listeners = new Set<(update: ViewUpdate) => void>();
+  const consoles = new Set<OpenConsole>();
   const publish = async (): Promise<void> => {
     while (!signal.aborted) {
       const update = store.flush(now());
@@ -45,7 +46,18 @@ export async function openSession(command: CommandContext): Promise<LiveSession>
     plan: (action) => attempt(action.kind, () => planAction(current(), action)),
     apply: (action, basis) => attempt(action.kind, () => applyAction(current(), action, basis)),
     followLogs: (request, listener) => streamLogs(context, store, request, listener),
-    openConsole: (request, listener) => openConsole(context, request, listener),
-    close: () => over.abort(),
+    openConsole(request, listener) {
+      const opened = openConsole(command, request, listener);
+      consoles.add(opened);
+      void opened.done.then(() => consoles.delete(opened));
+      return opened;
+    },
+    async close() {
+      over.abort();
+      for (const opened of consoles) opened.close();
+      const closed = new AbortController();
+      void Promise.all([...consoles].map(({ done }) => done)).then(() => closed.abort());
+      await pause(hangUpTimeoutMs, closed.signal);
+    },
   };
 }

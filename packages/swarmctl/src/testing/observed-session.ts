@@ -1,0 +1,61 @@
+// A live session with a mirror, for tests that wait for what a user interface would show.
+import { setTimeout } from "node:timers/promises";
+import type { ControlClient } from "../client/control-client.ts";
+import { createGrpcClient } from "../client/grpc-client.ts";
+import type { CommandContext } from "../framework/context.ts";
+import { type LiveSession, openSession } from "../session/live-session.ts";
+import { ViewMirror } from "../view/mirror.ts";
+import type { Outcome } from "../view/session.ts";
+
+export interface ObservedSession extends LiveSession {
+  readonly mirror: ViewMirror;
+  /** Resolves with the first truthy value that `read` returns after an update. */
+  until<Value>(read: (mirror: ViewMirror) => Value): Promise<NonNullable<Value>>;
+}
+
+/** `manager` is a client, or the path of a control socket. */
+export async function observeSession(manager: ControlClient | string): Promise<ObservedSession> {
+  const { signal } = new AbortController();
+  const client =
+    typeof manager === "string"
+      ? createGrpcClient({ socketPath: manager, timeoutMs: 60_000, signal })
+      : manager;
+  const context: Partial<CommandContext> = {
+    client,
+    signal,
+    now: Date.now,
+    environment: {},
+    resolvesNames: true,
+    pause: (delayMs, over) =>
+      setTimeout(delayMs, undefined, { signal: over }).catch(() => undefined),
+  };
+  const session = await openSession(context as CommandContext);
+  const mirror = new ViewMirror();
+  let updated = Promise.withResolvers<void>();
+  session.subscribe((update) => {
+    mirror.apply(update);
+    updated.resolve();
+    updated = Promise.withResolvers();
+  });
+  return {
+    ...session,
+    mirror,
+    async until(read) {
+      for (;;) {
+        const value = read(mirror);
+        if (value) return value;
+        await updated.promise;
+      }
+    },
+    async close() {
+      await session.close();
+      client.close();
+    },
+  };
+}
+
+export async function mustSucceed<Value>(pending: Promise<Outcome<Value>>): Promise<Value> {
+  const outcome = await pending;
+  if (!outcome.ok) throw new Error(JSON.stringify(outcome.failure));
+  return outcome.value;
+}

@@ -1,0 +1,162 @@
+// The session behind the user interfaces, against a real manager.
+import { afterAll, beforeAll, expect, test } from "vitest";
+import {
+  mustSucceed,
+  type ObservedSession,
+  observeSession,
+} from "../../packages/swarmctl/src/testing/observed-session.ts";
+import type { Action, ActionPlan } from "../../packages/swarmctl/src/view/session.ts";
+import type { ServiceSummary } from "../../packages/swarmctl/src/view/summaries.ts";
+import { TestSwarm } from "../lib/swarm/test-swarm.ts";
+import { processWorkload } from "../lib/swarm/workload.ts";
+
+const script = 'echo "crash=$CRASH"; test -z "$CRASH" || exit 3; exec sleep 100000';
+const quick = [
+  "--update-monitor",
+  "100ms",
+  "--rollback-monitor",
+  "100ms",
+  "--restart-delay",
+  "500ms",
+];
+
+let swarm: TestSwarm;
+let session: ObservedSession;
+beforeAll(async () => {
+  swarm = await TestSwarm.start(processWorkload, 0);
+  session = await observeSession(swarm.local.manager.controlSocket);
+});
+afterAll(async () => {
+  await session?.close();
+  await swarm?.destroy();
+});
+
+async function create(name: string, command: string, ...flags: readonly string[]): Promise<string> {
+  return (
+    await swarm.local.mustCtl(
+      "service",
+      "create",
+      "-d",
+      "--name",
+      name,
+      ...flags,
+      "none",
+      "sh",
+      "-c",
+      command,
+    )
+  ).trim();
+}
+
+async function act(action: Action): Promise<ActionPlan> {
+  const plan = await mustSucceed(session.plan(action));
+  await mustSucceed(session.apply(action, plan.basis));
+  return plan;
+}
+
+function untilService(
+  id: string,
+  holds: (row: ServiceSummary) => boolean,
+): Promise<ServiceSummary> {
+  return session.until(({ services }) =>
+    [...services.rows.values()].find((row) => row.id === id && holds(row)),
+  );
+}
+
+function untilHealthy(id: string, running: number): Promise<ServiceSummary> {
+  return untilService(
+    id,
+    ({ counts, health }) => health === "healthy" && counts.running === running,
+  );
+}
+
+test("a crashing service is explained, shows its log, and recovers after a rollback", async () => {
+  const serviceId = await create("web", script, ...quick);
+  await untilHealthy(serviceId, 1);
+  await swarm.local.mustCtl("service", "update", "-d", "--env-add", "CRASH=1", "web");
+  await session.until(({ problems }) =>
+    problems.rows.get(serviceId)?.reasons[0]?.why.includes("exit code 3"),
+  );
+  const found = Promise.withResolvers();
+  const stop = session.followLogs(
+    { kind: "service", id: serviceId, tail: 10 },
+    {
+      onData: (lines) => lines.filter(({ text }) => text === "crash=1").forEach(found.resolve),
+      onEnd: found.reject,
+    },
+  );
+  expect(await found.promise).toMatchObject({ task: "web.1", stream: "stdout" });
+  stop();
+  expect((await act({ kind: "rollback", serviceId })).changes).toEqual(["environment (CRASH)"]);
+  await untilService(
+    serviceId,
+    ({ health, rollout }) => health === "healthy" && rollout?.state === "rolled back",
+  );
+  expect(session.mirror.problems.rows.has(serviceId)).toBe(false);
+});
+
+test("a service is scaled, restarted, promoted and restored as planned", async () => {
+  const serviceId = await create("api", script, ...quick, "--update-canary", "1");
+  await untilHealthy(serviceId, 1);
+  const { basis, summary } = await act({ kind: "scale", serviceId, replicas: 3 });
+  expect(summary).toBe("Tasks: 2 to start");
+  expect(await session.apply({ kind: "restart", serviceId }, basis)).toMatchObject({
+    failure: { what: "nothing was changed" },
+  });
+  await untilHealthy(serviceId, 3);
+  await swarm.local.mustCtl("service", "update", "-d", "--image", "other", "api");
+  const held = await untilService(
+    serviceId,
+    ({ actions, counts }) => actions.includes("promote") && counts.running === 3,
+  );
+  expect(held.rollout).toMatchObject({ updated: 1, outdated: 2 });
+  expect((await act({ kind: "promote", serviceId })).summary).toBe("Tasks: 2 to replace");
+  await untilHealthy(serviceId, 3);
+  const { rows } = await mustSucceed(session.query("history", { serviceId }));
+  expect(
+    (await act({ kind: "rollback", serviceId, revision: rows.at(-1)?.number ?? 0 })).summary,
+  ).toBe("Tasks: 3 to replace");
+  await untilService(
+    serviceId,
+    ({ health, image, rollout }) =>
+      health === "healthy" && image.startsWith("none") && rollout?.outdated === 0,
+  );
+  expect((await act({ kind: "restart", serviceId })).steps[0]?.action).toBe("replace");
+});
+
+test("only the latest run of a cron job is a problem", async () => {
+  const flag = `${swarm.directory}/has-run`;
+  const serviceId = await create(
+    "report",
+    `! mkdir ${flag}`,
+    "--cron",
+    "0 0 29 2 *",
+    "--restart-condition",
+    "none",
+  );
+  await act({ kind: "run-job", serviceId });
+  const { id, taskId } = await session.until(({ problems }) =>
+    [...problems.rows.values()].find(({ name }) => name.startsWith("report")),
+  );
+  expect((await mustSucceed(session.query("explain", { taskId }))).title).toContain("FAILED");
+  await swarm.local.ctl("job", "wait", "report");
+  expect((await mustSucceed(session.query("jobs", {}))).rows).toMatchObject([
+    { name: "report", result: "failed" },
+  ]);
+  await act({ kind: "run-job", serviceId });
+  await session.until(({ problems }) => !problems.rows.has(id));
+});
+
+test("the session survives a restart of the manager, and drains its node", async () => {
+  const serviceId = await create("last", script);
+  await untilHealthy(serviceId, 1);
+  await swarm.local.manager.stop();
+  await session.until(({ connection }) => connection.state === "reconnecting");
+  swarm.local.manager.start();
+  await session.until(({ connection }) => connection.state === "live");
+  const [nodeId = ""] = session.mirror.nodes.rows.keys();
+  expect((await act({ kind: "drain", nodeId })).summary).toContain("without a node");
+  await session.until(({ nodes }) => nodes.rows.get(nodeId)?.availability === "drain");
+  await act({ kind: "activate", nodeId });
+  await session.until(({ nodes }) => nodes.rows.get(nodeId)?.availability === "active");
+});
