@@ -185,6 +185,9 @@ describe("a service whose count the autoscaler owns", { timeout: 30_000 }, () =>
     expect((await swarm.run({ line: deploy, files: files("web:1") })).writes).not.toContain(
       "UpdateService",
     );
+    expect((await swarm.run({ line: "service scale shop_web=3" })).stderr).toContain(
+      "--autoscale off",
+    );
     // What `docker stack deploy` sends.
     expect(swarm.send({ replicated: { replicas: 3 } }).ok).toBe(true);
     await swarm.ctl(deploy, files("web:2"));

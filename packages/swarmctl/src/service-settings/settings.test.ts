@@ -1,5 +1,7 @@
 // Every flag by itself: what it changes in a spec, and what `service inspect` then says that it did not say before.
+
 import type { DeepPartial, ServiceSpec } from "@swarmkit/proto/types";
+import { servicePolicies } from "@swarmkit/spec/policies";
 import { expect, test } from "vitest";
 import { flagName } from "../framework/define-command.ts";
 import { aService } from "../testing/builders.ts";
@@ -321,8 +323,16 @@ async function describeFlags(use: Use, keys: readonly string[]): Promise<string>
 /** Each flag is a run of the whole program. */
 const limit = { timeout: 60_000 };
 
-test("what each flag of service update does", limit, async () => {
-  const text = await describeFlags("update", Object.keys(flagsOf("update")));
+const policyFlags = servicePolicies.map(({ flag }) => flag);
+
+test("what each policy flag does", limit, async () => {
+  const text = await describeFlags("update", policyFlags);
+  await expect(text).toMatchFileSnapshot("../../testdata/service-policy-flags.txt");
+});
+
+test("what each other flag of service update does", limit, async () => {
+  const keys = Object.keys(flagsOf("update")).filter((key) => !policyFlags.includes(key));
+  const text = await describeFlags("update", keys);
   await expect(text).toMatchFileSnapshot("../../testdata/service-update-flags.txt");
 });
 
