@@ -34,6 +34,8 @@ const packageOfProgram = {
   openssl: "openssl",
   pebble: "pebble",
   php: "php-cli php-mysql",
+  prometheus: "prometheus",
+  promtool: "prometheus",
   "redis-server": "redis-server",
   rsync: "rsync",
   script: "bsdutils",

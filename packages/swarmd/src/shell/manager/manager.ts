@@ -6,7 +6,6 @@ import type { Replica } from "../../core/replica/replica.ts";
 import { findCluster } from "../../core/store/find-cluster.ts";
 import type { Commit } from "../../core/store/types.ts";
 import type { ManagerFacts } from "../base/metrics/meter.ts";
-import { schedulingDelays } from "../base/metrics/scheduling-delay.ts";
 import { chooseOwnAddress } from "../base/own-address.ts";
 import { lostLogError } from "../identity/state-dir/raft-state.ts";
 import type { ManagerApi } from "./api/manager-api.ts";
@@ -235,9 +234,7 @@ export class Manager {
     this.#parts.blobs.keeper.handle(commit);
     if (!this.#parts.core.isLeading) return;
     this.#parts.leaderServices.handle(commit);
-    for (const delayMs of schedulingDelays(commit)) {
-      this.#options.meter.observe("dispatcher_scheduling_delay", delayMs);
-    }
+    this.#options.meter.committed(commit);
     this.#parts.timer.arm();
   }
 
@@ -251,7 +248,7 @@ export class Manager {
       ...this.#parts.listeners.loads,
       ...(isLeading ? this.#parts.leaderServices.loads : []),
     ];
-    return { view: store.view(), isLeading, loads };
+    return { view: store.view(), isLeading, members: this.#parts.core.members(), loads };
   }
 
   #leaveGroup(): void {

@@ -16,6 +16,7 @@ import type { SwarmdFlags } from "../base/swarmd-flags.ts";
 import { createSocketDirectory, isRuntimePath } from "../base/unix-socket.ts";
 import type { DockerApi } from "../docker-api/docker-api.ts";
 import { SwarmGossip } from "../gossip/swarm-gossip.ts";
+import { readCertificateFacts } from "../identity/node-identity.ts";
 import { SecurityConfig } from "../identity/security-config.ts";
 import { clearStateDir } from "../identity/state-dir/clear-state-dir.ts";
 import { becomeWorker, hasLog, isJoining, lostLogError } from "../identity/state-dir/raft-state.ts";
@@ -198,6 +199,7 @@ export class SwarmNode {
         nodeId,
         swarmId,
         isManager: role === "swarm-manager",
+        certificateExpiry: () => readCertificateFacts(security.identity).notAfter,
         loads,
         usage: () => this.#usage?.summarize(),
         ...networks,

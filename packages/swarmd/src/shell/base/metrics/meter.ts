@@ -1,7 +1,7 @@
 import type { ServerInterceptor } from "@grpc/grpc-js";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import type { ReadView } from "../../../core/store/types.ts";
+import type { Commit, ReadView } from "../../../core/store/types.ts";
 
 /** The timed operations, named as in SwarmKit's metrics. */
 export type Timed =
@@ -16,12 +16,15 @@ export type Timed =
 export interface ManagerFacts {
   readonly view: ReadView;
   readonly isLeading: boolean;
+  readonly members: readonly { readonly reachability: string }[];
   readonly loads: readonly Load[];
 }
 
 /** Receives a manager's metrics. */
 export interface Meter {
   observe(what: Timed, durationMs: Millis): void;
+  /** Called for each commit while this manager is the leader. */
+  committed(commit: Commit): void;
   /** Registers the local manager, or unregisters it if undefined. */
   showManager(look: (() => ManagerFacts) | undefined): void;
   /** Counts the calls of a gRPC server. */
@@ -31,6 +34,7 @@ export interface Meter {
 /** A no-op meter for nodes without `--listen-metrics`. */
 export const idleMeter: Meter = {
   observe: () => undefined,
+  committed: () => undefined,
   showManager: () => undefined,
   interceptors: [],
 };

@@ -92,6 +92,31 @@ test("whatever has a bound shows how full it is", async () => {
   expect(used).toContain('swarm_manager_load{name="control-connections"} 1');
 });
 
+test("the leader exports its members, and a series for each service that exists and is no job", async () => {
+  expect(await read("swarm_manager_members")).toEqual([
+    'swarm_manager_members{state="reachable"} 1',
+    'swarm_manager_members{state="unreachable"} 0',
+  ]);
+  const create = (name: string, mode: object) => {
+    const spec = { annotations: { name }, task: { container: { image: "web" } }, ...mode };
+    return client.call(
+      Control.CreateService,
+      getCodec("CreateServiceRequest").create({ spec }),
+      limits,
+    );
+  };
+  await create("job", { globalJob: {} });
+  const { service } = await create("web", { replicated: { replicas: 2 } });
+  expect(await read("swarm_service_")).toEqual([
+    'swarm_service_desired_tasks{service="web"} 2',
+    'swarm_service_running_tasks{service="web"} 0',
+    'swarm_service_update_failed{service="web"} 0',
+    'swarm_service_task_exits_total{service="web"} 0',
+  ]);
+  await client.call(Control.RemoveService, { serviceId: service?.id ?? "" }, limits);
+  expect(await read("swarm_service_")).toEqual([]);
+});
+
 test("a node without a manager shows zeros", async () => {
   const worker = new Metrics();
   worker.showNode(() => ({ swarmId: "s1", nodeId: "n1", isManager: false }));

@@ -10,10 +10,12 @@ import { collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { findRecord, listRecords } from "../../../core/store/records.ts";
-import type { TableName } from "../../../core/store/types.ts";
+import type { Commit, TableName } from "../../../core/store/types.ts";
 import type { UsageSummary } from "../../../core/usage/usage-recorder.ts";
 import { countCalls } from "./count-calls.ts";
 import type { ManagerFacts, Meter, Timed } from "./meter.ts";
+import { schedulingDelays } from "./scheduling-delay.ts";
+import { ServiceMetrics } from "./service-metrics.ts";
 import { addUsageMetrics } from "./usage-metrics.ts";
 
 const timed: Readonly<Record<Timed, string>> = {
@@ -69,6 +71,7 @@ export interface NodeFacts {
   readonly swarmId: string;
   readonly nodeId: string;
   readonly isManager: boolean;
+  readonly certificateExpiry?: () => Millis;
   /** Loads of the components other than the manager. */
   readonly loads?: readonly Load[];
 }
@@ -76,6 +79,7 @@ export interface NodeFacts {
 export class Metrics implements Meter {
   readonly interceptors: readonly ServerInterceptor[];
   readonly #registry = new Registry();
+  readonly #services = new ServiceMetrics(this.#registry);
   readonly #timers: Readonly<Record<string, Histogram>>;
   /** Undefined until the node has joined a swarm. */
   #lookAtNode: (() => NodeFacts) | undefined;
@@ -104,6 +108,12 @@ export class Metrics implements Meter {
     this.#timers[what]?.observe(durationMs / 1000);
   }
 
+  committed(commit: Commit): void {
+    for (const delayMs of schedulingDelays(commit))
+      this.observe("dispatcher_scheduling_delay", delayMs);
+    this.#services.handle(commit);
+  }
+
   showNode(look: () => NodeFacts): void {
     this.#lookAtNode = look;
   }
@@ -114,6 +124,8 @@ export class Metrics implements Meter {
 
   /** Returns all metrics in the Prometheus text format. */
   async read(): Promise<{ readonly contentType: string; readonly text: string }> {
+    const manager = this.#lookAtManager?.();
+    this.#services.refresh(manager?.isLeading ? manager.view : undefined);
     return { contentType: this.#registry.contentType, text: await this.#registry.metrics() };
   }
 
@@ -178,6 +190,19 @@ export class Metrics implements Meter {
 
   #addResilience(): void {
     this.#addGauge({
+      name: "swarm_manager_members",
+      help: "Number of managers in the Raft group, by whether this manager can reach them.",
+      labelNames: ["state"],
+      collect: (gauge) => {
+        const members = this.#lookAtManager?.().members ?? [];
+        showStates(
+          gauge,
+          ["REACHABLE", "UNREACHABLE"],
+          members.map(({ reachability: state }) => ({ status: { state } })),
+        );
+      },
+    });
+    this.#addGauge({
       name: "swarm_manager_pressured_nodes",
       help: "Number of nodes that are short of a resource.",
       labelNames: ["resource"],
@@ -200,6 +225,11 @@ export class Metrics implements Meter {
   }
 
   #addCertificates(): void {
+    this.#addGauge({
+      name: "swarm_node_certificate_expiry_timestamp_seconds",
+      help: "Unix time at which this node's certificate expires, or 0 before it has joined a swarm.",
+      collect: (gauge) => gauge.set((this.#lookAtNode?.().certificateExpiry?.() ?? 0) / 1000),
+    });
     const add = (name: string, help: string, read: (record: CertificateRecord) => number): void =>
       this.#addGauge({
         name,

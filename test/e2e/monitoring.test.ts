@@ -1,0 +1,174 @@
+// Runs examples/monitoring on a real Prometheus, which discovers and scrapes a manager and a worker.
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { runOrThrow } from "../../scripts/lib/base/run.ts";
+import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
+import { freePort, LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
+import { makeTestFolder, type TestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+
+interface Dashboard {
+  readonly panels: readonly { readonly targets?: readonly { readonly expr: string }[] }[];
+  readonly templating: { readonly list: readonly { readonly query: string }[] };
+}
+
+const what = "the monitoring example";
+const example = "examples/monitoring";
+const read = (path: string): string => readFileSync(join(example, path), "utf8");
+const rules = read("prometheus/alerts.yml");
+const patience = { timeout: 90_000, interval: 250 };
+
+let folder: TestFolder;
+let swarm: LocalSwarm;
+let prometheus: ChildProcess | undefined;
+let prometheusAddress: string;
+let metricsPort: number;
+
+/** The nodes share a metrics port, as real hosts do, so each has its own loopback address. */
+async function startSwarm(): Promise<void> {
+  swarm = new LocalSwarm({ directory: folder.path, flags: ["--executor", "process"] });
+  const manager = await swarm.addManager();
+  const address = `127.0.0.2:${await freePort()}`;
+  metricsPort = await freePort();
+  manager.start([
+    "--listen-remote-api",
+    address,
+    "--listen-metrics",
+    `127.0.0.2:${metricsPort}`,
+    "--listen-docker-api-readonly",
+    `unix://${folder.path}/docker.sock`,
+  ]);
+  await manager.waitUntilReady();
+  const worker = swarm.addNode("worker-1", [
+    "--join-addr",
+    address,
+    "--join-token",
+    await swarm.joinToken("worker"),
+  ]);
+  worker.start([
+    "--listen-remote-api",
+    "127.0.0.1:0",
+    "--listen-metrics",
+    `127.0.0.1:${metricsPort}`,
+  ]);
+  await worker.waitUntilReady();
+}
+
+async function startPrometheus(): Promise<void> {
+  const file = join(folder.path, "prometheus/prometheus.yml");
+  const config = read("prometheus/prometheus.yml")
+    .replaceAll("15s", "2s")
+    .replaceAll("9323", String(metricsPort))
+    .replace("/run/swarmd-api", folder.path);
+  writeFileSync(file, config);
+  prometheusAddress = `127.0.0.1:${await freePort()}`;
+  const flags = [
+    `--config.file=${file}`,
+    `--storage.tsdb.path=${folder.path}/data`,
+    `--web.listen-address=${prometheusAddress}`,
+    "--log.level=error",
+  ];
+  prometheus = spawn("prometheus", flags, { stdio: ["ignore", "ignore", "inherit"] });
+}
+
+/** Returns one label of each series in the result that has a numeric value. */
+async function query(expression: string, label = "node"): Promise<readonly string[]> {
+  const response = await fetch(
+    `http://${prometheusAddress}/api/v1/query?query=${encodeURIComponent(expression)}`,
+  );
+  if (!response.ok) throw new Error(`${expression}: ${await response.text()}`);
+  const { data } = (await response.json()) as {
+    data: { result: { metric: Record<string, string>; value: [number, string] }[] };
+  };
+  return data.result
+    .filter(({ value }) => Number.isFinite(Number(value[1])))
+    .map(({ metric }) => metric[label] ?? "")
+    .sort();
+}
+
+function listDashboardQueries(): readonly string[] {
+  const { panels, templating } = JSON.parse(read("grafana/swarm.json")) as Dashboard;
+  return [
+    ...templating.list.map((variable) =>
+      variable.query.replace(/label_values\((\w+), (\w+)\)/, '$1{$2!=""}'),
+    ),
+    ...panels
+      .flatMap(({ targets = [] }) => targets)
+      .map(({ expr }) =>
+        expr.replaceAll("$__rate_interval", "1m").replace(/\$(node|service)\b/g, ".+"),
+      ),
+  ];
+}
+
+const ctl = (line: string): Promise<string> => swarm.mustCtl(...line.split(" "));
+
+describe.runIf(hasProgramsFor(what, ["prometheus", "promtool"]))(what, { timeout: 120_000 }, () => {
+  beforeAll(async () => {
+    folder = makeTestFolder();
+    cpSync(example, folder.path, { recursive: true });
+    await startSwarm();
+    await startPrometheus();
+    await ctl(
+      "service create -d --name web --image none --command sleep --args 600 --reserve-cpu 0.01 --autoscale min=2,max=3,cpu=70",
+    );
+    await ctl("service create -d --name broken --image none --command false --restart-delay 1s");
+  }, 120_000);
+
+  afterAll(async () => {
+    if (prometheus?.kill()) await once(prometheus, "exit");
+    try {
+      await ctl("service rm web broken");
+      await swarm.manager.waitFor(
+        "stop its tasks",
+        async () => (await ctl("task ls --all --quiet")) === "" || undefined,
+      );
+    } finally {
+      await swarm.stopAll();
+      folder.remove();
+    }
+  }, 120_000);
+
+  test("has a passing promtool test for every alert", async () => {
+    await runOrThrow("promtool", ["test", "rules", `${example}/prometheus/alerts.test.yml`]);
+    const tested = read("prometheus/alerts.test.yml").match(/(?<=- alertname: )\w+/g);
+    expect(tested).toEqual(rules.match(/(?<=- alert: )\w+/g));
+  });
+
+  test("is a valid stack", async () => {
+    writeFileSync(join(folder.path, "grafana-password.txt"), "password");
+    expect(await ctl(`stack config -c ${folder.path}/compose.yaml`)).toContain("prom/prometheus");
+  });
+
+  test("discovers and scrapes every node", async () => {
+    await expect.poll(() => query("swarm_node_manager == 1"), patience).toEqual(["manager-1"]);
+    await expect.poll(() => query("swarm_node_manager == 0"), patience).toEqual(["worker-1"]);
+  });
+
+  test("has data for every query of the dashboard", async () => {
+    const expressions = listDashboardQueries();
+    expect(expressions.length).toBeGreaterThan(20);
+    for (const expression of expressions) {
+      await expect
+        .poll(() => query(expression), { ...patience, message: expression })
+        .not.toEqual([]);
+    }
+  });
+
+  test("has rules that use only metrics that swarmd exports", async () => {
+    const text = await (await fetch(`http://127.0.0.2:${metricsPort}/metrics`)).text();
+    expect(
+      rules.match(/\bswarm_\w+/g)?.filter((name) => !text.includes(`# TYPE ${name} `)),
+    ).toEqual([]);
+  });
+
+  test("tells a crashing service from a healthy, autoscaled one", async () => {
+    const services = (expression: string) =>
+      expect.poll(() => query(expression, "service"), patience);
+    await services('ALERTS{alertname="SwarmServiceCrashLooping"}').toEqual(["broken"]);
+    await services(
+      "swarm_service_running_tasks == 2 and swarm_service_autoscale_blocked == 0",
+    ).toEqual(["web"]);
+  });
+});
