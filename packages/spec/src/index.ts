@@ -10,11 +10,7 @@ export {
 } from "./checks/secret-and-config-spec.ts";
 export { checkServiceSpec } from "./checks/service-spec.ts";
 export { checkVolumeSpec } from "./checks/volume-spec.ts";
-export {
-  meetsConstraints,
-  nodeMatches,
-  parseConstraints,
-} from "./constraint.ts";
+export { meetsConstraints, nodeMatches, parseConstraints } from "./constraint.ts";
 export { fromDuration, toDuration } from "./duration.ts";
 export { isEqual } from "./equal.ts";
 export { expiryGraceLabel, expiryGraceOf } from "./expiry-grace.ts";

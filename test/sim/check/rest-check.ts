@@ -1,9 +1,12 @@
 // Invariants that hold whenever the leader is idle: its allocator matches the store, pending tasks have a reason, and
 // updates replace pending tasks first.
 
-import { isTaskDirty } from "@swarmkit/spec";
 import type { Task } from "../../../packages/proto/gen/types.ts";
-import { compareTaskStates, isUpdateUnderWay } from "../../../packages/spec/src/index.ts";
+import {
+  compareTaskStates,
+  isTaskDirty,
+  isUpdateUnderWay,
+} from "../../../packages/spec/src/index.ts";
 import type { Allocator } from "../../../packages/swarmd/src/core/allocator/allocator.ts";
 import { isPinned } from "../../../packages/swarmd/src/core/orchestrator/held-versions.ts";
 import type { ReadView } from "../../../packages/swarmd/src/core/store/types.ts";

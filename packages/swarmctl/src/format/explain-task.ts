@@ -47,11 +47,19 @@ export interface TaskExplanation {
 }
 
 export function explainTask(task: Task, facts: TaskFacts): TaskExplanation {
+  const explanation = explainState(task, facts);
+  const since = formatAgo(task.status.timestamp, facts.nowMs);
+  return since === ""
+    ? explanation
+    : { ...explanation, summary: `${explanation.summary} (last change ${since})` };
+}
+
+/** Like `explainTask`, but the summary omits the time of the last change. */
+export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
   const { id: taskId, status } = task;
-  const since = formatAgo(status.timestamp, facts.nowMs);
   const explain = (summary: string, reasons: readonly Reason[]): TaskExplanation => ({
     taskId,
-    summary: since === "" ? summary : `${summary} (last change ${since})`,
+    summary,
     reasons: [...reasons, ...explainFailedMove(facts.move), ...explainService(facts)],
   });
   if (isTerminal(status.state)) {

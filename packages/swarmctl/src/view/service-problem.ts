@@ -3,14 +3,15 @@ import { isUpdatePaused } from "@swarmkit/spec";
 import { type AutoscaleRecord, isAutoscaleProblem } from "@swarmkit/spec/autoscale";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { dataLeftOn } from "@swarmkit/spec/stateful";
-import { explainTask } from "../format/explain-task.ts";
+import { findFailures } from "../format/explain-failure.ts";
+import { explainState } from "../format/explain-task.ts";
 import { explainUpdate } from "../format/explain-update.ts";
 import { findPortProblems } from "../format/taken-ports.ts";
 import { toMs } from "../format/time.ts";
 import type { SlotState } from "./slot-state.ts";
 import type { Problem, Reason, ServiceSummary } from "./summaries.ts";
 import type { SwarmObjects } from "./swarm-objects.ts";
-import { nameTask } from "./task-row.ts";
+import { isActive, nameTask } from "./task-row.ts";
 
 interface Facts {
   readonly row: ServiceSummary;
@@ -28,7 +29,7 @@ export function findServiceProblem(
   if (worst !== undefined && (health === "failing" || health === "degraded")) {
     const { siblings, task } = worst;
     const nodes = findRelevantNodes(worst, objects);
-    const { reasons, summary, taskId } = explainTask(task, {
+    const { reasons, summary, taskId } = explainState(task, {
       service,
       nodes,
       tasks: siblings,
@@ -40,7 +41,7 @@ export function findServiceProblem(
       kind: "service",
       name,
       severity: row.counts.failing > 0 ? "error" : "warning",
-      title: `Task ${nameTask(task, objects.nodes.get(task.nodeId))} ${summary}`,
+      title: `Task ${nameTask(task, objects.nodes.get(task.nodeId))} ${summarizeCrashes(worst, nowMs) ?? summary}`,
       reasons,
       taskId,
       changedAt: toMs(task.status.timestamp),
@@ -72,6 +73,20 @@ export function findServiceProblem(
     taskId: "",
     changedAt: updatedAt,
   };
+}
+
+/** Between two crashes, the task's own state looks harmless. */
+function summarizeCrashes(
+  { counts, siblings, task }: SlotState,
+  nowMs: number,
+): string | undefined {
+  if (!isActive(task) || task.status.err !== "") return undefined;
+  if (counts.unstable) return "has failed repeatedly";
+  const crashes = findFailures(task, siblings, nowMs)?.count ?? 0;
+  if (crashes > 1) return "keeps failing";
+  return crashes === 1 && task.status.state !== "RUNNING"
+    ? "is restarting after a failure"
+    : undefined;
 }
 
 /** Only the explanation of a failed placement needs every node. */

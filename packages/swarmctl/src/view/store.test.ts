@@ -66,7 +66,7 @@ test.each<[string, Tasks, DeepPartial<Service>, string, string | undefined]>([
 ])("a service's health and problem when %s", (_, tasks, service, health, title) => {
   const { problems, services } = load(tasks, service).snapshot();
   expect(services?.set[0]?.health).toBe(health);
-  expect(problems?.set[0]?.title.replace(/ \(last change.*/, "")).toBe(title);
+  expect(problems?.set[0]?.title).toBe(title);
 });
 
 test("a crash loop stays a problem while its task runs, and clears with time alone", () => {
@@ -78,7 +78,7 @@ test("a crash loop stays a problem while its task runs, and clears with time alo
   const why = "it has failed at least 2 times in 20 seconds, most recently with exit code 3";
   const remedy = "run 'swarmctl task logs crashed10' to see the logs";
   expect(store.snapshot().problems?.set).toMatchObject([
-    { severity: "error", reasons: [{ why, remedy }] },
+    { severity: "error", title: "Task web.1 keeps failing", reasons: [{ why, remedy }] },
   ]);
   expect(store.flush(testNowMs + 60_000)?.problems?.set).toMatchObject([{ severity: "warning" }]);
   expect(store.flush(testNowMs + 600_000)?.problems?.removed).toEqual([web.id]);

@@ -7,7 +7,7 @@ import { drain, RowTable } from "./row-table.ts";
 import { findServiceProblem } from "./service-problem.ts";
 import { toServiceRow } from "./service-row.ts";
 import { SlotIndex } from "./slot-index.ts";
-import { toSlotState } from "./slot-state.ts";
+import { type SlotState, toSlotState } from "./slot-state.ts";
 import {
   type Connection,
   type Health,
@@ -49,6 +49,8 @@ export class ViewStore {
     nodes: new RowTable(),
     tasks: new RowTable(),
   };
+  /** The service as it was when a slot was explained. Changes to other slots leave that explanation valid. */
+  #explained = new WeakMap<SlotState, Service | undefined>();
   #connection: Connection = { state: "connecting", message: "" };
   #flushedConnection = this.#connection;
   #refreshedMs = -Infinity;
@@ -96,6 +98,7 @@ export class ViewStore {
       Math.abs(nowMs - this.#refreshedMs) >= refreshIntervalMs
     ) {
       this.#refreshedMs = nowMs;
+      this.#explained = new WeakMap();
       for (const key of this.#slots.recovering) dirty.slots.add(key);
       for (const id of services.keys()) dirty.services.add(id);
     }
@@ -151,6 +154,12 @@ export class ViewStore {
     this.#addToStack(row, 1);
     services.put(id, row);
     const worst = this.#slots.worstOf(id);
+    // The problems of runs and of less troubled slots also depend on other runs and on the counts.
+    if (worst?.counts.failing && row?.ownerId === "") {
+      if (this.#explained.get(worst) === service && problems.rows.get(id)?.taskId === worst.task.id)
+        return;
+      this.#explained.set(worst, service);
+    }
     problems.put(id, service && row && findServiceProblem(service, { row, worst, objects, nowMs }));
   }
 
