@@ -3,16 +3,16 @@ import type { ReactNode } from "react";
 import type { Failure } from "../../../view/session.ts";
 import type { Answer } from "../data/query.ts";
 import { Loading, Notice } from "./states.tsx";
-import { capitalize } from "./status.tsx";
+import { capitalize, type Tone } from "./status.tsx";
+import { Reasons } from "./text.tsx";
 
 const notesMax = 3;
 
-export function FailureNotice({ failure: { what, why, remedy } }: { failure: Failure }) {
+export function FailureNotice({ failure, tone = "error" }: { failure: Failure; tone?: Tone }) {
   return (
-    <Notice tone="error">
-      <strong>{capitalize(what)}</strong>
-      <p>{why}</p>
-      <p>{remedy}</p>
+    <Notice tone={tone}>
+      <strong>{capitalize(failure.what)}</strong>
+      <Reasons reasons={[failure]} />
     </Notice>
   );
 }
@@ -39,7 +39,7 @@ export function Answered<Value extends object>({
   if (value === undefined && failure === undefined) return <Loading>Loading…</Loading>;
   return (
     <>
-      {failure && <FailureNotice failure={failure} />}
+      {failure && <FailureNotice failure={failure} tone="warning" />}
       <Notes notes={value?.notes ?? []} />
       {value && children(value)}
     </>

@@ -59,20 +59,22 @@ export function HealthBadge({ health }: { health: Health }) {
 }
 
 export function Bar({ segments, total }: { segments: readonly Segment[]; total: number }) {
-  return (
-    <span className="bar">
-      {segments.map(
-        ({ tone, value }) =>
-          value > 0 && (
-            <span
-              key={tone}
-              data-tone={tone}
-              style={{ width: `${Math.ceil((100 * value) / Math.max(total, value))}%` }}
-            />
-          ),
-      )}
-    </span>
-  );
+  const scale =
+    100 /
+    (Math.max(
+      total,
+      segments.reduce((sum, { value }) => sum + value, 0),
+    ) || 1);
+  let end = 0;
+  const stops = segments
+    .filter(({ value }) => value > 0)
+    .map(({ tone, value }) => {
+      end += value * scale;
+      return `var(--${tone}) 0 ${end.toFixed(1)}%, `;
+    });
+  // A gradient changes without a new layout.
+  const backgroundImage = `linear-gradient(90deg, ${stops.join("")}var(--line) 0 100%)`;
+  return <span className="bar" style={{ backgroundImage }} />;
 }
 
 export function Legend({ labels }: { labels: Readonly<Partial<Record<Tone, string | false>>> }) {
@@ -124,6 +126,7 @@ export function Sparkline({ values, floor }: { values: readonly number[]; floor:
   );
   return (
     <svg className="sparkline" viewBox="0 0 64 20" aria-hidden="true">
+      <polygon points={`0,20 ${points.join(" ")} 64,20`} />
       <polyline points={points.join(" ")} />
     </svg>
   );

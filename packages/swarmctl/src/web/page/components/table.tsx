@@ -40,7 +40,7 @@ export function Table<Row extends { readonly id: string }>({
     count: rows.length,
     getScrollElement: () => scroller.current,
     estimateSize: () => rowHeightPx,
-    overscan: 5,
+    overscan: 3,
   });
   if (rows.length === 0) return empty;
   const items = virtualizer.getVirtualItems();
@@ -57,8 +57,7 @@ export function Table<Row extends { readonly id: string }>({
             ))}
           </tr>
         </thead>
-        <tbody>
-          {above > 0 && <tr style={{ height: above }} />}
+        <tbody style={{ paddingTop: above, paddingBottom: below }}>
           {items.map(({ index }) => {
             const row = sorted[index];
             return (
@@ -69,18 +68,26 @@ export function Table<Row extends { readonly id: string }>({
               )
             );
           })}
-          {below > 0 && <tr style={{ height: below }} />}
         </tbody>
       </table>
     </section>
   );
 }
 
+function sizeOf(width: Column<unknown>["width"]) {
+  return width === undefined ? { flex: 1 } : { flex: "none", width };
+}
+
 function RowCells<Row>({ row, columns }: { row: Row; columns: readonly Column<Row>[] }): ReactNode {
-  return columns.map(({ title, from, cell }) => {
+  return columns.map(({ title, width, from, cell }) => {
     const content = cell(row);
     return (
-      <td key={title} data-from={from} title={typeof content === "string" ? content : undefined}>
+      <td
+        key={title}
+        style={sizeOf(width)}
+        data-from={from}
+        title={typeof content === "string" ? content : undefined}
+      >
         {content}
       </td>
     );
@@ -103,7 +110,7 @@ function Header<Row>({
   const current = order?.title === title ? order.direction : undefined;
   const direction = current === "ascending" ? "descending" : "ascending";
   return (
-    <th scope="col" style={{ width }} data-from={from} aria-sort={current}>
+    <th scope="col" style={sizeOf(width)} data-from={from} aria-sort={current}>
       {sortBy === undefined ? (
         title
       ) : (

@@ -64,6 +64,13 @@ export function Reference({
   return name === undefined ? fallback || "–" : <a href={href(to, id)}>{name}</a>;
 }
 
+/** Shows the quoted commands in a message as code. */
+function markCommands(text: string) {
+  return text
+    .split(/'(swarmctl [^']+)'/)
+    .map((part, index) => (index % 2 === 0 ? part : <code key={part}>{part}</code>));
+}
+
 export function Reasons({ reasons }: { reasons: readonly Reason[] }) {
   return reasons.map(({ why, remedy }) => (
     <dl className="reason" key={why}>
@@ -72,7 +79,7 @@ export function Reasons({ reasons }: { reasons: readonly Reason[] }) {
       {remedy && (
         <>
           <dt>Try</dt>
-          <dd>{remedy}</dd>
+          <dd>{markCommands(remedy)}</dd>
         </>
       )}
     </dl>

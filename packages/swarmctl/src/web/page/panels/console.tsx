@@ -64,9 +64,6 @@ export function Console({ tasks }: { tasks: readonly TaskSummary[] }) {
       {opened ? (
         <Suspense fallback={<Loading>Opening the console…</Loading>}>
           <Terminal key={opened.attempt} taskId={opened.task.id} exit={button} onEnd={setEnd} />
-          <p className="caption">
-            Press <kbd>Shift+Tab</kbd> to move the focus out of the console.
-          </p>
         </Suspense>
       ) : (
         <Empty icon="console" title={task ? "Open a shell in a task" : "No task is running"}>

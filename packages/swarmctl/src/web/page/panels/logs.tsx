@@ -116,6 +116,8 @@ function Lines({
     estimateSize: () => lineHeightPx,
     overscan: 10,
   });
+  // While following, a correction of the scroll position would be mistaken for the user scrolling up.
+  virtualizer.shouldAdjustScrollPositionOnItemSizeChange = isFollowing ? () => false : undefined;
   const height = virtualizer.getTotalSize();
   useLayoutEffect(() => {
     if (!isFollowing || scroller.current === null) return;
@@ -137,7 +139,7 @@ function Lines({
       aria-label="Log lines"
       onScroll={({ currentTarget }) => onScroll(currentTarget)}
     >
-      <div style={{ height, position: "relative" }}>
+      <div style={{ height, position: "relative", overflow: "clip" }}>
         {virtualizer.getVirtualItems().map(({ index, start }) => {
           const line = lines[index];
           return (

@@ -24,12 +24,17 @@ export interface MapCard {
 
 const gap = 8;
 const detailedNodesMax = 24;
-const namedTasksMax = 12;
+const nameRowsMax = 10;
+const nameRowHeight = 26;
 
-export function layOut(count: number, width: number): Grid {
+export function layOut(nodes: readonly NodeSummary[], width: number): Grid {
+  const count = nodes.length;
   const isDetailed = count <= detailedNodesMax;
   const columns = Math.max(1, Math.floor(width / (isDetailed ? 300 : 130)));
-  const stepY = isDetailed ? 252 : 72;
+  const most = nodes.reduce((max, { runningTasks }) => Math.max(max, runningTasks), 0);
+  // The spare row holds tasks that are starting.
+  const nameRows = Math.min(nameRowsMax, Math.ceil(most / 2) + 1);
+  const stepY = isDetailed ? 96 + nameRows * nameRowHeight : 72;
   return {
     columns,
     stepX: Math.floor((width + gap) / columns),
@@ -46,10 +51,10 @@ export function layOutCells(
 ): (index: number) => Box {
   const [margin, top] = isDetailed ? [12, 80] : [8, 26];
   const [width, height] = [stepX - gap - 2 * margin, stepY - gap - top - 6];
-  if (isDetailed && count <= namedTasksMax) {
+  if (isDetailed && Math.ceil(count / 2) * nameRowHeight <= height) {
     return (index) => [
       margin + (index % 2) * (width / 2 + 2),
-      top + Math.floor(index / 2) * 26,
+      top + Math.floor(index / 2) * nameRowHeight,
       width / 2 - 2,
       22,
     ];

@@ -17,7 +17,7 @@ type Painted = Map<number, MapCard>;
 export function NodeMap({ nodes, usage }: { nodes: readonly NodeSummary[]; usage: UsageById }) {
   const scroller = useRef<HTMLElement>(null);
   const viewport = useViewport(scroller);
-  const grid = useMemo(() => layOut(nodes.length, viewport.width), [nodes.length, viewport.width]);
+  const grid = layOut(nodes, viewport.width);
   const { canvas, painted } = usePainting(nodes, usage, grid, viewport);
   const [hint, setHint] = useState<string>();
   const find = ({ nativeEvent }: MouseEvent) =>
@@ -82,7 +82,10 @@ function usePainting(
   const canvas = useRef<HTMLCanvasElement>(null);
   const ratio = devicePixelRatio;
   // biome-ignore lint/correctness/useExhaustiveDependencies: each of these invalidates the whole picture.
-  const painted = useMemo((): Painted => new Map(), [grid, height, top, palette, ratio]);
+  const painted = useMemo(
+    (): Painted => new Map(),
+    [nodes.length, grid.stepY, width, height, top, palette, ratio],
+  );
   useLayoutEffect(() => {
     const context = canvas.current?.getContext("2d");
     if (!context || width === 0) return;

@@ -157,8 +157,13 @@ function Plan({ plan: { changes, summary, steps, warnings, command } }: { plan: 
   const rows = steps.map((step, index) => ({ ...step, id: String(index) }));
   return (
     <>
-      {changes.length > 0 && <pre className="excerpt">{changes.join("\n")}</pre>}
-      <p>{summary}</p>
+      {changes.length > 0 && (
+        <>
+          <h3>Changed settings</h3>
+          <pre className="excerpt">{changes.join("\n")}</pre>
+        </>
+      )}
+      <strong>{summary}</strong>
       {rows.length > 0 && (
         <div className="card">
           <Table label="Plan" columns={stepColumns} rows={rows} empty={null} />

@@ -25,16 +25,14 @@ const leading: readonly Column<ServiceSummary>[] = [
   },
   {
     title: "Tasks",
-    width: "20%",
+    width: "18%",
     sortBy: ({ counts }) => counts.desired,
     cell: ({ counts, mode }) =>
       mode === "cron" ? (
         "–"
       ) : (
         <span className="measure">
-          <span>
-            {counts.running}/{counts.desired}
-          </span>
+          <span>{`${counts.running}/${counts.desired}`}</span>
           <TaskBar counts={counts} />
         </span>
       ),
@@ -66,7 +64,7 @@ export function ServiceTable({
   const hasTrends = useMirror(({ tasks }) => tasks.rows.size <= trendTasksMax);
   const usage = useUsage({ withServices: true });
   const trends = useUsage(
-    hasTrends ? { withServices: true, historySeconds: 600, stepSeconds: 20 } : undefined,
+    hasTrends ? { withServices: true, historySeconds: 600, stepSeconds: 10 } : undefined,
     historyDelayMs,
   );
   const columns = useMemo(

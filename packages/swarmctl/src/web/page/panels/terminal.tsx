@@ -17,6 +17,11 @@ interface TerminalProps {
 export function Terminal({ taskId, exit, onEnd }: TerminalProps) {
   const { session } = useLive();
   const element = useRef<HTMLDivElement>(null);
+  const xterm = useRef<Xterm>(null);
+  // Off by default, because this mode ignores the input of some on-screen keyboards.
+  const setScreenReaderMode = (isOn: boolean): void => {
+    if (xterm.current) xterm.current.options.screenReaderMode = isOn;
+  };
   useEffect(() => {
     const parent = element.current;
     if (parent === null) return;
@@ -26,11 +31,11 @@ export function Terminal({ taskId, exit, onEnd }: TerminalProps) {
       fontSize: 13,
       scrollback: scrollbackLinesMax,
       minimumContrastRatio: 4.5,
-      screenReaderMode: true,
       theme: { background: style.getPropertyValue("--terminal").trim(), foreground: style.color },
       // A container's output must not navigate the browser.
       linkHandler: { activate: () => undefined },
     });
+    xterm.current = terminal;
     const fit = new FitAddon();
     terminal.loadAddon(fit);
     terminal.open(parent);
@@ -58,8 +63,19 @@ export function Terminal({ taskId, exit, onEnd }: TerminalProps) {
     };
   }, [session, taskId, exit, onEnd]);
   return (
-    <div className="console">
-      <div ref={element} />
-    </div>
+    <>
+      <div className="caption row">
+        <label className="row">
+          <input type="checkbox" onChange={({ target }) => setScreenReaderMode(target.checked)} />
+          Screen reader mode
+        </label>
+        <span>
+          · <kbd>Shift+Tab</kbd> leaves the console
+        </span>
+      </div>
+      <div className="console">
+        <div ref={element} />
+      </div>
+    </>
   );
 }
