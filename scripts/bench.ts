@@ -31,6 +31,7 @@ import { measureScaleUsage } from "./bench/scale-usage.ts";
 import { measureScheduling } from "./bench/scheduling.ts";
 import { measureUsageSampling } from "./bench/usage-sampling.ts";
 import { measureVolumeMove } from "./bench/volume-move.ts";
+import { measureWebPage } from "./bench/web-page.ts";
 import { type World, withWorld } from "./bench/world.ts";
 import { buildPrograms } from "./build.ts";
 import { withProgress } from "./lib/base/progress.ts";
@@ -84,6 +85,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   "event-history": measureEventHistory,
   scheduling: measureScheduling,
   "volume-move": measureVolumeMove,
+  "web-page": measureWebPage,
 };
 
 const partNames: readonly string[] = [...Object.keys(shared), ...Object.keys(alone)];

@@ -9,7 +9,7 @@ const below = (parent: string, names: string): string[] =>
 /** Lowest first. A file belongs to the first layer that contains it, and may import that layer and the lower ones. */
 const layers = [
   "packages/",
-  ...below("scripts/lib", "base debian engine images swarm hosts"),
+  ...below("scripts/lib", "base debian engine images swarm hosts browser"),
   "scripts/",
   ...below(
     "test/lib",

@@ -1,0 +1,25 @@
+// Starts the system's Chromium. Playwright's own browsers are never downloaded.
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { type Browser, chromium } from "playwright-core";
+import { searchPath } from "../base/search-path.ts";
+
+export async function launchChromium(): Promise<Browser> {
+  const executablePath = searchPath
+    .split(":")
+    .map((directory) => join(directory, "chromium"))
+    .find(existsSync);
+  if (executablePath === undefined) throw new Error("chromium is not on the PATH: install it");
+  return await chromium.launch({
+    executablePath,
+    args: [
+      "--disable-gpu",
+      "--disable-quic",
+      "--disable-background-networking",
+      "--disable-component-update",
+      "--disable-sync",
+      "--no-proxy-server",
+      "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+    ],
+  });
+}

@@ -1,0 +1,79 @@
+// Runs `swarmctl web` and checks its page in a browser.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import axe from "axe-core";
+import type { Browser, Page } from "playwright-core";
+import { waitUntil } from "../../../scripts/lib/base/run.ts";
+import { type LocalNode, toNodeCommand } from "../../../scripts/lib/swarm/local-swarm.ts";
+
+const timeoutMs = 90_000;
+
+export interface WebCommand {
+  /** Includes the key. */
+  readonly url: string;
+  stop(): Promise<void>;
+}
+
+export async function startWeb(node: LocalNode, ...flags: readonly string[]): Promise<WebCommand> {
+  const { words, environment } = toNodeCommand(node, ["web", ...flags]);
+  const child = spawn(process.execPath, words, { env: environment });
+  const exited = once(child, "exit");
+  let output = "";
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.on("data", (data) => {
+      output += data;
+    });
+  }
+  const stop = async (): Promise<void> => {
+    child.kill();
+    await exited;
+  };
+  try {
+    return {
+      url: await waitUntil(() => /http:\S+(?=\s)/.exec(output)?.[0], { what: "a link", timeoutMs }),
+      stop,
+    };
+  } catch (cause) {
+    await stop();
+    throw new Error(`swarmctl web printed: ${output}`, { cause });
+  }
+}
+
+/** `errors` collects exceptions and console errors, which include CSP violations. */
+export async function openPage(
+  browser: Browser,
+  url: string,
+): Promise<{ page: Page; errors: string[] }> {
+  const page = await browser.newPage({ reducedMotion: "reduce" });
+  page.setDefaultTimeout(timeoutMs);
+  const errors: string[] = [];
+  page.on("pageerror", (error) => errors.push(String(error.stack)));
+  page.on("console", (message) => {
+    if (message.type() === "error") errors.push(message.text());
+  });
+  await page.goto(url);
+  return { page, errors };
+}
+
+/** Runs axe on the current screen in both themes. */
+export async function findAxeViolations(page: Page): Promise<readonly string[]> {
+  await page.locator(".spinner").first().waitFor({ state: "detached" });
+  if (await page.evaluate("typeof axe === 'undefined'")) await page.evaluate(axe.source);
+  const found: string[] = [];
+  for (const colorScheme of ["light", "dark"] as const) {
+    await page.emulateMedia({ colorScheme });
+    await page.locator(`html[data-theme=${colorScheme}]`).waitFor();
+    // Preloading would fetch the style sheet, which the CSP forbids.
+    const violations: axe.Result[] = await page.evaluate(
+      "axe.run({ preload: false, resultTypes: ['violations'] }).then((result) => result.violations)",
+    );
+    for (const { id, nodes } of violations) {
+      found.push(
+        ...nodes.map(
+          ({ html, failureSummary }) => `${colorScheme}: ${id}: ${html}: ${failureSummary}`,
+        ),
+      );
+    }
+  }
+  return found;
+}
