@@ -29,6 +29,7 @@ import { measureScaleFailover } from "./bench/scale-failover.ts";
 import { measureScalePlan } from "./bench/scale-plan.ts";
 import { measureScaleUsage } from "./bench/scale-usage.ts";
 import { measureScheduling } from "./bench/scheduling.ts";
+import { measureTopKeys } from "./bench/top-keys.ts";
 import { measureUsageSampling } from "./bench/usage-sampling.ts";
 import { measureVolumeMove } from "./bench/volume-move.ts";
 import { measureWebPage } from "./bench/web-page.ts";
@@ -84,6 +85,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   "scale-usage": measureScaleUsage,
   "event-history": measureEventHistory,
   scheduling: measureScheduling,
+  "top-keys": measureTopKeys,
   "volume-move": measureVolumeMove,
   "web-page": measureWebPage,
 };

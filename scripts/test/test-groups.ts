@@ -7,6 +7,7 @@ export const ioTests: readonly string[] = [
   "packages/swarmctl/src/{client,completion,contexts,ssh,system}/**/*.test.ts",
   "packages/swarmctl/src/main.test.ts",
   "packages/swarmctl/src/hosts/{facts-script,shell-host}.test.ts",
+  "packages/swarmctl/src/web/server/web-server.test.ts",
 ];
 
 /** Its clients time out as real ones do, so no other swarm may compete with a restarting swarmd for the CPU. */

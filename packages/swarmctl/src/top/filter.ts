@@ -1,11 +1,15 @@
-/** Every word must occur in one of the texts, and no word that starts with `!`. Case is ignored. */
-export function compileFilter(filter: string): (texts: readonly string[]) => boolean {
-  const terms = filter.split(" ").flatMap((word) => {
+/** Every word must occur in one of a row's fields, and no word that starts with `!`. Case is ignored. */
+export function filterRows<Row>(
+  rows: readonly Row[],
+  filter: string,
+  fields: readonly ((row: Row) => string)[],
+): readonly Row[] {
+  return filter.split(" ").reduce((kept, word) => {
     const isWanted = !word.startsWith("!");
-    // A literal pattern, which avoids a lowercase copy of every row.
     const literal = word.slice(isWanted ? 0 : 1).replace(/\W/g, "\\$&");
-    return literal === "" ? [] : [{ isWanted, pattern: new RegExp(literal, "i") }];
-  });
-  return (texts) =>
-    terms.every(({ isWanted, pattern }) => texts.some((text) => pattern.test(text)) === isWanted);
+    if (literal === "") return kept;
+    // A pattern avoids a lowercase copy of every field.
+    const pattern = new RegExp(literal, "i");
+    return kept.filter((row) => fields.some((read) => pattern.test(read(row))) === isWanted);
+  }, rows);
 }

@@ -11,7 +11,9 @@ export function statusLine({ mirror, totals, target, isReadOnly }: TopData, widt
   if (state !== "live") return [span(` Out of date, reconnecting: ${message}`, "bad")];
   const problems = mirror.problems.rows.size;
   const nodes = [...mirror.nodes.rows.values()];
-  const counts = [...mirror.services.rows.values()].map((service) => service.counts);
+  const counts = [...mirror.services.rows.values()]
+    .filter(({ mode }) => mode === "replicated" || mode === "global")
+    .map((service) => service.counts);
   const ratio = (label: string, part: number, whole: number): Line => [
     span(`  ${label} `, "dim"),
     span(`${part}/${whole}`, part < whole ? "warning" : "plain"),
@@ -52,19 +54,21 @@ export function statusLine({ mirror, totals, target, isReadOnly }: TopData, widt
   return [...line, span(" ".repeat(gap) + target, "dim")];
 }
 
-/** On a narrow terminal, the other views' names are shortened and then omitted. */
+/** On a narrow terminal, the other views' names are omitted. */
 export function tabsLine(state: TopState, width: number): Line {
-  const compose = (letters: number, padding: string): Line =>
+  const current = rootView(state);
+  const compose = (label: (name: string) => string, padding = ""): Line =>
     viewNames.flatMap((name, index) =>
-      name === rootView(state)
-        ? [span(" "), span(`${index + 1} ${name}`, "selected"), span(padding)]
-        : [
-            span(` ${index + 1}`, "accent"),
-            span(` ${name.slice(0, letters)}`.trimEnd() + padding, "dim"),
-          ],
+      name === current
+        ? [span(" "), span(`${index + 1} ${label(name) || name}`, "selected"), span(padding)]
+        : [span(` ${index + 1}`, "accent"), span(` ${label(name)}`.trimEnd() + padding, "dim")],
     );
-  const choices = [compose(Infinity, " "), compose(Infinity, ""), compose(7, ""), compose(4, "")];
-  return choices.find((line) => lineWidth(line) <= width) ?? compose(0, "");
+  // The second choice fits 80 columns.
+  const choices = [
+    compose((name) => name, " "),
+    compose((name) => (name === "volumes" ? "vols" : name)),
+  ];
+  return choices.find((line) => lineWidth(line) <= width) ?? compose(() => "");
 }
 
 /** Omits the outermost pages if the path is too long. */

@@ -2,7 +2,7 @@
 import type { ConsoleSize, LogLine } from "../view/session.ts";
 import type { Body } from "./body.ts";
 import { describeFailure, type TopData } from "./data.ts";
-import { compileFilter } from "./filter.ts";
+import { filterRows } from "./filter.ts";
 import { clamp, type LogPage } from "./state.ts";
 import { type Line, span, wrap } from "./text.ts";
 
@@ -21,8 +21,7 @@ export function appendLogs(logs: LogLine[], added: readonly LogLine[]): void {
 }
 
 export function logBody(page: LogPage, data: TopData, size: ConsoleSize): Body {
-  const matches = compileFilter(page.filter);
-  const logs = data.logs.filter(({ task, text }) => matches([task, text]));
+  const logs = filterRows(data.logs, page.filter, [({ task }) => task, ({ text }) => text]);
   const footer = footerOf(data, logs.length, size.columns);
   const height = Math.max(1, size.rows - footer.length);
   /** Formats log lines from `start` in one direction, until they fill the screen. */

@@ -3,7 +3,7 @@ import type { Explanation } from "../view/queries.ts";
 import type { ActionPlan, ConsoleSize, Outcome } from "../view/session.ts";
 import type { Body } from "./body.ts";
 import { describeFailure, type TopData } from "./data.ts";
-import { compileFilter } from "./filter.ts";
+import { filterRows } from "./filter.ts";
 import { helpLines } from "./help.ts";
 import { clamp, type TextPage } from "./state.ts";
 import { fit, type Line, plainText, span, widthOf, wrap } from "./text.ts";
@@ -13,8 +13,7 @@ const planStepsMax = 1000;
 const margin = span(" ");
 
 export function textBody(page: TextPage, data: TopData, { columns, rows }: ConsoleSize): Body {
-  const matches = compileFilter(page.filter);
-  const all = linesOf(page, data, columns).filter((line) => matches([plainText(line)]));
+  const all = filterRows(linesOf(page, data, columns), page.filter, [plainText]);
   const offset = clamp(page.offset, all.length - rows);
   return {
     page,

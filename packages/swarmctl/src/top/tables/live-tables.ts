@@ -16,6 +16,7 @@ import {
   nameColumn,
   shareColumn,
   usageColumns,
+  withoutDigest,
 } from "./columns.ts";
 import { compareNames, type Table } from "./table.ts";
 
@@ -36,7 +37,7 @@ export const problemTable: Table<Problem> = {
     { ...ageColumn("CHANGED", ({ changedAt }) => changedAt), hideOrder: 1 },
     {
       title: "PROBLEM",
-      text: ({ title, reasons: [first] }) => (first ? `${title}: ${first.why}` : title),
+      text: ({ title, reasons: [first] }) => first?.why ?? title,
     },
   ],
 };
@@ -82,14 +83,15 @@ export const serviceTable: Table<ServiceSummary> = {
     figureColumn(
       "TASKS",
       ({ counts }) => counts.running,
-      (running, { counts }) => `${running}/${counts.desired}`,
+      (running, { counts, mode }) =>
+        mode.endsWith("-job") ? `${counts.completed} done` : `${running}/${counts.desired}`,
     ),
     ...usageColumns,
     { title: "UPDATE", text: ({ rollout }) => rollout?.state ?? "", hideOrder: 2 },
     { title: "MODE", text: ({ mode }) => mode, hideOrder: 6 },
     { title: "PORTS", text: ({ ports }) => ports.join(","), hideOrder: 5 },
     { ...ageColumn("CHANGED", ({ updatedAt }) => updatedAt), hideOrder: 6 },
-    { title: "IMAGE", text: ({ image }) => image.replace(/@.*/, ""), hideOrder: 4 },
+    { title: "IMAGE", text: ({ image }) => withoutDigest(image), hideOrder: 4 },
   ],
 };
 

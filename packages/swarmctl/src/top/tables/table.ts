@@ -1,6 +1,6 @@
 // The definition of a table, and its filtering and sorting.
 import type { TopData } from "../data.ts";
-import { compileFilter } from "../filter.ts";
+import { filterRows } from "../filter.ts";
 import type { TablePage, Target } from "../state.ts";
 import type { Tone } from "../text.ts";
 
@@ -49,12 +49,14 @@ export function listRows(table: Table, data: TopData, page: TablePage): readonly
   const key = JSON.stringify([view, scope, filter, sort, showsInactive]);
   const cached = cache.get(data);
   if (cached?.key === key) return cached.rows;
-  let rows = table.list(data, page);
-  if (filter !== "") {
-    const matches = compileFilter(filter);
-    const searched = table.columns.filter(({ kind }) => kind === undefined);
-    rows = rows.filter((row) => matches(searched.map((column) => column.text(row, data))));
-  }
+  const fields = table.columns
+    .filter(({ kind }) => kind === undefined)
+    .map(
+      ({ text }) =>
+        (row: Identified) =>
+          text(row, data),
+    );
+  let rows = filterRows(table.list(data, page), filter, fields);
   const column = table.columns.find(({ title }) => title === sort?.title);
   if (column !== undefined) rows = sortRows(rows, column, data, sort?.isDescending ? -1 : 1);
   cache.set(data, { key, rows });
@@ -68,10 +70,13 @@ function sortRows<Row>(
   sign: number,
 ): readonly Row[] {
   if (rank !== undefined) {
+    const keys = rows.map((row, index) => sign * rank(row, data, index));
+    const compare = (left = 0, right = 0): number => (left < right ? -1 : Number(left > right));
+    // Sorting indexes allocates nothing for each row.
     return rows
-      .map((row, index) => ({ row, key: sign * rank(row, data, index) }))
-      .sort((left, right) => (left.key < right.key ? -1 : Number(left.key > right.key)))
-      .map(({ row }) => row);
+      .map((_, index) => index)
+      .sort((left, right) => compare(keys[left], keys[right]))
+      .map((index) => rows[index] as Row);
   }
   // Collation is slow, and long tables have few distinct values.
   return [...Map.groupBy(rows, (row) => text(row, data))]

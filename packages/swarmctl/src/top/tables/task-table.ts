@@ -3,7 +3,7 @@ import type { TaskPhase, TaskSummary } from "../../view/summaries.ts";
 import type { TopData } from "../data.ts";
 import type { TablePage } from "../state.ts";
 import type { Tone } from "../text.ts";
-import { ageColumn, nameColumn, nodeNameOf, usageColumns } from "./columns.ts";
+import { ageColumn, nameColumn, nodeNameOf, usageColumns, withoutDigest } from "./columns.ts";
 import { compareNames, type Table } from "./table.ts";
 
 /** In sort order. */
@@ -41,10 +41,10 @@ export const taskTable: Table<TaskSummary> = {
     },
     { title: "NODE", text: ({ nodeId }, data) => nodeNameOf(nodeId, data) },
     ...usageColumns,
-    { ...ageColumn("CHANGED", ({ changedAt }) => changedAt), hideOrder: 2 },
+    { ...ageColumn("CHANGED", ({ changedAt }) => changedAt), hideOrder: 3 },
     {
       title: "IMAGE",
-      text: ({ image }) => image.replace(/@.*/, ""),
+      text: ({ image }) => withoutDigest(image),
       tone: ({ isOutdated }) => (isOutdated ? "dim" : "plain"),
       hideOrder: 5,
     },
