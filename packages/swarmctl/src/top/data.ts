@@ -57,7 +57,7 @@ export function indexUsage(outcome: Outcome<GetUsageResponse> | undefined): Usag
 }
 
 export function usageOf({ totals, ranking, trends }: TopData, id: string): Usage | undefined {
-  return totals.byId.get(id) ?? ranking.byId.get(id) ?? trends.byId.get(id);
+  return ranking.byId.get(id) ?? totals.byId.get(id) ?? trends.byId.get(id);
 }
 
 export function describeFailure({ what, why, remedy }: Failure): string {

@@ -70,6 +70,7 @@ export function tableBody(page: TablePage, data: TopData, size: ConsoleSize): Bo
 }
 
 function findSelected(rows: readonly Identified[], { selected: { id, index } }: TablePage): number {
+  if (id === firstRow.id) return 0;
   const found = rows[index]?.id === id ? index : rows.findIndex((row) => row.id === id);
   return found === -1 ? clamp(index, rows.length - 1) : found;
 }

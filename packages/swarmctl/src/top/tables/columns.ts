@@ -143,11 +143,6 @@ export function nodeNameOf(nodeId: string, { mirror }: TopData): string {
   return mirror.nodes.rows.get(nodeId)?.name ?? nodeId;
 }
 
-export function withoutDigest(image: string): string {
-  const end = image.indexOf("@");
-  return end === -1 ? image : image.slice(0, end);
-}
-
 /** Scaled from zero to the peak, or to `scaleMin` if that is higher. */
 function sparkline(history: readonly number[], scaleMin: number): string {
   const values = history.slice(-trendPoints);

@@ -16,7 +16,6 @@ import {
   nameColumn,
   shareColumn,
   usageColumns,
-  withoutDigest,
 } from "./columns.ts";
 import { compareNames, type Table } from "./table.ts";
 
@@ -91,7 +90,7 @@ export const serviceTable: Table<ServiceSummary> = {
     { title: "MODE", text: ({ mode }) => mode, hideOrder: 6 },
     { title: "PORTS", text: ({ ports }) => ports.join(","), hideOrder: 5 },
     { ...ageColumn("CHANGED", ({ updatedAt }) => updatedAt), hideOrder: 6 },
-    { title: "IMAGE", text: ({ image }) => withoutDigest(image), hideOrder: 4 },
+    { title: "IMAGE", text: ({ image }) => image, hideOrder: 4 },
   ],
 };
 

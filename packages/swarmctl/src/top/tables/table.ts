@@ -70,16 +70,35 @@ function sortRows<Row>(
   sign: number,
 ): readonly Row[] {
   if (rank !== undefined) {
-    const keys = rows.map((row, index) => sign * rank(row, data, index));
-    const compare = (left = 0, right = 0): number => (left < right ? -1 : Number(left > right));
-    // Sorting indexes allocates nothing for each row.
-    return rows
-      .map((_, index) => index)
-      .sort((left, right) => compare(keys[left], keys[right]))
-      .map((index) => rows[index] as Row);
+    const keys = new Float64Array(rows.map((row, index) => sign * rank(row, data, index)));
+    return sortByKeys(rows, keys);
   }
   // Collation is slow, and long tables have few distinct values.
   return [...Map.groupBy(rows, (row) => text(row, data))]
     .sort(([left], [right]) => sign * compareNames(left, right))
     .flatMap(([, group]) => group);
+}
+
+/** A stable sort. The engine sorts plain numbers much faster than it calls a comparator. */
+export function sortByKeys<Row>(rows: readonly Row[], keys: Float64Array): readonly Row[] {
+  const ordered = keys.toSorted();
+  const placed = new Uint32Array(rows.length);
+  const sorted = [...rows];
+  rows.forEach((row, index) => {
+    const first = lowerBound(ordered, keys[index] ?? 0);
+    const equals = placed[first] ?? 0;
+    placed[first] = equals + 1;
+    sorted[first + equals] = row;
+  });
+  return sorted;
+}
+
+function lowerBound(ordered: Float64Array, key: number): number {
+  let low = 0;
+  for (let high = ordered.length; low < high; ) {
+    const middle = (low + high) >>> 1;
+    if ((ordered[middle] ?? 0) < key) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

@@ -3,7 +3,7 @@ import type { TaskPhase, TaskSummary } from "../../view/summaries.ts";
 import type { TopData } from "../data.ts";
 import type { TablePage } from "../state.ts";
 import type { Tone } from "../text.ts";
-import { ageColumn, nameColumn, nodeNameOf, usageColumns, withoutDigest } from "./columns.ts";
+import { ageColumn, nameColumn, nodeNameOf, usageColumns } from "./columns.ts";
 import { compareNames, type Table } from "./table.ts";
 
 /** In sort order. */
@@ -44,7 +44,7 @@ export const taskTable: Table<TaskSummary> = {
     { ...ageColumn("CHANGED", ({ changedAt }) => changedAt), hideOrder: 3 },
     {
       title: "IMAGE",
-      text: ({ image }) => withoutDigest(image),
+      text: ({ image }) => image,
       tone: ({ isOutdated }) => (isOutdated ? "dim" : "plain"),
       hideOrder: 5,
     },
@@ -57,13 +57,22 @@ function listTasks(
   { mirror }: TopData,
   { scope, showsInactive }: TablePage,
 ): readonly TaskSummary[] {
-  let tasks = mirror.tasks.rows;
-  if (scope?.kind === "service") tasks = mirror.tasksOfService(scope.id);
-  if (scope?.kind === "node") tasks = mirror.tasksOnNode(scope.id);
-  const listed = [...tasks.values()].filter(({ isActive }) => isActive || showsInactive);
-  return [...Map.groupBy(listed, ({ serviceId }) => serviceId).values()]
-    .sort((left, right) => compareNames(left[0]?.name ?? "", right[0]?.name ?? ""))
-    .flatMap((group) => group.sort(compareSiblings));
+  const groups: TaskSummary[][] = [];
+  const add = (siblings: Iterable<TaskSummary>): void => {
+    const listed = [...siblings].filter(({ isActive }) => isActive || showsInactive);
+    if (listed.length > 0) groups.push(listed.sort(compareSiblings));
+  };
+  if (scope?.kind === "node") {
+    Map.groupBy(mirror.tasksOnNode(scope.id).values(), ({ serviceId }) => serviceId).forEach(add);
+  } else {
+    for (const id of scope ? [scope.id] : mirror.services.rows.keys())
+      add(mirror.tasksOfService(id).values());
+  }
+  groups.sort((left, right) => compareNames(left[0]?.name ?? "", right[0]?.name ?? ""));
+  // Several times as fast as `flat`.
+  const tasks: TaskSummary[] = [];
+  for (const group of groups) for (const task of group) tasks.push(task);
+  return tasks;
 }
 
 function compareSiblings(left: TaskSummary, right: TaskSummary): number {

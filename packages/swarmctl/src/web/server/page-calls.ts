@@ -35,10 +35,11 @@ export class PageCalls {
 
   /** Returns false if the message violates the protocol. Messages for a call that has just ended are ignored. */
   receive(message: ParsedMessage): boolean {
-    if (message.type === "hello") return false;
-    const { id } = message;
+    const id = "id" in message ? message.id : Number.NaN;
     const running = this.#calls.get(id);
     switch (message.type) {
+      case "hello":
+        return false;
       case "call":
         if (running !== undefined) return false;
         this.#start(id, message.call);
