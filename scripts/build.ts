@@ -5,7 +5,7 @@ import { chmodSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { type BuildOptions, build, type Metafile, type Plugin } from "esbuild";
 import { deferLibraries } from "./build/defer-libraries.ts";
-import { buildPage } from "./build-page.ts";
+import { buildPage } from "./build/page.ts";
 import { keepCompiled, swarmctlOptions, swarmdOptions } from "./lib/base/node-options.ts";
 
 /**

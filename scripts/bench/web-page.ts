@@ -2,7 +2,7 @@
 import { setTimeout } from "node:timers/promises";
 import type { Page } from "playwright-core";
 import { startWebServer } from "../../packages/swarmctl/src/web/server/web-server.ts";
-import { buildPage } from "../build-page.ts";
+import { buildPage } from "../build/page.ts";
 import { launchChromium } from "../lib/browser/chromium.ts";
 import { hasProgramsFor } from "../lib/debian/test-programs.ts";
 import {

@@ -2,7 +2,7 @@
 // package format contains the page without listing its files.
 import { basename, extname } from "node:path";
 import { build, type Metafile } from "esbuild";
-import type { PageAsset, PageAssets } from "../packages/swarmctl/src/web/server/page-assets.ts";
+import type { PageAsset, PageAssets } from "../../packages/swarmctl/src/web/server/page-assets.ts";
 
 const source = "packages/swarmctl/src/web/page";
 
