@@ -1,5 +1,5 @@
 // A crowd of agents and a manager that has a part of a core, with the deciding code of both. What a call costs
-// is measured (docs/benchmarks.md); that the machine of a manager takes connections while its program sleeps is TCP's.
+// is measured (docs/benchmarks-managers.md); that the machine of a manager takes connections while its program sleeps is TCP's.
 import { expect, test } from "vitest";
 import { Session, type SessionEffect } from "../../packages/swarmd/src/core/agent/session.ts";
 import { SessionTable } from "../../packages/swarmd/src/core/dispatcher/session-table.ts";
