@@ -12,6 +12,7 @@ same path. A single argument is run as a shell command line.
   --memory MIB   memory size (default 4096)
   --cpus NUMBER  number of CPUs (default 2)
   --slowdown N   slow the guest's clock N times to match emulation (default 10); increase on a busy host
+  --emulate      do not use KVM; try this if the machine never boots
   --help         show this help
 `;
 
@@ -30,6 +31,7 @@ async function main(): Promise<number> {
       memory: { type: "string", default: "4096" },
       cpus: { type: "string", default: "2" },
       slowdown: { type: "string", default: "10" },
+      emulate: { type: "boolean", default: false },
       help: { type: "boolean", default: false },
     },
   });
@@ -44,6 +46,7 @@ async function main(): Promise<number> {
     memoryMiB: Number(values.memory),
     processors: Number(values.cpus),
     slowdown: Number(values.slowdown),
+    emulate: values.emulate,
   });
 }
 

@@ -21,6 +21,8 @@ export interface MachineOptions {
    * slowing the clock to match lets tests and programs keep their usual timeouts. Has no effect with KVM.
    */
   readonly slowdown: number;
+  /** Emulates the CPU even if the host has KVM. Under some hypervisors, a nested KVM guest never boots. */
+  readonly emulate?: boolean;
 }
 
 /** Streams the command's output and resolves with its exit status. */
@@ -30,6 +32,7 @@ export async function runInMachine(options: MachineOptions): Promise<number> {
   const project = resolve();
   writeFileSync(join(job, "command"), scriptOf(project, options));
   const console = join(job, "console");
+  const emulated = options.emulate === true || !existsSync("/dev/kvm");
   const machine = spawn(
     "qemu-system-x86_64",
     [
@@ -39,7 +42,7 @@ export async function runInMachine(options: MachineOptions): Promise<number> {
       "-no-reboot",
       "-net",
       "none",
-      ...accelerator(),
+      ...accelerator(emulated),
       "-m",
       `${options.memoryMiB}M`,
       "-smp",
@@ -49,7 +52,7 @@ export async function runInMachine(options: MachineOptions): Promise<number> {
       "-initrd",
       ramdisk,
       "-append",
-      kernelWords(options.slowdown),
+      kernelWords(emulated, options.slowdown),
       "-drive",
       `file=${disk},if=virtio,format=raw,snapshot=on`,
       "-device",
@@ -85,19 +88,14 @@ export async function runInMachine(options: MachineOptions): Promise<number> {
   }
 }
 
-/** Whether QEMU must emulate the CPU. With KVM, the guest runs at native speed. */
-function isEmulated(): boolean {
-  return !existsSync("/dev/kvm");
-}
-
-function accelerator(): readonly string[] {
-  if (!isEmulated()) return ["-accel", "kvm", "-cpu", "host"];
+function accelerator(emulated: boolean): readonly string[] {
+  if (!emulated) return ["-accel", "kvm", "-cpu", "host"];
   return ["-accel", "tcg,thread=multi", "-cpu", "max"];
 }
 
-function kernelWords(slowdown: number): string {
+function kernelWords(emulated: boolean, slowdown: number): string {
   const words = ["console=ttyS0", "quiet", "panic=1", "mitigations=off"];
-  if (!isEmulated()) return words.join(" ");
+  if (!emulated) return words.join(" ");
   // The guest reads the host's TSC. Overstating the TSC frequency slows the guest's clock by the same factor.
   const [megahertz = "1000"] = /(?<=^cpu MHz\s*:\s*)\d+/m.exec(readIfThere("/proc/cpuinfo")) ?? [];
   const kilohertz = Number(megahertz) * 1000 * slowdown;
