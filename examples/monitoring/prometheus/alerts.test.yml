@@ -203,7 +203,7 @@ tests:
   - name: one crash is tolerated, a loop is not
     interval: 1m
     input_series:
-      - { series: 'swarm_service_task_exits_total{service="web"}', values: '0x4 1x5 2+1x10' }
+      - { series: 'swarm_service_task_exits_total{service="web"}', values: '0x4 1x5 2+1x10 stale' }
     alert_rule_test:
       - { alertname: SwarmServiceCrashLooping, eval_time: 10m, exp_alerts: [] }
       - alertname: SwarmServiceCrashLooping
@@ -213,6 +213,8 @@ tests:
             exp_annotations:
               summary: Tasks of web keep exiting
               description: Run swarmctl service logs web.
+      # The service has been removed.
+      - { alertname: SwarmServiceCrashLooping, eval_time: 22m, exp_alerts: [] }
 
   - name: an update fails
     interval: 1m

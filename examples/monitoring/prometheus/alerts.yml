@@ -115,7 +115,10 @@ groups:
           description: Run swarmctl task why {{ $labels.service }}.
 
       - alert: SwarmServiceCrashLooping
-        expr: sum by (service) (increase(swarm_service_task_exits_total[15m])) > 4
+        # The second line resolves the alert as soon as the service is removed.
+        expr: |
+          sum by (service) (increase(swarm_service_task_exits_total[15m])) > 4
+          and on (service) swarm_service_task_exits_total
         for: 1m
         labels: { severity: warning }
         annotations:
