@@ -196,3 +196,44 @@ describe("a service whose count the autoscaler owns", { timeout: 30_000 }, () =>
     expect(await swarm.ctl("stack history shop")).not.toMatch(/replicas|other changes/);
   });
 });
+
+test.each([
+  [
+    "--constraint node.hostname==none",
+    "tasks are waiting for a node",
+    "--constraint-rm node.hostname==none",
+  ],
+  [`--args ${crashingCommand}`, "no task has kept running for the warm-up time", "--args serve"],
+])(
+  "a service with %s is blocked until it is repaired",
+  { timeout: 30_000 },
+  async (flags, cause, repair) => {
+    const swarm = new LoadedSwarm();
+    const recordAfter = (minutes: number) => {
+      swarm.advance(minutes * minute);
+      return listRecords(swarm.view, autoscaleRecords).get(swarm.service.id);
+    };
+    const blocked = { state: "no-metrics", message: expect.stringContaining(cause) };
+    await swarm.ctl(`service create -d --name web ${policy} ${flags} web:1`);
+    expect(recordAfter(1)?.state).toBe("waiting");
+    expect(recordAfter(2)).toMatchObject(blocked);
+    swarm.swarm.changeLeader();
+    expect(recordAfter(1)).toMatchObject(blocked);
+    await swarm.ctl(`service update web ${repair}`);
+    expect(recordAfter(5)?.state).toBe("active");
+  },
+);
+
+test("errors name the flag and one remedy, and inspect aligns the status", {
+  timeout: 30_000,
+}, async () => {
+  const swarm = await scaledToSix();
+  const errorOf = async (line: string) => (await swarm.run({ line })).stderr;
+  expect(await errorOf(`service create --name all --mode global ${policy} web:1`)).toContain(
+    "--autoscale (label swarmkit.ts.autoscale) applies only to replicated services; remove it\n",
+  );
+  expect(await errorOf("service scale web=3")).toMatch(/set by --autoscale .*; change .* off\n$/);
+  const labels =
+    (await swarm.ctl("service inspect web")).match(/^(Name|Autoscaler|Last Scaling) +:/gm) ?? [];
+  expect(labels.map(({ length }) => length)).toEqual(Array(3).fill(labels[0]?.length));
+});

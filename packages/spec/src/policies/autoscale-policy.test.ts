@@ -21,6 +21,7 @@ test.each([
   ["cpu=70", "max is missing"],
   ["max=3", "it has no target"],
   ["min=0,max=3,cpu=70", "min: it is not a valid count"],
+  ["max=20001,cpu=70", "1 to 20000"],
   ["min=4,max=3,cpu=70", "min is greater than max"],
   ["max=3,cpu=0.7", "cpu: it is not a valid percentage"],
   ["max=3,cpu=70,cpu=80", "cpu is given twice"],

@@ -1,8 +1,9 @@
 // The autoscale policy, and the rules that leave a service's replica count to the autoscaler.
+
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { type Autoscale, autoscaleType } from "./autoscale-type.ts";
 import { isCronJob } from "./cron-policies.ts";
-import { definePolicy, isPolicySet, type Policy, readPolicy } from "./policy.ts";
+import { definePolicy, isPolicySet, namePolicy, type Policy, readPolicy } from "./policy.ts";
 
 export const autoscalePolicy: Policy<Autoscale | "off"> = definePolicy<Autoscale | "off">({
   name: "autoscale",
@@ -62,7 +63,7 @@ export function findManualScaling(
     withLiveReplicas(spec, live).replicated?.replicas,
   ];
   if (accepted.includes(spec.replicated?.replicas)) return undefined;
-  const what = `the replica count of service ${spec.annotations.name} is set by label ${autoscalePolicy.label}`;
+  const what = `the replica count of service ${spec.annotations.name} is set by ${namePolicy(autoscalePolicy)}`;
   return `${what}: change its min and max, or turn it off with --autoscale off`;
 }
 
@@ -73,7 +74,7 @@ export function findAutoscaleProblem(
 ): string | undefined {
   const problem = findProblem(spec);
   if (problem === undefined || problem === (before && findProblem(before))) return undefined;
-  return `label ${autoscalePolicy.label} ${problem}`;
+  return `${namePolicy(autoscalePolicy)} ${problem}`;
 }
 
 function findProblem(spec: ServiceSpec): string | undefined {

@@ -1,5 +1,4 @@
 // The value of the autoscale policy: `min=2,max=10,cpu=70`, or `off`.
-import { replicasMax } from "../replicas.ts";
 import { accept, type Parsed, refuse } from "../words/parsed.ts";
 import type { PolicyType } from "./policy.ts";
 import { countType, durationType, parseCount } from "./types.ts";
@@ -25,6 +24,8 @@ const defaults: Autoscale = {
   warmupMs: 60_000,
 };
 
+/** The leader cannot fetch the usage of more tasks in one query. */
+const autoscaledTasksMax = 20_000;
 const percentMax = 10_000;
 const spanMsMax = 3_600_000;
 const example = "use a value such as min=2,max=10,cpu=70, or off";
@@ -57,8 +58,8 @@ const options: readonly (readonly [
   field: keyof Autoscale,
   type: PolicyType<number>,
 ])[] = [
-  ["min", "min", countType(replicasMax)],
-  ["max", "max", countType(replicasMax)],
+  ["min", "min", countType(autoscaledTasksMax)],
+  ["max", "max", countType(autoscaledTasksMax)],
   ["cpu", "cpu", percentType],
   ["memory", "memory", percentType],
   ["stabilization", "stabilizationMs", spanType(60_000)],

@@ -1,7 +1,8 @@
 // Validates the cron policies against the rest of a service's spec.
+
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { cronPolicies, cronPolicy, isCronJob } from "./cron-policies.ts";
-import { isPolicySet, type Policy } from "./policy.ts";
+import { isPolicySet, namePolicy, type Policy } from "./policy.ts";
 import { canaryPolicy, preDeployPolicy } from "./release-policies.ts";
 import { routesPolicy } from "./service-policies.ts";
 
@@ -13,7 +14,7 @@ export function findCronProblem(
 ): string | undefined {
   if (!isCronJob(spec)) {
     const orphan = added.find((policy) => cronPolicies.includes(policy));
-    return orphan && `label ${orphan.label} has no effect without a schedule: add --cron`;
+    return orphan && `${namePolicy(orphan)} has no effect without a schedule: add --cron`;
   }
   const isNew = added.includes(cronPolicy);
   const replicas = spec.replicated?.replicas ?? 0;
@@ -27,5 +28,5 @@ export function findCronProblem(
   const misplaced = [canaryPolicy, preDeployPolicy, routesPolicy].find((policy) =>
     isNew ? isPolicySet(policy, spec) : added.includes(policy),
   );
-  return misplaced && `label ${misplaced.label} does not apply to a cron job: remove it`;
+  return misplaced && `${namePolicy(misplaced)} does not apply to a cron job: remove it`;
 }

@@ -13,7 +13,7 @@ import { containerPolicies, loopbackPortsPolicy, networkModePolicy } from "./con
 import { formatLoopbackPort, isSamePort } from "./loopback-ports-type.ts";
 import { nodePolicies } from "./node-policies.ts";
 import { findZoneProblem } from "./placement-policies.ts";
-import { type Labeled, type Policy, readPolicy, showPolicy } from "./policy.ts";
+import { type Labeled, namePolicy, type Policy, readPolicy, showPolicy } from "./policy.ts";
 import { routesPolicy, servicePolicies } from "./service-policies.ts";
 
 type Owner = "service" | "node" | "cluster";
@@ -124,7 +124,7 @@ function findModeProblem(spec: ServiceSpec, added: readonly Policy[]): string | 
     ({ modes }) => modes !== undefined && !modes.some((supported) => supported === mode),
   );
   if (misplaced === undefined) return undefined;
-  const what = `label ${misplaced.label} applies only to ${misplaced.modes?.join(" and ")} services`;
+  const what = `${namePolicy(misplaced)} applies only to ${misplaced.modes?.join(" and ")} services`;
   return `${what}: remove it`;
 }
 

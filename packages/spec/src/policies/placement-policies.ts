@@ -1,8 +1,9 @@
 // The policies that steer the scheduler. They apply when a task is placed, so changing one moves no task.
+
 import type { ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { type AffinityRule, formatAffinity, parseAffinity } from "../placement/affinity.ts";
 import { findNodeAttribute, type NodeAttribute } from "../placement/node-attributes.ts";
-import { definePolicy, type Policy, readPolicy } from "./policy.ts";
+import { definePolicy, namePolicy, type Policy, readPolicy } from "./policy.ts";
 import { type Share, shareOrZeroType } from "./share-type.ts";
 import { booleanType, choiceType } from "./types.ts";
 
@@ -95,5 +96,5 @@ export function findZoneProblem(
   const lacksZones = (one: ServiceSpec): boolean =>
     readPolicy(zoneMaxPolicy, one).amount > 0 && findZoneAttribute(one) === undefined;
   if (!lacksZones(spec) || (before !== undefined && lacksZones(before))) return undefined;
-  return `label ${zoneMaxPolicy.label} needs zones: add --placement-pref spread=node.labels.NAME`;
+  return `${namePolicy(zoneMaxPolicy)} needs zones: add --placement-pref spread=node.labels.NAME`;
 }

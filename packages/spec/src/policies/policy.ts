@@ -92,3 +92,8 @@ export function showPolicy(policy: Policy, spec: Labeled): string {
   if (readLabel(spec.annotations.labels, policy.label) === undefined) return "";
   return (policy.type.forPeople ?? policy.type).format(readPolicy(policy, spec));
 }
+
+/** Names a policy in an error. A spec does not show whether the user gave the flag or the label. */
+export function namePolicy({ flag, label }: Pick<Policy, "flag" | "label">): string {
+  return `--${flag.replace(/[A-Z]/g, "-$&").toLowerCase()} (label ${label})`;
+}

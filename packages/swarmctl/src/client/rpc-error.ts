@@ -104,9 +104,11 @@ export function describeRpcError(error: RpcError, command: string): CliError {
   const { kind, remedy } = getMeaning(error, command);
   // Strip a trailing period, because the reason appears in the middle of the line.
   const why = error.message.replace(/\.$/, "") || "the manager gave no reason";
+  // An error about a policy ends with its own remedy.
+  const own = /^(?<why>.*--\S+ \(label \S+\).*): (?<remedy>.+)$/.exec(why)?.groups;
   return new CliError(
     kind,
-    { what: `${command} failed`, why, remedy },
+    { what: `${command} failed`, why, remedy, ...own },
     {
       background: `gRPC ${statuses.indexOf(error.status)} ${error.status}`,
       cause: error,

@@ -9,6 +9,7 @@ import { detailsAt } from "./table.ts";
 export function formatService(
   service: Service,
   facts: { readonly counts: TaskCounts | undefined; readonly nowMs: number },
+  status: readonly Detail[] = [],
 ): string {
   const { annotations, task } = service.spec;
   return formatDetails([
@@ -33,6 +34,7 @@ export function formatService(
     ...under(0, "Update Config", detailsAt("update", service, 1)),
     ...under(0, "Rollback Config", detailsAt("rollback", service, 1)),
     ...detailsAt("endpoint", service, 0),
+    ...status,
   ]);
 }
 

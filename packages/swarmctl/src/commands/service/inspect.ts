@@ -51,14 +51,10 @@ async function formatWithTasks(
   ]);
   const counts = countTasks([service], tasks, nodes).get(service.id);
   const nodeNames = toNodeNames(context, nodes);
-  const summary = formatService(shown, { counts, nowMs: context.nowMs });
+  const summary = formatService(shown, { counts, nowMs: context.nowMs }, autoscale);
   const taken = [...findPortProblems(service, nodes).values()].flatMap(({ remedy, why }) => [
     { depth: 0, label: "What is wrong", value: why },
     { depth: 0, label: "What to do", value: remedy },
   ]);
-  return (
-    summary +
-    formatDetails([...autoscale, ...taken]) +
-    formatTasksBelow(context, tasks, { all, nodeNames })
-  );
+  return summary + formatDetails(taken) + formatTasksBelow(context, tasks, { all, nodeNames });
 }

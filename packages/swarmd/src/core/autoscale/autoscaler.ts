@@ -1,13 +1,15 @@
 // Decides when the leader needs the usage of autoscaled services, and evaluates them once the host has fetched it.
 // Reads services, tasks and holds. Writes `spec.replicated`, which the Control API then leaves alone, and the
 // autoscale records.
+
 import { autoscaleOf, autoscaleRecords } from "@swarmkit/spec/autoscale";
 import type { Millis } from "../lib/time.ts";
 import { listRecords, removeRecord } from "../store/records.ts";
 import type { Batch, Commit, ReadView } from "../store/types.ts";
-import { evaluate } from "./evaluate.ts";
+import { evaluate, type Trackers } from "./evaluate.ts";
 import { toUsage, type UsageResult } from "./observe.ts";
 import { evaluationIntervalMs, Stabilizer } from "./stabilizer.ts";
+import { StallDetector } from "./stall-detector.ts";
 
 export interface AutoscalerStore {
   /** Returns the committed state. */
@@ -24,7 +26,7 @@ export interface UsageQuery {
 export class Autoscaler {
   readonly #store: AutoscalerStore;
   /** By the ID of each autoscaled service. */
-  readonly #stabilizers = new Map<string, Stabilizer>();
+  readonly #trackers = new Map<string, Trackers>();
   #isLeading = false;
   #dueAt: Millis = 0;
   #query: UsageQuery | undefined;
@@ -41,13 +43,13 @@ export class Autoscaler {
       if (autoscaleOf(spec) !== undefined) this.#track(id, now);
     }
     for (const id of listRecords(view, autoscaleRecords).keys()) {
-      if (!this.#stabilizers.has(id)) this.#forget(id);
+      if (!this.#trackers.has(id)) this.#forget(id);
     }
   }
 
   stop(): void {
     this.#isLeading = false;
-    this.#stabilizers.clear();
+    this.#trackers.clear();
     this.#query = undefined;
   }
 
@@ -56,19 +58,19 @@ export class Autoscaler {
     for (const { kind, object, table } of events) {
       if (table !== "service") continue;
       if (kind !== "remove" && autoscaleOf(object.spec) !== undefined) this.#track(object.id, now);
-      else if (this.#stabilizers.has(object.id)) this.#forget(object.id);
+      else if (this.#trackers.has(object.id)) this.#forget(object.id);
     }
   }
 
   /** Undefined while no service autoscales, and while a query is pending. */
   nextDeadline(): Millis | undefined {
-    return this.#stabilizers.size > 0 && this.#query === undefined ? this.#dueAt : undefined;
+    return this.#trackers.size > 0 && this.#query === undefined ? this.#dueAt : undefined;
   }
 
   /** Called at the deadline. */
   tick(now: Millis): UsageQuery {
     this.#dueAt = now + evaluationIntervalMs;
-    this.#query = { serviceIds: [...this.#stabilizers.keys()] };
+    this.#query = { serviceIds: [...this.#trackers.keys()] };
     return this.#query;
   }
 
@@ -80,21 +82,22 @@ export class Autoscaler {
     const usage = toUsage(result);
     this.#store.batch((batch) => {
       for (const id of query.serviceIds) {
-        const stabilizer = this.#stabilizers.get(id);
-        if (stabilizer !== undefined)
-          batch.update((tx) => evaluate(tx, id, { usage, stabilizer, now }));
+        const trackers = this.#trackers.get(id);
+        if (trackers !== undefined)
+          batch.update((tx) => evaluate(tx, id, { ...trackers, usage, now }));
       }
     });
   }
 
   #track(id: string, now: Millis): void {
     // The first interval also gives the nodes time to connect to a new leader.
-    if (this.#stabilizers.size === 0) this.#dueAt = now + evaluationIntervalMs;
-    if (!this.#stabilizers.has(id)) this.#stabilizers.set(id, new Stabilizer());
+    if (this.#trackers.size === 0) this.#dueAt = now + evaluationIntervalMs;
+    if (!this.#trackers.has(id))
+      this.#trackers.set(id, { stabilizer: new Stabilizer(), stallDetector: new StallDetector() });
   }
 
   #forget(id: string): void {
-    this.#stabilizers.delete(id);
+    this.#trackers.delete(id);
     this.#store.batch((batch) => batch.update((tx) => removeRecord(tx, autoscaleRecords, id)));
   }
 }

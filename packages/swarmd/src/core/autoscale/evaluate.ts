@@ -1,4 +1,5 @@
 // Evaluates one service, and writes its replica count and its record in one transaction.
+
 import type { Service } from "@swarmkit/proto/types";
 import { isUpdatePaused, isUpdateUnderWay, replicasOf } from "@swarmkit/spec";
 import {
@@ -17,10 +18,16 @@ import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { observe, type Usage } from "./observe.ts";
 import { activeStatus, type Recommendation, recommend, type Situation } from "./recommend.ts";
 import type { Stabilizer } from "./stabilizer.ts";
+import { type StallDetector, startupMsMax } from "./stall-detector.ts";
 
-interface Input {
-  readonly usage: Usage;
+/** What the leader remembers about a service between evaluations. */
+export interface Trackers {
   readonly stabilizer: Stabilizer;
+  readonly stallDetector: StallDetector;
+}
+
+interface Input extends Trackers {
+  readonly usage: Usage;
   readonly now: Millis;
 }
 
@@ -46,7 +53,7 @@ function decide(
   view: ReadView,
   service: Service,
   autoscale: Autoscale,
-  { now, stabilizer, usage }: Input,
+  { now, stabilizer, stallDetector, usage }: Input,
 ): Recommendation {
   // A leader without autoscaling accepts any count and any combination of settings.
   const replicas = clampReplicas(autoscale, replicasOf(service));
@@ -59,8 +66,16 @@ function decide(
     return { replicas, reason: "", status: { state: "limited", message: problem } };
 
   const observation = observe(view, service, usage, now - autoscale.warmupMs);
+  // A reported problem lasts until there are metrics, also across a leader change.
+  const isReported = findRecord(view, autoscaleRecords, service.id)?.state === "no-metrics";
+  const stall = stallDetector.check(
+    observation,
+    isReported ? 0 : startupMsMax + autoscale.warmupMs,
+    now,
+  );
   const wanted = recommend({
     ...observation,
+    ...(stall !== undefined && { missing: [stall] }),
     autoscale,
     replicas,
     update: classifyUpdate(view, service),
