@@ -6,11 +6,11 @@ export type Since =
   | { readonly kind: "at"; readonly timestamp: Timestamp }
   | { readonly kind: "ago"; readonly duration: Duration };
 
-const remedy = "use a duration such as 10m, or a time such as 2026-01-02T15:04:05Z";
+const remedy = "use a duration such as 10m or 7d, or a time such as 2026-01-02T15:04:05Z";
 
-/** Accepts the same forms as Docker: a duration, a date with an optional time and zone, or a Unix timestamp. */
+/** Accepts a duration, which may start with days, a date with an optional time and zone, or a Unix timestamp. */
 export function parseSince(text: string): Parsed<Since> {
-  const duration = parseDuration(text);
+  const duration = parseDuration(text.replace(/^(\d+(?:\.\d+)?)d/, (_, days) => `${days * 24}h`));
   if (duration.ok) return accept({ kind: "ago", duration: duration.value });
   const seconds = /^([0-9]{1,11})(?:\.([0-9]{1,9}))?$/.exec(text);
   if (seconds !== null) return accept(at(Number(seconds[1]), seconds[2]));
@@ -22,7 +22,9 @@ export function parseSince(text: string): Parsed<Since> {
   const [, day, time = "00:00", fraction, zone = ""] = date;
   // Without a zone, the time is local.
   const moment = Date.parse(`${day}T${time}${zone}`) / 1000;
-  if (Number.isNaN(moment)) return refuse("it is not a valid time", remedy);
+  // Date.parse turns February 30 into a day in March.
+  if (Number.isNaN(moment) || new Date(`${day}T00:00Z`).toJSON().slice(0, 10) !== day)
+    return refuse("it is not a valid time", remedy);
   return accept(at(moment, fraction));
 }
 

@@ -150,7 +150,7 @@ const recorded = {
   message: "2 replicas",
   serviceId: "oldid",
 };
-const recordedLine = "2026-03-01T11:59:57Z  service   update  old  2 replicas\n";
+const recordedLine = "2026-03-01T11:59:57Z  service      update  old  2 replicas\n";
 
 /** Runs a command against a manager that returns these pages. The user interrupts after the last one. */
 async function runWithHistory(
@@ -175,7 +175,6 @@ test.each([
   ["--since 2026-01-02T15:04:05Z", { sinceMs: 1767366245000 }],
   ["--since 1767366245", { sinceMs: 1767366245000, afterVersion: 0 }],
   ["--since 1767366245.5", { sinceMs: 1767366245500 }],
-  ["--since 7 --until 1m", { sinceMs: 0, afterVersion: 7, untilMs: nowMs - 60_000 }],
   [
     "--until 1960-01-01 --kind node --action remove",
     { untilMs: 1, kinds: ["node"], actions: ["remove"] },
@@ -215,13 +214,14 @@ test("--until exits after the last page, and --service finds a removed service",
 });
 
 test("recorded text cannot control the terminal", async () => {
-  const events = [{ ...recorded, name: "\x1b[2J", changes: { "image.new": "web:2\x1b[2J" } }];
+  const events = [{ ...recorded, name: "\x1b[2J", message: "2 replicas, image web:2\x1b[2J" }];
   const { stdout } = await runWithHistory("events --until 1s", [{ events }]);
   expect(stdout).toContain("2 replicas, image web:2");
   expect(stdout).not.toContain("\x1b");
 });
 
 test.each([
+  ["--service=", {}, 2, "empty"],
   ["--since yesterday", {}, 2, "neither a duration nor a time"],
   ["--since 1h --until 2h", {}, 2, "--until is earlier than --since"],
   ["--since 1h --node nosuch", {}, 3, "node nosuch not found"],
@@ -238,7 +238,7 @@ test("a watch shows the autoscaler's decisions, but not its other writes", async
   const watched = [20, 21].map((index) => ({ version: { index }, events: [{ object }] }));
   const page = { events: [{ ...recorded, kind: "autoscale", message: "scaled up" }] };
   const { stdout } = await runWithHistory("events", [page, page], watched);
-  expect(stdout).toBe("2026-03-01T11:59:57Z  autoscale  update  old  scaled up\n");
+  expect(stdout).toBe("2026-03-01T11:59:57Z  autoscale    update  old  scaled up\n");
 });
 
 test("certificate events give the expiry and the cause of a failure", async () => {
@@ -263,5 +263,41 @@ test("certificate events give the expiry and the cause of a failure", async () =
     "certificate  update  shop.example.com  ordering",
     "certificate  update  shop.example.com  expires 2027-01-02T00:00:00Z",
     "certificate  update  shop.example.com  expires 2027-01-02T00:00:00Z, order failed: port 80 is closed",
+  ]);
+});
+
+test.each([
+  [7, /^$/],
+  [6, /^Warning: version 7 is newer .* 6:/],
+])("--since 7 warns only if the manager's version, %i, is lower", async (version, warning) => {
+  const { requests, stderr } = await runWithHistory("events --since 7 --until 1m", [
+    { version },
+    {},
+  ]);
+  expect(requests[1]).toMatchObject({ sinceMs: 0, afterVersion: 7, untilMs: nowMs - 60_000 });
+  expect(stderr).toMatch(warning);
+});
+
+test.each(["service", "node"])("--%s can be repeated", async (kind) => {
+  const flags = `--kind task --${kind} a --${kind} b`;
+  const events = ["a", "b", "c"].map((name) => ({ ...recorded, name, [`${kind}Id`]: name }));
+  const pages = [{ events }, { events: events.slice(1) }, { events }];
+  const { requests, stdout } = await runWithHistory(`events --until 1s ${flags}`, pages);
+  expect(requests[2]).toMatchObject({ service: "", node: "" });
+  expect(stdout.match(/(?<=update {2})\w+/g)).toEqual(["a", "b"]);
+
+  const filters: unknown[] = [];
+  async function* watch({ entries }: WatchRequest) {
+    filters.push(...entries.map((entry) => entry.filters));
+    yield {};
+  }
+  const both = fakeCluster({
+    nodes: [aNode("a"), aNode("b")],
+    services: [aService("a"), aService("b")],
+  });
+  await runSwarmctl(`events ${flags},a`, { handlers: { ...both, watch } });
+  expect(filters).toMatchObject([
+    [{ [`${kind}Id`]: `${kind}aid` }],
+    [{ [`${kind}Id`]: `${kind}bid` }],
   ]);
 });

@@ -1,5 +1,5 @@
 import { type EventKind, eventActions, eventKinds } from "@swarmkit/spec/events";
-import { type Parsed, parseEach } from "@swarmkit/spec/words";
+import { accept, type Parsed, parseEach, refuse } from "@swarmkit/spec/words";
 import { parseChoice } from "../args/choice.ts";
 import { parseSince, type Since, toTimestamp } from "../args/since.ts";
 import { parseWholeNumber } from "../args/whole-number.ts";
@@ -20,8 +20,8 @@ import { type EventSelection, printHistory, printWatch } from "./print-events.ts
 interface Flags {
   readonly kind: readonly EventKind[];
   readonly action: EventSelection["actions"];
-  readonly service: string;
-  readonly node: string;
+  readonly service: readonly string[];
+  readonly node: readonly string[];
   /** A number is a version or a Unix timestamp. */
   readonly since: Since | number;
   readonly until: Since;
@@ -49,6 +49,19 @@ function words<T extends string>(
   };
 }
 
+function owners(kind: "service" | "node"): ListFlag<readonly string[]> {
+  return {
+    kind: "list",
+    placeholder: kind,
+    summary: `show only events of these ${kind}s and their tasks`,
+    completes: kind,
+    parse: (names) =>
+      names.length > 0 && !names.includes("")
+        ? accept(names)
+        : refuse("a name is empty", `specify a ${kind}`),
+  };
+}
+
 function parseStart(text: string): Parsed<Flags["since"]> {
   const version = parseWholeNumber(text);
   return version.ok ? version : parseSince(text);
@@ -57,25 +70,13 @@ function parseStart(text: string): Parsed<Flags["since"]> {
 const flags: FlagRecords<Flags> = {
   kind: words("kind", "show only these kinds of objects", eventKinds),
   action: words("action", "show only these actions", eventActions),
-  service: {
-    kind: "value",
-    placeholder: "service",
-    summary: "show only events of this service and its tasks",
-    completes: "service",
-    parse: (value) => ({ ok: true, value }),
-  },
-  node: {
-    kind: "value",
-    placeholder: "node",
-    summary: "show only events of this node and its tasks",
-    completes: "node",
-    parse: (value) => ({ ok: true, value }),
-  },
+  service: owners("service"),
+  node: owners("node"),
   since: {
     kind: "value",
     placeholder: "time",
     summary:
-      "start with past events: since a duration ago (8h) or a time (2026-01-02T15:04), or after a version number from --format json",
+      "start with past events: since a duration ago (8h, 7d) or a time (2026-01-02T15:04), or after a version number from --format json",
     parse: parseStart,
   },
   until: {
@@ -142,13 +143,13 @@ function toSelection({ action, format, kind, node, service }: FlagValues<Flags>)
   if (service !== undefined && node !== undefined) {
     throw usageError(
       "--service and --node cannot be used together",
-      "events can be filtered by only one object",
+      "events can be filtered by only one kind of object",
       "omit one of them",
     );
   }
-  const name = service ?? node;
+  const names = service ?? node;
   const owner: EventSelection["owner"] =
-    name === undefined ? undefined : { kind: node === undefined ? "service" : "node", name };
+    names === undefined ? undefined : { kind: node === undefined ? "service" : "node", names };
   const possible: readonly EventKind[] = owner ? kindsByOwner[owner.kind] : eventKinds;
   const kinds = possible.filter((one) => kind?.includes(one) ?? true);
   if (kinds.length === 0) {

@@ -27,7 +27,9 @@ import { loadNodeNames } from "../operations/load-names.ts";
 export interface EventSelection {
   readonly kinds: readonly EventKind[];
   readonly actions: readonly (typeof eventActions)[number][];
-  readonly owner: { readonly kind: "service" | "node"; readonly name: string } | undefined;
+  readonly owner:
+    | { readonly kind: "service" | "node"; readonly names: readonly string[] }
+    | undefined;
   readonly isJson: boolean;
 }
 
@@ -44,14 +46,21 @@ export async function printHistory(
 ): Promise<void> {
   const reported = new Set<string>();
   try {
-    const selected = owner && (await selectInHistory(context, owner.kind, owner.name));
-    for await (const page of followHistory(context, { ...range, ...selected, kinds, actions })) {
+    const owners = await Promise.all(
+      owner?.names.map((name) => selectInHistory(context, owner.kind, name)) ?? [],
+    );
+    // A manager filters by one service or node at most.
+    const filter = { ...range, ...(owners.length === 1 && owners[0]), kinds, actions };
+    const isSelected = (event: SwarmEvent): boolean =>
+      owners.length <= 1 || owners.some((one) => belongsTo(event, one));
+    await warnOfFutureVersion(context, range);
+    for await (const page of followHistory(context, filter)) {
       const gaps = page.gaps.filter(({ category }) => !reported.has(category));
       if (gaps.length > 0) context.tell(formatGaps(gaps));
       // Consecutive pages repeat a gap until they have passed it.
       reported.clear();
       for (const { category } of page.gaps) reported.add(category);
-      printRecorded(context, page.events, isJson);
+      printRecorded(context, page.events.filter(isSelected), isJson);
     }
   } catch (cause) {
     if (!isUnknownCall(cause)) throw cause;
@@ -62,6 +71,25 @@ export async function printHistory(
     };
     throw new CliError("failed", parts, { cause });
   }
+}
+
+function belongsTo(event: SwarmEvent, { alias, node, service }: HistoryFilter): boolean {
+  return node === undefined
+    ? event.serviceId === service || event.serviceName === alias
+    : event.nodeId === node || event.nodeName === alias;
+}
+
+async function warnOfFutureVersion(
+  { client, tell }: CommandContext,
+  { afterVersion = 0 }: HistoryFilter,
+): Promise<void> {
+  if (afterVersion === 0) return;
+  const { version } = await client.call("ListEvents", { newest: 1 });
+  if (version >= afterVersion) return;
+  tell(
+    `Warning: version ${afterVersion} is newer than this manager's latest version, ${version}: ` +
+      "the manager is behind, or the swarm was rebuilt or restored\n",
+  );
 }
 
 export async function printWatch(
@@ -125,10 +153,13 @@ async function toEntries(
   const action = actions.reduce((sum, name) => sum | actionBits[name], 0);
   const toEntry = (kind: EventKind) => ({ kind: resourceKinds[kind] ?? kind, action });
   if (owner === undefined) return kinds.map(toEntry);
-  const { id } = await (owner.kind === "node" ? findNode : findService)(context, owner.name);
-  return kinds.map((kind) => {
-    const ownId = kind === "autoscale" ? autoscaleRecords.namePrefix + id : id;
-    const filter = kind === "task" ? { [`${owner.kind}Id`]: id } : { id: ownId };
-    return { ...toEntry(kind), filters: [filter] };
-  });
+  const find = owner.kind === "node" ? findNode : findService;
+  const ids = await Promise.all(owner.names.map(async (name) => (await find(context, name)).id));
+  return [...new Set(ids)].flatMap((id) =>
+    kinds.map((kind) => {
+      const ownId = kind === "autoscale" ? autoscaleRecords.namePrefix + id : id;
+      const filter = kind === "task" ? { [`${owner.kind}Id`]: id } : { id: ownId };
+      return { ...toEntry(kind), filters: [filter] };
+    }),
+  );
 }

@@ -7,7 +7,7 @@ import type {
   SwarmEvent,
   WatchMessageEvent,
 } from "@swarmkit/proto/types";
-import { describeObject, type EventCategory } from "@swarmkit/spec/events";
+import { describeObject, type EventCategory, eventKinds } from "@swarmkit/spec/events";
 import { certificateRecords } from "@swarmkit/spec/gateway";
 import { formatJsonLine } from "./json.ts";
 import type { NamesById } from "./names.ts";
@@ -19,6 +19,8 @@ const actions: Readonly<Record<string, string>> = {
   WATCH_ACTION_UPDATE: "update",
   WATCH_ACTION_REMOVE: "remove",
 };
+
+const kindWidth = Math.max(...eventKinds.map(({ length }) => length));
 
 const categoryNames: Readonly<Record<string, string>> = {
   objects: "events of services, nodes and other objects",
@@ -41,14 +43,12 @@ export function formatEventJson(event: WatchMessageEvent, version: number | unde
   return formatJsonLine({ version, action: actionName(event), kind, object });
 }
 
-/** Like `formatEvent`, and names the new image if the event changed it. */
+/** Like `formatEvent`, for an event from the history. */
 export function formatRecordedEvent(event: SwarmEvent, resolvesNames: boolean): string {
-  const { action, changes, kind, message, name, nodeId, nodeName, timeMs } = event;
+  const { action, kind, message, name, nodeId, nodeName, timeMs } = event;
   const showsId = !resolvesNames && kind === "task" && nodeName !== "";
   const state = showsId ? message.replace(` on ${nodeName}`, ` on ${nodeId}`) : message;
-  const image = changes["image.new"];
-  const details = [state, image && `image ${image}`].filter(Boolean).join(", ");
-  return formatLine(formatSecond(timeMs), kind, [action, name, details]);
+  return formatLine(formatSecond(timeMs), kind, [action, name, state]);
 }
 
 /** Has the fields of `formatEventJson`, but the history keeps only the ID of the object. */
@@ -69,7 +69,7 @@ export function formatGaps(gaps: readonly EventGap[]): string {
 }
 
 function formatLine(time: string, kind: string, cells: readonly string[]): string {
-  return `${toPrintable([time, kind.padEnd(8), ...cells].join("  ")).trimEnd()}\n`;
+  return `${toPrintable([time, kind.padEnd(kindWidth), ...cells].join("  ")).trimEnd()}\n`;
 }
 
 function formatSecond(timeMs: number): string {

@@ -100,5 +100,12 @@ async function formatByTemplate(
   const text = formatRows(template, rows, { isTable, isTerminal, widthMax });
   if (text.ok) return text.value;
   const what = `invalid template "${template}" for --format`;
-  throw usageError(what, text.message, "use '{{json .}}' to see all fields");
+  const { nodeUsageColumns } = await import("../format/usage.ts");
+  const needsUsage =
+    !("CPUPerc" in rows.headings) &&
+    nodeUsageColumns.some(({ field }) => text.message.includes(field));
+  const remedy = needsUsage
+    ? "usage fields need 'node ls --usage' or 'service ps --usage'"
+    : "use '{{json .}}' to see all fields";
+  throw usageError(what, text.message, remedy);
 }

@@ -61,3 +61,8 @@ test("JSON has the exact figures, and no usage where there are none", async () =
   expect(first.usage).toMatchObject({ cpuCount: 4, latest });
   expect(second).not.toHaveProperty("usage");
 });
+
+test.each(["node ls", "service ps web"])("%s suggests --usage for a usage field", async (line) => {
+  const { stderr } = await runSwarmctl(`${line} --format {{.CPUPerc}}`, { handlers });
+  expect(stderr).toContain("--usage");
+});

@@ -228,7 +228,7 @@ function toOption(key: string, flag: AnyFlag, name: string): Option {
   const value = flag.kind === "switch" ? "" : ` <${flag.placeholder}>`;
   const option = new Option(`${name}${value}`, flag.summary);
   option.attributeName = () => key;
-  if (flag.kind === "list") {
+  if (flag.kind !== "switch") {
     option.argParser((text, before: readonly string[] = []) => [...before, text]);
   }
   return option;

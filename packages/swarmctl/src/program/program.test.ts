@@ -208,3 +208,10 @@ describe("a defect", () => {
     expect((await runSwarmctl("node ls --debug", options)).stderr).toContain("program.test.ts");
   });
 });
+
+test("repeating a flag that names one object prints a note", async () => {
+  const { stderr } = await runSwarmctl("volume rm data --node a --node b", {
+    handlers: fakeCluster({}),
+  });
+  expect(stderr).toContain("--node takes one node; only the last one is used");
+});

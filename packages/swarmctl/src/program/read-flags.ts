@@ -28,7 +28,7 @@ export function readFlags(command: Command, flags: Readonly<Record<string, AnyFl
   return { values, notes };
 }
 
-type Raw = boolean | string | readonly string[];
+type Raw = boolean | readonly string[];
 
 /** Commander stores `false` for a flag such as `--no-resolve` when it is given, and otherwise `true` or nothing. */
 function readRaw(command: Command, key: string): Raw | undefined {
@@ -46,8 +46,14 @@ type TellNote = (note: string) => void;
 
 function parseFlag(key: string, flag: AnyFlag, raw: Raw, tell: TellNote): unknown {
   if (flag.kind === "switch") return raw;
-  if (flag.kind === "value") return unwrap(key, String(raw), flag.parse(String(raw)), tell);
   const texts = raw as readonly string[];
+  if (flag.kind === "value") {
+    // Repeating a setting overrides it, but a user who names several objects means all of them.
+    if (flag.completes !== undefined && new Set(texts).size > 1)
+      tell(`takes one ${flag.placeholder}; only the last one is used`);
+    const last = texts.at(-1) ?? "";
+    return unwrap(key, last, flag.parse(last), tell);
+  }
   const { commas = everyComma } = flag;
   const items = texts.flatMap((text) => {
     const { values, doubt } = unwrap(key, text, commas(text), tell);

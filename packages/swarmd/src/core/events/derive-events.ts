@@ -1,4 +1,5 @@
 // Summarizes the changes of a commit for the event history. Specs, labels and payloads are never copied.
+
 import type { Object as AnyObject, SwarmEvent, Task } from "@swarmkit/proto/types";
 import { autoscaleRecords, describeAutoscaleChange } from "@swarmkit/spec/autoscale";
 import {
@@ -13,6 +14,7 @@ import { fromTimestamp, type Millis } from "../lib/time.ts";
 import { findChanges } from "../model/object-changes.ts";
 import { changedKey } from "../store/records.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
+import { listChangedFields } from "./changed-fields.ts";
 
 /** Nodes and users control the length of errors and names. */
 const textLengthMax = 1000;
@@ -41,15 +43,51 @@ export function deriveEvents(
         : { [change.table]: change.object };
     const description = describeObject(object, names) ?? describeAutoscaling(change);
     if (description === undefined) continue;
+    const fields = changedFieldsOf(change);
+    if (fields.length === 0 && isRepetition(change, description, names)) continue;
+    const state = [
+      description.state,
+      describeNewImage(change),
+      fields.length > 0 && `changed: ${fields.join(", ")}`,
+    ]
+      .filter(Boolean)
+      .join(", ");
     const time = change.kind === "remove" ? change.removedAt : change.object.meta.updatedAt;
     const timeMs = time === undefined ? estimateTime(change, fallbackMs) : fromTimestamp(time);
     const stamp = { version: commit.index, position: derived.length, timeMs };
     derived.push({
       category: categoryOf(change),
-      event: toEvent(change, description, stamp, names),
+      event: toEvent(change, { ...description, state }, stamp, names),
     });
   }
   return derived;
+}
+
+function changedFieldsOf(change: StoreEvent): readonly string[] {
+  if (change.kind !== "update" || change.table === "task" || change.table === "resource") return [];
+  return listChangedFields(change.old, change.object);
+}
+
+/** Whether the swarm rewrote an object without changing its description. A user's update is always an event. */
+function isRepetition(
+  change: StoreEvent,
+  { state }: ObjectDescription,
+  names: EventNames,
+): boolean {
+  if (change.kind !== "update" || !["node", "resource", "task"].includes(change.table))
+    return false;
+  // Most events are changes of a task state, which need no second description.
+  if (change.table === "task" && change.old.status.state !== change.object.status.state)
+    return false;
+  const old = change.table === "task" ? hideEnvironment(change.old) : change.old;
+  return describeObject({ [change.table]: old }, names)?.state === state;
+}
+
+function describeNewImage(change: StoreEvent): string {
+  if (change.table !== "service") return "";
+  const image = change.object.spec.task.container?.image;
+  const old = change.kind === "update" ? change.old.spec.task.container?.image : undefined;
+  return image && image !== old ? `image ${image}` : "";
 }
 
 function estimateTime({ object: { meta } }: StoreEvent, fallbackMs: Millis): Millis {

@@ -277,3 +277,34 @@ test("a malformed segment becomes a gap", () => {
   });
   fc.assert(property, { seed: 1 });
 });
+
+test("an update names what it changed, and a write that changes nothing is no event", () => {
+  const world = new World();
+  const spec = {
+    annotations: { name: "web" },
+    replicated: { replicas: 2 },
+    task: { container: { image: "web:1" } },
+  };
+  world.write((tx) => [
+    tx.create("service", aService({ id: "s", spec })),
+    tx.create("node", aNode({ id: "n" })),
+    tx.create("task", aTask({ id: "t" })),
+  ]);
+  expect(world.lines()[0]).toBe("create web 2 replicas, image web:1");
+  world.write((tx) => [
+    tx.update("node", tx.get("node", "n") ?? aNode()),
+    tx.update("task", tx.get("task", "t") ?? aTask()),
+  ]);
+  world.write((tx) => {
+    const node = tx.get("node", "n") ?? aNode();
+    tx.update("node", { ...node, attachments: [getCodec("NetworkAttachment").create({})] });
+    const annotations = { name: "web", labels: { "swarmkit.ts.autoscale": "off", a: "1", b: "2" } };
+    const task = { container: { image: "web:2", env: ["KEY=hunter2"] } };
+    const changed = aService({ spec: { ...spec, annotations, task } });
+    tx.update("service", { ...(tx.get("service", "s") ?? changed), spec: changed.spec });
+  });
+  expect(world.lines({ afterVersion: 1 })).toEqual([
+    expect.stringMatching(/ACTIVE, changed: network attachments$/),
+    "update web 2 replicas, image web:2, changed: labels, autoscale, env",
+  ]);
+});

@@ -151,3 +151,12 @@ test("a thousand readers cost nothing when they have left", async () => {
   leaving.abort();
   expect((await Promise.all(last)).every(({ done }) => done)).toBe(true);
 });
+
+test("the history is replayed even if the engines cannot be listed", async () => {
+  await create("a");
+  const askEngines = () => Promise.reject(new Error("the swarm does not have a leader"));
+  const reader = read("", { past: { ...allPast, askEngines } });
+  expect(namesIn((await reader.next()).value)).toEqual(["a"]);
+  await create("b");
+  expect(namesIn((await reader.next()).value)).toEqual(["b"]);
+});

@@ -123,9 +123,7 @@ export class EventFeed {
     try {
       if (past !== undefined) {
         const told = await this.#findPast(reader, past);
-        const others = isEngineWanted
-          ? await past.askEngines({ since: past.since, until: pastUntil })
-          : [];
+        const others = isEngineWanted ? await this.#askEngines(past, pastUntil) : [];
         const events = [...told, ...others.filter((event) => isWanted(event, filters))];
         const lines = events
           .sort((left, right) => compareTimestamps(left.time, right.time))
@@ -167,6 +165,21 @@ export class EventFeed {
     });
     reader.pastVersion = version;
     return events;
+  }
+
+  /** Without a quorum the engines are unreachable, but the swarm's history is still available. */
+  async #askEngines(
+    { askEngines, since }: WantedPast,
+    until: Millis,
+  ): Promise<readonly ClusterEvent[]> {
+    try {
+      return await askEngines({ since, until });
+    } catch (error) {
+      this.#options.log.warn("replaying events without those of the engines", {
+        error: String(error),
+      });
+      return [];
+    }
   }
 
   #publishAll({ events, version }: WatchMessage): void {
