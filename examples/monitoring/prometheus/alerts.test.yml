@@ -5,7 +5,7 @@ tests:
   - name: an election is tolerated, a lost quorum is not
     interval: 1m
     input_series:
-      - { series: 'swarm_manager_leader', values: '1 0 1 1 0x10' }
+      - { series: "swarm_manager_leader", values: "1 0 1 1 0x10" }
     alert_rule_test:
       - { alertname: SwarmNoLeader, eval_time: 1m, exp_alerts: [] }
       - alertname: SwarmNoLeader
@@ -19,10 +19,10 @@ tests:
   - name: only the leader's view of the managers counts
     interval: 1m
     input_series:
-      - { series: 'swarm_manager_leader{instance="a"}', values: '1x60' }
-      - { series: 'swarm_manager_leader{instance="b"}', values: '0x60' }
-      - { series: 'swarm_manager_members{instance="a",state="unreachable"}', values: '0x10 1x10' }
-      - { series: 'swarm_manager_members{instance="b",state="unreachable"}', values: '1x20' }
+      - { series: 'swarm_manager_leader{instance="a"}', values: "1x60" }
+      - { series: 'swarm_manager_leader{instance="b"}', values: "0x60" }
+      - { series: 'swarm_manager_members{instance="a",state="unreachable"}', values: "0x10 1x10" }
+      - { series: 'swarm_manager_members{instance="b",state="unreachable"}', values: "1x20" }
     alert_rule_test:
       - { alertname: SwarmManagerUnreachable, eval_time: 10m, exp_alerts: [] }
       - alertname: SwarmManagerUnreachable
@@ -36,10 +36,10 @@ tests:
   - name: five managers can lose one, and are at risk with two lost
     interval: 1m
     input_series:
-      - { series: 'swarm_manager_leader{instance="a"}', values: '1x60' }
-      - { series: 'swarm_manager_leader{instance="b"}', values: '0x60' }
-      - { series: 'swarm_manager_members{instance="a",state="unreachable"}', values: '1x10 2x10' }
-      - { series: 'swarm_manager_members{instance="a",state="reachable"}', values: '4x10 3x10' }
+      - { series: 'swarm_manager_leader{instance="a"}', values: "1x60" }
+      - { series: 'swarm_manager_leader{instance="b"}', values: "0x60" }
+      - { series: 'swarm_manager_members{instance="a",state="unreachable"}', values: "1x10 2x10" }
+      - { series: 'swarm_manager_members{instance="a",state="reachable"}', values: "4x10 3x10" }
     alert_rule_test:
       - { alertname: SwarmQuorumAtRisk, eval_time: 10m, exp_alerts: [] }
       - alertname: SwarmQuorumAtRisk
@@ -53,8 +53,8 @@ tests:
   - name: a queue fills up
     interval: 1m
     input_series:
-      - { series: 'swarm_manager_load{node="host-1",name="proposals"}', values: '10x10 60x10' }
-      - { series: 'swarm_manager_load_max{node="host-1",name="proposals"}', values: '64x20' }
+      - { series: 'swarm_manager_load{node="host-1",name="proposals"}', values: "10x10 60x10" }
+      - { series: 'swarm_manager_load_max{node="host-1",name="proposals"}', values: "64x20" }
     alert_rule_test:
       - { alertname: SwarmQueueNearlyFull, eval_time: 10m, exp_alerts: [] }
       - alertname: SwarmQueueNearlyFull
@@ -68,7 +68,7 @@ tests:
   - name: a backup gets old
     interval: 1m
     input_series:
-      - { series: 'swarm_manager_backup_timestamp_seconds', values: '0x20 -172800x20' }
+      - { series: "swarm_manager_backup_timestamp_seconds", values: "0x20 -172800x20" }
     alert_rule_test:
       - { alertname: SwarmBackupStale, eval_time: 20m, exp_alerts: [] }
       - alertname: SwarmBackupStale
@@ -82,9 +82,9 @@ tests:
   - name: a node goes down
     interval: 1m
     input_series:
-      - { series: 'swarm_manager_leader{instance="a"}', values: '1x60' }
-      - { series: 'swarm_manager_leader{instance="b"}', values: '0x60' }
-      - { series: 'swarm_manager_nodes{instance="a",state="down"}', values: '0x10 1x10' }
+      - { series: 'swarm_manager_leader{instance="a"}', values: "1x60" }
+      - { series: 'swarm_manager_leader{instance="b"}', values: "0x60" }
+      - { series: 'swarm_manager_nodes{instance="a",state="down"}', values: "0x10 1x10" }
     alert_rule_test:
       - { alertname: SwarmNodeDown, eval_time: 12m, exp_alerts: [] }
       - alertname: SwarmNodeDown
@@ -98,7 +98,7 @@ tests:
   - name: a node stops answering
     interval: 1m
     input_series:
-      - { series: 'up{job="swarmd",node="host-1"}', values: '1 0 0 1 0x10' }
+      - { series: 'up{job="swarmd",node="host-1"}', values: "1 0 0 1 0x10" }
     alert_rule_test:
       - { alertname: SwarmNodeNotScraped, eval_time: 8m, exp_alerts: [] }
       - alertname: SwarmNodeNotScraped
@@ -112,8 +112,8 @@ tests:
   - name: a disk fills up
     interval: 1m
     input_series:
-      - { series: 'swarm_node_disk_used_bytes{node="host-1"}', values: '80x10 90x10' }
-      - { series: 'swarm_node_disk_size_bytes{node="host-1"}', values: '100x20' }
+      - { series: 'swarm_node_disk_used_bytes{node="host-1"}', values: "80x10 90x10" }
+      - { series: 'swarm_node_disk_size_bytes{node="host-1"}', values: "100x20" }
     alert_rule_test:
       - { alertname: SwarmNodeDiskFull, eval_time: 10m, exp_alerts: [] }
       - alertname: SwarmNodeDiskFull
@@ -127,8 +127,8 @@ tests:
   - name: memory runs out
     interval: 1m
     input_series:
-      - { series: 'swarm_node_memory_used_bytes{node="host-1"}', values: '85x15 95x15' }
-      - { series: 'swarm_node_memory_size_bytes{node="host-1"}', values: '100x30' }
+      - { series: 'swarm_node_memory_used_bytes{node="host-1"}', values: "85x15 95x15" }
+      - { series: 'swarm_node_memory_size_bytes{node="host-1"}', values: "100x30" }
     alert_rule_test:
       - { alertname: SwarmNodeMemoryHigh, eval_time: 15m, exp_alerts: [] }
       - alertname: SwarmNodeMemoryHigh
@@ -142,8 +142,8 @@ tests:
   - name: one busy core of two is fine, two are not
     interval: 1m
     input_series:
-      - { series: 'swarm_node_cpu_seconds_total{node="host-1"}', values: '0+60x40 2520+120x40' }
-      - { series: 'swarm_node_cpus{node="host-1"}', values: '2x80' }
+      - { series: 'swarm_node_cpu_seconds_total{node="host-1"}', values: "0+60x40 2520+120x40" }
+      - { series: 'swarm_node_cpus{node="host-1"}', values: "2x80" }
     alert_rule_test:
       - { alertname: SwarmNodeCpuHigh, eval_time: 40m, exp_alerts: [] }
       - alertname: SwarmNodeCpuHigh
@@ -157,7 +157,7 @@ tests:
   - name: overlay probes fail
     interval: 1m
     input_series:
-      - { series: 'swarm_node_network_unreached_nodes{node="host-1"}', values: '0x10 1x10' }
+      - { series: 'swarm_node_network_unreached_nodes{node="host-1"}', values: "0x10 1x10" }
     alert_rule_test:
       - { alertname: SwarmOverlayUnreachable, eval_time: 12m, exp_alerts: [] }
       - alertname: SwarmOverlayUnreachable
@@ -171,8 +171,8 @@ tests:
   - name: a service that is scaled to zero is not down
     interval: 1m
     input_series:
-      - { series: 'swarm_service_running_tasks{service="web"}', values: '0x20' }
-      - { series: 'swarm_service_desired_tasks{service="web"}', values: '0x10 2x10' }
+      - { series: 'swarm_service_running_tasks{service="web"}', values: "0x20" }
+      - { series: 'swarm_service_desired_tasks{service="web"}', values: "0x10 2x10" }
     alert_rule_test:
       - { alertname: SwarmServiceDown, eval_time: 10m, exp_alerts: [] }
       - alertname: SwarmServiceDown
@@ -186,10 +186,10 @@ tests:
   - name: a leader change does not restart the wait for a degraded service
     interval: 1m
     input_series:
-      - { series: 'swarm_service_running_tasks{service="web",instance="a"}', values: '2x5 stale' }
-      - { series: 'swarm_service_running_tasks{service="web",instance="b"}', values: '_x6 2x10' }
-      - { series: 'swarm_service_desired_tasks{service="web",instance="a"}', values: '3x5 stale' }
-      - { series: 'swarm_service_desired_tasks{service="web",instance="b"}', values: '_x6 3x10' }
+      - { series: 'swarm_service_running_tasks{service="web",instance="a"}', values: "2x5 stale" }
+      - { series: 'swarm_service_running_tasks{service="web",instance="b"}', values: "_x6 2x10" }
+      - { series: 'swarm_service_desired_tasks{service="web",instance="a"}', values: "3x5 stale" }
+      - { series: 'swarm_service_desired_tasks{service="web",instance="b"}', values: "_x6 3x10" }
     alert_rule_test:
       - { alertname: SwarmServiceDegraded, eval_time: 9m, exp_alerts: [] }
       - alertname: SwarmServiceDegraded
@@ -203,7 +203,7 @@ tests:
   - name: one crash is tolerated, a loop is not
     interval: 1m
     input_series:
-      - { series: 'swarm_service_task_exits_total{service="web"}', values: '0x4 1x5 2+1x10 stale' }
+      - { series: 'swarm_service_task_exits_total{service="web"}', values: "0x4 1x5 2+1x10 stale" }
     alert_rule_test:
       - { alertname: SwarmServiceCrashLooping, eval_time: 10m, exp_alerts: [] }
       - alertname: SwarmServiceCrashLooping
@@ -219,7 +219,7 @@ tests:
   - name: an update fails
     interval: 1m
     input_series:
-      - { series: 'swarm_service_update_failed{service="web"}', values: '0x10 1x10' }
+      - { series: 'swarm_service_update_failed{service="web"}', values: "0x10 1x10" }
     alert_rule_test:
       - { alertname: SwarmUpdateFailed, eval_time: 12m, exp_alerts: [] }
       - alertname: SwarmUpdateFailed
@@ -233,7 +233,7 @@ tests:
   - name: autoscaling stays blocked
     interval: 1m
     input_series:
-      - { series: 'swarm_service_autoscale_blocked{service="web"}', values: '0x4 1x20' }
+      - { series: 'swarm_service_autoscale_blocked{service="web"}', values: "0x4 1x20" }
     alert_rule_test:
       - { alertname: SwarmAutoscalingBlocked, eval_time: 18m, exp_alerts: [] }
       - alertname: SwarmAutoscalingBlocked
@@ -247,7 +247,10 @@ tests:
   - name: a node certificate is not renewed
     interval: 1m
     input_series:
-      - { series: 'swarm_node_certificate_expiry_timestamp_seconds{node="host-1"}', values: '606000x40' }
+      - {
+          series: 'swarm_node_certificate_expiry_timestamp_seconds{node="host-1"}',
+          values: "606000x40",
+        }
     alert_rule_test:
       - { alertname: SwarmNodeCertificateExpiring, eval_time: 20m, exp_alerts: [] }
       - alertname: SwarmNodeCertificateExpiring
@@ -261,7 +264,10 @@ tests:
   - name: a certificate that has not been issued is not expiring
     interval: 1m
     input_series:
-      - { series: 'swarm_gateway_certificate_expiry_timestamp_seconds{name="example.com"}', values: '0x20 86400x20' }
+      - {
+          series: 'swarm_gateway_certificate_expiry_timestamp_seconds{name="example.com"}',
+          values: "0x20 86400x20",
+        }
     alert_rule_test:
       - { alertname: SwarmGatewayCertificateExpiring, eval_time: 20m, exp_alerts: [] }
       - alertname: SwarmGatewayCertificateExpiring
@@ -275,7 +281,7 @@ tests:
   - name: orders keep failing
     interval: 1m
     input_series:
-      - { series: 'swarm_gateway_certificate_failures{name="example.com"}', values: '0 1x70' }
+      - { series: 'swarm_gateway_certificate_failures{name="example.com"}', values: "0 1x70" }
     alert_rule_test:
       - { alertname: SwarmGatewayCertificateFailing, eval_time: 30m, exp_alerts: [] }
       - alertname: SwarmGatewayCertificateFailing
