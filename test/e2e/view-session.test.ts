@@ -109,6 +109,9 @@ test("a service is scaled, restarted, promoted and restored as planned", async (
     serviceId,
     ({ actions, counts }) => actions.includes("promote") && counts.running === 3,
   );
+  expect(session.mirror.problems.rows.get(serviceId)?.reasons).toMatchObject([
+    { why: "the canaries need promotion" },
+  ]);
   expect(held.rollout).toMatchObject({ updated: 1, outdated: 2 });
   expect((await act({ kind: "promote", serviceId })).summary).toBe("Tasks: 2 to replace");
   await untilHealthy(serviceId, 3);
@@ -121,7 +124,9 @@ test("a service is scaled, restarted, promoted and restored as planned", async (
     ({ health, image, rollout }) =>
       health === "healthy" && image.startsWith("none") && rollout?.outdated === 0,
   );
-  expect((await act({ kind: "restart", serviceId })).steps[0]?.action).toBe("replace");
+  const { steps, warnings } = await act({ kind: "restart", serviceId });
+  expect(steps[0]?.action).toBe("replace");
+  expect(warnings).toContain("api: the update pauses until its canaries are promoted");
 });
 
 test("only the latest run of a cron job is a problem", async () => {

@@ -52,6 +52,10 @@ beforeAll(async () => {
     "0 3 29 2 *",
     "--image",
     swarm.workload.images[0],
+    "--command",
+    "echo",
+    "--args",
+    "saved",
   );
   browser = await launchChromium();
   web = await startWeb(swarm.local.manager);
@@ -152,7 +156,7 @@ describe.runIf(isPossible)("screens", { timeout }, () => {
     ["nodes?view=table", "Manager (leader)"],
     ["nodes/manager-1", "Disk I/O"],
     ["jobs", "0 3 29 2 *"],
-    ["routes", "No routes yet"],
+    ["routes", "swarmctl gateway enable"],
     ["volumes", "Local and cluster volumes"],
     ["events", "unplaced"],
     ["services/missing", "This service does not exist"],
@@ -163,6 +167,11 @@ describe.runIf(isPossible)("screens", { timeout }, () => {
     expect(await findAxeViolations(page)).toEqual([]);
     await page.setViewportSize({ width: 360, height: 720 });
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(360);
+    expect(
+      await page.evaluate(
+        "[...document.querySelectorAll('.tabs')].some((tabs) => tabs.scrollWidth > tabs.clientWidth)",
+      ),
+    ).toBe(false);
   });
 
   test("the map leads to a task, whose link survives a reload and whose console passes axe", async () => {
@@ -177,6 +186,30 @@ describe.runIf(isPossible)("screens", { timeout }, () => {
     await button("Connect").click();
     await see("/ #");
     expect(await findAxeViolations(page)).toEqual([]);
+  });
+
+  test("the overview marks flags as code, offers only logs that can exist, and has room for names", async () => {
+    await page.setViewportSize({ width: 1280, height: 720 });
+    await visit("overview");
+    await page.locator("code", { hasText: /^--constraint-add$/ }).waitFor();
+    expect(await link("Logs of unplaced").count()).toBe(0);
+    expect((await page.locator("th", { hasText: "Service" }).boundingBox())?.width).toBeGreaterThan(
+      240,
+    );
+  });
+
+  test("a cron job shows the logs and tasks of its completed run", async () => {
+    await swarm.local.mustCtl("job", "run", "backup");
+    await visit("services/backup/logs");
+    await see("saved");
+    expect(await findAxeViolations(page)).toEqual([]);
+    await link("Tasks").click();
+    await see(/^Complete$/);
+    expect(await page.getByText("outdated").count()).toBe(0);
+    await link("Summary").click();
+    await see("1 done");
+    await page.getByRole("region", { name: "Runs" }).getByRole("link").click();
+    await see("1 task completed");
   });
 
   test("the checks notice an unlabeled button and a foreign script", async () => {

@@ -3,7 +3,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { backOffOf } from "@swarmkit/spec/releases";
 import type { Reason } from "./explain-placement.ts";
-import { formatAgo, formatRelative, formatSpan, toMs } from "./time.ts";
+import { formatPast, formatRelative, formatSpan, toMs } from "./time.ts";
 
 /** A task that has run this long has recovered from earlier failures, unless those spanned a longer time. */
 const recoveredMs = 10 * 60_000;
@@ -122,7 +122,7 @@ export function findFailures(
 function describeFailures(failures: Failures, nowMs: number): string {
   const { count, last } = failures;
   if (count > 1) return `it ${describeLoop(failures, nowMs)}`;
-  return `the previous task failed ${formatAgo(last.status.timestamp, nowMs)}${describeEnd(last)}`;
+  return `the previous task failed ${formatPast(last.status.timestamp, nowMs)}${describeEnd(last)}`;
 }
 
 /**

@@ -4,7 +4,7 @@ import type { Service, Task } from "@swarmkit/proto/types";
 import { findHoldReason, type HoldReason } from "@swarmkit/spec/releases";
 import { adviseAfter, describeEnd } from "./explain-failure.ts";
 import type { Reason } from "./explain-placement.ts";
-import { formatAgo, toMs } from "./time.ts";
+import { formatPast, toMs } from "./time.ts";
 
 /** A rollback starts right after the failure that triggers it. Older failures belong to earlier updates. */
 const failureLeadMsMax = 60_000;
@@ -25,7 +25,7 @@ export function explainUpdate(
   const rollback =
     state === "ROLLBACK_STARTED"
       ? "is being rolled back"
-      : `was rolled back ${formatAgo(completedAt, nowMs).replace(/^now$/, "just now")}`.trimEnd();
+      : `was rolled back ${formatPast(completedAt, nowMs)}`.trimEnd();
   const what = `the last update of ${name} ${rollback}`;
   const failed = findFailedInUpdate(service, tasks);
   if (failed !== undefined) {

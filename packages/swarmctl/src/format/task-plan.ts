@@ -24,11 +24,14 @@ export function formatTaskPlan(plan: PlanChangesResponse): string {
   return table + lines.map((line) => `${toPrintable(line)}\n`).join("");
 }
 
-export function listPlanWarnings(plan: PlanChangesResponse): readonly string[] {
+export function listPlanWarnings(
+  plan: PlanChangesResponse,
+  hold = "the update would be held or paused at this point",
+): readonly string[] {
   const { heldServices, partial, skippedServices, tasks } = plan;
   return [
     ...new Set(tasks.filter(({ action }) => action === "WAIT").map(explainWait)),
-    ...heldServices.map((name) => `${name}: the update would be held or paused at this point`),
+    ...heldServices.map((name) => `${name}: ${hold}`),
     ...Object.entries(skippedServices)
       .sort()
       .map(([name, why]) => `${name}: not rebalanced, because ${why}`),

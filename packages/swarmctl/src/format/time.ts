@@ -25,6 +25,11 @@ export function formatAgo(timestamp: Timestamp | undefined, nowMs: number): stri
   return agoMs > 0 ? `${words} ago` : `${words} from now`;
 }
 
+/** Like `formatAgo`, for a sentence in the past tense. */
+export function formatPast(timestamp: Timestamp | undefined, nowMs: number): string {
+  return formatAgo(timestamp, nowMs).replace(/^now$/, "just now");
+}
+
 /** Formats a time in Unix milliseconds as "in 3 minutes" or "3 minutes ago". Empty for 0. */
 export function formatRelative(timeMs: number, nowMs: number): string {
   if (timeMs === 0) return "";

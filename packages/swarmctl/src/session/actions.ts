@@ -34,7 +34,7 @@ export async function planAction(context: CommandContext, action: Action): Promi
       from: task.fromNode,
       to: task.toNode,
     })),
-    warnings: [...notes, ...listPlanWarnings(plan)],
+    warnings: [...notes, ...listPlanWarnings(plan, change.hold)],
   };
 }
 

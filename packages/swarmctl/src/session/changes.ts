@@ -1,7 +1,7 @@
 // Translates each action into the operations that its command uses.
 import type { Node, PlanChangesResponse, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
-import { isCronJob } from "@swarmkit/spec/releases";
+import { canaryPolicy, findHoldReason, isCronJob } from "@swarmkit/spec/releases";
 import { usageError } from "../base/errors.ts";
 import { findChanges } from "../diff/find-changes.ts";
 import { nodeName, serviceName } from "../format/names.ts";
@@ -23,6 +23,8 @@ import type { Action } from "../view/session.ts";
 import type { NodeActionKind } from "../view/summaries.ts";
 import { isActive } from "../view/task-row.ts";
 
+const canaryHold = "the update pauses until its canaries are promoted";
+
 interface Steps {
   /** Returns a summary instead if the managers have no dry run for the request. */
   readonly plan: () => Promise<PlanChangesResponse | string>;
@@ -36,6 +38,8 @@ export interface Change extends Steps {
   /** The arguments of the equivalent command. */
   readonly words: readonly string[];
   readonly fields?: readonly string[];
+  /** Why the update would pause, if the plan says that it does. */
+  readonly hold?: string;
 }
 
 export function prepareNodeChange(
@@ -79,6 +83,7 @@ export async function prepareServiceChange(
         title: `Restart ${name}`,
         message: `Restarting ${name}`,
         words: ["service", "update", "--force", name],
+        ...(readPolicy(canaryPolicy, service.spec).amount > 0 && { hold: canaryHold }),
         ...update(context, service, forceUpdate),
       };
     case "promote":
@@ -126,6 +131,7 @@ function scale(context: CommandContext, service: Service, replicas: number): Cha
     title: `Scale ${name} from ${replicated?.replicas ?? replicatedJob?.totalCompletions} to ${target}`,
     message: `Scaling ${name} to ${target}`,
     words: ["service", "scale", `${name}=${replicas}`],
+    ...(findHoldReason(service) === "promotion" && { hold: canaryHold }),
     ...(isChange({ service, replicas })
       ? update(context, service, (spec) => resize(spec, replicas))
       : nothing),

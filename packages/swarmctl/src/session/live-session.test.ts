@@ -105,7 +105,7 @@ test("routes and volumes are listed with what is missing", async () => {
   });
   expect(await mustSucceed(session.query("routes", {}))).toMatchObject({
     rows: [{ name: "shop.test", certificate: "none" }],
-    notes: ["the gateway is disabled, so no route is served"],
+    notes: ["the gateway is disabled: run 'swarmctl gateway enable' to serve routes"],
   });
   expect(await mustSucceed(session.query("volumes", {}))).toMatchObject({
     rows: [{ name: "data", scope: "cluster" }],
@@ -124,4 +124,15 @@ test("a console closes instead of buffering input without limit", async () => {
   expect(await promise).toMatchObject({
     failure: { why: "the shell did not keep up with its input" },
   });
+});
+
+test.each([
+  ["RUNNING", []],
+  ["PENDING", ["the gateway is not running on any node, so no route is served"]],
+] as const)("the notes on routes when the gateway's task is %s", async (state, notes) => {
+  const session = await open({
+    GetGateway: () => ({ serviceId }),
+    ListTasks: () => ({ tasks: [aTask("web", 1, { status: { state } })] }),
+  });
+  expect((await mustSucceed(session.query("routes", {}))).notes).toEqual(notes);
 });

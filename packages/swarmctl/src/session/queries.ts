@@ -112,9 +112,20 @@ async function listRoutes({ client, nowMs }: CommandContext): Promise<QueryResul
       expiresAt: toMs(certificate?.notAfter),
     };
   });
-  if (gateway.serviceId === "" && rows.length > 0)
-    notes.unshift("the gateway is disabled, so no route is served");
-  return { rows, notes };
+  return { rows, notes: [...(await explainUnserved(client, gateway.serviceId)), ...notes] };
+}
+
+async function explainUnserved(
+  client: CommandContext["client"],
+  gatewayId: string,
+): Promise<readonly string[]> {
+  if (gatewayId === "")
+    return ["the gateway is disabled: run 'swarmctl gateway enable' to serve routes"];
+  const { tasks } = await client.call("ListTasks", {
+    filters: { serviceIds: [gatewayId], desiredStates: ["RUNNING"] },
+  });
+  if (tasks.some(({ status }) => status.state === "RUNNING")) return [];
+  return ["the gateway is not running on any node, so no route is served"];
 }
 
 /** Either kind of volume is still listed if the other cannot be. */

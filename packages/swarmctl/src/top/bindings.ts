@@ -33,7 +33,7 @@ export interface Binding {
 }
 
 /** As in k9s, where it has the action. */
-const actionKeys: Readonly<
+export const actionKeys: Readonly<
   Record<ServiceActionKind | NodeActionKind, Pick<Binding, "key" | "label">>
 > = {
   scale: { key: "s", label: "scale" },
@@ -119,12 +119,10 @@ function serviceBindings({ id, name, mode, actions, counts }: ServiceSummary): r
     run: (state) => ({ state: { ...state, prompt } }),
   };
   return [
-    ...(mode === "cron"
-      ? [opening("enter", "runs", tablePage("services", target))]
-      : [
-          opening("enter", "tasks", tablePage("tasks", target)),
-          opening("l", "logs", logPage(target)),
-        ]),
+    mode === "cron"
+      ? opening("enter", "runs", tablePage("services", target))
+      : opening("enter", "tasks", tablePage("tasks", target)),
+    opening("l", "logs", logPage(target)),
     ...actions.map((kind) => (kind === "scale" ? scale : planning({ kind, serviceId: id }))),
     opening("h", "history", tablePage("history", target)),
     opening("e", "events", tablePage("events", target)),

@@ -3,6 +3,7 @@ import { bindingsOf } from "./bindings.ts";
 import type { Body } from "./body.ts";
 import type { TopData } from "./data.ts";
 import { pressInPrompt, setFilter } from "./prompt.ts";
+import { explainRefusal } from "./refusals.ts";
 import {
   changePage,
   closePage,
@@ -54,7 +55,8 @@ export function pressKey(before: TopState, key: string, body: Body, data: TopDat
     const sort = sortAfter(page, key, body.sortTitles ?? []);
     if (sort !== undefined) return changePage(state, { ...page, sort, selected: firstRow });
   }
-  return pressGlobal(state, key);
+  const refusal = explainRefusal(key, body, data);
+  return refusal === undefined ? pressGlobal(state, key) : warn(state, refusal);
 }
 
 function pressGlobal(state: TopState, key: string): Step {

@@ -69,7 +69,8 @@ export function trendNeed(
 export function logNeed({ page, parents }: TopState, { mirror }: TopData): LogRequest | undefined {
   const target = [page, ...parents].find((each) => each.kind === "logs")?.target;
   if (target === undefined) return undefined;
-  const { kind, id } = target;
+  const { kind } = target;
+  const id = mirror.resolveRun(target.id);
   const tasks = Math.max(1, mirror.tasksOfService(id).size);
   return { kind, id, tail: Math.min(tailLinesMax, Math.ceil(logLinesMax / tasks)) };
 }

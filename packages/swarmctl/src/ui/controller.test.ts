@@ -245,6 +245,43 @@ test.each(["3 s", "3 r", "4 s", "5 r"])(
   },
 );
 
+function labeled(name: string, labels: Record<string, string>, ageSeconds = 0) {
+  const spec = { ...aService(name).spec, annotations: { name, labels } };
+  return aService(name, { spec, meta: { createdAt: secondsAgo(ageSeconds) } });
+}
+
+test.each([
+  ["3 s", "Cannot scale web: it autoscales from 1 to 2 replicas"],
+  ["3 u", "Cannot roll back web: it has no previous configuration"],
+  ["3 p", "Cannot promote web: no canaries need promotion"],
+  ["3 t", "Cannot run web: it is not a job"],
+  ["4 s", "Cannot open a shell in web.1: it is not running"],
+  ["5 u", "Cannot activate a: its availability is active"],
+])("%s says why its action does not apply", (keys, message) => {
+  const services = [labeled("web", { "swarmkit.ts.autoscale": "min=1,max=2,cpu=70" })];
+  const session = new FakeSession({
+    nodes: [aNode("a")],
+    services,
+    tasks: [aTask("web", 1, pending)],
+  });
+  expect(start({ session }).press(keys)).toContain(message);
+});
+
+test("a cron job's logs follow its latest run", () => {
+  const run = (age: number) => labeled(`run${age}`, { "swarmkit.ts.run-of": "servicecronid" }, age);
+  const services = [labeled("cron", { "swarmkit.ts.cron": "@daily" }), run(2), run(3)];
+  const { press, session } = start({ session: new FakeSession({ services }) });
+  expect(press("3")).toMatch(/cron +scheduled +–/);
+  press("l");
+  session.replace({ services: [...services, run(1)] });
+  press();
+  expect(session.calls.filter((call) => call.includes("logs"))).toEqual([
+    "logs servicerun2id",
+    "close logs",
+    "logs servicerun1id",
+  ]);
+});
+
 test("logs follow, hold still while scrolled, and keep a limited number of lines", async () => {
   const { press, session } = start();
   const emit = (from: number, length: number) =>

@@ -49,6 +49,11 @@ export class ViewMirror {
     return this.#connection;
   }
 
+  /** A cron job has no tasks or logs of its own, so its latest run stands for it. Other IDs are unchanged. */
+  resolveRun(id: string): string {
+    return this.services.rows.get(id)?.latestRunId || id;
+  }
+
   tasksOfService(serviceId: string): ReadonlyMap<string, TaskSummary> {
     return this.#byService.get(serviceId);
   }

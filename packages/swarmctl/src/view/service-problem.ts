@@ -1,11 +1,13 @@
 import type { Node, Service } from "@swarmkit/proto/types";
 import { isUpdatePaused } from "@swarmkit/spec";
 import { type AutoscaleRecord, isAutoscaleProblem } from "@swarmkit/spec/autoscale";
+import { isGateway } from "@swarmkit/spec/gateway";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { dataLeftOn } from "@swarmkit/spec/stateful";
 import { findFailures } from "../format/explain-failure.ts";
+import { explainNowhere } from "../format/explain-nowhere.ts";
 import { explainState } from "../format/explain-task.ts";
-import { explainUpdate } from "../format/explain-update.ts";
+import { adviseOnPause } from "../format/explain-update.ts";
 import { findPortProblems } from "../format/taken-ports.ts";
 import { toMs } from "../format/time.ts";
 import type { SlotState } from "./slot-state.ts";
@@ -25,7 +27,7 @@ export function findServiceProblem(
   { nowMs, objects, row, worst }: Facts,
 ): Problem | undefined {
   const { health, id, name, ownerId, updatedAt } = row;
-  if (ownerId !== "" && !objects.isLatestCronRun(service, ownerId)) return undefined;
+  if (ownerId !== "" && objects.findLatestRunId(ownerId) !== id) return undefined;
   if (worst !== undefined && (health === "failing" || health === "degraded")) {
     const { siblings, task } = worst;
     const nodes = findRelevantNodes(worst, objects);
@@ -47,10 +49,17 @@ export function findServiceProblem(
       changedAt: toMs(task.status.timestamp),
     };
   }
-  // A running hook releases its update by itself.
-  const isPaused = isUpdatePaused(service) && findHoldReason(service) !== "hook";
+  const isIdle = row.mode === "global" && row.counts.desired === 0;
+  const nowhere = isIdle ? explainNowhere(service.spec, [...objects.nodes.values()]) : undefined;
+  const isOutage = nowhere !== undefined && isGateway(service.spec.annotations);
   const findings: readonly (readonly [string, readonly Reason[]])[] = [
-    [`The update of ${name} is paused`, isPaused ? explainUpdate(service, [], nowMs) : []],
+    [
+      isOutage
+        ? "The gateway is not running on any node, so no route is served"
+        : `Service ${name} is not running on any node`,
+      nowhere ? [nowhere] : [],
+    ],
+    [`The update of ${name} is paused`, explainPause(service)],
     [
       `A port of ${name} is not served on every node`,
       [...findPortProblems(service, objects.nodesWithPortProblems).values()],
@@ -67,12 +76,21 @@ export function findServiceProblem(
     id,
     kind: "service",
     name,
-    severity: "warning",
+    severity: isOutage ? "error" : "warning",
     title,
     reasons,
     taskId: "",
     changedAt: updatedAt,
   };
+}
+
+function explainPause(service: Service): readonly Reason[] {
+  const hold = findHoldReason(service);
+  // A running hook releases its update by itself.
+  if (!isUpdatePaused(service) || hold === "hook") return [];
+  const why =
+    hold === "promotion" ? "the canaries need promotion" : (service.updateStatus?.message ?? "");
+  return [{ why, remedy: adviseOnPause(hold, service.spec.annotations.name) }];
 }
 
 /** Between two crashes, the task's own state looks harmless. */

@@ -32,7 +32,11 @@ const rolloutStates: Readonly<
   ROLLBACK_COMPLETED: "rolled back",
 };
 
-export function toServiceRow(service: Service, slots: SlotCounts): ServiceSummary {
+export function toServiceRow(
+  service: Service,
+  slots: SlotCounts,
+  latestRunId: string,
+): ServiceSummary {
   const { endpoint, id, meta, spec } = service;
   const counts = toCounts(spec, slots);
   const autoscale = autoscaleOf(spec);
@@ -41,6 +45,7 @@ export function toServiceRow(service: Service, slots: SlotCounts): ServiceSummar
     name: spec.annotations.name,
     stack: stackOf(service) ?? "",
     ownerId: ownerIdOf(spec) ?? "",
+    latestRunId,
     mode: toMode(spec),
     image: imageOf(spec),
     health: findHealth(service, counts, slots),
@@ -119,7 +124,6 @@ function toRollout(
   return {
     state,
     message,
-    hold: findHoldReason(service) ?? "",
     updated: running - outdated,
     outdated,
     previousImage: imageOf(service.previousSpec),

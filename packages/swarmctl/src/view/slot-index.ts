@@ -21,6 +21,12 @@ export class SlotIndex {
     return this.#totals.get(serviceId);
   }
 
+  /** The ID of the slot's current task, if the slot is failing. */
+  failingTaskOf(key: string): string | undefined {
+    const state = this.#states.get(key);
+    return state?.counts.failing ? state.task.id : undefined;
+  }
+
   worstOf(serviceId: string): SlotState | undefined {
     let worst = this.#worst.get(serviceId);
     if (worst !== undefined) return worst;

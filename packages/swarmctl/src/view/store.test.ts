@@ -1,6 +1,7 @@
 import { getCodec } from "@swarmkit/proto";
 import type { DeepPartial, Service, Task, WatchMessageEvent } from "@swarmkit/proto/types";
 import { autoscaleRecords, newAutoscaleRecord } from "@swarmkit/spec/autoscale";
+import { gatewayLabels, gatewayName } from "@swarmkit/spec/gateway";
 import { expect, test } from "vitest";
 import { aNode, aService, aTask, secondsAgo, testNowMs } from "../testing/builders.ts";
 import { toListedSwarm } from "../testing/view-builders.ts";
@@ -113,3 +114,40 @@ test("outdated events, invisible changes and an identical list change no rows", 
     connection: { state: "live", message: "" },
   });
 });
+
+test("the task of a crash loop is failing until it has settled", () => {
+  const next = (state: "STARTING" | "RUNNING") =>
+    aTask("web", 1, {
+      meta: { createdAt: secondsAgo(0) },
+      status: { state, timestamp: secondsAgo(0) },
+    });
+  const store = load([crashed(1, 20), crashed(1, 10), next("STARTING")]);
+  expect(store.snapshot().tasks?.set.at(-1)?.phase).toBe("failing");
+  expect(send(store, { task: next("RUNNING") })?.tasks?.set).toMatchObject([{ phase: "failing" }]);
+  expect(store.flush(testNowMs + 60_000)?.tasks?.set).toMatchObject([{ phase: "running" }]);
+  expect(load([crashed(1, 0), next("STARTING")]).snapshot().problems?.set).toMatchObject([
+    {
+      reasons: expect.arrayContaining([
+        expect.objectContaining({ why: "the previous task failed just now with exit code 3" }),
+      ]),
+    },
+  ]);
+});
+
+test.each([
+  [{ name: "web" }, "warning", "Service web is not running on any node"],
+  [
+    { name: gatewayName, labels: gatewayLabels },
+    "error",
+    "The gateway is not running on any node, so no route is served",
+  ],
+])(
+  "the global service %j is a problem until a node is eligible",
+  (annotations, severity, title) => {
+    const task = { placement: { constraints: ["node.hostname==b"] } };
+    const store = load([], { spec: { annotations, task, global: {} } });
+    const reasons = [{ why: "no node meets its constraints (node.hostname==b)" }];
+    expect(store.snapshot().problems?.set).toMatchObject([{ severity, title, reasons }]);
+    expect(send(store, { node: aNode("b") })?.problems?.removed).toEqual([web.id]);
+  },
+);

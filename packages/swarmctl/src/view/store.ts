@@ -102,8 +102,8 @@ export class ViewStore {
       for (const key of this.#slots.recovering) dirty.slots.add(key);
       for (const id of services.keys()) dirty.services.add(id);
     }
-    for (const id of drain(dirty.tasks)) this.#updateTask(id);
     for (const key of drain(dirty.slots)) this.#updateSlot(key, nowMs);
+    for (const id of drain(dirty.tasks)) this.#updateTask(id);
     for (const id of drain(dirty.services)) this.#updateService(id, nowMs);
     for (const id of drain(dirty.nodes)) this.#updateNode(id);
     for (const name of drain(this.#dirtyStacks))
@@ -130,7 +130,12 @@ export class ViewStore {
     const task = tasks.get(id);
     this.#tables.tasks.put(
       id,
-      task && toTaskRow(task, services.get(task.serviceId), nodes.get(task.nodeId)),
+      task &&
+        toTaskRow(task, {
+          service: services.get(task.serviceId),
+          node: nodes.get(task.nodeId),
+          isFailing: this.#slots.failingTaskOf(this.#objects.slotKeyOf(task)) === id,
+        }),
     );
   }
 
@@ -138,18 +143,21 @@ export class ViewStore {
     const { dirty, nodes, services, tasksBySlot } = this.#objects;
     const tasks = [...tasksBySlot.get(key).values()].sort(compareSlots);
     const service = services.get(tasks[0]?.serviceId ?? "");
+    const wasFailing = this.#slots.failingTaskOf(key);
     const serviceId = this.#slots.put(
       key,
       service && toSlotState(tasks, { service, nodes, nowMs }),
     );
     if (serviceId !== undefined) dirty.services.add(serviceId);
+    for (const id of [wasFailing, this.#slots.failingTaskOf(key)]) if (id) dirty.tasks.add(id);
   }
 
   #updateService(id: string, nowMs: number): void {
     const { problems, services } = this.#tables;
     const objects = this.#objects;
     const service = objects.services.get(id);
-    const row = service && toServiceRow(service, this.#slots.countsOf(id));
+    const row =
+      service && toServiceRow(service, this.#slots.countsOf(id), objects.findLatestRunId(id));
     this.#addToStack(services.rows.get(id), -1);
     this.#addToStack(row, 1);
     services.put(id, row);

@@ -76,8 +76,6 @@ export interface RolloutSummary {
     | "rollback paused"
     | "rolled back";
   readonly message: string;
-  /** Why a paused update is held, if it is. `promotion` means that canaries wait for the `promote` action. */
-  readonly hold: "" | "hook" | "hook-failed" | "promotion" | "canary-failed" | "paused";
   /** Running tasks of the current version, and of earlier ones. */
   readonly updated: number;
   readonly outdated: number;
@@ -105,6 +103,8 @@ export interface ServiceSummary {
   readonly stack: string;
   /** For a run of a cron job or a hook, the service that it belongs to. Otherwise empty. */
   readonly ownerId: string;
+  /** For a cron job that has run, the service of its latest run. Otherwise empty. */
+  readonly latestRunId: string;
   readonly mode: "replicated" | "global" | "replicated-job" | "global-job" | "cron";
   readonly image: string;
   readonly health: Health;
@@ -122,11 +122,12 @@ export interface ServiceSummary {
   readonly updatedAt: number;
 }
 
-/** A coarse task state, for choosing a color. */
+/** A coarse task state, for choosing a color. A `failing` task is starting or running in a failing slot. */
 export type TaskPhase =
   | "pending"
   | "starting"
   | "running"
+  | "failing"
   | "stopping"
   | "completed"
   | "failed"

@@ -37,6 +37,7 @@ export class SwarmObjects {
   readonly #tasksByService = new Groups<Task>();
   readonly #tasksByNode = new Groups<Task>();
   readonly #runsByOwner = new Groups<Service>();
+  readonly #globalIds = new Set<string>();
   readonly #withPortProblems = new Map<string, Node>();
   #managers: ReadonlyMap<string, ManagerStatus | undefined> = new Map();
   #sortedNodes: readonly Node[] | undefined;
@@ -56,11 +57,15 @@ export class SwarmObjects {
     return node && { ...node, managerStatus: this.#managers.get(id) };
   }
 
-  isLatestCronRun(run: Service, ownerId: string): boolean {
-    const owner = this.services.get(ownerId);
-    if (owner === undefined || !isCronJob(owner.spec)) return false;
-    const runs = [...this.#runsByOwner.get(ownerId).values()];
-    return runs.every(({ meta }) => toMs(meta.createdAt) <= toMs(run.meta.createdAt));
+  /** Empty unless the service is a cron job that has run. */
+  findLatestRunId(serviceId: string): string {
+    const owner = this.services.get(serviceId);
+    if (owner === undefined || !isCronJob(owner.spec)) return "";
+    const runs = [...this.#runsByOwner.get(serviceId).values()];
+    return (
+      runs.sort((left, right) => toMs(right.meta.createdAt) - toMs(left.meta.createdAt))[0]?.id ??
+      ""
+    );
   }
 
   setManagers(listed: readonly Node[]): void {
@@ -82,13 +87,13 @@ export class SwarmObjects {
     const old = this.tasks.get(id);
     if (isContainerAttachment(task) || !store(this.tasks, task, isRemoved)) return;
     if (old !== undefined) {
-      this.tasksBySlot.delete(this.#slotKeyOf(old), id);
+      this.tasksBySlot.delete(this.slotKeyOf(old), id);
       this.#tasksByService.delete(old.serviceId, id);
       this.#tasksByNode.delete(old.nodeId, id);
       this.#count(old, -1);
     }
     if (isRemoved) return;
-    this.tasksBySlot.set(this.#slotKeyOf(task), id, task);
+    this.tasksBySlot.set(this.slotKeyOf(task), id, task);
     this.#tasksByService.set(task.serviceId, id, task);
     this.#tasksByNode.set(task.nodeId, id, task);
     this.#count(task, 1);
@@ -100,6 +105,7 @@ export class SwarmObjects {
     if (!isRemoved && hasPortProblem(node)) this.#withPortProblems.set(node.id, node);
     else this.#withPortProblems.delete(node.id);
     this.dirty.nodes.add(node.id);
+    for (const id of this.#globalIds) this.dirty.services.add(id);
     for (const task of this.#tasksByNode.get(node.id).values()) this.#mark(task);
   }
 
@@ -110,17 +116,20 @@ export class SwarmObjects {
     // The keys of the slots depend on the service, so its tasks are indexed again.
     const tasks = affectsSlots ? [...this.#tasksByService.get(id).values()] : [];
     for (const task of tasks) {
-      this.tasksBySlot.delete(this.#slotKeyOf(task), task.id);
+      this.tasksBySlot.delete(this.slotKeyOf(task), task.id);
       this.#mark(task);
     }
     store(this.services, service, isRemoved);
     for (const task of tasks) {
-      this.tasksBySlot.set(this.#slotKeyOf(task), task.id, task);
+      this.tasksBySlot.set(this.slotKeyOf(task), task.id, task);
       this.#mark(task);
     }
     this.dirty.services.add(id);
+    if (!isRemoved && isGlobal(spec)) this.#globalIds.add(id);
+    else this.#globalIds.delete(id);
     const ownerId = ownerIdOf(spec);
     if (ownerId !== undefined) {
+      this.dirty.services.add(ownerId);
       if (isRemoved) this.#runsByOwner.delete(ownerId, id);
       else this.#runsByOwner.set(ownerId, id, service);
     }
@@ -136,7 +145,7 @@ export class SwarmObjects {
   }
 
   /** The slot number does not show the mode, because the slots of a replicated job start at 0. */
-  #slotKeyOf({ nodeId, serviceId, slot }: Task): string {
+  slotKeyOf({ nodeId, serviceId, slot }: Task): string {
     const service = this.services.get(serviceId);
     return `${serviceId}/${service !== undefined && isGlobal(service.spec) ? nodeId : slot}`;
   }
@@ -149,7 +158,7 @@ export class SwarmObjects {
 
   #mark(task: Task): void {
     this.dirty.tasks.add(task.id);
-    this.dirty.slots.add(this.#slotKeyOf(task));
+    this.dirty.slots.add(this.slotKeyOf(task));
   }
 }
 

@@ -1,14 +1,18 @@
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isTaskDirty, isTerminal, isWanted, shortenImageName } from "@swarmkit/spec";
+import { ownerIdOf } from "@swarmkit/spec/releases";
 import { nodeName } from "../format/names.ts";
 import { toMs } from "../format/time.ts";
 import type { TaskPhase, TaskSummary } from "./summaries.ts";
 
-export function toTaskRow(
-  task: Task,
-  service: Service | undefined,
-  node: Node | undefined,
-): TaskSummary {
+interface Facts {
+  readonly service: Service | undefined;
+  readonly node: Node | undefined;
+  readonly isFailing: boolean;
+}
+
+export function toTaskRow(task: Task, { service, node, isFailing }: Facts): TaskSummary {
+  const phase = phaseOf(task);
   const { desiredState, id, nodeId, serviceId, slot, spec, status } = task;
   return {
     id,
@@ -19,9 +23,13 @@ export function toTaskRow(
     image: shortenImageName(spec.container?.image ?? ""),
     state: status.state,
     desiredState,
-    phase: phaseOf(task),
+    phase: isFailing && phase !== "pending" ? "failing" : phase,
     isActive: isActive(task),
-    isOutdated: service !== undefined && isTaskDirty(service, task, node),
+    // The leader changes the spec of a finished run, which is not an update.
+    isOutdated:
+      service !== undefined &&
+      ownerIdOf(service.spec) === undefined &&
+      isTaskDirty(service, task, node),
     error: status.err,
     changedAt: Math.floor(toMs(status.timestamp)),
   };

@@ -1,5 +1,6 @@
-import type { Node, Service } from "@swarmkit/proto/types";
-import { isGlobal, meetsConstraints } from "@swarmkit/spec";
+import type { Service } from "@swarmkit/proto/types";
+import { isGlobal } from "@swarmkit/spec";
+import { explainNowhere } from "../../format/explain-nowhere.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../framework/context.ts";
 
@@ -10,22 +11,11 @@ import type { CommandContext } from "../../framework/context.ts";
 export async function tellNowhere(context: CommandContext, { spec }: Service): Promise<void> {
   if (!isGlobal(spec)) return;
   const { nodes } = await context.client.call("ListNodes", {});
-  const members = nodes.filter(({ spec: { membership } }) => membership !== "PENDING");
-  const allowed = members.filter((node) => meetsConstraints(spec.task, node));
-  if (allowed.some(isUsable)) return;
+  const reason = explainNowhere(spec, nodes);
+  if (reason === undefined) return;
   const { name } = spec.annotations;
-  const constraints = spec.task.placement?.constraints ?? [];
-  const why =
-    allowed.length === 0 && constraints.length > 0
-      ? `no node meets its constraints (${constraints.join(", ")}); label nodes with ` +
-        `'swarmctl node update NODE --label-add KEY=VALUE', or fix the constraints with ` +
-        `'swarmctl service update ${name} --constraint-rm' and '--constraint-add'`
-      : "all eligible nodes are down or drained; run 'swarmctl node ls' to check them";
+  const why = `${reason.why}; ${reason.remedy}`;
   context.tell(
     `Note: service ${toPrintable(name)} is not running on any node: ${toPrintable(why)}\n`,
   );
-}
-
-function isUsable({ spec, status }: Node): boolean {
-  return spec.availability !== "DRAIN" && status.state !== "DOWN";
 }

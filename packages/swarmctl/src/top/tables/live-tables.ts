@@ -1,4 +1,5 @@
 // The tables that the watch keeps current. By default, each lists what is wrong first.
+
 import { formatBytes } from "../../format/quantity.ts";
 import {
   healthOrder,
@@ -7,6 +8,7 @@ import {
   type ServiceSummary,
   type StackSummary,
 } from "../../view/summaries.ts";
+import { formatTaskCount } from "../../view/task-count.ts";
 import {
   ageColumn,
   cpuTrendColumn,
@@ -82,8 +84,7 @@ export const serviceTable: Table<ServiceSummary> = {
     figureColumn(
       "TASKS",
       ({ counts }) => counts.running,
-      (running, { counts, mode }) =>
-        mode.endsWith("-job") ? `${counts.completed} done` : `${running}/${counts.desired}`,
+      (_running, service) => formatTaskCount(service),
     ),
     ...usageColumns,
     { title: "UPDATE", text: ({ rollout }) => rollout?.state ?? "", hideOrder: 2 },

@@ -9,6 +9,7 @@ import { compareNames, type Table } from "./table.ts";
 /** In sort order. */
 const phaseTones: Readonly<Record<TaskPhase, Tone>> = {
   failed: "bad",
+  failing: "bad",
   pending: "warning",
   starting: "accent",
   stopping: "warning",

@@ -4,7 +4,7 @@ import type { Failure } from "../../../view/session.ts";
 import type { Answer } from "../data/query.ts";
 import { Loading, Notice } from "./states.tsx";
 import { capitalize, type Tone } from "./status.tsx";
-import { Reasons } from "./text.tsx";
+import { markCommands, Reasons } from "./text.tsx";
 
 const notesMax = 3;
 
@@ -17,12 +17,12 @@ export function FailureNotice({ failure, tone = "error" }: { failure: Failure; t
   );
 }
 
-export function Notes({ notes }: { notes: readonly string[] }) {
+export function Notes({ notes, tone = "idle" }: { notes: readonly string[]; tone?: Tone }) {
   if (notes.length === 0) return null;
   return (
-    <Notice tone="idle">
+    <Notice tone={tone}>
       {notes.slice(0, notesMax).map((note) => (
-        <p key={note}>{note}</p>
+        <p key={note}>{markCommands(note)}</p>
       ))}
       {notes.length > notesMax && <p>and {notes.length - notesMax} more</p>}
     </Notice>
@@ -40,7 +40,7 @@ export function Answered<Value extends object>({
   return (
     <>
       {failure && <FailureNotice failure={failure} tone="warning" />}
-      <Notes notes={value?.notes ?? []} />
+      <Notes notes={value?.notes ?? []} tone="warning" />
       {value && children(value)}
     </>
   );

@@ -25,6 +25,7 @@ export const phaseTones: Readonly<Record<TaskPhase, Tone>> = {
   pending: "warning",
   starting: "busy",
   running: "ok",
+  failing: "error",
   stopping: "idle",
   completed: "idle",
   failed: "error",

@@ -64,10 +64,10 @@ export function Reference({
   return name === undefined ? fallback || "–" : <a href={href(to, id)}>{name}</a>;
 }
 
-/** Shows the quoted commands in a message as code. */
-function markCommands(text: string) {
+/** Shows the quoted commands and flags in a message as code. */
+export function markCommands(text: string) {
   return text
-    .split(/'(swarmctl [^']+)'/)
+    .split(/'((?:swarmctl |docker |--)[^']+)'/)
     .map((part, index) => (index % 2 === 0 ? part : <code key={part}>{part}</code>));
 }
 
@@ -75,7 +75,7 @@ export function Reasons({ reasons }: { reasons: readonly Reason[] }) {
   return reasons.map(({ why, remedy }) => (
     <dl className="reason" key={why}>
       <dt>Why</dt>
-      <dd>{why}</dd>
+      <dd>{markCommands(why)}</dd>
       {remedy && (
         <>
           <dt>Try</dt>

@@ -13,7 +13,9 @@ const Terminal = lazy(async () => ({ default: (await import("./terminal.tsx")).T
 const choicesMax = 100;
 
 export function Console({ tasks }: { tasks: readonly TaskSummary[] }) {
-  const running = tasks.filter(({ phase }) => phase === "running").slice(0, choicesMax);
+  const running = tasks
+    .filter(({ isActive, state }) => isActive && state === "RUNNING")
+    .slice(0, choicesMax);
   const [chosenId, setChosenId] = useState("");
   const [opened, setOpened] = useState<{ task: TaskSummary; attempt: number }>();
   const [end, setEnd] = useState<Outcome<{ readonly exitCode: number }>>();

@@ -47,6 +47,10 @@ export function Problems() {
 
 const Entry = memo(function Entry({ problem }: { problem: Problem }) {
   const { id, kind, name, severity, title, reasons, changedAt } = problem;
+  // Only a task that has reached a node can have logs.
+  const hasLogs = useMirror((mirror) =>
+    [...mirror.tasksOfService(id).values()].some(({ nodeId }) => nodeId !== ""),
+  );
   return (
     <li>
       <Icon name="alert" tone={severity} />
@@ -61,7 +65,7 @@ const Entry = memo(function Entry({ problem }: { problem: Problem }) {
         </div>
         <Reasons reasons={reasons} />
       </div>
-      {kind === "service" && (
+      {hasLogs && (
         <a className="button" href={href("services", id, "logs")} aria-label={`Logs of ${name}`}>
           Logs
         </a>

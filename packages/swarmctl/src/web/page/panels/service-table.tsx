@@ -1,5 +1,6 @@
 import { type ReactNode, useMemo } from "react";
 import { healthOrder, type ServiceSummary } from "../../../view/summaries.ts";
+import { formatTaskCount } from "../../../view/task-count.ts";
 import { Empty } from "../components/states.tsx";
 import { HealthBadge, TaskBar } from "../components/status.tsx";
 import { type Column, Table } from "../components/table.tsx";
@@ -25,27 +26,25 @@ const leading: readonly Column<ServiceSummary>[] = [
   },
   {
     title: "Tasks",
-    width: "18%",
+    width: "max(12%, 80px)",
     sortBy: ({ counts }) => counts.desired,
-    cell: ({ counts, mode }) =>
-      mode === "cron" ? (
-        "–"
-      ) : (
-        <span className="measure">
-          <span>{`${counts.running}/${counts.desired}`}</span>
-          <TaskBar counts={counts} />
-        </span>
-      ),
+    cell: (row) => (
+      <span className="measure">
+        <span>{formatTaskCount(row)}</span>
+        {row.mode !== "cron" && <TaskBar counts={row.counts} />}
+      </span>
+    ),
   },
 ];
 const trailing: readonly Column<ServiceSummary>[] = [
   {
     title: "Image",
+    width: "15%",
     from: "wide",
     sortBy: ({ image }) => image,
     cell: ({ image }) => withoutDigest(image),
   },
-  { title: "Ports", width: 140, from: "wide", cell: ({ ports }) => ports.join(", ") || "–" },
+  { title: "Ports", width: "12%", from: "wide", cell: ({ ports }) => ports.join(", ") || "–" },
 ];
 
 const noServices = (

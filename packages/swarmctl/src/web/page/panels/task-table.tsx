@@ -46,7 +46,10 @@ const trailing: readonly Column<TaskSummary>[] = [
 
 export function TaskBadge({ task: { phase, state } }: { task: TaskSummary }) {
   return (
-    <Badge tone={phaseTones[phase]} label={phase === "stopping" ? phase : state.toLowerCase()} />
+    <Badge
+      tone={phaseTones[phase]}
+      label={phase === "stopping" || phase === "failing" ? phase : state.toLowerCase()}
+    />
   );
 }
 

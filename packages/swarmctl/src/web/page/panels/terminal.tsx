@@ -64,13 +64,13 @@ export function Terminal({ taskId, exit, onEnd }: TerminalProps) {
   }, [session, taskId, exit, onEnd]);
   return (
     <>
-      <div className="caption row">
+      <div className="caption row console-help">
         <label className="row">
           <input type="checkbox" onChange={({ target }) => setScreenReaderMode(target.checked)} />
           Screen reader mode
         </label>
         <span>
-          · <kbd>Shift+Tab</kbd> leaves the console
+          <kbd>Shift+Tab</kbd> leaves the console
         </span>
       </div>
       <div className="console">

@@ -191,7 +191,8 @@ function ListScreen<Row extends { readonly id: string; readonly name: string }>(
     <Empty icon="search" title={`No matching ${noun}`} />
   ) : (
     <Empty icon={noun} title={`No ${noun} yet`}>
-      Add one with <code>swarmctl service create {flag}</code>.
+      {noun === "routes" ? "Once the gateway is enabled, add" : "Add"} one with{" "}
+      <code>swarmctl service create {flag}</code>.
     </Empty>
   );
   return (

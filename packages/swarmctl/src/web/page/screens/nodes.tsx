@@ -13,7 +13,15 @@ import { NodeMap } from "../panels/node-map.tsx";
 
 const tabs = { map: "Map", table: "Table" };
 const legend = (
-  <Legend labels={{ ok: "Running", busy: "Starting", warning: "Pending", idle: "Stopping" }} />
+  <Legend
+    labels={{
+      ok: "Running",
+      busy: "Starting",
+      warning: "Pending",
+      error: "Failing",
+      idle: "Stopping",
+    }}
+  />
 );
 
 export function describeRole({ role, managerStatus }: NodeSummary): string {

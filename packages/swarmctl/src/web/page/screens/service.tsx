@@ -17,7 +17,7 @@ import {
   type Tone,
 } from "../components/status.tsx";
 import { plural, Reference, Time, withoutDigest } from "../components/text.tsx";
-import { useRow, useRows, useTasks } from "../data/live.ts";
+import { useMirror, useRow, useRows, useTasks } from "../data/live.ts";
 import { useQuery } from "../data/query.ts";
 import { href } from "../location.ts";
 import { ActionButton } from "../panels/actions.tsx";
@@ -52,6 +52,7 @@ const rolloutTones: Readonly<Record<RolloutSummary["state"], Tone>> = {
 
 export function Service({ id, tab }: { id: string; tab: string }) {
   const service = useRow("services", id);
+  const runId = useMirror((mirror) => mirror.resolveRun(service?.id ?? ""));
   if (service === undefined) return <NotFound kind="service" />;
   const { id: serviceId, name, stack, ownerId, health, actions, counts } = service;
   const parent = (
@@ -83,9 +84,14 @@ export function Service({ id, tab }: { id: string; tab: string }) {
       </PageHead>
       <Tabs tabs={tabs} current={tab} hrefOf={(next) => href("services", id, next)} />
       {tab === "" && <Summary service={service} />}
-      {tab === "tasks" && <TaskTable owner="service" id={serviceId} />}
-      {tab === "logs" && <Logs kind="service" id={serviceId} />}
-      {tab === "console" && <ServiceConsole serviceId={serviceId} />}
+      {runId !== serviceId && ["tasks", "logs", "console"].includes(tab) && (
+        <p className="row muted">
+          Latest run: <Reference to="services" id={runId} />
+        </p>
+      )}
+      {tab === "tasks" && <TaskTable owner="service" id={runId} />}
+      {tab === "logs" && <Logs key={runId} kind="service" id={runId} />}
+      {tab === "console" && <ServiceConsole serviceId={runId} />}
       {tab === "history" && <History serviceId={serviceId} />}
       {tab === "events" && (
         <Card title="Events">
@@ -117,7 +123,7 @@ function Summary({ service }: { service: ServiceSummary }) {
   const isCron = mode === "cron";
   return (
     <>
-      <ProblemNotice id={id} />
+      <ProblemNotice id={service.latestRunId || id} />
       <div className="columns">
         {!isCron && <Rollout service={service} />}
         <Card title="Configuration">
@@ -143,8 +149,9 @@ function Summary({ service }: { service: ServiceSummary }) {
   );
 }
 
-function Rollout({ service: { counts, rollout } }: { service: ServiceSummary }) {
+function Rollout({ service: { counts, mode, rollout } }: { service: ServiceSummary }) {
   const { running, desired, starting, failing, completed } = counts;
+  const isJob = mode.endsWith("-job");
   return (
     <Card
       title="Rollout"
@@ -152,10 +159,7 @@ function Rollout({ service: { counts, rollout } }: { service: ServiceSummary }) 
         rollout && (
           <>
             <Time at={rollout.completedAt || rollout.startedAt} />
-            <Badge
-              tone={rolloutTones[rollout.state]}
-              label={rollout.hold === "promotion" ? "awaiting promotion" : rollout.state}
-            />
+            <Badge tone={rolloutTones[rollout.state]} label={rollout.state} />
           </>
         )
       }
@@ -163,11 +167,14 @@ function Rollout({ service: { counts, rollout } }: { service: ServiceSummary }) 
       <div className="card-body stack rollout">
         <div className="row">
           <strong>
-            {running} of {plural(desired, "task")} running
+            {isJob
+              ? `${plural(completed, "task")} completed`
+              : `${running} of ${plural(desired, "task")} running`}
           </strong>
           <Legend
             labels={{
-              idle: completed > 0 && `${completed} completed`,
+              ok: isJob && running > 0 && `${running} running`,
+              idle: !isJob && completed > 0 && `${completed} completed`,
               busy: starting > 0 && `${starting} starting`,
               error: failing > 0 && `${failing} failing`,
             }}
