@@ -110,7 +110,7 @@ test("a service is scaled, restarted, promoted and restored as planned", async (
     ({ actions, counts }) => actions.includes("promote") && counts.running === 3,
   );
   expect(session.mirror.problems.rows.get(serviceId)?.reasons).toMatchObject([
-    { why: "the canaries need promotion" },
+    { why: "update paused until the canaries are promoted" },
   ]);
   expect(held.rollout).toMatchObject({ updated: 1, outdated: 2 });
   expect((await act({ kind: "promote", serviceId })).summary).toBe("Tasks: 2 to replace");

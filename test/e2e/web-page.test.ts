@@ -185,9 +185,12 @@ describe.runIf(isPossible)("screens", { timeout }, () => {
     await link("Console").click();
     await button("Connect").click();
     await see("/ #");
+    await see(/^Shift\+Tab leaves the console$/);
     expect(await findAxeViolations(page)).toEqual([]);
   });
+});
 
+describe.runIf(isPossible)("details", { timeout }, () => {
   test("the overview marks flags as code, offers only logs that can exist, and has room for names", async () => {
     await page.setViewportSize({ width: 1280, height: 720 });
     await visit("overview");
@@ -210,6 +213,24 @@ describe.runIf(isPossible)("screens", { timeout }, () => {
     await see("1 done");
     await page.getByRole("region", { name: "Runs" }).getByRole("link").click();
     await see("1 task completed");
+  });
+
+  test("the labels of the CPU axis rise in equal steps", async () => {
+    await visit("jobs");
+    await page.evaluate(`{
+      const { fillText } = CanvasRenderingContext2D.prototype;
+      CanvasRenderingContext2D.prototype.fillText = function (text, ...place) {
+        if (text === "0%") window.ticks = [];
+        if (/^[0-9.]+%$/.test(text)) window.ticks.push(parseFloat(text));
+        fillText.call(this, text, ...place);
+      };
+    }`);
+    await visit("services/shop");
+    await expect
+      .poll(() => page.evaluate("window.ticks?.length ?? 0"), { timeout })
+      .toBeGreaterThan(1);
+    const ticks: number[] = await page.evaluate("window.ticks");
+    expect(ticks).toEqual(ticks.map((_, index) => index * (ticks[1] ?? 0)));
   });
 
   test("the checks notice an unlabeled button and a foreign script", async () => {

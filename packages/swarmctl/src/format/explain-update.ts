@@ -18,8 +18,9 @@ export function explainUpdate(
   const { completedAt, message = "", state } = service.updateStatus ?? {};
   const { name } = service.spec.annotations;
   if (state === "PAUSED" || state === "ROLLBACK_PAUSED") {
-    const remedy = adviseOnPause(findHoldReason(service), name);
-    return [{ why: `its service is ${state}: ${message}`, remedy }];
+    const hold = findHoldReason(service);
+    const why = hold === "promotion" ? "update paused until the canaries are promoted" : message;
+    return [{ why: why || "update paused", remedy: adviseOnPause(hold, name) }];
   }
   if (state !== "ROLLBACK_STARTED" && state !== "ROLLBACK_COMPLETED") return [];
   const rollback =

@@ -7,7 +7,7 @@ import { dataLeftOn } from "@swarmkit/spec/stateful";
 import { findFailures } from "../format/explain-failure.ts";
 import { explainNowhere } from "../format/explain-nowhere.ts";
 import { explainState } from "../format/explain-task.ts";
-import { adviseOnPause } from "../format/explain-update.ts";
+import { explainUpdate } from "../format/explain-update.ts";
 import { findPortProblems } from "../format/taken-ports.ts";
 import { toMs } from "../format/time.ts";
 import type { SlotState } from "./slot-state.ts";
@@ -52,6 +52,8 @@ export function findServiceProblem(
   const isIdle = row.mode === "global" && row.counts.desired === 0;
   const nowhere = isIdle ? explainNowhere(service.spec, [...objects.nodes.values()]) : undefined;
   const isOutage = nowhere !== undefined && isGateway(service.spec.annotations);
+  // A running hook releases its update by itself.
+  const isPaused = isUpdatePaused(service) && findHoldReason(service) !== "hook";
   const findings: readonly (readonly [string, readonly Reason[]])[] = [
     [
       isOutage
@@ -59,7 +61,7 @@ export function findServiceProblem(
         : `Service ${name} is not running on any node`,
       nowhere ? [nowhere] : [],
     ],
-    [`The update of ${name} is paused`, explainPause(service)],
+    [`The update of ${name} is paused`, isPaused ? explainUpdate(service, [], nowMs) : []],
     [
       `A port of ${name} is not served on every node`,
       [...findPortProblems(service, objects.nodesWithPortProblems).values()],
@@ -82,15 +84,6 @@ export function findServiceProblem(
     taskId: "",
     changedAt: updatedAt,
   };
-}
-
-function explainPause(service: Service): readonly Reason[] {
-  const hold = findHoldReason(service);
-  // A running hook releases its update by itself.
-  if (!isUpdatePaused(service) || hold === "hook") return [];
-  const why =
-    hold === "promotion" ? "the canaries need promotion" : (service.updateStatus?.message ?? "");
-  return [{ why, remedy: adviseOnPause(hold, service.spec.annotations.name) }];
 }
 
 /** Between two crashes, the task's own state looks harmless. */
