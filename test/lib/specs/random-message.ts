@@ -115,6 +115,8 @@ function scalarArbitrary(type: string): fc.Arbitrary<unknown> {
       return fc.maxSafeNat();
     case "float":
       return fc.float();
+    case "double":
+      return fc.double();
     default:
       throw new Error(`there is no arbitrary for ${type}`);
   }
