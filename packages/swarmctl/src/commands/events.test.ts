@@ -150,7 +150,7 @@ const recorded = {
   message: "2 replicas",
   serviceId: "oldid",
 };
-const recordedLine = "2026-03-01T11:59:57Z  service      update  old  2 replicas\n";
+const recordedLine = "2026-03-01T11:59:57Z  service   update  old  2 replicas\n";
 
 /** Runs a command against a manager that returns these pages. The user interrupts after the last one. */
 async function runWithHistory(
@@ -238,7 +238,7 @@ test("a watch shows the autoscaler's decisions, but not its other writes", async
   const watched = [20, 21].map((index) => ({ version: { index }, events: [{ object }] }));
   const page = { events: [{ ...recorded, kind: "autoscale", message: "scaled up" }] };
   const { stdout } = await runWithHistory("events", [page, page], watched);
-  expect(stdout).toBe("2026-03-01T11:59:57Z  autoscale    update  old  scaled up\n");
+  expect(stdout).toBe("2026-03-01T11:59:57Z  autoscale  update  old  scaled up\n");
 });
 
 test("certificate events give the expiry and the cause of a failure", async () => {

@@ -7,7 +7,7 @@ import type {
   SwarmEvent,
   WatchMessageEvent,
 } from "@swarmkit/proto/types";
-import { describeObject, type EventCategory, eventKinds } from "@swarmkit/spec/events";
+import { describeObject, type EventCategory } from "@swarmkit/spec/events";
 import { certificateRecords } from "@swarmkit/spec/gateway";
 import { formatJsonLine } from "./json.ts";
 import type { NamesById } from "./names.ts";
@@ -20,7 +20,8 @@ const actions: Readonly<Record<string, string>> = {
   WATCH_ACTION_REMOVE: "remove",
 };
 
-const kindWidth = Math.max(...eventKinds.map(({ length }) => length));
+/** Scripts read this output, so the column does not grow for longer kinds. */
+const kindWidth = 8;
 
 const categoryNames: Readonly<Record<string, string>> = {
   objects: "events of services, nodes and other objects",
