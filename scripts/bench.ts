@@ -4,12 +4,14 @@
 import { realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { parseArgs } from "node:util";
+import { compareWithBaseline } from "./bench/baseline.ts";
 import { measureChurn } from "./bench/churn.ts";
 import { describeConditions, watchStolenTime } from "./bench/conditions.ts";
 import { measureCreateService } from "./bench/create-service.ts";
 import { measureCreateToRunning } from "./bench/create-to-running.ts";
 import { measureDockerApi } from "./bench/docker-api.ts";
 import { measureEventHistory } from "./bench/event-history.ts";
+import { measureEveryday } from "./bench/everyday.ts";
 import { measureFailover } from "./bench/failover.ts";
 import { measureGateway } from "./bench/gateway.ts";
 import { measureIdleCron } from "./bench/idle-cron.ts";
@@ -70,16 +72,17 @@ const shared: Readonly<Record<string, Measure<World>>> = {
 const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   churn: measureChurn,
   "docker-api": measureDockerApi,
-  failover: measureFailover,
+  everyday: measureEveryday,
+  failover: paired(measureFailover),
   gateway: measureGateway,
   "idle-cron": measureIdleCron,
   "image-push": measureImagePush,
   lists: measureLists,
   "mass-join": measureMassJoin,
   networks: measureNetworks,
-  "replicated-writes": measureReplicatedWrites,
+  "replicated-writes": paired(measureReplicatedWrites),
   restart: measureRestart,
-  scale: measureScale,
+  scale: paired(measureScale),
   "scale-failover": measureScaleFailover,
   "scale-plan": measureScalePlan,
   "scale-usage": measureScaleUsage,
@@ -93,6 +96,8 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
 const partNames: readonly string[] = [...Object.keys(shared), ...Object.keys(alone)];
 /** Excluded by default because it runs for as long as --minutes specifies. */
 const onlyWhenNamed = "churn";
+/** The benchmarks that support --baseline. */
+const pairedNames: readonly string[] = ["failover", "networks", "replicated-writes", "scale"];
 
 const usage = `usage: pnpm bench [--only NAME ...] [--rounds N] [--nodes N] [--tasks N] [--directory PATH] [--install]
 
@@ -104,8 +109,8 @@ const usage = `usage: pnpm bench [--only NAME ...] [--rounds N] [--nodes N] [--t
   --docker-rounds N rounds of scale with Docker's manager, from 0 to --rounds (default: all)
   --minutes N       duration of churn after a ten-minute warm-up (default ${minutesDefault});
                     churn runs only if selected with --only
-  --baseline COMMIT in networks, only compare the working tree with this commit
-                    (default: all measurements, and a comparison with the previous release)
+  --baseline COMMIT compare the working tree with this commit instead of with Docker;
+                    supported by ${pairedNames.join(", ")}
   --directory PATH  where to store state, which selects the disk to measure (default ${tmpdir()})
   --install         install Docker with apt-get if it is missing (requires root)
 `;
@@ -119,6 +124,16 @@ interface Options {
   readonly baseline: string | undefined;
   readonly directory: string;
   readonly install: boolean;
+}
+
+/** Adds support for --baseline to a benchmark that starts its swarm with `withManagers`. */
+function paired(measure: Measure<LonePlace>): Measure<LonePlace> {
+  return (place, rounds) =>
+    place.baseline === undefined
+      ? measure(place, rounds)
+      : compareWithBaseline(place.baseline, rounds, (swarmd) =>
+          measure({ ...place, swarmd, dockerRounds: 0 }, 1),
+        );
 }
 
 async function bench(options: Options, signal: AbortSignal): Promise<void> {
@@ -204,10 +219,12 @@ function parseOptions(words: readonly string[]): Options | undefined {
   };
   const dockerRounds = count("docker-rounds", rounds, rounds, 0);
   const minutes = count("minutes", minutesDefault, minutesMax);
-  const only = values.only ?? partNames.filter((name) => name !== onlyWhenNamed);
-  const unknown = only.find((name) => !partNames.includes(name));
+  const available = values.baseline === undefined ? partNames : pairedNames;
+  const only = values.only ?? available.filter((name) => name !== onlyWhenNamed);
+  const unknown = only.find((name) => !available.includes(name));
   if (unknown !== undefined) {
-    throw new Error(`--only ${unknown}: unknown benchmark; choose from ${partNames.join(", ")}`);
+    const why = partNames.includes(unknown) ? "does not support --baseline" : "unknown benchmark";
+    throw new Error(`--only ${unknown}: ${why}; choose from ${available.join(", ")}`);
   }
   const names = partNames.filter((name) => only.includes(name));
   const directory = realpathSync(values.directory ?? tmpdir());

@@ -6,6 +6,7 @@ import {
   getCodec,
   type PlanChangesResponse,
   type PlannedChange,
+  type Service,
   type ServiceSpec,
   services,
   type Task,
@@ -35,6 +36,34 @@ export class Control {
     });
     if (service === undefined) throw new Error("the CreateService response contains no service");
     return service.id;
+  }
+
+  async findService(name: string): Promise<Service> {
+    const request = getCodec("ListServicesRequest").create({ filters: { names: [name] } });
+    const response = await this.#client.call(services.Control.ListServices, request, { timeoutMs });
+    const [service] = response.services;
+    if (service === undefined) throw new Error(`there is no service ${name}`);
+    return service;
+  }
+
+  async updateService({ id, meta }: Service, spec: DeepPartial<ServiceSpec>): Promise<void> {
+    const request = getCodec("UpdateServiceRequest").create({
+      serviceId: id,
+      serviceVersion: meta.version,
+      spec,
+    });
+    await this.#client.call(services.Control.UpdateService, request, { timeoutMs });
+  }
+
+  /** Creates an overlay network and returns its ID. */
+  async createOverlay(name: string): Promise<string> {
+    const spec = { annotations: { name }, driverConfig: { name: "overlay" } };
+    const request = getCodec("CreateNetworkRequest").create({ spec });
+    const { network } = await this.#client.call(services.Control.CreateNetwork, request, {
+      timeoutMs,
+    });
+    if (network === undefined) throw new Error("the CreateNetwork response contains no network");
+    return network.id;
   }
 
   /** Creates `count` tasks using as few services as the replica limit allows. Returns the service IDs. */

@@ -58,7 +58,7 @@ export async function withDockerManager<Result>(
 }
 
 /** Docker's control socket accepts only TLS connections. */
-function connectWithTls(socketPath: string): ControlClient {
+export function connectWithTls(socketPath: string): ControlClient {
   const caller = new ControlCaller({ socketPath, timeoutMs: callTimeoutMs });
   return {
     call: async (method, request) => {

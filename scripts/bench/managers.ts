@@ -11,6 +11,8 @@ export interface Place {
   readonly parent: string;
   /** Aborted when the run is interrupted. */
   readonly signal: AbortSignal;
+  /** The swarmd of another commit, for the managers to run. */
+  readonly swarmd?: string | undefined;
 }
 
 export interface Managers {
@@ -22,7 +24,7 @@ export interface Managers {
 
 /** Starts a swarm of `count` managers, runs `measure` on it, and cleans up. */
 export async function withManagers<Result>(
-  { parent, signal }: Place,
+  { parent, signal, swarmd }: Place,
   options: {
     readonly count: number;
     /** Additional flags for swarmd and for Node. */
@@ -33,7 +35,12 @@ export async function withManagers<Result>(
 ): Promise<Result> {
   const directory = mkdtempSync(join(parent, "swarmkit-bench-"));
   const { count, flags = [], nodeFlags = [] } = options;
-  const swarm = new LocalSwarm({ directory, flags: ["--executor", "fake", ...flags], nodeFlags });
+  const swarm = new LocalSwarm({
+    directory,
+    flags: ["--executor", "fake", ...flags],
+    nodeFlags,
+    swarmd,
+  });
   try {
     for (let number = 1; number <= count; number += 1) {
       signal.throwIfAborted();

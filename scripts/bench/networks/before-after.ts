@@ -1,9 +1,9 @@
 // Compares the working tree with an earlier commit. Each runs on its own pair of hosts, and measurements alternate.
 import { setTimeout as pause } from "node:timers/promises";
-import { runOrThrow } from "../../lib/base/run.ts";
-import { buildRelease, hasReleaseFor } from "../../lib/swarm/previous-release.ts";
+import { hasReleaseFor } from "../../lib/swarm/previous-release.ts";
+import { buildBaseline, comparePair, orderOfSides, type Pair } from "../baseline.ts";
 import type { Figure } from "../report.ts";
-import { ratios, summarize } from "../statistics.ts";
+import { summarize } from "../statistics.ts";
 import type { Memory } from "./swarmd-memory.ts";
 import { TwoHosts } from "./two-hosts.ts";
 
@@ -14,8 +14,6 @@ const memoryIntervalMs = 2000;
 const dnsMs = 2000;
 const streamMs = 2000;
 const bytesPerMib = 1024 ** 2;
-
-type Pair<Value> = readonly [before: Value, after: Value];
 
 interface Rate {
   readonly name: string;
@@ -36,9 +34,7 @@ export async function compareWithRelease(
   signal: AbortSignal,
 ): Promise<readonly Figure[]> {
   if (!(await hasReleaseFor("networks before and after", commit))) return [];
-  // Resolve the name to a commit, because builds are cached by name and a branch can move.
-  const { stdout } = await runOrThrow("git", ["rev-parse", "--short=12", `${commit}^{commit}`]);
-  const { swarmd } = await buildRelease(stdout.trim());
+  const swarmd = await buildBaseline(commit);
   const started: TwoHosts[] = [];
   const start = async (program?: string): Promise<TwoHosts> => {
     const hosts = await TwoHosts.start(program);
@@ -74,7 +70,7 @@ async function compareMemory(
     const series: Pair<number[]> = [before.map((one) => one[kind]), after.map((one) => one[kind])];
     const growth = series[1].map((value, round) => value - (series[0][round] ?? Number.NaN));
     return [
-      ...toFigures(name, "MiB", series),
+      ...comparePair(name, "MiB", series),
       {
         name: `${name}, after - before`,
         unit: "MiB",
@@ -93,28 +89,13 @@ async function compareRate(
   const series: Pair<number[]> = [[], []];
   // Round 0 lets the JIT compiler warm up and does not count.
   for (let round = 0; round <= rounds; round += 1) {
-    for (const side of round % 2 === 0 ? ([0, 1] as const) : ([1, 0] as const)) {
+    for (const side of orderOfSides(round)) {
       signal.throwIfAborted();
       const value = await measure(both[side]);
       if (round > 0) series[side].push(value);
     }
   }
-  const summary = summarize(ratios(series[1], series[0]));
-  return [
-    ...toFigures(name, unit, series),
-    { name: `${name}, after / before`, unit: "×", summary },
-  ];
-}
-
-function toFigures(
-  name: string,
-  unit: string,
-  [before, after]: Pair<readonly number[]>,
-): readonly Figure[] {
-  return [
-    { name: `${name}, before`, unit, summary: summarize(before) },
-    { name: `${name}, after`, unit, summary: summarize(after) },
-  ];
+  return comparePair(name, unit, series);
 }
 
 function dnsRate(kind: string, name: string): Rate {

@@ -5,11 +5,12 @@ import { runOrThrow, say } from "../base/run.ts";
 import { skip } from "../base/skip.ts";
 import { findKept, isOnPath } from "./debian-packages.ts";
 
-/** The package of each program, which must be a single static executable. */
+/** The package of each program, which must be a single executable that needs no library from conda-forge. */
 const packages = {
   cosign: "cosign=3",
   docker: "docker-cli=29",
   "docker-compose": "docker-compose=5",
+  nomad: "nomad=1.11",
   traefik: "traefik=3.7",
 } as const;
 

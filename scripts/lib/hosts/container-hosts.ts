@@ -103,10 +103,10 @@ export class ContainerHosts {
     const hosts = new ContainerHosts(await NetworkLab.create(tag), makeTestFolder(), options);
     try {
       const [first = "", ...others] = names;
-      const founder = await hosts.#startEngine(first);
+      const founder = await hosts.startEngine(first);
       await founder.initSwarm();
       for (const name of others) {
-        const engine = await hosts.#startEngine(name);
+        const engine = await hosts.startEngine(name);
         await engine.joinSwarm(`${founder.address}:2377`, await founder.joinToken("manager"));
       }
       return hosts;
@@ -131,7 +131,7 @@ export class ContainerHosts {
 
   /** Adds a host whose engine joins as a worker in Docker's swarm mode, without swarmd. */
   async addDocker(name: string): Promise<GoEngine> {
-    const engine = await this.#startEngine(name);
+    const engine = await this.startEngine(name);
     await engine.joinSwarm(this.local.managerAddress, await this.local.joinToken("worker"));
     return engine;
   }
@@ -264,12 +264,13 @@ export class ContainerHosts {
   }
 
   async #place(name: string): Promise<NodePlace> {
-    const engine = this.engines.get(name) ?? (await this.#startEngine(name));
+    const engine = this.engines.get(name) ?? (await this.startEngine(name));
     const launcher = [...this.#priorityLauncher, "sh", "-c", enterAndWait, hostFileOf(engine)];
     return { address: `${engine.address}:4242`, launcher };
   }
 
-  async #startEngine(name: string): Promise<GoEngine> {
+  /** Adds a host that runs only an engine. */
+  async startEngine(name: string): Promise<GoEngine> {
     const place = await this.#lab.add(name);
     const engine = new GoEngine({ name, place, files: this.#files?.[name] });
     this.engines.set(name, engine);

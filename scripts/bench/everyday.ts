@@ -1,0 +1,160 @@
+// Compares swarmd with Docker's swarm mode and Nomad on a small cluster with real containers: the time to deploy, update
+// and replace tasks, and the memory and CPU usage of idle hosts.
+import { setTimeout as pause } from "node:timers/promises";
+import { say } from "../lib/base/run.ts";
+import { skip } from "../lib/base/skip.ts";
+import { isOnPath } from "../lib/debian/debian-packages.ts";
+import { hasNetworkLabFor } from "../lib/hosts/network-lab.ts";
+import { ensureTestImage } from "../lib/images/test-image.ts";
+import { type Cluster, roles } from "./everyday/cluster.ts";
+import { readMemoryMib, watchCpu } from "./everyday/footprint.ts";
+import { hasNomadFor, startNomad } from "./everyday/nomad-cluster.ts";
+import { Operations } from "./everyday/operations.ts";
+import { type Network, startSwarm } from "./everyday/swarm-cluster.ts";
+import type { Place } from "./managers.ts";
+import type { Figure } from "./report.ts";
+import { ratios, summarize } from "./statistics.ts";
+
+const fewTasks = 10;
+const manyTasks = 100;
+const settleMs = 15_000;
+/** One period of swarmd's check of the kernel's network state, so that every sample includes one check. */
+const idleMs = 30_000;
+
+interface Subject {
+  readonly program: "swarmd" | "Docker" | "Nomad";
+  readonly network: Network;
+  readonly cluster: Cluster;
+  /** By the name of the measurement. */
+  readonly results: Map<string, { readonly unit: string; readonly values: readonly number[] }>;
+}
+
+const setups = [
+  ["swarmd", "bridge"],
+  ["Docker", "bridge"],
+  ["Nomad", "bridge"],
+  ["swarmd", "overlay"],
+  ["Docker", "overlay"],
+] as const;
+
+export async function measureEveryday(
+  { signal }: Place,
+  rounds: number,
+): Promise<readonly Figure[]> {
+  const hasEngine = isOnPath("dockerd") || skip("everyday", "needs dockerd");
+  if (!hasEngine || !hasNetworkLabFor("everyday")) return [];
+  const subjects: Subject[] = [];
+  const running = new Set<Cluster>();
+  try {
+    for (const [program, network] of setups) {
+      signal.throwIfAborted();
+      if (program === "Nomad" && !hasNomadFor("the comparison with Nomad")) continue;
+      const cluster = await (program === "Nomad"
+        ? startNomad()
+        : startSwarm(program, network, signal));
+      running.add(cluster);
+      subjects.push({ program, network, cluster, results: new Map() });
+    }
+    await measureFewTasks(subjects, rounds, signal);
+    // One cluster at a time, because this many idle tasks can use enough CPU to disturb the others.
+    for (const subject of subjects) {
+      const operations = await prepare(subject, "many", manyTasks, signal);
+      record(subject, `deploy ${manyTasks} tasks`, "ms", await operations.deploy());
+      await measureIdle([subject], manyTasks, signal);
+      running.delete(subject.cluster);
+      await subject.cluster.destroy();
+    }
+    return toFigures(subjects);
+  } finally {
+    await Promise.all([...running].map((cluster) => cluster.destroy()));
+  }
+}
+
+async function measureFewTasks(
+  subjects: readonly Subject[],
+  rounds: number,
+  signal: AbortSignal,
+): Promise<void> {
+  await measureIdle(subjects, 0, signal);
+  // This deployment also serves as the warm-up for the timed rounds.
+  const idle = await Promise.all(
+    subjects.map((subject) => prepare(subject, "idle", fewTasks, signal)),
+  );
+  for (const operations of idle) await operations.deploy();
+  await measureIdle(subjects, fewTasks, signal);
+  await Promise.all(idle.map((operations) => operations.remove()));
+  for (let round = 0; round < rounds; round += 1) {
+    const first = round % subjects.length;
+    for (const subject of [...subjects.slice(first), ...subjects.slice(0, first)]) {
+      const operations = await prepare(subject, `round-${round}`, fewTasks, signal);
+      record(subject, `deploy ${fewTasks} tasks`, "ms", await operations.deploy());
+      record(subject, `update ${fewTasks} tasks`, "ms", await operations.update());
+      record(subject, "replace a crashed task", "ms", await operations.crashTask());
+      await operations.remove();
+    }
+  }
+}
+
+async function prepare(
+  { cluster }: Subject,
+  name: string,
+  replicas: number,
+  signal: AbortSignal,
+): Promise<Operations> {
+  const image = await ensureTestImage(cluster.hosts.engine("worker").socketPath);
+  return new Operations(cluster, { name, image, replicas, revision: name }, signal);
+}
+
+async function measureIdle(
+  subjects: readonly Subject[],
+  tasks: number,
+  signal: AbortSignal,
+): Promise<void> {
+  await pause(settleMs, undefined, { signal });
+  const hosts = subjects.flatMap((subject) =>
+    roles.map((role) => ({
+      subject,
+      role,
+      readCpu: watchCpu(() => subject.cluster.listProcesses(role)),
+    })),
+  );
+  await pause(idleMs, undefined, { signal });
+  for (const { subject, role, readCpu } of hosts) {
+    record(subject, `${role} CPU, ${tasks} tasks`, "%", readCpu());
+    const memoryMib = readMemoryMib(subject.cluster.listProcesses(role));
+    record(subject, `${role} memory, ${tasks} tasks`, "MiB", memoryMib);
+  }
+}
+
+function record(
+  { program, network, results }: Subject,
+  name: string,
+  unit: string,
+  value: number,
+): void {
+  say(`everyday: ${program}, ${network}: ${name}: ${value.toFixed(2)} ${unit}`);
+  results.set(name, { unit, values: [...(results.get(name)?.values ?? []), value] });
+}
+
+/** Lists each result of swarmd, followed by those of its peers on the same kind of network. */
+function toFigures(subjects: readonly Subject[]): readonly Figure[] {
+  const figures: Figure[] = [];
+  for (const own of subjects.filter(({ program }) => program === "swarmd")) {
+    const peers = subjects.filter((other) => other !== own && other.network === own.network);
+    for (const [name, { unit, values }] of own.results) {
+      figures.push({ name: `${own.network}: ${name}`, unit, summary: summarize(values) });
+      for (const { program, results } of peers) {
+        const baseline = results.get(name)?.values ?? [];
+        figures.push(
+          { name: `- ${program}`, unit, summary: summarize(baseline) },
+          {
+            name: `- swarmd / ${program}`,
+            unit: "×",
+            summary: summarize(ratios(values, baseline)),
+          },
+        );
+      }
+    }
+  }
+  return figures;
+}

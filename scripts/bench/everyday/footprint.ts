@@ -1,0 +1,79 @@
+// Reads the memory and CPU time of the processes on a simulated host.
+import { globSync, readdirSync, readlinkSync } from "node:fs";
+import { readIfThere } from "../../lib/base/read-if-there.ts";
+import type { GoEngine } from "../../lib/hosts/go-engine.ts";
+import { readMib } from "../idle-memory.ts";
+
+const msPerTick = 10;
+
+/** Lists the host's PID namespace. This includes daemonized helpers, but not tasks, which have their own namespaces. */
+export function listHostProcesses(host: GoEngine): readonly string[] {
+  const namespace = readlinkSync(`/proc/${host.pid}/ns/pid`);
+  return readdirSync("/proc").filter(
+    (pid) => /^\d+$/.test(pid) && readProcessLink(pid, "ns/pid") === namespace,
+  );
+}
+
+export function executableOf(pid: string): string {
+  return readProcessLink(pid, "exe");
+}
+
+/**
+ * Returns resident memory, with mapped files counted once per executable. The sum of RSS would count the code of 100
+ * shims 100 times, and PSS would share it with the other simulated hosts.
+ */
+export function readMemoryMib(pids: readonly string[]): number {
+  const read = (pid: string, field: string): number =>
+    readMib(readIfThere(`/proc/${pid}/status`), field) ?? 0;
+  const files = new Map<string, number>();
+  for (const pid of pids) {
+    const executable = executableOf(pid);
+    files.set(executable, Math.max(files.get(executable) ?? 0, read(pid, "RssFile")));
+  }
+  return sum([
+    ...files.values(),
+    ...pids.map((pid) => read(pid, "RssAnon") + read(pid, "RssShmem")),
+  ]);
+}
+
+/** Starts measuring. The returned function reports the CPU usage since this call, in percent of one core. */
+export function watchCpu(listProcesses: () => readonly string[]): () => number {
+  const before = readCpuMs(listProcesses());
+  const startMs = performance.now();
+  return () => {
+    const used = [...readCpuMs(listProcesses())].map(
+      ([counter, ms]) => ms - (before.get(counter) ?? 0),
+    );
+    return (100 * sum(used)) / (performance.now() - startMs);
+  };
+}
+
+/** Returns a counter for each thread, because ticks are too coarse for idle processes, and one for exited children. */
+function readCpuMs(pids: readonly string[]): ReadonlyMap<string, number> {
+  const counters = new Map<string, number>();
+  for (const pid of pids) {
+    for (const path of globSync(`/proc/${pid}/task/*/schedstat`)) {
+      const [nanos = ""] = readIfThere(path).split(" ");
+      if (nanos !== "") counters.set(path, Number(nanos) / 1e6);
+    }
+    const fields = readIfThere(`/proc/${pid}/stat`)
+      .replace(/^.*\) /s, "")
+      .split(" ");
+    const childTicks = fields.slice(13, 15).map(Number);
+    if (childTicks.length > 0) counters.set(pid, sum(childTicks) * msPerTick);
+  }
+  return counters;
+}
+
+function readProcessLink(pid: string, name: string): string {
+  try {
+    return readlinkSync(`/proc/${pid}/${name}`);
+  } catch {
+    // The process has exited since it was listed.
+    return "";
+  }
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}

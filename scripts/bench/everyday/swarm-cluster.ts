@@ -1,0 +1,102 @@
+// Runs swarmd or Docker's swarm mode. Both receive the same service spec through the same Control API.
+import type { DeepPartial, ServiceSpec } from "../../../packages/proto/src/index.ts";
+import { ContainerHosts } from "../../lib/hosts/container-hosts.ts";
+import { Control } from "../control.ts";
+import { connectWithTls } from "../docker-manager.ts";
+import {
+  type Cluster,
+  monitorNanos,
+  revisionLabel,
+  roles,
+  until,
+  updateParallelism,
+  type Workload,
+} from "./cluster.ts";
+import { listHostProcesses } from "./footprint.ts";
+
+export type Network = "bridge" | "overlay";
+
+export async function startSwarm(
+  program: "swarmd" | "Docker",
+  network: Network,
+  signal: AbortSignal,
+): Promise<Cluster> {
+  const tag = `e${program[0]}${network[0]}`.toLowerCase();
+  const isDocker = program === "Docker";
+  const hosts = isDocker
+    ? await ContainerHosts.startDocker(tag, ["manager"])
+    : await ContainerHosts.start(tag, roles);
+  const manager = hosts.engine("manager");
+  const control = new Control(
+    isDocker ? connectWithTls(manager.controlSocketPath) : hosts.local.manager.controlSocket,
+  );
+  try {
+    if (isDocker) {
+      const worker = await hosts.startEngine("worker");
+      await worker.joinSwarm(`${manager.address}:2377`, await manager.joinToken("worker"));
+    }
+    const areReady = async (): Promise<boolean> =>
+      (await control.countReadyNodes()) === roles.length;
+    await until(`the nodes of ${program} to be READY`, signal, areReady);
+    return toCluster(
+      hosts,
+      control,
+      network === "overlay" ? [await control.createOverlay("back")] : [],
+    );
+  } catch (error) {
+    control.close();
+    await hosts.destroy();
+    throw error;
+  }
+}
+
+function toCluster(
+  hosts: ContainerHosts,
+  control: Control,
+  networkIds: readonly string[],
+): Cluster {
+  return {
+    hosts,
+    listProcesses: (role) => listHostProcesses(hosts.engine(role)),
+    create: async (workload) => {
+      await control.createService(toSpec(workload, networkIds));
+    },
+    update: async (workload) =>
+      await control.updateService(
+        await control.findService(workload.name),
+        toSpec(workload, networkIds),
+      ),
+    hasConverged: async ({ name, replicas }) => {
+      const { id, updateStatus } = await control.findService(name);
+      return updateStatus?.state !== "UPDATING" && (await control.countRunning(id)) === replicas;
+    },
+    remove: async ({ name }) => await control.removeService((await control.findService(name)).id),
+    destroy: async () => {
+      control.close();
+      await hosts.destroy();
+    },
+  };
+}
+
+function toSpec(
+  { name, image, replicas, revision }: Workload,
+  networkIds: readonly string[],
+): DeepPartial<ServiceSpec> {
+  return {
+    annotations: { name },
+    task: {
+      container: { image, labels: { [revisionLabel]: revision } },
+      networks: networkIds.map((target) => ({ target })),
+      placement: { constraints: ["node.role==worker"] },
+      restart: { condition: "ANY", delay: { seconds: 0, nanos: 0 } },
+    },
+    replicated: { replicas },
+    update: {
+      parallelism: updateParallelism,
+      order: "STOP_FIRST",
+      monitor: { seconds: 0, nanos: monitorNanos },
+    },
+    // Docker's virtual IPs require IPVS, which some kernels lack.
+    endpoint: { mode: "DNSRR" },
+  };
+}
