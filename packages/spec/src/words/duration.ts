@@ -15,7 +15,8 @@ const unitNanoseconds: Readonly<Record<string, bigint>> = {
 const remedy = "use a number with a unit, for example 500ms, 10s or 1h30m";
 /** Go's maximum duration: 2^63 - 1 nanoseconds, about 292 years. */
 const nanosecondsMax = 2n ** 63n - 1n;
-const durationPattern = /^\+?(?:(?:[0-9]+\.?[0-9]*|\.[0-9]+)(?:ns|us|\u00b5s|\u03bcs|ms|s|m|h))+$/;
+const durationPattern =
+  /^\+?(?:(?:[0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:ns|us|\u00b5s|\u03bcs|ms|s|m|h))+$/;
 
 /** Parses a non-negative Go duration, such as `1h2m3.5s` or `0`. */
 export function parseDuration(text: string): Parsed<Duration> {
