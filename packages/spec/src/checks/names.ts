@@ -2,7 +2,7 @@ import type { Annotations } from "@swarmkit/proto/types";
 import { refuse, type SpecRefusal } from "./refusal.ts";
 
 /** Maximum length of a service name, which must fit in one DNS label. */
-const nameLengthMax = 63;
+export const nameLengthMax = 63;
 
 /** SwarmKit's pattern without its nested repetition, which causes exponential backtracking in JavaScript. */
 const namePattern = /^[a-zA-Z0-9](?:[-_a-zA-Z0-9]*[a-zA-Z0-9])?$/;

@@ -96,7 +96,9 @@ function convertMount(mount: ComposeMount, project: ComposeProject): DeepPartial
   const common = {
     target,
     readonly: read_only,
-    ...(consistency in consistencies ? { consistency: consistencies[consistency] } : {}),
+    ...(Object.hasOwn(consistencies, consistency)
+      ? { consistency: consistencies[consistency] }
+      : {}),
   };
   const volume = project.volumes.get(source);
   const name = volume?.name ?? source;

@@ -2,7 +2,9 @@
 // either client can update a stack that the other deployed.
 
 import type { DeepPartial, ServiceSpec } from "@swarmkit/proto/types";
+import { nameLengthMax } from "../../checks/names.ts";
 import { dependenciesLabel, formatDependencies } from "../../dependencies.ts";
+import { fromDuration } from "../../duration.ts";
 import { pullPolicy } from "../../policies/container-policies.ts";
 import { toCronTemplate } from "../../policies/cron-policies.ts";
 import type { Labeled } from "../../policies/policy.ts";
@@ -15,7 +17,13 @@ import { convertBuild, imageOf, isBuilt } from "./build.ts";
 import { convertContainer } from "./container.ts";
 import { checkEngineValues } from "./engine-values.ts";
 import { convertHostAccess } from "./host-access.ts";
-import { convertMode, convertPreDeploy, convertRestart, convertRollout } from "./lifecycle.ts";
+import {
+  convertMode,
+  convertPreDeploy,
+  convertRestart,
+  convertRollout,
+  toWireDuration,
+} from "./lifecycle.ts";
 import { convertMounts } from "./mounts.ts";
 import { toServiceName, withStackLabel } from "./names.ts";
 import { convertAttachments, isOfNode } from "./networks.ts";
@@ -25,9 +33,6 @@ import { convertResources } from "./resources.ts";
 import { ServiceReport } from "./service-report.ts";
 import type { ServiceInput, StackDependency, StackService } from "./types.ts";
 import { reportUnsupported } from "./unsupported.ts";
-
-/** Maximum length of a service name, which must fit in one DNS label. */
-const nameLengthMax = 63;
 
 export function convertService(input: ServiceInput): StackService | undefined {
   const { key, service, project, problems } = input;
@@ -40,7 +45,8 @@ export function convertService(input: ServiceInput): StackService | undefined {
   const name = toServiceName(project.name, key);
   if (name.length > nameLengthMax) {
     const why = `the service name ${name} is longer than ${nameLengthMax} characters`;
-    report.refuse("image", [why, "choose a shorter name for the stack or the service"], place);
+    const remedy = "choose a shorter name for the stack or the service";
+    problems.refuse(place, { what: `services.${key} cannot be used`, why, remedy });
   }
   const dependencies = findDependencies(project.name, service);
   const { mounts, binds } = convertMounts(service, project, report);
@@ -142,11 +148,8 @@ function findRefreshPeriod({
   pull_policy = "",
   pull_refresh_after = "0s",
 }: ComposeService): number {
-  const named: Readonly<Record<string, string>> = {
-    daily: "1d",
-    weekly: "1w",
-    refresh: pull_refresh_after,
-  };
+  if (pull_policy === "refresh") return fromDuration(toWireDuration(pull_refresh_after));
+  const named: Readonly<Record<string, string>> = { daily: "1d", weekly: "1w" };
   const period = named[pull_policy] ?? /^every_(.+)/.exec(pull_policy)?.[1];
   if (period === undefined) return Number.POSITIVE_INFINITY;
   const parts = [...period.matchAll(/(\d+)([smhdw])/g)];

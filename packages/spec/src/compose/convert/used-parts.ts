@@ -2,6 +2,7 @@
 import type { Config, Network, Secret, Service } from "@swarmkit/proto/types";
 import { driverOf, overlayDriver } from "../../networks.ts";
 import { stackOf } from "../../stack/labels.ts";
+import { decodeUtf8 } from "../../template/utf8.ts";
 import type { ComposeNetwork } from "../model/networks.ts";
 import type { ComposeData, ComposeVolume } from "../model/storage.ts";
 import { withoutStackLabel } from "./names.ts";
@@ -81,14 +82,8 @@ function findKey(
 
 /** Returns undefined for binary data, which a Compose file cannot contain. */
 function toText(data: Uint8Array): string | undefined {
-  const escaped = Array.from(data, (byte) => `%${byte.toString(16).padStart(2, "0")}`);
-  try {
-    const text = decodeURIComponent(escaped.join(""));
-    return /(?![\t\n\r])\p{Cc}/u.test(text) ? undefined : text;
-  } catch {
-    // The data is not valid UTF-8.
-    return undefined;
-  }
+  const text = decodeUtf8(data);
+  return /(?![\t\n\r])\p{Cc}/u.test(text ?? "") ? undefined : text;
 }
 
 function describeNetwork({ spec }: Network): ComposeNetwork {

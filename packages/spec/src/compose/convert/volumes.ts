@@ -35,8 +35,8 @@ export function convertClusterVolumes(
   return [...project.volumes].flatMap(([key, volume]) => {
     const spec = clusterSpecOf(volume);
     if (spec === undefined || (volume.external ?? false) !== false) return [];
+    const place = placeOf(volume, clusterSpec) ?? placeOf(project.volumes, key);
     if (!(spec instanceof Map)) {
-      const place = placeOf(volume, clusterSpec) ?? placeOf(project.volumes, key);
       const text = {
         what: `volumes.${key}.${clusterSpec} cannot be used`,
         why: "it is not a mapping",
@@ -47,14 +47,24 @@ export function convertClusterVolumes(
       });
       return [];
     }
-    return [toVolumeSpec(volume, spec, project.name)];
+    const ignore: Ignore = (name, value, remedy) =>
+      problems.warn(place, {
+        what: `volumes.${key}.${clusterSpec}: ${name} is ignored`,
+        why: `"${value}" is not a valid value`,
+        remedy,
+      });
+    return [toVolumeSpec(volume, spec, project.name, ignore)];
   });
 }
+
+/** Only a warning, because earlier releases deploy such a file. */
+type Ignore = (key: string, value: string, remedy: string) => void;
 
 function toVolumeSpec(
   volume: ComposeVolume,
   spec: RawMapping,
   stack: string,
+  ignore: Ignore,
 ): DeepPartial<VolumeSpec> {
   const { name = "", driver = "", driver_opts, labels } = volume;
   const places = part(spec, "accessibility_requirements");
@@ -63,7 +73,7 @@ function toVolumeSpec(
     annotations: { name, labels: withStackLabel(stack, labels) },
     group: text(spec, "group"),
     driver: { name: driver, options: Object.fromEntries(driver_opts ?? []) },
-    accessMode: toAccessMode(part(spec, "access_mode")),
+    accessMode: toAccessMode(part(spec, "access_mode"), ignore),
     secrets: items(spec, "secrets").map((secret) => ({
       key: text(secret, "key"),
       secret: text(secret, "secret"),
@@ -80,17 +90,16 @@ function toVolumeSpec(
       ? {}
       : {
           capacityRange: {
-            requiredBytes: bytes(capacity, "required_bytes"),
-            limitBytes: bytes(capacity, "limit_bytes"),
+            requiredBytes: bytes(capacity, "required_bytes", ignore),
+            limitBytes: bytes(capacity, "limit_bytes", ignore),
           },
         }),
-    availability: toAvailability(text(spec, "availability")),
+    availability: choose(spec, "availability", availabilities, ignore) ?? "ACTIVE",
   };
 }
 
-function toAvailability(word: string): VolumeSpec["availability"] {
-  return word === "pause" ? "PAUSE" : word === "drain" ? "DRAIN" : "ACTIVE";
-}
+const availabilities = { active: "ACTIVE", pause: "PAUSE", drain: "DRAIN" } as const;
+const scopes = { single: "SINGLE_NODE", multi: "MULTI_NODE" } as const;
 
 const sharings = {
   none: "NONE",
@@ -99,12 +108,14 @@ const sharings = {
   all: "ALL",
 } as const;
 
-function toAccessMode(mode: RawMapping): NonNullable<DeepPartial<VolumeSpec>["accessMode"]> {
-  const sharing = text(mode, "sharing") as keyof typeof sharings;
+function toAccessMode(
+  mode: RawMapping,
+  ignore: Ignore,
+): NonNullable<DeepPartial<VolumeSpec>["accessMode"]> {
   const mount = part(mode, "mount_volume");
   return {
-    scope: text(mode, "scope") === "multi" ? "MULTI_NODE" : "SINGLE_NODE",
-    sharing: sharings[sharing] ?? "NONE",
+    scope: choose(mode, "scope", scopes, ignore) ?? "SINGLE_NODE",
+    sharing: choose(mode, "sharing", sharings, ignore) ?? "NONE",
     ...(mode.has("block_volume")
       ? { block: {} }
       : {
@@ -117,10 +128,11 @@ function toAccessMode(mode: RawMapping): NonNullable<DeepPartial<VolumeSpec>["ac
 }
 
 function toTopology(place: RawMapping): { readonly segments: Readonly<Record<string, string>> } {
-  const segments = place.get("segments") ?? new Map();
-  const pairs = Array.isArray(segments)
-    ? segments.map((pair) => String(pair).split("=", 2))
-    : [...(segments as RawMapping)].map(([key, value]) => [key, String(value)]);
+  const segments = place.get("segments") ?? [];
+  const pairs =
+    segments instanceof Map
+      ? [...segments].map(([key, value]) => [key, String(value)])
+      : [segments].flat().map((pair) => `${pair}=`.split("=", 2));
   return { segments: Object.fromEntries(pairs) };
 }
 
@@ -137,7 +149,20 @@ function items(from: RawMapping, key: string): readonly RawMapping[] {
   return [from.get(key) ?? []].flat().filter((item): item is RawMapping => item instanceof Map);
 }
 
-function bytes(from: RawMapping, key: string): number {
-  const parsed = parseBytes(text(from, key));
+function choose<T>(
+  from: RawMapping,
+  key: string,
+  choices: Readonly<Record<string, T>>,
+  ignore: Ignore,
+): T | undefined {
+  const word = text(from, key);
+  if (Object.hasOwn(choices, word)) return choices[word];
+  if (word !== "") ignore(key, word, `use one of ${Object.keys(choices).join(", ")}`);
+  return undefined;
+}
+
+function bytes(from: RawMapping, key: string, ignore: Ignore): number {
+  const parsed = parseBytes(text(from, key) || "0");
+  if (!parsed.ok) ignore(key, text(from, key), parsed.remedy);
   return parsed.ok ? parsed.value : 0;
 }

@@ -1,6 +1,5 @@
 // Shapes shared by several sections of a Compose file.
 import { accept, refuse } from "../../words/index.ts";
-import type { Pairs } from "../shape/dictionary.ts";
 import { type Reading, type Shape, scalar, takeLater } from "../shape/shape.ts";
 import { isAbsolute, resolvePath } from "../source/paths.ts";
 import type { Tree } from "../source/tree.ts";
@@ -67,5 +66,3 @@ export interface MaybeExternal {
   readonly name?: string;
   readonly external?: boolean;
 }
-
-export type Labels = Pairs;

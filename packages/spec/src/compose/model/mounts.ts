@@ -7,7 +7,7 @@ import {
   refuse,
   splitShortMount,
 } from "../../words/index.ts";
-import { pairs } from "../shape/dictionary.ts";
+import { type Pairs, pairs } from "../shape/dictionary.ts";
 import { list } from "../shape/list.ts";
 import { withWritten } from "../shape/origin.ts";
 import { record } from "../shape/record.ts";
@@ -15,7 +15,7 @@ import { bytes, choice, text, truth } from "../shape/scalars.ts";
 import { type Reading, type Shape, take } from "../shape/shape.ts";
 import { cleanPath, isWindowsPath, resolvePath } from "../source/paths.ts";
 import type { Tree } from "../source/tree.ts";
-import { type Labels, modeNumber } from "./common.ts";
+import { modeNumber } from "./common.ts";
 
 export interface ComposeMount {
   readonly type: "bind" | "volume" | "tmpfs" | "cluster" | "npipe" | "image";
@@ -39,7 +39,7 @@ export interface BindOptions {
 }
 
 export interface VolumeOptions {
-  readonly labels?: Labels;
+  readonly labels?: Pairs;
   readonly nocopy?: boolean;
   readonly subpath?: string;
 }

@@ -1,5 +1,5 @@
 // Service settings that a swarm does not use. They are parsed so that `config` prints them as Compose does.
-import { type Pairs, pairs, variables } from "../shape/dictionary.ts";
+import { type Pairs, variables } from "../shape/dictionary.ts";
 import { list, textOrTexts } from "../shape/list.ts";
 import { lastOfAnything, type Raw } from "../shape/raw.ts";
 import { record } from "../shape/record.ts";
@@ -112,5 +112,3 @@ export const credentialSpec: Shape<ComposeCredentialSpec> = record<ComposeCreden
   file: text,
   registry: text,
 });
-
-export const storageOptions: Shape<Pairs> = pairs;

@@ -44,7 +44,6 @@ import {
   develop,
   hooks,
   provider,
-  storageOptions,
 } from "./rare.ts";
 import { type Ulimit, ulimits } from "./ulimits.ts";
 
@@ -259,7 +258,7 @@ export const service: Shape<ComposeService> = record<ComposeService>(
     ports,
     privileged: truth,
     pull_policy: pullPolicy,
-    pull_refresh_after: text,
+    pull_refresh_after: duration,
     read_only: truth,
     restart,
     runtime: text,
@@ -270,7 +269,7 @@ export const service: Shape<ComposeService> = record<ComposeService>(
     stdin_open: truth,
     stop_grace_period: duration,
     stop_signal: text,
-    storage_opt: storageOptions,
+    storage_opt: pairs,
     sysctls: pairs,
     tmpfs: textOrTexts,
     tty: truth,

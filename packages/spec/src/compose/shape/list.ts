@@ -24,7 +24,9 @@ export function listOf<T>(
       if (!isOne && tree.kind !== "list") return refuseKind(tree, reading, "a list: - ITEM");
       const items = isOne ? [tree] : tree.kind === "list" ? tree.items : [];
       const placed = items.flatMap((item, index) => {
-        const values = readItem(item, below(reading, index)) ?? [];
+        const read = readItem(item, below(reading, index)) ?? [];
+        // An item with an uninterpolated variable is not expanded.
+        const values = typeof read === "string" ? [read as T] : read;
         if (values.length > 1) reading.budget.spend({ values: values.length }, item.place);
         return values.map((value) => [value, item.place] as const);
       });

@@ -1,4 +1,6 @@
 // Mappings with a fixed set of keys.
+
+import { readLabel } from "../../labels.ts";
 import { suggest } from "../../words/index.ts";
 import type { Place } from "../source/place.ts";
 import type { Entry, Mark, Tree } from "../source/tree.ts";
@@ -30,9 +32,13 @@ export function record<T extends object>(fields: Fields<T>, rules: RecordRules<T
       if (tree.kind === "text" && rules.short !== undefined) return rules.short(tree, reading);
       if (tree.kind !== "mapping") return refuseKind(tree, reading, "a mapping: KEY: VALUE");
       const value = readFields(tree.entries, shapes, { reading, rules }) as T;
-      const missing = rules.required?.find((key) => !tree.entries.has(key));
+      const missing = rules.required?.find((key) => value[key] === undefined);
       if (missing !== undefined) {
-        return refuseMissing(tree.place, reading, missing);
+        const entry = tree.entries.get(missing);
+        // An invalid value has been reported by its own shape.
+        const isGiven =
+          entry !== undefined && entry.mark !== "reset" && entry.value.kind !== "nothing";
+        return isGiven ? undefined : refuseMissing(tree.place, reading, missing);
       }
       const finished = rules.finish === undefined ? value : rules.finish(value, tree, reading);
       return finished === undefined ? undefined : keepOrigin(value, finished);
@@ -59,7 +65,7 @@ function readFields(
     if (entry === undefined) continue;
     const shape = shapeOf(shapes, key);
     if (shape === undefined) {
-      refuseKey(key, entry.place, { reading, shapes, hint: rules.hints?.[key] });
+      refuseKey(key, entry.place, { reading, shapes, hint: readLabel(rules.hints, key) });
       continue;
     }
     if (entry.mark !== undefined) marks.set(key, entry.mark);

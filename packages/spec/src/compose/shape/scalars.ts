@@ -63,7 +63,7 @@ const longUnits: Readonly<Record<string, number>> = { d: 24, w: 7 * 24 };
 
 /** A Go duration, extended with days and weeks as in Compose: `1d12h` is `36h0m0s`. */
 export const duration: Shape<string> = scalar((written) => {
-  const hours = written.replace(/([0-9]+)([dw])/g, (_, amount: string, unit: string) => {
+  const hours = written.replace(/([0-9.]+)([dw])/g, (_, amount: string, unit: string) => {
     return `${Number(amount) * (longUnits[unit] ?? 0)}h`;
   });
   const parsed = parseDuration(hours);
@@ -84,14 +84,6 @@ function parseSize(written: string): Parsed<string> {
   const parsed = parseBytes(/^[0-9_]+$/.test(plain) ? plain.replaceAll("_", "") : plain);
   return parsed.ok ? accept(String(parsed.value)) : parsed;
 }
-
-/** File permission bits. The digits are octal whether or not they are quoted, which is what users intend. */
-export const fileMode: Shape<string> = scalar((written) => {
-  const [, digits] = /^0?o?([0-7]{1,5})$/.exec(written) ?? [];
-  return digits === undefined
-    ? refuse(`"${written}" is not an octal mode`, "use a mode such as 0440")
-    : accept(`0${Number.parseInt(digits, 8).toString(8)}`);
-});
 
 export function choice<T extends string>(...words: readonly T[]): Shape<T> {
   return scalar((written) => {

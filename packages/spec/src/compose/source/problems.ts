@@ -18,12 +18,13 @@ export interface Problem extends ProblemText {
   readonly place: Place | undefined;
 }
 
-/** The most problems to keep. Further problems are still counted, so they still block a deployment. */
+/** The most problems of each kind to keep. Further problems are still counted, so they still block a deployment. */
 const problemsMax = 200;
 
 export class Problems {
   readonly #all = new Map<string, Problem>();
   readonly #counts = { error: 0, unsupported: 0, warning: 0 };
+  readonly #kept = { ...this.#counts };
 
   /** The problems in the order in which they were found. */
   get all(): readonly Problem[] {
@@ -51,6 +52,8 @@ export class Problems {
     const { place, what, why } = problem;
     // Deduplicate, because the same lines of a file can be read for several services.
     const key = `${place === undefined ? what : formatPlace(place)} ${why}`;
-    if (!this.#all.has(key) && this.#all.size < problemsMax) this.#all.set(key, problem);
+    if (this.#all.has(key) || this.#kept[problem.kind] >= problemsMax) return;
+    this.#kept[problem.kind] += 1;
+    this.#all.set(key, problem);
   }
 }
