@@ -2,6 +2,7 @@
 // and are not patterns, although the grammar allows pattern characters.
 import type { Node, TaskSpec } from "@swarmkit/proto/types";
 import { blockContains, parseAddress, parseAddressBlock } from "./ip-address.ts";
+import { readLabel } from "./labels.ts";
 
 /** A parsed constraint expression. */
 export interface Constraint {
@@ -80,24 +81,17 @@ function satisfies(constraint: Constraint, node: Node): boolean {
 function satisfiesLabel(constraint: Constraint, key: string, node: Node): boolean {
   if (isLabelKey(key, nodeLabelPrefix)) {
     const name = constraint.key.slice(nodeLabelPrefix.length);
-    return compares(constraint, labelValue(node.spec.annotations.labels, name));
+    return compares(constraint, readLabel(node.spec.annotations.labels, name));
   }
   if (isLabelKey(key, engineLabelPrefix)) {
     const name = constraint.key.slice(engineLabelPrefix.length);
-    return compares(constraint, labelValue(node.description?.engine?.labels, name));
+    return compares(constraint, readLabel(node.description?.engine?.labels, name));
   }
   return false;
 }
 
 function isLabelKey(key: string, prefix: string): boolean {
   return key.startsWith(prefix) && key.length > prefix.length;
-}
-
-function labelValue(
-  labels: Readonly<Record<string, string>> | undefined,
-  name: string,
-): string | undefined {
-  return labels !== undefined && Object.hasOwn(labels, name) ? labels[name] : undefined;
 }
 
 /** A missing property is treated as an empty string, so `!=` matches it. */

@@ -2,14 +2,13 @@
 // with a label on the node spec, which any client can set in the UpdateNode call that demotes the node. The label
 // survives every proxy, and a manager that does not support it rejects the demotion as usual.
 import type { NodeSpec } from "@swarmkit/proto/types";
-import { nodeMarkers } from "./labels.ts";
+import { nodeMarkers, readLabel } from "./labels.ts";
 
 /** The value must be "true". */
 export const forceDemotionLabel: string = nodeMarkers.forceDemotion;
 
 export function isDemotionForced({ annotations }: NodeSpec): boolean {
-  const { labels } = annotations;
-  return Object.hasOwn(labels, forceDemotionLabel) && labels[forceDemotionLabel] === "true";
+  return readLabel(annotations.labels, forceDemotionLabel) === "true";
 }
 
 /** Returns the spec without the label, which applies to a single demotion only. */

@@ -1,7 +1,7 @@
 // Whether a node preserves the client's source IP for connections through the routing mesh. SwarmKit has no field for
 // this, so it is an engine label.
 import type { Node, NodeDescription } from "@swarmkit/proto/types";
-import { reportedLabels } from "./labels.ts";
+import { readLabel, reportedLabels } from "./labels.ts";
 
 /** An engine label. */
 export const meshCallersLabel: string = reportedLabels.meshCallers;
@@ -15,6 +15,5 @@ export function withMeshCallers<T extends Pick<NodeDescription, "engine">>(descr
 }
 
 export function doesTakeCallers({ description }: Node): boolean {
-  const labels = description?.engine?.labels ?? {};
-  return Object.hasOwn(labels, meshCallersLabel) && labels[meshCallersLabel] === "true";
+  return readLabel(description?.engine?.labels, meshCallersLabel) === "true";
 }

@@ -1,7 +1,7 @@
 // The version of swarmd that a node runs. SwarmKit has no field for it, and Go managers drop unknown fields, so it is
 // an engine label, which every manager and store preserves.
 import type { Node, NodeDescription } from "@swarmkit/proto/types";
-import { reportedLabels } from "./labels.ts";
+import { readLabel, reportedLabels } from "./labels.ts";
 
 /** An engine label whose value is the version. */
 export const swarmdVersionLabel: string = reportedLabels.version;
@@ -26,6 +26,5 @@ export function carriesByGossip(node: Node): boolean {
 
 /** Returns an empty string for Docker and Go SwarmKit nodes, and for a swarmd that does not report its version. */
 export function swarmdVersionOf({ description }: Node): string {
-  const labels = description?.engine?.labels ?? {};
-  return (Object.hasOwn(labels, swarmdVersionLabel) && labels[swarmdVersionLabel]) || "";
+  return readLabel(description?.engine?.labels, swarmdVersionLabel) ?? "";
 }

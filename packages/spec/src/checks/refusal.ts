@@ -8,8 +8,3 @@ export interface SpecRefusal {
 export function refuse(code: SpecRefusal["code"], message: string): SpecRefusal {
   return { ok: false, code, message };
 }
-
-/** Rejects a SwarmKit feature that is not implemented yet. `remedy` describes a workaround. */
-export function notBuilt(what: string, remedy: string): SpecRefusal {
-  return refuse("unimplemented", `${what} not implemented yet: ${remedy}`);
-}

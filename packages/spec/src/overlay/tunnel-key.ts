@@ -1,6 +1,6 @@
 // A node's WireGuard public key. SwarmKit has no field for it, so it is an engine label.
 import type { EngineDescription } from "@swarmkit/proto/types";
-import { reportedLabels } from "../labels.ts";
+import { readLabel, reportedLabels } from "../labels.ts";
 import { swarmdVersionLabel } from "../swarmd-version.ts";
 import { networkHindranceOf } from "./unsupported-reason.ts";
 
@@ -17,8 +17,7 @@ export function withTunnelKey(
 
 /** Returns an empty string for a node that cannot encrypt, or that uses another method. */
 export function tunnelKeyOf(engine: EngineDescription | undefined): string {
-  const labels = engine?.labels ?? {};
-  const key = (Object.hasOwn(labels, label) && labels[label]) || "";
+  const key = readLabel(engine?.labels, label) ?? "";
   return isKey.test(key) ? key : "";
 }
 

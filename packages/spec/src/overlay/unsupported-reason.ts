@@ -1,7 +1,7 @@
 // The reason why a node does not support overlay networks, or does not support encrypted ones alongside Docker nodes.
 // SwarmKit has no field for this, so it is an engine label, like the swarmd version.
 import type { EngineDescription } from "@swarmkit/proto/types";
-import { reportedLabels } from "../labels.ts";
+import { readLabel, reportedLabels } from "../labels.ts";
 
 const label = reportedLabels.networks;
 /** The reason is kept short, because it appears in tables and managers store it for every node. */
@@ -17,6 +17,5 @@ export function withNetworkHindrance(
 
 /** Returns an empty string if the node supports all overlay networks or reports no reason. */
 export function networkHindranceOf(engine: EngineDescription | undefined): string {
-  const labels = engine?.labels ?? {};
-  return (Object.hasOwn(labels, label) && labels[label]?.slice(0, charactersMax)) || "";
+  return readLabel(engine?.labels, label)?.slice(0, charactersMax) ?? "";
 }

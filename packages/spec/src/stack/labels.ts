@@ -1,5 +1,5 @@
 // The labels that identify the objects of a stack. They are the same as Docker's.
-import { serviceMarkers } from "../labels.ts";
+import { readLabel, serviceMarkers } from "../labels.ts";
 
 /** The stack's name, set on every object in the stack. */
 export const stackLabel = "com.docker.stack.namespace";
@@ -17,6 +17,5 @@ interface Described {
 
 /** Returns undefined for an object that is not part of a stack. */
 export function stackOf({ spec }: Described): string | undefined {
-  const { labels } = spec.annotations;
-  return Object.hasOwn(labels, stackLabel) ? labels[stackLabel] : undefined;
+  return readLabel(spec.annotations.labels, stackLabel);
 }

@@ -2,6 +2,7 @@
 // swarmd checks that they match what swarmd accepts. Messages never include a value, which may be a secret.
 import { findLeadingZero, parseAddress } from "../ip-address.ts";
 import { parsePermissions, permissions } from "../policies/node-features.ts";
+import { countBytes } from "../template/count-bytes.ts";
 import { parseGenericResources } from "./generic-resources.ts";
 import { type KnownSetting, refuseValue } from "./parse-settings.ts";
 
@@ -29,7 +30,7 @@ function splitHostPort(
 }
 
 function isSocketPath(path: string): boolean {
-  const bytes = encodeURIComponent(path.toWellFormed()).replace(/%../g, "x").length;
+  const bytes = countBytes(path);
   return bytes > 0 && bytes <= 107;
 }
 
