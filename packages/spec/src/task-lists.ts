@@ -62,7 +62,7 @@ function countCompleted(service: Service, tasks: readonly Task[]): number {
 
 /** Compares by UTF-16 code unit, so that the order does not depend on the locale. */
 export function compareText(left: string, right: string): number {
-  return left < right ? -1 : left > right ? 1 : 0;
+  return left < right ? -1 : left === right ? 0 : 1;
 }
 
 /** Orders the tasks of one service by slot, with the newest task of each slot first. */

@@ -1,11 +1,11 @@
 import type { CAConfig, Cluster, ClusterSpec, RaftConfig, RootCA } from "@swarmkit/proto/types";
 import { defaultSubnetSize } from "../networks.ts";
+import { defaultPort } from "../overlay/options.ts";
 import { noList, type TemplateFields } from "../template/template-values.ts";
 import { readIssuer } from "./certificate-issuer.ts";
 import { toAnnotations, toMeta } from "./common.ts";
 import { bytes, counted, duration, group, integer, text, word } from "./values.ts";
 
-const defaultDataPathPort = 4789;
 const noDuration = { seconds: 0, nanos: 0 };
 const noBytes = new Uint8Array();
 
@@ -21,7 +21,7 @@ export function toDockerSwarm(cluster: Cluster): TemplateFields {
       RootRotationInProgress: rootCa.rootRotation !== undefined,
       DefaultAddrPool: pools.length === 0 ? noList : pools,
       SubnetSize: cluster.subnetSize || defaultSubnetSize,
-      DataPathPort: cluster.VXLANUDPPort || defaultDataPathPort,
+      DataPathPort: cluster.VXLANUDPPort || defaultPort,
       JoinTokens: group(
         { Worker: rootCa.joinTokens.worker, Manager: rootCa.joinTokens.manager },
         { always: "all" },

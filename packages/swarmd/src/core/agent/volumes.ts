@@ -5,7 +5,7 @@ import type { Assignment, Task, VolumeAssignment } from "@swarmkit/proto/types";
 import { earliest, type Millis } from "../lib/time.ts";
 import { volumeRetryDelayMs } from "../model/volume-retry.ts";
 import type { Dependencies, DependencyState } from "./dependencies.ts";
-import type { IsAnyTask, NodeResource, ResourceCall, ResourceOutcome } from "./node-resource.ts";
+import type { IsAnyTask, ResourceCall, ResourceOutcome } from "./node-resource.ts";
 
 interface HeldVolume {
   volume: VolumeAssignment;
@@ -18,8 +18,7 @@ interface HeldVolume {
   message: string | undefined;
 }
 
-export class Volumes implements NodeResource {
-  readonly kind = "volume";
+export class Volumes {
   readonly #dependencies: Pick<Dependencies, "secretsOf">;
   readonly #held = new Map<string, HeldVolume>();
 
@@ -35,6 +34,7 @@ export class Volumes implements NodeResource {
     if (volume !== undefined) this.#want(volume, true);
   }
 
+  /** Also releases an unknown volume, which an earlier swarmd process may have mounted. */
   withdraw({ volume }: Assignment): void {
     if (volume !== undefined) this.#want(volume, false);
   }
@@ -44,6 +44,7 @@ export class Volumes implements NodeResource {
     for (const [id, { volume }] of this.#held) if (!kept.has(id)) this.#want(volume, false);
   }
 
+  /** Returns true if the call released the volume. */
   finished(volumeId: string, outcome: ResourceOutcome, now: Millis): boolean {
     const held = this.#held.get(volumeId);
     const call = held?.call;
@@ -61,6 +62,7 @@ export class Volumes implements NodeResource {
     return call === "unpublish" && !held.isWanted && this.#held.delete(volumeId);
   }
 
+  /** Returns the calls that are due, with at most one in flight per volume. */
   advance(isAnyTask: IsAnyTask, now: Millis): readonly ResourceCall[] {
     const calls: ResourceCall[] = [];
     for (const [id, held] of this.#held) {
@@ -74,7 +76,7 @@ export class Volumes implements NodeResource {
       held.call = held.isWanted ? "publish" : "unpublish";
       const { call, volume } = held;
       const secrets = this.#dependencies.secretsOf(volume);
-      calls.push({ kind: this.kind, id, call, volume, secrets });
+      calls.push({ kind: "volume", id, call, volume, secrets });
     }
     return calls;
   }

@@ -12,9 +12,9 @@ import { earliest, type Millis } from "../lib/time.ts";
 import type { CallOutcome, ControllerCall } from "./call.ts";
 import { Dependencies, type DependencyState, type TaskDependencies } from "./dependencies.ts";
 import type { IsAnyTask, ResourceCall, ResourceKind, ResourceOutcome } from "./node-resource.ts";
-import { NodeResources } from "./node-resources.ts";
 import { hasStoppingPredecessor } from "./predecessors.ts";
 import { type TaskEffect, type TaskInput, TaskMachine } from "./task-machine.ts";
+import { Volumes } from "./volumes.ts";
 
 /** Delay before retrying a failed scan for orphaned containers. */
 export const tracesRetryDelayMs = 10_000;
@@ -108,7 +108,7 @@ export class Worker {
   /** The task machines' deadlines. Kept in a queue because the earliest one is read after every step. */
   readonly #deadlines: DeadlineQueue = new DeadlineQueue();
   readonly #dependencies: Dependencies = new Dependencies();
-  readonly #resources: NodeResources = new NodeResources(this.#dependencies);
+  readonly #volumes: Volumes = new Volumes(this.#dependencies);
   /** Tasks that were reassigned to this node while they were still being removed. */
   readonly #reassigned: Map<string, Task> = new Map();
   /** Tasks that wait for a predecessor to stop before they start. */
@@ -156,7 +156,7 @@ export class Worker {
         this.#isLeaving = true;
         this.#reassigned.clear();
         this.#runAll({ type: "remove" }, now);
-        this.#resources.keepOnly([]);
+        this.#volumes.keepOnly([]);
         break;
       case "tick":
         this.#tick(now);
@@ -164,7 +164,7 @@ export class Worker {
     }
     this.#resumeSuccessors(now);
     this.#callForResources(now);
-    const isEmpty = this.#machines.size === 0 && this.#resources.isEmpty;
+    const isEmpty = this.#machines.size === 0 && this.#volumes.isEmpty;
     if (this.#isLeaving && !this.#hasLeft && isEmpty) {
       this.#hasLeft = true;
       this.#effects.push({ type: "left" });
@@ -173,7 +173,7 @@ export class Worker {
   }
 
   nextDeadline(): Millis | undefined {
-    return earliest([this.#listAt, this.#resources.nextDeadline(), this.#deadlines.next()]);
+    return earliest([this.#listAt, this.#volumes.nextDeadline(), this.#deadlines.next()]);
   }
 
   /** Returns every assigned task with its current status. */
@@ -197,7 +197,7 @@ export class Worker {
     if (set === "COMPLETE") {
       this.#hasCompleteSet = !isSpare;
       this.#dependencies.reset();
-      this.#resources.keepOnly(changes.flatMap(({ assignment }) => assignment ?? []));
+      this.#volumes.keepOnly(changes.flatMap(({ assignment }) => assignment ?? []));
     }
     const updated = selectAssignments(changes, "UPDATE");
     const removed = selectAssignments(changes, "REMOVE");
@@ -221,12 +221,12 @@ export class Worker {
 
   #takeDependency(assignment: Assignment): void {
     this.#dependencies.add(assignment);
-    this.#resources.give(assignment);
+    this.#volumes.give(assignment);
   }
 
   #dropDependency(assignment: Assignment): void {
     this.#dependencies.delete(assignment);
-    this.#resources.withdraw(assignment);
+    this.#volumes.withdraw(assignment);
   }
 
   #assignTask(task: Task, now: Millis): void {
@@ -285,7 +285,7 @@ export class Worker {
       return { type: "awaited" };
     }
     const state = call === "prepare" ? this.#dependencies.check(task) : undefined;
-    return state === undefined || state.type === "present" ? this.#resources.check(task) : state;
+    return state === undefined || state.type === "present" ? this.#volumes.check(task) : state;
   }
 
   #resumeSuccessors(now: Millis): void {
@@ -301,7 +301,7 @@ export class Worker {
   }
 
   #dependenciesOf(task: Task): TaskDependencies {
-    return { ...this.#dependencies.of(task), ...this.#resources.of(task) };
+    return { ...this.#dependencies.of(task), volumePaths: this.#volumes.pathsOf(task) };
   }
 
   #callForResources(now: Millis): void {
@@ -309,7 +309,7 @@ export class Worker {
       [...this.#machines.values()].some(
         ({ task }) => !isTerminal(task.status.state) && isWanted(task),
       );
-    for (const call of this.#resources.advance(isAnyTask, now)) {
+    for (const call of this.#volumes.advance(isAnyTask, now)) {
       this.#effects.push({ type: "resource-call", ...call });
     }
   }
@@ -318,7 +318,7 @@ export class Worker {
     { kind, id, outcome }: WorkerInput & { type: "resource-call-finished" },
     now: Millis,
   ): void {
-    if (this.#resources.finished({ kind, id }, outcome, now)) {
+    if (this.#volumes.finished(id, outcome, now)) {
       this.#effects.push({ type: "resource-released", kind, id });
     }
     this.#runAll({ type: "resume" }, now);

@@ -2,6 +2,7 @@
 // the node is chosen after the task is allocated. Some addresses are therefore kept free while tasks wait for the
 // scheduler.
 import type { Node, Task } from "@swarmkit/proto/types";
+import { addCount } from "../lib/keyed.ts";
 import { carriedNetworkIds } from "../model/carried-networks.ts";
 
 export class NodeReserve {
@@ -55,11 +56,8 @@ class Members {
     const before = this.#networksOf.get(id) ?? [];
     if (networkIds.length === 0) this.#networksOf.delete(id);
     else this.#networksOf.set(id, networkIds);
-    for (const networkId of networkIds) this.#counts.set(networkId, this.count(networkId) + 1);
-    for (const networkId of before) {
-      if (this.count(networkId) === 1) this.#counts.delete(networkId);
-      else this.#counts.set(networkId, this.count(networkId) - 1);
-    }
+    for (const networkId of networkIds) addCount(this.#counts, networkId, 1);
+    for (const networkId of before) addCount(this.#counts, networkId, -1);
     return before.filter((networkId) => !networkIds.includes(networkId));
   }
 

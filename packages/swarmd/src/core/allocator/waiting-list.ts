@@ -1,3 +1,5 @@
+import { addTo, removeFrom } from "../lib/keyed.ts";
+
 /** Maps wait keys to waiters. A waiter may wait on several keys, and is retried when any of them is signaled. */
 export class WaitingList {
   readonly #keys = new Map<string, readonly string[]>();
@@ -7,17 +9,10 @@ export class WaitingList {
   set(waiter: string, keys: readonly string[]): void {
     const before = this.#keys.get(waiter) ?? [];
     if (before.length === keys.length && before.every((key, at) => key === keys[at])) return;
-    for (const key of before) {
-      const waiters = this.#waiters.get(key);
-      waiters?.delete(waiter);
-      if (waiters?.size === 0) this.#waiters.delete(key);
-    }
+    for (const key of before) removeFrom(this.#waiters, key, waiter);
     if (keys.length === 0) this.#keys.delete(waiter);
     else this.#keys.set(waiter, keys);
-    for (const key of keys) {
-      const waiters = this.#waiters.get(key) ?? new Set();
-      this.#waiters.set(key, waiters.add(waiter));
-    }
+    for (const key of keys) addTo(this.#waiters, key, waiter);
   }
 
   /** Returns all waiters. */

@@ -132,11 +132,7 @@ function makeRoom(
   tx: WriteTransaction,
   { host, now }: { readonly host: string; readonly now: Millis },
 ): Outcome<never> | undefined {
-  const byNetwork = new Map<string, readonly Node[]>();
-  for (const node of pending) {
-    const network = networkOf(node.status.addr);
-    byNetwork.set(network, [...(byNetwork.get(network) ?? []), node]);
-  }
+  const byNetwork = Map.groupBy(pending, ({ status }) => networkOf(status.addr));
   if ((byNetwork.get(networkOf(host))?.length ?? 0) >= pendingPerAddressMax) {
     const message = `${pendingPerAddressMax} nodes from ${host} are already awaiting acceptance`;
     return refuse("resource-exhausted", message);

@@ -8,35 +8,26 @@ import type {
   RootCA,
 } from "@swarmkit/proto/types";
 import { defaultAddressPool, defaultSubnetSize } from "@swarmkit/spec";
+import { defaultPort } from "@swarmkit/spec/overlay";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { ReadView } from "../store/types.ts";
-import { invalidArgument, notFound } from "./refusals.ts";
-import { selectAll, type Traits } from "./select.ts";
-
-/** The VXLAN port used when the cluster does not set one. This constant is for display only. */
-const defaultVxlanUdpPort = 4789;
-
-const traits: Traits<"cluster"> = {
-  table: "cluster",
-  name: ({ spec }) => spec.annotations.name,
-  labels: ({ spec }) => spec.annotations.labels,
-};
+import { getById, mapValue, traitsOf } from "./find-objects.ts";
+import { selectAll } from "./select.ts";
 
 export function getCluster(
   { clusterId }: GetClusterRequest,
   view: ReadView,
 ): Outcome<GetClusterResponse> {
-  if (clusterId === "") return invalidArgument;
-  const cluster = view.get("cluster", clusterId);
-  if (cluster === undefined) return notFound("cluster", clusterId);
-  return succeed({ cluster: redactCluster(cluster) });
+  return mapValue(getById(view, "cluster", clusterId), (cluster) => ({
+    cluster: redactCluster(cluster),
+  }));
 }
 
 export function listClusters(
   { filters }: ListClustersRequest,
   view: ReadView,
 ): Outcome<ListClustersResponse> {
-  return succeed({ clusters: selectAll(view, traits, filters).map(redactCluster) });
+  return succeed({ clusters: selectAll(view, traitsOf("cluster"), filters).map(redactCluster) });
 }
 
 /**
@@ -58,7 +49,7 @@ export function redactCluster(cluster: Cluster): Cluster {
     fips: false,
     defaultAddressPool: hasPool ? cluster.defaultAddressPool : defaultAddressPool,
     subnetSize: hasPool ? cluster.subnetSize : defaultSubnetSize,
-    VXLANUDPPort: cluster.VXLANUDPPort === 0 ? defaultVxlanUdpPort : cluster.VXLANUDPPort,
+    VXLANUDPPort: cluster.VXLANUDPPort || defaultPort,
   };
 }
 

@@ -5,7 +5,7 @@ import { invalidArgument, notFound } from "./refusals.ts";
 import type { Traits } from "./select.ts";
 
 /** Tables whose objects keep their name and labels in a spec. */
-type SpecTable = "network" | "secret" | "config" | "volume";
+type SpecTable = "cluster" | "service" | "network" | "secret" | "config" | "volume";
 
 export function traitsOf<T extends SpecTable>(table: T): Traits<T> {
   return {

@@ -16,6 +16,7 @@ import { canRemoveMember } from "../model/quorum.ts";
 import type { Query, ReadView, WriteTransaction } from "../store/types.ts";
 import { checkNodeLabels } from "./check-policies.ts";
 import type { ClusterMember, ControlContext } from "./context.ts";
+import { getById, mapValue } from "./find-objects.ts";
 import { withSpec } from "./node-acceptance.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 import { matchesLabels, passes, selectAll, type Traits } from "./select.ts";
@@ -31,10 +32,9 @@ export function getNode(
   view: ReadView,
   { members }: ControlContext,
 ): Outcome<GetNodeResponse> {
-  if (nodeId === "") return invalidArgument;
-  const node = view.get("node", nodeId);
-  if (node === undefined) return notFound("node", nodeId);
-  return succeed({ node: withManagerStatus(node, members) });
+  return mapValue(getById(view, "node", nodeId), (node) => ({
+    node: withManagerStatus(node, members),
+  }));
 }
 
 export function listNodes(

@@ -1,7 +1,4 @@
-// Filtering for list RPCs. Values within one filter are ORed, and different filters are ANDed. A case-insensitive store
-// index narrows the search, but the filter then compares names exactly, so a name in a different case matches nothing
-// (as in SwarmKit).
-import { compareStrings } from "../store/ordered-map.ts";
+import { compareText } from "@swarmkit/spec";
 import type { Query, ReadView, TableName, Tables } from "../store/types.ts";
 
 /** The filters that every list RPC supports. */
@@ -117,5 +114,5 @@ function findAny<T extends TableName>(
   for (const query of queries) {
     for (const object of view.find(table, query)) found.set(object.id, object);
   }
-  return [...found.values()].sort((left, right) => compareStrings(left.id, right.id));
+  return [...found.values()].sort((left, right) => compareText(left.id, right.id));
 }

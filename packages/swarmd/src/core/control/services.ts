@@ -35,30 +35,23 @@ import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { checkServiceLabels } from "./check-policies.ts";
 import type { ControlContext } from "./context.ts";
 import { checkContainerFiles } from "./file-references.ts";
+import { getById, mapValue, traitsOf } from "./find-objects.ts";
 import { withSignatures } from "./image-signatures.ts";
 import { checkPortConflicts } from "./port-conflicts.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 import { checkRoutes, withRoutes } from "./routes.ts";
-import { passes, selectAll, type Traits } from "./select.ts";
+import { passes, selectAll } from "./select.ts";
 import { checkServiceNetworks } from "./service-networks.ts";
 import { checkManualScaling, replaceSpec, rollBack } from "./service-versions.ts";
 import { holdUpdate, skipHold } from "./update-holds.ts";
-
-const traits: Traits<"service"> = {
-  table: "service",
-  name: ({ spec }) => spec.annotations.name,
-  labels: ({ spec }) => spec.annotations.labels,
-};
 
 export function getService(
   { serviceId, insertDefaults: shouldInsertDefaults }: GetServiceRequest,
   view: ReadView,
 ): Outcome<GetServiceResponse> {
-  if (serviceId === "") return invalidArgument;
-  const service = view.get("service", serviceId);
-  if (service === undefined) return notFound("service", serviceId);
-  if (!shouldInsertDefaults) return succeed({ service });
-  return succeed({ service: { ...service, spec: insertDefaults(service.spec) } });
+  return mapValue(getById(view, "service", serviceId), (service) => ({
+    service: shouldInsertDefaults ? { ...service, spec: insertDefaults(service.spec) } : service,
+  }));
 }
 
 export function listServices(
@@ -66,7 +59,7 @@ export function listServices(
   view: ReadView,
 ): Outcome<ListServicesResponse> {
   const runtimes = filters?.runtimes ?? [];
-  const services = selectAll(view, traits, filters).filter(({ spec }) =>
+  const services = selectAll(view, traitsOf("service"), filters).filter(({ spec }) =>
     passes(runtimes, (runtime) => runtime === runtimeName(spec.task)),
   );
   return succeed({ services });

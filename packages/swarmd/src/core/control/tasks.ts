@@ -11,6 +11,7 @@ import type {
 import { isTaskDirty, runtimeName, taskName } from "@swarmkit/spec";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Query, ReadView, WriteTransaction } from "../store/types.ts";
+import { getById, mapValue } from "./find-objects.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 import { passes, selectAll, type Traits } from "./select.ts";
 
@@ -21,9 +22,7 @@ const traits: Traits<"task"> = {
 };
 
 export function getTask({ taskId }: GetTaskRequest, view: ReadView): Outcome<GetTaskResponse> {
-  if (taskId === "") return invalidArgument;
-  const task = view.get("task", taskId);
-  return task === undefined ? notFound("task", taskId) : succeed({ task });
+  return mapValue(getById(view, "task", taskId), (task) => ({ task }));
 }
 
 export function listTasks(

@@ -5,6 +5,7 @@
 // that recovers therefore has no agents, and without weights most agents would end up on one manager after two
 // failures.
 import type { Peer, WeightedPeer } from "@swarmkit/proto/types";
+import { addCount } from "../lib/keyed.ts";
 import {
   emptyManagerWeight,
   goneManagerWeight,
@@ -21,16 +22,14 @@ export class ManagerShares {
   set(nodeId: string, managerId: string): void {
     this.delete(nodeId);
     this.#managerOf.set(nodeId, managerId);
-    this.#counts.set(managerId, this.#countOf(managerId) + 1);
+    addCount(this.#counts, managerId, 1);
   }
 
   delete(nodeId: string): void {
     const managerId = this.#managerOf.get(nodeId);
     if (managerId === undefined) return;
     this.#managerOf.delete(nodeId);
-    const count = this.#countOf(managerId) - 1;
-    if (count === 0) this.#counts.delete(managerId);
-    else this.#counts.set(managerId, count);
+    addCount(this.#counts, managerId, -1);
   }
 
   /**

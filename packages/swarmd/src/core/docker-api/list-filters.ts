@@ -6,8 +6,8 @@ import type {
   ListServicesRequestFilters,
   ListTasksRequestFilters,
   NodeRole,
-  TaskState,
 } from "@swarmkit/proto/types";
+import { taskStates } from "@swarmkit/spec";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { type Filters, readLabels } from "./filters.ts";
 
@@ -59,30 +59,11 @@ export function toNodeFilters(filters: Filters): Outcome<Partial<ListNodesReques
   });
 }
 
-const taskStates: ReadonlyMap<string, TaskState> = new Map(
-  (
-    [
-      "NEW",
-      "PENDING",
-      "ASSIGNED",
-      "ACCEPTED",
-      "PREPARING",
-      "READY",
-      "STARTING",
-      "RUNNING",
-      "COMPLETE",
-      "SHUTDOWN",
-      "FAILED",
-      "REJECTED",
-      "REMOVE",
-      "ORPHANED",
-    ] as readonly TaskState[]
-  ).map((state) => [state.toLowerCase(), state]),
-);
+const statesByWord = new Map(taskStates.map((state) => [state.toLowerCase(), state]));
 
 /** The `service` and `node` filters must already be resolved to IDs. */
 export function toTaskFilters(filters: Filters): Outcome<Partial<ListTasksRequestFilters>> {
-  const states = readWords(filters, "desired-state", taskStates);
+  const states = readWords(filters, "desired-state", statesByWord);
   if (!states.ok) return states;
   return succeed({
     ...toCommon(filters),

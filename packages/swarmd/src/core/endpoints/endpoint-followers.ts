@@ -1,4 +1,5 @@
 import type { EndpointsMessage } from "@swarmkit/proto/types";
+import { addTo, removeFrom } from "../lib/keyed.ts";
 import type { Commit, ReadView } from "../store/types.ts";
 import { EndpointFollower } from "./endpoint-follower.ts";
 import { EndpointIndex, type IndexChange } from "./endpoint-index.ts";
@@ -80,16 +81,4 @@ export class EndpointFollowers {
     }
     this.#networkIds.delete(follower);
   }
-}
-
-function addTo<Item>(groups: Map<string, Set<Item>>, key: string, item: Item): void {
-  const group = groups.get(key);
-  if (group === undefined) groups.set(key, new Set([item]));
-  else group.add(item);
-}
-
-function removeFrom<Item>(groups: Map<string, Set<Item>>, key: string, item: Item): void {
-  const group = groups.get(key);
-  group?.delete(item);
-  if (group?.size === 0) groups.delete(key);
 }

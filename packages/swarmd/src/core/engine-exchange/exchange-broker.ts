@@ -9,6 +9,7 @@ import type { Load } from "../lib/load.ts";
 import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { exchangesPerNodeMax } from "../model/engine-limits.ts";
+import { isNodeLoss } from "../store/node-loss.ts";
 import type { Commit, ReadView } from "../store/types.ts";
 import type { ExchangeEffect, ExchangeEffects, ListenerId } from "./effects.ts";
 import { connectMsMax, exchangesMax, openMsMax } from "./limits.ts";
@@ -123,11 +124,8 @@ export class ExchangeBroker {
   /** Fails the exchanges of nodes that are marked DOWN or removed. */
   handle(commit: Commit): ExchangeEffects {
     for (const event of commit.events) {
-      if (event.table !== "node") continue;
-      const { id, status } = event.object;
-      if (event.kind !== "remove" && status.state !== "DOWN") continue;
-      const wasDown = event.kind === "update" && event.old.status.state === "DOWN";
-      if (wasDown) continue;
+      if (!isNodeLoss(event)) continue;
+      const { id } = event.object;
       this.#disconnect(id, nodeLost);
       for (const [exchangeId, { nodeName }] of this.#exchangesOf(id)) {
         this.#end(exchangeId, wentAway(nodeName));

@@ -5,6 +5,7 @@ import type {
   GetGatewayResponse,
   Service,
 } from "@swarmkit/proto/types";
+import { compareText } from "@swarmkit/spec";
 import {
   acmeKey,
   acmeRecords,
@@ -26,7 +27,9 @@ export function describeGateway(view: ReadView, now: Millis): GetGatewayResponse
   const acme = findRecord(view, acmeRecords, acmeKey);
   const ordering = gateway !== undefined && acme?.directoryUrl !== "" ? acme : undefined;
   const chooser = new CertificateChooser(view, now);
-  const all = listRoutes(view).toSorted((left, right) => compare(routeKey(left), routeKey(right)));
+  const all = listRoutes(view).toSorted((left, right) =>
+    compareText(routeKey(left), routeKey(right)),
+  );
   const byHost = new Map(
     all.map(({ host }) => [host, chooser.choose(host) ?? (ordering && findOrder(view, host))]),
   );
@@ -50,7 +53,7 @@ export function describeGateway(view: ReadView, now: Millis): GetGatewayResponse
   });
   const certificates = [...new Map([...chooser.records, ...used])]
     .filter(([, record]) => record.fingerprint !== "" || byHost.has(record.name))
-    .sort(([left], [right]) => compare(left, right))
+    .sort(([left], [right]) => compareText(left, right))
     .map(([key, record]): CertificateStatus => {
       const isOrdered = ordering !== undefined && !record.isUploaded && byHost.has(record.name);
       const nextAttempt = isOrdered
@@ -115,8 +118,4 @@ function countBackends(
       status.state === "RUNNING" && networks.some(({ network }) => network?.id === networkId),
   );
   return { healthyBackends: healthy.length, backends: wanted.length };
-}
-
-function compare(left: string, right: string): number {
-  return left < right ? -1 : Number(left > right);
 }

@@ -6,7 +6,8 @@ import type { IdSource } from "../lib/ids.ts";
 import type { Load } from "../lib/load.ts";
 import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
-import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
+import { isNodeLoss } from "../store/node-loss.ts";
+import type { Commit, ReadView } from "../store/types.ts";
 import type {
   Delivery,
   LogBrokerEffect,
@@ -156,8 +157,8 @@ export class LogBroker {
 
   handle(commit: Commit, view: ReadView, now: Millis): LogBrokerEffects {
     for (const event of commit.events) {
-      if (event.table === "node") {
-        if (isLost(event)) this.#loseNode(event.object.id, now);
+      if (isNodeLoss(event)) {
+        this.#loseNode(event.object.id, now);
       } else if (event.table === "task" && event.kind !== "remove" && event.object.nodeId !== "") {
         for (const subscription of this.#subscriptions.values()) {
           if (!subscription.options.follow || !subscription.matches(event.object)) continue;
@@ -326,14 +327,4 @@ export class LogBroker {
     this.#effects = [];
     return effects;
   }
-}
-
-/**
- * Only removal or the transition to DOWN counts. Other updates to a DOWN node are ignored, since it may be
- * reconnecting.
- */
-function isLost(event: StoreEvent & { readonly table: "node" }): boolean {
-  if (event.kind === "remove") return true;
-  const wasDown = event.kind === "update" && event.old.status.state === "DOWN";
-  return event.object.status.state === "DOWN" && !wasDown;
 }

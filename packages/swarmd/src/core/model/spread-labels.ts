@@ -1,5 +1,5 @@
 // Reads the node labels over which a service's placement preferences spread its tasks.
-import type { Node, PlacementPreference } from "@swarmkit/proto/types";
+import type { Node, PlacementPreference, Service } from "@swarmkit/proto/types";
 import { readLabel } from "@swarmkit/spec/labels";
 
 /** Returns an empty string for a node without the label. */
@@ -21,4 +21,13 @@ export function toLabelReader(preference: PlacementPreference): readonly LabelRe
     return [({ description }) => readLabel(description?.engine?.labels, name) ?? ""];
   }
   return [];
+}
+
+/** One reader for each preference. Each includes the wider ones, because racks in different zones can share a name. */
+export function listZones({ spec }: Service): readonly ((node: Node | undefined) => string)[] {
+  const readers = (spec.task.placement?.preferences ?? []).flatMap(toLabelReader);
+  return readers.map(
+    (_, depth) => (node) =>
+      JSON.stringify(readers.slice(0, depth + 1).map((read) => (node ? read(node) : ""))),
+  );
 }

@@ -1,4 +1,5 @@
 import type { Task } from "@swarmkit/proto/types";
+import { compareText } from "@swarmkit/spec";
 import { fromTimestamp, type Millis } from "../lib/time.ts";
 
 /** Returns the time of the task's status, by the manager's clock if available and otherwise by the agent's. */
@@ -15,15 +16,10 @@ export function creationTime(task: Task): Millis {
 
 /** Sorts oldest first, breaking ties by ID. */
 export function compareByCreation(left: Task, right: Task): number {
-  return creationTime(left) - creationTime(right) || compareIds(left, right);
+  return creationTime(left) - creationTime(right) || compareText(left.id, right.id);
 }
 
 /** Sorts by status time, oldest first, breaking ties by creation time. */
 export function compareByStatusTime(left: Task, right: Task): number {
   return statusTime(left) - statusTime(right) || compareByCreation(left, right);
-}
-
-function compareIds(left: Task, right: Task): number {
-  if (left.id === right.id) return 0;
-  return left.id < right.id ? -1 : 1;
 }

@@ -72,3 +72,13 @@ export function mayRun(view: ReadView, task: Task): boolean {
 export function isForward(task: Task, desired: TaskState): boolean {
   return compareTaskStates(desired, task.desiredState) > 0;
 }
+
+/** Whether the task is running and is meant to keep running. */
+export function isRunning(task: Task): boolean {
+  return isWanted(task) && task.status.state === "RUNNING";
+}
+
+/** A lost node's last report does not count. */
+export function isServing(view: ReadView, task: Task): boolean {
+  return isRunning(task) && !isNodeLost(view.get("node", task.nodeId));
+}

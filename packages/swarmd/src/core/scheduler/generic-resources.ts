@@ -1,6 +1,7 @@
 // Generic resources. For each kind, a node has either a number of interchangeable units or a set of named units. A task
 // requests a count, and the names that it is given are recorded in the task.
 import type { GenericResource } from "@swarmkit/proto/types";
+import { addCount } from "../lib/keyed.ts";
 
 /** The requested amount of each kind, in order of first appearance. */
 export type GenericRequest = ReadonlyMap<string, number>;
@@ -69,8 +70,8 @@ export class GenericLedger {
 
   #change(resources: readonly GenericResource[], sign: 1 | -1): void {
     for (const { namedResourceSpec: named, discreteResourceSpec: discrete } of resources) {
-      if (named !== undefined) addTo(this.#heldNames, `${named.kind}\0${named.value}`, sign);
-      if (discrete !== undefined) addTo(this.#heldCounts, discrete.kind, sign * discrete.value);
+      if (named !== undefined) addCount(this.#heldNames, `${named.kind}\0${named.value}`, sign);
+      if (discrete !== undefined) addCount(this.#heldCounts, discrete.kind, sign * discrete.value);
     }
   }
 }
@@ -83,14 +84,7 @@ export function toGenericRequest(resources: readonly GenericResource[]): Generic
   const request = new Map<string, number>();
   for (const { namedResourceSpec: named, discreteResourceSpec: discrete } of resources) {
     if (named !== undefined) request.set(named.kind, Number.POSITIVE_INFINITY);
-    if (discrete !== undefined) addTo(request, discrete.kind, discrete.value);
+    if (discrete !== undefined) addCount(request, discrete.kind, discrete.value);
   }
   return request;
-}
-
-/** Adds to a counter in the map, and deletes the entry if it reaches zero. */
-export function addTo(tally: Map<string, number>, key: string, amount: number): void {
-  const sum = (tally.get(key) ?? 0) + amount;
-  if (sum === 0) tally.delete(key);
-  else tally.set(key, sum);
 }

@@ -1,8 +1,9 @@
 import type { GenericResource, Node, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
+import { addCount } from "../lib/keyed.ts";
 import type { Millis } from "../lib/time.ts";
 import { hostPorts } from "../model/host-ports.ts";
-import { addTo, GenericLedger, type GenericRequest } from "./generic-resources.ts";
+import { GenericLedger, type GenericRequest } from "./generic-resources.ts";
 
 /** After this many recent failures, a node becomes the last choice for that service and spec version. */
 export const failuresMax = 5;
@@ -149,10 +150,10 @@ export class NodeInfo {
     this.#memoryBytesReserved += sign * share.memoryBytes;
     if (sign === 1) this.#generic.hold(share.generic);
     else this.#generic.release(share.generic);
-    for (const port of share.ports) addTo(this.#ports, port, sign);
+    for (const port of share.ports) addCount(this.#ports, port, sign);
     if (!share.isActive) return;
     this.#activeCount += sign;
-    addTo(this.#activeByService, share.serviceId, sign);
+    addCount(this.#activeByService, share.serviceId, sign);
   }
 }
 

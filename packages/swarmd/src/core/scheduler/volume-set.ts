@@ -1,4 +1,5 @@
 import type { Mount, Task, Volume } from "@swarmkit/proto/types";
+import { addTo, removeFrom } from "../lib/keyed.ts";
 import { isGroup, sourcesOf } from "../model/volume-sources.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { findObstacle, type VolumeUse } from "./volume-fitness.ts";
@@ -34,9 +35,7 @@ export class VolumeSet {
   put(volume: Volume): void {
     if (this.#volumes.get(volume.id) === volume) return;
     this.#volumes.set(volume.id, volume);
-    for (const source of sourcesOf(volume)) {
-      this.#bySource.set(source, (this.#bySource.get(source) ?? new Set()).add(volume.id));
-    }
+    for (const source of sourcesOf(volume)) addTo(this.#bySource, source, volume.id);
     this.#changed.add(volume.id);
   }
 
@@ -44,11 +43,7 @@ export class VolumeSet {
     const volume = this.#volumes.get(id);
     if (volume === undefined) return;
     this.#volumes.delete(id);
-    for (const source of sourcesOf(volume)) {
-      const ids = this.#bySource.get(source);
-      ids?.delete(id);
-      if (ids?.size === 0) this.#bySource.delete(source);
-    }
+    for (const source of sourcesOf(volume)) removeFrom(this.#bySource, source, id);
     this.#changed.add(id);
   }
 

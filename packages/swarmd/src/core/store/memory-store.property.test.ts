@@ -1,11 +1,10 @@
 import { getCodec } from "@swarmkit/proto";
 import type { Node, Task } from "@swarmkit/proto/types";
-import { taskName } from "@swarmkit/spec";
+import { compareText, taskName } from "@swarmkit/spec";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { aNode, aTask, testEpoch } from "../../testing/builders.ts";
 import { MemoryStore } from "./memory-store.ts";
-import { compareStrings } from "./ordered-map.ts";
 import { toNameKey } from "./schema.ts";
 import type { Proposal, Query, ReadView, WriteTransaction } from "./types.ts";
 
@@ -95,7 +94,7 @@ function performOnModel(model: Model, done: readonly Step[]): Model {
 const bare = ({ meta: _, ...rest }: Task): object => rest;
 
 function expectModel(view: ReadView, model: Model): void {
-  const wanted = [...model.values()].sort((left, right) => compareStrings(left.id, right.id));
+  const wanted = [...model.values()].sort((left, right) => compareText(left.id, right.id));
   expect(view.find("task", { by: "all" }).map(bare)).toEqual(wanted.map(bare));
   expect(view.count("task")).toBe(wanted.length);
 }

@@ -1,3 +1,4 @@
+import { compareText } from "@swarmkit/spec";
 import { EmptyBTree } from "sorted-btree";
 import { bulkLoad } from "sorted-btree/extended/bulkLoad.js";
 
@@ -31,7 +32,7 @@ const Tree = EmptyBTree.constructor as new (
 const entriesPerNode = 32;
 
 export function createOrderedMap<V>(): OrderedMap<V> {
-  return new Tree(undefined, compareStrings) as OrderedMap<V>;
+  return new Tree(undefined, compareText) as OrderedMap<V>;
 }
 
 /**
@@ -42,8 +43,8 @@ export function loadOrderedMap(keys: readonly (string | undefined)[]): OrderedMa
   const places: number[] = [];
   for (const [place, key] of keys.entries()) if (key !== undefined) places.push(place);
   const keyAt = (place: number): string => keys[place] ?? "";
-  places.sort((left, right) => compareStrings(keyAt(left), keyAt(right)));
-  return bulkLoad(places.map(keyAt), places, entriesPerNode, compareStrings);
+  places.sort((left, right) => compareText(keyAt(left), keyAt(right)));
+  return bulkLoad(places.map(keyAt), places, entriesPerNode, compareText);
 }
 
 /** Returns the values whose keys start with `prefix`, in key order. */
@@ -54,10 +55,4 @@ export function valuesWithPrefix<V>(map: OrderedMap<V>, prefix: string): V[] {
     found.push(value);
   }
   return found;
-}
-
-/** Compares by UTF-16 code units, independently of the locale. */
-export function compareStrings(left: string, right: string): number {
-  if (left < right) return -1;
-  return left === right ? 0 : 1;
 }

@@ -1,5 +1,5 @@
+import { compareText } from "@swarmkit/spec";
 import {
-  compareStrings,
   createOrderedMap,
   loadOrderedMap,
   type OrderedMap,
@@ -245,7 +245,7 @@ export class Table<T extends TableName> {
       return this.all().filter((object) => this.#nameKey(object)?.startsWith(prefix));
     }
     return this.#take(valuesWithPrefix(this.#names, prefix)).sort((left, right) =>
-      compareStrings(left.id, right.id),
+      compareText(left.id, right.id),
     );
   }
 

@@ -7,7 +7,7 @@ import { earliest, type Millis } from "../../lib/time.ts";
 import { statusTime } from "../../model/task-time.ts";
 import type { ReadView } from "../../store/types.ts";
 import { groupTasks } from "../instance.ts";
-import { isNodeLost } from "../task-health.ts";
+import { isServing } from "../task-health.ts";
 import { isPlaced, sharesVolume } from "../update/task-places.ts";
 import { planUpdate } from "../update/update-plan.ts";
 
@@ -53,11 +53,6 @@ export function findHeadroom(view: ReadView, service: Service, now: Millis): Hea
   }
   const starts = budgetOf(service) - moving;
   return { stops: starts - unavailable, starts, changesAt: earliest(provenAts) };
-}
-
-export function isServing(view: ReadView, task: Task): boolean {
-  const isRunning = isWanted(task) && task.status.state === "RUNNING";
-  return isRunning && !isNodeLost(view.get("node", task.nodeId));
 }
 
 /** A task that follows a move or a failure counts as available only after it has run for the monitor period. */

@@ -11,8 +11,8 @@ import { findRecord, putRecord, removeRecord } from "../../store/records.ts";
 import type { Batch } from "../../store/types.ts";
 import { findInstanceTasks, groupTasks, instanceOf } from "../instance.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
-import { isNodeLost } from "../task-health.ts";
-import { findHeadroom, isServing, startsFirst } from "./budget.ts";
+import { isNodeLost, isServing } from "../task-health.ts";
+import { findHeadroom, startsFirst } from "./budget.ts";
 import { moveNextVolumes } from "./drain-volumes.ts";
 import { findWriterNode } from "./shared-volumes.ts";
 

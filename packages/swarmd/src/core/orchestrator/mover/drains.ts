@@ -6,9 +6,9 @@ import type { Millis } from "../../lib/time.ts";
 import { changedKey, listRecords, removeRecord } from "../../store/records.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
+import { isServing } from "../task-health.ts";
 import { isPlaced } from "../update/task-places.ts";
 import { setDesiredState } from "../writes.ts";
-import { isServing } from "./budget.ts";
 import { drainNode } from "./drain-node.ts";
 
 export class Drains {

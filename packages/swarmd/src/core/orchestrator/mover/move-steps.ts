@@ -15,9 +15,9 @@ import { findDataNode, recordDataNode } from "../../store/slot-data.ts";
 import type { WriteTransaction } from "../../store/types.ts";
 import { awaitsUpdate } from "../held-versions.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
-import { isNodeLost, mayRun } from "../task-health.ts";
+import { isNodeLost, isServing, mayRun } from "../task-health.ts";
 import { createTask, mustWrite, setDesiredState } from "../writes.ts";
-import { findHeadroom, isServing, startsFirst } from "./budget.ts";
+import { findHeadroom, startsFirst } from "./budget.ts";
 import { checkRequest, checkSource, checkTarget, copiesVolumes } from "./check-move.ts";
 import { recordIdleSharers } from "./shared-volumes.ts";
 

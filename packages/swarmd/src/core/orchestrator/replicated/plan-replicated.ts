@@ -2,7 +2,7 @@ import type { Service } from "@swarmkit/proto/types";
 import { replicasOf } from "@swarmkit/spec";
 import { hasStickyVolumes } from "@swarmkit/spec/stateful";
 import type { Millis } from "../../lib/time.ts";
-import { toLabelReader } from "../../model/spread-labels.ts";
+import { listZones } from "../../model/spread-labels.ts";
 import { findHold } from "../../store/holds.ts";
 import type { ReadView } from "../../store/types.ts";
 import { isPinned } from "../held-versions.ts";
@@ -74,13 +74,8 @@ function withProvenFirst(
   return proven === undefined ? ranked : [proven, ...ranked.filter((slot) => slot !== proven)];
 }
 
-/** Each reader includes the wider preferences, because racks in different zones can have the same name. */
-function toZoneReaders(view: ReadView, { spec }: Service): ((nodeId: string) => string)[] {
-  const readers = (spec.task.placement?.preferences ?? []).flatMap(toLabelReader);
-  return readers.map((_, depth) => (nodeId) => {
-    const node = view.get("node", nodeId);
-    return JSON.stringify(readers.slice(0, depth + 1).map((read) => (node ? read(node) : "")));
-  });
+function toZoneReaders(view: ReadView, service: Service): ((nodeId: string) => string)[] {
+  return listZones(service).map((zoneOf) => (nodeId) => zoneOf(view.get("node", nodeId)));
 }
 
 /** Sorts slots by number. There may be 100,000, and sorting plain numbers is many times faster than sorting objects. */

@@ -1,7 +1,8 @@
 import type { Task, TaskState } from "@swarmkit/proto/types";
-import { isTerminal, isWanted } from "@swarmkit/spec";
+import { isTerminal } from "@swarmkit/spec";
 import type { Millis } from "../../lib/time.ts";
 import { compareByCreation, statusTime } from "../../model/task-time.ts";
+import { isRunning } from "../task-health.ts";
 
 /** The current tasks of one slot. Never empty. */
 export type Slot = readonly Task[];
@@ -86,8 +87,4 @@ function rank(slot: Slot, isSlotRecovering: (slot: Slot) => boolean): Ranked {
   }
   const condition = conditions.indexOf(isSlotRecovering(slot) ? "recovers" : "runs");
   return { slot, condition, nodeId: running.nodeId };
-}
-
-function isRunning(task: Task): boolean {
-  return isWanted(task) && task.status.state === "RUNNING";
 }

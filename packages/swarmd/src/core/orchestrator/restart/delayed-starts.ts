@@ -1,4 +1,5 @@
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
+import { addTo, removeFrom } from "../../lib/keyed.ts";
 import type { Millis } from "../../lib/time.ts";
 import { stopGraceMs } from "../../model/stop-grace.ts";
 import type { ReadView } from "../../store/types.ts";
@@ -43,9 +44,7 @@ export class DelayedStarts {
     const key = instanceKey(start.instance);
     const notBefore = now + start.delayMs;
     this.#pending.set(start.taskId, { ...start, key, notBefore, addedAt: now });
-    const siblings = this.#byInstance.get(key);
-    if (siblings === undefined) this.#byInstance.set(key, new Set([start.taskId]));
-    else siblings.add(start.taskId);
+    addTo(this.#byInstance, key, start.taskId);
     this.#deadlines.set(start.taskId, notBefore);
   }
 
@@ -62,9 +61,7 @@ export class DelayedStarts {
     if (pending === undefined) return;
     this.#pending.delete(taskId);
     this.#deadlines.delete(taskId);
-    const siblings = this.#byInstance.get(pending.key);
-    siblings?.delete(taskId);
-    if (siblings?.size === 0) this.#byInstance.delete(pending.key);
+    removeFrom(this.#byInstance, pending.key, taskId);
   }
 
   /** Rechecks the instance's pending starts after one of its tasks or its node has changed. */

@@ -6,7 +6,7 @@ import { pullsFirst } from "@swarmkit/spec/policies";
 import { moveMarkerOf } from "@swarmkit/spec/stateful";
 import type { ReadView } from "../../store/types.ts";
 import { findInstanceTasks, type Instance } from "../instance.ts";
-import { isNodeLost, needsRestart } from "../task-health.ts";
+import { isServing, needsRestart } from "../task-health.ts";
 
 /** A leader without this logic would start the new task beside the old one, so every manager must have it. */
 export function shouldPullFirst(
@@ -15,7 +15,7 @@ export function shouldPullFirst(
   standing: readonly Task[],
 ): boolean {
   const image = spec.task.container?.image;
-  if (!standing.some((task) => isRunning(view, task) && task.spec.container?.image !== image))
+  if (!standing.some((task) => isServing(view, task) && task.spec.container?.image !== image))
     return false;
   return view.find("node", { by: "role", role: "MANAGER" }).every(pullsFirst);
 }
@@ -36,14 +36,8 @@ export function hasStoppedSpared(view: ReadView, task: Task, instance: Instance)
 /** Whether it is worth keeping the spared tasks. A task without a node may need the room that they take. */
 export function isPulling(view: ReadView, task: Task, spared: readonly Task[]): boolean {
   const { err, state } = task.status;
-  if (needsRestart(view, task) || !spared.some((other) => isRunning(view, other))) return false;
+  if (needsRestart(view, task) || !spared.some((other) => isServing(view, other))) return false;
   return compareTaskStates(state, "ASSIGNED") < 0
     ? err === ""
     : compareTaskStates(state, "READY") < 0;
-}
-
-function isRunning(view: ReadView, task: Task): boolean {
-  return (
-    isWanted(task) && task.status.state === "RUNNING" && !isNodeLost(view.get("node", task.nodeId))
-  );
 }

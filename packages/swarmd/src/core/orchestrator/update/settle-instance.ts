@@ -1,4 +1,4 @@
-import type { Service, Task } from "@swarmkit/proto/types";
+import type { Service } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { isHeld, moveRecords } from "@swarmkit/spec/stateful";
 import { compareByCreation } from "../../model/task-time.ts";
@@ -7,6 +7,7 @@ import { keyOfSlot } from "../../store/slot-data.ts";
 import type { Batch } from "../../store/types.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";
 import { findInstanceTasks, instanceOf } from "../instance.ts";
+import { isRunning } from "../task-health.ts";
 import { setDesiredState } from "../writes.ts";
 
 /**
@@ -41,8 +42,4 @@ export function settleInstance(store: Batch, service: Service, taskId: string): 
       if (other.id !== kept?.id) setDesiredState(transaction, other.id, "SHUTDOWN");
     }
   });
-}
-
-function isRunning(task: Task): boolean {
-  return task.status.state === "RUNNING" && isWanted(task);
 }

@@ -3,7 +3,7 @@
 // rules or a sum of squared task counts, so a rebalance ends, and a second one finds nothing to do.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import type { Millis } from "../../lib/time.ts";
-import { toLabelReader } from "../../model/spread-labels.ts";
+import { listZones } from "../../model/spread-labels.ts";
 import type { ReadView } from "../../store/types.ts";
 import type { Filter } from "../filter.ts";
 import { pressureFilter } from "../filters.ts";
@@ -145,14 +145,6 @@ function findTargets(
       : [...Map.groupBy(suitable, classOf).values()];
   return classes.flatMap((members) =>
     members.sort((left, right) => compareLoad(left, right, service)).slice(0, 2),
-  );
-}
-
-/** One function for each placement preference. Each includes the wider ones, because racks can share a name. */
-function listZones({ spec }: Service): readonly ((node: Node) => string)[] {
-  const readers = (spec.task.placement?.preferences ?? []).flatMap(toLabelReader);
-  return readers.map(
-    (_, depth) => (node) => JSON.stringify(readers.slice(0, depth + 1).map((read) => read(node))),
   );
 }
 

@@ -1,0 +1,19 @@
+// Sets and counts by key. An empty entry is deleted, so that a map does not grow with keys that are no longer used.
+
+export function addTo<Item>(groups: Map<string, Set<Item>>, key: string, item: Item): void {
+  const group = groups.get(key);
+  if (group === undefined) groups.set(key, new Set([item]));
+  else group.add(item);
+}
+
+export function removeFrom<Item>(groups: Map<string, Set<Item>>, key: string, item: Item): void {
+  const group = groups.get(key);
+  group?.delete(item);
+  if (group?.size === 0) groups.delete(key);
+}
+
+export function addCount(counts: Map<string, number>, key: string, amount: number): void {
+  const sum = (counts.get(key) ?? 0) + amount;
+  if (sum === 0) counts.delete(key);
+  else counts.set(key, sum);
+}
