@@ -74,6 +74,8 @@ export class Volumes {
         isAnyTask(({ volumes }) => volumes.some((volume) => volume.id === id));
       if (!held.isWanted && isInUse()) continue;
       held.call = held.isWanted ? "publish" : "unpublish";
+      // Even an unpublish that fails may have unmounted the volume.
+      held.path = undefined;
       const { call, volume } = held;
       const secrets = this.#dependencies.secretsOf(volume);
       calls.push({ kind: "volume", id, call, volume, secrets });

@@ -147,3 +147,18 @@ test("what a complete set does not name goes, and nothing stays when the node le
   leaving.finishVolume({ ok: true });
   expect(leaving.effects.at(-1)).toEqual({ type: "left" });
 });
+
+test.for([{ ok: true }, { ok: false, message: "busy" }] as const)(
+  "a volume that returns during its release is mounted again before a task gets it (%o)",
+  (outcome) => {
+    const play = new Play();
+    play.assign("COMPLETE", update({ volume }));
+    play.finishVolume(mounted);
+    expect(play.assign("INCREMENTAL", remove({ volume }))).toEqual(["unpublish v1"]);
+    expect(play.assign("INCREMENTAL", update({ volume }), update({ task }))).toEqual([]);
+    const calls = play.finishVolume(outcome);
+    play.now += 1000;
+    expect([...calls, ...play.give({ type: "tick" })]).toEqual(["publish v1"]);
+    expect(play.finishVolume(mounted)).toEqual(["prepare t1"]);
+  },
+);
