@@ -96,3 +96,7 @@ describe("a value", () => {
     expect(fitting).toEqual(["web", "mydb2"]);
   });
 });
+
+test("a key without values does not hide everything", () => {
+  expect(readFilters('{"type":[],"name":{}}')).toEqual({ ok: true, value: new Map() });
+});

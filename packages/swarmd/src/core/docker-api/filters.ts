@@ -21,7 +21,8 @@ export function readFilters(text: string | null, known?: readonly string[]): Out
   }
   const unknown = entries.find(([key]) => known !== undefined && !known.includes(key));
   if (unknown !== undefined) return refuse("invalid-argument", `invalid filter '${unknown[0]}'`);
-  return succeed(new Map(entries));
+  // A key without values filters nothing.
+  return succeed(new Map(entries.filter(([, values]) => values.length > 0)));
 }
 
 function readEntries(text: string): readonly (readonly [string, readonly string[]])[] | undefined {
