@@ -12,7 +12,7 @@ import {
   writeParts,
 } from "./envelope.ts";
 import { LamportClock } from "./lamport-clock.ts";
-import { type Attachment, Peers } from "./peers.ts";
+import { type Attachment, isExpired, Peers } from "./peers.ts";
 import { deletedKeptMs, type EntryKey, TableEntries, type TableEntry } from "./table-entries.ts";
 
 /** Limit on the relay queue for events from a bulk sync. Peers get the rest with the next bulk sync. */
@@ -214,6 +214,9 @@ export class NetworkDb {
 
   forget(now: Millis): void {
     this.peers.forget(now);
+    for (const [network, { attachment }] of this.#own) {
+      if (isExpired(attachment, now)) this.#own.delete(network);
+    }
     this.#entries.keep(({ forgetAt = Infinity, owner }, network) => {
       const isThere = owner === this.#options.own || this.peers.isIn(owner, network);
       return forgetAt > now && isThere;
@@ -247,14 +250,15 @@ export class NetworkDb {
         this.#memberClock.hear(message.all.time);
         return [];
       case "bulk": {
+        if (isBulk) throw new RangeError("a bulk sync contains another one");
         const { bulk } = message;
         this.#tableClock.hear(bulk.time);
-        const inner = this.hear(bulk.content, now, true);
+        this.hear(bulk.content, now, true);
         for (const network of bulk.networks) {
           const own = this.#own.get(network);
           if (own !== undefined) own.hasHeard = true;
         }
-        return bulk.wantsAnswer ? [...inner, bulk] : inner;
+        return bulk.wantsAnswer ? [bulk] : [];
       }
     }
   }

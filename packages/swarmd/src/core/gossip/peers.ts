@@ -7,13 +7,15 @@ import type { GossipAddress } from "./wire/member-messages.ts";
 /** Long enough for peers to have dropped the network's entries. */
 const leftNetworkKeptMs: Millis = 30 * 60_000 + 25_000;
 const gonePeerKeptMs: Millis = 24 * 3_600_000;
+/** An engine takes a new name at each start, so one that keeps restarting leaves thousands of peers in a day. */
+export const leftPeersMax = 1000;
 /** Maximum number of networks per peer. */
 const networksMax = 10_000;
 
 type PeerState = "active" | "failed" | "left";
 
 interface Peer {
-  readonly address: GossipAddress;
+  address: GossipAddress;
   state: PeerState;
   /** Lamport time of the peer's latest node event. */
   time: number;
@@ -27,6 +29,10 @@ export interface Attachment {
   readonly since: Millis;
 }
 
+export function isExpired({ isLeaving, since }: Attachment, now: Millis): boolean {
+  return isLeaving && since + leftNetworkKeptMs <= now;
+}
+
 export class Peers {
   readonly #peers = new Map<string, Peer>();
   /** Active peers by network. */
@@ -35,6 +41,7 @@ export class Peers {
   join(name: string, address: GossipAddress, now: Millis): void {
     const known = this.#peers.get(name);
     if (known !== undefined) {
+      known.address = address;
       this.#setState(name, known, "active", now);
       return;
     }
@@ -112,12 +119,14 @@ export class Peers {
   }
 
   forget(now: Millis): void {
+    const left = [...this.#peers].filter(([, { state }]) => state === "left");
+    for (const [name] of left.slice(0, -leftPeersMax)) this.#peers.delete(name);
     for (const [name, peer] of this.#peers) {
       if (peer.state !== "active" && peer.goneSince + gonePeerKeptMs <= now) {
         this.#peers.delete(name);
       }
-      for (const [network, { isLeaving, since }] of peer.networks) {
-        if (isLeaving && since + leftNetworkKeptMs <= now) peer.networks.delete(network);
+      for (const [network, attachment] of peer.networks) {
+        if (isExpired(attachment, now)) peer.networks.delete(network);
       }
     }
   }

@@ -212,7 +212,7 @@ function readMessage(type: number | undefined, content: Uint8Array): MemberMessa
     case "ping":
       return { kind, ...readPing(record) };
     case "indirect-ping": {
-      const target = { host: record.bytes("Target"), port: record.count("Port") };
+      const target = readAddress(record, "Target", "Port");
       return { kind, ...readPing(record), target, wantsFailure: record.truth("Nack") };
     }
     case "ack":
@@ -224,7 +224,7 @@ function readMessage(type: number | undefined, content: Uint8Array): MemberMessa
       return { kind, incarnation: record.count("Incarnation"), node, from };
     }
     default: {
-      const address = { host: record.bytes("Addr"), port: record.count("Port") };
+      const address = readAddress(record, "Addr", "Port");
       const incarnation = record.count("Incarnation");
       return {
         kind,
@@ -248,11 +248,23 @@ const kinds = new Map<number, Exclude<MemberMessage["kind"], "user">>([
 ]);
 
 function readPing(record: PackedRecord): Omit<Ping, "kind"> {
-  const [host, port] = [record.bytes("SourceAddr"), record.count("SourcePort")];
-  const hasSource = host.length > 0 && port > 0;
+  const hasSource = record.bytes("SourceAddr").length > 0 && record.count("SourcePort") > 0;
   return {
     sequence: record.count("SeqNo"),
     node: record.text("Node"),
-    source: hasSource ? { host, port, name: record.text("SourceNode") } : undefined,
+    source: hasSource
+      ? { ...readAddress(record, "SourceAddr", "SourcePort"), name: record.text("SourceNode") }
+      : undefined,
   };
+}
+
+/** Rejects a port to which a socket cannot send. It would otherwise throw much later, when that member is probed. */
+export function readAddress(
+  record: PackedRecord,
+  hostField: string,
+  portField: string,
+): GossipAddress {
+  const port = record.count(portField);
+  if (port === 0 || port > 65_535) throw new RangeError(`${port} is not a valid port`);
+  return { host: record.bytes(hostField), port };
 }

@@ -4,6 +4,7 @@ import {
   type GossipAddress,
   messageTypes,
   type Ping,
+  readAddress,
   unpack,
   writeMessage,
 } from "./member-messages.ts";
@@ -76,10 +77,11 @@ function packState({ address, incarnation, name, state, versions }: MemberState)
 
 /** Throws a RangeError on malformed input, or if the message is an error from the peer. */
 export function readStream(bytes: Uint8Array): StreamMessage {
-  const [type] = bytes;
-  const content = bytes.subarray(1);
-  if (type === messageTypes.compressed) return readStream(unpack(content, streamBytesMax));
-  const reader = new PackedReader(content);
+  // Only one layer is unpacked, because each could expand to the limit.
+  const isCompressed = bytes[0] === messageTypes.compressed;
+  const plain = isCompressed ? unpack(bytes.subarray(1), streamBytesMax) : bytes;
+  const [type] = plain;
+  const reader = new PackedReader(plain.subarray(1));
   const head = reader.readRecord();
   switch (type) {
     case messageTypes.ping: {
@@ -110,7 +112,7 @@ function readState(reader: PackedReader): MemberState {
   if (state === undefined) throw new RangeError("unknown member state");
   return {
     name: record.text("Name"),
-    address: { host: record.bytes("Addr"), port: record.count("Port") },
+    address: readAddress(record, "Addr", "Port"),
     versions: record.bytes("Vsn"),
     incarnation: record.count("Incarnation"),
     state,
