@@ -6,11 +6,9 @@ import { EndpointFollowers } from "../../../core/endpoints/endpoint-followers.ts
 import { splitMessage } from "../../../core/endpoints/split-message.ts";
 import type { Commit, ReadView } from "../../../core/store/types.ts";
 import type { Clock } from "../../base/clock.ts";
-import { RefusalError } from "../../base/refusal-error.ts";
 import { Feed } from "./feed.ts";
+import { endNodeFeeds, readNodeFeed } from "./node-feeds.ts";
 
-/** Time allowed for a manager whose store is behind the client's version to catch up, in milliseconds. */
-export const catchUpMsMax = 5000;
 /**
  * The interval between messages to a node grows by this much per subscribed node, because a routing mesh change goes to
  * all of them. The first change after an idle period is sent immediately.
@@ -43,11 +41,7 @@ export class EndpointApi {
 
   /** Disconnects all clients when this manager stops. */
   stop(): void {
-    const refusal = new RefusalError(
-      "unavailable",
-      "this manager is shutting down; try another manager",
-    );
-    for (const feed of this.#feeds.values()) feed.end(refusal);
+    endNodeFeeds(this.#feeds.values());
   }
 
   /**
@@ -63,30 +57,17 @@ export class EndpointApi {
     const follower = this.#followers.add(nodeId, request.index, view());
     const feed = new Feed(() => this.#followers.nextMessage(follower, newestIndex()));
     this.#feeds.set(follower, feed);
-    const cancel = clock.setTimer(clock.now() + catchUpMsMax, () => {
-      const why = "this manager's state is older than the client's; try another manager";
-      if (follower.isBehind(newestIndex())) feed.end(new RefusalError("unavailable", why));
-    });
+    const pacing = {
+      clock,
+      isBehind: () => follower.isBehind(newestIndex()),
+      gatherMs: () =>
+        Math.min(Math.max(this.#feeds.size * gatherMsPerNode, gatherMsMin), gatherMsMax),
+    };
     try {
-      for await (const message of feed.read(signal)) {
-        yield* splitMessage(message);
-        await this.#gather(signal);
-      }
+      for await (const message of readNodeFeed(feed, pacing, signal)) yield* splitMessage(message);
     } finally {
-      cancel();
       this.#feeds.delete(follower);
       this.#followers.remove(follower);
     }
-  }
-
-  async #gather(signal: AbortSignal): Promise<void> {
-    const { clock } = this.#options;
-    const wanted = this.#feeds.size * gatherMsPerNode;
-    const waitMs = Math.min(Math.max(wanted, gatherMsMin), gatherMsMax);
-    const { promise, resolve } = Promise.withResolvers<void>();
-    const cancel = clock.setTimer(clock.now() + waitMs, resolve);
-    signal.addEventListener("abort", () => resolve(), { once: true });
-    await promise;
-    cancel();
   }
 }

@@ -10,10 +10,10 @@ import {
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Commit } from "../../../core/store/types.ts";
 import type { CancelTimer } from "../../base/clock.ts";
-import { pause } from "../../base/pause.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
-import { catchUpMsMax, type EndpointApiOptions } from "../api/endpoint-api.ts";
+import type { EndpointApiOptions } from "../api/endpoint-api.ts";
 import { Feed } from "../api/feed.ts";
+import { endNodeFeeds, readNodeFeed } from "../api/node-feeds.ts";
 
 /** The pause after a message, so that a burst of commits does not rebuild the table for each. */
 const gatherMs: Millis = 50;
@@ -41,8 +41,7 @@ export class GatewayStreams {
   }
 
   stop(): void {
-    const why = "this manager is shutting down; try another manager";
-    for (const feed of this.#feeds.keys()) feed.end(new RefusalError("unavailable", why));
+    endNodeFeeds(this.#feeds.keys());
   }
 
   async *follow(
@@ -61,17 +60,10 @@ export class GatewayStreams {
       return follower.nextMessage(this.#currentTable(), view(), newestIndex());
     });
     this.#feeds.set(feed, state);
-    const cancel = clock.setTimer(clock.now() + catchUpMsMax, () => {
-      const why = "this manager's state is older than the client's; try another manager";
-      if (state.isBehind) feed.end(new RefusalError("unavailable", why));
-    });
+    const pacing = { clock, isBehind: () => state.isBehind, gatherMs: () => gatherMs };
     try {
-      for await (const message of feed.read(signal)) {
-        yield message;
-        await pause(clock, gatherMs, signal);
-      }
+      yield* readNodeFeed(feed, pacing, signal);
     } finally {
-      cancel();
       this.#feeds.delete(feed);
       if (this.#feeds.size === 0) this.#refresh();
     }
