@@ -10,6 +10,7 @@ const keyBytes = 16;
 const keysPerSubsystem = 3;
 
 type NetworkKeys = Pick<Cluster, "networkBootstrapKeys" | "encryptionKeyLamportClock">;
+type Subsystem = (typeof subsystems)[number];
 type RandomBytes = (length: number) => Uint8Array;
 
 /** Returns the cluster's keys with any missing ones added, or undefined if none is missing. */
@@ -51,9 +52,17 @@ function replaceKeys(
 }
 
 /** Returns a subsystem's most recent keys, oldest first. */
-function keysOf({ networkBootstrapKeys }: NetworkKeys, subsystem: string): EncryptionKey[] {
-  return networkBootstrapKeys
+function keysOf({ networkBootstrapKeys }: NetworkKeys, subsystem: Subsystem): EncryptionKey[] {
+  return keyRingOf(networkBootstrapKeys, subsystem).all.slice(-keysPerSubsystem);
+}
+
+/** The middle key is the primary. The newest is not in use yet, and the oldest is still accepted. */
+export function keyRingOf(
+  keys: readonly EncryptionKey[],
+  subsystem: Subsystem,
+): { readonly all: readonly EncryptionKey[]; readonly primary: EncryptionKey | undefined } {
+  const all = keys
     .filter((key) => key.subsystem === subsystem)
-    .sort((left, right) => Number(BigInt(left.lamportTime) - BigInt(right.lamportTime)))
-    .slice(-keysPerSubsystem);
+    .sort((left, right) => Number(BigInt(left.lamportTime) - BigInt(right.lamportTime)));
+  return { all, primary: all[Math.floor(all.length / 2)] };
 }

@@ -9,11 +9,10 @@ import {
   tunnelPort,
   vxlanBytes,
 } from "@swarmkit/spec/overlay";
+import { keyRingOf } from "../model/network-keys.ts";
 import type { EndpointMap } from "./endpoint-map.ts";
 
 export const tunnelInterface = "sk-wg";
-/** Selects these keys from the swarm's network bootstrap keys. */
-const subsystem = "networking:ipsec";
 const table = "inet swarmkit-encrypted";
 
 export interface TunnelPeer {
@@ -59,10 +58,7 @@ export function planEncryption(map: EndpointMap, nodeId: string): EncryptionPlan
 
 /** Picks the current key from the previous, current and next keys. All nodes receive a key before it is used. */
 export function chooseSwarmKey(keys: readonly EncryptionKey[]): Uint8Array | undefined {
-  const ours = keys
-    .filter((key) => key.subsystem === subsystem)
-    .sort((left, right) => Number(BigInt(left.lamportTime) - BigInt(right.lamportTime)));
-  return ours[Math.floor(ours.length / 2)]?.key;
+  return keyRingOf(keys, "networking:ipsec").primary?.key;
 }
 
 /** Returns the configuration for `wg syncconf`, which does not disrupt existing sessions. */

@@ -4,12 +4,11 @@ import type { EncryptionKey } from "@swarmkit/proto/types";
 import { isVersion6 } from "@swarmkit/spec/addresses";
 import { isEncrypted } from "@swarmkit/spec/overlay";
 import { toMappedBytes } from "../gossip/wire/host.ts";
+import { keyRingOf } from "../model/network-keys.ts";
 import type { EndpointMap } from "./endpoint-map.ts";
 
 /** The firewall mark of packets to encrypt, also used as the `reqid` of the security associations. */
 export const ipsecMark = 0xd0_c4_e3;
-/** Selects these keys from the swarm's network bootstrap keys. */
-const subsystem = "networking:ipsec";
 const table = "inet swarmkit-ipsec";
 
 /** The hosts and networks whose traffic is encrypted in both directions. */
@@ -51,10 +50,7 @@ export function ipsecLines(
   { host, others, port }: IpsecPlan,
   keys: readonly EncryptionKey[],
 ): ReadonlyMap<string, string> {
-  const own = keys
-    .filter((key) => key.subsystem === subsystem)
-    .sort((left, right) => Number(BigInt(left.lamportTime) - BigInt(right.lamportTime)));
-  const primary = own[Math.floor(own.length / 2)];
+  const { all, primary } = keyRingOf(keys, "networking:ipsec");
   const lines = new Map<string, string>();
   if (primary === undefined) return lines;
   const addState = (from: string, to: string, key: EncryptionKey): string => {
@@ -65,7 +61,7 @@ export function ipsecLines(
   };
   const bits = isVersion6(host) ? 128 : 32;
   for (const other of others) {
-    for (const key of own) addState(other, host, key);
+    for (const key of all) addState(other, host, key);
     const route = `src ${host} dst ${other} proto esp spi 0x${addState(host, other, primary)}`;
     lines.set(
       `policy src ${host}/${bits} dst ${other}/${bits} proto udp dport ${port} dir out mark ${ipsecMark}`,

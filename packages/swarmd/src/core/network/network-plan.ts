@@ -1,6 +1,13 @@
 // The desired kernel state of each overlay network on a node, as a pure function of the endpoint map.
 import type { CarriedEndpoint, CarriedNetwork } from "@swarmkit/proto/types";
-import { formatSubnet, isInSubnet, parseIpv4, parseSubnet, subnetAt } from "@swarmkit/spec";
+import {
+  compareText,
+  formatSubnet,
+  isInSubnet,
+  parseIpv4,
+  parseSubnet,
+  subnetAt,
+} from "@swarmkit/spec";
 import { isVersion6, toVersion6 } from "@swarmkit/spec/addresses";
 import { hasVersion4, isEncrypted, overlayMtu, overlayPort } from "@swarmkit/spec/overlay";
 import { bare, macOf } from "./addresses.ts";
@@ -259,16 +266,11 @@ function balancersOf(
       isSticky,
       targets: targets.map((target) => target.version6Address),
     })),
-  ].sort((left, right) => compare(left.address, right.address));
+  ].sort((left, right) => compareText(left.address, right.address));
 }
 
 export function sortById<Kind extends { readonly id: string }>(
   records: readonly Kind[],
 ): readonly Kind[] {
-  return [...records].sort((left, right) => compare(left.id, right.id));
-}
-
-function compare(left: string, right: string): number {
-  if (left === right) return 0;
-  return left < right ? -1 : 1;
+  return [...records].sort((left, right) => compareText(left.id, right.id));
 }

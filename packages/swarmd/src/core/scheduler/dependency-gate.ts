@@ -3,6 +3,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { readLabel } from "@swarmkit/spec/labels";
 import { dependenciesLabel, formatAwaited } from "@swarmkit/spec/stack";
+import { addTo, removeFrom } from "../lib/keyed.ts";
 import { earliest, fromTimestamp, type Millis } from "../lib/time.ts";
 import type { Batch, ReadView, StoreEvent } from "../store/types.ts";
 import { describeFailure } from "./decisions.ts";
@@ -136,18 +137,11 @@ export class DependencyGate {
   #follow(serviceId: string, held: HeldService, followedIds: readonly string[]): void {
     this.#unfollow(serviceId, held);
     held.followedIds = followedIds;
-    for (const id of followedIds) {
-      const followers = this.#followers.get(id) ?? new Set();
-      this.#followers.set(id, followers.add(serviceId));
-    }
+    for (const id of followedIds) addTo(this.#followers, id, serviceId);
   }
 
   #unfollow(serviceId: string, { followedIds }: HeldService): void {
-    for (const id of followedIds) {
-      const followers = this.#followers.get(id);
-      followers?.delete(serviceId);
-      if (followers?.size === 0) this.#followers.delete(id);
-    }
+    for (const id of followedIds) removeFrom(this.#followers, id, serviceId);
   }
 
   #forget(serviceId: string, held: HeldService): void {

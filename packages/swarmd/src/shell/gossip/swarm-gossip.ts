@@ -9,6 +9,7 @@ import { parseHost } from "../../core/gossip/wire/host.ts";
 import { isEqual } from "../../core/lib/equal.ts";
 import { createPrng } from "../../core/lib/prng.ts";
 import type { Millis } from "../../core/lib/time.ts";
+import { keyRingOf } from "../../core/model/network-keys.ts";
 import type { Clock } from "../base/clock.ts";
 import type { Logger } from "../base/log.ts";
 import { pause } from "../base/pause.ts";
@@ -16,7 +17,6 @@ import { type GossipKeys, GossipSockets, gossipPort } from "./gossip-sockets.ts"
 
 /** Protocol versions that engines older than Docker 29 also accept. */
 const versions = Uint8Array.of(1, 5, 2, 0, 0, 0);
-const subsystem = "networking:gossip";
 /** How long to keep gossiping after announcing a leave. */
 const farewellMs: Millis = 1000;
 /** Delay before binding again when the port is in use. */
@@ -207,14 +207,9 @@ export class SwarmGossip {
   }
 }
 
-/** The middle key is the primary. The newest is not in use yet, and the oldest is still accepted. */
 function chooseKeys(keys: readonly EncryptionKey[]): GossipKeys | undefined {
-  const own = keys
-    .filter((key) => key.subsystem === subsystem)
-    .sort((left, right) => Number(BigInt(left.lamportTime) - BigInt(right.lamportTime)))
-    .map(({ key }) => key);
-  const primary = own[Math.floor(own.length / 2)];
-  return primary === undefined ? undefined : { primary, all: own };
+  const { all, primary } = keyRingOf(keys, "networking:gossip");
+  return primary && { primary: primary.key, all: all.map(({ key }) => key) };
 }
 
 /** The name is stable across restarts, so that peers attribute this node's earlier entries to it. */
