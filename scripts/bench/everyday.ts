@@ -17,7 +17,8 @@ import { ratios, summarize } from "./statistics.ts";
 
 const fewTasks = 10;
 const manyTasks = 100;
-const settleMs = 15_000;
+/** Garbage collection and the checks that follow a change continue for more than a minute. */
+const settleMs = 90_000;
 /** One period of swarmd's check of the kernel's network state, so that every sample includes one check. */
 const idleMs = 30_000;
 
@@ -44,7 +45,6 @@ export async function measureEveryday(
   const hasEngine = isOnPath("dockerd") || skip("everyday", "needs dockerd");
   if (!hasEngine || !hasNetworkLabFor("everyday")) return [];
   const subjects: Subject[] = [];
-  const running = new Set<Cluster>();
   try {
     for (const [program, network] of setups) {
       signal.throwIfAborted();
@@ -52,37 +52,42 @@ export async function measureEveryday(
       const cluster = await (program === "Nomad"
         ? startNomad()
         : startSwarm(program, network, signal));
-      running.add(cluster);
       subjects.push({ program, network, cluster, results: new Map() });
     }
-    await measureFewTasks(subjects, rounds, signal);
-    // One cluster at a time, because this many idle tasks can use enough CPU to disturb the others.
-    for (const subject of subjects) {
-      const operations = await prepare(subject, "many", manyTasks, signal);
-      record(subject, `deploy ${manyTasks} tasks`, "ms", await operations.deploy());
-      await measureIdle([subject], manyTasks, signal);
-      running.delete(subject.cluster);
-      await subject.cluster.destroy();
-    }
+    await measureIdle(subjects, 0, signal);
+    // This deployment also serves as the warm-up for the timed rounds.
+    const few = await fill(subjects, fewTasks, signal);
+    await measureIdle(subjects, fewTasks, signal);
+    await Promise.all(few.map((operations) => operations.remove()));
+    await timeOperations(subjects, rounds, signal);
+    await fill(subjects, manyTasks, signal);
+    await measureIdle(subjects, manyTasks, signal);
     return toFigures(subjects);
   } finally {
-    await Promise.all([...running].map((cluster) => cluster.destroy()));
+    await Promise.all(subjects.map(({ cluster }) => cluster.destroy()));
   }
 }
 
-async function measureFewTasks(
+async function fill(
+  subjects: readonly Subject[],
+  tasks: number,
+  signal: AbortSignal,
+): Promise<readonly Operations[]> {
+  const deployed: Operations[] = [];
+  for (const subject of subjects) {
+    say(`everyday: ${subject.program}, ${subject.network}: starting ${tasks} tasks`);
+    const operations = await prepare(subject, `idle-${tasks}`, tasks, signal);
+    await operations.deploy();
+    deployed.push(operations);
+  }
+  return deployed;
+}
+
+async function timeOperations(
   subjects: readonly Subject[],
   rounds: number,
   signal: AbortSignal,
 ): Promise<void> {
-  await measureIdle(subjects, 0, signal);
-  // This deployment also serves as the warm-up for the timed rounds.
-  const idle = await Promise.all(
-    subjects.map((subject) => prepare(subject, "idle", fewTasks, signal)),
-  );
-  for (const operations of idle) await operations.deploy();
-  await measureIdle(subjects, fewTasks, signal);
-  await Promise.all(idle.map((operations) => operations.remove()));
   for (let round = 0; round < rounds; round += 1) {
     const first = round % subjects.length;
     for (const subject of [...subjects.slice(first), ...subjects.slice(0, first)]) {
