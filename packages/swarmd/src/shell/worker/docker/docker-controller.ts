@@ -23,6 +23,14 @@ import { wasStoppedByShutdown } from "./engine-shutdown.ts";
 import { type FileRules, readFileRules } from "./file-rules.ts";
 import { type GatewayProxy, prepareProxy } from "./gateway-proxy.ts";
 import { adviseOnDevices, findForbidden, toHostAccess } from "./host-access.ts";
+import {
+  findPeerAddresses,
+  mountsHostsFile,
+  removeHostsFile,
+  withHostsFile,
+  withOwnExtraHosts,
+  writeHostsFile,
+} from "./hosts-file.ts";
 import type { ImagePuller } from "./image-puller.ts";
 import type { LocalNetworks } from "./local-networks.ts";
 import { driverVolumes } from "./mounts.ts";
@@ -137,6 +145,7 @@ export class DockerController implements Controller {
     }
     await removeVolumes(engine, this.#task, signal);
     removeFiles(this.#task);
+    removeHostsFile(this.#task);
     await this.#options.networks.release(this.#task, signal);
   }
 
@@ -189,6 +198,7 @@ export class DockerController implements Controller {
     // The container may have been created before swarmd was restarted with fewer permissions.
     const forbidden = this.#findForbidden();
     if (forbidden !== undefined) throw new ExecutorError("rejected", forbidden);
+    await this.#fillHostsFile(signal);
     this.#info = undefined;
     // From here on, only an inspection can tell whether the container was started. The response may be lost, and a task
     // that has since exited must not run twice.
@@ -254,7 +264,35 @@ export class DockerController implements Controller {
     const task = nameVolumes(leaveMovedVolumesEmpty(this.#task), await orAborted(ensuring, signal));
     const config = toContainerConfig(task, files, rules);
     const HostConfig = { ...config.HostConfig, ...toHostAccess(task, this.#options.allowed) };
-    await this.#create({ ...config, HostConfig }, signal);
+    try {
+      await this.#createWithHostsFile({ ...config, HostConfig }, signal);
+    } catch (error) {
+      throw hidesFiles(error) ? new ExecutorError("rejected", hiddenFiles) : error;
+    }
+  }
+
+  async #createWithHostsFile(config: ContainerCreateOptions, signal: AbortSignal): Promise<void> {
+    const task = this.#task;
+    if (findPeerAddresses(task).length === 0) return await this.#create(config, signal);
+    const rules = readFileRules(await this.#options.engine.setup());
+    const mounted = withHostsFile(task, config, rules);
+    if (mounted !== undefined) {
+      writeHostsFile(task, rules);
+      try {
+        return await this.#create(mounted, signal);
+      } catch (error) {
+        // Only secrets and configs require that swarmd shares /dev/shm with the engine.
+        if (!hidesFiles(error)) throw error;
+      }
+    }
+    await this.#create(withOwnExtraHosts(task, config), signal);
+  }
+
+  async #fillHostsFile(signal: AbortSignal): Promise<void> {
+    if (findPeerAddresses(this.#task).length === 0) return;
+    const info = await this.#look(signal);
+    if (!mountsHostsFile(this.#task, info)) return;
+    writeHostsFile(this.#task, readFileRules(await this.#options.engine.setup()), info);
   }
 
   async #create(config: ContainerCreateOptions, signal: AbortSignal): Promise<void> {
@@ -272,8 +310,8 @@ export class DockerController implements Controller {
       // Otherwise the remaining networks are connected at start.
       this.#isFresh = isAtOnce;
     } catch (error) {
-      if (statusCodeOf(error) === 409) await this.#adopt(error, signal);
-      else throw hidesFiles(error) ? new ExecutorError("rejected", hiddenFiles) : error;
+      if (statusCodeOf(error) !== 409) throw error;
+      await this.#adopt(error, signal);
     }
   }
 

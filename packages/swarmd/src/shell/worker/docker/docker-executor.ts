@@ -32,6 +32,7 @@ import { Engine } from "./engine.ts";
 import { containerNameEvents, EngineEvents } from "./engine-events.ts";
 import type { DockerInfo } from "./engine-info.ts";
 import { readHostAddresses } from "./host-addresses.ts";
+import { removeHostsFile, taskIdOfDirectory } from "./hosts-file.ts";
 import { ImagePuller } from "./image-puller.ts";
 import { LocalNetworks } from "./local-networks.ts";
 import { reconnect } from "./lost-endpoints.ts";
@@ -177,7 +178,7 @@ export class DockerExecutor implements Executor {
     const taskIds = new Set([
       ...containers.map(idOf),
       ...(await listTasksWithVolumes(this.#engine, this.#nodeId)),
-      ...listTasksWithFiles(this.#nodeId),
+      ...listTasksWithFiles(this.#nodeId).map(taskIdOfDirectory),
     ]);
     const running = new Set(containers.filter(({ State }) => isRunning(State)).map(idOf));
     return [...taskIds].map((taskId) => ({ taskId, isRunning: running.has(taskId) }));
@@ -207,6 +208,7 @@ export class DockerExecutor implements Executor {
     const owner = { id: taskId, nodeId: this.#nodeId };
     await removeVolumes(this.#engine, owner);
     removeFiles(owner);
+    removeHostsFile(owner);
   }
 
   logs(

@@ -5,6 +5,7 @@ import type { ForeignTrace, SharedHost } from "../executor/port.ts";
 import { taskLabels } from "./container-config.ts";
 import { isRunning } from "./container-state.ts";
 import type { Engine } from "./engine.ts";
+import { removeHostsFile } from "./hosts-file.ts";
 import { removeVolumes } from "./task-volumes.ts";
 
 /** The `docker` command's default socket. */
@@ -46,6 +47,7 @@ export class SharedEngine implements SharedHost {
     const owner = { id: taskId, nodeId };
     await removeVolumes(this.#engine, owner);
     removeFiles(owner);
+    removeHostsFile(owner);
   }
 
   stopCommand(nodeId: string): string {
