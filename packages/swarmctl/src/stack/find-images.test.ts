@@ -1,3 +1,4 @@
+import { tagRecords } from "@swarmkit/spec/images";
 import { describe, expect, test } from "vitest";
 import { RpcError } from "../client/rpc-error.ts";
 import { aService } from "../testing/builders.ts";
@@ -56,5 +57,41 @@ test("--no-resolve-image contradicts --resolve-image always", async () => {
   expect(await run("deploy --resolve-image always --no-resolve-image")).toMatchObject({
     exitCode: 2,
     stderr: expect.stringContaining("cannot be used together"),
+  });
+});
+
+describe("without registry lookups", () => {
+  const deploy = "stack deploy --dry-run --resolve-image never -c compose.yaml shop";
+  const digest = `sha256:${"2".repeat(64)}`;
+  const annotations = tagRecords.write("db:1", { name: "db:1", digest });
+
+  test.each([
+    ["a new image that was pushed", deploy, "db:0", "", true],
+    ["an image that was pushed since the last deployment", deploy, "db:1", "", true],
+    ["an unchanged image with a digest", deploy, `db:1@${digest}`, "", false],
+    ["an image that is never pulled", deploy, "db:0", ", pull_policy: never", false],
+    ["a pushed image", "service create -d --no-resolve-image db:1", "db:0", "", true],
+    ["another image", "service create -d --no-resolve-image db:2", "db:0", "", false],
+  ])("only pushed images are resolved: %s", async (_, words, image, more, isResolved) => {
+    const labels = {
+      "com.docker.stack.namespace": "shop",
+      "com.docker.stack.image": image.replace(/@.*/, ""),
+    };
+    const spec = { annotations: { name: "shop_db", labels }, task: { container: { image } } };
+    const { calls, exitCode } = await runSwarmctl(words, {
+      files: new Map([
+        ["/shop/compose.yaml", Buffer.from(`services: {db: {image: "db:1"${more}}}`)],
+      ]),
+      handlers: {
+        ...fakeCluster({ services: [aService("shop_db", { spec })] }),
+        ListResources: ({ filters }) => ({
+          resources: filters?.names.includes(annotations.name) ? [{ annotations }] : [],
+        }),
+        ResolveImage: () => ({ image: `swarm.localhost/db:1@${digest}` }),
+      },
+    });
+    expect(exitCode).toBe(0);
+    expect(calls.some(({ method }) => method === "ResolveImage")).toBe(isResolved);
+    expect(JSON.stringify(calls).includes("swarm.localhost/db:1@")).toBe(isResolved);
   });
 });

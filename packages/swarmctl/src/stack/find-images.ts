@@ -101,12 +101,15 @@ async function findImage(
   const isLocal = spec.annotations?.labels?.[pullPolicy.label] === "never" && !isPushedImage(name);
   const isLookedUp = !isLocal && (isAlwaysPulled || isWanted || isStale);
   const keeps = isSame && !isLookedUp;
-  const image = keeps ? {} : { image: name };
+  // An image without a digest may have been pushed to the swarm since the last deployment.
+  const mayBePushed = when === "never" && known?.task.container?.image === name;
+  const image = keeps && !mayBePushed ? {} : { image: name };
   const change = await findImageChange(
     context,
     {
       ...image,
       noResolveImage: !isLookedUp,
+      isLocal,
       withRegistryAuth,
       mayBeMissing: when === "never" || isLocal,
       // A renamed service counts as new, and --prune may remove the old one.

@@ -2,8 +2,9 @@
 
 import type { ContainerSpec, Placement, Platform, ServiceSpec } from "@swarmkit/proto/types";
 import { defaultPlacement, isSameTag, parseImageName } from "@swarmkit/spec";
-import { isPushedImage } from "@swarmkit/spec/images";
+import { isPushedImage, tagKey, tagRecords, toPushedName } from "@swarmkit/spec/images";
 import { CliError } from "../../base/errors.ts";
+import { listRecords } from "../../client/records.ts";
 import { RpcError } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { changeContainer, changeTask } from "./change-spec.ts";
@@ -12,6 +13,8 @@ import { changeContainer, changeTask } from "./change-spec.ts";
 interface ImageValues {
   readonly image?: string;
   readonly noResolveImage?: boolean;
+  /** With `noResolveImage`, use the nodes' image even if the swarm has one of that name. */
+  readonly isLocal?: boolean;
   readonly withRegistryAuth?: boolean;
   /** Treat an image that is missing from its registry as a warning. */
   readonly mayBeMissing?: boolean;
@@ -36,7 +39,7 @@ export async function findImageChange(
   flags: ImageValues,
   present?: ContainerSpec,
 ): Promise<ImageChange> {
-  const { image: given, noResolveImage } = flags;
+  const { image: given } = flags;
   const login =
     flags.withRegistryAuth === true
       ? await findLogin(context, given ?? present?.image ?? "")
@@ -44,7 +47,7 @@ export async function findImageChange(
   const isFromRegistry = flags.isKnownRepository === true || wasResolvedThere(given ?? "", present);
   const known = { present, auth: login.auth, mustExist: isFromRegistry && !flags.mayBeMissing };
   const version =
-    given === undefined || noResolveImage === true
+    given === undefined || !(await needsLookup(context, given, flags))
       ? { image: given, platforms: isKept(given, present) ? undefined : [] }
       : await findVersion(context, given, known);
   return {
@@ -59,6 +62,26 @@ export async function findImageChange(
       return changeTask(changed, { placement });
     },
   };
+}
+
+/** Nodes can fetch a pushed image only by its digest, and the manager knows that without asking a registry. */
+async function needsLookup(
+  context: CommandContext,
+  image: string,
+  flags: ImageValues,
+): Promise<boolean> {
+  if (flags.noResolveImage !== true) return true;
+  const name = toPushedName(image);
+  if (name === undefined || image.includes("@") || flags.isLocal === true) return false;
+  if (isPushedImage(image)) return true;
+  try {
+    return (await listRecords(context.client, tagRecords, tagKey(name))).length > 0;
+  } catch (error) {
+    // Managers that cannot store images do not know the method, or the kind of record.
+    const statuses = ["UNIMPLEMENTED", "INVALID_ARGUMENT"];
+    if (error instanceof RpcError && statuses.includes(error.status)) return false;
+    throw error;
+  }
 }
 
 function isKept(given: string | undefined, present: ContainerSpec | undefined): boolean {
