@@ -12,7 +12,7 @@ describe("tasks are replaced by another", () => {
   const digest = "@sha256:".padEnd(72, "a");
   test.each([
     ["image web:1 → web:2", { container: { image: "web:2" } }],
-    ["image", { container: { image: `web:1${digest}` } }],
+    ["image web:1 → web:1@aaaaaaaaaaaa", { container: { image: `web:1${digest}` } }],
     ["command", { container: { args: ["serve"] } }],
     ["entrypoint", { container: { command: ["serve"] } }],
     ["environment (A, TOKEN)", { container: { env: ["TOKEN=hush", "A"] } }],

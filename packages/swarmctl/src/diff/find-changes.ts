@@ -5,6 +5,7 @@ import type { ServiceSpec } from "@swarmkit/proto/types";
 import { shortenImageName } from "@swarmkit/spec";
 import { autoscaleOf } from "@swarmkit/spec/autoscale";
 import { dependenciesLabel, imageLabel } from "@swarmkit/spec/stack";
+import { formatPinnedImage } from "../format/images.ts";
 import { type Comparable, toComparable } from "./comparable-spec.ts";
 
 export interface Changes {
@@ -91,12 +92,20 @@ export function toKey(path: string): string {
   return key === "" ? path.slice(prefix.length) : key;
 }
 
+function imageOf({ task }: ServiceSpec): string {
+  return shortenImageName(task.container?.image ?? "");
+}
+
+function pinnedImageOf({ task }: ServiceSpec): string {
+  return formatPinnedImage(task.container?.image ?? "");
+}
+
 function describe(key: string, before: ServiceSpec, after: ServiceSpec): string {
   const show = (read: (spec: ServiceSpec) => string): string => {
     const [old, present] = [read(before), read(after)];
     return old === present ? key : `${key} ${old || "none"} → ${present || "none"}`;
   };
-  if (key === "image") return show(({ task }) => shortenImageName(task.container?.image ?? ""));
+  if (key === "image") return show(imageOf(before) === imageOf(after) ? pinnedImageOf : imageOf);
   if (key === "deploy.replicas") return show((spec) => String(countOf(spec)));
   if (key !== "environment") return key;
   const names = findVariables(before, after);

@@ -1,4 +1,5 @@
 // Formats `image ls`.
+import { shortenImageName } from "@swarmkit/spec";
 import { formatBytes } from "./quantity.ts";
 import type { Rows } from "./rows/row.ts";
 import { shortenId, type Table } from "./table.ts";
@@ -23,6 +24,13 @@ const headings = {
   Pushed: "PUSHED",
   Services: "SERVICES",
 } as const;
+
+/** Shortens the digest as `image ls` does, for messages that must distinguish two versions of one tag. */
+export function formatPinnedImage(image: string): string {
+  const [, digest] = image.split("@");
+  const [name] = shortenImageName(image).split("@");
+  return digest === undefined ? image : `${name}@${shortenDigest(digest)}`;
+}
 
 export function shortenDigest(digest: string): string {
   return shortenId(digest.slice("sha256:".length));

@@ -38,6 +38,10 @@ export function describeTaskEvent(task: Task, facts: TaskEventFacts): TaskEvent 
     text: toPrintable(`${placeName(task, facts.isByNode)} ${text}`),
     isProblem,
   });
+  // Scaling down marks every task of a slot, including those that failed long ago.
+  if (task.desiredState === "REMOVE") {
+    return state === "RUNNING" ? event(`is stopping on ${node}`, false) : undefined;
+  }
   switch (state) {
     case "RUNNING": {
       const left = describeLeftData(task, facts.nodeNames);

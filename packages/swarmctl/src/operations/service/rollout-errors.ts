@@ -3,6 +3,7 @@ import { toDuration } from "@swarmkit/spec";
 import { formatDuration } from "@swarmkit/spec/words";
 import { CliError } from "../../base/errors.ts";
 import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
+import { formatPinnedImage } from "../../format/images.ts";
 import type { Verdict } from "../../rollout/judge.ts";
 
 /** Builds the error for a failed wait. `update` describes how the user can change the service. */
@@ -79,7 +80,7 @@ function describeWayBack(
   if (wayBack.kind === "none") return [];
   if (wayBack.kind === "once-more") return [`${rollback} to retry the rollback`];
   const { image = "" } = wayBack;
-  return [`${rollback} to roll back${image === "" ? "" : ` to ${image}`}`];
+  return [`${rollback} to roll back${image === "" ? "" : ` to ${formatPinnedImage(image)}`}`];
 }
 
 /** Rewords an error that interrupted the wait, to make clear that the operation itself continues. */
