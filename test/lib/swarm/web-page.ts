@@ -11,6 +11,7 @@ const timeoutMs = 90_000;
 export interface WebCommand {
   /** Includes the key. */
   readonly url: string;
+  readonly pid: number;
   stop(): Promise<void>;
 }
 
@@ -31,6 +32,7 @@ export async function startWeb(node: LocalNode, ...flags: readonly string[]): Pr
   try {
     return {
       url: await waitUntil(() => /http:\S+(?=\s)/.exec(output)?.[0], { what: "a link", timeoutMs }),
+      pid: child.pid ?? 0,
       stop,
     };
   } catch (cause) {

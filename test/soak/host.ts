@@ -1,0 +1,142 @@
+// One host of the soak test. Its engine and swarmd share a file system of their own, which can be filled.
+import { copyFileSync, mkdirSync, readdirSync, rmSync, statfsSync } from "node:fs";
+import { join } from "node:path";
+import { readIfThere } from "../../scripts/lib/base/read-if-there.ts";
+import { run, runOrThrow } from "../../scripts/lib/base/run.ts";
+import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
+import type { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import type { GoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
+
+export interface HostProcess {
+  readonly pid: number;
+  readonly command: string;
+}
+
+export class Host {
+  readonly name: string;
+  readonly node: LocalNode;
+  readonly engine: GoEngine;
+  readonly dataDirectory: string;
+  /** The node ID, once the host has joined. */
+  id = "";
+  readonly #hosts: ContainerHosts;
+  readonly #disk: string;
+  readonly #mounts: string[] = [];
+
+  constructor(hosts: ContainerHosts, node: LocalNode) {
+    this.#hosts = hosts;
+    this.name = node.name;
+    this.node = node;
+    this.engine = hosts.engine(node.name);
+    this.dataDirectory = join(this.engine.path, "data");
+    this.#disk = join(this.engine.path, "disk");
+  }
+
+  get memoryDirectory(): string {
+    return `/dev/shm/swarmkit-${this.id}`;
+  }
+
+  /** Moves the host's data to a new disk, and boots from it. */
+  async install(): Promise<void> {
+    await this.node.stop();
+    await this.engine.kill();
+    const image = `${this.#disk}.img`;
+    await runOrThrow("mkfs.ext4", ["-q", "-m", "0", image, "6G"]);
+    mkdirSync(this.#disk);
+    // With barriers, one host's sync would stall the others, whose images are on the same real disk.
+    await this.#mount("loop,nobarrier,noinit_itable", image, this.#disk);
+    for (const [name, target] of Object.entries({
+      engine: this.dataDirectory,
+      swarmd: this.node.stateDirectory,
+    })) {
+      await runOrThrow("cp", ["--archive", target, join(this.#disk, name)]);
+      await this.#mount("bind", join(this.#disk, name), target);
+    }
+    await this.#hosts.restart(this.name);
+    await this.node.waitUntilReady();
+  }
+
+  async destroy(logDirectory: string): Promise<void> {
+    await this.engine.kill();
+    await this.node.stop("SIGKILL");
+    for (const target of this.#mounts.toReversed()) await runOrThrow("umount", ["--lazy", target]);
+    rmSync(this.memoryDirectory, { recursive: true, force: true });
+    copyFileSync(this.engine.logFile, join(logDirectory, `${this.name}-dockerd.log`));
+    copyFileSync(this.node.logFile, join(logDirectory, `${this.name}-swarmd.log`));
+  }
+
+  run(...command: readonly string[]): Promise<string> {
+    return this.#hosts.runOn(this.name, ...command);
+  }
+
+  async askEngine<Answer>(path: string): Promise<Answer> {
+    return JSON.parse(await callEngine(this.engine.socketPath, { method: "GET", path }));
+  }
+
+  async listVolumes(): Promise<readonly string[]> {
+    const { Volumes } = await this.askEngine<{ Volumes: { Name: string }[] | null }>("/volumes");
+    return (Volumes ?? []).map(({ Name }) => Name);
+  }
+
+  /** swarmd's launchers, swarmd, and its children. Parents come first. */
+  listProcesses(): readonly HostProcess[] {
+    const listFrom = (pid: number): readonly HostProcess[] => {
+      const children = readIfThere(`/proc/${pid}/task/${pid}/children`).match(/\d+/g) ?? [];
+      const [command = ""] = readIfThere(`/proc/${pid}/cmdline`).split("\0");
+      return [{ pid, command }, ...children.map(Number).flatMap(listFrom)];
+    };
+    const pid = this.node.process?.pid;
+    return pid === undefined ? [] : listFrom(pid);
+  }
+
+  async whileSwarmdIsDown(action: () => Promise<unknown>): Promise<void> {
+    await this.node.stop("SIGKILL");
+    await action().finally(() => this.node.start());
+  }
+
+  async whilePoweredOff(action: () => Promise<unknown>): Promise<void> {
+    await this.#hosts.lose(this.name);
+    rmSync(this.memoryDirectory, { recursive: true, force: true });
+    await action().finally(async () => {
+      await this.#hosts.restart(this.name);
+      await this.run("ip", "link", "set", "eth0", "up");
+    });
+  }
+
+  async whilePartitioned(action: () => Promise<unknown>): Promise<void> {
+    const chains = [
+      "chain in { type filter hook prerouting priority -400; iifname eth0 drop; }",
+      "chain out { type filter hook postrouting priority 400; oifname eth0 drop; }",
+    ];
+    await this.run("nft", `table inet partition { ${chains.join("; ")}; }`);
+    await action().finally(() => this.run("nft", "delete table inet partition"));
+  }
+
+  async whileDiskIsFull(action: () => Promise<unknown>): Promise<void> {
+    const filler = join(this.#disk, "filler");
+    try {
+      // Both commands fail when they have taken all the space that they can.
+      await run("sh", ["-c", 'fallocate --length 6G "$0"; cat /dev/zero >> "$0"', filler]);
+      if (statfsSync(this.#disk).bavail > 256) throw new Error(`cannot fill ${this.#disk}`);
+      await action();
+    } finally {
+      rmSync(filler, { force: true });
+    }
+  }
+
+  async #mount(options: string, source: string, target: string): Promise<void> {
+    await runOrThrow("mount", ["-o", options, source, target]);
+    this.#mounts.push(target);
+  }
+}
+
+/** Returns nothing for a directory that does not exist. */
+export function listDirectory(...path: readonly string[]): readonly string[] {
+  try {
+    return readdirSync(join(...path));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
+    throw error;
+  }
+}

@@ -1,0 +1,153 @@
+// The swarm of the soak test: three managers and a worker, and the workstation from which they are operated.
+import { appendFileSync, cpSync } from "node:fs";
+import { join } from "node:path";
+import type { Service, Task } from "../../packages/proto/gen/types.ts";
+import { swarmctlOptions } from "../../scripts/lib/base/node-options.ts";
+import { lastLines, type RunResult, run } from "../../scripts/lib/base/run.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { Workstation } from "../../scripts/lib/hosts/workstation.ts";
+import { ControlCaller } from "../../scripts/lib/swarm/control-caller.ts";
+import { toSwarmctlCommand } from "../../scripts/lib/swarm/local-swarm.ts";
+import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { Host } from "./host.ts";
+
+export const debugAddress = "127.0.0.1:6060";
+const commandTimeoutMs = 300_000;
+
+interface LabParts {
+  readonly machines: ContainerHosts;
+  readonly hosts: readonly Host[];
+  readonly workstation: Workstation;
+  /** A copy of the built programs, which later builds do not change. */
+  readonly programs: string;
+  readonly output: string;
+}
+
+export class Lab {
+  readonly machines: ContainerHosts;
+  readonly hosts: readonly Host[];
+  readonly workstation: Workstation;
+  /** The directory for logs and samples. */
+  readonly output: string;
+  /** The manager whose daemons are never restarted, so that a leak has the whole run to show. Clients connect to it. */
+  readonly witness: Host;
+  readonly control: ControlCaller;
+  readonly #programs: string;
+
+  private constructor({ machines, hosts, workstation, programs, output }: LabParts) {
+    this.machines = machines;
+    this.hosts = hosts;
+    this.workstation = workstation;
+    this.output = output;
+    this.#programs = programs;
+    this.witness = hosts[0] as Host;
+    this.control = new ControlCaller({
+      socketPath: this.witness.node.controlSocket,
+      timeoutMs: 20_000,
+    });
+  }
+
+  static async start(output: string, cleanUp: (step: () => unknown) => void): Promise<Lab> {
+    const { path: programs, remove } = makeTestFolder();
+    cleanUp(remove);
+    for (const name of ["swarmd", "swarmctl"])
+      cpSync(`packages/${name}/dist`, programs, { recursive: true });
+    const machines = await ContainerHosts.start("sok", [], {
+      swarmd: join(programs, "swarmd.cjs"),
+      flags: ["--listen-debug", debugAddress],
+      hasPriority: true,
+    });
+    cleanUp(() => machines.destroy());
+    const hosts: Host[] = [];
+    for (const name of ["host-1", "host-2", "host-3", "host-4"]) {
+      const { local } = machines;
+      const host = new Host(
+        machines,
+        await (hosts.length < 3 ? local.addManager(name) : local.startWorker(name)),
+      );
+      hosts.push(host);
+      cleanUp(() => host.destroy(output));
+      if (host.node.isRunning) await host.node.waitUntilReady();
+      await host.install();
+    }
+    const workstation = await Workstation.start();
+    cleanUp(() => workstation.engine.destroy());
+    const lab = new Lab({ machines, hosts, workstation, programs, output });
+    cleanUp(() => lab.control.close());
+    for (const host of hosts)
+      host.id = JSON.parse(await lab.ctl(`node inspect ${host.name} --format json`)).id;
+    return lab;
+  }
+
+  /** The hosts whose daemons may be restarted. */
+  get restartable(): readonly Host[] {
+    return this.hosts.filter((host) => host !== this.witness);
+  }
+
+  /** Runs swarmctl in the workstation's project directory. */
+  async tryCtl(line: string, variables: NodeJS.ProcessEnv = {}): Promise<RunResult> {
+    const program = [...swarmctlOptions, join(this.#programs, "swarmctl.cjs")];
+    const flags = ["--socket", this.control.socketPath, "--timeout", `${commandTimeoutMs}ms`];
+    const DOCKER_HOST = `unix://${this.workstation.engine.socketPath}`;
+    const log = join(this.output, "commands.log");
+    appendFileSync(log, `${new Date().toISOString()} swarmctl ${line}\n`);
+    const result = await run(process.execPath, [...program, ...flags, ...line.split(" ")], {
+      cwd: this.workstation.project,
+      environment: { ...toSwarmctlCommand([]).environment, DOCKER_HOST, ...variables },
+      timeoutMs: 2 * commandTimeoutMs,
+    });
+    appendFileSync(log, result.stderr + result.stdout);
+    return result;
+  }
+
+  async ctl(line: string, variables: NodeJS.ProcessEnv = {}): Promise<string> {
+    const { status, stdout, stderr } = await this.tryCtl(line, variables);
+    if (status !== 0) throw new Error(`swarmctl ${line} failed:\n${lastLines(stderr, 5)}`);
+    return stdout;
+  }
+
+  async findService(name: string): Promise<Service> {
+    const { services } = await this.control.must("ListServices", { filters: { names: [name] } });
+    if (services[0] === undefined) throw new Error(`there is no service ${name}`);
+    return services[0];
+  }
+
+  /** The running containers of a service, in the order of their slots. */
+  async listReplicas(service: string): Promise<readonly Replica[]> {
+    const { id } = await this.findService(service);
+    const { tasks } = await this.control.must("ListTasks", { filters: { serviceIds: [id] } });
+    return tasks
+      .filter(isRunning)
+      .sort((left, right) => left.slot - right.slot)
+      .map(({ nodeId, status }) => ({
+        host: this.#hostOf(nodeId),
+        container: status.container?.containerId ?? "",
+      }));
+  }
+
+  async findReplica(service: string): Promise<Replica> {
+    const [first] = await this.listReplicas(service);
+    if (first === undefined) throw new Error(`${service} has no running task`);
+    return first;
+  }
+
+  async findLeader(): Promise<Host> {
+    const { nodes } = await this.control.must("ListNodes", {});
+    return this.#hostOf(nodes.find(({ managerStatus }) => managerStatus?.leader)?.id);
+  }
+
+  #hostOf(nodeId: string | undefined): Host {
+    const host = this.hosts.find(({ id }) => id === nodeId);
+    if (host === undefined) throw new Error(`no host has the node ID ${nodeId}`);
+    return host;
+  }
+}
+
+export interface Replica {
+  readonly host: Host;
+  readonly container: string;
+}
+
+export function isRunning({ status, desiredState }: Task): boolean {
+  return status.state === "RUNNING" && desiredState === "RUNNING";
+}

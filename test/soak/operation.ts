@@ -1,0 +1,15 @@
+import type { Lab } from "./lab.ts";
+import type { OpenPage } from "./open-page.ts";
+import type { Choose } from "./schedule.ts";
+import type { Shop } from "./shop.ts";
+import type { Traffic } from "./traffic.ts";
+
+export interface World {
+  readonly lab: Lab;
+  readonly shop: Shop;
+  readonly traffic: Traffic;
+  readonly page: OpenPage;
+}
+
+/** Returns a description of the choices that it made. */
+export type Operation = (world: World, choose: Choose) => Promise<string>;

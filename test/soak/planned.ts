@@ -1,0 +1,103 @@
+// What an operator does on purpose. Every command must succeed, and so must every request that does not need a
+// single-replica store while that store moves.
+import { untilConverged, untilNone } from "./convergence.ts";
+import type { Lab } from "./lab.ts";
+import type { Operation } from "./operation.ts";
+import type { RequestKind } from "./requests.ts";
+import { shopHost } from "./shop.ts";
+
+const webReplicas = 3;
+const needDatabase: readonly RequestKind[] = ["order", "status"];
+
+export const planned: Readonly<Record<string, Operation>> = {
+  async deploy({ lab, shop }) {
+    const release = await shop.deploy();
+    await shop.checkRelease(release, webReplicas);
+    await lab.ctl("image prune --yes");
+    await lab.ctl("node prune --yes");
+    return `release ${release}`;
+  },
+
+  async canary({ lab, shop }, choose) {
+    const release = await shop.deploy(1);
+    await shop.checkRelease(release, 1);
+    await lab.ctl("service update shop_web --update-canary-weight 20%");
+    const decision = choose(["promote", "rollback"]);
+    await lab.ctl(`service ${decision} shop_web`);
+    await shop.checkRelease(release, decision === "promote" ? webReplicas : 0);
+    return `release ${release}, ${decision}`;
+  },
+
+  async drain({ lab, traffic }, choose) {
+    const host = choose(lab.hosts);
+    const kinds: RequestKind[] = [];
+    if ((await lab.findReplica("shop_db")).host === host) kinds.push(...needDatabase);
+    if ((await lab.findReplica("shop_redis")).host === host) kinds.push("status");
+    await traffic
+      .excuse(kinds, () => lab.ctl(`node drain ${host.name} --move-volumes --wait`))
+      .finally(() => lab.ctl(`node activate ${host.name}`));
+    await untilConverged(lab);
+    await lab.ctl("service rebalance shop_web");
+    return host.name;
+  },
+
+  async move({ lab, traffic }, choose) {
+    const { host: source } = await lab.findReplica("shop_db");
+    const target = choose(lab.hosts.filter((host) => host !== source));
+    await traffic.excuse(needDatabase, () => lab.ctl(`service move shop_db ${target.name}`));
+    const { host } = await lab.findReplica("shop_db");
+    if (host !== target) throw new Error(`the database is on ${host.name}, not ${target.name}`);
+    return `${source.name} to ${target.name}`;
+  },
+
+  /** The service scales down again during the following operations. */
+  async autoscale({ lab }) {
+    await untilWorkers(lab, 1);
+    const { host, container } = await lab.findReplica("shop_worker");
+    const load = "touch /tmp/busy; while [ -e /tmp/busy ]; do :; done";
+    await host.engine.docker("exec", "--detach", container, "sh", "-c", load);
+    await untilWorkers(lab, 3).finally(() =>
+      host.engine.docker("exec", container, "rm", "/tmp/busy"),
+    );
+    return "1 to 3 workers";
+  },
+
+  async cron({ lab }) {
+    await lab.ctl("job wait --next shop_dump");
+    return "a scheduled dump succeeded";
+  },
+
+  async "renew-certificate"({ lab, shop }) {
+    const old = await shop.readCertificates();
+    await lab.ctl(`certificate renew ${shopHost}`);
+    await untilNone(async () =>
+      (await shop.readCertificates()).flatMap((chain, index) =>
+        old.includes(chain) ? `${lab.hosts[index]?.name} serves the old certificate` : [],
+      ),
+    );
+    return shopHost;
+  },
+
+  async "restart-swarmd"({ lab }, choose) {
+    const { name, node } = choose(lab.restartable);
+    await node.stop();
+    node.start();
+    return name;
+  },
+
+  async "temporary-stack"({ lab, page }) {
+    await lab.ctl("stack deploy --resolve-image never -f temporary.yaml temporary");
+    await page
+      .untilService("temporary_app", "visible")
+      .finally(() => lab.ctl("stack rm temporary"));
+    await page.untilService("temporary_app", "hidden");
+    return "deployed and removed";
+  },
+};
+
+export function untilWorkers(lab: Lab, wanted: number): Promise<void> {
+  return untilNone(async () => {
+    const { length } = await lab.listReplicas("shop_worker");
+    return length === wanted ? [] : [`the autoscaler runs ${length} workers, not ${wanted}`];
+  });
+}

@@ -1,0 +1,101 @@
+// One run of the soak test: sets up the shop, performs operations, and checks the invariants after each.
+import { join } from "node:path";
+import { describeError, say } from "../../scripts/lib/base/run.ts";
+import { Pebble } from "../lib/apps/pebble.ts";
+import { untilConverged, untilNone } from "./convergence.ts";
+import { Lab } from "./lab.ts";
+import { findLeftovers } from "./leftovers.ts";
+import { OpenPage } from "./open-page.ts";
+import type { Operation, World } from "./operation.ts";
+import { untilWorkers } from "./planned.ts";
+import { Samples } from "./samples.ts";
+import { deal } from "./schedule.ts";
+import { Shop, shopHost } from "./shop.ts";
+import { Traffic } from "./traffic.ts";
+
+export interface SoakPlan {
+  readonly seed: number;
+  readonly minutes: number;
+  readonly operations: readonly (readonly [name: string, operation: Operation])[];
+  readonly holds: boolean;
+}
+
+export async function startWorld(
+  output: string,
+  cleanUp: (step: () => unknown) => void,
+): Promise<World> {
+  const lab = await Lab.start(output, cleanUp);
+  say(`Control socket: ${lab.control.socketPath}`);
+  const page = await OpenPage.start(lab.witness.node, cleanUp);
+  const pebble = await Pebble.start(lab.machines, lab.witness.engine.address);
+  cleanUp(() => pebble.stop());
+  const shop = new Shop(lab, pebble);
+  await shop.install();
+  await untilConverged(lab);
+  await untilNone(() => shop.readCertificates().then(() => []));
+  const words = [
+    shopHost,
+    pebble.path("root.pem"),
+    ...lab.hosts.map(({ engine }) => engine.address),
+  ];
+  const traffic = new Traffic(
+    await lab.machines.launcherOutside(),
+    words,
+    join(output, "failed-requests.log"),
+  );
+  cleanUp(() => traffic.stop());
+  return { lab, shop, traffic, page };
+}
+
+/** Returns the number of violations. Throws if the swarm does not recover, because nothing more could be learned. */
+export async function soak(world: World, plan: SoakPlan): Promise<number> {
+  const { lab, shop, traffic, page } = world;
+  const samples = new Samples(world);
+  const endMs = performance.now() + plan.minutes * 60_000;
+  let violations = 0;
+  let count = 0;
+  const verify = async (...steps: readonly (() => unknown)[]): Promise<void> => {
+    for (const step of steps) {
+      try {
+        await step();
+      } catch (error) {
+        if (plan.holds) throw error;
+        violations += 1;
+        say(`VIOLATION: ${describeError(error)}`);
+      }
+    }
+  };
+  // Orders that are confirmed during the query may be missing from its result, so the list is copied first.
+  const checkOrders = (): Promise<void> => shop.checkOrders([...traffic.confirmedOrders]);
+  for (const { card, deck, choose } of deal(plan.operations, plan.seed)) {
+    if (deck > 1 && performance.now() >= endMs) break;
+    const [name, operation] = card;
+    const { requestCount, excusedCount } = traffic;
+    count += 1;
+    say(`${new Date().toISOString().slice(11, 19)} #${count} ${name}`);
+    await verify(async () => say(`  ${await operation(world, choose)}`));
+    await untilConverged(lab);
+    await verify(
+      checkOrders,
+      () => shop.removeOldCopies(),
+      () => untilNone(() => findLeftovers(lab)),
+      () => page.check(),
+      () => samples.take(),
+      () => traffic.check(),
+    );
+    say(
+      `  ${traffic.requestCount - requestCount} requests, ${traffic.excusedCount - excusedCount} excused failures`,
+    );
+  }
+  await verify(() => untilWorkers(lab, 1));
+  await traffic.stop();
+  await verify(
+    checkOrders,
+    () => traffic.check(),
+    () => samples.check(),
+  );
+  say(
+    `${count} operations, ${traffic.requestCount} requests, ${traffic.excusedCount} excused failures, ${traffic.confirmedOrders.length} confirmed orders, ${violations} violations`,
+  );
+  return violations;
+}
