@@ -33,9 +33,9 @@ export interface NetworkedEngine {
   readContainerNames(network: string, endpointId: string): Promise<readonly string[] | undefined>;
 }
 
-/** Resolves when the engine has found the driver. Waits for an engine that is not running. */
+/** Resolves when the engine has found the driver. Waits for an engine that is not running or whose disk is full. */
 export async function registerDriver(
-  engine: NetworkedEngine,
+  engine: Pick<NetworkedEngine, "findDriver">,
   clock: Clock,
   signal: AbortSignal,
 ): Promise<void> {
@@ -43,10 +43,16 @@ export async function registerDriver(
     try {
       return await engine.findDriver(driverName);
     } catch (error) {
-      if (!(error instanceof ExecutorError && error.retryable)) throw error;
+      if (!isTemporary(error)) throw error;
       await pause(clock, retryDelayMs, signal);
     }
   }
+}
+
+function isTemporary(error: unknown): boolean {
+  // The engine reports a full disk only in the message.
+  const isDiskFull = /no space left on device|disk quota exceeded/.test(String(error));
+  return isDiskFull || (error instanceof ExecutorError && error.retryable);
 }
 
 /** Removes unused networks and restores lost interfaces. After a failure the next periodic check tries again. */
