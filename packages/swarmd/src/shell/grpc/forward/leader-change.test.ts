@@ -3,6 +3,7 @@ import { getCodec, services } from "@swarmkit/proto";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { RpcError } from "../rpc-error.ts";
 import { isDisconnected, ProxiedSwarm, waitFor } from "../testing/proxied-swarm.ts";
+import { describeNoLeader } from "./leader-proxy.ts";
 
 const { Dispatcher } = services;
 
@@ -155,6 +156,12 @@ test("streams go on when this manager's certificate is renewed", async () => {
 });
 
 describe("no leader", () => {
+  test("the message names the unreachable managers, and the likely causes before the rare one", () => {
+    expect(describeNoLeader(["a:4242", "b:4242"])).toMatch(
+      /^The swarm does not have a leader.*a:4242, b:4242: .*is running.*network.*--join-addr/,
+    );
+  });
+
   test("calls wait for one", async () => {
     swarm.follower.route.setLeader(undefined);
     const answer = swarm.getNode("node1");

@@ -105,10 +105,11 @@ async function findLeader(
   }
 }
 
-function describeNoLeader(unreached: readonly string[]): string {
+export function describeNoLeader(unreached: readonly string[]): string {
   if (unreached.length === 0) return noLeader;
   const remedy =
-    "if their addresses have changed, start each manager with --join-addr set to the addresses of the others";
+    "check that swarmd is running there and that the network allows the connection. " +
+    "If the addresses have changed, start each manager with --join-addr set to the addresses of the others";
   return `${noLeader} This manager cannot reach ${unreached.join(", ")}: ${remedy}.`;
 }
 
