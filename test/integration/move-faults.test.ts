@@ -69,6 +69,21 @@ describe.runIf(isPossible)("a move", () => {
     await hosts.until("all nodes", () => ctl("node ls --format {{.Status}}"), /^(ready\n){3}$/i);
   });
 
+  test("leaves no partial copy on a target that is unreachable until the leader has changed", async () => {
+    const setLink = (state: string) => hosts.runOn("target", "ip", "link", "set", "eth0", state);
+    const exitCode = await interruptMove(async (client) => {
+      await Promise.all([once(client, "close"), setLink("down")]);
+      // Neither manager remembers the failed cleanup after this.
+      const others = [nodeOf("relay"), nodeOf("source")];
+      await Promise.all(others.map((node) => node.stop("SIGKILL")));
+      for (const node of others) node.start();
+      await hosts.local.waitUntilServing();
+      await setLink("up");
+      await hosts.until("the target", listVolumes, /target\/data\n/);
+    });
+    expect(exitCode).toBe(1);
+  }, 240_000);
+
   test("succeeds afterward, and leaves no partial copy", async () => {
     await limitSource("del dev eth0 root");
     await ctl("service move db target");

@@ -62,7 +62,7 @@ export class MoveCopy {
   }
 }
 
-/** Removes the partial copies of a failed move. If that fails too, the next move of the volume removes them. */
+/** Removes the partial copies of a failed move. If that fails too, the target removes them by itself. */
 export async function removePartialCopies(call: CallNode, target: CopyEnd): Promise<void> {
   const node = new NodeVolumes(call, target);
   const signal = AbortSignal.timeout(cleanUpTimeoutMs);

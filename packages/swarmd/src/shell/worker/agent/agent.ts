@@ -1,6 +1,7 @@
 // The agent's shell. It connects the agent's core to the clock, the executor, the journal and a manager, and performs
 // the core's effects.
 import type { Node, NodeDescription, SessionMessage, Task } from "@swarmkit/proto/types";
+import { isHeld } from "@swarmkit/spec/stateful";
 import { AgentCore, type AgentEffect, type AgentInput } from "../../../core/agent/agent-core.ts";
 import type { ManagerFailure } from "../../../core/agent/manager-failure.ts";
 import type { ResourceCall, ResourceOutcome } from "../../../core/agent/node-resource.ts";
@@ -12,6 +13,7 @@ import type { Logger } from "../../base/log.ts";
 import type { NodeVolumeRequest } from "../../plugins/csi/node-plugins.ts";
 import type { Executor } from "../executor/port.ts";
 import { LocalVolumes } from "../volumes/local-volumes.ts";
+import { sweepAfterMove } from "../volumes/staging-sweeper.ts";
 import { ControllerRunner } from "./controller-runner.ts";
 import type { ConnectDispatcher } from "./dispatcher-connection.ts";
 import { EngineExchanges, type ExchangeTargets } from "./engine-exchanges.ts";
@@ -56,6 +58,7 @@ export class Agent {
   readonly #exchanges: EngineExchanges;
   readonly #sweeper: LeftoverSweeper;
   readonly #timer: DeadlineTimer;
+  readonly #stopping = new AbortController();
   readonly #left = Promise.withResolvers<void>();
   /** The reason for the last session failure since the node registered. */
   #lastFailure = "";
@@ -79,7 +82,7 @@ export class Agent {
     this.#exchanges = new EngineExchanges({
       targets: options.exchangeTargets,
       socketPath: executor.engineSocket,
-      volumes: executor.volumeEngine && new LocalVolumes(executor.volumeEngine),
+      volumes: this.#createVolumes(),
       clock,
       log,
     });
@@ -114,6 +117,7 @@ export class Agent {
   async stop(): Promise<void> {
     this.#step({ type: "stop" });
     this.#exchanges.stop();
+    this.#stopping.abort();
     await this.#calls.close();
     await this.#options.journal.flush();
   }
@@ -125,6 +129,15 @@ export class Agent {
     await this.#left.promise;
     for (const { taskId } of await executor.list()) await executor.removeOrphan(taskId);
     await this.stop();
+  }
+
+  #createVolumes(): LocalVolumes | undefined {
+    const { executor, clock, log } = this.#options;
+    const engine = executor.volumeEngine;
+    if (engine === undefined) return undefined;
+    const hasHeldTask = (): boolean => this.tasks().some(isHeld);
+    const options = { engine, hasHeldTask, clock, log, signal: this.#stopping.signal };
+    return new LocalVolumes(engine, (staging) => void sweepAfterMove(staging, options));
   }
 
   #step(input: AgentInput): void {

@@ -9,6 +9,10 @@ export interface VolumeEngine {
   ): Promise<void>;
   removeVolume(name: string, signal?: AbortSignal): Promise<void>;
   listContainers(labels: readonly string[], signal: AbortSignal): Promise<readonly VolumeUser[]>;
+  findContainer(
+    id: string,
+    signal: AbortSignal,
+  ): Promise<{ readonly State: { readonly Running: boolean } } | undefined>;
   setup(): Promise<{ readonly DockerRootDir: string }>;
 }
 
@@ -22,6 +26,5 @@ interface EngineVolume {
 interface VolumeUser {
   readonly Id: string;
   readonly Names: readonly string[];
-  readonly State: string;
   readonly Mounts: readonly { readonly Name?: string | undefined; readonly RW: boolean }[];
 }

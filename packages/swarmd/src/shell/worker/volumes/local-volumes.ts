@@ -10,8 +10,11 @@ import { VolumeError } from "./volume-error.ts";
 
 export class LocalVolumes {
   readonly #engine: VolumeEngine;
+  /** Removes a move's staging volume in the background, once the move is over. */
+  readonly sweepAfterMove: (staging: string) => void;
 
-  constructor(engine: VolumeEngine) {
+  constructor(engine: VolumeEngine, sweepAfterMove: (staging: string) => void) {
+    this.sweepAfterMove = sweepAfterMove;
     this.#engine = engine;
   }
 
@@ -75,14 +78,13 @@ export class LocalVolumes {
   /** Throws if a running container has the volume mounted. */
   async checkUnused(name: string, access: "write" | "any", signal: AbortSignal): Promise<void> {
     const containers = await this.#engine.listContainers([], signal);
-    const user = containers.find(
-      ({ State, Mounts }) =>
-        ["running", "paused", "restarting"].includes(State) &&
-        Mounts.some(({ Name, RW }) => Name === name && (RW || access === "any")),
-    );
-    if (user === undefined) return;
-    const container = user.Names[0]?.slice(1) ?? user.Id;
-    throw new VolumeError(409, `volume ${name} is in use by container ${container}`);
+    for (const { Id, Names, Mounts } of containers) {
+      if (!Mounts.some(({ Name, RW }) => Name === name && (RW || access === "any"))) continue;
+      // The list keeps a container's old state if the engine could not save the new one, as on a full disk.
+      if (!(await this.#engine.findContainer(Id, signal))?.State.Running) continue;
+      const container = Names[0]?.slice(1) ?? Id;
+      throw new VolumeError(409, `volume ${name} is in use by container ${container}`);
+    }
   }
 
   /**

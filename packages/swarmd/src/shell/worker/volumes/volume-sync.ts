@@ -55,6 +55,7 @@ export async function measure({ volumes, name, signal }: VolumeRequest): Promise
 export async function stage({ volumes, name, signal }: VolumeRequest): Promise<VolumeReply> {
   await volumes.checkUnused(name, "any", signal);
   const staging = await volumes.stage(name, signal);
+  volumes.sweepAfterMove(staging);
   const { bavail, bsize } = await statfs(await volumes.locateStaging(staging, signal));
   const idShift = await volumes.idShift();
   const staged: StagedVolume = { staging, freeBytes: bavail * bsize, idShift };
