@@ -1,5 +1,6 @@
 // Whom a connection takes for a manager, and when it takes one for gone.
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { createServer as createHttp2Server } from "node:http2";
 import { type AddressInfo, createServer as createPlainServer } from "node:net";
 import { createServer } from "node:tls";
@@ -32,6 +33,18 @@ test.each([
     (error: Error) => error.message,
   );
   expect(outcome).toEqual(isTrusted ? "ready" : expect.stringContaining(serverName));
+  connection.close();
+  server.close();
+});
+
+test("the kernel probes an idle connection, which the server may have dropped", async () => {
+  const server = createPlainServer((socket) => socket.on("error", () => undefined).resume());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const { port } = server.address() as AddressInfo;
+  const connection = new Connection(`127.0.0.1:${port}`, { kind: "unverified" });
+  // The columns are the remote address, the state, the queues and the timer, where 02 means keepalive.
+  const row = new RegExp(`:0*${port.toString(16)} 01 \\S+ 02:`, "i");
+  await expect.poll(() => readFileSync("/proc/net/tcp", "utf8"), { timeout: 10_000 }).toMatch(row);
   connection.close();
   server.close();
 });

@@ -61,6 +61,11 @@ const connectTimeoutMs = 20_000;
 const readyTimeoutMs = 60_000;
 /** After a call times out, the connection must answer a ping within this time, in milliseconds. */
 const pingTimeoutMs = 2000;
+/**
+ * Idle time before TCP keepalive probes, in milliseconds. A server that drops the connection during a partition cannot
+ * tell the client, whose streams would otherwise wait forever.
+ */
+const keepAliveDelayMs = 30_000;
 /** Maximum number of concurrent calls on one connection, even if the server allows more. */
 const callsMax = 900;
 /** Maximum number of connections to one server. Together they can carry more calls than a swarm has agents. */
@@ -117,6 +122,7 @@ export class Connection implements CallOwner {
     socket.once("connect", () => {
       clearTimeout(timer);
       timer = setTimeout(giveUp, readyTimeoutMs);
+      socket.setKeepAlive(true, keepAliveDelayMs);
       reached.resolve();
     });
     // The server's SETTINGS frame shows that it speaks HTTP/2 and accepts calls.

@@ -1,4 +1,6 @@
-import { expect, test } from "vitest";
+import { once } from "node:events";
+import { createServer } from "node:net";
+import { expect, onTestFinished, test } from "vitest";
 import { ManualClock } from "../../../testing/manual-clock.ts";
 import { silentLogger } from "../../base/log.ts";
 import { DispatcherError } from "./dispatcher-connection.ts";
@@ -44,6 +46,29 @@ test.each([
   await settle();
   expect(asked()).toBe(times + 1);
   agent.sessionLost();
+});
+
+test("a request is aborted when its stream ends, even if no notice says so", async () => {
+  const socketPath = `\0silent-engine-${process.pid}`;
+  const engine = createServer((socket) => socket.resume()).listen(socketPath);
+  const agent = new EngineExchanges({ socketPath, clock: new ManualClock(), log: silentLogger });
+  onTestFinished(() => {
+    agent.stop();
+    engine.close();
+  });
+  const connected = once(engine, "connection");
+  async function* requests() {
+    yield { head: { nodeId: "", method: "GET", path: "/containers/json", headers: {} } };
+    await connected;
+  }
+  agent.sessionBegan({
+    async *notices() {
+      yield { exchangeId: "1", isOver: false };
+    },
+    open: async () => ({ send: async () => {}, finish() {}, cancel() {}, responses: requests() }),
+  });
+  const [socket] = await connected;
+  expect(await once(socket, "close")).toEqual([false]);
 });
 
 test("a node without an engine asks for nothing", async () => {

@@ -127,8 +127,9 @@ async function answer(line: ExchangeLine, place: Place): Promise<void> {
   const signal = AbortSignal.any([place.signal, answered.signal]);
   const engine = connect(head, { ...place, signal });
   const fed = feed(requests, "reason" in engine ? undefined : engine);
-  // If the client disconnects, close the connection to the engine too.
-  fed.catch(() => answered.abort());
+  // The leader ends a canceled request's stream normally, and its separate notice is lost if this node has no session.
+  const abort = (): void => answered.abort();
+  fed.then(abort, abort);
   if ("reason" in engine) await line.send({ refusal: engine });
   else await passOn(engine, line);
   line.finish();

@@ -8,7 +8,7 @@ export interface ExchangeLine {
   finish(): void;
   /** Aborts the request. */
   cancel(): void;
-  /** Ends when the stream closes. Throws if the client has aborted the request. */
+  /** Ends when the stream closes. Throws if the stream fails. */
   readonly responses: AsyncIterable<EngineRequest>;
 }
 
