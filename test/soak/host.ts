@@ -98,10 +98,12 @@ export class Host {
   async whilePoweredOff(action: () => Promise<unknown>): Promise<void> {
     await this.#hosts.lose(this.name);
     rmSync(this.memoryDirectory, { recursive: true, force: true });
-    await action().finally(async () => {
+    try {
+      await action();
+    } finally {
       await this.#hosts.restart(this.name);
       await this.run("ip", "link", "set", "eth0", "up");
-    });
+    }
   }
 
   async whilePartitioned(action: () => Promise<unknown>): Promise<void> {
@@ -110,7 +112,11 @@ export class Host {
       "chain out { type filter hook postrouting priority 400; oifname eth0 drop; }",
     ];
     await this.run("nft", `table inet partition { ${chains.join("; ")}; }`);
-    await action().finally(() => this.run("nft", "delete table inet partition"));
+    try {
+      await action();
+    } finally {
+      await this.run("nft", "delete table inet partition");
+    }
   }
 
   async whileDiskIsFull(action: () => Promise<unknown>): Promise<void> {
