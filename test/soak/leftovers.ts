@@ -57,7 +57,7 @@ async function findInEngine(host: Host, tasks: readonly Task[]): Promise<readonl
 async function findNetworks(host: Host, networks: readonly Network[]): Promise<readonly string[]> {
   const names = [...engineNetworks, ...networks.map(({ spec }) => spec.annotations.name)];
   const inEngine = await host.askEngine<{ Name: string }[]>("/networks");
-  const namespaces = listDirectory(`/proc/${host.engine.pid}/root/run/netns`);
+  const namespaces = (await host.run("ls", "/run/netns")).match(/\S+/g) ?? [];
   const detached = (await host.run("ip", "-brief", "link")).match(/^sk[0-9a-f]{8}\b/gm) ?? [];
   return [
     ...inEngine.filter(({ Name }) => !names.includes(Name)).map(({ Name }) => `network ${Name}`),
