@@ -114,7 +114,12 @@ describe.runIf(isPossible)("stacks", { timeout }, () => {
       const left = await hosts.local.mustCtl(kind, "ls", "--format", "{{.Name}}");
       expect(left.replace(/^(?:ingress|bridge|host|none)\n/gm, "")).toBe("");
     }
-    for (const name of hostNames) expect(await hosts.engine(name).docker("ps", "-aq")).toBe("");
+    for (const name of hostNames) {
+      const engine = hosts.engine(name);
+      expect(await engine.docker("ps", "-q")).toBe("");
+      // A node deletes a container after the manager has deleted its task.
+      await hosts.until(`${name} to delete its containers`, () => engine.docker("ps", "-aq"), /^$/);
+    }
   });
 });
 
