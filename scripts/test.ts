@@ -10,7 +10,7 @@ import { say } from "./lib/base/run.ts";
 import { skipLogVariable } from "./lib/base/skip.ts";
 import { installPackages } from "./lib/debian/debian-packages.ts";
 import { findMissingPackages, testPrograms } from "./lib/debian/test-programs.ts";
-import { testWithEngine } from "./test/engine-tests.ts";
+import { runVitest, testWithEngine } from "./test/engine-tests.ts";
 import { failureLogVariable } from "./test/failure-summary.ts";
 import { summarizeSkips } from "./test/skip-summary.ts";
 import { bothEnginesTests, newestEnginePathVariable } from "./test/test-groups.ts";
@@ -21,10 +21,13 @@ const vitest = process.argv.slice(2).filter((argument) => argument !== "--instal
 
 async function testAll(): Promise<boolean> {
   const missing = findMissingPackages(testPrograms);
-  if (mayInstall && missing.length > 0) await installPackages(missing);
-  if (!(await runStaticChecks())) return false;
+  const installing = mayInstall && missing.length > 0 ? installPackages(missing) : undefined;
+  const [isClean] = await Promise.all([runStaticChecks(), installing]);
+  if (!isClean) return false;
   await buildPrograms();
-  const passed = await withSummary(isCi && vitest.length === 0 ? testBothEngines : testOneEngine);
+  const passed = await withSummary(
+    vitest.length === 0 ? testEveryProject : () => testOneEngine(vitest),
+  );
   if (!mayInstall && missing.length > 0) {
     say("To run the tests that need missing packages, run `npm test -- --install` as root, or:");
     say(`  apt-get install ${missing.join(" ")}`);
@@ -32,14 +35,23 @@ async function testAll(): Promise<boolean> {
   return passed;
 }
 
-function testOneEngine(): Promise<boolean> {
-  return testWithEngine({ vitest, isOptional: !isCi, mayShare: true });
+async function testEveryProject(): Promise<boolean> {
+  const others = ["--project=!seeds"];
+  const results = await Promise.all([
+    runVitest(["--project=seeds"]),
+    isCi ? testBothEngines(others) : testOneEngine(others),
+  ]);
+  return results.every(Boolean);
 }
 
-function testBothEngines(): Promise<boolean> {
+function testOneEngine(selection: readonly string[]): Promise<boolean> {
+  return testWithEngine({ vitest: selection, isOptional: !isCi, mayShare: true });
+}
+
+function testBothEngines(selection: readonly string[]): Promise<boolean> {
   return testWithNewestEngine((enginePath) => {
     if (enginePath !== undefined) process.env[newestEnginePathVariable] = enginePath;
-    return testOneEngine();
+    return testOneEngine(selection);
   }, bothEnginesTests);
 }
 

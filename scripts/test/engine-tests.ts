@@ -24,14 +24,22 @@ export async function testWithEngine(options: EngineTestsOptions): Promise<boole
   const engine = await startEngine(directory, options.mayShare);
   try {
     if (engine === undefined && !options.isOptional) return false;
-    const env = { ...process.env, ...toEnvironment(engine) };
-    const vitest = spawn("vitest", ["run", ...options.vitest], { stdio: "inherit", env });
-    const [status] = await once(vitest, "exit");
-    return status === 0;
+    return await runVitest(options.vitest, toEnvironment(engine));
   } finally {
     await engine?.stop();
     rmSync(directory, { recursive: true, force: true });
   }
+}
+
+/** Returns whether the tests passed. */
+export async function runVitest(
+  vitestArguments: readonly string[],
+  variables: NodeJS.ProcessEnv = {},
+): Promise<boolean> {
+  const env = { ...process.env, ...variables };
+  const vitest = spawn("vitest", ["run", ...vitestArguments], { stdio: "inherit", env });
+  const [status] = await once(vitest, "exit");
+  return status === 0;
 }
 
 /** The test files that use the shared engine or start their own dockerd. */

@@ -13,6 +13,12 @@ export const ioTests: readonly string[] = [
 /** Its clients time out as real ones do, so no other swarm may compete with a restarting swarmd for the CPU. */
 export const exclusiveTests: readonly string[] = ["test/integration/shop.test.ts"];
 
+/** These take minutes of CPU on one thread, so a full run starts them first, in a process beside all other tests. */
+export const seedTests: readonly string[] = [
+  "test/sim/seeds.test.ts",
+  "test/sim/planted-bugs.test.ts",
+];
+
 /** Names the directories of the engine for `newestEngineTests`. Without it they use the installed engine. */
 export const newestEnginePathVariable = "SWARMKIT_TEST_NEWEST_ENGINE_PATH";
 
