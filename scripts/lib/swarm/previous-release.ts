@@ -1,6 +1,6 @@
 // Builds the programs of an earlier commit from this repository's history, for upgrade tests and before/after benchmarks.
 
-import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { run, runOrThrow, say } from "../base/run.ts";
@@ -36,32 +36,55 @@ export async function buildRelease(commit: string = previousCommit): Promise<Rel
   return { swarmd: join(directory, "swarmd.cjs"), swarmctl: join(directory, "swarmctl.cjs") };
 }
 
+/** Builds the commit's release archive in `output`, and returns the directory that holds its unpacked files. */
+export async function buildInstallTree(output: string, commit: string): Promise<string> {
+  const architecture = process.arch === "arm64" ? "arm64" : "amd64";
+  const script = ["scripts/release.ts", "--only=archive", `--arch=${architecture}`];
+  await runScriptOf(commit, [...script, `--output=${output}`]);
+  const [tree] = globSync(join(output, `swarmkit-*-${architecture}`));
+  if (tree === undefined) throw new Error(`the release of ${commit} has no unpacked archive`);
+  return tree;
+}
+
 async function buildInto(directory: string, commit: string): Promise<void> {
-  say(`Building commit ${commit} ...`);
   mkdirSync(cacheDirectory, { recursive: true });
-  // Node does not run TypeScript below node_modules, so the sources cannot be in the cache.
-  const sources = mkdtempSync(join(tmpdir(), "swarmkit-release-"));
   const staged = mkdtempSync(`${directory}-`);
   try {
-    const archive = join(sources, "sources.tar");
-    await runOrThrow("git", ["archive", "--output", archive, commit]);
-    const options = {
-      cwd: sources,
-      environment: { ...process.env, CI: "true" },
-      timeoutMs: buildTimeoutMs,
-    };
-    await runOrThrow("tar", ["--extract", "--file", archive], options);
-    await runOrThrow(pnpm, ["install", "--frozen-lockfile", "--prefer-offline"], options);
-    const build = ["--conditions=@swarmkit/source", "scripts/build.ts"];
-    await runOrThrow(process.execPath, build, options);
-    for (const name of ["swarmctl", "swarmd"]) {
-      cpSync(join(sources, "packages", name, "dist"), staged, { recursive: true });
-    }
+    await runScriptOf(commit, ["scripts/build.ts"], (sources) => {
+      for (const name of ["swarmctl", "swarmd"]) {
+        cpSync(join(sources, "packages", name, "dist"), staged, { recursive: true });
+      }
+    });
     renameSync(staged, directory);
   } catch (error) {
     // The rename fails when another process has finished first.
     if (!existsSync(directory)) throw error;
   } finally {
-    for (const path of [sources, staged]) rmSync(path, { recursive: true, force: true });
+    rmSync(staged, { recursive: true, force: true });
+  }
+}
+
+/** Runs a script in a temporary checkout of the commit. `collect` can copy results before the checkout is deleted. */
+async function runScriptOf(
+  commit: string,
+  script: readonly string[],
+  collect?: (sources: string) => void,
+): Promise<void> {
+  say(`Building commit ${commit} ...`);
+  // Node does not run TypeScript below node_modules, so the sources cannot be in the cache.
+  const sources = mkdtempSync(join(tmpdir(), "swarmkit-release-"));
+  try {
+    await runOrThrow("git", ["clone", "--quiet", "--shared", "--no-checkout", ".", sources]);
+    const options = {
+      cwd: sources,
+      environment: { ...process.env, CI: "true" },
+      timeoutMs: buildTimeoutMs,
+    };
+    await runOrThrow("git", ["checkout", "--quiet", commit], options);
+    await runOrThrow(pnpm, ["install", "--frozen-lockfile", "--prefer-offline"], options);
+    await runOrThrow(process.execPath, ["--conditions=@swarmkit/source", ...script], options);
+    collect?.(sources);
+  } finally {
+    rmSync(sources, { recursive: true, force: true });
   }
 }

@@ -29,7 +29,7 @@ export class Operator {
       HOME: folder,
       TMPDIR: folder,
     });
-    if (release === undefined) await operator.#installBuilt();
+    if (release === undefined) await operator.installBuilt();
     else cpSync(release, folder, { recursive: true });
     return operator;
   }
@@ -60,7 +60,7 @@ export class Operator {
 
   /** Simulates a different release by reinstalling the built programs with `text` prepended to swarmd's code. */
   async changeRelease(text: string): Promise<void> {
-    await this.#installBuilt();
+    await this.installBuilt();
     const path = join(this.#folder, "lib/swarmkit/swarmd.cjs");
     const [first = "", ...lines] = readFileSync(path, "utf8").split("\n");
     writeFileSync(path, [first, text, ...lines].join("\n"));
@@ -70,7 +70,8 @@ export class Operator {
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
-  async #installBuilt(): Promise<void> {
+  /** Replaces the installed release with the built programs. */
+  async installBuilt(): Promise<void> {
     writeTree(this.#folder, await readTree(ownArchitecture(), []));
   }
 
