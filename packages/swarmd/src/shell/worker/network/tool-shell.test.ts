@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { ToolShell } from "./tool-shell.ts";
 
@@ -28,3 +29,16 @@ test("programs run side by side, and a shell that is lost is replaced", async ()
   await lost;
   expect(await run("exit 2")).toMatchObject({ status: 2 });
 });
+
+test("rejects while the process has no free descriptor, and recovers", () => {
+  const program = `
+    import { closeSync, openSync } from "node:fs";
+    import { ToolShell } from "${new URL("tool-shell.ts", import.meta.url)}";
+    const [shell, files] = [new ToolShell(), []];
+    try { for (;;) files.push(openSync("/dev/null")); } catch {}
+    const { code } = await shell.run("true", [], "").catch((error) => error);
+    for (const file of files) closeSync(file);
+    process.stdout.write(code + " " + (await shell.run("true", [], "")).status);`;
+  const words = ["-c", 'ulimit -n 64; exec "$@"', "sh", process.execPath, "-e", program];
+  expect(execFileSync("sh", words, { encoding: "utf8" })).toBe("EMFILE 0");
+}, 30_000);

@@ -44,9 +44,11 @@ export class ToolShell {
   #start(): ChildProcess {
     // The shell exits when its stdin closes, and therefore when swarmd exits.
     const shell = spawn("sh", [], { stdio: ["pipe", "pipe", "ignore"], detached: true });
+    shell.once("error", (error) => this.#forget(shell, error));
+    shell.once("close", () => this.#forget(shell, new Error("timed out")));
+    // Without free descriptors there are no pipes, and the error event follows.
+    if (shell.pid === undefined) return shell;
     shell.stdin.on("error", () => undefined);
-    shell.once("error", () => this.#forget(shell));
-    shell.once("close", () => this.#forget(shell));
     createInterface({ input: shell.stdout }).on("line", (line) => this.#take(line));
     return shell;
   }
@@ -78,10 +80,10 @@ export class ToolShell {
     }
   }
 
-  #forget(shell: ChildProcess): void {
+  #forget(shell: ChildProcess, error: Error): void {
     if (shell !== this.#shell) return;
     this.#shell = undefined;
-    for (const { reject } of this.#waiting.values()) reject(new Error("timed out"));
+    for (const { reject } of this.#waiting.values()) reject(error);
     this.#waiting.clear();
   }
 }
