@@ -11,7 +11,8 @@ import { keepCompiled, swarmctlOptions, swarmdOptions } from "./lib/base/node-op
 /**
  * Modules that dependencies import but this project never uses, replaced with empty stubs: Docker over SSH (which has
  * native code), BuildKit sessions, React's developer tools, the 64-bit integers of protobufjs (`packages/proto` has its
- * own), and Commander's support for executable subcommands.
+ * own), Commander's support for executable subcommands, dockerode's image builds, gRPC's channelz and ORCA services, and
+ * all of node-forge except ASN.1.
  */
 const unused: readonly (readonly [module: RegExp, importer: RegExp])[] = [
   [
@@ -19,16 +20,20 @@ const unused: readonly (readonly [module: RegExp, importer: RegExp])[] = [
     /\/(?:docker-modem|dockerode|ink|protobufjs)\//,
   ],
   [/^node:(?:child_process|fs)$/, /\/commander\//],
+  [/^(?:tar-fs|@balena\/dockerignore|\.\/buildkit)$/, /\/dockerode\//],
+  [/^@grpc\/proto-loader$/, /\/grpc-js\//],
+  [/^\.\/(?!forge$|asn1$)/, /\/node-forge\/lib\/index\.js$/],
 ];
 
 const leaveOut: Plugin = {
   name: "leave-out",
   setup(builder) {
-    for (const [filter, importers] of unused) {
-      builder.onResolve({ filter }, ({ path, importer }) =>
-        importers.test(importer) ? { path, namespace: "left-out" } : undefined,
-      );
-    }
+    // esbuild's own filters have no lookahead.
+    builder.onResolve({ filter: /.*/ }, ({ path, importer }) =>
+      unused.some(([module, importers]) => module.test(path) && importers.test(importer))
+        ? { path, namespace: "left-out" }
+        : undefined,
+    );
     builder.onLoad({ filter: /.*/, namespace: "left-out" }, () => ({ contents: "" }));
   },
 };
@@ -83,6 +88,11 @@ interface ProgramRecord {
    * creation.
    */
   readonly keepNames: boolean;
+  /**
+   * Whether to put the program in parentheses, so that V8 compiles it without preparsing it. Preparsing swarmd takes 30 MiB,
+   * which malloc often cannot return to the host. A short command gains more from a smaller cache file.
+   */
+  readonly isEager: boolean;
 }
 
 const programs: readonly ProgramRecord[] = [
@@ -92,6 +102,7 @@ const programs: readonly ProgramRecord[] = [
     nodeOptions: swarmdOptions,
     // Keeps stack traces and profiles readable.
     keepNames: true,
+    isEager: true,
   },
   {
     name: "swarmctl",
@@ -99,6 +110,7 @@ const programs: readonly ProgramRecord[] = [
     nodeOptions: swarmctlOptions,
     // Every command reads the whole bundle, and identifiers make up a sixteenth of its size.
     keepNames: false,
+    isEager: false,
   },
 ];
 
@@ -176,6 +188,7 @@ async function buildProgram(program: ProgramRecord): Promise<readonly string[]> 
   const output = outputOf(program);
   const head = [startByShell(program), refuseOldNode(program), await buildStarter()].join("\n");
   const place = `{ path: __filename, line: ${head.split("\n").length}, digest: "${noDigest}" }`;
+  const [open, close] = program.isEager ? ["(", ")"] : ["", ""];
   const { metafile } = await build({
     ...common,
     minifyIdentifiers: !program.keepNames,
@@ -183,10 +196,10 @@ async function buildProgram(program: ProgramRecord): Promise<readonly string[]> 
     outfile: output,
     format: "cjs",
     banner: {
-      js: `${head}\nvar program = (require, module, __dirname, Import, keepCompiled) => {`,
+      js: `${head}\nvar program = ${open}function () { return (function (require, module, __dirname, Import, keepCompiled) {`,
     },
     footer: {
-      js: `};\nstarter.start(program, ${place}, require, module, __dirname, (name) => import(name));`,
+      js: `})}${close};\nstarter.start(program, ${place}, require, module, __dirname, (name) => import(name));`,
     },
     plugins: [leaveOut, deferLibraries, partsBeside],
   });

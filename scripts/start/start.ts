@@ -17,22 +17,27 @@ export interface ProgramPlace {
   readonly digest: string;
 }
 
-/** Runs the program, using the code cache from an earlier run if there is one. */
+/**
+ * Runs the program, using the code cache from an earlier run if there is one. The wrapper's text must be
+ * `function () { return (PROGRAM)}`.
+ */
 export function start(
-  program: Program,
+  wrapper: () => Program,
   place: ProgramPlace,
   ...[load, module, folder, importModule]: Parameters<Program>
 ): void {
   const { NODE_COMPILE_CACHE: cache = "" } = process.env;
   if (cache === "") {
-    program(load, module, folder, importModule);
+    wrapper()(load, module, folder, importModule);
     return;
   }
   // Keep child Node.js processes from inheriting the cache directory.
   delete process.env["NODE_COMPILE_CACHE"];
   const { path, line, digest } = place;
+  const source = String(wrapper);
   const loaded = loadProgram<Program>({
-    text: String(program),
+    // The parentheses make V8 compile the program without preparsing it. Adding them here would copy the whole text.
+    text: source.slice(source.indexOf("(function"), -1),
     path,
     line,
     keptPath: `${cache}/${keptPrefix}${process.version}-${process.arch}-${digest}`,
