@@ -16,7 +16,8 @@ const listLimitMs: Millis = 2000;
 
 /** Finds the plugins on this host, even if its tasks do not run on Docker Engine. */
 export function createPluginFinder(flags: SwarmdFlags): PluginFinder {
-  const managed = () => askEngine(flags, (engine) => engine.plugins());
+  const engine = new Engine(engineSocketOf(flags));
+  const managed = () => askEngine(engine, () => engine.plugins());
   return new PluginFinder({ clock: systemClock, managed });
 }
 
@@ -26,7 +27,8 @@ export function createStoragePlugins(
   paths: StatePaths,
   log: Logger,
 ): StoragePlugins {
-  const ofEngine = () => withinLimit(askEngine(flags, listStoragePlugins), listLimitMs);
+  const engine = new Engine(engineSocketOf(flags));
+  const ofEngine = () => withinLimit(askEngine(engine, listStoragePlugins), listLimitMs);
   // The path must be absolute, because plugins have their own working directory.
   const volumeFolder = resolve(paths.worker, "volumes");
   return new StoragePlugins({ socketFolder: flags.csiDir, volumeFolder, ofEngine, log });
@@ -39,12 +41,15 @@ async function listStoragePlugins(engine: Engine): Promise<readonly StoragePlugi
   return plugins.map((plugin) => toStoragePlugin(plugin, DockerRootDir));
 }
 
-/** Connects for each request, because the engine may have been stopped or replaced in between. */
-async function askEngine<T>(flags: SwarmdFlags, ask: (engine: Engine) => Promise<T>): Promise<T> {
-  const engine = new Engine(engineSocketOf(flags));
+/**
+ * Negotiates the API version again only after a failure, when the engine may have been replaced. The engine runs several
+ * programs to answer each version request.
+ */
+async function askEngine<T>(engine: Engine, ask: (engine: Engine) => Promise<T>): Promise<T> {
   try {
     return await ask(engine);
-  } finally {
-    engine.close();
+  } catch (error) {
+    engine.connectionLost();
+    throw error;
   }
 }
