@@ -21,7 +21,7 @@ import {
   unmarkJoining,
 } from "../identity/state-dir/raft-state.ts";
 import type { StatePaths } from "../identity/state-dir/state-paths.ts";
-import { Manager } from "../manager/manager.ts";
+import type { Manager } from "../manager/manager.ts";
 import type { StoragePlugins } from "../plugins/csi/storage-plugins.ts";
 import type { Executor } from "../worker/executor/port.ts";
 import { createPluginFinder, createStoragePlugins } from "./create-plugin-finder.ts";
@@ -127,7 +127,9 @@ function createSupervisor(
     security,
     clock,
     log,
-    create: (end) => {
+    create: async (end) => {
+      // Loaded on demand, so that a worker does not keep the manager's code in memory.
+      const { Manager } = await import("../manager/manager.ts");
       const joinAddress =
         hasLog(paths) || founding !== undefined ? undefined : findJoinAddress(options, route);
       const mayBeUninitialized = !existsSync(journalPath(paths));

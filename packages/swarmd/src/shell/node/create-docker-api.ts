@@ -2,8 +2,7 @@
 import { systemClock } from "../base/clock.ts";
 import type { Logger } from "../base/log.ts";
 import type { SwarmdFlags } from "../base/swarmd-flags.ts";
-import { DockerApi } from "../docker-api/docker-api.ts";
-import { AuthorizationPlugins } from "../docker-api/http/authorization.ts";
+import type { DockerApi } from "../docker-api/docker-api.ts";
 import type { DockerApiNode, NodeFacts } from "../docker-api/swarm/context.ts";
 import type { SecurityConfig } from "../identity/security-config.ts";
 import { createPluginFinder } from "./create-plugin-finder.ts";
@@ -17,13 +16,15 @@ export interface DockerApiParts extends Pick<DockerApiNode, "manager" | "leave">
 }
 
 /** Returns undefined unless a flag enables the API. */
-export function createDockerApi(
+export async function createDockerApi(
   flags: SwarmdFlags,
   { leave, manager, ready, route, security }: DockerApiParts,
   log: Logger,
-): DockerApi | undefined {
+): Promise<DockerApi | undefined> {
   const { listenDockerApi: addresses = [], dockerApiAuthorization: plugins = [] } = flags;
   if (addresses.length === 0) return undefined;
+  const { DockerApi } = await import("../docker-api/docker-api.ts");
+  const { AuthorizationPlugins } = await import("../docker-api/http/authorization.ts");
   const status = (): NodeFacts => {
     const { nodeId, role } = security.identity;
     return { nodeId, isManager: role === "swarm-manager", managers: route.remotes() };

@@ -9,6 +9,7 @@ import { setUpStandbyEverywhere } from "../worker/network/dns/standby.ts";
 import { exitStatuses, exitStatusOf } from "./exit-status.ts";
 import { unlockKeyVariable } from "./flag-sources.ts";
 import { parseFlags } from "./flags.ts";
+import { collectWhenIdle } from "./idle-collector.ts";
 import { SwarmNode } from "./node.ts";
 import { ServiceManager } from "./service-manager.ts";
 import { tuneCollector } from "./tune-collector.ts";
@@ -80,6 +81,8 @@ async function run(flags: SwarmdFlags, log: Logger): Promise<void> {
   await Promise.race([node.start(), stopping.promise]).catch(fatal);
   if (typeof keepCompiled === "function") void keepCompiled();
   tuneCollector();
+  // A pause on a manager would delay Raft heartbeats.
+  collectWhenIdle(() => node.isWorker);
   setInterval(forgetIdleMessages, idleMessagesMs);
   await stopping.promise;
   await node.stop();

@@ -40,7 +40,7 @@ function supervise(identity: typeof worker): void {
     security,
     clock,
     log: silentLogger,
-    create: (end): SupervisedManager => {
+    create: async (end): Promise<SupervisedManager> => {
       count += 1;
       const name = `manager ${count}`;
       expel = end;

@@ -28,7 +28,7 @@ export interface ManagerSupervisorOptions {
   readonly clock: Clock;
   readonly log: Logger;
   /** The manager calls `end` when the other managers no longer accept it as a Raft member. */
-  create(end: (why: Expulsion) => void): SupervisedManager;
+  create(end: (why: Expulsion) => void): Promise<SupervisedManager>;
   /** Called once the manager has a Raft log. */
   started(): Promise<void>;
   /** Deletes the node's Raft state after it has left the Raft group. */
@@ -87,7 +87,8 @@ export class ManagerSupervisor {
       this.#loop = this.#run(undefined);
       return "not-a-manager";
     }
-    const first = this.#startManager();
+    const first = await this.#startManager();
+    if (first === undefined) return "starting";
     if (options.isPatient) {
       this.#loop = this.#run(first);
       return "starting";
@@ -116,7 +117,8 @@ export class ManagerSupervisor {
       if (current === undefined) {
         await this.#until(() => this.#isManager());
         if (this.#isStopped) return;
-        current = this.#startManager();
+        current = await this.#startManager();
+        if (current === undefined) return;
       }
       const end = await this.#follow(current);
       // A duplicate manager stays stopped until the process is restarted.
@@ -127,10 +129,15 @@ export class ManagerSupervisor {
     }
   }
 
-  #startManager(): StartedManager {
+  /** Returns undefined if the supervisor was stopped in the meantime. */
+  async #startManager(): Promise<StartedManager | undefined> {
     const { create, started } = this.#options;
     const expelled = Promise.withResolvers<Expulsion>();
-    const manager = create(expelled.resolve);
+    const manager = await create(expelled.resolve);
+    if (this.#isStopped) {
+      await manager.stop();
+      return undefined;
+    }
     this.#manager = manager;
     const start = async (): Promise<"serving" | "uninitialized"> => {
       const outcome = await manager.start();

@@ -94,6 +94,10 @@ export class SwarmNode {
     log.info("node is ready", { node: nodeId, role });
   }
 
+  get isWorker(): boolean {
+    return this.#parts?.security.identity.role === "swarm-worker";
+  }
+
   /** The status reported to the host's service manager. */
   get condition(): NodeCondition {
     const parts = this.#parts;
@@ -149,7 +153,7 @@ export class SwarmNode {
     const manager = (): ManagerApi | undefined =>
       supervisor.isServing ? this.#manager?.api : undefined;
     const ready = this.#ready.promise;
-    this.#dockerApi = createDockerApi(flags, { security, route, manager, leave, ready }, log);
+    this.#dockerApi = await createDockerApi(flags, { security, route, manager, leave, ready }, log);
     await this.#dockerApi?.open();
     for (const address of flags.listenDockerApi ?? []) {
       if (address.kind === "unix") executor.socketCreated?.(address.path);

@@ -1,5 +1,4 @@
 // The optional HTTP endpoints for metrics and debugging.
-import { createDebugPages } from "../base/debug/debug-pages.ts";
 import { HttpListener, type HttpListenerOptions } from "../base/http-listener.ts";
 import type { Logger } from "../base/log.ts";
 import { idleMeter, type Meter } from "../base/metrics/meter.ts";
@@ -23,6 +22,7 @@ export class Observation {
       await this.#listen({ flag: "--listen-metrics", address: listenMetrics, pages }, log);
     }
     if (listenDebug !== undefined) {
+      const { createDebugPages } = await import("../base/debug/debug-pages.ts");
       const pages = createDebugPages();
       await this.#listen({ flag: "--listen-debug", address: listenDebug, pages }, log);
     }

@@ -7,7 +7,6 @@ import type { NodeIdentity } from "../identity/node-identity.ts";
 import type { SecurityConfig } from "../identity/security-config.ts";
 import { hasLog } from "../identity/state-dir/raft-state.ts";
 import type { StatePaths } from "../identity/state-dir/state-paths.ts";
-import { cannotIssue, issueFromOwnLog } from "../manager/backup/renew-expired.ts";
 import { isCertain, renewAtAny } from "./manager-calls.ts";
 
 /** Delay before retrying when no manager issued a certificate, in milliseconds. */
@@ -62,6 +61,7 @@ async function renew(options: RenewAtStartOptions): Promise<NodeIdentity> {
   const { identity } = security;
   if (isForced) {
     const own = await issueOwn(options);
+    const { cannotIssue } = await import("../manager/backup/renew-expired.ts");
     if (own === undefined) throw cannotIssue(identity);
     return own;
   }
@@ -80,6 +80,7 @@ async function issueOwn(options: RenewAtStartOptions): Promise<NodeIdentity | un
   const { identity, keys: keyStore } = security;
   if (identity.role !== "swarm-manager" || !hasLog(paths)) return undefined;
   const keys = await keyStore.loadDataKeys({ create: false });
+  const { issueFromOwnLog } = await import("../manager/backup/renew-expired.ts");
   const own = await issueFromOwnLog({ identity, isForced, keys, nowMs: wallNow(), paths });
   if (own !== undefined)
     log.warn("this manager issued its own certificate because no other manager is reachable");

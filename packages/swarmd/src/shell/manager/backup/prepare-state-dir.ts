@@ -3,14 +3,11 @@ import type { Logger } from "../../base/log.ts";
 import { chooseOwnAddress } from "../../base/own-address.ts";
 import type { SwarmdFlags } from "../../base/swarmd-flags.ts";
 import type { StatePaths } from "../../identity/state-dir/state-paths.ts";
-import { nothingToRecover } from "../raft/recovery.ts";
-import { Wal } from "../raft/wal/wal.ts";
-import { systemWalFiles } from "../raft/wal/wal-files.ts";
-import { prepareRestore, refuseHalfRestore } from "./restore.ts";
+import { refuseHalfRestore } from "./restore-record.ts";
 
 /**
  * Applies `--restore` or `--force-new-cluster` to a state directory before the normal start, and rejects a directory
- * that is unusable. Rejects with a coded error.
+ * that is unusable. Rejects with a coded error. Workers call this too, so the Raft code is loaded on demand.
  */
 export async function prepareStateDir(options: {
   readonly paths: StatePaths;
@@ -25,11 +22,15 @@ export async function prepareStateDir(options: {
   if (file !== undefined) {
     // The manager corrects the address once it is listening and knows its port.
     const address = chooseOwnAddress(flags, flags.listenRemoteApi.port);
+    const { prepareRestore } = await import("./restore.ts");
     await prepareRestore({ paths, file, unlockKey, address, ids, nowMs, log });
     return;
   }
   await refuseHalfRestore(paths);
   if (!forceNewCluster) return;
+  const { nothingToRecover } = await import("../raft/recovery.ts");
+  const { Wal } = await import("../raft/wal/wal.ts");
+  const { systemWalFiles } = await import("../raft/wal/wal-files.ts");
   if (!(await Wal.exists(systemWalFiles, paths.wal))) {
     throw nothingToRecover(`there is no Raft log in ${paths.wal}`);
   }

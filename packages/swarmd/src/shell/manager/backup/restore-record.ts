@@ -36,6 +36,17 @@ export async function readRestoreRecord(paths: StatePaths): Promise<RestoreRecor
   );
 }
 
+/** Rejects with `restore-refused` if a restore into this directory was interrupted. */
+export async function refuseHalfRestore(paths: StatePaths): Promise<void> {
+  const record = await readRestoreRecord(paths);
+  if (record?.state !== "under-way") return;
+  throw new SwarmdError(
+    "restore-refused",
+    `a restore into the state directory ${paths.root} was interrupted: start swarmd with --restore ` +
+      "again, or empty the directory",
+  );
+}
+
 /** Replaces the record durably. */
 export async function writeRestoreRecord(paths: StatePaths, record: RestoreRecord): Promise<void> {
   await atomicWrite(recordPath(paths), `${JSON.stringify(record)}\n`, recordMode);

@@ -16,7 +16,8 @@ import { readStoredState } from "../raft/stored-state.ts";
 import { makeTempDir } from "../raft/testing/temp-dir.ts";
 import { systemWalFiles } from "../raft/wal/wal-files.ts";
 import { writeBackup } from "./backup-writer.ts";
-import { prepareRestore, type RestoreOptions, refuseHalfRestore } from "./restore.ts";
+import { prepareRestore, type RestoreOptions } from "./restore.ts";
+import { refuseHalfRestore } from "./restore-record.ts";
 
 const ids = (): string => formatId(randomBytes(idEntropyBytes));
 const nowMs = Date.now();

@@ -90,17 +90,6 @@ export async function prepareRestore(options: RestoreOptions): Promise<RestoreOu
   return "restored";
 }
 
-/** Rejects with `restore-refused` if a restore into this directory was interrupted. */
-export async function refuseHalfRestore(paths: StatePaths): Promise<void> {
-  const record = await readRestoreRecord(paths);
-  if (record?.state !== "under-way") return;
-  throw new SwarmdError(
-    "restore-refused",
-    `a restore into the state directory ${paths.root} was interrupted: start swarmd with --restore ` +
-      "again, or empty the directory",
-  );
-}
-
 /** Only an unused directory may be overwritten. */
 async function refuseUsed(paths: StatePaths): Promise<void> {
   const directories = [paths.certificates, paths.raft, join(paths.worker, "tasks")];
