@@ -28,6 +28,10 @@ const untilSeen = (name: string) =>
   hosts.until("the client's address", () => call(name), new RegExp(`^${client}$`));
 const untilInOrder = (name: string) =>
   hosts.until("the jumps", () => shell(name, "iptables -S FORWARD"), inOrder);
+const listMonitors = (name: string) => shell(name, "grep -lszx monitor /proc/[0-9]*/cmdline || :");
+/** Waits until swarmd has gone from polling the rules to listening for changes. */
+const untilMonitored = (name: string) =>
+  hosts.until("the monitors", () => listMonitors(name), /^(.+\n){2}$/);
 
 /** A point-to-point tunnel whose peer is routed by a separate table. */
 const vpn = (own: string, other: string, peer: string): string =>
@@ -35,15 +39,16 @@ const vpn = (own: string, other: string, peer: string): string =>
   ip addr add ${own}/32 dev ts0; ip link set ts0 up
   ip route add ${other} dev ts0 table 52; ip rule add pref 5270 lookup 52`;
 
-describe.runIf(isPossible)("the routing mesh", () => {
-  beforeAll(async () => {
-    hosts = await ContainerHosts.start("f", names, { swarmd: (await buildRelease()).swarmd });
-    const flags = ["--constraint", "node.hostname==two", "--publish", "8080:80"];
-    await ctl("service", "create", "--name", "web", ...flags, image);
-    for (const name of names) await untilSeen(name);
-    return () => hosts.destroy();
-  }, 480_000);
+beforeAll(async () => {
+  if (!isPossible) return undefined;
+  hosts = await ContainerHosts.start("f", names, { swarmd: (await buildRelease()).swarmd });
+  const flags = ["--constraint", "node.hostname==two", "--publish", "8080:80"];
+  await ctl("service", "create", "--name", "web", ...flags, image);
+  for (const name of names) await untilSeen(name);
+  return () => hosts.destroy();
+}, 480_000);
 
+describe.runIf(isPossible)("the routing mesh", () => {
   test("replaces the previous release's rules without a failed request", async () => {
     expect(await shell("two", "iptables -S DOCKER-USER; ip rule")).toMatch(
       /sk-ing -j ACCEPT.*iif sk-ing lookup main/s,
@@ -72,6 +77,7 @@ describe.runIf(isPossible)("the routing mesh", () => {
   test("obeys DOCKER-USER after a firewall reload", async () => {
     const rule = "DOCKER-USER -i eth0 -p tcp -m conntrack --ctorigdstport 8080 -j REJECT";
     const reload = `*filter\n:FORWARD DROP\n:DOCKER-USER -\n-A ${rule}\nCOMMIT`;
+    await untilMonitored("one");
     await shell("one", `echo '${reload}' | iptables-restore`);
     await untilInOrder("one");
     await expect(call("one")).rejects.toThrow(/connect/);
@@ -129,5 +135,14 @@ describe.runIf(isPossible)("the routing mesh", () => {
     await ctl("service", "scale", "web=4");
     await hosts.until("no finding", doctor, /report no problems/);
     await untilSeen("two");
+  }, 120_000);
+});
+
+describe.runIf(isPossible)("swarmd", () => {
+  test("leaves no monitor behind when it is killed", async () => {
+    await untilMonitored("two");
+    const node = hosts.local.nodes.find(({ name }) => name === "two");
+    await node?.stop("SIGKILL");
+    await hosts.until("no monitor", () => listMonitors("two"), /^$/);
   }, 120_000);
 });

@@ -1,6 +1,5 @@
 // The rules that swarmd adds to lists it shares with other programs: the host's FORWARD chain and its policy routing.
 import { isEqual } from "../../../core/lib/equal.ts";
-import type { Millis } from "../../../core/lib/time.ts";
 import {
   installForwardRules,
   meshChain,
@@ -15,7 +14,6 @@ import {
 } from "../../../core/network/routing-rules.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
-import { pause } from "../../base/pause.ts";
 import {
   changeFirewall,
   changeIpv6Rules,
@@ -25,9 +23,9 @@ import {
   readKernel,
 } from "./kernel-tools.ts";
 import type { ProblemReports } from "./problem-reports.ts";
+import { awaitRuleChange } from "./rule-monitor.ts";
+import { watchRules } from "./watch-rules.ts";
 
-/** An engine restart, a firewall reload or a VPN that starts can cut off published ports until the next poll. */
-const pollIntervalMs: Millis = 2000;
 const problemKey = "iptables";
 
 export interface WantedHostRules extends WantedRouting {
@@ -72,14 +70,13 @@ export class HostRules {
 
   /** Calls `changed` when a program has changed the FORWARD chain or the routing rules. */
   async watch(changed: () => void, signal: AbortSignal): Promise<void> {
-    // Compare with the last two polls, because a second reload can undo a repair before a poll has seen it.
-    let [older, last] = ["", ""];
-    while (!signal.aborted) {
-      const checksum = await readHostRulesChecksum().catch(() => last);
-      if (checksum !== last || checksum !== older) changed();
-      [older, last] = [last, checksum];
-      await pause(this.#options.clock, pollIntervalMs, signal);
-    }
+    await watchRules({
+      clock: this.#options.clock,
+      signal,
+      readChecksum: readHostRulesChecksum,
+      awaitChange: awaitRuleChange,
+      changed,
+    });
   }
 
   /** A failure does not block network setup, because a host that forwards by default does not need the rules. */

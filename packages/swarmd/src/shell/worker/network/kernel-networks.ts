@@ -8,8 +8,10 @@ import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
 import type { SwarmDns } from "./dns/swarm-dns.ts";
+import { DriftCheck } from "./drift-check.ts";
 import type { EncryptionPlans, HostEncryption } from "./host-encryption.ts";
 import { HostRules } from "./host-rules.ts";
+import { readKernelChecksum } from "./kernel-checksum.ts";
 import { changeLinks } from "./kernel-tools.ts";
 import { MeshKernel, removeMesh } from "./mesh-kernel.ts";
 import { listDetached, listUnused, removeNamespace } from "./namespaces.ts";
@@ -32,14 +34,14 @@ export interface WantedNetworks extends EncryptionPlans {
 export interface KernelNetworksOptions {
   readonly clock: Clock;
   readonly log: Logger;
-  readonly names: Pick<SwarmDns, "keepOnly" | "serve">;
+  readonly names: Pick<SwarmDns, "check" | "keepOnly" | "serve">;
   readonly encryption: HostEncryption;
   readonly ports: PublishedPorts;
   readonly problems: ProblemReports;
   /** Returns the desired state. Called in each round. */
   readonly wanted: () => WantedNetworks;
   /** Called after each periodic check, with the addresses of local tasks that have no interface in their network. */
-  readonly checked: (absentAddresses: readonly string[]) => void;
+  readonly checked: (absentAddresses: readonly string[], isUnchanged: boolean) => void;
   /** Called when the routing mesh matches the plan. */
   readonly meshDone: (mesh: MeshPlan) => void;
   /** Called when the whole desired state has been applied. */
@@ -51,6 +53,10 @@ export class KernelNetworks {
   readonly #namespaces = new Map<string, NetworkNamespace>();
   readonly #mesh: MeshKernel;
   readonly #hostRules: HostRules;
+  readonly #drift = new DriftCheck({
+    readChecksum: () => this.#readChecksum(),
+    repair: () => this.#repair(),
+  });
   readonly #closing = new AbortController();
   /** Errors by network name, for the last round and for the current one. */
   #failures: ReadonlyMap<string, string> = new Map();
@@ -89,6 +95,11 @@ export class KernelNetworks {
 
   /** Schedules a round. The kernel is not modified before the first call. */
   changed(): void {
+    this.#drift.invalidate();
+    this.#schedule();
+  }
+
+  #schedule(): void {
     this.#isStale = true;
     this.#asked += 1;
     if (!this.#isStarted) {
@@ -129,7 +140,13 @@ export class KernelNetworks {
 
   /** Resolves when the current desired state has been attempted. */
   async catchUp(): Promise<void> {
-    this.changed();
+    this.#drift.invalidate();
+    await this.#runRound();
+  }
+
+  /** Waits for a new round, because one in progress may have read the kernel's state long ago. */
+  async #runRound(): Promise<void> {
+    this.#schedule();
     const asked = this.#asked;
     while (this.#tried < asked && !this.#closing.signal.aborted) await this.nextRound();
   }
@@ -250,15 +267,41 @@ export class KernelNetworks {
     const { checked, clock } = this.#options;
     const { signal } = this.#closing;
     while (!signal.aborted) {
-      for (const namespace of this.#namespaces.values()) namespace.invalidate();
-      this.#mesh.invalidate();
-      this.#hostRules.invalidate();
-      this.#options.encryption.invalidate();
-      await this.#try("unused interfaces", () => this.#removeLeakedInterfaces());
-      // Wait for a new round, because one in progress may have read the kernel's state long ago.
-      await this.catchUp();
-      checked([...this.#namespaces.values()].flatMap(({ absentAddresses }) => absentAddresses));
+      const isUnchanged = (await this.#drift.run()) === "unchanged";
+      if (isUnchanged) {
+        this.#mesh.recheckPorts();
+        await this.#runRound();
+      }
+      if (signal.aborted) return;
+      const absent = [...this.#namespaces.values()].flatMap(
+        ({ absentAddresses }) => absentAddresses,
+      );
+      checked(absent, isUnchanged);
       await pause(clock, checkIntervalMs, signal);
     }
+  }
+
+  async #readChecksum(): Promise<string | undefined> {
+    const { problems, wanted } = this.#options;
+    // The cause of a problem can go away without a change in the kernel.
+    if (problems.all.size > 0) return undefined;
+    const { encryption, ipsec, plans } = wanted();
+    return await readKernelChecksum({
+      namespaces: plans.map(({ namespace }) => namespace),
+      hasTunnel: encryption !== undefined,
+      hasIpsec: ipsec !== undefined,
+    });
+  }
+
+  async #repair(): Promise<boolean> {
+    const failureCount = this.#failureCount;
+    for (const namespace of this.#namespaces.values()) namespace.invalidate();
+    this.#mesh.invalidate();
+    this.#hostRules.invalidate();
+    this.#options.encryption.invalidate();
+    await this.#try("unused interfaces", () => this.#removeLeakedInterfaces());
+    await this.#runRound();
+    await this.#options.names.check();
+    return this.#failureCount === failureCount && this.#seenDetached.size === 0;
   }
 }

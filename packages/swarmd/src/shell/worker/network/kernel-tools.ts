@@ -152,6 +152,16 @@ export async function readHostRulesChecksum(): Promise<string> {
   return (await shell.run("sh", ["-c", script], "")).complaint;
 }
 
+/** Returns the checksum of a shell script's output, or undefined if one of its commands fails. */
+export async function readChecksum(script: string): Promise<string | undefined> {
+  // iproute2 shows the remaining time of address leases and bridge timers.
+  const withoutTimers = "LC_ALL=C sed -E 's/_(lft|timer) +[0-9.]+//g'";
+  // The shell reports only the first line of standard error, and a failure is written before the checksum.
+  const program = `{ sh -e 2> /dev/null || echo failed >&2; } | ${withoutTimers} | cksum >&2`;
+  const ended = await shell.run("sh", ["-c", program], `${script}\n`).catch(() => undefined);
+  return ended?.complaint.match(/^\d+ \d+$/)?.[0];
+}
+
 /** Tries to load the module; the caller checks the result. Leaves a rule in the namespace, which must be a temporary one. */
 export async function loadBridgeNetfilter(target: Required<NamespaceOption>): Promise<void> {
   await change("modprobe", ["br_netfilter"], [], true);

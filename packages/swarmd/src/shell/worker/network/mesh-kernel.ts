@@ -80,6 +80,11 @@ export class MeshKernel {
     this.#isLinked = false;
     this.#hasRoutes = false;
     this.#last = [];
+    this.recheckPorts();
+  }
+
+  /** Makes the next `apply` check the programs and UDP flows on published ports. */
+  recheckPorts(): void {
     this.#ports.invalidate();
     this.#flows.invalidate();
   }

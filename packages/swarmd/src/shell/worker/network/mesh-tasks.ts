@@ -1,8 +1,10 @@
 // Probes local tasks in the routing mesh for source IP preservation: finds the address at which the host reaches each
 // container, and checks that it replies to external clients on that path.
 import { execFile } from "node:child_process";
+import type { Task } from "@swarmkit/proto/types";
 import { formatSubnet, parseSubnet } from "@swarmkit/spec";
 import type { NetworkProblem } from "@swarmkit/spec/overlay";
+import { privilegedPolicy, readTaskPolicy } from "@swarmkit/spec/policies";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { MeshPlan } from "../../../core/network/mesh.ts";
@@ -51,6 +53,9 @@ export class MeshTasks {
   #noted: ReadonlySet<string> = new Set();
   /** IDs of the tasks that did not answer the last probe. */
   #silent: ReadonlySet<string> = new Set();
+  /** IDs of the tasks that may change their own routes and firewall, as a VPN client does. */
+  readonly #netAdmins = new Set<string>();
+  #hasFailed = false;
   #isLooking = false;
   #isStale = false;
 
@@ -60,6 +65,25 @@ export class MeshTasks {
 
   get own(): OwnTasks {
     return this.#own;
+  }
+
+  /** Whether another probe could have a different result even though the host's configuration is unchanged. */
+  get isUnsettled(): boolean {
+    const mayChange = (id: string): boolean =>
+      this.#netAdmins.has(id) || !this.#own.answering.has(id);
+    return this.#hasFailed || [...this.#noted].some(mayChange);
+  }
+
+  taskAdded({ id, spec: { container } }: Task): void {
+    if (container === undefined) return;
+    const hasCapability = container.capabilityAdd.some((name) =>
+      /^(CAP_)?(NET_ADMIN|ALL)$/i.test(name),
+    );
+    if (hasCapability || readTaskPolicy(privilegedPolicy, container)) this.#netAdmins.add(id);
+  }
+
+  taskGone(taskId: string): void {
+    this.#netAdmins.delete(taskId);
   }
 
   /** Probes again if any of these tasks is new. */
@@ -99,7 +123,9 @@ export class MeshTasks {
       try {
         await this.readHost();
         await this.#ask();
+        this.#hasFailed = false;
       } catch (error) {
+        this.#hasFailed = true;
         // The engine may be down. The previous results stay in effect until the next probe.
         const reason = error instanceof Error ? error.message : String(error);
         this.#options.log.debug("cannot probe this node's tasks in the routing mesh", { reason });

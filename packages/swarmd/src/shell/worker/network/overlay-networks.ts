@@ -201,6 +201,7 @@ export class OverlayNetworks implements HostNetworks {
   taskGone(taskId: string): void {
     this.#endpoints.taskGone(taskId);
     this.#dns.taskGone(taskId);
+    this.#meshTasks.taskGone(taskId);
     this.gateway.taskGone(taskId);
   }
 
@@ -254,6 +255,7 @@ export class OverlayNetworks implements HostNetworks {
   /** Registers a local task before its container starts. */
   meet(task: Task): void {
     this.#dns.taskAdded(task);
+    this.#meshTasks.taskAdded(task);
     for (const { addresses } of task.networks) {
       for (const address of addresses) this.#met.add(bare(address));
     }
@@ -332,12 +334,12 @@ export class OverlayNetworks implements HostNetworks {
       }),
       done: ({ drainingTaskIds }) => this.gateway.kernelUpdated(drainingTaskIds),
       meshDone: ({ sourceIp }) => this.#set({ preservesSourceIps: sourceIp !== undefined }),
-      checked: (absentAddresses) => {
+      checked: (absentAddresses, isUnchanged) => {
         const isLost = (address: string): Promise<boolean> => this.#kernel.isAbsent(address);
         void repairEngine(engine, { addresses: absentAddresses, isLost }, log);
-        void this.#dns.check();
+        void this.#dns.prune();
         this.attached.checked(absentAddresses);
-        this.#meshTasks.look();
+        if (!isUnchanged || this.#meshTasks.isUnsettled) this.#meshTasks.look();
       },
     });
   }

@@ -143,12 +143,16 @@ export class SwarmDns {
     }
   }
 
-  /** Restores rules that were removed, and forgets containers that are gone. */
+  /** Restores rules that were removed. */
   async check(): Promise<void> {
     await this.#guardInTurn(async () => {
       for (const network of this.servers.networks) await this.#guard.serve(network);
       await this.#save();
     });
+  }
+
+  /** Forgets containers that disappeared without a notification from the engine. */
+  async prune(): Promise<void> {
     await this.#containers.prune();
   }
 

@@ -1,0 +1,48 @@
+// Decides whether a periodic check must reapply the network configuration, which takes dozens of processes.
+
+/** Bounds the life of a fault that the checksum does not cover. */
+export const skippedChecksMax = 19;
+
+export interface DriftCheckOptions {
+  /** Returns undefined if the kernel's state cannot be read. */
+  readonly readChecksum: () => Promise<string | undefined>;
+  /** Reapplies everything. Returns false if work is left for the next check. */
+  readonly repair: () => Promise<boolean>;
+}
+
+export class DriftCheck {
+  readonly #options: DriftCheckOptions;
+  /**
+   * The checksum of a state that a repair left unchanged. Reading it only after a repair would accept damage that was done
+   * during that repair.
+   */
+  #verified: string | undefined;
+  #isInvalidated = true;
+  #skippedCount = 0;
+
+  constructor(options: DriftCheckOptions) {
+    this.#options = options;
+  }
+
+  /** Makes the next check repair. Call it when the desired state changes. */
+  invalidate(): void {
+    this.#isInvalidated = true;
+  }
+
+  async run(): Promise<"repaired" | "unchanged"> {
+    const { readChecksum, repair } = this.#options;
+    // On a node whose networks keep changing, checksums would never match and only add work.
+    const isBusy = this.#isInvalidated;
+    this.#isInvalidated = false;
+    const before = isBusy ? undefined : await readChecksum();
+    const isKnown = before !== undefined;
+    if (isKnown && before === this.#verified && this.#skippedCount < skippedChecksMax) {
+      this.#skippedCount += 1;
+      return "unchanged";
+    }
+    this.#skippedCount = 0;
+    const isVerified = (await repair()) && isKnown && before === (await readChecksum());
+    this.#verified = isVerified ? before : undefined;
+    return "repaired";
+  }
+}
