@@ -25,7 +25,7 @@ function toRow({
 }: Policy): string {
   const value = (type.placeholder ?? "true|false").replaceAll("|", " or ");
   const notes = [
-    modes && `${modes.join(" and ")} services only`,
+    modes && `${modes.join(" and ").replaceAll("Job", "-job")} services only`,
     protectsData && "protects data",
     controlsReleases && "controls releases",
     controlsReplicas && "controls replicas",

@@ -66,7 +66,7 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
     },
     upgrade: {
       kind: "switch",
-      summary: "upgrade hosts that run another release, one at a time, managers last",
+      summary: "upgrade hosts that run another release, workers first, leader last",
     },
     dryRun: { kind: "switch", summary: "show the plan without changing anything" },
   },
