@@ -6,12 +6,18 @@ export interface HostPort {
   readonly port: number;
 }
 
-/** Parses `host:port` or `[host]:port`, or returns undefined. The host may be empty. */
-export function parseHostPort(text: string): HostPort | undefined {
+/** Splits `host:port` or `[host]:port`, or returns undefined. The host may be empty, and the port may be 0. */
+export function splitHostPort(text: string): HostPort | undefined {
   const match = /^(?:\[([^[\]]*)\]|([^:[\]]*)):([0-9]{1,5})$/.exec(text);
   if (match === null) return undefined;
   const port = Number(match[3]);
-  return port === 0 || port > 65_535 ? undefined : { host: match[1] ?? match[2] ?? "", port };
+  return port > 65_535 ? undefined : { host: match[1] ?? match[2] ?? "", port };
+}
+
+/** Like `splitHostPort`, but rejects port 0, which no client can connect to. */
+export function parseHostPort(text: string): HostPort | undefined {
+  const address = splitHostPort(text);
+  return address?.port === 0 ? undefined : address;
 }
 
 /** The inverse of `parseHostPort`. */

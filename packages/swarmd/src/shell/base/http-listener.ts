@@ -4,6 +4,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from "node:net";
 import { formatHostPort, type HostPort } from "./address.ts";
 import { SwarmdError } from "./errors.ts";
+import { messageOf } from "./message-of.ts";
 
 /** Maximum number of concurrent connections. A client needs only one. */
 const connectionsMax = 16;
@@ -89,7 +90,7 @@ async function answer(
     response.writeHead(200, { "content-type": contentType }).end(text);
   } catch (error) {
     const status = error instanceof HttpRefusal ? error.status : 500;
-    const text = error instanceof Error ? error.message : String(error);
+    const text = messageOf(error);
     response.writeHead(status, { "content-type": "text/plain" }).end(`${text}\n`);
   }
 }

@@ -41,8 +41,6 @@ export interface SwarmdFlags {
   readonly stateDir: string;
   readonly join: JoinFlags | undefined;
   readonly engineAddress: string;
-  /** True if `--engine-addr` was given, in which case the engine must be reachable. */
-  readonly isEngineExplicit: boolean;
   readonly executor: ExecutorKind | "auto";
   readonly hostname: string | undefined;
   /** Port 0 lets the kernel choose. */

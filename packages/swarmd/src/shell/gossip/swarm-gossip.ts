@@ -10,8 +10,10 @@ import { isEqual } from "../../core/lib/equal.ts";
 import { createPrng } from "../../core/lib/prng.ts";
 import type { Millis } from "../../core/lib/time.ts";
 import { keyRingOf } from "../../core/model/network-keys.ts";
+import { hostOfPeer } from "../base/address.ts";
 import type { Clock } from "../base/clock.ts";
 import type { Logger } from "../base/log.ts";
+import { messageOf } from "../base/message-of.ts";
 import { pause } from "../base/pause.ts";
 import { type GossipKeys, GossipSockets, gossipPort } from "./gossip-sockets.ts";
 
@@ -149,7 +151,7 @@ export class SwarmGossip {
       this.#member = new GossipMember({ own, prng: createPrng(randomInt(2 ** 32)) }, clock.now());
       this.#listener?.opened();
     }
-    const hosts = [...this.#managers.map(toHostOf), ...this.#engines];
+    const hosts = [...this.#managers.map(hostOfPeer), ...this.#engines];
     const others = hosts.flatMap((text) => {
       const other = parseHost(text);
       return other === undefined ? [] : [{ host: other, port: gossipPort }];
@@ -173,7 +175,7 @@ export class SwarmGossip {
           stream: (content) => this.act((member, now) => member.hearStream(content, now)),
         });
       } catch (error) {
-        const reason = error instanceof Error ? error.message : String(error);
+        const reason = messageOf(error);
         const why =
           "cannot listen on the gossip port; overlay networks cannot reach Docker Engine nodes until the port is available";
         log.warn(why, { port: gossipPort, reason });
@@ -215,8 +217,4 @@ function chooseKeys(keys: readonly EncryptionKey[]): GossipKeys | undefined {
 /** The name is stable across restarts, so that peers attribute this node's earlier entries to it. */
 function toName(nodeId: string): string {
   return createHash("sha256").update(nodeId).digest("hex").slice(0, 12);
-}
-
-function toHostOf(address: string): string {
-  return address.replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
 }

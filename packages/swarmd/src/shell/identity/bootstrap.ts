@@ -6,6 +6,7 @@ import type { IdSource } from "../../core/lib/ids.ts";
 import type { ClusterFounding } from "../../core/model/new-cluster.ts";
 import { formatRootHash } from "../../core/model/root-certificate.ts";
 import { unlockKeyBytes } from "../../core/model/unlock-key.ts";
+import { exportKey } from "../tls/export-key.ts";
 import { createPrivateKey, createRootAuthority, issueLeaf } from "../tls/x509.ts";
 import { type NodeIdentity, toNodeIdentity } from "./node-identity.ts";
 
@@ -47,10 +48,10 @@ export function bootstrapSwarm(
     nowMs,
     validityMs: certificateValidityMs,
   });
-  const keyPem = key.export({ type: "pkcs8", format: "pem" }).toString();
+  const keyPem = exportKey(key);
   const rootPem = authority.certificatePem;
   const identity = toNodeIdentity({ certificatePem, keyPem, rootPem }, "the new certificate");
-  const rootKeyPem = Buffer.from(authority.key.export({ type: "pkcs8", format: "pem" }));
+  const rootKeyPem = Buffer.from(exportKey(authority.key));
   return { identity, cluster: bootstrapCluster(identity, rootKeyPem, options) };
 }
 

@@ -6,6 +6,7 @@ import type { Millis } from "../../core/lib/time.ts";
 import type { CancelTimer, Clock } from "../base/clock.ts";
 import { SwarmdError } from "../base/errors.ts";
 import type { Logger } from "../base/log.ts";
+import { messageOf } from "../base/message-of.ts";
 import { type NodeIdentity, readCertificateFacts } from "./node-identity.ts";
 import type { SecurityConfig } from "./security-config.ts";
 
@@ -102,8 +103,8 @@ export class CertificateRenewer {
       this.#schedule.failed(wallNow());
       const isOut = error instanceof SwarmdError && outCodes.includes(error.code);
       if (isOut) await refused(error);
-      const reason = error instanceof Error ? error.message : String(error);
-      if (!this.#isStopped) log.warn("failed to renew the certificate; retrying", { reason });
+      if (!this.#isStopped)
+        log.warn("failed to renew the certificate; retrying", { reason: messageOf(error) });
     }
   }
 }

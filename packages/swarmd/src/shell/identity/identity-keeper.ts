@@ -2,6 +2,7 @@
 import type { Millis } from "../../core/lib/time.ts";
 import type { UnlockKey } from "../../core/model/unlock-key.ts";
 import type { Logger } from "../base/log.ts";
+import { Semaphore } from "../base/semaphore.ts";
 import { isIssuedUnder, splitPem } from "../tls/certificate-chain.ts";
 import { findFlaw, type NodeIdentity, saveRenewal, saveRootCertificate } from "./node-identity.ts";
 import type { SecurityConfig } from "./security-config.ts";
@@ -20,7 +21,7 @@ export interface IdentityKeeperOptions {
 
 export class IdentityKeeper {
   readonly #options: IdentityKeeperOptions;
-  #work: Promise<unknown> = Promise.resolve();
+  readonly #changes = new Semaphore(1);
 
   constructor(options: IdentityKeeperOptions) {
     this.#options = options;
@@ -28,7 +29,7 @@ export class IdentityKeeper {
 
   /** Installs a renewed certificate. Rejects if it is not valid under the current root CA. */
   adopt(renewed: NodeIdentity): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#changes.run(async () => {
       const { paths, security, wallNow } = this.#options;
       const { identity: current, keys } = security;
       const identity = { ...renewed, rootPem: current.rootPem };
@@ -45,7 +46,7 @@ export class IdentityKeeper {
    * does not trust its own certificate would be locked out permanently.
    */
   adoptRoot(bytes: Uint8Array): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#changes.run(async () => {
       const { log, paths, security } = this.#options;
       const rootPem = Buffer.from(bytes).toString("utf8");
       const { identity } = security;
@@ -86,11 +87,5 @@ export class IdentityKeeper {
     await security.keys.changeUnlockKey(await fetchUnlockKey(identity));
     await clearRaftState(paths, security.keys);
     await markJoining(paths);
-  }
-
-  #inTurn(work: () => Promise<void>): Promise<void> {
-    const done = this.#work.then(work);
-    this.#work = done.catch(() => undefined);
-    return done;
   }
 }

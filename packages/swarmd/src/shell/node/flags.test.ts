@@ -28,7 +28,6 @@ describe("defaults", () => {
       stateDir: "/var/lib/swarmd",
       join: undefined,
       engineAddress: "unix:///var/run/docker.sock",
-      isEngineExplicit: false,
       executor: "auto",
       hostname: undefined,
       listenRemoteApi: { host: "0.0.0.0", port: 4242 },

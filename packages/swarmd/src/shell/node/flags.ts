@@ -280,7 +280,6 @@ function check(command: Command, environment: Environment): SwarmdFlags {
     stateDir: raw.stateDir,
     join: checkJoin(raw),
     engineAddress: checkEngine(raw.engineAddr),
-    isEngineExplicit,
     executor: raw.executor === "auto" && isEngineExplicit ? "docker" : raw.executor,
     hostname: orUndefined(raw.hostname),
     listenRemoteApi: parseTcpAddress("--listen-remote-api", raw.listenRemoteApi),

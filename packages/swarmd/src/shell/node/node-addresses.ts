@@ -2,6 +2,7 @@
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
 import { type NetworkInterfaceInfo, networkInterfaces } from "node:os";
+import { hostOfPeer } from "../base/address.ts";
 import { SwarmdError } from "../base/errors.ts";
 
 type Interfaces = Readonly<
@@ -42,7 +43,7 @@ const resolved = new Map<string, string>();
 /** The host of `--advertise-remote-api` as an IP address; undefined if other nodes could not reach it. */
 export async function resolveAdvertised(hostPort: string | undefined): Promise<string | undefined> {
   if (hostPort === undefined) return undefined;
-  const host = hostPort.replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
+  const host = hostOfPeer(hostPort);
   const address =
     resolved.get(host) ?? chooseReachable(await lookup(host, { all: true }).catch(() => []));
   if (address !== undefined) resolved.set(host, address);

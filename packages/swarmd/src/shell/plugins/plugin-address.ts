@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { type Outcome, refuse, succeed } from "../../core/lib/outcome.ts";
 import { readFileIfAny } from "../base/atomic-file.ts";
 import type { PostOptions } from "../base/http-post.ts";
+import { messageOf } from "../base/message-of.ts";
 
 /** The directories that the Docker Engine searches for spec files, in order. */
 export const specDirectories: readonly string[] = [
@@ -47,7 +48,7 @@ async function readSpec(path: string, text: string): Promise<Outcome<PluginAddre
   try {
     return succeed(await (path.endsWith(".json") ? readJson(text) : parseAddress(text.trim())));
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     return refuse("failed-precondition", `invalid plugin spec file ${path}: ${reason}`);
   }
 }

@@ -7,6 +7,7 @@ import type { Millis } from "../../core/lib/time.ts";
 import type { Clock } from "../base/clock.ts";
 import { isFileName } from "../base/file-name.ts";
 import { post } from "../base/http-post.ts";
+import { messageOf } from "../base/message-of.ts";
 import { withinLimit } from "../base/within-limit.ts";
 import {
   findSpecAddress,
@@ -116,7 +117,7 @@ export class PluginFinder {
       const isAble = await canDo(address, capability);
       return isAble ? succeed({ name, address }) : lacks(name, capability);
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       return refuse("unavailable", `plugin "${name}" is not responding: ${reason}`);
     }
   }

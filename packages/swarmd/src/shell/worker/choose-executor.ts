@@ -4,6 +4,7 @@ import type { Millis } from "../../core/lib/time.ts";
 import { atomicWrite, readFileIfAny } from "../base/atomic-file.ts";
 import { SwarmdError } from "../base/errors.ts";
 import type { Logger } from "../base/log.ts";
+import { messageOf } from "../base/message-of.ts";
 import type { ExecutorKind, SwarmdFlags } from "../base/swarmd-flags.ts";
 import { withinLimit } from "../base/within-limit.ts";
 import type { StatePaths } from "../identity/state-dir/state-paths.ts";
@@ -109,7 +110,7 @@ async function findSilence(docker: Executor, limitMs: Millis): Promise<string | 
     await (limitMs === Infinity ? docker.describe() : withinLimit(docker.describe(), limitMs));
     return undefined;
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return messageOf(error);
   }
 }
 

@@ -6,6 +6,7 @@ import { fromTimestamp, type Millis } from "../../../core/lib/time.ts";
 import { hasEngine, hostOf } from "../../../core/model/engine-support.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import type { ManagerApi } from "../../manager/api/manager-api.ts";
 import type { EventSpan } from "../swarm/event-feed.ts";
@@ -96,8 +97,10 @@ export class EngineEvents {
         this.#options.publish(event);
       }
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      this.#options.log.debug("engine event stream closed", { nodeId: node.id, reason });
+      this.#options.log.debug("engine event stream closed", {
+        nodeId: node.id,
+        reason: messageOf(error),
+      });
     } finally {
       engine.isHeard = false;
     }

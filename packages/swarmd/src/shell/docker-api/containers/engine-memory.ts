@@ -1,3 +1,5 @@
+import { Semaphore } from "../../base/semaphore.ts";
+
 /** Cache size. The least recently used entries are evicted, and looked up again when needed. */
 const placesMax = 10_000;
 
@@ -6,7 +8,8 @@ export class EngineMemory {
   /** The highest API version of each node's engine, such as 41 for 1.41. It is valid until the engine is upgraded. */
   readonly versions: Map<string, { readonly release: string; readonly version: number }> =
     new Map();
-  #lastPlacement: Promise<unknown> = Promise.resolve();
+  /** Runs placements one at a time. The connection limit bounds the queue. */
+  readonly placements: Semaphore = new Semaphore(1);
   /** Node IDs by container ID or exec ID. */
   readonly #places = new Map<string, string>();
 
@@ -21,12 +24,5 @@ export class EngineMemory {
     const nodeId = this.#places.get(id);
     if (nodeId !== undefined) this.remember(id, nodeId);
     return nodeId;
-  }
-
-  /** Runs placements one at a time. The connection limit bounds the queue. */
-  inOrder<T>(place: () => Promise<T>): Promise<T> {
-    const result = this.#lastPlacement.then(place);
-    this.#lastPlacement = result.catch(() => undefined);
-    return result;
   }
 }

@@ -6,6 +6,7 @@ import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { newestVersion } from "../../../core/docker-api/versions.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { hasEngine, hostOf } from "../../../core/model/engine-support.ts";
+import { readBody } from "../../base/read-body.ts";
 import type { EngineCall, EngineReply } from "../../manager/api/engine-api.ts";
 import type { Answer } from "../http/answer.ts";
 import { ApiProblem, toProblem } from "../http/api-problem.ts";
@@ -256,16 +257,7 @@ async function* send(text: string): AsyncGenerator<Uint8Array, void, undefined> 
 }
 
 async function readText({ body }: EngineReply): Promise<string> {
-  const chunks: Uint8Array[] = [];
-  let byteCount = 0;
-  for await (const chunk of body) {
-    byteCount += chunk.length;
-    if (byteCount > answerBytesMax) {
-      throw new ApiProblem(500, `the engine's response exceeds ${answerBytesMax} bytes`);
-    }
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString("utf8");
+  return (await readBody(body, answerBytesMax)).toString();
 }
 
 function readMessage(text: string): string {

@@ -1,5 +1,6 @@
 // Errors of the Docker API. Clients match on their status codes and messages.
 import type { ApiCode, Outcome } from "../../../core/lib/outcome.ts";
+import { messageOf } from "../../base/message-of.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 
 export class ApiProblem extends Error {
@@ -33,7 +34,7 @@ const statuses: Readonly<Record<ApiCode, readonly [status: number, name: string]
 export function toProblem(error: unknown): ApiProblem {
   if (error instanceof ApiProblem) return error;
   if (!(error instanceof RefusalError)) {
-    const text = error instanceof Error ? error.message : String(error);
+    const text = messageOf(error);
     return new ApiProblem(500, text, { cause: error });
   }
   // Docker Engine adds this prefix to errors from the manager.

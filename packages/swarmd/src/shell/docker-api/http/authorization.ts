@@ -3,6 +3,7 @@ import { Agent, type IncomingMessage } from "node:http";
 import { TLSSocket } from "node:tls";
 import type { Millis } from "../../../core/lib/time.ts";
 import { post } from "../../base/http-post.ts";
+import { messageOf } from "../../base/message-of.ts";
 import { toReasonLine } from "../../base/refusal-reason.ts";
 import { type PluginFinder, pluginHeaders } from "../../plugins/plugin-finder.ts";
 import type { Answer } from "./answer.ts";
@@ -94,7 +95,7 @@ export class AuthorizationPlugins {
       });
       return JSON.parse(answer) as Verdict;
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       throw new ApiProblem(500, `plugin ${name} failed with error: ${reason}`, { cause: error });
     }
   }

@@ -18,6 +18,7 @@ import {
 } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import type { ManagerApi } from "../../manager/api/manager-api.ts";
 import { readPastEvents } from "./past-events.ts";
@@ -97,8 +98,7 @@ export class EventFeed {
       const changes = manager?.watch(request, { peer, signal, deadlineMs: Infinity }) ?? [];
       for await (const message of changes) this.#publishAll(message);
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      this.#options.log.debug("swarm events may have been missed", { reason });
+      this.#options.log.debug("swarm events may have been missed", { reason: messageOf(error) });
     }
   }
 

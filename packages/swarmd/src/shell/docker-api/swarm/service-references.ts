@@ -1,6 +1,7 @@
 // Completes a service spec as Docker Engine does: resolves network IDs and registry credentials and, for old clients,
 // the image digest.
 import type { Network, NetworkAttachmentConfig, Service, ServiceSpec } from "@swarmkit/proto/types";
+import { messageOf } from "../../base/message-of.ts";
 import { ApiProblem } from "../http/api-problem.ts";
 import type { ApiCall } from "../http/route.ts";
 import { findObject } from "./find-object.ts";
@@ -75,7 +76,7 @@ async function resolveImage(
   try {
     return { image: (await swarm.resolveImage({ image, registryAuth })).image, warnings: [] };
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     const effect =
       "Each node will pull the image independently, and may run a different version of it";
     return { image, warnings: [`unable to pin image ${image} to digest: ${reason}. ${effect}`] };

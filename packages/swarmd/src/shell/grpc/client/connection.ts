@@ -10,14 +10,10 @@ import {
   type OutgoingHttpHeaders,
 } from "node:http2";
 import { connect as connectPlain, type Socket } from "node:net";
-import {
-  checkServerIdentity,
-  connect as connectTls,
-  createSecureContext,
-  type PeerCertificate,
-  type SecureContext,
-} from "node:tls";
+import { checkServerIdentity, connect as connectTls, type PeerCertificate } from "node:tls";
+import { splitHostPort } from "../../base/address.ts";
 import { systemClock } from "../../base/clock.ts";
+import { clientContextOf } from "../../tls/client-context.ts";
 import { findServerFlaw } from "../../tls/peer-chain.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
 import { askForHeaders } from "../header-answer.ts";
@@ -324,7 +320,12 @@ async function unlessAborted(work: Promise<void>, signal: AbortSignal | undefine
 function dial(target: string, trust: Trust): Socket {
   const unixPath = /^unix:(?:\/\/)?(.+)$/.exec(target)?.[1];
   if (unixPath !== undefined) return connectPlain(unixPath);
-  const { host, port } = splitAddress(target);
+  const address = splitHostPort(target);
+  if (address === undefined) {
+    throw new RpcError("invalid-argument", `${target} is not a valid address: use host:port`);
+  }
+  const { port } = address;
+  const host = address.host || "localhost";
   if (trust.kind === "local") return connectPlain({ host, port });
   const common = { host, port, ALPNProtocols: ["h2"], minVersion } as const;
   if (trust.kind === "unverified") {
@@ -332,7 +333,9 @@ function dial(target: string, trust: Trust): Socket {
   }
   const { serverName, rootPem, identity, nodeId } = trust;
   const own =
-    identity === undefined ? { ca: rootPem } : { secureContext: contextOf(identity, rootPem) };
+    identity === undefined
+      ? { ca: rootPem }
+      : { secureContext: clientContextOf(identity, rootPem) };
   const verify = (name: string, certificate: PeerCertificate): Error | undefined =>
     checkServerIdentity(name, certificate) ?? checkNode(certificate, nodeId);
   const proof = { servername: serverName, checkServerIdentity: verify };
@@ -347,30 +350,9 @@ function dial(target: string, trust: Trust): Socket {
   return socket;
 }
 
-/** Caches TLS contexts, because parsing the certificates and key is a third of the client's cost of connecting. */
-const contexts = new WeakMap<ServerIdentity, { rootPem: string; context: SecureContext }>();
-
-function contextOf(identity: ServerIdentity, rootPem: string): SecureContext {
-  const known = contexts.get(identity);
-  if (known?.rootPem === rootPem) return known.context;
-  const { certificatePem: cert, keyPem: key } = identity;
-  const context = createSecureContext({ cert, key, ca: rootPem, minVersion });
-  contexts.set(identity, { rootPem, context });
-  return context;
-}
-
 function checkNode({ subject }: PeerCertificate, nodeId: string | undefined): Error | undefined {
   if (nodeId === undefined || subject.CN === nodeId) return undefined;
   return new Error(`a different node is running at this address: ${subject.CN}`);
-}
-
-function splitAddress(target: string): { readonly host: string; readonly port: number } {
-  const [, bracketed, plain, port] = /^(?:\[(.+)\]|(.*)):(\d+)$/.exec(target) ?? [];
-  const host = bracketed ?? plain;
-  if (host === undefined || port === undefined) {
-    throw new RpcError("invalid-argument", `${target} is not a valid address: use host:port`);
-  }
-  return { host: host === "" ? "localhost" : host, port: Number(port) };
 }
 
 /** Formats a gRPC timeout: at most eight digits and a unit. */

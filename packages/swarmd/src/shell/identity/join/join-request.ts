@@ -2,6 +2,7 @@
 import { rm } from "node:fs/promises";
 import { atomicWrite, readFileIfAny } from "../../base/atomic-file.ts";
 import { SwarmdError } from "../../base/errors.ts";
+import { exportKey } from "../../tls/export-key.ts";
 import { createCertificateRequest, createPrivateKey } from "../../tls/x509.ts";
 import type { StatePaths } from "../state-dir/state-paths.ts";
 
@@ -19,7 +20,7 @@ export interface JoinRequest {
 /** Creates a request with a new key. */
 export function createJoinRequest(rootPem: string): JoinRequest {
   const key = createPrivateKey();
-  const keyPem = key.export({ type: "pkcs8", format: "pem" }).toString();
+  const keyPem = exportKey(key);
   return { rootPem, keyPem, csr: createCertificateRequest(key), nodeId: "" };
 }
 

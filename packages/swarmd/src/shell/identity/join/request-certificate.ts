@@ -5,6 +5,7 @@ import { services } from "@swarmkit/proto";
 import type { NodeSpecAvailability } from "@swarmkit/proto/types";
 import { SwarmdError } from "../../base/errors.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
+import { exportKey } from "../../tls/export-key.ts";
 import { createCertificateRequest, createPrivateKey } from "../../tls/x509.ts";
 import type { NodeIdentity } from "../node-identity.ts";
 import type { RoundRobinClient } from "./round-robin-client.ts";
@@ -47,7 +48,7 @@ export async function requestCertificate(
   const giveUpAt = performance.now() + certificateTimeoutMs;
   const { nodeId } = token === "" ? await issue() : await untilAnswered(issue, giveUpAt);
   const certificate = await awaitSignature(client, nodeId, csr);
-  const keyPem = key.export({ type: "pkcs8", format: "pem" }).toString();
+  const keyPem = exportKey(key);
   return { certificatePem: Buffer.from(certificate).toString("utf8"), keyPem };
 }
 

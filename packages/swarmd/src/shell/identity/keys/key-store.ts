@@ -6,6 +6,7 @@ import { randomBytes } from "node:crypto";
 import { assert } from "../../../core/lib/assert.ts";
 import type { UnlockKey } from "../../../core/model/unlock-key.ts";
 import { SwarmdError } from "../../base/errors.ts";
+import { Semaphore } from "../../base/semaphore.ts";
 import type { DataKeys } from "./data-keys.ts";
 import { dataKeyBytes } from "./encryption.ts";
 import { readKeyFile, writeKeyFile } from "./key-file.ts";
@@ -15,7 +16,7 @@ import { decodeNodeKeys, encodeNodeKeys, type NodeKeys } from "./node-keys.ts";
 export class KeyStore {
   readonly #path: string;
   #keys: NodeKeys;
-  #changes: Promise<void> = Promise.resolve();
+  readonly #changes = new Semaphore(1);
 
   private constructor(path: string, keys: NodeKeys) {
     this.#path = path;
@@ -134,13 +135,11 @@ export class KeyStore {
 
   /** Applies changes one at a time, each to the result of the previous one. A failed change has no effect. */
   #change(change: (keys: NodeKeys) => NodeKeys): Promise<void> {
-    const changed = this.#changes.then(async () => {
+    return this.#changes.run(async () => {
       const next = change(this.#keys);
       await writeKeyFile(this.#path, encodeNodeKeys(next));
       this.#keys = next;
     });
-    this.#changes = changed.catch(() => undefined);
-    return changed;
   }
 }
 

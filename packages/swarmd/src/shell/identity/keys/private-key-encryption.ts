@@ -13,6 +13,7 @@ import {
   sequence,
   toPem,
 } from "../../tls/der.ts";
+import { exportKey } from "../../tls/export-key.ts";
 import { formatKeyFile, type KeyFile, parseKeyFile } from "./key-file.ts";
 
 const iterations = 2048;
@@ -61,7 +62,7 @@ export function decodePrivateKey(
   try {
     const passphrase = unlockKey === undefined ? {} : { passphrase: Buffer.from(unlockKey) };
     const key = createPrivateKey({ key: pem, format: "pem", ...passphrase });
-    return key.export({ type: "pkcs8", format: "pem" }) as string;
+    return exportKey(key);
   } catch {
     // OpenSSL's error is dropped: it does not help users, and it could contain key material.
     return undefined;

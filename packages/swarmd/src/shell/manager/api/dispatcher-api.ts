@@ -30,6 +30,7 @@ import { type Outcome, succeed } from "../../../core/lib/outcome.ts";
 import type { Prng } from "../../../core/lib/prng.ts";
 import type { ClusterMember } from "../../../core/model/cluster-member.ts";
 import type { Commit } from "../../../core/store/types.ts";
+import { hostOfPeer } from "../../base/address.ts";
 import type { Clock } from "../../base/clock.ts";
 import { DeadlineTimer } from "../../base/deadline-timer.ts";
 import type { Logger } from "../../base/log.ts";
@@ -129,7 +130,7 @@ export class DispatcherApi {
   ): Promise<void> {
     const { address, forwardedBy, nodeId } = stream.caller;
     return this.#hold(stream, (streamId) => {
-      const input = { streamId, nodeId, address: hostOf(address), description, sessionId };
+      const input = { streamId, nodeId, address: hostOfPeer(address), description, sessionId };
       this.#perform(this.#dispatcher.openSession({ ...input, forwardedBy }));
     });
   }
@@ -246,9 +247,4 @@ export class DispatcherApi {
     const answer = { streamId, taskId: task.id, secretId: secret.id, value };
     this.#perform(this.#dispatcher.answerSecret(answer));
   }
-}
-
-/** Returns the host of `host:port`, without IPv6 brackets. */
-function hostOf(address: string): string {
-  return address.replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
 }

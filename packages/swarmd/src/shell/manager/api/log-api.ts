@@ -13,6 +13,7 @@ import { brokerStopped } from "../../../core/log-broker/refusals.ts";
 import type { Commit } from "../../../core/store/types.ts";
 import type { Clock } from "../../base/clock.ts";
 import { DeadlineTimer } from "../../base/deadline-timer.ts";
+import { Interruption } from "../../base/interruption.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import { LogSubscriber } from "./log-subscriber.ts";
@@ -122,16 +123,16 @@ export class LogApi {
    */
   async publish(nodeId: string, messages: AsyncIterable<PublishLogsMessage>): Promise<void> {
     const streamId = this.#nextStreamId();
-    const stream = new EndableMessages(messages);
-    this.#publications.set(streamId, () => stream.end());
+    const stream = messages[Symbol.asyncIterator]();
+    const ending = new Interruption();
+    this.#publications.set(streamId, () => ending.interrupt());
     let isWhole = false;
     try {
       while (!isWhole) {
-        const message = await stream.next();
-        isWhole = message === "done";
-        if (message === "done" || message === "ended") return;
-        await this.#deliver(streamId, nodeId, message);
-        isWhole = message.close;
+        const next = await ending.until(stream.next());
+        if (next === "interrupted") return;
+        if (!next.done) await this.#deliver(streamId, nodeId, next.value);
+        isWhole = next.done === true || next.value.close;
       }
     } finally {
       this.#publications.delete(streamId);
@@ -184,30 +185,5 @@ export class LogApi {
 
   #now(): number {
     return this.#options.clock.now();
-  }
-}
-
-/** Wraps a node's message stream so that a pending read can be interrupted. */
-class EndableMessages {
-  readonly #messages: AsyncIterator<PublishLogsMessage>;
-  #isEnded = false;
-  #wake: (() => void) | undefined;
-
-  constructor(messages: AsyncIterable<PublishLogsMessage>) {
-    this.#messages = messages[Symbol.asyncIterator]();
-  }
-
-  end(): void {
-    this.#isEnded = true;
-    this.#wake?.();
-  }
-
-  /** Uses a new promise each time, because a shared one would retain every wait in memory. */
-  next(): Promise<PublishLogsMessage | "done" | "ended"> {
-    if (this.#isEnded) return Promise.resolve("ended");
-    return new Promise((resolve, reject) => {
-      this.#wake = () => resolve("ended");
-      this.#messages.next().then(({ done, value }) => resolve(done ? "done" : value), reject);
-    });
   }
 }

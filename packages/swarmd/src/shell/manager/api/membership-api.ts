@@ -18,6 +18,7 @@ import {
 } from "../../base/address.ts";
 import type { Logger } from "../../base/log.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
+import { Semaphore } from "../../base/semaphore.ts";
 import type { Trust } from "../../grpc/client/client.ts";
 import { checkRaftHealth } from "../membership/raft-join.ts";
 import { describeMember, drawRaftId } from "../raft/raft-id.ts";
@@ -62,7 +63,7 @@ export interface MembershipApiOptions {
 
 export class MembershipApi {
   readonly #options: MembershipApiOptions;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #changes = new Semaphore(1);
   #waiting = 0;
 
   constructor(options: MembershipApiOptions) {
@@ -85,10 +86,8 @@ export class MembershipApi {
       return refuse("resource-exhausted", "too many membership changes are pending; try again");
     }
     this.#waiting += 1;
-    const result = this.#last.then(work);
-    this.#last = result.catch(() => undefined);
     try {
-      return await result;
+      return await this.#changes.run(work);
     } finally {
       this.#waiting -= 1;
     }

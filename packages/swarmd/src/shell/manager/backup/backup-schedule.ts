@@ -15,6 +15,7 @@ import type { Commit } from "../../../core/store/types.ts";
 import type { Clock } from "../../base/clock.ts";
 import { DeadlineTimer } from "../../base/deadline-timer.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import { pruneBackups, saveBackup } from "./backup-files.ts";
 
@@ -105,7 +106,7 @@ export class BackupSchedule {
       log.info("saved a scheduled backup", { path });
       return { savedAt, nodeId, path, error: "" };
     } catch (cause) {
-      const error = cause instanceof Error ? cause.message : String(cause);
+      const error = messageOf(cause);
       log.warn("cannot save a scheduled backup", { directory: place.directory, error });
       return { ...this.#latest(), error };
     }

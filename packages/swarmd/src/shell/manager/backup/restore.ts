@@ -22,6 +22,7 @@ import {
   toNodeIdentity,
 } from "../../identity/node-identity.ts";
 import type { StatePaths } from "../../identity/state-dir/state-paths.ts";
+import { exportKey } from "../../tls/export-key.ts";
 import { createPrivateKey } from "../../tls/x509.ts";
 import { LogKeys } from "../raft/keys/log-keys.ts";
 import { drawRaftId } from "../raft/raft-id.ts";
@@ -134,7 +135,7 @@ function makeIdentity({ file, ids, nowMs }: RestoreOptions, cluster: Cluster): N
   if (certificatePem === undefined) {
     throw refused(file, "it has no CA key because the swarm uses an external CA");
   }
-  const keyPem = key.export({ type: "pkcs8", format: "pem" }).toString();
+  const keyPem = exportKey(key);
   const rootPem = Buffer.from(cluster.rootCa.caCert).toString();
   return toNodeIdentity({ certificatePem, keyPem, rootPem }, "the new certificate");
 }

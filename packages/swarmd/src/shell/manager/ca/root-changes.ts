@@ -10,6 +10,7 @@ import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { normalizePem } from "../../../core/model/pem.ts";
 import type { Logger } from "../../base/log.ts";
+import { exportKey } from "../../tls/export-key.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
 import { createRootAuthority, crossSign } from "../../tls/x509.ts";
 import type { StoreClient } from "../store/store-client.ts";
@@ -77,7 +78,7 @@ export class RootChanges {
 
   #createRoot(): { readonly caCert: Uint8Array; readonly caKey: Uint8Array } {
     const { certificatePem, key } = createRootAuthority(this.#options.wallNow());
-    const caKey = Buffer.from(key.export({ type: "pkcs8", format: "pem" }));
+    const caKey = Buffer.from(exportKey(key));
     return { caCert: Buffer.from(certificatePem), caKey };
   }
 

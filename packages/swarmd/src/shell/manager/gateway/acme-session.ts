@@ -5,6 +5,7 @@ import { request } from "node:https";
 import type { AcmeRecord } from "@swarmkit/spec/gateway";
 import type { OrderFailure } from "../../../core/gateway/explain-failure.ts";
 import type { Millis } from "../../../core/lib/time.ts";
+import { readBody } from "../../base/read-body.ts";
 
 const requestTimeoutMs: Millis = 30_000;
 const responseBytesMax = 256 * 1024;
@@ -189,11 +190,7 @@ async function send(
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       request(url, options, resolve).on("error", reject).end(body);
     });
-    let text = "";
-    for await (const chunk of response.setEncoding("utf8")) {
-      text += chunk;
-      if (text.length > responseBytesMax) throw new Error("the response is too large");
-    }
+    const text = (await readBody(response, responseBytesMax)).toString();
     return { status: response.statusCode ?? 0, headers: response.headers, text };
   } catch (error) {
     signal.throwIfAborted();

@@ -24,11 +24,12 @@ import type { Commit, WriteTransaction } from "../../../core/store/types.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
+import { exportKey } from "../../tls/export-key.ts";
 import { createPrivateKey } from "../../tls/x509.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import { runOrder } from "./acme-order.ts";
 import { AcmeError, AcmeSession } from "./acme-session.ts";
-import { exportKey, readCertificate } from "./read-certificate.ts";
+import { readCertificate } from "./read-certificate.ts";
 
 const ordersMax = 4;
 /** Groups the commits of a deployment into one plan. */

@@ -17,10 +17,11 @@ import {
 import { succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
+import { exportKey } from "../../tls/export-key.ts";
 import { createPrivateKey } from "../../tls/x509.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import { thumbprintOf } from "./acme-session.ts";
-import { exportKey, readCertificate, readCertificates } from "./read-certificate.ts";
+import { readCertificate, readCertificates } from "./read-certificate.ts";
 
 /** Tolerates an issuer whose clock is ahead. */
 const skewMs: Millis = 60_000;

@@ -2,8 +2,9 @@ import { createPublicKey, generateKeyPairSync } from "node:crypto";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { testEpoch } from "../../../testing/builders.ts";
+import { exportKey } from "../../tls/export-key.ts";
 import { createPrivateKey, createRootAuthority, issueLeaf } from "../../tls/x509.ts";
-import { exportKey, readCertificate } from "./read-certificate.ts";
+import { readCertificate } from "./read-certificate.ts";
 
 const authority = createRootAuthority(testEpoch);
 const key = createPrivateKey();

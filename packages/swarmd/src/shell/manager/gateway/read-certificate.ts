@@ -5,6 +5,7 @@ import { parseHostName } from "@swarmkit/spec/gateway";
 import type { ParsedCertificate } from "../../../core/gateway/certificate-store.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
+import { exportKey } from "../../tls/export-key.ts";
 
 const pemLengthMax = 64 * 1024;
 /** The curves that Go's TLS stack signs with. */
@@ -56,10 +57,6 @@ export function readCertificate(
     notAfter,
   };
   return succeed({ certificate, warnings: isAlone ? [warning] : [] });
-}
-
-export function exportKey(key: KeyObject): string {
-  return key.export({ type: "pkcs8", format: "pem" }).toString();
 }
 
 export function readCertificates(pem: string): Outcome<readonly X509Certificate[]> {

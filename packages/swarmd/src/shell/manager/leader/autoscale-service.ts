@@ -3,6 +3,7 @@ import { Autoscaler } from "../../../core/autoscale/autoscaler.ts";
 import type { Commit } from "../../../core/store/types.ts";
 import type { Clock } from "../../base/clock.ts";
 import { DeadlineTimer } from "../../base/deadline-timer.ts";
+import { messageOf } from "../../base/message-of.ts";
 import type { UsageApi } from "../api/usage-api.ts";
 import type { StoreClient } from "../store/store-client.ts";
 
@@ -42,7 +43,7 @@ export class AutoscaleService {
     const result = await this.#usage
       .get({ serviceIds: query.serviceIds, withTasks: true })
       .catch((error: unknown) => ({
-        error: error instanceof Error ? error.message : String(error),
+        error: messageOf(error),
       }));
     this.#autoscaler.finish(query, result, this.#clock.now());
     this.#timer.arm();

@@ -6,6 +6,7 @@ import type { Commit } from "../../../core/store/types.ts";
 import type { Clock } from "../../base/clock.ts";
 import { DeadlineTimer } from "../../base/deadline-timer.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import type { StoreClient } from "../store/store-client.ts";
 
 export interface VolumeServiceOptions {
@@ -57,7 +58,7 @@ export class VolumeService {
     const { log, callPlugin } = this.#options;
     const { job, volume } = call;
     const result = await callPlugin(call, this.#abort.signal).catch((error: unknown): JobResult => {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       return { ok: false, message: `plugin ${volume.spec.driver?.name}: ${reason}` };
     });
     const next = this.#volumes.finished(call, result, this.#now());

@@ -1,15 +1,10 @@
 // Opens a connection to another manager: HTTP/2 over mutual TLS.
 import { type ClientHttp2Session, connect as connectHttp2 } from "node:http2";
-import {
-  checkServerIdentity,
-  connect as connectTls,
-  createSecureContext,
-  type SecureContext,
-  type TLSSocket,
-} from "node:tls";
+import { checkServerIdentity, connect as connectTls, type TLSSocket } from "node:tls";
 import type { Millis } from "../../../core/lib/time.ts";
 import { parseHostPort } from "../../base/address.ts";
 import type { Clock } from "../../base/clock.ts";
+import { clientContextOf } from "../../tls/client-context.ts";
 import { findServerFlaw } from "../../tls/peer-chain.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
 
@@ -44,7 +39,7 @@ export function openPeerSession(options: PeerSessionOptions): Promise<ClientHttp
       ...target,
       servername: serverName,
       ALPNProtocols: ["h2"],
-      secureContext: secureContextOf(identity),
+      secureContext: clientContextOf(identity, identity.rootPem),
       // Verified below, before anything is sent.
       rejectUnauthorized: false,
     });
@@ -95,18 +90,4 @@ const sockets = new WeakMap<ClientHttp2Session, TLSSocket>();
 export function endPeerSession(session: ClientHttp2Session): void {
   session.destroy();
   sockets.get(session)?.destroy();
-}
-
-let lastContext: { readonly identity: ServerIdentity; readonly context: SecureContext } | undefined;
-
-/** Cached, because parsing keys and certificates is the most expensive part of a connection attempt. */
-function secureContextOf(identity: ServerIdentity): SecureContext {
-  if (lastContext?.identity !== identity) {
-    const { certificatePem: cert, keyPem: key, rootPem: ca } = identity;
-    lastContext = {
-      identity,
-      context: createSecureContext({ cert, key, ca, minVersion: "TLSv1.2" }),
-    };
-  }
-  return lastContext.context;
 }

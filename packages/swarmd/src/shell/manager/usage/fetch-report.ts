@@ -5,6 +5,7 @@ import type { Millis } from "../../../core/lib/time.ts";
 import { usagePathPrefix } from "../../../core/model/usage.ts";
 import { acceptReport, describeFailure, failedReport } from "../../../core/usage/node-reports.ts";
 import type { Clock } from "../../base/clock.ts";
+import { messageOf } from "../../base/message-of.ts";
 import { readBody } from "../../base/read-body.ts";
 import type { EngineCall, EngineReply } from "../api/engine-api.ts";
 import type { StoreClient } from "../store/store-client.ts";
@@ -48,7 +49,7 @@ export async function fetchReport(
     return acceptReport(report, { node, request, endMs, view: store.view() });
   } catch (error) {
     if (abort.signal.aborted) return undefined;
-    const reason = `did not report its usage: ${error instanceof Error ? error.message : error}`;
+    const reason = `did not report its usage: ${messageOf(error)}`;
     return failedReport(node.id, describeFailure(node, reason));
   } finally {
     cancelTimer();

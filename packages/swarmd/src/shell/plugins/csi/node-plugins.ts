@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { NodeCSIInfo, VolumeAssignment } from "@swarmkit/proto/types";
 import type { ResourceCall, ResourceOutcome } from "../../../core/agent/node-resource.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import { type CallPlugin, usePlugin } from "./plugin-calls.ts";
 import type { StoragePlugin } from "./storage-plugin.ts";
 import type { StoragePlugins } from "./storage-plugins.ts";
@@ -40,7 +41,7 @@ export class NodePlugins {
       await unpublish(plugin, volume);
       return { ok: true };
     } catch (error) {
-      const message = `plugin ${volume.driver?.name}: ${toMessage(error)}`;
+      const message = `plugin ${volume.driver?.name}: ${messageOf(error)}`;
       this.#log.warn("storage plugin call failed", { call, volumeId: volume.id, error: message });
       return { ok: false, message };
     }
@@ -55,7 +56,7 @@ export class NodePlugins {
       // The plugin may be a controller only.
       this.#log.debug("storage plugin returned no node information", {
         name,
-        error: toMessage(error),
+        error: messageOf(error),
       });
       return undefined;
     }
@@ -110,8 +111,4 @@ async function makeFolder(path: string): Promise<void> {
 async function isStaging(call: CallPlugin): Promise<boolean> {
   const { capabilities } = await call("NodeGetCapabilities", {});
   return capabilities.some(({ rpc }) => rpc?.type === "STAGE_UNSTAGE_VOLUME");
-}
-
-function toMessage(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

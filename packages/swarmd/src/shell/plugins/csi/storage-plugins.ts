@@ -3,6 +3,7 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { isPluginNamed } from "../../../core/model/plugin-name.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import type { PluginFolder, StoragePlugin, StorageRole } from "./storage-plugin.ts";
 
 const socketEnding = ".sock";
@@ -67,7 +68,7 @@ export class StoragePlugins {
     try {
       return await this.#options.ofEngine();
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       this.#options.log.debug("cannot list the Docker Engine's storage plugins", { error: reason });
       return [];
     }

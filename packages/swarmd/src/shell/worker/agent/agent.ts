@@ -10,6 +10,7 @@ import { isSpareSessionId } from "../../../core/model/spare-session.ts";
 import type { Clock } from "../../base/clock.ts";
 import { DeadlineTimer } from "../../base/deadline-timer.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import type { NodeVolumeRequest } from "../../plugins/csi/node-plugins.ts";
 import type { Executor } from "../executor/port.ts";
 import { LocalVolumes } from "../volumes/local-volumes.ts";
@@ -245,7 +246,7 @@ export class Agent {
     } catch (error) {
       log.debug("cannot confirm with a manager that the task has drained", {
         taskId,
-        error: toMessage(error),
+        error: messageOf(error),
       });
     }
   }
@@ -259,7 +260,7 @@ export class Agent {
   #describe(): void {
     this.#options.describe().then(
       (description) => this.#step({ type: "described", description }),
-      (error: unknown) => this.#step({ type: "describe-failed", message: toMessage(error) }),
+      (error: unknown) => this.#step({ type: "describe-failed", message: messageOf(error) }),
     );
   }
 
@@ -267,7 +268,7 @@ export class Agent {
     const { executor, log } = this.#options;
     executor.configure(node).catch((error: unknown) => {
       log.warn("cannot apply the node's configuration to the executor", {
-        error: toMessage(error),
+        error: messageOf(error),
       });
     });
   }
@@ -276,7 +277,7 @@ export class Agent {
     this.#options.executor.list().then(
       (traces) => this.#step({ type: "traces-listed", traces }),
       (error: unknown) => {
-        this.#options.log.warn("cannot list orphaned tasks", { error: toMessage(error) });
+        this.#options.log.warn("cannot list orphaned tasks", { error: messageOf(error) });
         this.#step({ type: "traces-failed" });
       },
     );
@@ -286,7 +287,7 @@ export class Agent {
     const { executor, log } = this.#options;
     log.info("removing an orphaned task that is not assigned to this node", { taskId });
     executor.removeOrphan(taskId).catch((error: unknown) => {
-      log.warn("cannot remove an orphaned task", { taskId, error: toMessage(error) });
+      log.warn("cannot remove an orphaned task", { taskId, error: messageOf(error) });
       this.#step({ type: "orphan-remains" });
     });
   }
@@ -305,8 +306,4 @@ export class Agent {
     if (err === "") this.#options.log.debug("task", fields);
     else this.#options.log.info("task", { ...fields, error: err });
   }
-}
-
-function toMessage(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

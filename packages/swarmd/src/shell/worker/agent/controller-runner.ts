@@ -5,6 +5,7 @@ import type { TaskDependencies } from "../../../core/agent/dependencies.ts";
 import { hideDriverOptions } from "../../../core/model/driver-options.ts";
 import { abortReason } from "../../base/abort-reason.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import {
   type Controller,
   type Executor,
@@ -132,7 +133,7 @@ export class ControllerRunner {
   ): Promise<CallOutcome> {
     const { task, call, controller } = where;
     const isRetryable = error instanceof ExecutorError && error.retryable;
-    const reported = error instanceof Error ? error.message : String(error);
+    const reported = messageOf(error);
     const message = hideDriverOptions(reported, task.spec);
     const fields = { taskId: task.id, call, error: message };
     // Log the original error only if nothing in it had to be redacted.

@@ -8,6 +8,7 @@ import { readEngineRequest } from "../../../core/model/engine-request.ts";
 import { abortReason } from "../../base/abort-reason.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import { splitBytes } from "../../base/split-bytes.ts";
 import type { LocalVolumes } from "../volumes/local-volumes.ts";
@@ -190,7 +191,7 @@ async function passOn(engine: Connection, line: ExchangeLine): Promise<void> {
       for (const data of splitBytes(chunk, pieceBytesMax)) await line.send({ data });
     }
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     const isEngine = engine instanceof EngineConnection;
     const message = isEngine ? `the node's Docker Engine is not responding: ${reason}` : reason;
     await line.send({ refusal: { reason: "ENGINE_AWAY", message } });

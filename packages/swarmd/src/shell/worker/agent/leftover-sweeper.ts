@@ -5,6 +5,7 @@ import type { JudgeLeftoversResponse } from "@swarmkit/proto/types";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import type { ForeignTrace, SharedHost } from "../executor/port.ts";
 import type { DispatcherConnection } from "./dispatcher-connection.ts";
 
@@ -87,8 +88,9 @@ export class LeftoverSweeper {
         await this.#sweep(host, judge, traces.slice(from, from + questionTasksMax));
       }
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      log.info("cannot check this host for orphaned tasks of other nodes; retrying", { reason });
+      log.info("cannot check this host for orphaned tasks of other nodes; retrying", {
+        reason: messageOf(error),
+      });
     }
     if (this.#judge === undefined) return;
     const intervalMs = this.#hasOthers ? lookIntervalMs : idleLookIntervalMs;

@@ -11,6 +11,7 @@ import { missingOutput } from "../../../core/model/missing-output.ts";
 import { abortReason } from "../../base/abort-reason.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import type { Executor, OutputOptions, OutputStream } from "../executor/port.ts";
 import { DispatcherError } from "./dispatcher-connection.ts";
@@ -137,7 +138,7 @@ export class LogSender {
         if (signal.aborted) return;
       }
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       if (!signal.aborted) this.#refuse(subscriptionId, task, reason);
     }
     if (!signal.aborted) {

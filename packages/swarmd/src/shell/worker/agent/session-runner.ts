@@ -4,6 +4,7 @@ import { fromDuration } from "@swarmkit/spec";
 import type { AgentInput, ConnectionEffect } from "../../../core/agent/agent-core.ts";
 import type { ManagerFailure } from "../../../core/agent/manager-failure.ts";
 import { abortReason } from "../../base/abort-reason.ts";
+import { messageOf } from "../../base/message-of.ts";
 import {
   type ConnectDispatcher,
   type DispatcherConnection,
@@ -121,5 +122,5 @@ export class SessionRunner {
 
 function toFailure(error: unknown): ManagerFailure {
   if (error instanceof DispatcherError) return error;
-  return { code: "unknown", message: error instanceof Error ? error.message : String(error) };
+  return { code: "unknown", message: messageOf(error) };
 }

@@ -1,3 +1,4 @@
+import { messageOf } from "../../base/message-of.ts";
 import { ExecutorError } from "../executor/port.ts";
 
 /** Returns the HTTP status of an engine error, or undefined if there was no response. */
@@ -22,7 +23,7 @@ function wordsOf(error: unknown): string {
       return String(json.message).trim();
     }
   }
-  const message = error instanceof Error ? error.message : String(error);
+  const message = messageOf(error);
   return message.replace(/^\(HTTP code \d+\) .*? - /, "").trim();
 }
 

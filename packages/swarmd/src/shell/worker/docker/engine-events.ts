@@ -4,6 +4,7 @@
 import { createInterface } from "node:readline";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
+import { pause } from "../../base/pause.ts";
 import { taskLabels } from "./container-config.ts";
 import type { Engine, EventFilters } from "./engine.ts";
 
@@ -110,7 +111,7 @@ export class EngineEvents {
   }
 
   async #follow(): Promise<void> {
-    const { engine } = this.#options;
+    const { clock, engine } = this.#options;
     const { signal } = this.#abort;
     while (!signal.aborted) {
       try {
@@ -121,7 +122,8 @@ export class EngineEvents {
         this.#tellOnce("cannot read the Docker Engine's event stream", { error: String(error) });
       }
       engine.connectionLost();
-      await this.#pause();
+      await pause(clock, this.#delayMs, signal);
+      this.#delayMs = Math.min(2 * this.#delayMs, reconnectDelayMsMax);
     }
   }
 
@@ -145,24 +147,6 @@ export class EngineEvents {
       for (const watch of watches ?? []) watch.hint(event);
       if (watches === undefined && event.isStart) this.#startListener?.();
     }
-  }
-
-  #pause(): Promise<void> {
-    const { clock } = this.#options;
-    const { signal } = this.#abort;
-    const delayMs = this.#delayMs;
-    this.#delayMs = Math.min(2 * delayMs, reconnectDelayMsMax);
-    return new Promise((resolve) => {
-      let cancel: CancelTimer | undefined;
-      const end = (): void => {
-        cancel?.();
-        signal.removeEventListener("abort", end);
-        resolve();
-      };
-      cancel = clock.setTimer(clock.now() + delayMs, end);
-      signal.addEventListener("abort", end);
-      if (signal.aborted) end();
-    });
   }
 }
 

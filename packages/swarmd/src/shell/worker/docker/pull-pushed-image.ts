@@ -2,6 +2,7 @@
 import { text } from "node:stream/consumers";
 import { parseImageName } from "@swarmkit/spec";
 import { parseManifest, toEngineImage } from "@swarmkit/spec/images";
+import { messageOf } from "../../base/message-of.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import { ExecutorError, type FetchBlob } from "../executor/port.ts";
 import type { Engine } from "./engine.ts";
@@ -46,7 +47,7 @@ export async function pullPushedImage(
 }
 
 function explain(reference: string, error: unknown): ExecutorError {
-  const reason = error instanceof Error ? error.message : String(error);
+  const reason = messageOf(error);
   if (error instanceof RefusalError && error.code === "not-found") {
     return rejected(reference, `${reason}; push the image again`);
   }

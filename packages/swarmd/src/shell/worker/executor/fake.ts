@@ -19,6 +19,7 @@ import {
 } from "../../../core/lib/time.ts";
 import { stopGraceMs } from "../../../core/model/stop-grace.ts";
 import type { Clock } from "../../base/clock.ts";
+import { pause } from "../../base/pause.ts";
 import {
   type Controller,
   type Executor,
@@ -332,19 +333,9 @@ class FakeController implements Controller {
     });
   }
 
-  #pause(durationMs: Millis, signal: AbortSignal): Promise<void> {
-    if (durationMs === 0) return Promise.resolve();
-    return new Promise((resolve, reject) => {
-      const abort = (): void => {
-        cancel();
-        reject(signal.reason);
-      };
-      const cancel = this.#clock.setTimer(this.#clock.now() + durationMs, () => {
-        signal.removeEventListener("abort", abort);
-        resolve();
-      });
-      if (signal.aborted) abort();
-      else signal.addEventListener("abort", abort, { once: true });
-    });
+  async #pause(durationMs: Millis, signal: AbortSignal): Promise<void> {
+    if (durationMs === 0) return;
+    await pause(this.#clock, durationMs, signal);
+    signal.throwIfAborted();
   }
 }

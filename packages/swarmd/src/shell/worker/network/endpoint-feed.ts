@@ -3,6 +3,7 @@ import type { EndpointMap } from "../../../core/network/endpoint-map.ts";
 import { abortReason } from "../../base/abort-reason.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import type { EndpointSource } from "../executor/port.ts";
 
@@ -56,8 +57,9 @@ export class EndpointFeed {
           unserved();
           return;
         }
-        const reason = error instanceof Error ? error.message : String(error);
-        log.info("the manager's endpoint stream failed; reconnecting", { reason });
+        log.info("the manager's endpoint stream failed; reconnecting", {
+          reason: messageOf(error),
+        });
       }
       await pause(clock, retryDelayMs, signal);
     }

@@ -11,6 +11,7 @@ import {
   request as sendRequest,
 } from "node:http";
 import { dirname } from "node:path";
+import { messageOf } from "../../base/message-of.ts";
 
 /** The driver's name in the engine, and the name of its socket. */
 export const driverName = "swarmkit";
@@ -133,7 +134,7 @@ async function answer(
     if (handle === undefined) throw new Error(`unknown method ${name}`);
     response.end(JSON.stringify(await handle(text === "" ? {} : JSON.parse(text))));
   } catch (error) {
-    const Err = error instanceof Error ? error.message : String(error);
+    const Err = messageOf(error);
     response.writeHead(500).end(JSON.stringify({ Err }));
   }
 }

@@ -5,6 +5,7 @@ import { isEqual } from "../../../core/lib/equal.ts";
 import type { EncryptionPlan } from "../../../core/network/encryption.ts";
 import type { IpsecPlan } from "../../../core/network/ipsec.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import { EncryptedTunnel } from "./encrypted-tunnel.ts";
 import { findWhyNoIpsec, IpsecKernel } from "./ipsec-kernel.ts";
 import { KernelError } from "./kernel-tools.ts";
@@ -27,8 +28,7 @@ export class HostEncryption {
       this.#tunnel = await EncryptedTunnel.open();
       this.#tunnel.setKeys(this.#keys);
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      log.info("encrypted networks are unavailable on this node", { reason });
+      log.info("encrypted networks are unavailable on this node", { reason: messageOf(error) });
     }
   }
 

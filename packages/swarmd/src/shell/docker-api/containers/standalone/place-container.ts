@@ -67,7 +67,7 @@ export async function placeContainer(
   };
   const projectIds = isTiedToNode(facts) ? await locateProject(engines.swarm, project) : [];
   // Compose creates containers concurrently, and each must see where the others went.
-  return await engines.memory.inOrder(async () => {
+  return await engines.memory.placements.run(async () => {
     const others = await listRecords(engines.swarm);
     const related = findRelated(others, facts);
     const bridgeNodeIds = [...related.bridge, ...members.flat().map(({ nodeId }) => nodeId)];

@@ -1,6 +1,7 @@
 // Reports this node's DNS problems to the log and to `swarmctl network doctor`.
 import { dirname } from "node:path";
 import type { Logger } from "../../../base/log.ts";
+import { messageOf } from "../../../base/message-of.ts";
 import type { NetworkedEngine } from "../networked-engine.ts";
 import type { ProblemReports } from "../problem-reports.ts";
 import { HiddenSandboxError } from "./redirected-container.ts";
@@ -77,8 +78,4 @@ export class DnsProblems {
     if (this.#reports.all.get(key)?.why !== why) this.#log.warn(why, { remedy });
     this.#reports.set(key, { why, remedy, affectsPaths: false });
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

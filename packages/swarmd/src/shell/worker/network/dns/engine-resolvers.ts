@@ -6,6 +6,7 @@ import type { RemoteInfo, Socket } from "node:dgram";
 import type { Millis } from "../../../../core/lib/time.ts";
 import { engineResolverPort } from "../../../../core/network/dns-redirect-rules.ts";
 import type { Clock } from "../../../base/clock.ts";
+import { Semaphore } from "../../../base/semaphore.ts";
 import { namespacesDirectory } from "../kernel-tools.ts";
 import { isFailure, isTruncated, type Transport, withId, withLength } from "./dns-message.ts";
 import type { RedirectedContainer } from "./redirected-container.ts";
@@ -56,8 +57,7 @@ interface ContainerQueries {
 export class EngineResolvers {
   readonly #clock: Clock;
   readonly #containers = new WeakMap<RedirectedContainer, ContainerQueries>();
-  readonly #tcpLanes: Promise<unknown>[] = Array(tcpExchangesMax).fill(Promise.resolve());
-  #tcpCount = 0;
+  readonly #tcpExchanges = new Semaphore(tcpExchangesMax);
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -137,13 +137,10 @@ export class EngineResolvers {
   }
 
   #askByTcp(query: Buffer, route: EngineRoute): Promise<Buffer | undefined> {
-    const lane = this.#tcpCount++ % tcpExchangesMax;
     const giveUpAt = this.#clock.now() + timeoutMs;
-    const response = Promise.resolve(this.#tcpLanes[lane]).then(() =>
+    return this.#tcpExchanges.run(async () =>
       this.#clock.now() < giveUpAt ? exchangeByTcp(query, route) : undefined,
     );
-    this.#tcpLanes[lane] = response;
-    return response;
   }
 }
 

@@ -16,6 +16,7 @@ import type { NetworkPlan } from "../../../../core/network/network-plan.ts";
 import type { CancelTimer, Clock } from "../../../base/clock.ts";
 import type { Logger } from "../../../base/log.ts";
 import { pause } from "../../../base/pause.ts";
+import { exportKey } from "../../../tls/export-key.ts";
 import { createPrivateKey, createSelfSigned } from "../../../tls/x509.ts";
 import { type EndpointSource, ExecutorError } from "../../executor/port.ts";
 import { type ChallengeResponder, startResponder } from "./challenge-responder.ts";
@@ -215,6 +216,6 @@ function createFallback(): KeyPair {
   const key = createPrivateKey();
   return {
     chainPem: createSelfSigned(gatewayName, Date.now(), key),
-    keyPem: key.export({ type: "pkcs8", format: "pem" }).toString(),
+    keyPem: exportKey(key),
   };
 }
