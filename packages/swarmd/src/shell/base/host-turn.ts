@@ -1,11 +1,6 @@
-// A host-wide lock for serializing work between unrelated processes.
-//
-// The lock is a socket in Linux's abstract namespace: only one process can bind it, and it is released however that
-// process exits. It is visible only within one network namespace and does not exist on other systems, so the work must
-// also be correct without the lock.
-import { once } from "node:events";
 import { createConnection, createServer, type Server, type Socket } from "node:net";
 import type { Millis } from "../../core/lib/time.ts";
+import { listen } from "./listen.ts";
 
 /** A process that holds the lock this long is assumed to be suspended or not to be swarmd. */
 const turnMsMax: Millis = 30_000;
@@ -41,9 +36,8 @@ export async function takeTurn(name: string, signal: AbortSignal): Promise<Turn 
   for (let attempt = 0; attempt < attemptsMax && !signal.aborted; attempt++) {
     const server = createServer();
     const waiting = collectWaiting(server);
-    server.listen(path);
     try {
-      await once(server, "listening");
+      await listen(server, { path });
       // The lock must not keep the process alive.
       server.unref();
       return {

@@ -1,9 +1,7 @@
-// A minimal read-only HTTP server for monitoring. It serves GET requests on a few paths.
-import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { formatHostPort, type HostPort } from "./address.ts";
-import { SwarmdError } from "./errors.ts";
+import type { HostPort } from "./address.ts";
+import { listenOnPort } from "./listen.ts";
 import { messageOf } from "./message-of.ts";
 
 /** Maximum number of concurrent connections. A client needs only one. */
@@ -40,17 +38,7 @@ export class HttpListener {
   /** Starts listening. Rejects with a coded error. */
   static async open(options: HttpListenerOptions): Promise<HttpListener> {
     const listener = new HttpListener(options.pages);
-    const { address, flag } = options;
-    try {
-      listener.#server.listen(address.port, address.host === "" ? undefined : address.host);
-      await once(listener.#server, "listening");
-    } catch (error) {
-      const { code, message } = error as NodeJS.ErrnoException;
-      const isTaken = code === "EADDRINUSE";
-      const reason = isTaken ? "the address is already in use" : message;
-      const text = `cannot listen on ${formatHostPort(address)}: ${reason}; choose another ${flag}`;
-      throw new SwarmdError(isTaken ? "address-in-use" : "listen-failed", text, { cause: error });
-    }
+    await listenOnPort(listener.#server, options.address, options.flag);
     return listener;
   }
 

@@ -3,6 +3,7 @@ import { chmodSync, chownSync, existsSync, lstatSync, mkdirSync, rmdirSync, rmSy
 import { connect, type Server } from "node:net";
 import { dirname } from "node:path";
 import { SwarmdError } from "./errors.ts";
+import { listen } from "./listen.ts";
 
 /** Access to the socket grants control of the swarm, so it is limited to the owner and the group. */
 const socketMode = 0o660;
@@ -88,19 +89,13 @@ export function isAlive(path: string): Promise<boolean> {
 
 /** Creates the socket file with no access for other users. */
 export function listenPrivately(server: Server, path: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once("error", reject);
-    // The file is created synchronously with the right permissions, so there is no race.
-    const umask = process.umask(0o777 & ~socketMode);
-    try {
-      server.listen(path, () => {
-        server.off("error", reject);
-        resolve();
-      });
-    } finally {
-      process.umask(umask);
-    }
-  });
+  // The file is created synchronously with the right permissions, so there is no race.
+  const umask = process.umask(0o777 & ~socketMode);
+  try {
+    return listen(server, { path });
+  } finally {
+    process.umask(umask);
+  }
 }
 
 function giveToGroup(server: Server, { group, groupFlag, name, path }: UnixSocketOptions): void {

@@ -93,7 +93,7 @@ test("a port that is taken is said to be", async () => {
   const second = create(port);
   await expect(second.open()).rejects.toMatchObject({
     code: "address-in-use",
-    message: `cannot listen on 127.0.0.1:${port}: the address is in use; choose another --listen-docker-api`,
+    message: `cannot listen on 127.0.0.1:${port}: the address is already in use; stop the program that is using it, or choose another --listen-docker-api`,
   });
   second.close();
 });

@@ -1,11 +1,9 @@
-// Serves the swarm through the Docker Engine API, so that Docker clients work with it unchanged.
-import { once } from "node:events";
 import type { Server } from "node:net";
 import type { ClusterEvent } from "../../core/docker-api/events.ts";
 import type { Load } from "../../core/lib/load.ts";
 import { formatHostPort } from "../base/address.ts";
 import type { Clock } from "../base/clock.ts";
-import { SwarmdError } from "../base/errors.ts";
+import { listenOnPort } from "../base/listen.ts";
 import type { Logger } from "../base/log.ts";
 import type { DockerApiAddress } from "../base/swarmd-flags.ts";
 import { createSocketDirectory, listenOnSocket } from "../base/unix-socket.ts";
@@ -109,15 +107,5 @@ async function listen(server: Server, address: DockerApiAddress): Promise<void> 
     await listenOnSocket(server, { path, group, name: "Docker API socket", flag, groupFlag });
     return;
   }
-  const { host, port } = address.address;
-  try {
-    server.listen(port, host === "" ? undefined : host);
-    await once(server, "listening");
-  } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    const isTaken = code === "EADDRINUSE";
-    const reason = isTaken ? "the address is in use" : message;
-    const text = `cannot listen on ${formatHostPort(address.address)}: ${reason}; choose another ${flag}`;
-    throw new SwarmdError(isTaken ? "address-in-use" : "listen-failed", text, { cause: error });
-  }
+  await listenOnPort(server, address.address, flag);
 }

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { parseHost, toHost } from "../../core/gossip/wire/host.ts";
 import type { GossipAddress } from "../../core/gossip/wire/member-messages.ts";
+import { listen } from "../base/listen.ts";
 import { open, openStream, readStreamLength, seal, sealStream, streamHeadBytes } from "./seal.ts";
 
 /** Docker's gossip port, which is not configurable. */
@@ -50,7 +51,6 @@ export class GossipSockets {
     packets.on("error", () => undefined);
     server.maxConnections = connectionsMax;
     server.on("connection", (socket) => void this.#serve(socket));
-    server.on("error", () => undefined);
   }
 
   /** Rejects if the port is in use. */
@@ -60,8 +60,7 @@ export class GossipSockets {
     try {
       packets.bind(gossipPort, options.host);
       await once(packets, "listening");
-      server.listen(gossipPort, options.host);
-      await once(server, "listening");
+      await listen(server, { port: gossipPort, host: options.host });
     } catch (error) {
       packets.close();
       server.close();

@@ -76,6 +76,6 @@ test("an address that is in use is refused with the flag's name", async () => {
   const second = new Observation().open({ listenMetrics: address, listenDebug: undefined }, log);
   await expect(second).rejects.toMatchObject({
     code: "address-in-use",
-    message: `cannot listen on 127.0.0.1:${address.port}: the address is already in use; choose another --listen-metrics`,
+    message: `cannot listen on 127.0.0.1:${address.port}: the address is already in use; stop the program that is using it, or choose another --listen-metrics`,
   });
 });

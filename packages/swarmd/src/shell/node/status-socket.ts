@@ -3,6 +3,7 @@
 // socket to mean that the node is not a manager.
 import { chmodSync, lstatSync, rmSync } from "node:fs";
 import { createServer, type Server } from "node:net";
+import { listen } from "../base/listen.ts";
 import type { Logger } from "../base/log.ts";
 import { isAlive } from "../base/unix-socket.ts";
 
@@ -48,9 +49,8 @@ export class StatusSocket {
       const isSocket = lstatSync(this.#path, { throwIfNoEntry: false })?.isSocket() === true;
       // Remove a stale socket left by a killed process.
       if (isSocket && !(await isAlive(this.#path))) rmSync(this.#path, { force: true });
-      await this.#listen();
+      await listen(this.#server, { path: this.#path });
       chmodSync(this.#path, socketMode);
-      this.#server.on("error", () => undefined);
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       this.#log.debug("cannot open the status socket", { path: this.#path, reason });
@@ -59,15 +59,5 @@ export class StatusSocket {
 
   close(): void {
     this.#server.close();
-  }
-
-  #listen(): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.#server.once("error", reject);
-      this.#server.listen(this.#path, () => {
-        this.#server.off("error", reject);
-        resolve();
-      });
-    });
   }
 }

@@ -17,7 +17,7 @@ import type { Server } from "@grpc/grpc-js";
 import type { Peer } from "../../../core/ca/authorize.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import { descriptorsMax } from "../../base/descriptors.ts";
-import { SwarmdError } from "../../base/errors.ts";
+import { listenOnPort } from "../../base/listen.ts";
 import type { Logger } from "../../base/log.ts";
 import { findReason } from "../../tls/peer-chain.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
@@ -126,19 +126,9 @@ export class RemoteListener {
   /** Starts listening and returns the bound port, which the kernel chooses if 0 was requested. */
   async listen(host: string, port: number): Promise<number> {
     const { acceptor } = this.#queue;
-    await new Promise<void>((resolve, reject) => {
-      const refuse = (error: NodeJS.ErrnoException): void => {
-        reject(listenError(error, `${host}:${port}`));
-      };
-      acceptor.once("error", refuse);
-      acceptor.once("listening", () => {
-        acceptor.off("error", refuse);
-        // Later accept errors must not terminate the process.
-        acceptor.on("error", (error) => {
-          this.#log.warn("failed to accept a connection", { reason: error.message });
-        });
-      });
-      acceptor.listen({ host, port, backlog: backlogMax }, resolve);
+    await listenOnPort(acceptor, { host, port, backlog: backlogMax }, "--listen-remote-api");
+    acceptor.on("error", (error) => {
+      this.#log.warn("failed to accept a connection", { reason: error.message });
     });
     return (acceptor.address() as AddressInfo).port;
   }
@@ -226,20 +216,4 @@ export class RemoteListener {
 function toContext(identity: ServerIdentity): SecureContextOptions {
   const { certificatePem, keyPem, rootPem } = identity;
   return { cert: certificatePem, key: keyPem, ca: rootPem, minVersion: "TLSv1.2", secureOptions };
-}
-
-function listenError(error: NodeJS.ErrnoException, address: string): SwarmdError {
-  if (error.code === "EADDRINUSE") {
-    const remedy = "stop the program that is using it, or choose another --listen-remote-api";
-    return new SwarmdError(
-      "address-in-use",
-      `cannot listen on ${address}: the address is already in use; ${remedy}`,
-      {
-        cause: error,
-      },
-    );
-  }
-  return new SwarmdError("listen-failed", `cannot listen on ${address}: ${error.message}`, {
-    cause: error,
-  });
 }

@@ -17,6 +17,7 @@ import { closeSync, fstatSync, openSync } from "node:fs";
 import { createServer } from "node:net";
 import { toDiskError } from "../../base/disk-error.ts";
 import { SwarmdError } from "../../base/errors.ts";
+import { listen } from "../../base/listen.ts";
 
 /** A lock that is held until it is released or the process exits. */
 export interface DirectoryLock {
@@ -65,9 +66,8 @@ async function tryFlock(descriptor: number): Promise<"taken" | "locked" | "unsup
 
 async function lockByName(directory: string, name: string): Promise<() => Promise<void>> {
   const server = createServer((socket) => socket.destroy());
-  server.listen(`\0swarmd-state-${name}`);
   try {
-    await once(server, "listening");
+    await listen(server, { path: `\0swarmd-state-${name}` });
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === "EADDRINUSE") throw lockedError(directory, cause);
     throw toDiskError(cause, "lock", directory);

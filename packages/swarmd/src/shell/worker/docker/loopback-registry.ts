@@ -1,11 +1,11 @@
 // A read-only registry on the loopback interface that serves one pushed image for the duration of one pull. The engine
 // then decides which layers it lacks, verifies them, and resumes an interrupted download.
 import { randomBytes, timingSafeEqual } from "node:crypto";
-import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { pipeline } from "node:stream/promises";
 import { blobsOf, type Manifest, manifestMediaType } from "@swarmkit/spec/images";
+import { listen } from "../../base/listen.ts";
 
 export interface ServedImage {
   readonly digest: string;
@@ -41,7 +41,7 @@ export class LoopbackRegistry {
 
   /** Returns the address, and the credentials in the form that the engine takes. */
   async listen(): Promise<{ readonly address: string; readonly authentication: string }> {
-    await once(this.#server.listen(0, "127.0.0.1"), "listening");
+    await listen(this.#server, { port: 0, host: "127.0.0.1" });
     const address = `127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
     const login = JSON.stringify({ username, password: this.#password, serveraddress: address });
     return {

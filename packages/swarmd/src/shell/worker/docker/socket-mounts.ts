@@ -136,8 +136,6 @@ export class SocketMounts {
     this.#relays.set(key, { server: server.unref() });
     await replaceMount({ pid, target }, server, original);
     this.#relays.set(key, { server, socket: await statMount({ pid, target }) });
-    // A failed accept, for example at the open file limit, affects only one client.
-    server.on("error", () => undefined);
   }
 
   #relay(client: Socket, path: string): void {

@@ -11,6 +11,7 @@ import {
   request as sendRequest,
 } from "node:http";
 import { dirname } from "node:path";
+import { listen } from "../../base/listen.ts";
 import { messageOf } from "../../base/message-of.ts";
 
 /** The driver's name in the engine, and the name of its socket. */
@@ -71,8 +72,7 @@ export class EnginePlugin {
     await mkdir(dirname(path), { recursive: true });
     await rm(path, { force: true });
     const plugin = new EnginePlugin(path, ports);
-    plugin.#server.listen(path);
-    await once(plugin.#server, "listening");
+    await listen(plugin.#server, { path });
     return plugin;
   }
 

@@ -5,6 +5,7 @@ import type { Millis } from "../../../core/lib/time.ts";
 import { bare } from "../../../core/network/addresses.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import type { Clock } from "../../base/clock.ts";
+import { surviveFailedAccepts } from "../../base/listen.ts";
 import { bindInside, type InsideSockets } from "./dns/bind-inside.ts";
 import { isResponse, withLength } from "./dns/dns-message.ts";
 import type { DnsClient } from "./dns/responder.ts";
@@ -91,6 +92,7 @@ export class NameServers {
       void this.#answerDatagram(message, client, from.port);
     });
     socket.on("error", () => this.stop(id));
+    surviveFailedAccepts(tcp);
     tcp.maxConnections = connectionsMax;
     tcp.on("connection", (connection) => {
       const address = connection.remoteAddress ?? "";

@@ -2,6 +2,7 @@
 // routing mesh. Tasks therefore see this node's address as the source IP.
 import { connect, createServer, isIPv6, type Server, type Socket } from "node:net";
 import type { Millis } from "../../../core/lib/time.ts";
+import { listen } from "../../base/listen.ts";
 import type { Logger } from "../../base/log.ts";
 
 /** Maximum number of concurrent connections per node. Each uses two file descriptors. */
@@ -26,18 +27,11 @@ export class TcpRelay {
   }
 
   /** Listens on all addresses. Rejects if the port is in use on any of them. */
-  listen(port: number): Promise<Server> {
-    return new Promise((resolve, reject) => {
-      const server = createServer(behaviour, (client) => this.take(client, port));
-      server.once("error", reject);
-      // Without an address, Node listens on both IPv6 and IPv4, or only on IPv4 if IPv6 is unavailable.
-      server.listen(port, () => {
-        server.off("error", reject);
-        // A failed accept must not close the listener.
-        server.on("error", () => undefined);
-        resolve(server);
-      });
-    });
+  async listen(port: number): Promise<Server> {
+    const server = createServer(behaviour, (client) => this.take(client, port));
+    // Without an address, Node listens on both IPv6 and IPv4, or only on IPv4 if IPv6 is unavailable.
+    await listen(server, { port });
+    return server;
   }
 
   /** Connects a client to the same port over IPv4. */

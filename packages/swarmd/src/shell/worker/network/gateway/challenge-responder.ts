@@ -4,6 +4,7 @@ import { spawn } from "node:child_process";
 import { createServer } from "node:http";
 import type { Server } from "node:net";
 import { challengePath, responderPort } from "../../../../core/gateway/proxy-config.ts";
+import { surviveFailedAccepts } from "../../../base/listen.ts";
 import { KernelError, namespacesDirectory } from "../kernel-tools.ts";
 
 /** Node cannot enter a namespace, so a child binds the socket, passes it back and exits. */
@@ -30,6 +31,7 @@ export async function startResponder(
     });
     response.end(token === undefined ? "" : `${token}.${thumbprint()}`);
   });
+  surviveFailedAccepts(listener);
   listener.maxConnections = 64;
   listener.on("connection", (socket) => {
     socket.setTimeout(5000, () => socket.destroy());

@@ -1,0 +1,34 @@
+import { once } from "node:events";
+import type { ListenOptions, Server } from "node:net";
+import { formatHostPort, type HostPort } from "./address.ts";
+import { SwarmdError } from "./errors.ts";
+
+/** Starts listening, or rejects with the system's error. A socket file exists as soon as this function returns. */
+export async function listen(server: Server, options: ListenOptions): Promise<void> {
+  await once(server.listen(options), "listening");
+  surviveFailedAccepts(server);
+}
+
+/** A failed accept affects one client, but an error event without a listener would terminate the process. */
+export function surviveFailedAccepts(server: Server): void {
+  server.on("error", () => undefined);
+}
+
+/** Listens on the TCP address from `flag`. An empty host means all addresses. Rejects with a coded error. */
+export async function listenOnPort(
+  server: Server,
+  address: HostPort & Pick<ListenOptions, "backlog">,
+  flag: string,
+): Promise<void> {
+  try {
+    await listen(server, { ...address, host: address.host || undefined });
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    const isTaken = code === "EADDRINUSE";
+    const reason = isTaken
+      ? "the address is already in use; stop the program that is using it, or"
+      : `${message};`;
+    const text = `cannot listen on ${formatHostPort(address)}: ${reason} choose another ${flag}`;
+    throw new SwarmdError(isTaken ? "address-in-use" : "listen-failed", text, { cause: error });
+  }
+}
