@@ -7,18 +7,14 @@ import { exchangesPerNodeMax, pieceBytesMax } from "../../../core/model/engine-l
 import { readEngineRequest } from "../../../core/model/engine-request.ts";
 import { abortReason } from "../../base/abort-reason.ts";
 import type { Clock } from "../../base/clock.ts";
+import { followStream } from "../../base/follow-stream.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
-import { pause } from "../../base/pause.ts";
 import { splitBytes } from "../../base/split-bytes.ts";
 import type { LocalVolumes } from "../volumes/local-volumes.ts";
 import { VolumeConnection } from "../volumes/volume-connection.ts";
-import { DispatcherError } from "./dispatcher-connection.ts";
 import { EngineConnection } from "./engine-connection.ts";
 import type { ExchangeConnection, ExchangeLine } from "./exchange-connection.ts";
-
-/** Delay before reopening the stream of request notices, in milliseconds. */
-const listenAgainDelayMs = 1000;
 
 /** Read-only endpoints that swarmd serves to the leader, by path prefix. Each maps the rest of the path to a body. */
 export type ExchangeTargets = ReadonlyMap<string, (rest: string) => Uint8Array>;
@@ -71,20 +67,19 @@ export class EngineExchanges {
       });
     });
     await this.#cleanUp;
-    while (!signal.aborted) {
-      try {
-        for await (const { exchangeId, isOver } of connection.notices(signal)) {
-          if (isOver) this.#exchanges.get(exchangeId)?.abort();
-          else void this.#take(connection, exchangeId);
-        }
-      } catch (error) {
-        // This manager is too old. The next session may be with a newer one.
-        if (error instanceof DispatcherError && error.code === "unimplemented") return;
-        const fields = { error: String(error) };
-        log.debug("the manager's stream of engine requests closed; reconnecting", fields);
-      }
-      await pause(clock, listenAgainDelayMs, signal);
-    }
+    await followStream({
+      clock,
+      signal,
+      open: () => connection.notices(signal),
+      receive: ({ exchangeId, isOver }) => {
+        if (isOver) this.#exchanges.get(exchangeId)?.abort();
+        else void this.#take(connection, exchangeId);
+      },
+      failed: (error) =>
+        log.debug("the manager's stream of engine requests closed; reconnecting", {
+          error: String(error),
+        }),
+    });
   }
 
   async #take(connection: ExchangeConnection, exchangeId: string): Promise<void> {

@@ -10,15 +10,11 @@ import {
 import { missingOutput } from "../../../core/model/missing-output.ts";
 import { abortReason } from "../../base/abort-reason.ts";
 import type { Clock } from "../../base/clock.ts";
+import { followStream } from "../../base/follow-stream.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
-import { pause } from "../../base/pause.ts";
 import type { Executor, OutputOptions, OutputStream } from "../executor/port.ts";
-import { DispatcherError } from "./dispatcher-connection.ts";
 import type { LogBrokerConnection, LogPublication } from "./log-broker-connection.ts";
-
-/** Delay before reopening the subscription stream, in milliseconds. */
-const listenAgainDelayMs = 1000;
 
 export interface LogSenderOptions {
   readonly executor: Executor;
@@ -65,23 +61,18 @@ export class LogSender {
 
   async #listen(connection: LogBrokerConnection, signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#options;
-    while (!signal.aborted) {
-      try {
-        for await (const message of connection.subscriptions(signal)) {
-          this.#step({ type: "subscription", message, tasks: this.#options.tasks() });
-        }
-      } catch (error) {
-        if (signal.aborted) return;
-        if (error instanceof DispatcherError && error.code === "unimplemented") {
-          log.warn("this node's manager does not support task logs");
-          return;
-        }
+    await followStream({
+      clock,
+      signal,
+      open: () => connection.subscriptions(signal),
+      receive: (message) =>
+        this.#step({ type: "subscription", message, tasks: this.#options.tasks() }),
+      failed: (error) =>
         log.info("the manager's log subscription stream closed; reconnecting", {
           error: String(error),
-        });
-      }
-      await pause(clock, listenAgainDelayMs, signal);
-    }
+        }),
+      unimplemented: () => log.warn("this node's manager does not support task logs"),
+    });
   }
 
   #step(input: LogInput): void {

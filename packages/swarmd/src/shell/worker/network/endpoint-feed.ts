@@ -1,13 +1,10 @@
-import type { Millis } from "../../../core/lib/time.ts";
 import type { EndpointMap } from "../../../core/network/endpoint-map.ts";
 import { abortReason } from "../../base/abort-reason.ts";
 import type { Clock } from "../../base/clock.ts";
+import { followStream } from "../../base/follow-stream.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
-import { pause } from "../../base/pause.ts";
 import type { EndpointSource } from "../executor/port.ts";
-
-const retryDelayMs: Millis = 1000;
 
 export interface EndpointFeedOptions {
   readonly map: EndpointMap;
@@ -44,24 +41,21 @@ export class EndpointFeed {
 
   async #follow(source: EndpointSource, signal: AbortSignal): Promise<void> {
     const { changed, clock, log, map, unserved } = this.#options;
-    while (!signal.aborted) {
-      map.forgetParts();
-      try {
-        for await (const message of source.followEndpoints({ index: map.index }, signal)) {
-          if (signal.aborted) return;
-          if (map.take(message)) changed(message);
-        }
-      } catch (error) {
-        if (signal.aborted) return;
-        if (error instanceof Error && "code" in error && error.code === "unimplemented") {
-          unserved();
-          return;
-        }
+    await followStream({
+      clock,
+      signal,
+      open: () => {
+        map.forgetParts();
+        return source.followEndpoints({ index: map.index }, signal);
+      },
+      receive: (message) => {
+        if (map.take(message)) changed(message);
+      },
+      failed: (error) =>
         log.info("the manager's endpoint stream failed; reconnecting", {
           reason: messageOf(error),
-        });
-      }
-      await pause(clock, retryDelayMs, signal);
-    }
+        }),
+      unimplemented: unserved,
+    });
   }
 }

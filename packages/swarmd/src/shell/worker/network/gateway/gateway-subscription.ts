@@ -1,13 +1,10 @@
 // Receives the proxy's configuration from the node's manager. The last one stays in effect while there is no manager.
 import type { GatewayCertificate, GatewayMessage } from "@swarmkit/proto/types";
-import type { Millis } from "../../../../core/lib/time.ts";
 import { abortReason } from "../../../base/abort-reason.ts";
 import type { Clock } from "../../../base/clock.ts";
+import { followStream } from "../../../base/follow-stream.ts";
 import type { Logger } from "../../../base/log.ts";
-import { pause } from "../../../base/pause.ts";
 import type { EndpointSource } from "../../executor/port.ts";
-
-const retryDelayMs: Millis = 1000;
 
 export interface GatewaySubscriptionOptions {
   readonly clock: Clock;
@@ -37,28 +34,25 @@ export class GatewaySubscription {
 
   async #run(source: EndpointSource, signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#options;
-    while (!signal.aborted) {
-      try {
-        await this.#read(source, signal);
-      } catch (error) {
-        if (signal.aborted) return;
-        log.debug("the manager's gateway stream failed; reconnecting", { reason: String(error) });
-      }
-      await pause(clock, retryDelayMs, signal);
-    }
-  }
-
-  async #read(source: EndpointSource, signal: AbortSignal): Promise<void> {
     let received: readonly GatewayCertificate[] = [];
-    for await (const message of source.followGateway({ index: this.current?.index ?? 0 }, signal)) {
-      if (signal.aborted) return;
-      const wanted = new Set(message.fingerprints);
-      received = [...received, ...message.certificates].filter(({ fingerprint }) =>
-        wanted.has(fingerprint),
-      );
-      if (received.length < wanted.size) continue;
-      this.current = { ...message, certificates: received };
-      this.#options.changed();
-    }
+    await followStream({
+      clock,
+      signal,
+      open: () => {
+        received = [];
+        return source.followGateway({ index: this.current?.index ?? 0 }, signal);
+      },
+      receive: (message) => {
+        const wanted = new Set(message.fingerprints);
+        received = [...received, ...message.certificates].filter(({ fingerprint }) =>
+          wanted.has(fingerprint),
+        );
+        if (received.length < wanted.size) return;
+        this.current = { ...message, certificates: received };
+        this.#options.changed();
+      },
+      failed: (error) =>
+        log.debug("the manager's gateway stream failed; reconnecting", { reason: String(error) }),
+    });
   }
 }
