@@ -6,6 +6,7 @@ import { bare } from "../../../core/network/addresses.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import type { Clock } from "../../base/clock.ts";
 import { surviveFailedAccepts } from "../../base/listen.ts";
+import { sendDatagram } from "../../base/send-datagram.ts";
 import { bindInside, type InsideSockets } from "./dns/bind-inside.ts";
 import { isResponse, withLength } from "./dns/dns-message.ts";
 import type { DnsClient } from "./dns/responder.ts";
@@ -103,11 +104,7 @@ export class NameServers {
 
   async #answerDatagram(query: Buffer, client: DnsClient, port: number): Promise<void> {
     const response = await this.#options.respond(query, client);
-    try {
-      if (response !== undefined) client.socket.send(response, port, client.address, ignore);
-    } catch {
-      // The node has left the network and closed the socket.
-    }
+    if (response !== undefined) sendDatagram(client.socket, response, port, client.address);
   }
 
   async #answerConnection(connection: Socket, client: DnsClient): Promise<void> {

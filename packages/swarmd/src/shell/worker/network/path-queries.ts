@@ -4,6 +4,7 @@ import type { RemoteInfo, Socket } from "node:dgram";
 import { encode } from "dns-packet";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
+import { sendDatagram } from "../../base/send-datagram.ts";
 
 /** The name that probes query. It cannot collide with a service name, because those contain no dots. */
 export const pathName = "path.swarmkit";
@@ -51,7 +52,7 @@ export class PathQueries {
       const cancel = this.#clock.setTimer(this.#clock.now() + answerMsMax, () => end(false));
       this.#open.set(id, () => end(true));
       // A failed send is treated as a timeout.
-      socket.send(message, port, address, () => undefined);
+      sendDatagram(socket, message, port, address);
     });
   }
 }

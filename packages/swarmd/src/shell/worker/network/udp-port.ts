@@ -3,6 +3,7 @@
 import { createSocket, type Socket } from "node:dgram";
 import { isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
+import { sendDatagram } from "../../base/send-datagram.ts";
 import type { UdpRelay } from "./udp-relay.ts";
 
 /** Bound only to reserve the port. The kernel forwards IPv4 traffic into the routing mesh before it gets here. */
@@ -74,8 +75,7 @@ export class UdpPort {
         message,
         port,
         answer: (text) => {
-          if (this.#sockets.get(address) !== socket) return;
-          socket.send(text, from.port, from.address, () => undefined);
+          sendDatagram(socket, text, from.port, from.address);
         },
       });
     });

@@ -7,6 +7,7 @@ import type { Millis } from "../../../../core/lib/time.ts";
 import { engineResolverPort } from "../../../../core/network/dns-redirect-rules.ts";
 import type { Clock } from "../../../base/clock.ts";
 import { Semaphore } from "../../../base/semaphore.ts";
+import { sendDatagram } from "../../../base/send-datagram.ts";
 import { namespacesDirectory } from "../kernel-tools.ts";
 import { isFailure, isTruncated, type Transport, withId, withLength } from "./dns-message.ts";
 import type { RedirectedContainer } from "./redirected-container.ts";
@@ -111,12 +112,7 @@ export class EngineResolvers {
   /** Returns a function that cancels its timers. */
   #sendByUdp(query: Buffer, route: EngineRoute, giveUp: () => void): () => void {
     const send = (): void => {
-      try {
-        route.socket.send(query, engineResolverPort, route.address, () => undefined);
-      } catch {
-        // The node has left the network and closed the socket.
-        giveUp();
-      }
+      if (!sendDatagram(route.socket, query, engineResolverPort, route.address)) giveUp();
     };
     const startedAt = this.#clock.now();
     let cancel = this.#clock.setTimer(startedAt + suspectAfterMs, () => {

@@ -1,0 +1,9 @@
+import { createSocket } from "node:dgram";
+import { expect, test } from "vitest";
+import { ManualClock } from "../../../testing/manual-clock.ts";
+import { PathQueries } from "./path-queries.ts";
+
+test("a probe is unanswered if the node has left the network and closed the socket", async () => {
+  const queries = new PathQueries(new ManualClock({ isEager: true }));
+  expect(await queries.ask(createSocket("udp4").close(), "127.0.0.1")).toBe(false);
+});
