@@ -5,6 +5,7 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 import { parseHost, toHost } from "../../core/gossip/wire/host.ts";
 import type { GossipAddress } from "../../core/gossip/wire/member-messages.ts";
 import { listen } from "../base/listen.ts";
+import { sendDatagram } from "../base/send-datagram.ts";
 import { open, openStream, readStreamLength, seal, sealStream, streamHeadBytes } from "./seal.ts";
 
 /** Docker's gossip port, which is not configurable. */
@@ -71,7 +72,8 @@ export class GossipSockets {
 
   send(content: Uint8Array, { host, port }: GossipAddress): void {
     const keys = this.#options.keys();
-    if (keys !== undefined) this.#packets.send(seal(content, keys.primary), port, toHost(host));
+    if (keys !== undefined)
+      sendDatagram(this.#packets, seal(content, keys.primary), port, toHost(host));
   }
 
   /** Sends a message over TCP. Resolves with the response, or undefined if there is none. Never rejects. */
@@ -85,7 +87,6 @@ export class GossipSockets {
     const socket = connect({ host: toHost(host), port, timeout: streamTimeoutMs });
     this.#keep(socket);
     try {
-      await once(socket, "connect");
       socket.write(sealStream(content, keys.primary));
       if (hasAnswer) return await this.#read(socket);
       socket.end();
@@ -136,11 +137,11 @@ export class GossipSockets {
         chunks.push(chunk);
         size += chunk.length;
         this.#unreadBytes += chunk.length;
+        if (this.#unreadBytes > unreadBytesMax) return undefined;
         if (size < wanted) continue;
         const whole = Buffer.concat(chunks);
         const length = readStreamLength(whole);
         if (length === undefined || length > streamBytesMax) return undefined;
-        if (this.#unreadBytes > unreadBytesMax) return undefined;
         wanted = streamHeadBytes + length;
         if (size >= wanted) {
           return openStream(whole.subarray(0, wanted), this.#options.keys()?.all ?? []);
