@@ -114,3 +114,22 @@ test("of connections on which calls waited in vain, only one that does not answe
   silentServer.close();
   await worker.terminate();
 });
+
+test("a retired connection that still has calls checks that the server is alive", async () => {
+  const server = createHttp2Server().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  const connection = new Connection(`127.0.0.1:${port}`, { kind: "local" });
+  const [[session]] = await Promise.all([once(server, "session"), connection.ready]);
+  server.on("stream", (stream) => stream.on("error", () => undefined));
+  connection.call(
+    "/a",
+    { deadlineMs: Infinity, isStreaming: true },
+    { onMessage: () => undefined, onEnd: () => undefined },
+  );
+  connection.retire();
+  await once(session, "ping");
+  expect(connection).toMatchObject({ hasRoom: false, lostReason: undefined });
+  connection.close();
+  server.close();
+});

@@ -62,6 +62,8 @@ const pingTimeoutMs = 2000;
  * tell the client, whose streams would otherwise wait forever.
  */
 const keepAliveDelayMs = 30_000;
+/** The ping of a retired connection may be queued behind bulk data. */
+const retiredPingTimeoutMs = 60_000;
 /** Maximum number of concurrent calls on one connection, even if the server allows more. */
 const callsMax = 900;
 /** Maximum number of connections to one server. Together they can carry more calls than a swarm has agents. */
@@ -178,10 +180,10 @@ export class Connection implements CallOwner {
     if (this.#isLeaving && this.#callCount === 0) this.close();
   }
 
-  suspect(): void {
+  suspect(timeoutMs: number = pingTimeoutMs): void {
     if (this.#isSuspect || this.isSpent) return;
     this.#isSuspect = true;
-    const answerBy = systemClock.now() + pingTimeoutMs;
+    const answerBy = systemClock.now() + timeoutMs;
     const cancelTimer = systemClock.setTimer(answerBy, () =>
       this.#drop("the server is not responding"),
     );
@@ -198,10 +200,10 @@ export class Connection implements CallOwner {
 
   /** Stops accepting new calls, and closes the connection once the current ones finish. */
   retire(): void {
-    this.#isLeaving = true;
     if (this.#callCount === 0) this.close();
     // No new calls will detect a dead connection, so check it now.
-    else this.suspect();
+    else this.suspect(retiredPingTimeoutMs);
+    this.#isLeaving = true;
   }
 
   /** Closes the connection and fails all its calls. */

@@ -1,7 +1,7 @@
 import { createPublicKey, X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { connect } from "node:http2";
-import { type AddressInfo, createServer } from "node:net";
+import { type AddressInfo, createConnection, createServer } from "node:net";
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "node:tls";
 import { type handleClientStreamingCall, Server } from "@grpc/grpc-js";
 import { encodeFrame, services } from "@swarmkit/proto";
@@ -310,3 +310,8 @@ function aNode(role: string, authority: Authority): ServerIdentity {
   const keyPem = key.export({ type: "pkcs8", format: "pem" }).toString();
   return { certificatePem, keyPem, rootPem: authority.certificatePem };
 }
+
+test("a connection is closed when its handshake times out", { timeout: 60_000 }, async () => {
+  const socket = createConnection(await listener.listen("127.0.0.1", 0), "127.0.0.1").resume();
+  expect(await once(socket, "close")).toEqual([false]);
+});

@@ -93,6 +93,8 @@ export class RemoteListener {
     );
     this.#server.on("tlsClientError", (error, socket) => {
       log.debug("TLS handshake failed", { address: socket.remoteAddress, reason: error.message });
+      // Node.js reports a handshake timeout but leaves the connection open.
+      socket.destroy();
     });
     this.#server.on("secureConnection", (socket) => this.#judge(socket));
   }
