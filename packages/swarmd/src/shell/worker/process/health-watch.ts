@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, fchmodSync, openSync } from "node:fs";
 import type { HealthConfig } from "@swarmkit/proto/types";
 import { HealthMonitor, type HealthReport } from "../../../core/container/health-monitor.ts";
@@ -57,17 +57,21 @@ export class HealthWatch {
     const { timeoutMs } = this.monitor;
     const [program = "", ...args] = command.words;
     const output = openSync(outputPath, "w");
-    // The check's user must be able to reopen /dev/stderr.
-    fchmodSync(output, 0o622);
-    const child = startAsUsual(() =>
-      spawn(program, args, {
-        cwd: command.directory,
-        env: command.environment,
-        detached: true,
-        stdio: ["ignore", output, output],
-      }),
-    );
-    closeSync(output);
+    let child: ChildProcess;
+    try {
+      // The check's user must be able to reopen /dev/stderr.
+      fchmodSync(output, 0o622);
+      child = startAsUsual(() =>
+        spawn(program, args, {
+          cwd: command.directory,
+          env: command.environment,
+          detached: true,
+          stdio: ["ignore", output, output],
+        }),
+      );
+    } finally {
+      closeSync(output);
+    }
     const ended = Promise.withResolvers<HealthReport>();
     const kill = (reason: string): void => {
       if (child.pid !== undefined) signalIfThere(-child.pid, "SIGKILL");
