@@ -18,7 +18,12 @@ test("nothing of the swarm stays, and what is mounted for the host is left alone
   const root = mkdtempSync(join(tmpdir(), "left-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const { paths, close } = await openStateDir(root);
-  const files = [paths.nodeKey, paths.stateFile, join(paths.worker, "tasks", "one.pb")];
+  const files = [
+    paths.nodeKey,
+    paths.stateFile,
+    join(paths.blobs, "layer"),
+    join(paths.worker, "tasks", "one.pb"),
+  ];
   const mounted = join(paths.worker, "volumes", "data", "precious");
   for (const file of [...files, join(paths.wal, "0.wal"), join(root, "restore.json"), mounted]) {
     mkdirSync(join(file, ".."), { recursive: true });

@@ -14,6 +14,7 @@ export async function clearStateDir(paths: StatePaths): Promise<void> {
   // log.
   const own = [
     paths.raft,
+    paths.blobs,
     join(paths.root, "restore.json"),
     join(paths.worker, "tasks"),
     paths.stateFile,
