@@ -1,5 +1,12 @@
 // What a node keeps on disk beside the log: its identity, its managers, its choice of executor.
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -95,6 +102,16 @@ describe("known managers", () => {
     ];
     await remotes.observe(peers);
     expect(remotes.pick(prng)).toBe("10.0.0.8:4242");
+  });
+
+  test("a list that could not be saved is saved with the next message", async () => {
+    const remotes = await Remotes.open(paths.stateFile);
+    const peers = [{ nodeId: "n1", addr: "10.0.0.8:4242" }];
+    rmSync(directory, { recursive: true });
+    expect(await codeOf(remotes.observe(peers))).toBe("disk-failed");
+    mkdirSync(directory);
+    await remotes.observe(peers);
+    expect((await Remotes.open(paths.stateFile)).pick(prng)).toBe("10.0.0.8:4242");
   });
 
   test("a file of managers that is no list is refused with its name", async () => {

@@ -25,6 +25,9 @@ export class Remotes {
   /** The weights last reported by the leader, by address. */
   #weights: ReadonlyMap<string, number> = new Map();
 
+  /** Whether the last write failed, for example on a full disk. */
+  #isUnsaved = false;
+
   private constructor(path: string, addresses: ReadonlyMap<string, string>) {
     this.#path = path;
     this.#addresses = addresses;
@@ -81,11 +84,15 @@ export class Remotes {
     const dialable = peers.filter(({ addr }) => isDialable(addr));
     if (dialable.length === 0) return;
     const next = new Map(dialable.slice(0, peersMax).map(({ nodeId, addr }) => [nodeId, addr]));
-    if (isSame(this.#addresses, next)) return;
+    if (isSame(this.#addresses, next) && !this.#isUnsaved) return;
+    this.#isUnsaved = false;
     this.#addresses = next;
     const stored = [...next].sort(([left], [right]) => (left < right ? -1 : 1));
     const json = JSON.stringify(stored.map(([node_id, addr]) => ({ node_id, addr })));
-    await atomicWrite(this.#path, json, stateFileMode);
+    await atomicWrite(this.#path, json, stateFileMode).catch((error: unknown) => {
+      this.#isUnsaved = true;
+      throw error;
+    });
   }
 
   /** Weighted random sampling without replacement (Efraimidis and Spirakis, 2006). */
