@@ -1,5 +1,6 @@
 import type { IPAMOptions, Network, NetworkAttachment, NetworkSpec } from "@swarmkit/proto/types";
 import { isIngress } from "../networks.ts";
+import { hasVersion4 } from "../overlay/options.ts";
 import {
   noList,
   noMap,
@@ -19,7 +20,7 @@ export function toDockerNetwork(network: Network): TemplateFields {
       Created: time(meta.createdAt),
       Scope: "swarm",
       Driver: driverState?.name ?? "",
-      EnableIPv4: true,
+      EnableIPv4: hasVersion4(spec.driverConfig?.options ?? {}),
       EnableIPv6: spec.ipv6Enabled,
       IPAM: toIpam(ipam),
       Internal: spec.internal,

@@ -1,8 +1,9 @@
 import type { DeepPartial, IPAMOptions, NetworkSpec } from "@swarmkit/proto/types";
+import { version4Option } from "../../overlay/options.ts";
 import type { Parsed } from "../../template/parsed.ts";
 import type { JsonValue } from "./parse-json.ts";
 import { readNewSpec } from "./read-spec.ts";
-import { convert, group, refuse, type Shape } from "./shape.ts";
+import { convert, countZero, group, refuse, type Shape, since } from "./shape.ts";
 import { flag, list, text, textMap } from "./values.ts";
 
 const ipamFields = group("network.IPAM", {
@@ -31,6 +32,7 @@ const ipam: Shape<DeepPartial<IPAMOptions>> = convert(ipamFields, (given) => ({
 const networkFields = group("network.CreateRequest", {
   Name: text,
   Driver: text,
+  EnableIPv4: since(48, countZero(flag)),
   EnableIPv6: flag,
   IPAM: ipam,
   Internal: flag,
@@ -46,10 +48,12 @@ const networkSpec: Shape<DeepPartial<NetworkSpec>> = convert(networkFields, (giv
   if (given.ConfigOnly === true) {
     refuse(place, "config-only networks are local to one engine and cannot be created in a swarm");
   }
+  const options =
+    given.EnableIPv4 === false ? { ...given.Options, [version4Option]: "false" } : given.Options;
   return {
     annotations: { name: given.Name, labels: given.Labels },
     // Docker Engine defaults to bridge, which does not span hosts.
-    driverConfig: { name: given.Driver ?? "overlay", options: given.Options },
+    driverConfig: { name: given.Driver ?? "overlay", options },
     ipv6Enabled: given.EnableIPv6,
     ipam: given.IPAM,
     internal: given.Internal,

@@ -4,6 +4,7 @@ import type { DeepPartial, MessageTypes } from "@swarmkit/proto/types";
 import { describe, expect, test } from "vitest";
 import type { Parsed } from "../../template/parsed.ts";
 import { writeJson } from "../../template/write-json.ts";
+import { toDockerNetwork } from "../network.ts";
 import { toSwarmSpec } from "../swarm.ts";
 import { readNetworkSpec } from "./network-spec.ts";
 import { readNodeSpec } from "./node-spec.ts";
@@ -133,4 +134,11 @@ describe("a swarm", () => {
       raft: { ...stored.raft, snapshotInterval: 7 },
     });
   });
+});
+
+test.each([true, false])("a network keeps EnableIPv4=%s", (EnableIPv4) => {
+  const body = toJson({ Name: "n", EnableIPv4, EnableIPv6: true });
+  const spec = create("NetworkSpec", readNetworkSpec(body, newest));
+  const shown = writeJson(toDockerNetwork(getCodec("Network").create({ spec })));
+  expect(JSON.parse(shown)).toMatchObject({ EnableIPv4 });
 });
