@@ -8,3 +8,9 @@ export function parseChoice<T>(choices: Readonly<Record<string, T>>): (text: str
     return refuse("it is not a valid choice", `use one of ${words.join(", ")}`);
   };
 }
+
+/** Looks up a keyword, ignoring case. */
+export function choose<T>(choices: Readonly<Record<string, T>>, word: string): T | undefined {
+  const key = word.toLowerCase();
+  return Object.hasOwn(choices, key) ? choices[key] : undefined;
+}

@@ -40,3 +40,9 @@ export function parseEnvironmentFile(bytes: Uint8Array): Parsed<readonly Variabl
   if (text === undefined) return refuse("it is not UTF-8 or UTF-16 text", "save it as UTF-8");
   return parseVariableLines(text);
 }
+
+/** Like `parseVariables`, without its note: `fillVariables` gives a bare name its value. */
+export function parseFillableVariables(items: readonly string[]): Parsed<readonly Variable[]> {
+  const variables = parseVariables(items);
+  return variables.ok ? accept(variables.value) : variables;
+}

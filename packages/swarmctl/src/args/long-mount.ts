@@ -1,6 +1,8 @@
 // Docker's `--mount`: type=volume,source=data,target=/data,readonly.
+
 import type { Mount, MountType } from "@swarmkit/proto/types";
 import { accept, type Parsed, parseBytes, refuse } from "@swarmkit/spec/words";
+import { choose } from "./choice.ts";
 import { splitList } from "./csv.ts";
 import { isAbsolute, newMount } from "./mount.ts";
 import { consistencies, newBindOptions, newVolumeOptions, propagations } from "./mount-options.ts";
@@ -128,11 +130,6 @@ function check(mount: Mount, given: readonly string[]): Parsed<Mount> {
 /** Ignores colons inside templates and after a Windows drive letter. */
 function hasColon(path: string): boolean {
   return path.replace(/\{\{.*?\}\}|^[A-Za-z]:/gs, "").includes(":");
-}
-
-function choose<T>(choices: Readonly<Record<string, T>>, word: string): T | undefined {
-  const key = word.toLowerCase();
-  return Object.hasOwn(choices, key) ? choices[key] : undefined;
 }
 
 function withFlag(value: string, make: (isOn: boolean) => Mount): Mount | undefined {

@@ -1,9 +1,10 @@
 import type { PortConfig, PortConfigProtocol } from "@swarmkit/proto/types";
 import { accept, type Parsed, portMax, refuse } from "@swarmkit/spec/words";
+import { choose } from "./choice.ts";
 
 const remedy = "use NAME:PORT[/PROTOCOL][:PUBLISHED[/PROTOCOL]], for example web:80:8080";
 
-const protocols: Readonly<Record<string, PortConfigProtocol>> = {
+export const protocols: Readonly<Record<string, PortConfigProtocol>> = {
   tcp: "TCP",
   udp: "UDP",
   sctp: "SCTP",
@@ -42,8 +43,7 @@ function parseNumber(text: string): Parsed<PortNumber> {
   const [digits = "", protocolText = "tcp", ...more] = text.split("/");
   const port = /^[0-9]+$/.test(digits) ? Number(digits) : Number.NaN;
   if (!(port <= portMax)) return refuse(`"${digits}" is not a port from 0 to ${portMax}`, remedy);
-  const key = protocolText.toLowerCase();
-  const protocol = Object.hasOwn(protocols, key) ? protocols[key] : undefined;
+  const protocol = choose(protocols, protocolText);
   if (protocol === undefined || more.length > 0) {
     return refuse(`"${text}" has an unknown protocol`, "use tcp, udp or sctp");
   }

@@ -1,6 +1,6 @@
 // Docker's `--publish`: 8080:80/udp, 8000-8002:80-82, or published=8080,target=80,protocol=udp,mode=host.
 
-import type { PortConfig, PortConfigProtocol, PortConfigPublishMode } from "@swarmkit/proto/types";
+import type { PortConfig, PortConfigPublishMode } from "@swarmkit/proto/types";
 import { isLoopbackAddress } from "@swarmkit/spec/policies";
 import {
   accept,
@@ -10,6 +10,8 @@ import {
   portMax,
   refuse,
 } from "@swarmkit/spec/words";
+import { choose } from "./choice.ts";
+import { protocols } from "./port.ts";
 
 /** A port whose publish mode may be unspecified. */
 export interface WantedPort extends Omit<PortConfig, "publishMode"> {
@@ -21,11 +23,6 @@ export interface WantedPort extends Omit<PortConfig, "publishMode"> {
 const remedy =
   "use [PUBLISHED:]TARGET[/PROTOCOL], for example 8080:80, or published=8080,target=80,mode=host";
 
-const protocols: Readonly<Record<string, PortConfigProtocol>> = {
-  tcp: "TCP",
-  udp: "UDP",
-  sctp: "SCTP",
-};
 const modes: Readonly<Record<string, PortConfigPublishMode>> = { ingress: "INGRESS", host: "HOST" };
 
 /** Parses one flag value. A range yields several ports. */
@@ -44,7 +41,7 @@ export function parsePublish(given: string): Parsed<readonly WantedPort[]> {
 function parseShort(text: string): Parsed<readonly WantedPort[]> {
   if (text.includes(",")) return refuse("it contains a comma", "repeat the flag for each port");
   const slash = text.indexOf("/");
-  const protocol = slash === -1 ? "TCP" : pick(protocols, text.slice(slash + 1));
+  const protocol = slash === -1 ? "TCP" : choose(protocols, text.slice(slash + 1));
   if (protocol === undefined) return refuse("it has an unknown protocol", "use tcp, udp or sctp");
   const parts = (slash === -1 ? text : text.slice(0, slash)).split(":");
   const targets = parsePortRange(parts.at(-1) ?? "");
@@ -74,8 +71,8 @@ function parseLong(text: string): Parsed<readonly WantedPort[]> {
     const [key = "", value = "", ...more] = item
       .split("=")
       .map((word) => word.trim().toLowerCase());
-    const protocol = key === "protocol" ? pick(protocols, value) : undefined;
-    const publishMode = key === "mode" ? pick(modes, value) : undefined;
+    const protocol = key === "protocol" ? choose(protocols, value) : undefined;
+    const publishMode = key === "mode" ? choose(modes, value) : undefined;
     const range = parsePortRange(value);
     if (more.length > 0) return refuse(`"${item}" has more than one equals sign`, remedy);
     if (protocol !== undefined) port = { ...port, protocol };
@@ -107,9 +104,4 @@ function pair(
       publishedPort: published === undefined ? 0 : published.first + index,
     })),
   );
-}
-
-function pick<T>(choices: Readonly<Record<string, T>>, word: string): T | undefined {
-  const key = word.toLowerCase();
-  return Object.hasOwn(choices, key) ? choices[key] : undefined;
 }

@@ -1,8 +1,9 @@
 // Reads and writes the records in which the leader keeps the state of moves, drains, backups and releases.
+
 import type { Any, Resource } from "@swarmkit/proto/types";
 import type { RecordKind } from "@swarmkit/spec/stateful";
 import type { ControlClient } from "./control-client.ts";
-import { RpcError } from "./rpc-error.ts";
+import { ignoring } from "./rpc-error.ts";
 
 export interface Stored<T> {
   readonly key: string;
@@ -49,24 +50,17 @@ export async function createRecord<T>(
   key: string,
   record: T,
   payload?: Any,
-): Promise<string> {
+): Promise<void> {
   await client
     .call("CreateExtension", { annotations: { name: kind }, description })
     .catch(ignoring("ALREADY_EXISTS"));
-  const { resource } = await client.call("CreateResource", {
+  await client.call("CreateResource", {
     kind,
     annotations: write(key, record),
     payload,
   });
-  return resource?.id ?? "";
 }
 
 export async function removeRecord(client: ControlClient, { id }: Resource): Promise<void> {
   await client.call("RemoveResource", { resourceId: id }).catch(ignoring("NOT_FOUND"));
-}
-
-function ignoring(status: RpcError["status"]): (error: unknown) => void {
-  return (error) => {
-    if (!(error instanceof RpcError && error.status === status)) throw error;
-  };
 }

@@ -136,3 +136,14 @@ function getMeaning(error: RpcError, command: string): Meaning {
   const isFixed = /^(?:secret|config|network) create$/.test(command);
   return status === "ALREADY_EXISTS" && isFixed ? takenForGood : meanings[status];
 }
+
+export function hasStatus(error: unknown, ...wanted: readonly GrpcStatus[]): boolean {
+  return error instanceof RpcError && wanted.includes(error.status);
+}
+
+/** A `catch` handler for an expected status. */
+export function ignoring(status: GrpcStatus): (error: unknown) => undefined {
+  return (error) => {
+    if (!hasStatus(error, status)) throw error;
+  };
+}

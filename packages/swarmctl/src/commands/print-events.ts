@@ -1,4 +1,3 @@
-// The two sources of `swarmctl events`: the Watch API, which has whole objects, and the history, which has summaries.
 import type { DeepPartial, Resource, SwarmEvent, WatchRequest } from "@swarmkit/proto/types";
 import { autoscaleRecords } from "@swarmkit/spec/autoscale";
 import type { EventKind, eventActions } from "@swarmkit/spec/events";
@@ -23,6 +22,7 @@ import {
 import { findNode, findService } from "../operations/find-object.ts";
 import { followEvents } from "../operations/follow-events.ts";
 import { loadNodeNames } from "../operations/load-names.ts";
+import { watchActions } from "../operations/watch-swarm.ts";
 
 export interface EventSelection {
   readonly kinds: readonly EventKind[];
@@ -33,7 +33,6 @@ export interface EventSelection {
   readonly isJson: boolean;
 }
 
-const actionBits = { create: 1, update: 2, remove: 4 } as const;
 const resourceKinds: Partial<Record<EventKind, string>> = {
   autoscale: autoscaleRecords.kind,
   certificate: certificateRecords.kind,
@@ -150,7 +149,7 @@ async function toEntries(
   context: CommandContext,
   { actions, kinds, owner }: EventSelection,
 ): Promise<readonly DeepPartial<WatchRequest["entries"][number]>[]> {
-  const action = actions.reduce((sum, name) => sum | actionBits[name], 0);
+  const action = actions.reduce((sum, name) => sum | watchActions[name], 0);
   const toEntry = (kind: EventKind) => ({ kind: resourceKinds[kind] ?? kind, action });
   if (owner === undefined) return kinds.map(toEntry);
   const find = owner.kind === "node" ? findNode : findService;

@@ -1,3 +1,5 @@
+import { CliError, type ErrorParts } from "../base/errors.ts";
+import type { CommandContext } from "../framework/context.ts";
 import type { FlagRecords } from "../framework/define-command.ts";
 
 export interface YesFlag {
@@ -11,3 +13,17 @@ export const yesFlag: FlagRecords<YesFlag> = {
     summary: "do not ask for confirmation before removing anything",
   },
 };
+
+/** On a terminal, asks before the objects are removed. Throws CliError if the user declines. */
+export async function confirmRemoval(
+  { confirm }: CommandContext,
+  names: readonly string[],
+  {
+    what = "nothing was removed",
+    remedy = "answer y, or use --yes",
+  }: Partial<Omit<ErrorParts, "why">> = {},
+): Promise<void> {
+  if (names.length === 0 || confirm === undefined) return;
+  if (await confirm(`Remove ${names.join(", ")}?`)) return;
+  throw new CliError("failed", { what, why: "you did not confirm", remedy });
+}

@@ -1,9 +1,10 @@
 // Summarizes services in a crash loop, which is easy to miss among the rows of a task list.
+
 import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { describeLoop, type Failures, findFailures } from "./explain-failure.ts";
 import { placeOf } from "./predecessor.ts";
-import { toMs } from "./time.ts";
+import { newestFirst } from "./time.ts";
 
 interface Loop extends Failures {
   readonly task: Task;
@@ -27,9 +28,7 @@ export function describeCrashLoops(tasks: readonly Task[], nowMs: number): reado
 
 function findLoop(places: readonly Task[], nowMs: number): readonly Loop[] {
   const wanted = places.filter(isWanted);
-  const [newest] = wanted.sort(
-    (left, right) => toMs(right.meta.createdAt) - toMs(left.meta.createdAt),
-  );
+  const [newest] = wanted.sort(newestFirst);
   const failures = newest && findFailures(newest, places, nowMs);
   return newest === undefined || failures === undefined || failures.count < 2
     ? []

@@ -73,3 +73,14 @@ export function breakLines(text: string, width: number): readonly string[] {
   }
   return [...lines, line];
 }
+
+/** Returns two lines for each problem: its cause under `label`, and its remedy. */
+export function reasonDetails(
+  label: string,
+  reasons: readonly { readonly why: string; readonly remedy: string }[],
+): readonly Detail[] {
+  return reasons.flatMap(({ why, remedy }) => [
+    { depth: 0, label, value: why },
+    { depth: 0, label: "What to do", value: remedy },
+  ]);
+}

@@ -1,5 +1,5 @@
 // Disk usage of nodes, as reported by their engines. The totals match `docker system df`.
-import { formatBytes } from "./quantity.ts";
+import { formatBytes, sum } from "./quantity.ts";
 import type { Rows } from "./rows/row.ts";
 import type { Table } from "./table.ts";
 
@@ -68,7 +68,7 @@ export function toDiskUsage(
       total: images.length,
       active: usedImages.length,
       bytes: layers,
-      reclaimableBytes: layers - sum(usedImages.map(own)),
+      reclaimableBytes: layers - sum(usedImages, own),
     },
     { ...node, type: "Containers", ...count(containers) },
     { ...node, type: "Local Volumes", ...count(volumes) },
@@ -83,13 +83,9 @@ function count(
   return {
     total: things.length,
     active: things.length - idle.length,
-    bytes: sum(things.map(({ bytes }) => bytes)),
-    reclaimableBytes: sum(idle.map(({ bytes }) => bytes)),
+    bytes: sum(things, ({ bytes }) => bytes),
+    reclaimableBytes: sum(idle, ({ bytes }) => bytes),
   };
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, number) => total + number, 0);
 }
 
 function toCells({ total, active, bytes, reclaimableBytes }: DiskUsage): readonly string[] {

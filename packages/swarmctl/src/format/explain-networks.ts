@@ -6,14 +6,16 @@ import { nameSome, nodeName } from "./names.ts";
 
 /** Lists the nodes that do not support overlay networks, with the reason that each reports. */
 export function describeMissingOverlays(nodes: readonly Node[]): string {
-  const lacking = nodes.filter(({ description }) => {
-    const plugins = description?.engine?.plugins ?? [];
-    return !plugins.some(({ type, name }) => type === "Network" && name === overlayDriver);
-  });
+  const lacking = nodes.filter((node) => !supportsOverlays(node));
   const reasons = Map.groupBy(lacking, ({ description }) => {
     return networkHindranceOf(description?.engine) || "no overlay networks";
   });
   return [...reasons]
     .map(([reason, same]) => `${nameSome(same.map(nodeName))}: ${reason}`)
     .join("; ");
+}
+
+export function supportsOverlays({ description }: Node): boolean {
+  const plugins = description?.engine?.plugins ?? [];
+  return plugins.some(({ type, name }) => type === "Network" && name === overlayDriver);
 }

@@ -15,7 +15,7 @@ import { adviseOnFeatures, meetsOwnConstraints } from "./explain-features.ts";
 import { describeMissingOverlays } from "./explain-networks.ts";
 import { findLocalData, type LocalData, warnOfMove } from "./local-data.ts";
 import { nameSome, nodeName } from "./names.ts";
-import { findPredecessor, type Predecessor } from "./predecessor.ts";
+import { findPredecessor, hostPorts, type Predecessor } from "./predecessor.ts";
 import { formatBytes, formatCpus, formatGenericResource } from "./quantity.ts";
 
 /** A reason why a task is not running, and its remedy. */
@@ -224,12 +224,6 @@ function describePlugins(task: Task): string {
     ...(logDriver?.name ? [`log driver ${logDriver.name}`] : []),
   ];
   return wanted.length === 0 ? "" : `the task requires ${[...new Set(wanted)].join(", ")}`;
-}
-
-function hostPorts({ endpoint }: Task): readonly PortConfig[] {
-  return (endpoint?.ports ?? []).filter(
-    ({ publishMode, publishedPort }) => publishMode === "HOST" && publishedPort !== 0,
-  );
 }
 
 /** Formats a port as `8080/tcp`. */

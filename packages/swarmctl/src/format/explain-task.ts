@@ -6,7 +6,7 @@ import { fullNetworksIn } from "@swarmkit/spec/placement";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
 import { isAwaitingNode, isHeld, type MoveRecord } from "@swarmkit/spec/stateful";
 import { formatShellLine } from "@swarmkit/spec/words";
-import { formatDetails } from "./details.ts";
+import { formatDetails, reasonDetails } from "./details.ts";
 import { explainAwaited } from "./explain-awaited.ts";
 import {
   explainAwaitedNode,
@@ -129,10 +129,7 @@ export function formatExplanation(
   { summary, reasons }: TaskExplanation,
   widthMax: number,
 ): string {
-  const lines = reasons.flatMap(({ why, remedy }) => [
-    { depth: 0, label: "Why", value: why },
-    { depth: 0, label: "What to do", value: remedy },
-  ]);
+  const lines = reasonDetails("Why", reasons);
   return `${toPrintable(`Task ${name} ${summary}`)}\n${formatDetails(lines, widthMax)}`;
 }
 

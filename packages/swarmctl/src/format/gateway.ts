@@ -1,7 +1,6 @@
 // Formats the gateway's routes and certificates.
 import type { CertificateStatus, RouteStatus, Timestamp } from "@swarmkit/proto/types";
 import { routeKey } from "@swarmkit/spec/gateway";
-import type { Rows } from "./rows/row.ts";
 import type { Table } from "./table.ts";
 import { formatRelative } from "./time.ts";
 
@@ -11,73 +10,40 @@ export interface ListedRoute extends RouteStatus {
   readonly certificate: CertificateStatus | undefined;
 }
 
-const routeHeadings = {
-  Route: "ROUTE",
-  Service: "SERVICE",
-  Port: "PORT",
-  Backends: "BACKENDS",
-  Certificate: "CERTIFICATE",
-} as const;
-
-const certificateHeadings = {
-  Name: "NAME",
-  Source: "SOURCE",
-  State: "STATE",
-  Expires: "EXPIRES",
-  NextOrder: "NEXT ORDER",
-  Hosts: "HOSTS",
-} as const;
-
-function toRouteValues(
-  route: ListedRoute,
-  nowMs: number,
-): Record<keyof typeof routeHeadings, string> {
+function toRouteValues(route: ListedRoute, nowMs: number): readonly string[] {
   const { backends, certificate, healthyBackends, ownerName } = route;
   const expiry = certificate?.notAfter && `, expiry ${formatMoment(certificate.notAfter, nowMs)}`;
-  return {
-    Route: routeKey(route),
-    Service: route.serviceName,
-    Port: String(route.port),
-    Backends: ownerName === "" ? `${healthyBackends}/${backends}` : `route owned by ${ownerName}`,
-    Certificate: certificate === undefined ? "none" : stateOf(certificate) + (expiry ?? ""),
-  };
+  return [
+    routeKey(route),
+    route.serviceName,
+    String(route.port),
+    ownerName === "" ? `${healthyBackends}/${backends}` : `route owned by ${ownerName}`,
+    certificate === undefined ? "none" : stateOf(certificate) + (expiry ?? ""),
+  ];
 }
 
-function toCertificateValues(
-  certificate: CertificateStatus,
-  nowMs: number,
-): Record<keyof typeof certificateHeadings, string> {
-  return {
-    Name: certificate.name,
-    Source: certificate.uploaded ? "uploaded" : "acme",
-    State: stateOf(certificate) + (certificate.inUse ? "" : " (unused)"),
-    Expires: formatMoment(certificate.notAfter, nowMs),
-    NextOrder: formatMoment(certificate.nextAttempt, nowMs),
-    Hosts: certificate.hosts.join(", "),
-  };
+function toCertificateValues(certificate: CertificateStatus, nowMs: number): readonly string[] {
+  return [
+    certificate.name,
+    certificate.uploaded ? "uploaded" : "acme",
+    stateOf(certificate) + (certificate.inUse ? "" : " (unused)"),
+    formatMoment(certificate.notAfter, nowMs),
+    formatMoment(certificate.nextAttempt, nowMs),
+    certificate.hosts.join(", "),
+  ];
 }
 
 export function toRouteTable(routes: readonly ListedRoute[], nowMs: number): Table {
-  const rows = routes.map((route) => Object.values(toRouteValues(route, nowMs)));
-  return { columns: Object.keys(routeHeadings), rows };
-}
-
-export function toRouteRows(routes: readonly ListedRoute[], nowMs: number): Rows {
-  const rows = routes.map((route) => ({ values: toRouteValues(route, nowMs), labels: {} }));
-  return { headings: routeHeadings, rows };
+  const rows = routes.map((route) => toRouteValues(route, nowMs));
+  return { columns: ["Route", "Service", "Port", "Backends", "Certificate"], rows };
 }
 
 export function toCertificateTable(all: readonly CertificateStatus[], nowMs: number): Table {
   return {
     columns: ["Name", "Source", "State", "Expires", "Next Order", "Hosts"],
-    rows: all.map((certificate) => Object.values(toCertificateValues(certificate, nowMs))),
+    rows: all.map((certificate) => toCertificateValues(certificate, nowMs)),
     spares: ["Hosts"],
   };
-}
-
-export function toCertificateRows(all: readonly CertificateStatus[], nowMs: number): Rows {
-  const rows = all.map((one) => ({ values: toCertificateValues(one, nowMs), labels: {} }));
-  return { headings: certificateHeadings, rows };
 }
 
 /** Explains each certificate that needs the user's attention. */

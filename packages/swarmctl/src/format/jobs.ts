@@ -1,9 +1,11 @@
 // Formats cron jobs, ordinary jobs and runs.
+
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isCurrent, isGlobal, isOfThisRun } from "@swarmkit/spec";
 import { showPolicy } from "@swarmkit/spec/policies";
 import type { CronRecord, RunRecord } from "@swarmkit/spec/releases";
 import { cronPolicy, cronZonePolicy } from "@swarmkit/spec/releases";
+import type { Table } from "./table.ts";
 import { formatRelative, formatSpan, toMs } from "./time.ts";
 
 /** Times are Unix milliseconds, or 0 if there is none. */
@@ -57,25 +59,33 @@ export function describePlainJob(service: Service, all: readonly Task[]): Listed
   };
 }
 
-export function toJobValues(job: ListedJob, nowMs: number): Readonly<Record<string, string>> {
+export function toJobTable(jobs: readonly ListedJob[], nowMs: number): Table {
   return {
-    Name: job.name,
-    Schedule: job.schedule,
-    LastRun: formatRelative(job.lastAt, nowMs),
-    Result: job.result,
-    NextRun: job.nextAt === 0 ? "" : formatRelative(Math.max(job.nextAt, nowMs), nowMs),
-    Error: job.error,
+    columns: ["Name", "Schedule", "Last Run", "Result", "Next Run", "Error"],
+    rows: jobs.map((job) => [
+      job.name,
+      job.schedule,
+      formatRelative(job.lastAt, nowMs),
+      job.result,
+      job.nextAt === 0 ? "" : formatRelative(Math.max(job.nextAt, nowMs), nowMs),
+      job.error,
+    ]),
+    spares: ["Error"],
   };
 }
 
-export function toRunValues(run: RunRecord, nowMs: number): Readonly<Record<string, string>> {
+export function toRunTable(runs: readonly RunRecord[], nowMs: number): Table {
   return {
-    Name: run.name,
-    Trigger: run.trigger,
-    Started: formatRelative(run.startedAt, nowMs),
-    Duration: formatRunSpan(run, nowMs),
-    Result: run.result,
-    Error: run.error,
+    columns: ["Name", "Trigger", "Started", "Duration", "Result", "Error"],
+    rows: runs.map((run) => [
+      run.name,
+      run.trigger,
+      formatRelative(run.startedAt, nowMs),
+      formatRunSpan(run, nowMs),
+      run.result,
+      run.error,
+    ]),
+    spares: ["Error"],
   };
 }
 

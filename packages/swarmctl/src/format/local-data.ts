@@ -1,8 +1,9 @@
 // Detects node-local task data, so that advice to move a task can warn that the data stays behind.
+
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isLocalVolume, isWritableBind } from "@swarmkit/spec/stateful";
 import { nameSome, nodeName } from "./names.ts";
-import { toMs } from "./time.ts";
+import { newestFirst } from "./time.ts";
 
 export interface LocalData {
   /** For example `volume db_data`. */
@@ -23,7 +24,7 @@ export function findLocalData(
   if (mounts.length === 0 || task.slot === 0) return undefined;
   const [last] = places
     .filter(({ status }) => status.state === "RUNNING" || status.container?.containerId)
-    .sort((left, right) => toMs(right.meta.createdAt) - toMs(left.meta.createdAt));
+    .sort(newestFirst);
   const names = mounts.map(({ source, type }) => (type === "BIND" ? source : `volume ${source}`));
   return { what: nameSome(names), node: nodes.find(({ id }) => id === last?.nodeId) };
 }

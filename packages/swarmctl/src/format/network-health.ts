@@ -1,8 +1,10 @@
 // Diagnoses overlay network problems for `network doctor`, from what nodes report about themselves and their peers.
+
 import type { Network, Node, Service, Task } from "@swarmkit/proto/types";
-import { compareText, overlayDriver } from "@swarmkit/spec";
+import { compareText } from "@swarmkit/spec";
 import { networkHindranceOf, networkProblemsOf } from "@swarmkit/spec/overlay";
-import { formatDetails } from "./details.ts";
+import { formatDetails, reasonDetails } from "./details.ts";
+import { supportsOverlays } from "./explain-networks.ts";
 import { explainPaths } from "./explain-paths.ts";
 import type { Reason } from "./explain-placement.ts";
 import { explainFull, explainOverlaps } from "./explain-subnets.ts";
@@ -32,14 +34,14 @@ export function findNetworkHealth(
   const shown = (wanted === undefined ? nodes : [wanted]).filter(
     ({ spec }) => spec.membership === "ACCEPTED",
   );
-  const carriers = shown.filter((node) => isUp(node) && carries(node));
+  const carriers = shown.filter((node) => isUp(node) && supportsOverlays(node));
   return {
     carriers: carriers.map(nodeName).sort(compareText),
     findings: [
       ...shown.flatMap((node) => explainNode(node)),
       ...shown.filter(isUp).flatMap((node) => explainProblems(node)),
       ...explainPaths(
-        nodes.filter((node) => isUp(node) && carries(node)),
+        nodes.filter((node) => isUp(node) && supportsOverlays(node)),
         wanted,
       ),
       ...networks.flatMap((network) => [
@@ -58,10 +60,7 @@ export function formatNetworkHealth(
   const who = carriers.length === 0 ? "no node" : nameSome(carriers);
   const summary = `Overlay networks are available on ${who}\n`;
   if (findings.length === 0) return `${summary}These nodes report no problems\n`;
-  const lines = findings.flatMap(({ why, remedy }) => [
-    { depth: 0, label: "What is wrong", value: why },
-    { depth: 0, label: "What to do", value: remedy },
-  ]);
+  const lines = reasonDetails("What is wrong", findings);
   return summary + formatDetails(lines, widthMax);
 }
 
@@ -76,18 +75,13 @@ function isUp({ status }: Node): boolean {
   return status.state === "READY";
 }
 
-function carries({ description }: Node): boolean {
-  const plugins = description?.engine?.plugins ?? [];
-  return plugins.some(({ type, name }) => type === "Network" && name === overlayDriver);
-}
-
 function explainNode(node: Node): readonly Reason[] {
   const name = nodeName(node);
   if (!isUp(node)) {
     const why = `${name} is ${node.status.state}: the state of its networks is unknown`;
     return [{ why, remedy: "check that swarmd is running on it and can reach a manager" }];
   }
-  if (carries(node)) return [];
+  if (supportsOverlays(node)) return [];
   const reason = networkHindranceOf(node.description?.engine);
   const why = `${name} does not support overlay networks`;
   if (reason === "") {

@@ -1,6 +1,6 @@
 // Detects a pending task that is blocked by the task it replaces, which still holds a resource that it needs.
 
-import type { Task } from "@swarmkit/proto/types";
+import type { PortConfig, Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted, publishedPortKey } from "@swarmkit/spec";
 import type { ReasonCode, WaitReason } from "@swarmkit/spec/placement";
 import { toMs } from "./time.ts";
@@ -20,8 +20,8 @@ const claims: readonly Claim[] = [
     code: "host-port",
     what: "its port",
     frees: (older, newer) => {
-      const taken = hostPorts(older);
-      return hostPorts(newer).some((port) => taken.includes(port));
+      const taken = hostPorts(older).map(publishedPortKey);
+      return hostPorts(newer).some((port) => taken.includes(publishedPortKey(port)));
     },
   },
   {
@@ -98,12 +98,6 @@ export function placeOf({ slot, nodeId }: Task): number | string {
   return slot === 0 ? nodeId : slot;
 }
 
-function hostPorts({ endpoint }: Task): readonly string[] {
-  return (endpoint?.ports ?? [])
-    .filter(({ publishMode, publishedPort }) => publishMode === "HOST" && publishedPort !== 0)
-    .map(publishedPortKey);
-}
-
 function clusterVolumes({ spec }: Task): readonly string[] {
   return (spec.container?.mounts ?? [])
     .filter(({ type }) => type === "CLUSTER")
@@ -124,4 +118,10 @@ function reservations({ spec }: Task): ReadonlyMap<string, number> {
     if (named !== undefined) amounts.set(`${named.kind}=${named.value}`, 1);
   }
   return amounts;
+}
+
+export function hostPorts({ endpoint }: Task): readonly PortConfig[] {
+  return (endpoint?.ports ?? []).filter(
+    ({ publishMode, publishedPort }) => publishMode === "HOST" && publishedPort !== 0,
+  );
 }

@@ -24,3 +24,7 @@ export function formatGenericResource(resource: GenericResource): readonly [stri
   if (named !== undefined) return [named.kind, named.value];
   return [discrete?.kind ?? "", String(discrete?.value ?? 0)];
 }
+
+export function sum<Item>(items: readonly Item[], amount: (item: Item) => number): number {
+  return items.reduce((total, item) => total + amount(item), 0);
+}

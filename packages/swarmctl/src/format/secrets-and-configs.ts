@@ -3,7 +3,7 @@ import { compareText } from "@swarmkit/spec";
 import { detail, formatDetails, mapDetails } from "./details.ts";
 import { toPrintableLines } from "./printable.ts";
 import type { Table, TableLayout } from "./table.ts";
-import { formatAgo, formatTimestamp, toMs } from "./time.ts";
+import { formatAgo, formatTimestamp, newestFirst } from "./time.ts";
 
 /** Wider padding than in other lists, as in Go SwarmKit. */
 const layout: TableLayout = { cellWidthMin: 0, padding: 4 };
@@ -20,8 +20,7 @@ interface Described extends Created {
 /** Sorts objects newest first. */
 export function sortNewestFirst<T extends Created>(objects: readonly T[]): readonly T[] {
   return [...objects].sort(
-    (left, right) =>
-      toMs(right.meta.createdAt) - toMs(left.meta.createdAt) || compareText(left.id, right.id),
+    (left, right) => newestFirst(left, right) || compareText(left.id, right.id),
   );
 }
 

@@ -1,15 +1,14 @@
 // Resolves a slot name such as `web.2` to a task. The newest task may be dead, because a rolled-back update keeps the
 // older one.
+
 import type { Task } from "@swarmkit/proto/types";
 import { isCurrent } from "@swarmkit/spec";
-import { toMs } from "./time.ts";
+import { newestFirst } from "./time.ts";
 
 /** Returns the slot's newest current task, or its last task if none is current. */
 export function latestTask(tasks: readonly Task[]): Task | undefined {
-  const newestFirst = tasks.toSorted(
-    (left, right) => toMs(right.meta.createdAt) - toMs(left.meta.createdAt),
-  );
-  return newestFirst.find(isCurrent) ?? newestFirst[0];
+  const sorted = tasks.toSorted(newestFirst);
+  return sorted.find(isCurrent) ?? sorted[0];
 }
 
 /** Like `latestTask`, but prefers a running task over a replacement that has not started yet. */

@@ -1,5 +1,5 @@
 // Computes a container's resource usage from its engine's counters, as `docker stats` does.
-import { formatBytes } from "./quantity.ts";
+import { formatBytes, sum } from "./quantity.ts";
 import type { Rows } from "./rows/row.ts";
 import type { Table } from "./table.ts";
 
@@ -57,14 +57,17 @@ export function toTaskStats(
   const networks = Object.values(stats.networks ?? {});
   const blocks = stats.blkio_stats?.io_service_bytes_recursive ?? [];
   const sumBlocks = (wanted: string): number =>
-    sum(blocks.filter(({ op }) => op.toLowerCase() === wanted).map(({ value }) => value));
+    sum(
+      blocks.filter(({ op }) => op.toLowerCase() === wanted),
+      ({ value }) => value,
+    );
   return {
     ...task,
     cpuPercent: cpuPercent(stats),
     memoryBytes: memoryBytes(stats),
     memoryBytesMax: stats.memory_stats?.limit ?? 0,
-    receivedBytes: sum(networks.map(({ rx_bytes }) => rx_bytes)),
-    sentBytes: sum(networks.map(({ tx_bytes }) => tx_bytes)),
+    receivedBytes: sum(networks, ({ rx_bytes }) => rx_bytes),
+    sentBytes: sum(networks, ({ tx_bytes }) => tx_bytes),
     readBytes: sumBlocks("read"),
     writtenBytes: sumBlocks("write"),
     processes: stats.pids_stats?.current ?? 0,
@@ -83,10 +86,6 @@ function memoryBytes({ memory_stats: memory = {} }: EngineStats): number {
   const { usage = 0, stats = {} } = memory;
   const droppable = stats["total_inactive_file"] ?? stats["inactive_file"] ?? 0;
   return droppable < usage ? usage - droppable : usage;
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, number) => total + number, 0);
 }
 
 interface Cells {

@@ -1,4 +1,4 @@
-import type { Timestamp } from "@swarmkit/proto/types";
+import type { Meta, Timestamp } from "@swarmkit/proto/types";
 
 const secondMs = 1000;
 const minuteMs = 60 * secondMs;
@@ -60,4 +60,9 @@ export function formatTimestamp(timestamp: Timestamp | undefined): string {
 export function toMs(timestamp: Timestamp | undefined): number {
   if (timestamp === undefined) return 0;
   return timestamp.seconds * 1000 + timestamp.nanos / 1_000_000;
+}
+
+/** Orders objects by their creation time. */
+export function newestFirst(left: { readonly meta: Meta }, right: { readonly meta: Meta }): number {
+  return toMs(right.meta.createdAt) - toMs(left.meta.createdAt);
 }

@@ -70,12 +70,14 @@ export interface World {
   /** Undefined if stdin or stdout is not a terminal. */
   readonly showTop: ShowTop | undefined;
   readonly serveWeb: ServeWeb;
+  /** Returns the current time, in Unix milliseconds. */
   now(): number;
   /** Returns a random number in [0, 1), for generated names. */
   random(): number;
   readonly pause: Pause;
   writeOutput(text: string): void;
   writeError(text: string): void;
+  /** Raw streams, for passing through the output of tasks. */
   readonly outputs: ByteOutputs;
   readonly createFile: CreateFile;
   /** The absolute path of the working directory. */
@@ -87,11 +89,12 @@ export interface World {
   findFile(path: string): Promise<FoundFile>;
   openLocalFiles(): Promise<LocalFiles>;
   openLocalEngine(): Promise<LocalEngine>;
+  /** Takes over standard input. The caller must close it. */
   openKeyboard(): Promise<Keyboard>;
   readonly hosts: HostAccess;
   /** Asks the user a yes/no question. Undefined if there is no terminal. */
   readonly confirm: ((question: string) => Promise<boolean>) | undefined;
-  /** See `findRegistryAuth` in `docker-login.ts`. */
+  /** Returns the user's registry credentials, encoded for a service spec, or undefined if there are none. Throws CliError. */
   findRegistryAuth(registry: string): Promise<string | undefined>;
   findHost(): Promise<ThisHost>;
   /** Creates a client. Not called for commands that need no manager. */

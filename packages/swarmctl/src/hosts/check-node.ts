@@ -1,6 +1,8 @@
 // Checks a host as a swarm node, using what its swarmd, other managers and the swarm state report. These functions are
 // pure.
+
 import type { Node } from "@swarmkit/proto/types";
+import { defaultPort, portOf } from "../args/node-address.ts";
 import type { NodeStatus } from "../client/node-status.ts";
 import { nameSome, nodeName } from "../format/names.ts";
 import { findNetworkHealth } from "../format/network-health.ts";
@@ -120,13 +122,9 @@ function checkReach({ managers, status, swarm }: NodeSnapshot): readonly Finding
         ? `this node cannot reach any manager: ${nameSome(silent.map(({ address }) => address))}`
         : `some managers are unreachable: ${nameSome(silent.map(({ address }) => address))}`,
       why: first.why,
-      remedy: `swarmctl doctor   # on that manager; if it is healthy, a firewall is blocking TCP port ${portOf(first.address)}`,
+      remedy: `swarmctl doctor   # on that manager; if it is healthy, a firewall is blocking TCP port ${portOf(first.address) ?? defaultPort}`,
     },
   ];
-}
-
-function portOf(address: string): string {
-  return /\d+$/.exec(address)?.[0] ?? "4242";
 }
 
 const lostQuorum: Finding = {

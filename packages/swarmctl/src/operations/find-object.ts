@@ -1,4 +1,5 @@
 // Resolves a name, ID or ID prefix to an object.
+
 import type {
   Cluster,
   Config,
@@ -11,7 +12,7 @@ import type {
 } from "@swarmkit/proto/types";
 import { suggest } from "@swarmkit/spec/words";
 import { CliError } from "../base/errors.ts";
-import { RpcError } from "../client/rpc-error.ts";
+import { ignoring } from "../client/rpc-error.ts";
 import { servingTask } from "../format/slot-task.ts";
 import type { CommandContext } from "../framework/context.ts";
 import type { ObjectKind } from "../framework/define-command.ts";
@@ -154,7 +155,7 @@ async function findObject<T>(wanted: string, source: Source<T>): Promise<T> {
     const parts = { what: `${kind} ""`, why: "the name is empty", remedy: `specify a ${kind}` };
     throw new CliError("usage", parts);
   }
-  const exact = await getOrUndefined(source, wanted);
+  const exact = await source.get(wanted).catch(ignoring("NOT_FOUND"));
   if (exact !== undefined) return exact;
   const named = await source.list({ names: [wanted] });
   const meant = named.length > 0 ? undefined : await source.mean?.(wanted);
@@ -191,11 +192,12 @@ function ambiguousError(wanted: string, kind: ObjectKind, count: number): CliErr
   });
 }
 
-async function getOrUndefined<T>(source: Source<T>, id: string): Promise<T | undefined> {
-  try {
-    return await source.get(id);
-  } catch (error) {
-    if (error instanceof RpcError && error.status === "NOT_FOUND") return undefined;
-    throw error;
-  }
+/** As in other lookups, an exact service name takes precedence over a task ID prefix. */
+export async function findNamedService(
+  { client }: CommandContext,
+  name: string,
+): Promise<Service | undefined> {
+  if (name === "") return undefined;
+  const { services } = await client.call("ListServices", { filters: { names: [name] } });
+  return services.length === 1 ? services[0] : undefined;
 }

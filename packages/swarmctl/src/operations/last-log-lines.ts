@@ -1,4 +1,5 @@
 // Shows the end of a failed task's log, next to the error that reports it.
+
 import type { Task } from "@swarmkit/proto/types";
 import { runRecords } from "@swarmkit/spec/releases";
 import { CliError } from "../base/errors.ts";
@@ -6,7 +7,7 @@ import { TimedIterator } from "../base/timed-iterator.ts";
 import { listRecordsOf } from "../client/records.ts";
 import { RpcError } from "../client/rpc-error.ts";
 import { toPrintable } from "../format/printable.ts";
-import { toMs } from "../format/time.ts";
+import { newestFirst } from "../format/time.ts";
 import type { CommandContext } from "../framework/context.ts";
 
 const logLinesMax = 10;
@@ -25,7 +26,7 @@ export async function showRunLog(context: CommandContext, jobId: string): Promis
   const { tasks } = await context.client.call("ListTasks", { filters: { serviceIds: [jobId] } });
   const [task] = tasks
     .filter(({ nodeId, status }) => nodeId !== "" && status.state !== "COMPLETE")
-    .sort((left, right) => toMs(right.meta.createdAt) - toMs(left.meta.createdAt));
+    .sort(newestFirst);
   if (task !== undefined) await showLastLines(context, task);
 }
 

@@ -1,5 +1,5 @@
 import type { LogContext, Task } from "@swarmkit/proto/types";
-import { RpcError } from "../client/rpc-error.ts";
+import { ignoring } from "../client/rpc-error.ts";
 import type { LogFlags } from "../flags/log-flags.ts";
 import type { NamesById } from "../format/names.ts";
 import { toPrintable } from "../format/printable.ts";
@@ -38,7 +38,11 @@ export class LogLabels {
     if (!this.#labels.has(taskId)) {
       // The task started after the preload, possibly on a new node.
       if (!this.#names.nodes.has(nodeId)) await this.#loadNames();
-      const slot = (await this.#findTask(taskId))?.slot ?? 0;
+      // A task that was just removed can still have log lines on their way.
+      const found = await this.#context.client
+        .call("GetTask", { taskId })
+        .catch(ignoring("NOT_FOUND"));
+      const slot = found?.task?.slot ?? 0;
       if (this.#labels.size >= labelsMax) this.#labels.clear();
       this.#add({ id: taskId, nodeId, serviceId, slot });
     }
@@ -61,16 +65,6 @@ export class LogLabels {
   async #loadNames(): Promise<void> {
     const nodes = await loadNodeNames(this.#context);
     this.#names = { nodes, services: await loadServiceNames(this.#context) };
-  }
-
-  async #findTask(taskId: string): Promise<Task | undefined> {
-    try {
-      return (await this.#context.client.call("GetTask", { taskId })).task;
-    } catch (error) {
-      // The task was just removed, and its last log lines are still arriving.
-      if (error instanceof RpcError && error.status === "NOT_FOUND") return undefined;
-      throw error;
-    }
   }
 
   #add({ id, slot, serviceId, nodeId }: Pick<Task, "id" | "slot" | "serviceId" | "nodeId">): void {

@@ -1,4 +1,5 @@
 // Output flags and printing for list commands.
+
 import { noComma } from "../args/commas.ts";
 import { type Filters, parseFilters } from "../args/filters.ts";
 import { type ListFormat, parseListFormat, type RowTemplate } from "../args/list-format.ts";
@@ -6,6 +7,7 @@ import { usageError } from "../base/errors.ts";
 import type { FilterKeys } from "../filters/filter-key.ts";
 import { formatJsonLine } from "../format/json.ts";
 import type { Rows } from "../format/rows/row.ts";
+import { tableToRows } from "../format/rows/row.ts";
 import { formatTable, type Table } from "../format/table.ts";
 import type { CommandContext } from "../framework/context.ts";
 import type { FlagRecords, FlagValues, SwitchFlag } from "../framework/define-command.ts";
@@ -70,8 +72,8 @@ export const usageFlags: FlagRecords<UsageFlags> = {
 export interface Listing {
   readonly objects: readonly ({ readonly id: string } | { readonly name: string })[];
   readonly makeTable: () => Table;
-  /** Builds the rows for a --format template. */
-  readonly makeRows: () => Promise<Rows>;
+  /** Builds the rows for a --format template. By default, its fields are the columns of the table. */
+  readonly makeRows?: () => Promise<Rows>;
 }
 
 /** Prints a list in the format that the flags select. Throws CliError for an invalid template. */
@@ -87,7 +89,13 @@ export async function writeList(
     write(objects.map((one) => `${"id" in one ? one.id : one.name}\n`).join(""));
   else if (format === "json") write(objects.map(formatJsonLine).join(""));
   else if (format === "table") write(formatTable(makeTable(), widthMax));
-  else write(await formatByTemplate(format, await makeRows(), { ...context, widthMax }));
+  else
+    write(
+      await formatByTemplate(format, (await makeRows?.()) ?? tableToRows(makeTable()), {
+        ...context,
+        widthMax,
+      }),
+    );
 }
 
 async function formatByTemplate(
@@ -108,4 +116,9 @@ async function formatByTemplate(
     ? "usage fields need 'node ls --usage' or 'service ps --usage'"
     : "use '{{json .}}' to see all fields";
   throw usageError(what, text.message, remedy);
+}
+
+/** Whether the list is printed for people, who also get notes about it. */
+export function showsTable({ format = "table", quiet }: FlagValues<ListFlags>): boolean {
+  return quiet !== true && format === "table";
 }

@@ -4,13 +4,14 @@ import { toPrintable } from "../format/printable.ts";
 import type { CommandContext } from "../framework/context.ts";
 import type { FlagValues } from "../framework/define-command.ts";
 import type { ListFlags } from "./output-flags.ts";
+import { showsTable } from "./output-flags.ts";
 
 /** Reports crash loops on stderr, because they are easy to miss in a table. Skipped for machine-readable formats. */
 export function tellCrashLoops(
   { nowMs, tell }: CommandContext,
-  { quiet, format = "table" }: FlagValues<ListFlags>,
+  flags: FlagValues<ListFlags>,
   tasks: readonly Task[],
 ): void {
-  if (quiet === true || format !== "table") return;
+  if (!showsTable(flags)) return;
   for (const line of describeCrashLoops(tasks, nowMs)) tell(`${toPrintable(line)}\n`);
 }

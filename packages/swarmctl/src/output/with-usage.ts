@@ -1,4 +1,5 @@
 // Adds resource usage to a list of nodes or tasks, in every output format. Loaded only for --usage.
+
 import type {
   GetUsageRequest,
   GetUsageResponse,
@@ -10,6 +11,7 @@ import type {
 import { CliError } from "../base/errors.ts";
 import { isUnknownCall } from "../client/rpc-error.ts";
 import { toPrintable } from "../format/printable.ts";
+import { tableToRows } from "../format/rows/row.ts";
 import { nodeUsageColumns, taskUsageColumns, type UsageColumn } from "../format/usage.ts";
 import type { CommandContext } from "../framework/context.ts";
 import type { Listing } from "./output-flags.ts";
@@ -111,7 +113,7 @@ function extend<Usage extends NodeUsage | TaskUsage>(
       };
     },
     makeRows: async () => {
-      const { headings, rows } = await makeRows();
+      const { headings, rows } = (await makeRows?.()) ?? tableToRows(makeTable());
       return {
         headings: { ...headings, ...byField(({ title }) => title.toUpperCase()) },
         rows: rows.map((row, index) => ({

@@ -8,27 +8,12 @@ export interface ListedRevision extends Revision {
   readonly changes: string;
 }
 
-const headings = {
-  Revision: "REVISION",
-  Created: "CREATED",
-  Cause: "CAUSE",
-  Outcome: "OUTCOME",
-  Changes: "CHANGES",
-} as const;
-
 /** Prints the history of a service or a stack. */
 export async function writeHistory(
   context: CommandContext,
   flags: FlagValues<FormatFlags>,
   revisions: readonly ListedRevision[],
 ): Promise<void> {
-  const rows = revisions.map(({ cause, changes, createdAt, number, outcome }) => ({
-    Revision: String(number),
-    Created: formatRelative(createdAt, context.nowMs),
-    Cause: cause,
-    Outcome: outcome,
-    Changes: changes,
-  }));
   await writeList(context, flags, {
     objects: revisions.map(({ cause, changes, createdAt, number, outcome }) => ({
       id: String(number),
@@ -38,10 +23,15 @@ export async function writeHistory(
       changes,
     })),
     makeTable: () => ({
-      columns: Object.keys(headings),
-      rows: rows.map((row) => Object.values(row)),
+      columns: ["Revision", "Created", "Cause", "Outcome", "Changes"],
+      rows: revisions.map(({ cause, changes, createdAt, number, outcome }) => [
+        String(number),
+        formatRelative(createdAt, context.nowMs),
+        cause,
+        outcome,
+        changes,
+      ]),
       spares: ["Changes"],
     }),
-    makeRows: async () => ({ headings, rows: rows.map((values) => ({ values })) }),
   });
 }

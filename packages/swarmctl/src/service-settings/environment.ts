@@ -1,6 +1,12 @@
 import { accept } from "@swarmkit/spec/words";
 import { beforeVariables, noComma } from "../args/commas.ts";
-import { fillVariables, parseVariables, type Variable, variableName } from "../args/environment.ts";
+import {
+  fillVariables,
+  parseFillableVariables,
+  parseVariables,
+  type Variable,
+  variableName,
+} from "../args/environment.ts";
 import { detail } from "../format/details.ts";
 import { formatList } from "../format/inspect-container.ts";
 import type { CommandContext } from "../framework/context.ts";
@@ -16,11 +22,7 @@ const words: ListWords<Variable, Variable> = {
   noun: "environment variables",
   placeholder: "name=value",
   removalPlaceholder: "name",
-  parse: (items) => {
-    const variables = parseVariables(items);
-    // A bare name is valid here. Its value comes from the user's environment.
-    return variables.ok ? accept(variables.value) : variables;
-  },
+  parse: parseFillableVariables,
   parseRemoval: byName(variableName),
   find: async (context, variables) => {
     const filled = fillVariables(variables, context.environment);

@@ -1,8 +1,9 @@
 // Map-valued settings, such as labels.
+
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { accept } from "@swarmkit/spec/words";
 import { beforeKeys } from "../args/commas.ts";
-import { parseKeyValues } from "../args/key-values.ts";
+import { parseLabels } from "../args/key-values.ts";
 import { type Pair, parsePairs } from "../args/pairs.ts";
 import { mapDetails } from "../format/details.ts";
 import { type ListSpelling, listSetting } from "./list-setting.ts";
@@ -56,7 +57,7 @@ function swarmkitsSpellings(words: ListWords<Pair, Pair>): readonly ListSpelling
   const older: ListWords<Pair, Pair> = {
     ...words,
     parse: (items) => {
-      const map = parseKeyValues(items.map((item) => (item.includes("=") ? item : `${item}=`)));
+      const map = parseLabels(items);
       return map.ok ? accept(Object.entries(map.value)) : map;
     },
   };

@@ -19,7 +19,6 @@ import { parseName, parseNames } from "../args/text.ts";
 import { choiceFlag } from "../flags/choice-flag.ts";
 import { type Detail, detail, heading } from "../format/details.ts";
 import { formatList } from "../format/inspect-container.ts";
-import type { CommandContext } from "../framework/context.ts";
 import { findNetwork } from "../operations/find-object.ts";
 import { changeTask } from "../operations/service/change-spec.ts";
 import { each } from "./flags.ts";
@@ -152,20 +151,12 @@ const networkWords: ListWords<WantedNetwork, NetworkAttachmentConfig> = {
     const names = parseNames(items);
     if (!names.ok) return names;
     return accept(async (context) => {
-      const targets = new Set([...names.value, ...(await findIds(context, names.value))]);
+      const targets = new Set(names.value);
+      for (const name of names.value) targets.add((await findNetwork(context, name)).id);
       return (old) => (targets.has(old.target) ? undefined : old);
     });
   },
 };
-
-async function findIds(
-  context: CommandContext,
-  names: readonly string[],
-): Promise<readonly string[]> {
-  const ids: string[] = [];
-  for (const name of names) ids.push((await findNetwork(context, name)).id);
-  return ids;
-}
 
 const networks: Setting = listSetting<NetworkAttachmentConfig>({
   field: "task.networks",

@@ -1,6 +1,6 @@
-import type { Node, PortConfig } from "@swarmkit/proto/types";
-import { overlayDriver } from "@swarmkit/spec";
+import type { PortConfig } from "@swarmkit/proto/types";
 import type { WantedPort } from "../args/publish.ts";
+import { supportsOverlays } from "../format/explain-networks.ts";
 import type { CommandContext } from "../framework/context.ts";
 
 /**
@@ -13,7 +13,7 @@ export async function choosePublishModes(
 ): Promise<readonly PortConfig[]> {
   const isOpen = ports.some(({ publishMode }) => publishMode === undefined);
   const { nodes } = isOpen ? await context.client.call("ListNodes", {}) : { nodes: [] };
-  const usual = nodes.some(canJoinMesh) ? "INGRESS" : "HOST";
+  const usual = nodes.some(supportsOverlays) ? "INGRESS" : "HOST";
   if (isOpen && usual === "HOST") {
     const why = "no node supports the routing mesh";
     context.tell(
@@ -21,9 +21,4 @@ export async function choosePublishModes(
     );
   }
   return ports.map((port) => ({ ...port, publishMode: port.publishMode ?? usual }));
-}
-
-function canJoinMesh({ description }: Node): boolean {
-  const plugins = description?.engine?.plugins ?? [];
-  return plugins.some(({ type, name }) => type === "Network" && name === overlayDriver);
 }

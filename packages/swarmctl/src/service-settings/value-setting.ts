@@ -61,7 +61,6 @@ interface PartRecord<V> {
   readonly format?: (value: V) => string;
   readonly spellings: readonly SpellingOf<V>[];
   readonly isCommon?: boolean;
-  readonly contradicts?: readonly string[];
 }
 
 /** Defines a setting for one field of a nested message. */

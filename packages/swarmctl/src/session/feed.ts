@@ -1,16 +1,14 @@
-// Feeds the store: lists all objects, applies watch events, and starts over if the stream is interrupted.
 import { autoscaleRecords } from "@swarmkit/spec/autoscale";
 import { listRecords } from "../client/records.ts";
 import { RpcError } from "../client/rpc-error.ts";
 import { describeTrouble, isPassing } from "../client/trouble.ts";
 import type { CommandContext } from "../framework/context.ts";
+import { watchActions } from "../operations/watch-swarm.ts";
 import type { ListedSwarm, ViewStore } from "../view/store.ts";
 import { withCancel } from "./scope.ts";
 
 const retryDelayMs = 1000;
 const managersDelayMs = 1000;
-/** The bit mask for create, update and remove. */
-const allActions = 7;
 
 /** Resolves after the first load, or rejects if that fails. The feed continues until the context's signal is aborted. */
 export async function startFeed(context: CommandContext, store: ViewStore): Promise<void> {
@@ -50,7 +48,7 @@ async function follow(
   const stopped = Promise.withResolvers<unknown>();
   const entries = ["node", "service", "task", autoscaleRecords.kind].map((kind) => ({
     kind,
-    action: allActions,
+    action: watchActions.all,
   }));
   const watch = async (): Promise<never> => {
     let isLoaded = false;

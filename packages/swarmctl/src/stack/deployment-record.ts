@@ -1,11 +1,13 @@
 // Among concurrent deployments of a stack, the last one to start wins. Each stores a digest of its files, and checks
 // before every change that the record is still its own. Unlike a lock, the record needs no release, so a killed or hung
 // deployment blocks no other.
+
 import { createHash } from "node:crypto";
 import type { Resource } from "@swarmkit/proto/types";
 import { resourceKinds } from "@swarmkit/spec/labels";
 import { CliError } from "../base/errors.ts";
-import { isOutOfSequence, RpcError } from "../client/rpc-error.ts";
+import { removeRecord } from "../client/records.ts";
+import { hasStatus, ignoring, isOutOfSequence } from "../client/rpc-error.ts";
 import type { CommandContext } from "../framework/context.ts";
 import { digestOf } from "./data-plan.ts";
 import type { PlanInput } from "./plan.ts";
@@ -83,12 +85,7 @@ export async function removeDeploymentRecord(
   stack: string,
 ): Promise<void> {
   const record = await findRecord(context, stack);
-  if (record === undefined) return;
-  try {
-    await context.client.call("RemoveResource", { resourceId: record.id });
-  } catch (error) {
-    if (!hasStatus(error, "NOT_FOUND")) throw error;
-  }
+  if (record !== undefined) await removeRecord(context.client, record);
 }
 
 async function findRecord(context: CommandContext, stack: string): Promise<Resource | undefined> {
@@ -103,13 +100,7 @@ function recordName(stack: string): string {
 
 async function registerKind({ client }: CommandContext): Promise<void> {
   const description = "The newest deployment of each stack";
-  try {
-    await client.call("CreateExtension", { annotations: { name: kind }, description });
-  } catch (error) {
-    if (!hasStatus(error, "ALREADY_EXISTS")) throw error;
-  }
-}
-
-function hasStatus(error: unknown, ...statuses: readonly RpcError["status"][]): boolean {
-  return error instanceof RpcError && statuses.includes(error.status);
+  await client
+    .call("CreateExtension", { annotations: { name: kind }, description })
+    .catch(ignoring("ALREADY_EXISTS"));
 }

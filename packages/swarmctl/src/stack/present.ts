@@ -1,7 +1,8 @@
 // The current state of the swarm, as needed for planning stacks.
+
 import type { Config, Network, Node, Secret, Service, Task, Volume } from "@swarmkit/proto/types";
 import { stackOf } from "@swarmkit/spec/stack";
-import { isUnknownCall } from "../client/rpc-error.ts";
+import { ignoring } from "../client/rpc-error.ts";
 import type { CommandContext } from "../framework/context.ts";
 
 export interface Present {
@@ -41,12 +42,7 @@ export async function loadPresent(context: CommandContext, stack?: string): Prom
 
 /** Docker managers before version 23 do not support cluster volumes. */
 async function listVolumes({ client }: CommandContext): Promise<readonly Volume[]> {
-  try {
-    return (await client.call("ListVolumes", {})).volumes;
-  } catch (error) {
-    if (isUnknownCall(error)) return [];
-    throw error;
-  }
+  return (await client.call("ListVolumes", {}).catch(ignoring("UNIMPLEMENTED")))?.volumes ?? [];
 }
 
 /** Any object with a name and labels. */

@@ -1,13 +1,10 @@
 // Everything that the screen shows about the swarm.
-import type { GetUsageResponse, NodeUsage, UsageSample } from "@swarmkit/proto/types";
+
+import type { GetUsageResponse, NodeUsage } from "@swarmkit/proto/types";
 import type { ViewMirror } from "../view/mirror.ts";
 import type { QueryName, QueryResult } from "../view/queries.ts";
 import type { Failure, LogLine, Outcome } from "../view/session.ts";
-
-export interface Usage extends Partial<NodeUsage> {
-  readonly latest: UsageSample;
-  readonly history: readonly UsageSample[];
-}
+import { indexUsage, type Usage } from "../view/usage.ts";
 
 export interface UsageIndex {
   /** By the ID of a node, service or task. */
@@ -39,18 +36,14 @@ export interface TopData {
 
 export const noUsage: UsageIndex = { byId: new Map(), nodes: [], note: "" };
 
-export function indexUsage(outcome: Outcome<GetUsageResponse> | undefined): UsageIndex {
+export function toUsageIndex(outcome: Outcome<GetUsageResponse> | undefined): UsageIndex {
   if (outcome === undefined) return noUsage;
   if (!outcome.ok) return { ...noUsage, note: `No usage: ${outcome.failure.why}` };
-  const { nodes, services, tasks, unavailable } = outcome.value;
-  const byId = new Map<string, Usage>();
-  for (const node of nodes) byId.set(node.nodeId, node);
-  for (const service of services) byId.set(service.serviceId, service);
-  for (const task of tasks) byId.set(task.taskId, task);
+  const { nodes, unavailable } = outcome.value;
   const [first, ...others] = unavailable;
   const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
   return {
-    byId,
+    byId: indexUsage(outcome.value),
     nodes,
     note: first === undefined ? "" : `Usage is incomplete: ${first.reason}${more}`,
   };

@@ -1,5 +1,7 @@
 // The lines above a page: the swarm's status, the views, and the breadcrumbs.
+
 import type { NodeUsage } from "@swarmkit/proto/types";
+import { sum } from "../format/quantity.ts";
 import type { TopData } from "./data.ts";
 import { type Page, rootView, type TopState, viewNames } from "./state.ts";
 import { formatShare, shareTone } from "./tables/columns.ts";
@@ -87,8 +89,4 @@ export function breadcrumbLine({ page, parents }: TopState, status: string, widt
 function titleOf(page: Page): string {
   if (page.kind === "table") return page.scope ? `${page.view}(${page.scope.name})` : page.view;
   return "target" in page ? `${page.kind}(${page.target.name})` : page.kind;
-}
-
-function sum<Item>(items: readonly Item[], amount: (item: Item) => number): number {
-  return items.reduce((total, item) => total + amount(item), 0);
 }

@@ -1,4 +1,5 @@
 // The log page. It scrolls by log lines, and wraps only those on the screen.
+import { logLinesMax } from "../view/log-limits.ts";
 import type { ConsoleSize, LogLine } from "../view/session.ts";
 import type { Body } from "./body.ts";
 import { describeFailure, type TopData } from "./data.ts";
@@ -6,7 +7,6 @@ import { filterRows } from "./filter.ts";
 import { clamp, type LogPage } from "./state.ts";
 import { type Line, span, wrap } from "./text.ts";
 
-export const logLinesMax = 5000;
 const lineCharactersMax = 4096;
 const colorsAndReturn = new RegExp(`${String.fromCharCode(0x1b)}\\[[0-9;:]*m|\\r+$`, "g");
 

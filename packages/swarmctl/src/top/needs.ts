@@ -1,15 +1,14 @@
 // The data that the current screen needs beyond the live tables. Nothing else is fetched.
+import { chooseTail } from "../view/log-limits.ts";
 import { type QueryName, type QueryRequest, refreshDelaysMs } from "../view/queries.ts";
 import type { LogRequest } from "../view/session.ts";
 import type { Body } from "./body.ts";
 import type { TopData } from "./data.ts";
-import { logLinesMax } from "./log-body.ts";
 import type { Page, TopState } from "./state.ts";
 import { trendPoints } from "./tables/columns.ts";
 import { isQueryView } from "./tables/query-tables.ts";
 
 const trendStepSeconds = 15;
-const tailLinesMax = 500;
 
 export interface Need<Name extends QueryName = QueryName> {
   readonly name: Name;
@@ -71,8 +70,7 @@ export function logNeed({ page, parents }: TopState, { mirror }: TopData): LogRe
   if (target === undefined) return undefined;
   const { kind } = target;
   const id = mirror.resolveRun(target.id);
-  const tasks = Math.max(1, mirror.tasksOfService(id).size);
-  return { kind, id, tail: Math.min(tailLinesMax, Math.ceil(logLinesMax / tasks)) };
+  return { kind, id, tail: chooseTail(mirror, id) };
 }
 
 function need<Name extends QueryName>(name: Name, request: QueryRequest<Name>): Need<Name> {

@@ -1,4 +1,5 @@
 // Drives `top` by keys, without Ink, and reads its screen as text.
+
 import { EventEmitter, once } from "node:events";
 import { getCodec } from "@swarmkit/proto";
 import fc from "fast-check";
@@ -6,8 +7,8 @@ import stringWidth from "string-width";
 import { expect, onTestFinished, test } from "vitest";
 import { aNode, aService, aTask, secondsAgo, testNowMs } from "../testing/builders.ts";
 import { FakeSession } from "../testing/fake-session.ts";
-import { logLinesMax } from "../top/log-body.ts";
 import { plainText } from "../top/text.ts";
+import { logLinesMax } from "../view/log-limits.ts";
 import type { LogLine } from "../view/session.ts";
 import { Controller } from "./controller.ts";
 

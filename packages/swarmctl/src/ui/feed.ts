@@ -1,6 +1,6 @@
 // Keeps `TopData` current, by fetching what the screen needs from the session.
 import type { Body } from "../top/body.ts";
-import { indexUsage, noUsage, type TopData } from "../top/data.ts";
+import { noUsage, type TopData, toUsageIndex } from "../top/data.ts";
 import { appendLogs } from "../top/log-body.ts";
 import { logNeed, pageNeed, rankingNeed, totalsNeed, trendNeed } from "../top/needs.ts";
 import type { TopState } from "../top/state.ts";
@@ -48,7 +48,7 @@ export class Feed {
       this.#change({ answers: { [name]: outcome } }, this.#data.answers[name] === undefined),
     );
     const poll = (part: "totals" | "ranking" | "trends"): Poll<"usage"> =>
-      new Poll(session, (outcome) => this.#change({ [part]: indexUsage(outcome) }));
+      new Poll(session, (outcome) => this.#change({ [part]: toUsageIndex(outcome) }));
     this.#usage = { totals: poll("totals"), ranking: poll("ranking"), trends: poll("trends") };
   }
 

@@ -1,5 +1,6 @@
 // `config update` and `secret update`. The objects stay immutable, so any manager sees only ordinary requests, and
 // running the command again finishes an interrupted one.
+
 import type { DeepPartial, PlannedChange, SecretSpec, Service } from "@swarmkit/proto/types";
 import { stackOf } from "@swarmkit/spec/stack";
 import { CliError } from "../base/errors.ts";
@@ -16,14 +17,9 @@ import { type AnyCommand, defineCommand, type FlagValues } from "../framework/de
 import { findConfig, findSecret } from "../operations/find-object.ts";
 import { awaitServices } from "../operations/service/await-service.ts";
 import { changeService } from "../operations/service/change-service.ts";
-import {
-  type DataKind,
-  type DataObject,
-  type DataStep,
-  planData,
-  toDataSpec,
-} from "../stack/data-plan.ts";
+import { type DataKind, type DataObject, type DataStep, planData } from "../stack/data-plan.ts";
 import { formatLines, type Line } from "../stack/format-plan.ts";
+import { changeData } from "../stack/list-changes.ts";
 import { placeholderId } from "../stack/plan.ts";
 import { byName, nameOf } from "../stack/present.ts";
 import { removeParts } from "../stack/remove-parts.ts";
@@ -110,23 +106,11 @@ async function planTarget(
 }
 
 function toTarget({ kind, newest }: Series, step: DataStep, clusterId: string): Target {
-  const name = step.kind === "create" ? step.name : nameOf(step.object);
-  const spec = toDataSpec(step.wanted, name, clusterId);
-  if (step.kind === "create") {
-    const id = placeholderId(kind, name);
-    return {
-      id,
-      name,
-      request: { createdId: id, [kind === "secret" ? "createSecret" : "createConfig"]: { spec } },
-    };
-  }
-  const { id, meta } = step.object;
-  if (id === newest.id || step.kind === "keep") return { id, name, request: undefined };
-  const request =
-    kind === "secret"
-      ? { updateSecret: { secretId: id, secretVersion: meta.version, spec } }
-      : { updateConfig: { configId: id, configVersion: meta.version, spec } };
-  return { id, name, request };
+  const request = changeData(step, clusterId)[0]?.request;
+  if (step.kind === "create")
+    return { id: placeholderId(kind, step.name), name: step.name, request };
+  const { id } = step.object;
+  return { id, name: nameOf(step.object), request: id === newest.id ? undefined : request };
 }
 
 async function update(

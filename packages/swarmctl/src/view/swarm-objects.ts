@@ -15,7 +15,7 @@ import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
 import { networkProblemOf, portLimitProblem, takenPortsOf } from "@swarmkit/spec/overlay";
 import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
 import { sortNodes } from "../format/node-table.ts";
-import { toMs } from "../format/time.ts";
+import { newestFirst } from "../format/time.ts";
 import { Groups } from "./groups.ts";
 import { loadOf, type NodeLoad } from "./node-row.ts";
 import { Totals } from "./totals.ts";
@@ -62,10 +62,7 @@ export class SwarmObjects {
     const owner = this.services.get(serviceId);
     if (owner === undefined || !isCronJob(owner.spec)) return "";
     const runs = [...this.#runsByOwner.get(serviceId).values()];
-    return (
-      runs.sort((left, right) => toMs(right.meta.createdAt) - toMs(left.meta.createdAt))[0]?.id ??
-      ""
-    );
+    return runs.sort(newestFirst)[0]?.id ?? "";
   }
 
   setManagers(listed: readonly Node[]): void {

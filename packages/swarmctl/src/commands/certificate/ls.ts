@@ -1,6 +1,6 @@
 import type { CertificateStatus } from "@swarmkit/proto/types";
 import { type FilterKeys, filterObjects, prefixKey } from "../../filters/filter-key.ts";
-import { toCertificateRows, toCertificateTable } from "../../format/gateway.ts";
+import { toCertificateTable } from "../../format/gateway.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { type ListFlags, listFlags, writeList } from "../../output/output-flags.ts";
 
@@ -15,7 +15,6 @@ export const certificateLs: AnyCommand = defineCommand<ListFlags>({
     await writeList(context, flags, {
       objects: certificates,
       makeTable: () => toCertificateTable(certificates, context.nowMs),
-      makeRows: async () => toCertificateRows(certificates, context.nowMs),
     });
   },
 });

@@ -1,13 +1,12 @@
 // Waits until every node has a certificate from the new root CA, and reports progress on stderr.
-import type { Cluster, Node, WatchMessage } from "@swarmkit/proto/types";
+
+import type { Cluster, Node } from "@swarmkit/proto/types";
 import { CliError } from "../../base/errors.ts";
 import { ObjectTable } from "../../base/object-table.ts";
-import { TimedIterator } from "../../base/timed-iterator.ts";
-import { interrupted } from "../../client/call-errors.ts";
 import { RpcError } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { findCluster } from "../../operations/find-object.ts";
-import { RetryBudget } from "../../operations/retry-budget.ts";
+import { type NextMessage, watchActions, watchSwarm } from "../../operations/watch-swarm.ts";
 import { measureRootProgress } from "./root-progress.ts";
 
 /** Minimum interval between progress lines, so that a large swarm does not flood the output. */
@@ -20,55 +19,32 @@ export async function awaitRoot(
   { id }: Cluster,
   { isQuiet }: { readonly isQuiet: boolean },
 ): Promise<Cluster> {
-  const deadlineMs = context.now() + (context.timeoutMs ?? Infinity);
   const say = (line: string): void => {
     if (!isQuiet) context.tell(`${line}\n`);
   };
-  const retries = new RetryBudget(context, { deadlineMs, say });
-  for (;;) {
-    try {
-      return await watch(context, id, { deadlineMs, say, succeeded: () => retries.succeeded() });
-    } catch (error) {
-      if (context.signal.aborted) throw stopped(interrupted());
-      await retries.backOff(error);
-    }
-  }
+  return await watchSwarm(context, {
+    entries: ["cluster", "node"].map((kind) => ({ kind, action: watchActions.all })),
+    say,
+    list: async () => ({
+      clusters: new ObjectTable([await findCluster(context, id)]),
+      nodes: new ObjectTable((await context.client.call("ListNodes", {})).nodes),
+    }),
+    follow: (next, deadlineMs, listed) => follow(context, next, { ...listed, deadlineMs, say }),
+  }).catch((error: unknown) => {
+    throw context.signal.aborted ? stopped() : error;
+  });
 }
 
-interface Watching {
+interface Seen {
   readonly deadlineMs: number;
   readonly say: (line: string) => void;
-  readonly succeeded: () => void;
-}
-
-async function watch(context: CommandContext, id: string, watching: Watching): Promise<Cluster> {
-  const { client, pause } = context;
-  const entries = ["cluster", "node"].map((kind) => ({ kind, action: 7 }));
-  const messages = new TimedIterator(client.watch({ entries }), pause);
-  try {
-    // The first message confirms that the watch is established.
-    await messages.next(Infinity);
-    const cluster = await findCluster(context, id);
-    const { nodes } = await client.call("ListNodes", {});
-    watching.succeeded();
-    return await follow(context, messages, {
-      ...watching,
-      clusters: new ObjectTable([cluster]),
-      nodes: new ObjectTable(nodes),
-    });
-  } finally {
-    messages.close();
-  }
-}
-
-interface Seen extends Watching {
   readonly clusters: ObjectTable<Cluster>;
   readonly nodes: ObjectTable<Node>;
 }
 
 async function follow(
   { now }: CommandContext,
-  messages: TimedIterator<WatchMessage>,
+  next: NextMessage,
   { clusters, nodes, deadlineMs, say }: Seen,
 ): Promise<Cluster> {
   let [said, saidMs] = ["", -Infinity];
@@ -85,9 +61,8 @@ async function follow(
       [said, saidMs] = [line, now()];
     }
     if (now() >= deadlineMs) throw notYet(waiting);
-    const result = await messages.next(deadlineMs - now());
-    if (result?.done === true) throw new RpcError("UNAVAILABLE", "the watch stream closed");
-    for (const { action, object } of result?.value.events ?? []) {
+    const message = await next(deadlineMs);
+    for (const { action, object } of message?.events ?? []) {
       clusters.apply(action, object?.cluster);
       nodes.apply(action, object?.node);
     }
@@ -103,7 +78,7 @@ function notYet(waiting: readonly string[]): Error {
   return new CliError("timeout", { what, why, remedy: see });
 }
 
-function stopped({ kind }: CliError): CliError {
+function stopped(): CliError {
   const why = "the root CA rotation continues in the background";
-  return new CliError(kind, { what: "stopped waiting", why, remedy: see });
+  return new CliError("interrupted", { what: "stopped waiting", why, remedy: see });
 }

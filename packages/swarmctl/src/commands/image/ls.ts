@@ -1,5 +1,5 @@
 import { type FilterKeys, filterObjects, prefixKey } from "../../filters/filter-key.ts";
-import { type ListedImage, toImageRows, toImageTable } from "../../format/images.ts";
+import { type ListedImage, toImageTable } from "../../format/images.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { listImages } from "../../images/list-images.ts";
 import { type ListFlags, listFlags, writeList } from "../../output/output-flags.ts";
@@ -14,7 +14,6 @@ export const imageLs: AnyCommand = defineCommand<ListFlags>({
     await writeList(context, flags, {
       objects: images,
       makeTable: () => toImageTable(images, context.nowMs),
-      makeRows: async () => toImageRows(images, context.nowMs),
     });
   },
 });

@@ -1,5 +1,4 @@
-import { CliError } from "../../base/errors.ts";
-import { type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
+import { confirmRemoval, type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
 import { shortenDigest } from "../../format/images.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { listImages } from "../../images/list-images.ts";
@@ -15,13 +14,7 @@ export const imagePrune: AnyCommand = defineCommand<YesFlag & { readonly dryRun:
     for (const { id, name } of unused) context.write(`${name}  ${shortenDigest(id)}\n`);
     if (unused.length === 0) context.tell("There are no unused images\n");
     if (unused.length === 0 || flags.dryRun === true) return;
-    if (flags.yes !== true && (await context.confirm?.("Remove these images?")) === false) {
-      throw new CliError("failed", {
-        what: "nothing was removed",
-        why: "you did not confirm",
-        remedy: "answer y, or use --yes",
-      });
-    }
+    if (flags.yes !== true) await confirmRemoval(context, ["these images"]);
     for (const digest of new Set(unused.map(({ id }) => id)))
       await context.client.call("RemoveImage", { digest });
   },

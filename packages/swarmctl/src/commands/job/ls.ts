@@ -2,22 +2,19 @@ import type { Service } from "@swarmkit/proto/types";
 import { cronRecords, type RunRecord } from "@swarmkit/spec/releases";
 import { listRecords } from "../../client/records.ts";
 import { type FilterKeys, filterObjects, prefixKey } from "../../filters/filter-key.ts";
-import { describeSkip, type ListedJob, toJobValues, toRunValues } from "../../format/jobs.ts";
+import { describeSkip, type ListedJob, toJobTable, toRunTable } from "../../format/jobs.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand, type FlagValues } from "../../framework/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
 import { findRuns, isPlainJob } from "../../operations/job/find-runs.ts";
 import { loadJobs } from "../../operations/job/load-jobs.ts";
-import { type ListFlags, type Listing, listFlags, writeList } from "../../output/output-flags.ts";
+import { type ListFlags, listFlags, showsTable, writeList } from "../../output/output-flags.ts";
 
 const keys: FilterKeys<{ readonly name: string; readonly result: string }> = {
   name: prefixKey(({ name }) => name),
   result: prefixKey(({ result }) => result),
 };
-
-const jobColumns = ["Name", "Schedule", "Last Run", "Result", "Next Run", "Error"];
-const runColumns = ["Name", "Trigger", "Started", "Duration", "Result", "Error"];
 
 export const jobLs: AnyCommand = defineCommand<ListFlags>({
   summary: "List jobs with their last result and next run, or the runs of one job",
@@ -45,15 +42,7 @@ async function listJobs(
     lastAt: toIso(job.lastAt),
     nextAt: toIso(job.nextAt),
   }));
-  await writeList(
-    context,
-    flags,
-    toListing(
-      objects,
-      jobColumns,
-      jobs.map((job) => toJobValues(job, nowMs)),
-    ),
-  );
+  await writeList(context, flags, { objects, makeTable: () => toJobTable(jobs, nowMs) });
   for (const { id } of jobs) tellSkip(context, flags, skips.get(id));
 }
 
@@ -76,40 +65,17 @@ async function listRuns(
       error,
     }),
   );
-  await writeList(
-    context,
-    flags,
-    toListing(
-      objects,
-      runColumns,
-      runs.map((run) => toRunValues(run, nowMs)),
-    ),
-  );
+  await writeList(context, flags, { objects, makeTable: () => toRunTable(runs, nowMs) });
   const [cron] = await listRecords(client, cronRecords, service.id);
   tellSkip(context, flags, cron && describeSkip(service.spec.annotations.name, cron.record, nowMs));
 }
 
-function toListing(
-  objects: Listing["objects"],
-  columns: readonly string[],
-  rows: readonly Readonly<Record<string, string>>[],
-): Listing {
-  const headings = Object.fromEntries(
-    columns.map((name) => [name.replace(" ", ""), name.toUpperCase()]),
-  );
-  return {
-    objects,
-    makeTable: () => ({ columns, rows: rows.map((row) => Object.values(row)), spares: ["Error"] }),
-    makeRows: async () => ({ headings, rows: rows.map((values) => ({ values })) }),
-  };
-}
-
 function tellSkip(
   { tell }: CommandContext,
-  { format = "table", quiet }: FlagValues<ListFlags>,
+  flags: FlagValues<ListFlags>,
   line: string | undefined,
 ): void {
-  if (line !== undefined && quiet !== true && format === "table") tell(`${toPrintable(line)}\n`);
+  if (line !== undefined && showsTable(flags)) tell(`${toPrintable(line)}\n`);
 }
 
 function toIso(timeMs: number): string | undefined {

@@ -2,7 +2,7 @@ import type { Node, Service } from "@swarmkit/proto/types";
 import { parseImageName } from "@swarmkit/spec";
 import { toEngineImage } from "@swarmkit/spec/images";
 import { CliError } from "../../base/errors.ts";
-import { type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
+import { confirmRemoval, type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
 import { nodeName } from "../../format/names.ts";
 import { formatBytes } from "../../format/quantity.ts";
 import type { CommandContext } from "../../framework/context.ts";
@@ -54,14 +54,7 @@ export const nodePrune: AnyCommand = defineCommand<Flags>({
     const count = found.flatMap(({ unused }) => unused).length;
     if (count === 0) context.tell("There are no unused images\n");
     if (count === 0 || flags.dryRun === true) return;
-    if (flags.yes !== true && (await context.confirm?.("Remove these images?")) === false) {
-      const remedy = "answer y, or use --yes";
-      throw new CliError("failed", {
-        what: "nothing was removed",
-        why: "you did not confirm",
-        remedy,
-      });
-    }
+    if (flags.yes !== true) await confirmRemoval(context, ["these images"]);
     for (const { node, bytes, unused } of found.filter(({ unused }) => unused.length > 0)) {
       for (const image of unused) await removeImage(context, node, image);
       const { LayersSize = 0 } = await readImages(context, node);

@@ -1,6 +1,6 @@
 import { routeKey } from "@swarmkit/spec/gateway";
 import { type FilterKeys, filterObjects, prefixKey } from "../../filters/filter-key.ts";
-import { type ListedRoute, toRouteRows, toRouteTable } from "../../format/gateway.ts";
+import { type ListedRoute, toRouteTable } from "../../format/gateway.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { type ListFlags, listFlags, writeList } from "../../output/output-flags.ts";
 
@@ -24,7 +24,6 @@ export const routeLs: AnyCommand = defineCommand<ListFlags>({
     await writeList(context, flags, {
       objects: routes,
       makeTable: () => toRouteTable(routes, context.nowMs),
-      makeRows: async () => toRouteRows(routes, context.nowMs),
     });
     if (gateway.serviceId === "" && all.length > 0) {
       context.tell("Warning: the gateway is disabled, so no route is served\n");

@@ -1,6 +1,6 @@
 import type { Service } from "@swarmkit/proto/types";
 import { countTasks, insertDefaults } from "@swarmkit/spec";
-import { formatDetails } from "../../format/details.ts";
+import { formatDetails, reasonDetails } from "../../format/details.ts";
 import { findPortProblems } from "../../format/taken-ports.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
@@ -52,9 +52,6 @@ async function formatWithTasks(
   const counts = countTasks([service], tasks, nodes).get(service.id);
   const nodeNames = toNodeNames(context, nodes);
   const summary = formatService(shown, { counts, nowMs: context.nowMs }, autoscale);
-  const taken = [...findPortProblems(service, nodes).values()].flatMap(({ remedy, why }) => [
-    { depth: 0, label: "What is wrong", value: why },
-    { depth: 0, label: "What to do", value: remedy },
-  ]);
+  const taken = reasonDetails("What is wrong", [...findPortProblems(service, nodes).values()]);
   return summary + formatDetails(taken) + formatTasksBelow(context, tasks, { all, nodeNames });
 }

@@ -7,7 +7,7 @@ import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
 import { listTasks, type TaskListFlags, taskListFlags } from "../../output/list-tasks.ts";
-import { type UsageFlags, usageFlags } from "../../output/output-flags.ts";
+import { showsTable, type UsageFlags, usageFlags } from "../../output/output-flags.ts";
 import { loadAutoscaleStatus } from "./autoscale-status.ts";
 
 export const servicePs: AnyCommand = defineCommand<TaskListFlags & UsageFlags>({
@@ -17,10 +17,11 @@ export const servicePs: AnyCommand = defineCommand<TaskListFlags & UsageFlags>({
   async run(context, { names, flags }) {
     const services: Service[] = [];
     for (const name of names) services.push(await findService(context, name));
-    const isForPeople = flags.quiet !== true && (flags.format ?? "table") === "table";
-    if (isForPeople) await tellTakenPorts(context, services);
-    if (isForPeople) for (const service of services) tellHold(context, service);
-    if (isForPeople) for (const service of services) await tellAutoscaling(context, service);
+    if (showsTable(flags)) {
+      await tellTakenPorts(context, services);
+      for (const service of services) tellHold(context, service);
+      for (const service of services) await tellAutoscaling(context, service);
+    }
     await listTasks(context, flags, {
       filters: { serviceIds: services.map(({ id }) => id) },
       isCurrent: flags.current === true,

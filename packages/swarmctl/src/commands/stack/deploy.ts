@@ -1,8 +1,7 @@
 import type { ServiceSpec } from "@swarmkit/proto/types";
-import { CliError } from "../../base/errors.ts";
 import { type DryRunFlags, dryRunFlags, isDryRun } from "../../flags/dry-run.ts";
 import { type WaitFlags, waitFlags } from "../../flags/wait-flags.ts";
-import { type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
+import { confirmRemoval, type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import {
   type AnyCommand,
@@ -86,19 +85,13 @@ function warnOfUnorderedUpdates({ tell }: CommandContext, { services }: StackPla
 }
 
 /** On a terminal, asks for confirmation before anything is permanently removed. */
-async function askFirst(
-  { confirm }: CommandContext,
-  { services, removals }: StackPlan,
-): Promise<void> {
+async function askFirst(context: CommandContext, { services, removals }: StackPlan): Promise<void> {
   const lost = [
     ...services.flatMap(({ kind, wanted }) => (kind === "replace" ? [wanted.name] : [])),
     ...removals.flatMap(({ name, isOldVersion }) => (isOldVersion === true ? [] : [name])),
   ];
-  if (lost.length === 0 || confirm === undefined) return;
-  if (await confirm(`Remove ${lost.join(", ")}?`)) return;
-  throw new CliError("failed", {
+  await confirmRemoval(context, lost, {
     what: "nothing was changed",
-    why: "you did not confirm",
     remedy: "omit --prune to keep objects that are not in the Compose files",
   });
 }

@@ -1,5 +1,4 @@
-import { CliError } from "../../base/errors.ts";
-import { type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
+import { confirmRemoval, type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import {
   type AnyCommand,
@@ -27,7 +26,7 @@ export const stackRemove: AnyCommand = defineCommand<Flags>({
   flags: flagRecords,
   async run(context, { names, flags }) {
     const removals = await findParts(context, names);
-    if (removals.length > 0 && flags.yes !== true) await askFirst(context, names);
+    if (removals.length > 0 && flags.yes !== true) await confirmRemoval(context, names);
     for (const name of names) {
       await removeDeploymentRecord(context, name);
       await removeStackHistory(context.client, name);
@@ -56,14 +55,4 @@ async function findParts(
     if (parts.length === 0) context.tell(`Nothing found in stack: ${stack}\n`);
     return parts;
   });
-}
-
-async function askFirst({ confirm }: CommandContext, stacks: readonly string[]): Promise<void> {
-  if (confirm === undefined || (await confirm(`Remove ${stacks.join(", ")}?`))) return;
-  const parts = {
-    what: "nothing was removed",
-    why: "you did not confirm",
-    remedy: "answer y, or use --yes",
-  };
-  throw new CliError("failed", parts);
 }

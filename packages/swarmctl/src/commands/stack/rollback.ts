@@ -1,8 +1,7 @@
 import type { Service } from "@swarmkit/proto/types";
 import { isJob } from "@swarmkit/spec";
-import { CliError } from "../../base/errors.ts";
 import { type WaitFlags, waitFlags } from "../../flags/wait-flags.ts";
-import { type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
+import { confirmRemoval, type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findRevision, revisionFlag } from "../../history/revision-flag.ts";
@@ -60,7 +59,8 @@ export const stackRollback: AnyCommand = defineCommand<Flags>({
         `${heading} revision ${revision.number}\n${formatLines(steps.map(describeStep))}`,
       );
     if (flags.dryRun === true || steps.length === 0) return;
-    if (flags.yes !== true) await askFirst(context, steps);
+    const lost = steps.flatMap((step) => (step.kind === "remove" ? [nameOf(step.service)] : []));
+    if (flags.yes !== true) await confirmRemoval(context, lost, { what: "nothing was changed" });
     const cause = `rollback to ${revision.number}`;
     const specs = applySteps(specsOf(present, stack), steps);
     const record = new DeploymentRecord(context, stack, cause);
@@ -119,18 +119,4 @@ async function restore(
       client.call("RestoreService", { serviceId, serviceVersion: meta.version, spec, cause }),
   });
   return service;
-}
-
-async function askFirst(
-  { confirm }: CommandContext,
-  steps: readonly RollbackStep[],
-): Promise<void> {
-  const lost = steps.flatMap((step) => (step.kind === "remove" ? [nameOf(step.service)] : []));
-  if (lost.length === 0 || confirm === undefined || (await confirm(`Remove ${lost.join(", ")}?`)))
-    return;
-  throw new CliError("failed", {
-    what: "nothing was changed",
-    why: "you did not confirm",
-    remedy: "answer y, or use --yes",
-  });
 }

@@ -1,6 +1,6 @@
 import { accept } from "@swarmkit/spec/words";
 import { noComma } from "../../args/commas.ts";
-import { parseVariables } from "../../args/environment.ts";
+import { parseFillableVariables } from "../../args/environment.ts";
 import { usageError } from "../../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { type ExecOptions, execute } from "../../operations/task/exec.ts";
@@ -19,11 +19,7 @@ export const taskExec: AnyCommand = defineCommand<ExecOptions>({
       placeholder: "name=value",
       summary: "set an environment variable; a bare name takes its value from your shell",
       commas: noComma,
-      parse: (items) => {
-        const variables = parseVariables(items);
-        // A bare name is valid here.
-        return variables.ok ? accept(variables.value) : variables;
-      },
+      parse: parseFillableVariables,
     },
     user: text("u", "user", "user name or ID, optionally as user:group"),
     workdir: text("w", "path", "working directory in the container"),

@@ -6,9 +6,8 @@ import { chooseTask, formatExplanation } from "../../format/explain-task.ts";
 import { adviseOnPause } from "../../format/explain-update.ts";
 import { latestTask } from "../../format/slot-task.ts";
 import { placeName } from "../../format/task-event.ts";
-import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { findTask } from "../../operations/find-object.ts";
+import { findNamedService, findTask } from "../../operations/find-object.ts";
 import { loadExplanation, loadFacts } from "../../operations/task/explain.ts";
 import { type ReportFlags, reportFlags, writeReport } from "../../output/inspect-output.ts";
 
@@ -34,16 +33,6 @@ export const taskWhy: AnyCommand = defineCommand<ReportFlags>({
     );
   },
 });
-
-/** As in other lookups, an exact service name takes precedence over a task ID prefix. */
-async function findNamedService(
-  { client }: CommandContext,
-  name: string,
-): Promise<Service | undefined> {
-  if (name === "") return undefined;
-  const { services } = await client.call("ListServices", { filters: { names: [name] } });
-  return services.length === 1 ? services[0] : undefined;
-}
 
 function noTasks(name: string, service: Service | undefined, nodes: readonly Node[]): CliError {
   const constraints = service?.spec.task.placement?.constraints ?? [];

@@ -1,4 +1,5 @@
 import { compareText } from "@swarmkit/spec";
+import type { Table } from "../table.ts";
 
 // The data that list templates receive, with Docker's field names and value formats.
 
@@ -30,4 +31,16 @@ export function toWord(name: string): string {
 export function joinLabels(labels: Readonly<Record<string, string>>): string {
   const texts = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
   return texts.sort(compareText).join(",");
+}
+
+/** A list whose template fields are its column titles without spaces, such as `LastRun`. */
+export function tableToRows({ columns, rows }: Table): Rows {
+  const byField = (cells: readonly string[]): Readonly<Record<string, string>> =>
+    Object.fromEntries(
+      columns.map((title, index) => [title.replaceAll(" ", ""), cells[index] ?? ""]),
+    );
+  return {
+    headings: byField(columns.map((title) => title.toUpperCase())),
+    rows: rows.map((cells) => ({ values: byField(cells), labels: {} })),
+  };
 }

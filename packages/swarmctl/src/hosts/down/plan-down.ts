@@ -1,5 +1,7 @@
 // Plans `down`: which hosts leave the swarm, and which nodes remain.
+
 import type { Node } from "@swarmkit/proto/types";
+import { nameSome } from "@swarmkit/spec/words";
 import { isManagerNow, type SurveyedHost } from "../up/survey.ts";
 import { isManager, isReachable } from "../up/swarm-node.ts";
 
@@ -19,9 +21,6 @@ export function planDown(
   const staying = nodes?.filter(({ id }) => !leaving.has(id));
   return { hosts, staying, endsSwarm: staying?.length === 0 };
 }
-
-/** The most names to list in a message, since a swarm may have thousands of nodes. */
-const namedMax = 5;
 
 /**
  * Detects early that the managers would reject a demotion, which they would report only after the hosts were drained.
@@ -48,8 +47,7 @@ export function findObstacle({
 }
 
 function listNames(nodes: readonly Node[]): string {
-  const names = nodes.slice(0, namedMax).map(({ description, id }) => description?.hostname ?? id);
-  return `${names.join(", ")}${nodes.length > namedMax ? ` and ${nodes.length - namedMax} more` : ""}`;
+  return nameSome(nodes.map(({ description, id }) => description?.hostname ?? id));
 }
 
 /** The confirmation prompt. */

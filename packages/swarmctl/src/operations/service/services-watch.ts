@@ -1,8 +1,6 @@
 // Watches services on a single stream until they converge or one fails, and reports progress on stderr.
 
-import type { Service, WatchMessage } from "@swarmkit/proto/types";
-import { TimedIterator } from "../../base/timed-iterator.ts";
-import { RpcError } from "../../client/rpc-error.ts";
+import type { Service } from "@swarmkit/proto/types";
 import type { NamesById } from "../../format/names.ts";
 import { describeWaiting } from "../../format/rollout.ts";
 import type { CommandContext } from "../../framework/context.ts";
@@ -11,7 +9,7 @@ import { PortReporter } from "../../rollout/port-reporter.ts";
 import { ServiceView } from "../../rollout/service-view.ts";
 import { WatchedService } from "../../rollout/watched-service.ts";
 import { loadNodeNames } from "../load-names.ts";
-import { RetryBudget } from "../retry-budget.ts";
+import { type NextMessage, watchActions, watchSwarm } from "../watch-swarm.ts";
 import { RolloutOutput } from "./rollout-output.ts";
 
 export interface WatchOptions {
@@ -78,25 +76,12 @@ export class ServicesWatch {
    * wait.
    */
   async until(names: ReadonlySet<string>): Promise<WatchFailure | undefined> {
-    const context = this.#context;
-    const deadlineMs = context.now() + (context.timeoutMs ?? Infinity);
-    const say = (line: string): void => this.#output.say(line);
-    const retries = new RetryBudget(context, { deadlineMs, say });
-    for (;;) {
-      const stream = context.client.watch({ entries: this.#listEntries() });
-      const messages = new TimedIterator(stream, context.pause);
-      try {
-        // The first message confirms that the watch is established.
-        await messages.next(Infinity);
-        await this.#list([...this.#services.values()]);
-        retries.succeeded();
-        return await this.#follow(messages, names, deadlineMs);
-      } catch (error) {
-        await retries.backOff(error);
-      } finally {
-        messages.close();
-      }
-    }
+    return await watchSwarm(this.#context, {
+      entries: this.#listEntries(),
+      say: (line) => this.#output.say(line),
+      list: () => this.#list([...this.#services.values()]),
+      follow: (next, deadlineMs) => this.#follow(next, names, deadlineMs),
+    });
   }
 
   #listEntries(): readonly { kind: string; action: number }[] {
@@ -109,11 +94,11 @@ export class ServicesWatch {
             { kind: "task", filters: [{ serviceId: id }] },
           ]);
     // Nodes report the ports that they cannot open.
-    return [...entries, { kind: "node" }].map((entry) => ({ ...entry, action: 7 }));
+    return [...entries, { kind: "node" }].map((entry) => ({ ...entry, action: watchActions.all }));
   }
 
   async #follow(
-    messages: TimedIterator<WatchMessage>,
+    next: NextMessage,
     names: ReadonlySet<string>,
     deadlineMs: number,
   ): Promise<WatchFailure | undefined> {
@@ -135,7 +120,7 @@ export class ServicesWatch {
         return { watched, verdict };
       }
       this.#output.draw(watched.view?.service, watched.progress);
-      await this.#takeChanges(messages, all, Math.min(this.#output.frameDueMs, deadlineMs));
+      await this.#takeChanges(next, all, Math.min(this.#output.frameDueMs, deadlineMs));
     }
   }
 
@@ -158,18 +143,17 @@ export class ServicesWatch {
   }
 
   async #takeChanges(
-    messages: TimedIterator<WatchMessage>,
+    next: NextMessage,
     all: readonly WatchedService[],
     latestMs: number,
   ): Promise<void> {
     const outdated = all.filter(({ view }) => view?.isOutdated === true);
     if (outdated.length > 0) return await this.#list(outdated);
     const wakeMs = all.reduce((soonest, { checkAtMs }) => Math.min(soonest, checkAtMs), latestMs);
-    const result = await messages.next(wakeMs - this.#context.now());
-    if (result?.done === true) throw new RpcError("UNAVAILABLE", "the watch stream closed");
-    if (result === undefined) return;
-    this.#ports.apply(result.value);
-    for (const event of result.value.events) {
+    const message = await next(wakeMs);
+    if (message === undefined) return;
+    this.#ports.apply(message);
+    for (const event of message.events) {
       const { node, service, task } = event.object ?? {};
       const owner = this.#services.get(service?.id ?? task?.serviceId ?? "");
       owner?.view?.apply(event);

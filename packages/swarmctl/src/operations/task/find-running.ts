@@ -3,7 +3,7 @@ import { isWanted } from "@swarmkit/spec";
 import { CliError } from "../../base/errors.ts";
 import { nameSome } from "../../format/names.ts";
 import type { CommandContext } from "../../framework/context.ts";
-import { findTask } from "../find-object.ts";
+import { findNamedService, findTask } from "../find-object.ts";
 
 /** The container of a running task, and its node. */
 export interface RunningContainer {
@@ -39,13 +39,12 @@ export function describeTask({ id, serviceAnnotations, slot }: Task): string {
   return slot === 0 ? `${serviceAnnotations.name}.${id}` : `${serviceAnnotations.name}.${slot}`;
 }
 
-/** As in other lookups, an exact service name takes precedence over a task ID prefix. */
-async function findOnlyTask({ client }: CommandContext, name: string): Promise<Task | undefined> {
-  if (name === "") return undefined;
-  const { services } = await client.call("ListServices", { filters: { names: [name] } });
-  const [service] = services;
-  if (service === undefined || services.length > 1) return undefined;
-  const { tasks } = await client.call("ListTasks", { filters: { serviceIds: [service.id] } });
+async function findOnlyTask(context: CommandContext, name: string): Promise<Task | undefined> {
+  const service = await findNamedService(context, name);
+  if (service === undefined) return undefined;
+  const { tasks } = await context.client.call("ListTasks", {
+    filters: { serviceIds: [service.id] },
+  });
   const reported = tasks.filter((task) => toRunning(task) !== undefined);
   // A task on a lost node stays RUNNING after it has been replaced.
   const running = reported.some(isWanted) ? reported.filter(isWanted) : reported;

@@ -1,7 +1,9 @@
 // Columns that several tables share.
+
 import { formatBytes } from "../../format/quantity.ts";
 import { type Health, healthOrder } from "../../view/summaries.ts";
-import { type TopData, type Usage, usageOf } from "../data.ts";
+import { sharesOf } from "../../view/usage.ts";
+import { type TopData, usageOf } from "../data.ts";
 import type { Tone } from "../text.ts";
 import type { Column, Identified } from "./table.ts";
 
@@ -68,17 +70,11 @@ export function dueColumn<Row>(title: string, timeOf: (row: Row) => number): Col
 }
 
 /** The used share of a node's resource. */
-export function shareColumn(
-  title: string,
-  amounts: (usage: Usage) => readonly [used: number | undefined, total: number | undefined],
-): Column<Identified> {
-  const read = ({ id }: Identified, data: TopData): number | undefined => {
-    const usage = usageOf(data, id);
-    const [used = 0, total = 0] = usage === undefined ? [] : amounts(usage);
-    return total === 0 ? undefined : used / total;
-  };
+export function shareColumn(resource: keyof ReturnType<typeof sharesOf>): Column<Identified> {
+  const read = ({ id }: Identified, data: TopData): number | undefined =>
+    sharesOf(usageOf(data, id))[resource];
   return {
-    ...figureColumn(title, read, formatShare),
+    ...figureColumn(resource.toUpperCase(), read, formatShare),
     tone: (row, data) => shareTone(read(row, data) ?? 0),
   };
 }

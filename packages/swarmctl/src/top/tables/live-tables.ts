@@ -126,19 +126,19 @@ export const nodeTable: Table<NodeSummary> = {
     },
     { ...figureColumn("TASKS", ({ runningTasks }) => runningTasks), hideOrder: 2 },
     {
-      ...shareColumn("CPU", (usage) => [usage.latest.cpuCores, usage.cpuCount]),
+      ...shareColumn("CPU"),
       key: "C",
       hideOrder: 1,
     },
     cpuTrendColumn,
     {
-      ...shareColumn("MEMORY", (usage) => [usage.latest.memoryBytes, usage.memoryTotalBytes]),
+      ...shareColumn("Memory"),
       key: "M",
       hideOrder: 1,
     },
     memoryTrendColumn,
     {
-      ...shareColumn("DISK", (usage) => [usage.diskUsedBytes, usage.diskTotalBytes]),
+      ...shareColumn("Disk"),
       hideOrder: 2,
     },
     { title: "ADDRESS", text: ({ address }) => address, hideOrder: 8 },

@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { logLinesMax } from "../../../view/log-limits.ts";
 import type { LogLine } from "../../../view/session.ts";
-import { LogBuffer, lineCharactersMax, logLinesMax } from "./log-buffer.ts";
+import { LogBuffer, lineCharactersMax } from "./log-buffer.ts";
 import { byName, filterRows, reorder } from "./order.ts";
 
 const line = (at: number, text = ""): LogLine => ({

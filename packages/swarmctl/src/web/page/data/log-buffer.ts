@@ -1,6 +1,6 @@
+import { logLinesMax } from "../../../view/log-limits.ts";
 import type { LogLine } from "../../../view/session.ts";
 
-export const logLinesMax = 5000;
 export const lineCharactersMax = 4000;
 
 export interface NumberedLine extends LogLine {

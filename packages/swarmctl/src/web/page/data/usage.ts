@@ -1,30 +1,12 @@
-// Resource usage by node, service or task ID.
-import type { GetUsageRequest, GetUsageResponse, UsageSample } from "@swarmkit/proto/types";
+// Fetches and formats resource usage.
+
+import type { GetUsageRequest } from "@swarmkit/proto/types";
 import { useMemo } from "react";
+import { indexUsage, type UsageById } from "../../../view/usage.ts";
 import { useQuery } from "./query.ts";
-
-export interface Usage {
-  readonly latest: UsageSample;
-  readonly history: readonly UsageSample[];
-  /** Only nodes have these. */
-  readonly cpuCount?: number;
-  readonly memoryTotalBytes?: number;
-  readonly diskUsedBytes?: number;
-  readonly diskTotalBytes?: number;
-}
-
-export type UsageById = ReadonlyMap<string, Usage>;
 
 /** A history costs the nodes more than the latest sample does. */
 export const historyDelayMs = 30_000;
-
-export function indexUsage(response: GetUsageResponse | undefined): UsageById {
-  const usage = new Map<string, Usage>();
-  for (const row of response?.nodes ?? []) usage.set(row.nodeId, row);
-  for (const row of response?.services ?? []) usage.set(row.serviceId, row);
-  for (const row of response?.tasks ?? []) usage.set(row.taskId, row);
-  return usage;
-}
 
 /** Empty while usage is unavailable. */
 export function useUsage(
@@ -33,18 +15,6 @@ export function useUsage(
 ): UsageById {
   const { value, failure } = useQuery("usage", request, delayMs);
   return useMemo(() => indexUsage(failure ? undefined : value), [value, failure]);
-}
-
-/** The share of a node's capacity that is in use, from 0 to 1. */
-export function sharesOf(
-  usage: Usage | undefined,
-): Record<"CPU" | "Memory" | "Disk", number | undefined> {
-  const share = (used = 0, total = 0) => (total > 0 ? used / total : undefined);
-  return {
-    CPU: share(usage?.latest.cpuCores, usage?.cpuCount),
-    Memory: share(usage?.latest.memoryBytes, usage?.memoryTotalBytes),
-    Disk: share(usage?.diskUsedBytes, usage?.diskTotalBytes),
-  };
 }
 
 export function formatPercent(share: number): string {

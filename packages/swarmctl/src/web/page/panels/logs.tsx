@@ -1,17 +1,17 @@
 import { useVirtualizer } from "@tanstack/react-virtual";
 import Anser from "anser";
 import { memo, useEffect, useLayoutEffect, useMemo, useRef, useState } from "react";
+import { chooseTail, logLinesMax } from "../../../view/log-limits.ts";
 import type { LogRequest, Outcome } from "../../../view/session.ts";
 import { FailureNotice } from "../components/answer.tsx";
 import { Card, Search } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
 import { formatDate, plural } from "../components/text.tsx";
 import { useLive, useMirror } from "../data/live.ts";
-import { LogBuffer, logLinesMax, type NumberedLine } from "../data/log-buffer.ts";
+import { LogBuffer, type NumberedLine } from "../data/log-buffer.ts";
 import { filterRows } from "../data/order.ts";
 import { useParameter } from "../location.ts";
 
-const tailLinesMax = 500;
 const lineHeightPx = 20;
 const clock = new Intl.DateTimeFormat(undefined, { timeStyle: "medium", hourCycle: "h23" });
 
@@ -74,10 +74,7 @@ function useLog({ kind, id }: LogSource) {
     if (!isLive) return;
     setEnd(undefined);
     const buffer = new LogBuffer();
-    const tail = Math.min(
-      tailLinesMax,
-      Math.ceil(logLinesMax / (mirror.tasksOfService(id).size || 1)),
-    );
+    const tail = chooseTail(mirror, id);
     let frame = 0;
     const stop = session.followLogs(
       { kind, id, tail },

@@ -1,7 +1,9 @@
 // The geometry and painting of the node map: a card for each node, with a cell for each of its tasks.
+
 import type { NodeSummary, TaskSummary } from "../../../view/summaries.ts";
+import { sharesOf, type Usage } from "../../../view/usage.ts";
 import { phaseTones, statusOfNode, toneOfShare } from "../components/status.tsx";
-import { formatPercent, sharesOf, type Usage } from "../data/usage.ts";
+import { formatPercent } from "../data/usage.ts";
 import type { Palette } from "../theme.ts";
 
 export type Box = readonly [x: number, y: number, width: number, height: number];

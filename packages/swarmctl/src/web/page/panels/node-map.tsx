@@ -1,12 +1,13 @@
 // The map is a canvas, because an element for each of 20,000 tasks is too slow. The canvas covers only the visible
 // area, and repaints only the cards that changed. The nodes table has the same data for keyboards and screen readers.
+
 import { type MouseEvent, type RefObject, useLayoutEffect, useMemo, useRef, useState } from "react";
 import type { NodeSummary } from "../../../view/summaries.ts";
+import type { UsageById } from "../../../view/usage.ts";
 import { statusOfNode } from "../components/status.tsx";
 import { plural } from "../components/text.tsx";
 import { useLive, useMirror } from "../data/live.ts";
 import { bySlot } from "../data/order.ts";
-import type { UsageById } from "../data/usage.ts";
 import { href } from "../location.ts";
 import { usePalette } from "../theme.ts";
 import { type Grid, layOut, layOutCells, type MapCard, paintCard } from "./map-drawing.ts";

@@ -1,17 +1,19 @@
 // The last hour of a node's, service's or task's usage, against its reservations and limits.
+
 import type { GetUsageRequest, UsageSample } from "@swarmkit/proto/types";
 import { memo } from "react";
 import { formatBytes } from "../../../format/quantity.ts";
 import type { ViewMirror } from "../../../view/mirror.ts";
 import type { ObjectReference } from "../../../view/queries.ts";
 import type { Resources } from "../../../view/summaries.ts";
+import { indexUsage } from "../../../view/usage.ts";
 import { Answered, Notes } from "../components/answer.tsx";
 import { Chart, type Line, type Scale } from "../components/chart.tsx";
 import { Card } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
 import { useLive, useMirror } from "../data/live.ts";
 import { useQuery } from "../data/query.ts";
-import { formatPercent, historyDelayMs, indexUsage } from "../data/usage.ts";
+import { formatPercent, historyDelayMs } from "../data/usage.ts";
 
 type Series = Line & { readonly read: (sample: UsageSample) => number };
 

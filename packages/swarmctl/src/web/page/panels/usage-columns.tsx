@@ -1,7 +1,8 @@
 import { formatBytes } from "../../../format/quantity.ts";
+import type { UsageById } from "../../../view/usage.ts";
 import { Sparkline } from "../components/status.tsx";
 import type { Column } from "../components/table.tsx";
-import { formatPercent, type UsageById } from "../data/usage.ts";
+import { formatPercent } from "../data/usage.ts";
 
 /** CPU and memory of services or tasks. `trends` adds a sparkline. */
 export function usageColumns(

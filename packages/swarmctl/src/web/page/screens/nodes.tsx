@@ -1,5 +1,6 @@
 import { useMemo } from "react";
 import type { NodeSummary } from "../../../view/summaries.ts";
+import { sharesOf, type UsageById } from "../../../view/usage.ts";
 import { Card, PageHead, Search, Tabs } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
 import { Badge, capitalize, Legend, Meter, statusOfNode } from "../components/status.tsx";
@@ -7,7 +8,7 @@ import { type Column, Table } from "../components/table.tsx";
 import { NameLink, plural } from "../components/text.tsx";
 import { useMirror, useRows } from "../data/live.ts";
 import { filterRows } from "../data/order.ts";
-import { sharesOf, type UsageById, useUsage } from "../data/usage.ts";
+import { useUsage } from "../data/usage.ts";
 import { href, useParameter } from "../location.ts";
 import { NodeMap } from "../panels/node-map.tsx";
 

@@ -1,5 +1,5 @@
 // The first screen: what is wrong now.
-import { formatBytes } from "../../../format/quantity.ts";
+import { formatBytes, sum } from "../../../format/quantity.ts";
 import type { Resources } from "../../../view/summaries.ts";
 import { Card, PageHead } from "../components/layout.tsx";
 import {
@@ -74,10 +74,6 @@ function countTones(tones: readonly Tone[]): readonly Segment[] {
     tone,
     value: tones.filter((other) => other === tone).length,
   }));
-}
-
-function sum<Row>(rows: readonly Row[], read: (row: Row) => number): number {
-  return rows.reduce((total, row) => total + read(row), 0);
 }
 
 function ServicesTile() {
