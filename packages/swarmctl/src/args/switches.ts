@@ -39,6 +39,16 @@ export function expandSwitches(words: readonly string[], known: KnownFlags): rea
   return expanded;
 }
 
+/** Returns the words that are neither flags nor the values of known flags. */
+export function withoutFlags(words: readonly string[], known: KnownFlags): readonly string[] {
+  let isValue = false;
+  return words.filter((word) => {
+    const isKept = !isValue && !word.startsWith("-");
+    isValue = !isValue && takesValue(word, known);
+    return isKept;
+  });
+}
+
 /** Short flags can be combined, as in `-dp 80:80`. The first one that takes a value consumes what follows. */
 function takesValue(word: string, { valued }: KnownFlags): boolean {
   if (valued.has(word)) return true;

@@ -1,7 +1,8 @@
 // Parses the command line into a command and its input. Commander does the parsing, and is given only the commands that
 // the arguments name.
+
 import { Command, Option } from "commander";
-import { expandSwitches, type KnownFlags } from "../args/switches.ts";
+import { expandSwitches, type KnownFlags, withoutFlags } from "../args/switches.ts";
 import { versionText } from "../base/version.ts";
 import { isCalled, type Noun, nouns, topLevelVerbs, type Verb } from "../commands/command-tree.ts";
 import {
@@ -77,7 +78,13 @@ export async function readCommandLine(
   addFlags(program, flagsOfAll, { group: globalGroup });
   program.optionsGroup("Options:").version(versionText, "-v, --version", "print the version");
   const found: CommandLine[] = [];
-  const leaves = await addCommands(program, words);
+  // Only global flags can precede the verb.
+  const path = withoutFlags(words, knownFlags([]));
+  const leaves = await addCommands(
+    program,
+    { nouns, verbs: topLevelVerbs },
+    path[0] === "help" ? path.slice(1) : path,
+  );
   for (const [leaf, command] of leaves) {
     leaf.action(() => void found.push(toRun(leaf, command)));
   }
@@ -126,52 +133,32 @@ function pathOf(command: Command): string {
 
 type Leaves = readonly (readonly [Command, AnyCommand])[];
 
-/** Registers every noun, but loads verbs only for the nouns that the arguments name. */
-async function addCommands(program: Command, words: readonly string[]): Promise<Leaves> {
-  const leaves: (readonly [Command, AnyCommand])[] = [];
-  const addVerbs = async (parent: Command, verbs: readonly Verb[]): Promise<void> => {
-    const named = verbs.filter((verb) => words.some((word) => isCalled(verb, word)));
-    // If no verb is named, the result is help or an error, and both need all verbs.
-    for (const verb of named.length > 0 ? named : verbs) {
-      const command = await verb.load();
-      leaves.push([addVerb(parent, verb, command), command]);
-    }
-  };
-  const isNamed = (noun: Noun): boolean => words.some((word) => isCalled(noun, word));
-  const addBelow = async (command: Command, noun: Noun): Promise<void> => {
-    const inner = addNouns(command, noun.nouns ?? [], isNamed);
-    const named = inner.filter(([, below]) => isNamed(below));
-    for (const [child, below] of named) await addBelow(child, below);
-    if (named.length === 0) await addVerbs(command, noun.verbs);
-  };
-  const all = addNouns(program, nouns, isNamed);
-  // In `events --kind service`, `service` is a value rather than the noun.
-  const first = words.find((word) => [...nouns, ...topLevelVerbs].some((it) => isCalled(it, word)));
-  if (topLevelVerbs.some((verb) => isCalled(verb, first))) {
-    await addVerbs(program, topLevelVerbs);
-    return leaves;
-  }
-  const named = all.filter(([, noun]) => isNamed(noun));
-  for (const [command, noun] of named) await addBelow(command, noun);
-  if (named.length === 0) await addVerbs(program, topLevelVerbs);
-  return leaves;
-}
-
-/** Nouns that are not named appear only as one line of help, so their flags are not registered. */
-function addNouns(
+/** Registers the commands below `parent`, but loads only the verb that the words lead to. */
+async function addCommands(
   parent: Command,
-  added: readonly Noun[],
-  isNamed: (noun: Noun) => boolean,
-): readonly (readonly [Command, Noun])[] {
-  return added.map((noun) => {
-    const command = parent.command(noun.name).description(noun.summary).aliases(noun.aliases);
-    if (isNamed(noun)) {
-      setUp(command);
-      command.helpCommand(false);
-      addFlags(command, flagsOfAll, { group: globalGroup });
-    }
-    return [command, noun];
-  });
+  { nouns = [], verbs }: Pick<Noun, "nouns" | "verbs">,
+  [word, ...rest]: readonly string[],
+): Promise<Leaves> {
+  const children = nouns.map((noun) => ({
+    noun,
+    command: parent.command(noun.name).description(noun.summary).aliases(noun.aliases),
+  }));
+  const named = children.find(({ noun }) => isCalled(noun, word));
+  if (named !== undefined) {
+    // The other nouns appear only as one line of help, so they need no flags.
+    setUp(named.command);
+    named.command.helpCommand(false);
+    addFlags(named.command, flagsOfAll, { group: globalGroup });
+    return await addCommands(named.command, named.noun, rest);
+  }
+  const leaves: (readonly [Command, AnyCommand])[] = [];
+  const called = verbs.filter((verb) => isCalled(verb, word));
+  // If no verb is named, the result is help or an error, and both need all verbs.
+  for (const verb of called.length > 0 ? called : verbs) {
+    const command = await verb.load();
+    leaves.push([addVerb(parent, verb, command), command]);
+  }
+  return leaves;
 }
 
 function addVerb(parent: Command, { name, aliases }: Verb, record: AnyCommand): Command {

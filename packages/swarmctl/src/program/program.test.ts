@@ -215,3 +215,21 @@ test("repeating a flag that names one object prints a note", async () => {
   });
   expect(stderr).toContain("--node takes one node; only the last one is used");
 });
+
+test.each(["-s web node ls", "-ns top node ls", "--socket node version", "node -s rm ls"])(
+  "a flag's value is not a command: %s",
+  async (line) => {
+    expect(await runSwarmctl(line, { handlers })).toMatchObject({ stderr: "", exitCode: 0 });
+  },
+);
+
+test.each(["node", "app update"])("the container's flags stay as typed after %s", async (words) => {
+  const { calls } = await runSwarmctl(`service create -d ${words} --debug=false`, { handlers });
+  expect(JSON.stringify(calls)).toContain('"--debug=false"');
+});
+
+test.each(["a%zz", "a%ff"])("the ssh user %s is a usage error", async (user) => {
+  const { exitCode, stderr } = await runSwarmctl(`-H ssh://${user}@manager node ls`);
+  expect(stderr).toContain("is not a valid user name");
+  expect(exitCode).toBe(2);
+});

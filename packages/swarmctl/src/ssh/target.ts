@@ -16,7 +16,9 @@ export function parseSshUrl(text: string): Parsed<SshTarget & { readonly path: s
   if (url.password !== "") return refuse("passwords are not allowed in the URL", remedy);
   if (url.search !== "" || url.hash !== "")
     return refuse("it contains a query or fragment", remedy);
-  const target = parseSshTarget(decodeURIComponent(url.username), url.hostname, url.port);
+  // A valid user name is ASCII, so any other escape can be left for the check to reject.
+  const user = url.username.replace(/%[0-7][\da-f]/gi, decodeURIComponent);
+  const target = parseSshTarget(user, url.hostname, url.port);
   if (!target.ok) return target;
   return accept({ ...target.value, path: url.pathname === "/" ? "" : url.pathname });
 }
