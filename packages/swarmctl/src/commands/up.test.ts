@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { HostAccess } from "../framework/host-access.ts";
+import { factMark } from "../hosts/facts-script.ts";
 import { surveyScript } from "../hosts/up/survey.ts";
 import { noHosts, tellFacts } from "../testing/fake-hosts.ts";
 import { FakeSwarmHosts } from "../testing/fake-swarm-hosts.ts";
@@ -305,4 +306,22 @@ describe("with a context in use", () => {
     expect(stdout).toContain("Swarm swarm already exists");
     expect(calls).toEqual([]);
   });
+});
+
+test("hosts behind one address form one swarm", async () => {
+  const hosts: HostAccess = {
+    ...noHosts,
+    run: async ({ port }) => {
+      const facts = [
+        `hostname vm${port}`,
+        `addresses 10.0.0.${port}`,
+        "systemd systemd 252",
+        "swarmd 0.2.0",
+      ];
+      return { exitCode: 0, errors: "", output: facts.map((fact) => factMark + fact).join("\n") };
+    },
+  };
+  const { stdout } = await runSwarmctl("up nat:21 nat:22 --dry-run", { hosts });
+  expect(stdout.match(/initialize the swarm/g)).toHaveLength(1);
+  expect(stdout).toMatch(/^nat:22 .* worker +join$/m);
 });

@@ -1,9 +1,11 @@
 // Loads the hosts that a command applies to, from its arguments or from an inventory.
+
 import { decodeLeniently, notText } from "../../args/decode-text.ts";
 import { parseName } from "../../args/text.ts";
 import { CliError, usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import type { FlagRecords, FlagValues } from "../../framework/define-command.ts";
+import { describeTarget } from "../../ssh/target.ts";
 import { loadCompose } from "../../stack/load-compose.ts";
 import { reportProblems } from "../../stack/report-problems.ts";
 import type { DesiredHost } from "../up/desired-host.ts";
@@ -38,14 +40,21 @@ export async function loadHosts(
         : "both hosts and an inventory were specified";
     throw usageError("cannot select hosts", why, "either list hosts or use --inventory");
   }
-  return inventory === undefined ? words.map(readWord) : await loadInventory(context, inventory);
+  return inventory === undefined ? readWords(words) : await loadInventory(context, inventory);
 }
 
-function readWord(word: string): DesiredHost {
-  const target = parseHostWord(word);
-  if (!target.ok) throw usageError(`invalid host "${word}"`, target.why, target.remedy);
-  const name = target.value.host;
-  return { name, target: target.value, labels: new Map(), settings: new Map() };
+/** The plan identifies hosts by name, so those behind one address are named with their ports. */
+function readWords(words: readonly string[]): readonly DesiredHost[] {
+  const targets = words.map((word) => {
+    const target = parseHostWord(word);
+    if (!target.ok) throw usageError(`invalid host "${word}"`, target.why, target.remedy);
+    return target.value;
+  });
+  const byHost = Map.groupBy(targets, ({ host }) => host);
+  return targets.map((target) => {
+    const name = byHost.get(target.host)?.length === 1 ? target.host : describeTarget(target);
+    return { name, target, labels: new Map(), settings: new Map() };
+  });
 }
 
 async function loadInventory(
