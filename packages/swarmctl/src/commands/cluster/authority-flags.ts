@@ -30,12 +30,11 @@ export const authorityFlags: FlagRecords<AuthorityFlags> = {
   rotateCa: { kind: "switch", summary: "generate a new root CA certificate and key" },
 };
 
-/** Throws CliError if the flags conflict or a file cannot be read. */
-export async function applyAuthorityFlags(
-  config: CAConfig,
+/** Reads the files once, because a retry could not read a pipe again. Throws CliError if the flags conflict or a file cannot be read. */
+export async function readAuthorityFlags(
   flags: FlagValues<AuthorityFlags>,
   { readInput }: CommandContext,
-): Promise<CAConfig> {
+): Promise<(config: CAConfig) => CAConfig> {
   const { caCert, caKey, externalCa, rotateCa } = flags;
   if (caKey !== undefined && caCert === undefined) {
     const why = "a key alone does not identify the root CA";
@@ -45,16 +44,18 @@ export async function applyAuthorityFlags(
     const why = "--rotate-ca generates a root CA and --ca-cert supplies one";
     throw usageError("--rotate-ca conflicts with --ca-cert", why, "use only one of them");
   }
-  return {
-    ...config,
-    signingCaCert: caCert === undefined ? config.signingCaCert : await readInput(caCert),
-    signingCaKey: caKey === undefined ? config.signingCaKey : await readInput(caKey),
-    externalCas:
-      externalCa === undefined
-        ? config.externalCas
-        : await Promise.all(externalCa.map((authority) => toExternalCa(authority, readInput))),
-    forceRotate: config.forceRotate + (rotateCa === true ? 1 : 0),
+  const given = {
+    ...(caCert !== undefined && { signingCaCert: await readInput(caCert) }),
+    ...(caKey !== undefined && { signingCaKey: await readInput(caKey) }),
+    ...(externalCa && {
+      externalCas: await Promise.all(externalCa.map((one) => toExternalCa(one, readInput))),
+    }),
   };
+  return (config) => ({
+    ...config,
+    ...given,
+    forceRotate: config.forceRotate + (rotateCa === true ? 1 : 0),
+  });
 }
 
 async function toExternalCa(

@@ -3,9 +3,9 @@ import { parseDuration } from "@swarmkit/spec/words";
 import { usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand, type FlagValues } from "../../framework/define-command.ts";
-import { changeNewest } from "../../operations/change-newest.ts";
 import { findCluster } from "../../operations/find-object.ts";
-import { type AuthorityFlags, applyAuthorityFlags, authorityFlags } from "./authority-flags.ts";
+import { type AuthorityFlags, authorityFlags, readAuthorityFlags } from "./authority-flags.ts";
+import { changeCluster } from "./change-cluster.ts";
 
 interface Flags extends Omit<AuthorityFlags, "rotateCa"> {
   readonly certExpiry: Duration;
@@ -64,18 +64,13 @@ async function replaceRoot(
   flags: FlagValues<Flags>,
 ): Promise<Cluster> {
   const rotateCa = flags.caCert === undefined;
-  const toSpec = async (spec: ClusterSpec): Promise<ClusterSpec> => {
-    const caConfig = await applyAuthorityFlags(spec.caConfig, { ...flags, rotateCa }, context);
+  const changeCa = await readAuthorityFlags({ ...flags, rotateCa }, context);
+  const change = (spec: ClusterSpec): ClusterSpec => {
+    const caConfig = changeCa(spec.caConfig);
     const { certExpiry: nodeCertExpiry = caConfig.nodeCertExpiry } = flags;
     return { ...spec, caConfig: { ...caConfig, nodeCertExpiry } };
   };
-  return await changeNewest(seen, {
-    look: () => findCluster(context, seen.id),
-    write: async ({ id: clusterId, meta, spec }) => {
-      const request = { clusterId, clusterVersion: meta.version, spec: await toSpec(spec) };
-      return (await context.client.call("UpdateCluster", request)).cluster ?? seen;
-    },
-  });
+  return await changeCluster(context, seen, { change });
 }
 
 function formatRoot({ rootCa }: Cluster): string {

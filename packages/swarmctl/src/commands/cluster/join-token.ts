@@ -5,7 +5,7 @@ import { formatJoinToken, joinTokenOf, type TokenRole } from "../../format/join-
 import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findCluster } from "../../operations/find-object.ts";
-import { rotateKey } from "./rotate-key.ts";
+import { changeCluster } from "./change-cluster.ts";
 
 interface Flags {
   readonly quiet: boolean;
@@ -27,7 +27,7 @@ export const clusterJoinToken: AnyCommand = defineCommand<Flags>({
     if (!role.ok) throw usageError(`invalid role "${wanted}"`, role.why, role.remedy);
     const seen = await findCluster(context);
     const rotation = { [rotationOf[role.value]]: true };
-    const cluster = flags.rotate === true ? await rotateKey(context, seen, rotation) : seen;
+    const cluster = flags.rotate === true ? await changeCluster(context, seen, { rotation }) : seen;
     if (flags.quiet === true) context.write(`${joinTokenOf(cluster, role.value)}\n`);
     else await writeJoinToken(context, cluster, role.value);
   },

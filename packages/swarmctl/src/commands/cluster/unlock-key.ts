@@ -1,7 +1,7 @@
 import { formatManagerLock, formatUnlockKey } from "../../format/unlock-key.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findCluster } from "../../operations/find-object.ts";
-import { rotateKey } from "./rotate-key.ts";
+import { changeCluster } from "./change-cluster.ts";
 
 interface Flags {
   readonly quiet: boolean;
@@ -21,7 +21,8 @@ export const clusterUnlockKey: AnyCommand = defineCommand<Flags>({
   },
   async run(context, { more: [wanted], flags }) {
     const cluster = await findCluster(context, wanted);
-    if (flags.rotate === true) await rotateKey(context, cluster, { managerUnlockKey: true });
+    if (flags.rotate === true)
+      await changeCluster(context, cluster, { rotation: { managerUnlockKey: true } });
     const { unlockKey } = await context.client.call("GetUnlockKey", {});
     if (flags.quiet !== true) context.write(formatManagerLock(unlockKey));
     else if (unlockKey.length > 0) context.write(`${formatUnlockKey(unlockKey)}\n`);

@@ -24,9 +24,9 @@ import {
   type FlagValues,
 } from "../../framework/define-command.ts";
 import { findCluster } from "../../operations/find-object.ts";
-import { type AuthorityFlags, applyAuthorityFlags, authorityFlags } from "./authority-flags.ts";
+import { type AuthorityFlags, authorityFlags, readAuthorityFlags } from "./authority-flags.ts";
+import { changeCluster } from "./change-cluster.ts";
 import { writeJoinToken } from "./join-token.ts";
-import { checkLocked } from "./rotate-key.ts";
 
 interface SpecFlags {
   readonly autoAccept: "worker" | "none";
@@ -114,25 +114,21 @@ export const clusterUpdate: AnyCommand = defineCommand<Flags>({
   async run(context, { more: [wanted], flags }) {
     const cluster = await findCluster(context, wanted);
     const values = await readPolicyFiles(context, clusterPolicies, flags);
-    const changed = applyPolicyFlags(applyFlags(cluster.spec, flags), clusterPolicies, values);
-    const caConfig = await applyAuthorityFlags(changed.caConfig, flags, context);
-    const spec = { ...changed, caConfig };
+    const changeCa = await readAuthorityFlags(flags, context);
+    const change = (old: ClusterSpec): ClusterSpec => {
+      const changed = applyPolicyFlags(applyFlags(old, flags), clusterPolicies, values);
+      return { ...changed, caConfig: changeCa(changed.caConfig) };
+    };
+    const spec = change(cluster.spec);
     const rotation = {
       workerJoinToken: flags.rotateJoinToken === "worker",
       managerJoinToken: flags.rotateJoinToken === "manager",
       managerUnlockKey: flags.rotateUnlockKey === true,
     };
     const { autoLockManagers } = spec.encryptionConfig;
-    if (rotation.managerUnlockKey) checkLocked(spec.encryptionConfig);
     const isRotation = Object.values(rotation).includes(true);
     if (!isRotation && isSame(spec, cluster.spec)) throw noChanges(cluster);
-    const response = await context.client.call("UpdateCluster", {
-      clusterId: cluster.id,
-      clusterVersion: cluster.meta.version,
-      spec,
-      rotation,
-    });
-    const updated = response.cluster ?? cluster;
+    const updated = await changeCluster(context, cluster, { change, rotation });
     context.write(`${updated.id}\n`);
     const { rotateJoinToken: role } = flags;
     if (role !== undefined) await writeJoinToken(context, updated, role);

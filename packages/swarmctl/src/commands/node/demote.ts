@@ -1,4 +1,4 @@
-import type { Node, NodeSpec } from "@swarmkit/proto/types";
+import type { NodeSpec } from "@swarmkit/proto/types";
 import { forceDemotionLabel } from "@swarmkit/spec";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
@@ -22,13 +22,13 @@ export const nodeDemote: AnyCommand = defineCommand<Flags>({
       if (node.spec.desiredRole === "WORKER" && !(isForced && node.role === "MANAGER")) {
         throw noChange(`node ${wanted} is already a worker`);
       }
-      await changeNode(context, node, demotion(node, isForced));
+      await changeNode(context, node, (spec) => demotion(spec, isForced));
       context.write(`${wanted}\n`);
     }
   },
 });
 
-function demotion({ spec }: Node, isForced: boolean): Partial<NodeSpec> {
+function demotion(spec: NodeSpec, isForced: boolean): Partial<NodeSpec> {
   if (!isForced) return { desiredRole: "WORKER" };
   const { annotations } = spec;
   const labels = { ...annotations.labels, [forceDemotionLabel]: "true" };

@@ -1,8 +1,8 @@
 import type { Node, NodeRole, NodeSpec, NodeSpecAvailability } from "@swarmkit/proto/types";
+import { isEqual } from "@swarmkit/spec";
 import { usageError } from "../../base/errors.ts";
 import { choiceFlag } from "../../flags/choice-flag.ts";
 import { applyLabelFlags, type LabelFlags, labelFlags } from "../../flags/label-flags.ts";
-import { formatKeyValues } from "../../format/key-values.ts";
 import { type AnyCommand, defineCommand, type FlagValues } from "../../framework/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
 import { changeNode, noChange } from "../../operations/node/change-node.ts";
@@ -55,7 +55,6 @@ function isAsFlagged({ spec }: Node, flags: FlagValues<Flags>): boolean {
   return (
     availability === spec.availability &&
     desiredRole === spec.desiredRole &&
-    // The formatted text is sorted, so equal maps compare equal.
-    formatKeyValues(annotations.labels) === formatKeyValues(spec.annotations.labels)
+    isEqual(annotations.labels, spec.annotations.labels)
   );
 }

@@ -1,3 +1,5 @@
+import type { VolumeSpec } from "@swarmkit/proto/types";
+import { isEqual } from "@swarmkit/spec";
 import { CliError, usageError } from "../../base/errors.ts";
 import {
   applyLabelFlags,
@@ -5,8 +7,8 @@ import {
   type LabelFlags,
   labelFlags,
 } from "../../flags/label-flags.ts";
-import { formatKeyValues } from "../../format/key-values.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { changeNewest } from "../../operations/change-newest.ts";
 import { findVolume } from "../../operations/find-object.ts";
 import { type AvailabilityFlags, availabilityFlags } from "./availability-flags.ts";
 
@@ -23,24 +25,27 @@ export const volumeUpdate: AnyCommand = defineCommand<AvailabilityFlags & LabelF
         remedy,
       );
     }
-    const { id, meta, spec } = await findVolume(context, wanted);
-    const { availability = spec.availability } = flags;
-    const labels = applyLabelFlags(spec.annotations.labels, flags);
-    const isSame =
-      availability === spec.availability &&
-      formatKeyValues(labels) === formatKeyValues(spec.annotations.labels);
-    if (isSame) {
+    const seen = await findVolume(context, wanted);
+    const change = (spec: VolumeSpec): VolumeSpec => ({
+      ...spec,
+      annotations: { ...spec.annotations, labels: applyLabelFlags(spec.annotations.labels, flags) },
+      availability: flags.availability ?? spec.availability,
+    });
+    if (isEqual(change(seen.spec), seen.spec)) {
       throw new CliError("failed", {
         what: `no change for volume ${wanted}`,
         why: "it already has these settings",
         remedy: `run 'swarmctl volume inspect ${wanted}' to see its settings`,
       });
     }
-    const annotations = { ...spec.annotations, labels };
-    await context.client.call("UpdateVolume", {
-      volumeId: id,
-      volumeVersion: meta.version,
-      spec: { ...spec, annotations, availability },
+    await changeNewest(seen, {
+      look: () => findVolume(context, seen.id),
+      write: ({ id: volumeId, meta, spec }) =>
+        context.client.call("UpdateVolume", {
+          volumeId,
+          volumeVersion: meta.version,
+          spec: change(spec),
+        }),
     });
   },
 });

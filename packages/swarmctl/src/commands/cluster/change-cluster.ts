@@ -1,27 +1,33 @@
-import type { Cluster, DeepPartial, KeyRotation } from "@swarmkit/proto/types";
+import type { Cluster, ClusterSpec, DeepPartial, KeyRotation } from "@swarmkit/proto/types";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { changeNewest } from "../../operations/change-newest.ts";
 import { findCluster } from "../../operations/find-object.ts";
 
-/** Rotates join tokens or the unlock key without changing the cluster spec. */
-export async function rotateKey(
+/** Updates the spec, and rotates join tokens or the unlock key. Retries on version conflicts. */
+export async function changeCluster(
   context: CommandContext,
   seen: Cluster,
-  rotation: DeepPartial<KeyRotation>,
+  {
+    change = (spec) => spec,
+    rotation = {},
+  }: {
+    readonly change?: (spec: ClusterSpec) => ClusterSpec;
+    readonly rotation?: DeepPartial<KeyRotation>;
+  },
 ): Promise<Cluster> {
-  if (rotation.managerUnlockKey === true) checkLocked(seen.spec.encryptionConfig);
+  if (rotation.managerUnlockKey === true) checkLocked(change(seen.spec).encryptionConfig);
   return await changeNewest(seen, {
     look: () => findCluster(context, seen.id),
     write: async ({ id: clusterId, meta, spec }) => {
-      const request = { clusterId, clusterVersion: meta.version, spec, rotation };
+      const request = { clusterId, clusterVersion: meta.version, spec: change(spec), rotation };
       return (await context.client.call("UpdateCluster", request)).cluster ?? seen;
     },
   });
 }
 
 /** Throws CliError if autolock is off, because there is no unlock key to rotate. */
-export function checkLocked({ autoLockManagers }: Cluster["spec"]["encryptionConfig"]): void {
+function checkLocked({ autoLockManagers }: Cluster["spec"]["encryptionConfig"]): void {
   if (autoLockManagers) return;
   throw new CliError("failed", {
     what: "there is no unlock key to rotate",
