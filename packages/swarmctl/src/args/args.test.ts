@@ -223,7 +223,7 @@ describe("mounts in memory", () => {
     [["/run"], [mount]],
     [["/run:ro"], [{ ...mount, readonly: true, tmpfsOptions: options }]],
     [
-      ["/run:size=64m", "mode=1777", "noexec", "/tmp"],
+      ["/run:size=64M", "mode=1777", "noexec", "/tmp"],
       [
         {
           ...mount,

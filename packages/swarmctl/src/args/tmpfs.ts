@@ -1,6 +1,6 @@
 import type { Mount, MountTmpfsOptions } from "@swarmkit/proto/types";
 import { formatTmpfsOptions } from "@swarmkit/spec";
-import { accept, type Parsed, parseEach, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, parseBytes, parseEach, refuse } from "@swarmkit/spec/words";
 import { newMount } from "./mount.ts";
 
 const remedy = "use PATH[:OPTION,…] with size=64m, mode=755, ro, rw, exec or noexec";
@@ -51,21 +51,13 @@ function addOption(options: Options, word: string): Parsed<Options> {
   }
   const [key, value = ""] = word.split("=", 2);
   if (key === "size") {
-    const sizeBytes = parseSize(value);
-    if (sizeBytes === undefined) return refuse(`"${value}" is not a valid size`, remedy);
-    return accept({ ...options, tmpfs: { ...tmpfs, sizeBytes } });
+    const size = parseBytes(value);
+    if (!size.ok) return refuse(`"${value}" is not a valid size`, remedy);
+    return accept({ ...options, tmpfs: { ...tmpfs, sizeBytes: size.value } });
   }
   if (key === "mode") {
     if (!/^[0-7]{1,5}$/.test(value)) return refuse(`"${value}" is not an octal mode`, remedy);
     return accept({ ...options, tmpfs: { ...tmpfs, mode: Number.parseInt(value, 8) } });
   }
   return refuse(`"${word}" is not a valid tmpfs option`, remedy);
-}
-
-function parseSize(text: string): number | undefined {
-  const match = /^([0-9]+)([kmg]?)$/.exec(text);
-  if (match === null) return undefined;
-  const unit = { k: 2 ** 10, m: 2 ** 20, g: 2 ** 30 }[match[2] ?? ""] ?? 1;
-  const bytes = Number(match[1]) * unit;
-  return Number.isSafeInteger(bytes) ? bytes : undefined;
 }

@@ -100,3 +100,12 @@ test.each([
   const { stderr } = await runSwarmctl(`${line} x`, { handlers });
   expect(/did you mean (\S+)\?/.exec(stderr)?.[1]).toBe(hint);
 });
+
+test("a port without a published number does not replace one that has it", async () => {
+  const { calls } = await runSwarmctl("service create -d -p 8080:80 -p 80 app", {
+    handlers: fakeCluster({}),
+  });
+  expect(calls.find(({ method }) => method === "CreateService")?.request).toMatchObject({
+    spec: { endpoint: { ports: [{ publishedPort: 8080 }, { publishedPort: 0 }] } },
+  });
+});

@@ -80,7 +80,7 @@ const ports: Setting = listSetting<BoundPort>({
   shown: { place: "endpoint", toDetails: portDetails },
   replaces: (added, old) =>
     isPort({ ...added, publishMode: undefined }, old) &&
-    (added.name === "" || added.name === old.name),
+    (added.name === "" ? added.publishedPort === old.publishedPort : added.name === old.name),
   read: ({ endpoint }) => endpoint?.ports ?? [],
   write: writePorts,
 });
