@@ -1,12 +1,6 @@
 // Generates packages/proto/gen/types.ts: an interface for each message and a union type for each enum.
 import type { Schema, SchemaEnum, SchemaField, SchemaMessage } from "./proto-schema.ts";
 
-const NUMBER_SCALARS: ReadonlySet<string> = new Set(
-  "double float int32 uint32 sint32 fixed32 sfixed32 int64 uint64 sint64 fixed64 sfixed64".split(
-    " ",
-  ),
-);
-
 const PRELUDE = `/** A message whose fields are optional at every depth. \`create\` fills in the defaults. */
 export type DeepPartial<T> = T extends Uint8Array
   ? T
@@ -101,10 +95,9 @@ function singleType(field: SchemaField): string {
   if (field.form === "decimal") return "string";
   if (field.form === "bits") return "number";
   if (field.kind !== "scalar") return field.type;
-  if (NUMBER_SCALARS.has(field.type)) return "number";
   if (field.type === "bytes") return "Uint8Array";
   if (field.type === "bool") return "boolean";
-  return "string";
+  return field.type === "string" ? "string" : "number";
 }
 
 function formatNames(name: string, comment: string, types: readonly { name: string }[]): string {

@@ -1,14 +1,10 @@
 // Starts the system's Chromium. Playwright's own browsers are never downloaded.
-import { existsSync } from "node:fs";
-import { join } from "node:path";
+
 import { type Browser, chromium } from "playwright-core";
-import { searchPath } from "../base/search-path.ts";
+import { findProgram } from "../base/search-path.ts";
 
 export async function launchChromium(): Promise<Browser> {
-  const executablePath = searchPath
-    .split(":")
-    .map((directory) => join(directory, "chromium"))
-    .find(existsSync);
+  const executablePath = findProgram("chromium");
   if (executablePath === undefined) throw new Error("chromium is not on the PATH: install it");
   return await chromium.launch({
     executablePath,

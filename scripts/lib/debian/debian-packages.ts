@@ -1,8 +1,7 @@
 // Installs Debian packages on the host, or extracts packages from any Debian suite into a directory.
+
 import { createHash } from "node:crypto";
 import {
-  accessSync,
-  constants,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -13,8 +12,9 @@ import {
 } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
+import { readIfThere } from "../base/read-if-there.ts";
 import { runOrThrow, say } from "../base/run.ts";
-import { environment, searchPath } from "../base/search-path.ts";
+import { environment, findProgram } from "../base/search-path.ts";
 
 const sourcesFolder = "/etc/apt/sources.list.d";
 const installTimeoutMs = 15 * 60_000;
@@ -45,8 +45,7 @@ export async function installPackages(requested: readonly string[]): Promise<voi
 }
 
 function isAppArmorEnabled(): boolean {
-  const setting = "/sys/module/apparmor/parameters/enabled";
-  return existsSync(setting) && readFileSync(setting, "utf8").startsWith("Y");
+  return readIfThere("/sys/module/apparmor/parameters/enabled").startsWith("Y");
 }
 
 /** Installs the packages that provide any missing programs. */
@@ -67,15 +66,7 @@ export function findKept(name: string, recipe: readonly unknown[]): string {
 }
 
 export function isOnPath(program: string): boolean {
-  return searchPath.split(":").some((folder) => {
-    try {
-      accessSync(join(folder, program), constants.X_OK);
-      return folder !== "";
-    } catch {
-      // Missing or not executable: try the next directory.
-      return false;
-    }
-  });
+  return findProgram(program) !== undefined;
 }
 
 /** Returns the host's first apt source for Debian: the stanza with its mirror, suites and signing key. */

@@ -127,12 +127,19 @@ export class GoEngine {
 
   /** Suspends the engine: it accepts connections but does not respond. Its containers keep running. */
   pause(): void {
-    process.kill(this.pid, "SIGSTOP");
+    this.#signal("SIGSTOP");
   }
 
   /** Resumes a paused engine. */
   resume(): void {
-    process.kill(this.pid, "SIGCONT");
+    this.#signal("SIGCONT");
+  }
+
+  /** PID 0 would signal this process's own group. */
+  #signal(signal: NodeJS.Signals): void {
+    const { pid } = this;
+    if (pid === 0) throw new Error(`${this.name} is not running`);
+    process.kill(pid, signal);
   }
 
   /** Kills the engine and removes its files and cgroups. */

@@ -1,6 +1,8 @@
 // Collects the contents of the swarmd base image from the host.
+
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { join } from "node:path";
+import { findProgram } from "../base/search-path.ts";
 import type { TarEntry } from "../base/tar.ts";
 import type { ImageContent } from "./program-image.ts";
 
@@ -33,11 +35,6 @@ export function findBaseContent(): ImageContent {
   });
   const programs = { "/usr/local/bin/node": process.execPath, ...Object.fromEntries(tools) };
   return { programs, entries: readFirewallParts() };
-}
-
-function findProgram(name: string): string | undefined {
-  const folders = (process.env["PATH"] ?? "").split(delimiter);
-  return folders.map((folder) => join(folder, name)).find((path) => existsSync(path));
 }
 
 /** The extension that `iptables` loads for ACCEPT rules. */
