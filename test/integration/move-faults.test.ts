@@ -101,6 +101,8 @@ async function interruptMove(
   manager = "relay",
 ): Promise<number> {
   await hosts.until("all nodes", () => ctl("node ls --format {{.Status}}"), /^(ready\n){3}$/i);
+  // A restarted node can be listed as ready before its own manager serves requests.
+  await hosts.local.waitUntilServing(nodeOf(manager));
   const container = await findContainer("source");
   const { words, environment } = toNodeCommand(nodeOf(manager), [
     "service",
