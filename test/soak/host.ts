@@ -1,5 +1,5 @@
 // One host of the soak test. Its engine and swarmd share a file system of their own, which can be filled.
-import { copyFileSync, mkdirSync, readdirSync, rmSync, statfsSync } from "node:fs";
+import { appendFileSync, copyFileSync, mkdirSync, readdirSync, rmSync, statfsSync } from "node:fs";
 import { join } from "node:path";
 import { readIfThere } from "../../scripts/lib/base/read-if-there.ts";
 import { run, runOrThrow } from "../../scripts/lib/base/run.ts";
@@ -121,12 +121,16 @@ export class Host {
 
   async whileDiskIsFull(action: () => Promise<unknown>): Promise<void> {
     const filler = join(this.#disk, "filler");
+    let refill: NodeJS.Timeout | undefined;
     try {
       // Both commands fail when they have taken all the space that they can.
       await run("sh", ["-c", 'fallocate --length 6G "$0"; cat /dev/zero >> "$0"', filler]);
       if (statfsSync(this.#disk).bavail > 256) throw new Error(`cannot fill ${this.#disk}`);
+      // Otherwise the few blocks that a daemon frees would be enough for its next write.
+      refill = setInterval(() => takeFreeBlocks(filler), 2);
       await action();
     } finally {
+      clearInterval(refill);
       rmSync(filler, { force: true });
     }
   }
@@ -134,6 +138,14 @@ export class Host {
   async #mount(options: string, source: string, target: string): Promise<void> {
     await runOrThrow("mount", ["-o", options, source, target]);
     this.#mounts.push(target);
+  }
+}
+
+function takeFreeBlocks(file: string): void {
+  try {
+    for (;;) appendFileSync(file, Buffer.alloc(4096));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ENOSPC") throw error;
   }
 }
 
