@@ -96,12 +96,15 @@ export class Host {
   }
 
   async whilePoweredOff(action: () => Promise<unknown>): Promise<void> {
+    const links = (await this.run("ip", "-brief", "link")).match(/^veth\w+/gm) ?? [];
     await this.#hosts.lose(this.name);
     rmSync(this.memoryDirectory, { recursive: true, force: true });
     try {
       await action();
     } finally {
       await this.#hosts.restart(this.name);
+      // Unlike in a real reboot, unclosed connections can keep a dead container's interface and address in use.
+      await this.run("sh", "-c", 'for link; do ip link delete "$link" || :; done', "sh", ...links);
       await this.run("ip", "link", "set", "eth0", "up");
     }
   }
