@@ -67,3 +67,15 @@ test("a container that was started by hand is refused: others may have its addre
   clock.advance(5000);
   await refused;
 });
+
+test("an interface is needed however slowly its container starts, until it is abandoned", async () => {
+  const { clock, learn, ports } = open([plan]);
+  const needed = (): readonly string[] => ["skone", "sktwo"].filter((name) => ports.isNeeded(name));
+  await ports.create("one", "10.0.1.7/24");
+  clock.advance(600_000);
+  expect(needed()).toEqual(["skone"]);
+  await ports.create("two", "10.0.1.7/24");
+  expect(needed()).toEqual(["sktwo"]);
+  learn([{ ...plan, localAddresses: [] }]);
+  expect(needed()).toEqual([]);
+});

@@ -114,6 +114,19 @@ export class ContainerPorts implements NetworkPorts {
     return { iface, isInternal, routes: hasVersion4 ? [] : [`${serverAddress}/32`] };
   }
 
+  /**
+   * Whether a container may still need this interface. A killed engine never deletes its endpoints, so an endpoint
+   * counts only while it is the newest one for an address that is still on this node.
+   */
+  isNeeded(iface: string): boolean {
+    const ports = [...this.#ports.values()];
+    const port = ports.find((other) => other.iface === iface);
+    if (port === undefined) return false;
+    if (ports.findLast(({ address }) => address === port.address) !== port) return false;
+    const plan = this.#options.plans().find(({ id }) => id === port.networkId);
+    return plan?.localAddresses.includes(port.address) ?? false;
+  }
+
   async leave(endpointId: string): Promise<void> {
     const address = this.#ports.get(endpointId)?.address ?? this.#options.dns.addressOf(endpointId);
     if (address !== undefined) this.#options.left(address);

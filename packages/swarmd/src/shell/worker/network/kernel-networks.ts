@@ -38,6 +38,8 @@ export interface KernelNetworksOptions {
   readonly encryption: HostEncryption;
   readonly ports: PublishedPorts;
   readonly problems: ProblemReports;
+  /** Whether a container that is still starting may need this interface. */
+  readonly isNeeded: (iface: string) => boolean;
   /** Returns the desired state. Called in each round. */
   readonly wanted: () => WantedNetworks;
   /** Called after each periodic check, with the addresses of local tasks that have no interface in their network. */
@@ -244,11 +246,12 @@ export class KernelNetworks {
 
   /**
    * Removes interfaces that leaked when the engine or swarmd was killed. An interface must be seen twice, because the
-   * engine may be about to move it into a container.
+   * engine may be about to move one that a previous swarmd process created into a container.
    */
   async #removeLeakedInterfaces(): Promise<void> {
     const found = await listDetached();
-    const left = found.filter((iface) => this.#seenDetached.has(iface));
+    const { isNeeded } = this.#options;
+    const left = found.filter((iface) => this.#seenDetached.has(iface) && !isNeeded(iface));
     this.#seenDetached = new Set(found);
     await changeLinks(
       left.map((iface) => `link del ${iface}`),

@@ -58,6 +58,7 @@ export class OverlayNetworks implements HostNetworks {
   readonly #dns: SwarmDns;
   readonly #paths: PathProbes;
   readonly #ports: PublishedPorts;
+  #containerPorts: ContainerPorts | undefined;
   readonly #kernel: KernelNetworks;
   readonly #meshTasks: MeshTasks;
   /** Standalone containers on this node's networks. */
@@ -323,6 +324,7 @@ export class OverlayNetworks implements HostNetworks {
       ports: this.#ports,
       encryption: this.#encryption,
       problems: this.problems,
+      isNeeded: (iface) => this.#containerPorts?.isNeeded(iface) ?? false,
       wanted: () => ({
         plans: this.#whyNoEngines
           ? this.#endpoints.plans().map(withoutForeign)
@@ -346,7 +348,7 @@ export class OverlayNetworks implements HostNetworks {
 
   async #open(): Promise<void> {
     const { clock, log } = this.#options;
-    const ports = new ContainerPorts({
+    this.#containerPorts = new ContainerPorts({
       clock,
       networks: this.#kernel,
       plans: () => this.#endpoints.plans(),
@@ -359,7 +361,7 @@ export class OverlayNetworks implements HostNetworks {
         this.attached.left(address);
       },
     });
-    const previous = await this.#host.open(ports);
+    const previous = await this.#host.open(this.#containerPorts);
     if (previous === undefined || this.#closing.signal.aborted) return;
     this.#preservesSourceIps = previous.preservesSourceIps;
     if (this.#host.canPreserveSourceIps) await this.#meshTasks.readHost().catch(() => undefined);
