@@ -61,6 +61,11 @@ export function startConfined(options: ConfinedOptions): Confined {
       stdio: ["pipe", "pipe", "pipe", usesSocket ? "pipe" : "ignore"],
     }),
   );
+  // Without free descriptors there are no pipes, and an error event follows.
+  if (child.stdio === undefined) {
+    child.once("error", () => undefined);
+    throw new VolumeError(500, "swarmd has too many open files; raise its limit");
+  }
   const { stdin, stdout, stderr } = child as ChildProcessWithoutNullStreams;
   const socket = child.stdio[3] as Duplex | null;
   const [input, output] = socket ? [socket, socket] : [stdin, stdout];
