@@ -156,19 +156,14 @@ export class ManagerSupervisor {
   /** Waits until the manager has to stop, and stops it. */
   async #follow({ manager, outcome, expelled }: StartedManager): Promise<End> {
     const { log, forget } = this.#options;
-    const demotion = this.#until(() => !this.#isManager());
     const failure = outcome.then(
       () => new Promise<never>(() => undefined),
       (error: Error) => error,
     );
-    const why = await Promise.race([
-      this.#stopping.promise.then(() => "stopped" as const),
-      demotion.then(() => "demoted" as const),
-      expelled,
-      failure,
-    ]);
+    const why =
+      (await this.#until(() => !this.#isManager(), Promise.race([expelled, failure]))) ?? "demoted";
     this.#isServing = false;
-    if (why === "stopped" || this.#isStopped) return "stopped";
+    if (this.#isStopped) return "stopped";
     await manager.stop();
     this.#manager = undefined;
     if (why instanceof Error) {
@@ -192,7 +187,7 @@ export class ManagerSupervisor {
       !this.#isManager() || (security.identity !== before && isWanted());
     for (let tries = 0; tries < 2 && !this.#isStopped && !isSettled(); tries += 1) {
       renewCertificate();
-      await Promise.race([this.#until(isSettled), this.#pause(roleChangeTimeoutMs)]);
+      await this.#until(isSettled, this.#pause(roleChangeTimeoutMs));
     }
   }
 
@@ -200,15 +195,19 @@ export class ManagerSupervisor {
     return this.#options.security.identity.role === "swarm-manager";
   }
 
-  /** Resolves when the identity meets the condition or the supervisor stops. */
-  async #until(isMet: () => boolean): Promise<void> {
-    if (isMet()) return;
+  /** Resolves when the identity meets the condition or the supervisor stops, or with the result of an earlier interruption. */
+  async #until<T>(
+    isMet: () => boolean,
+    ...interruptions: readonly Promise<T>[]
+  ): Promise<T | undefined> {
+    if (isMet()) return undefined;
     const met = Promise.withResolvers<void>();
     const forget = this.#options.security.onChange(() => {
       if (isMet()) met.resolve();
     });
-    await Promise.race([met.promise, this.#stopping.promise]);
+    const result = await Promise.race([met.promise, this.#stopping.promise, ...interruptions]);
     forget();
+    return result ?? undefined;
   }
 
   async #pause(spanMs: Millis): Promise<void> {
