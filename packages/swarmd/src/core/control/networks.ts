@@ -83,6 +83,11 @@ export function removeNetwork(
   return refusal ?? toOutcome(tx.remove("network", network.id), () => ({}));
 }
 
+/** Whether `removeNetwork` would find no service or task on the network. */
+export function isNetworkUnused(view: ReadView, network: Network): boolean {
+  return checkUnused(network, view) === undefined;
+}
+
 function findNetwork(view: ReadView, id: string, name: string): Outcome<Network> {
   if (id !== "" || name === "") return getById(view, "network", id);
   const [network] = view.find("network", { by: "name", name });

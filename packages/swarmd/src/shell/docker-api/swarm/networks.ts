@@ -3,6 +3,7 @@ import { driverOf, isPredefined } from "@swarmkit/spec";
 import { readNetworkSpec, toDockerNetwork } from "@swarmkit/spec/docker";
 import type { TemplateValue } from "@swarmkit/spec/template";
 import type { ControlResponse } from "../../../core/control/handlers.ts";
+import { isNetworkUnused } from "../../../core/control/networks.ts";
 import {
   type Filters,
   matches,
@@ -39,19 +40,7 @@ export interface NetworkMembers {
 export function networkRoutes(node: DockerApiNode, members: NetworkMembers): readonly Route[] {
   const { free } = members;
   return [
-    {
-      method: "GET",
-      path: "/networks",
-      answer: async (call) => {
-        const asked = take(readFilters(call.query.get("filters"), filterKeys));
-        const { networks } = await openSwarm(node, call).call("ListNetworks");
-        const shown = networks.filter(({ spec }) => !isPredefined(spec));
-        return answerList(
-          shown.filter((network) => isWanted(network, asked)),
-          toDockerNetwork,
-        );
-      },
-    },
+    { method: "GET", path: "/networks", answer: (call) => list(node, call) },
     {
       method: "POST",
       path: "/networks/create",
@@ -96,6 +85,27 @@ export function networkRoutes(node: DockerApiNode, members: NetworkMembers): rea
       },
     },
   ];
+}
+
+async function list(node: DockerApiNode, call: ApiCall): Promise<Answer> {
+  const asked = take(readFilters(call.query.get("filters"), filterKeys));
+  const dangling = readDangling(asked);
+  const swarm = openSwarm(node, call);
+  const { networks } = await swarm.call("ListNetworks");
+  const isDangling = (network: Network): boolean =>
+    !network.spec.ingress && swarm.measure((view) => isNetworkUnused(view, network));
+  const shown = networks
+    .filter((network) => !isPredefined(network.spec) && isWanted(network, asked))
+    .filter((network) => dangling === undefined || isDangling(network) === dangling);
+  return answerList(shown, toDockerNetwork);
+}
+
+function readDangling(asked: Filters): boolean | undefined {
+  const value = asked.get("dangling")?.join();
+  if (value === undefined) return undefined;
+  if (["true", "1"].includes(value)) return true;
+  if (["false", "0"].includes(value)) return false;
+  throw new ApiProblem(400, "the dangling filter takes one value: true or false");
 }
 
 async function inspect(

@@ -68,6 +68,18 @@ describe("a network", () => {
     expect(await statusOf("DELETE", "/networks/front")).toBe(204);
     expect(await statusOf("DELETE", "/networks/front")).toBe(404);
   });
+
+  test("is dangling until a service uses it", async () => {
+    const path = (value: string) =>
+      `/networks?filters=${encodeURIComponent(`{"name":["front"],"dangling":["${value}"]}`)}`;
+    const list = () => Promise.all([world.read(path("true")), world.read(path("0"))]);
+    await post("/networks/create", body);
+    expect(await list()).toMatchObject([[{ Name: "front" }], []]);
+    const TaskTemplate = { ContainerSpec: { Image: "box" }, Networks: [{ Target: "front" }] };
+    await post("/services/create", { Name: "web", TaskTemplate });
+    expect(await list()).toMatchObject([[], [{ Name: "front" }]]);
+    expect(await statusOf("GET", path("maybe"))).toBe(400);
+  });
 });
 
 describe("a node", () => {
