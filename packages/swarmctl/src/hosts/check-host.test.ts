@@ -168,6 +168,10 @@ test("what is swarmd's own is nobody else's", () => {
   expect(checkHost({ ...well, hasIdentity: false, takenPorts: owned })).toEqual([]);
 });
 
+test("an engine that does not respond is reported with the socket that was checked", () => {
+  expect(checkHost({ ...well, engineAnswers: false })[0]?.why).toMatch(/engine-addr.*docker\.sock/);
+});
+
 test("a node whose tasks are processes needs no engine", () => {
   expect(checkHost({ ...well, engineAnswers: false, needsNoEngine: true })).toEqual([]);
 });

@@ -85,6 +85,10 @@ function checkInstallation(facts: HostFacts): readonly Finding[] {
   return findings;
 }
 
+/** An engine that runs on another socket looks like a stopped one. */
+const checkedSocket =
+  "this check uses engine-addr in /etc/swarmkit/swarmd.conf, or else /var/run/docker.sock";
+
 function checkEngine(facts: HostFacts): readonly Finding[] {
   const { engineAnswers, engineVersion, needsNoEngine } = facts;
   if (needsNoEngine === true) return [];
@@ -96,7 +100,7 @@ function checkEngine(facts: HostFacts): readonly Finding[] {
         subject,
         weight: "blocks",
         what: isThere ? "Docker Engine is not responding" : "Docker Engine is not installed",
-        why: "this node cannot run containers without it",
+        why: `this node cannot run containers without it${isThere ? `; ${checkedSocket}` : ""}`,
         remedy: isThere ? startUnit(facts, "docker") : installEngine(facts),
       },
     ];

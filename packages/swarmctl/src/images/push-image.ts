@@ -135,8 +135,7 @@ class Push {
       this.#sentDigests.add(blob.digest);
       await client.pushBlob({ blob, offset: receivedBytes }, this.#compress(blob, receivedBytes));
     }
-    if (this.#sentDigests.size > 0)
-      this.#progress.show([{ text: `${name}: waiting for the other managers` }]);
+    if (this.#sentDigests.size > 0) this.#progress.show([{ text: `${name}: storing the image` }]);
     await client.commitImage({ name, manifest: saved.manifestBlob });
   }
 
