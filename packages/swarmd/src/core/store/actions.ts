@@ -1,4 +1,5 @@
 import type { StoreAction, StoreActionKind } from "@swarmkit/proto/types";
+import { ownerIdOf } from "@swarmkit/spec/releases";
 import { assert } from "../lib/assert.ts";
 import { tableNames } from "./schema.ts";
 import type { StoreEvent, TableName, Tables } from "./types.ts";
@@ -18,9 +19,21 @@ const actionKinds: Readonly<Record<StoreEvent["kind"], StoreActionKind>> = {
   remove: "STORE_ACTION_REMOVE",
 };
 
-/** Converts an event to its protobuf form. A removal includes the whole object, as in SwarmKit's log. */
+/** Converts an event to its protobuf form. A removal includes the object, as in SwarmKit's log. */
 export function toStoreAction(event: StoreEvent): StoreAction {
-  return { action: actionKinds[event.kind], [event.table]: withChangeTime(event) };
+  const action = { action: actionKinds[event.kind], [event.table]: withChangeTime(event) };
+  return event.kind === "remove" ? withoutCopiedSpec(action) : action;
+}
+
+/**
+ * A service is removed in one entry with its runs. Each has a copy of its spec, and together they can exceed
+ * the entry's size limit. Members remove an object by its ID, so they do not need the copies.
+ */
+function withoutCopiedSpec(removal: StoreAction): StoreAction {
+  const { action, service } = removal;
+  if (service === undefined || ownerIdOf(service.spec) === undefined) return removal;
+  const task = { ...service.spec.task, container: undefined };
+  return { action, service: { ...service, spec: { ...service.spec, task } } };
 }
 
 /**

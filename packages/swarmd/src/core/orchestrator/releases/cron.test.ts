@@ -171,6 +171,20 @@ test("a run cannot be updated, and removing the job removes its runs and records
   expect([view.count("service"), view.count("task"), view.count("resource")]).toEqual([0, 0, 0]);
 });
 
+test("a job can be removed even if its runs together exceed a Raft entry", () => {
+  const world = new ReleaseWorld();
+  const container = {
+    image: "web:1",
+    env: ["A", "B", "C"].map((name) => `${name}=${"x".repeat(100_000)}`),
+  };
+  world.create(0, { cron: "@daily", "cron-overlap": "allow" }, { task: { container } });
+  for (let count = 0; count < 6; count += 1) world.request("run");
+  expect(world.runs()).toHaveLength(6);
+  world.call((tx) => removeService({ serviceId: "service-1" }, tx));
+  const { view } = world.harness;
+  expect([view.count("service"), view.count("resource")]).toEqual([0, 0]);
+});
+
 test.each([
   [1, { cron: "@daily" }, "a cron job must have 0 replicas"],
   [0, { cron: "0 0 30 2 *" }, "that date never occurs"],
