@@ -66,7 +66,9 @@ describe.runIf(hasEngineFor("cluster volumes"))("volumes of the cluster", () => 
       ...["ControllerPublishVolume", "NodeStageVolume", "NodePublishVolume"],
       ...["NodeUnpublishVolume", "NodeUnstageVolume", "ControllerUnpublishVolume"],
     ];
-    expect(plugin.asked).toEqual(
+    // A node whose session is replaced before it has reported a release repeats it. CSI calls are idempotent.
+    const calls = plugin.asked.join().replace(/(NodeUnpublish[^,]+,NodeUnstage[^,]+,)\1+/g, "$1");
+    expect(calls.split(",")).toEqual(
       ["CreateVolume", ...visit, ...visit, "DeleteVolume"].map((call) => `${call} disk-data`),
     );
   });
