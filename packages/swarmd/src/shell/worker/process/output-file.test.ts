@@ -40,6 +40,26 @@ test("output that grows too long is set aside", () => {
   expect(statSync(`${file.path}.1`).size).toBe(logBytesMax + 1);
 });
 
+test.each([
+  [logBytesMax + 1, logBytesMax + 5],
+  [2 * logBytesMax, 2 * logBytesMax],
+])(
+  "output that arrives while %i bytes are rotated is kept once, within the limit",
+  (size, kept) => {
+    class BusyFile extends OutputFile {
+      override mark(now: number) {
+        const mark = super.mark(now);
+        appendFileSync(this.path, "late");
+        return mark;
+      }
+    }
+    writeFileSync(file.path, Buffer.alloc(size, "x"));
+    new BusyFile(file.path).trim(1000);
+    const text = readFileSync(`${file.path}.1`, "latin1");
+    expect([text.length, text.slice(-5)]).toEqual([kept, "xlate"]);
+  },
+);
+
 test("output that is short stays where it is", () => {
   writeFileSync(file.path, "short");
   file.trim(1000);

@@ -46,13 +46,20 @@ export class OutputFile {
   trim(now: Millis): void {
     const { start, end } = this.mark(now);
     if (end - start <= logBytesMax && this.#marks.count <= marksMax) return;
-    const offset = Math.max(0, end - start - keptBytesMax);
-    const kept = readPart(this.path, { offset, bytesMax: keptBytesMax });
-    writeFileSync(`${this.path}.1`, kept, { mode: 0o600 });
+    this.#keepTail(this.path, end - start);
     const newStart = end + this.#setAsideRest(end - start);
     // The file is open in append mode, so writing continues at the new end.
     truncateSync(this.path);
     this.#marks.renew(marksMax / 2, { atMs: now, start: newStart, end: newStart });
+    const keptBytes = sizeOf(`${this.path}.1`);
+    if (keptBytes > keptBytesMax) this.#keepTail(`${this.path}.1`, keptBytes);
+  }
+
+  /** Replaces the previous file with the tail of the first `sizeBytes` of `source`. */
+  #keepTail(source: string, sizeBytes: number): void {
+    const offset = Math.max(0, sizeBytes - keptBytesMax);
+    const kept = readPart(source, { offset, bytesMax: sizeBytes - offset });
+    writeFileSync(`${this.path}.1`, kept, { mode: 0o600 });
   }
 
   /** Copies the output that arrived during the first copy, and returns its size in bytes. */
