@@ -7,7 +7,8 @@ import { addTo, removeFrom } from "../lib/keyed.ts";
 import { earliest, fromTimestamp, type Millis } from "../lib/time.ts";
 import type { Batch, ReadView, StoreEvent } from "../store/types.ts";
 import { describeFailure } from "./decisions.ts";
-import { type CountsFrom, judgeStart } from "./start-conditions.ts";
+import { DependencyGraph } from "./dependency-graph.ts";
+import { type CountsFrom, judgeStart, type StartContext } from "./start-conditions.ts";
 
 /**
  * How long to distrust a node's stored task statuses after it reconnects or the leader changes. If all hosts were
@@ -85,10 +86,12 @@ export class DependencyGate {
   review(store: Batch, now: Millis): readonly string[] {
     if (this.#held.size === 0) return [];
     for (const [id, { opensAt }] of this.#held) if (opensAt <= now) this.#unjudged.add(id);
+    const graph = new DependencyGraph(store);
+    const context = { view: store, graph, countsFrom: this.#countsFrom(store, now), now };
     const released: string[] = [];
     for (const serviceId of this.#unjudged) {
       const held = this.#held.get(serviceId);
-      if (held !== undefined) released.push(...this.#judge(serviceId, held, store, now));
+      if (held !== undefined) released.push(...this.#judge(serviceId, held, store, context));
     }
     this.#unjudged.clear();
     return released;
@@ -101,10 +104,15 @@ export class DependencyGate {
     return earliest(times.filter(Number.isFinite));
   }
 
-  #judge(serviceId: string, held: HeldService, store: Batch, now: Millis): readonly string[] {
+  #judge(
+    serviceId: string,
+    held: HeldService,
+    store: Batch,
+    context: StartContext,
+  ): readonly string[] {
     const service = store.get("service", serviceId);
-    const countsFrom = this.#countsFrom(store, now);
-    const verdict = service && judgeStart(store, service, countsFrom, now);
+    const { now } = context;
+    const verdict = service && judgeStart(service, context);
     // Release the tasks of a removed service, which are about to be deleted.
     if (verdict === undefined || verdict.opensAt <= now) {
       this.#forget(serviceId, held);

@@ -3,6 +3,7 @@ import { dependenciesLabel, formatAwaited } from "@swarmkit/spec/stack";
 import { expect, test } from "vitest";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
+import { DependencyGraph } from "./dependency-graph.ts";
 import { judgeStart } from "./start-conditions.ts";
 
 interface Scene {
@@ -40,7 +41,12 @@ function judge({ needs, db, tasks = [], node, own }: Scene): string {
   const isHeardOf = ({ nodeId }: Task): boolean =>
     view.get("node", nodeId)?.status.state === "READY";
   const countsFrom = (task: Task): number => (isHeardOf(task) ? 0 : Number.POSITIVE_INFINITY);
-  const { awaited, opensAt } = judgeStart(view, harness.get("service", "web"), countsFrom, now);
+  const { awaited, opensAt } = judgeStart(harness.get("service", "web"), {
+    view,
+    graph: new DependencyGraph(view),
+    countsFrom,
+    now,
+  });
   return opensAt <= now ? "" : formatAwaited(awaited);
 }
 

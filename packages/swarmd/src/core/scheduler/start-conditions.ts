@@ -28,6 +28,7 @@ import {
 import type { Millis } from "../lib/time.ts";
 import { isPendingNode } from "../model/pending-node.ts";
 import type { ReadView } from "../store/types.ts";
+import type { DependencyGraph } from "./dependency-graph.ts";
 
 /** Returns the time from which a task's status can be trusted, which is never while its node is not READY. */
 export type CountsFrom = (task: Task) => Millis;
@@ -44,6 +45,13 @@ export interface StartVerdict {
   readonly followedIds: readonly string[];
 }
 
+export interface StartContext {
+  readonly view: ReadView;
+  readonly graph: DependencyGraph;
+  readonly countsFrom: CountsFrom;
+  readonly now: Millis;
+}
+
 interface Need {
   readonly service: Service;
   readonly condition: DependencyCondition;
@@ -51,12 +59,10 @@ interface Need {
 
 /** A service that already has a running task is not held back, whatever the state of its dependencies. */
 export function judgeStart(
-  view: ReadView,
   service: Service,
-  countsFrom: CountsFrom,
-  now: Millis,
+  { view, graph, countsFrom, now }: StartContext,
 ): StartVerdict {
-  const needs = findNeeds(view, service);
+  const needs = findNeeds(view, graph, service);
   const followedIds = [service.id, ...needs.map((need) => need.service.id)];
   const found = needs.map((need) => judgeNeed(view, need, countsFrom));
   const awaited = found.flatMap(({ metAt, awaited: one }) => (metAt > now ? [one] : []));
@@ -67,31 +73,14 @@ export function judgeStart(
   return { opensAt: Math.min(metAt, runsFrom), awaited, followedIds };
 }
 
-function findNeeds(view: ReadView, service: Service): readonly Need[] {
+function findNeeds(view: ReadView, graph: DependencyGraph, service: Service): readonly Need[] {
   const needs: Need[] = [];
   for (const [name, condition] of dependenciesOf(service.spec)) {
-    const needed = findService(view, name);
+    const [needed] = view.find("service", { by: "name", name });
     if (needed === undefined || !isAnythingToRun(view, needed)) continue;
-    if (!doesNeed(view, needed, service.id)) needs.push({ service: needed, condition });
+    if (!graph.isMutual(service, needed)) needs.push({ service: needed, condition });
   }
   return needs;
-}
-
-function findService(view: ReadView, name: string): Service | undefined {
-  return view.find("service", { by: "name", name })[0];
-}
-
-/** Whether the service depends on the other one, directly or transitively. */
-function doesNeed(view: ReadView, service: Service, otherId: string): boolean {
-  const seen = new Map([[service.id, service]]);
-  for (const { id, spec } of seen.values()) {
-    if (id === otherId) return true;
-    for (const name of dependenciesOf(spec).keys()) {
-      const next = findService(view, name);
-      if (next !== undefined) seen.set(next.id, next);
-    }
-  }
-  return false;
 }
 
 function isAnythingToRun(view: ReadView, service: Service): boolean {
