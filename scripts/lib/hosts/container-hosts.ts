@@ -44,8 +44,8 @@ export interface HostsOptions {
   /** The swarmd of another release, which each node runs until `upgrade` is called. */
   readonly swarmd?: string | undefined;
   /**
-   * Lets swarmd take the CPU from everything else on this machine, as if each host had its own. For tests whose clients
-   * time out while swarmd restarts.
+   * Lets swarmd and the containers take the CPU from everything else on this machine, as if each host had its own. For
+   * tests whose clients have a timeout.
    */
   readonly hasPriority?: boolean;
   /** Configuration files by host name. */
@@ -60,13 +60,13 @@ export class ContainerHosts {
   readonly #lab: NetworkLab;
   readonly #folder: TestFolder;
   readonly #files: HostsOptions["files"];
-  readonly #priorityLauncher: readonly string[];
+  readonly #hasPriority: boolean;
   #outside: NodePlace | undefined;
 
   private constructor(lab: NetworkLab, folder: TestFolder, options: HostsOptions) {
     const { flags = [], swarmd, files } = options;
     this.#files = files;
-    this.#priorityLauncher = options.hasPriority ? ["sh", "-c", raisePriority, "sh"] : [];
+    this.#hasPriority = options.hasPriority ?? false;
     this.#lab = lab;
     this.#folder = folder;
     this.local = new LocalSwarm({
@@ -265,7 +265,8 @@ export class ContainerHosts {
 
   async #place(name: string): Promise<NodePlace> {
     const engine = this.engines.get(name) ?? (await this.startEngine(name));
-    const launcher = [...this.#priorityLauncher, "sh", "-c", enterAndWait, hostFileOf(engine)];
+    const priority = this.#hasPriority ? ["sh", "-c", raisePriority, "sh"] : [];
+    const launcher = [...priority, "sh", "-c", enterAndWait, hostFileOf(engine)];
     return { address: `${engine.address}:4242`, launcher };
   }
 
@@ -274,6 +275,7 @@ export class ContainerHosts {
     const place = await this.#lab.add(name);
     const engine = new GoEngine({ name, place, files: this.#files?.[name] });
     this.engines.set(name, engine);
+    if (this.#hasPriority) engine.prioritizeContainers();
     await this.#boot(name, engine);
     return engine;
   }

@@ -13,7 +13,7 @@ import { describeError, lastLines, waitUntil } from "../base/run.ts";
 import { environment } from "../base/search-path.ts";
 import { skip } from "../base/skip.ts";
 import { hasProgramsFor, hostPrograms } from "../debian/test-programs.ts";
-import { cgroupsOf, removeCgroups } from "../engine/engine-slot.ts";
+import { cgroupsOf, removeCgroups, setCpuWeight } from "../engine/engine-slot.ts";
 import type { NodePlace } from "../swarm/local-node.ts";
 
 const { SWARMKIT_TEST_ENGINE_BINARY: engineBinary } = process.env;
@@ -113,6 +113,11 @@ export class GoEngine {
     await this.untilAnswered("version");
     const { LocalNodeState: state, ControlAvailable: isManager } = await this.swarmInfo();
     if (isManager || state === "pending") await this.untilAnswered("node", "ls");
+  }
+
+  /** By default, all containers of an engine together get as much of a busy CPU as one daemon of another test. */
+  prioritizeContainers(): void {
+    setCpuWeight(this.#cgroup, 8);
   }
 
   /** Gracefully stops the engine and its containers. */

@@ -1,4 +1,4 @@
-// Sends requests at a constant rate, without waiting for earlier responses, until standard input closes. Then prints
+// Sends requests at a constant rate, with a limited number in flight, until standard input closes. Then prints
 // the results. Each request opens a new connection unless --keep is given.
 // Usage: steady-caller-program.ts --every-ms=N [--keep] URL...
 import { Agent, get } from "node:http";
@@ -12,6 +12,8 @@ const { values, positionals: urls } = parseArgs({
   allowPositionals: true,
 });
 const everyMs = Number(values["every-ms"]);
+/** Without a limit, a server that is short of CPU builds up a queue until every request times out. A lost request still fails. */
+const inFlightMax = Math.max(3, 500 / everyMs);
 const agent = values.keep === true ? new Agent({ keepAlive: true }) : false;
 const failures: string[] = [];
 let done = 0;
@@ -50,6 +52,7 @@ async function call(url: string): Promise<void> {
 
 const calls = new Set<Promise<void>>();
 const timer = setInterval(() => {
+  if (calls.size >= inFlightMax) return;
   const calling = call(urls[begun % urls.length] ?? "");
   begun += 1;
   calls.add(calling);
