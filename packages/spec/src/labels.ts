@@ -5,9 +5,15 @@ export const labelPrefix = "swarmkit.ts.";
 
 export type Labels = Readonly<Record<string, string>>;
 
-/** Ignores inherited properties, because users choose the keys. */
+/** Ignores inherited properties such as `constructor`, because users choose the keys. */
 export function readLabel(labels: Labels | undefined, key: string): string | undefined {
-  return labels !== undefined && Object.hasOwn(labels, key) ? labels[key] : undefined;
+  const value = labels?.[key];
+  return typeof value === "string" ? value : undefined;
+}
+
+/** Most objects have none, and this check is much cheaper than looking up every policy. */
+export function hasProjectLabel(labels: Labels): boolean {
+  return Object.keys(labels).some((key) => key.startsWith(labelPrefix));
 }
 
 /** Engine labels that a node reports about itself. A name that ends with a dot is followed by a key. */

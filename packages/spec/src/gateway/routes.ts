@@ -7,6 +7,7 @@ import { routesPolicy } from "../policies/service-policies.ts";
 const parsed = new WeakMap<ServiceSpec, readonly Route[]>();
 
 export function routesOf(spec: ServiceSpec): readonly Route[] {
+  if (spec.annotations.labels[routesPolicy.label] === undefined) return routesPolicy.default;
   const routes = parsed.get(spec) ?? readPolicy(routesPolicy, spec);
   parsed.set(spec, routes);
   return routes;

@@ -3,7 +3,14 @@
 
 import type { ClusterSpec, NodeSpec, ServiceSpec } from "@swarmkit/proto/types";
 import { refuse, type SpecRefusal } from "../checks/refusal.ts";
-import { type Labels, labelPrefix, nodeMarkers, readLabel, serviceMarkers } from "../labels.ts";
+import {
+  hasProjectLabel,
+  type Labels,
+  labelPrefix,
+  nodeMarkers,
+  readLabel,
+  serviceMarkers,
+} from "../labels.ts";
 import { modeOf } from "../service-mode.ts";
 import { suggest } from "../words/suggest.ts";
 import { findAutoscaleProblem } from "./autoscale-policy.ts";
@@ -64,6 +71,7 @@ export function findNewPolicies(
   spec: Labeled,
   before: Labeled | undefined,
 ): readonly Policy[] {
+  if (!hasProjectLabel(spec.annotations.labels)) return [];
   return policies.filter((policy) => {
     const shown = showPolicy(policy, spec);
     const isDefault = shown === "" || shown === policy.type.format(policy.default);
@@ -165,11 +173,11 @@ function checkLoopbackPorts(
 }
 
 function checkNetworkMode(spec: ServiceSpec): SpecRefusal | undefined {
-  const uses = [spec.networks, spec.task.networks, spec.endpoint?.ports ?? []].flat();
   if (readPolicy(networkModePolicy, spec) !== "none") return undefined;
   if (readPolicy(routesPolicy, spec).length > 0) {
     return refuse("invalid-argument", "a service with network mode none cannot have routes");
   }
+  const uses = [spec.networks, spec.task.networks, spec.endpoint?.ports ?? []].flat();
   if (uses.length === 0) return undefined;
   return refuse(
     "invalid-argument",

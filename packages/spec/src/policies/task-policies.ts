@@ -4,7 +4,7 @@
 
 import type { ContainerSpec, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { isPushedImage } from "../images/pushed-names.ts";
-import { type Labels, otherMarkers, serviceMarkers } from "../labels.ts";
+import { hasProjectLabel, type Labels, otherMarkers, serviceMarkers } from "../labels.ts";
 import { defaultPlacement } from "../service-defaults.ts";
 import { containerPolicies } from "./container-policies.ts";
 import { builtInFeatures, featureConstraint, type NodeFeature } from "./node-features.ts";
@@ -14,12 +14,14 @@ import { isPolicySet, type Labeled, type Policy, readPolicy, withPolicy } from "
 export function withTaskPolicies(spec: ServiceSpec): ServiceSpec {
   const { container, placement } = spec.task;
   if (container === undefined) return spec;
+  const present = placement?.constraints ?? [];
+  const hasLabels = hasProjectLabel(spec.annotations.labels) || hasProjectLabel(container.labels);
+  if (!hasLabels && present.length === 0 && !isPushedImage(container.image)) return spec;
   const copied = containerPolicies.reduce(
     (labeled, policy) => withPolicy(labeled, policy, readPolicy(policy, spec)),
     asLabeled(container),
   );
   const { labels } = copied.annotations;
-  const present = placement?.constraints ?? [];
   const required = findRequiredFeatures({ ...container, labels }).map(featureConstraint);
   // A user may have written a constraint on a permission, and that one must stay.
   const obsolete = [...builtInFeatures, ...findRequiredFeatures(container)].map(featureConstraint);
