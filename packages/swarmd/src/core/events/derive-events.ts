@@ -1,6 +1,6 @@
 // Summarizes the changes of a commit for the event history. Specs, labels and payloads are never copied.
 
-import type { Object as AnyObject, SwarmEvent, Task } from "@swarmkit/proto/types";
+import type { SwarmEvent, Task } from "@swarmkit/proto/types";
 import { autoscaleRecords, describeAutoscaleChange } from "@swarmkit/spec/autoscale";
 import {
   describeObject,
@@ -37,30 +37,44 @@ export function deriveEvents(
   const derived: DerivedEvent[] = [];
   for (const change of commit.events) {
     if (change.table === "secret" && change.object.internal) continue;
-    const object: AnyObject =
-      change.table === "task"
-        ? { task: hideEnvironment(change.object) }
-        : { [change.table]: change.object };
-    const description = describeObject(object, names) ?? describeAutoscaling(change);
+    const description =
+      change.table === "task" ? describeTaskChange(change, names) : describeChange(change, names);
     if (description === undefined) continue;
-    const fields = changedFieldsOf(change);
-    if (fields.length === 0 && isRepetition(change, description, names)) continue;
-    const state = [
-      description.state,
-      describeNewImage(change),
-      fields.length > 0 && `changed: ${fields.join(", ")}`,
-    ]
-      .filter(Boolean)
-      .join(", ");
     const time = change.kind === "remove" ? change.removedAt : change.object.meta.updatedAt;
     const timeMs = time === undefined ? estimateTime(change, fallbackMs) : fromTimestamp(time);
     const stamp = { version: commit.index, position: derived.length, timeMs };
     derived.push({
       category: categoryOf(change),
-      event: toEvent(change, { ...description, state }, stamp, names),
+      event: toEvent(change, description, stamp, names),
     });
   }
   return derived;
+}
+
+/** Undefined if the swarm rewrote the task without changing its description. */
+function describeTaskChange(
+  change: Extract<StoreEvent, { table: "task" }>,
+  names: EventNames,
+): ObjectDescription | undefined {
+  const description = describeObject({ task: hideEnvironment(change.object) }, names);
+  if (change.kind !== "update") return description;
+  const { object, old } = change;
+  // Most events change a state, and need no second description.
+  if (old.status.state !== object.status.state || old.desiredState !== object.desiredState)
+    return description;
+  const before = describeObject({ task: hideEnvironment(old) }, names);
+  return before?.state === description?.state ? undefined : description;
+}
+
+function describeChange(change: StoreEvent, names: EventNames): ObjectDescription | undefined {
+  const description =
+    describeObject({ [change.table]: change.object }, names) ?? describeAutoscaling(change);
+  if (description === undefined) return undefined;
+  const fields = changedFieldsOf(change);
+  if (fields.length === 0 && isRepetition(change, description, names)) return undefined;
+  const changed = fields.length > 0 && `changed: ${fields.join(", ")}`;
+  const state = [description.state, describeNewImage(change), changed].filter(Boolean).join(", ");
+  return { ...description, state };
 }
 
 function changedFieldsOf(change: StoreEvent): readonly string[] {
@@ -74,13 +88,8 @@ function isRepetition(
   { state }: ObjectDescription,
   names: EventNames,
 ): boolean {
-  if (change.kind !== "update" || !["node", "resource", "task"].includes(change.table))
-    return false;
-  // Most events are changes of a task state, which need no second description.
-  if (change.table === "task" && change.old.status.state !== change.object.status.state)
-    return false;
-  const old = change.table === "task" ? hideEnvironment(change.old) : change.old;
-  return describeObject({ [change.table]: old }, names)?.state === state;
+  if (change.kind !== "update" || !["node", "resource"].includes(change.table)) return false;
+  return describeObject({ [change.table]: change.old }, names)?.state === state;
 }
 
 function describeNewImage(change: StoreEvent): string {
@@ -132,7 +141,7 @@ function describeAutoscaling(change: StoreEvent): ObjectDescription | undefined 
 function namesIn(view: ReadView): EventNames {
   return {
     get: (id) => {
-      const node = view.get("node", id);
+      const node = id === "" ? undefined : view.get("node", id);
       return node && (node.spec.annotations.name || node.description?.hostname || id);
     },
   };

@@ -16,8 +16,23 @@ const textFields = [
 ] as const;
 const fields = [...numberFields, ...textFields, "changes"] as const;
 
+/** Repeats the order of `fields`, because reading properties by a computed name is slow, and every task change comes here. */
 export function toEventLine(event: SwarmEvent): string {
-  return JSON.stringify(fields.map((field) => event[field]));
+  return JSON.stringify([
+    event.version,
+    event.position,
+    event.timeMs,
+    event.kind,
+    event.action,
+    event.objectId,
+    event.name,
+    event.message,
+    event.serviceId,
+    event.serviceName,
+    event.nodeId,
+    event.nodeName,
+    event.changes,
+  ]);
 }
 
 /** Throws if the line is malformed. */
