@@ -35,8 +35,8 @@ const WRITER_BYTES_KEPT_MAX = 1 << 20;
 /** Encoded messages up to this size share a buffer. */
 const SHARING_BYTES_MAX = 2048;
 const SHARED_BUFFER_BYTES = 16_384;
-/** The unused remainder of the current shared buffer. */
-let sharedBuffer = new Uint8Array(0);
+let sharedBuffer = new ArrayBuffer(0);
+let sharedBytesUsed = 0;
 
 const compiledByName = new Map<string, Compiled>();
 const codecs = new Map<string, Codec<unknown>>();
@@ -100,9 +100,12 @@ function encodeWith(compiled: Compiled, value: PlainMessage): Uint8Array {
 function copyOut(bytes: Uint8Array): Uint8Array {
   const { length } = bytes;
   if (length > SHARING_BYTES_MAX) return new Uint8Array(bytes);
-  if (length > sharedBuffer.length) sharedBuffer = new Uint8Array(SHARED_BUFFER_BYTES);
-  const copy = sharedBuffer.subarray(0, length);
-  sharedBuffer = sharedBuffer.subarray(length);
+  if (sharedBytesUsed + length > sharedBuffer.byteLength) {
+    sharedBuffer = new ArrayBuffer(SHARED_BUFFER_BYTES);
+    sharedBytesUsed = 0;
+  }
+  const copy = new Uint8Array(sharedBuffer, sharedBytesUsed, length);
+  sharedBytesUsed += length;
   copy.set(bytes);
   return copy;
 }

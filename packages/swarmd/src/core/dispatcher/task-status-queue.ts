@@ -1,4 +1,4 @@
-import type { TaskStatus } from "@swarmkit/proto/types";
+import type { TaskStatus, Timestamp } from "@swarmkit/proto/types";
 import { compareTaskStates } from "@swarmkit/spec";
 import type { Load } from "../lib/load.ts";
 import { type Outcome, succeed } from "../lib/outcome.ts";
@@ -56,25 +56,23 @@ export class TaskStatusQueue {
   flush(store: Batch, now: Millis): void {
     const { flushAt } = this;
     if (flushAt === undefined || now < flushAt) return;
+    const appliedAt = toTimestamp(now);
     let written = 0;
     for (const [taskId, status] of this.#waiting) {
       if (written === statusWritesMax) break;
       this.#waiting.delete(taskId);
-      this.#write(taskId, status, store, now);
+      this.#write(taskId, status, store, appliedAt);
       written += 1;
     }
     this.#batcher.recordBatch(this.#waiting.size === 0 ? written : 0, now);
   }
 
-  #write(taskId: string, reported: TaskStatus, store: Batch, now: Millis): void {
+  #write(taskId: string, reported: TaskStatus, store: Batch, appliedAt: Timestamp): void {
     const task = store.get("task", taskId);
     if (task === undefined) return;
     if (isStored(reported, task.status) || goesBack(task.status, reported)) return;
-    const status = { ...reported, appliedBy: this.#leaderId, appliedAt: toTimestamp(now) };
-    store.update((transaction) => {
-      const current = transaction.get("task", taskId);
-      if (current !== undefined) transaction.update("task", { ...current, status });
-    });
+    const status = { ...reported, appliedBy: this.#leaderId, appliedAt };
+    store.update((transaction) => transaction.update("task", { ...task, status }));
   }
 }
 

@@ -9,3 +9,6 @@ export const emptyMeta: Meta = {
 
 /** Annotations with no name and no labels. */
 export const emptyAnnotations: Annotations = { name: "", labels: {}, indices: [] };
+
+/** Most lists of most tasks are empty, and the store would otherwise hold and freeze each one separately. */
+export const emptyList: readonly never[] = Object.freeze([]);

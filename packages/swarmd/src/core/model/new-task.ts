@@ -1,7 +1,7 @@
 import type { Cluster, Service, Task } from "@swarmkit/proto/types";
 import { isJob } from "@swarmkit/spec";
 import { type Millis, toTimestamp } from "../lib/time.ts";
-import { emptyAnnotations, emptyMeta } from "./empty.ts";
+import { emptyAnnotations, emptyList, emptyMeta } from "./empty.ts";
 
 /** The inputs for creating a task. */
 export interface NewTaskOptions {
@@ -40,13 +40,13 @@ export function newTask(options: NewTaskOptions): Task {
       appliedAt: undefined,
     },
     desiredState: isOfJob ? "COMPLETE" : "RUNNING",
-    networks: [],
+    networks: emptyList,
     // The allocator fills in the ports and virtual IPs.
-    endpoint: { spec: service.spec.endpoint, ports: [], virtualIps: [] },
+    endpoint: { spec: service.spec.endpoint, ports: emptyList, virtualIps: emptyList },
     logDriver: service.spec.task.logDriver ?? cluster?.spec.taskDefaults.logDriver,
     specVersion: service.specVersion,
-    assignedGenericResources: [],
+    assignedGenericResources: emptyList,
     jobIteration: isOfJob ? service.jobStatus?.jobIteration : undefined,
-    volumes: [],
+    volumes: emptyList,
   };
 }

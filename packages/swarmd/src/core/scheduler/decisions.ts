@@ -4,6 +4,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import { type Millis, toTimestamp } from "../lib/time.ts";
+import { emptyList } from "../model/empty.ts";
 import { withTaskLabels } from "../model/task-markers.ts";
 import type { Batch } from "../store/types.ts";
 import { toGenericRequest } from "./generic-resources.ts";
@@ -39,7 +40,7 @@ export function assignTask(
       ...(dataNodeId === node.id ? current : withTaskLabels(current, labels)),
       nodeId: node.id,
       assignedGenericResources: generic,
-      volumes,
+      volumes: volumes.length === 0 ? emptyList : volumes,
       status: {
         ...current.status,
         state: "ASSIGNED",

@@ -24,9 +24,6 @@ export interface Stamp {
   readonly now: Millis;
 }
 
-/** An object from any table. */
-type Stored = Tables[TableName];
-
 const refusalTexts: Readonly<Record<WriteRefusal, string>> = {
   exists: "object already exists",
   "not-found": "object does not exist",
@@ -50,9 +47,10 @@ export class Draft implements WriteTransaction {
   #root: Root;
   #view: RootView;
   #isOpen = false;
+  #newMeta: Meta | undefined;
 
   constructor(base: Root, stamp: Stamp) {
-    this.#root = { ...base };
+    this.#root = base;
     this.#view = new RootView(this.#root);
     this.#stamp = stamp;
   }
@@ -94,7 +92,7 @@ export class Draft implements WriteTransaction {
     const refusal = this.#checkObject(table, object, true);
     if (refusal !== undefined) return refuse(refusal);
     if (this.get(table, object.id) !== undefined) return refuse("exists");
-    this.#write(table, "create", { ...object, meta: this.#stampMeta(object.meta, undefined) });
+    this.#write(table, { ...object, meta: this.#stampMeta(object.meta, undefined) }, undefined);
     return { ok: true };
   }
 
@@ -102,10 +100,10 @@ export class Draft implements WriteTransaction {
     this.#assertOpen();
     const refusal = this.#checkObject(table, object, false);
     if (refusal !== undefined) return refuse(refusal);
-    const old: Stored | undefined = this.get(table, object.id);
+    const old = this.get(table, object.id);
     if (old === undefined) return refuse("not-found");
     if (object.meta.version.index !== old.meta.version.index) return refuse("out-of-sequence");
-    this.#write(table, "update", { ...object, meta: this.#stampMeta(object.meta, old.meta) });
+    this.#write(table, { ...object, meta: this.#stampMeta(object.meta, old.meta) }, old);
     return { ok: true };
   }
 
@@ -113,7 +111,7 @@ export class Draft implements WriteTransaction {
     this.#assertOpen();
     const old = this.get(table, id);
     if (old === undefined) return refuse("not-found");
-    this.#remove(table, old, toTimestamp(this.#stamp.now));
+    this.#remove(table, old, this.#meta.updatedAt);
     return { ok: true };
   }
 
@@ -135,7 +133,7 @@ export class Draft implements WriteTransaction {
       `a committed entry cannot ${kind} ${table} ${object.id}: ${refusal}`,
     );
     if (kind === "remove") this.#remove(table, old ?? object, object.meta.updatedAt);
-    else this.#write(table, kind, object);
+    else this.#write(table, object, old);
   }
 
   /** Undoes all writes after the first `count` events, and returns the undone events. */
@@ -152,9 +150,9 @@ export class Draft implements WriteTransaction {
   /** Replays events undone in another draft, with this draft's version. */
   redo(events: readonly StoreEvent[]): void {
     for (const { table, kind, object } of events) {
-      if (kind === "remove")
-        this.#remove(table, this.get(table, object.id) ?? object, toTimestamp(this.#stamp.now));
-      else this.#write(table, kind, { ...object, meta: this.#restampMeta(object.meta) });
+      const old = this.get(table, object.id);
+      if (kind === "remove") this.#remove(table, old ?? object, this.#meta.updatedAt);
+      else this.#write(table, { ...object, meta: this.#restampMeta(object.meta) }, old);
     }
   }
 
@@ -164,19 +162,17 @@ export class Draft implements WriteTransaction {
     removedAt: Timestamp | undefined,
   ): void {
     this.#own(table).delete(object.id);
-    const event = { table, kind: "remove", object };
     const hasOwnTime = removedAt !== undefined && !isEqual(removedAt, object.meta.updatedAt);
-    this.#events.push(Object.freeze(hasOwnTime ? { ...event, removedAt } : event) as StoreEvent);
+    const kind = "remove";
+    const event = hasOwnTime ? { table, kind, object, removedAt } : { table, kind, object };
+    this.#events.push(Object.freeze(event) as StoreEvent);
   }
 
-  #write<T extends TableName>(table: T, kind: "create" | "update", object: Tables[T]): void {
-    const objects = this.#own(table);
-    const old = kind === "update" ? objects.get(object.id) : undefined;
-    const stored = deepFreeze(object);
-    if (kind === "create") objects.add(stored);
-    else objects.put(stored);
-    const event =
-      kind === "update" ? { table, kind, object: stored, old } : { table, kind, object: stored };
+  #write<T extends TableName>(table: T, object: Tables[T], old: Tables[T] | undefined): void {
+    deepFreeze(object);
+    if (old === undefined) this.#own(table).add(object);
+    else this.#own(table).put(object);
+    const event = old ? { table, kind: "update", object, old } : { table, kind: "create", object };
     this.#events.push(Object.freeze(event) as StoreEvent);
   }
 
@@ -209,15 +205,21 @@ export class Draft implements WriteTransaction {
     return this.find("extension", { by: "name", name: kind }).length === 0;
   }
 
+  /** The metadata of a new object. All writes of the draft share its parts, which saves memory and time. */
+  get #meta(): Meta {
+    if (this.#newMeta === undefined) {
+      const time = toTimestamp(this.#stamp.now);
+      this.#newMeta = { version: { index: this.#stamp.index }, createdAt: time, updatedAt: time };
+    }
+    return this.#newMeta;
+  }
+
   #stampMeta(meta: Meta, old: Meta | undefined): Meta {
-    const updatedAt = toTimestamp(this.#stamp.now);
+    const { updatedAt, version } = this.#meta;
     const createdAt = old === undefined ? updatedAt : old.createdAt;
-    return {
-      ...meta,
-      version: { ...meta.version, index: this.#stamp.index },
-      createdAt,
-      updatedAt,
-    };
+    if (meta.$unknown !== undefined || meta.version.$unknown !== undefined)
+      return { ...this.#restampMeta(meta), createdAt, updatedAt };
+    return old === undefined ? this.#meta : { version, createdAt, updatedAt };
   }
 
   #restampMeta(meta: Meta): Meta {

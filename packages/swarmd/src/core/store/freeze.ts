@@ -7,7 +7,8 @@ export function deepFreeze<T>(value: T): T {
   if (typeof value !== "object" || value === null) return value;
   if (value instanceof Uint8Array || Object.isFrozen(value)) return value;
   Object.freeze(value);
+  if (Array.isArray(value)) value.forEach(deepFreeze);
   // Avoid Object.values(), which would allocate an array for every object of every write.
-  for (const key in value) deepFreeze(value[key]);
+  else for (const key in value) deepFreeze(value[key]);
   return value;
 }

@@ -147,7 +147,7 @@ export class MemoryStore {
     run(writer);
     const { prepared, dropped } = writer.finish();
     this.#inFlight.push(...prepared);
-    this.#dropped = this.#dropped.concat(dropped).slice(-droppedUpdatesMax);
+    if (dropped.length > 0) this.#dropped = this.#dropped.concat(dropped).slice(-droppedUpdatesMax);
     return prepared.map(({ proposal }) => proposal);
   }
 

@@ -129,7 +129,10 @@ export class Table<T extends TableName> {
   }
 
   get(id: string): Tables[T] | undefined {
-    const row = this.#rowOf(id);
+    const known = this.#knownRows.get(id);
+    const object = known === undefined ? undefined : this.#rows.get(known);
+    if (object?.id === id) return object;
+    const row = this.#findRow(id);
     return row === undefined ? undefined : this.#rows.get(row);
   }
 
@@ -201,7 +204,10 @@ export class Table<T extends TableName> {
 
   #rowOf(id: string): number | undefined {
     const known = this.#knownRows.get(id);
-    if (known !== undefined && this.#rows.get(known)?.id === id) return known;
+    return known !== undefined && this.#rows.get(known)?.id === id ? known : this.#findRow(id);
+  }
+
+  #findRow(id: string): number | undefined {
     const row = this.#ids.get(id);
     if (row !== undefined) this.#rememberRow(id, row);
     return row;
