@@ -22,10 +22,11 @@ function isEqualBytes(left: Uint8Array, right: Uint8Array): boolean {
 }
 
 function isEqualRecord(left: Record<string, unknown>, right: Record<string, unknown>): boolean {
-  for (const key of Object.keys(left)) {
+  // In a for-in loop, V8 reads the enumerated object's properties without a lookup.
+  for (const key in left) {
     if (!isEqual(left[key], right[key])) return false;
   }
-  for (const key of Object.keys(right)) {
+  for (const key in right) {
     if (right[key] !== undefined && left[key] === undefined) return false;
   }
   return true;

@@ -21,7 +21,11 @@ const actionKinds: Readonly<Record<StoreEvent["kind"], StoreActionKind>> = {
 
 /** Converts an event to its protobuf form. A removal includes the object, as in SwarmKit's log. */
 export function toStoreAction(event: StoreEvent): StoreAction {
-  const action = { action: actionKinds[event.kind], [event.table]: withChangeTime(event) };
+  const kind = actionKinds[event.kind];
+  const object = withChangeTime(event);
+  // Nearly all writes are tasks, and V8 is slow to create an object with a computed key.
+  if (event.table === "task") return { action: kind, task: object as Tables["task"] };
+  const action = { action: kind, [event.table]: object };
   return event.kind === "remove" ? withoutCopiedSpec(action) : action;
 }
 

@@ -41,6 +41,28 @@ describe("writing", () => {
     });
   });
 
+  test("unknown fields in the metadata stay with their own object", () => {
+    const store = aStore();
+    const $unknown = [Uint8Array.of(0x78, 1)];
+    const { meta } = aTask();
+    write(store, 7, (tx) => {
+      tx.create("task", { ...aTask({ id: "a" }), meta: { ...meta, $unknown } });
+      tx.create("task", {
+        ...aTask({ id: "b" }),
+        meta: { ...meta, version: { index: 0, $unknown } },
+      });
+      tx.create("task", aTask({ id: "c" }));
+    });
+    const time = toTimestamp(testEpoch);
+    const stamp = { version: { index: 7 }, createdAt: time, updatedAt: time };
+    const tasks = store.view().find("task", { by: "all" });
+    expect(tasks.map((task) => task.meta)).toEqual([
+      { ...stamp, $unknown },
+      { ...stamp, version: { index: 7, $unknown } },
+      stamp,
+    ]);
+  });
+
   test("an update moves the version and the updated time, and keeps the created time", () => {
     const store = aStore();
     write(store, 7, (tx) => tx.create("task", aTask({ id: "a" })));

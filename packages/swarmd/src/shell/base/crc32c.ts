@@ -11,12 +11,13 @@ const [table0, table1, table2, table3, table4, table5, table6, table7] = tables;
  * result is an unsigned 32-bit integer.
  */
 export function crc32c(bytes: Uint8Array, crc = 0): number {
+  const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   let state = ~crc;
   let position = 0;
   const wholeEnd = bytes.length - (bytes.length % 8);
   for (; position < wholeEnd; position += 8) {
-    state ^= readWord(bytes, position);
-    const high = readWord(bytes, position + 4);
+    state ^= words.getInt32(position, true);
+    const high = words.getInt32(position + 4, true);
     state =
       at(table7, state) ^
       at(table6, state >>> 8) ^
@@ -33,40 +34,31 @@ export function crc32c(bytes: Uint8Array, crc = 0): number {
   return ~state >>> 0;
 }
 
-function at(table: Uint32Array, index: number): number {
+function at(table: Int32Array, index: number): number {
   return table[index & 0xff] as number;
 }
 
-function readWord(bytes: Uint8Array, position: number): number {
-  return (
-    (bytes[position] as number) |
-    ((bytes[position + 1] as number) << 8) |
-    ((bytes[position + 2] as number) << 16) |
-    ((bytes[position + 3] as number) << 24)
-  );
-}
-
 type Tables = readonly [
-  Uint32Array,
-  Uint32Array,
-  Uint32Array,
-  Uint32Array,
-  Uint32Array,
-  Uint32Array,
-  Uint32Array,
-  Uint32Array,
+  Int32Array,
+  Int32Array,
+  Int32Array,
+  Int32Array,
+  Int32Array,
+  Int32Array,
+  Int32Array,
+  Int32Array,
 ];
 
 /** Table k holds the CRC contribution of a byte followed by k more bytes. */
 function makeTables(): Tables {
-  const first = Uint32Array.from({ length: 256 }, (_, byte) => {
+  const first = Int32Array.from({ length: 256 }, (_, byte) => {
     let state = byte;
     for (let bit = 0; bit < 8; bit += 1) state = (state >>> 1) ^ (state & 1 ? polynomial : 0);
     return state;
   });
   const all = [first];
   for (let k = 1; k < 8; k += 1) {
-    const previous = all[k - 1] as Uint32Array;
+    const previous = all[k - 1] as Int32Array;
     all.push(previous.map((state) => (state >>> 8) ^ at(first, state)));
   }
   return all as unknown as Tables;
