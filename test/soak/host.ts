@@ -1,5 +1,14 @@
 // One host of the soak test. Its engine and swarmd share a file system of their own, which can be filled.
-import { appendFileSync, copyFileSync, mkdirSync, readdirSync, rmSync, statfsSync } from "node:fs";
+import {
+  appendFileSync,
+  copyFileSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  rmSync,
+  statfsSync,
+  truncateSync,
+} from "node:fs";
 import { join } from "node:path";
 import { readIfThere } from "../../scripts/lib/base/read-if-there.ts";
 import { run, runOrThrow } from "../../scripts/lib/base/run.ts";
@@ -23,6 +32,8 @@ export class Host {
   readonly #hosts: ContainerHosts;
   readonly #disk: string;
   readonly #mounts: string[] = [];
+  /** Names an open descriptor. After an interrupted run has unmounted the disk, an ordinary path would fill the real one. */
+  #filler = "";
 
   constructor(hosts: ContainerHosts, node: LocalNode) {
     this.#hosts = hosts;
@@ -46,6 +57,7 @@ export class Host {
     mkdirSync(this.#disk);
     // With barriers, one host's sync would stall the others, whose images are on the same real disk.
     await this.#mount("loop,nobarrier,noinit_itable", image, this.#disk);
+    this.#filler = `/proc/${process.pid}/fd/${openSync(join(this.#disk, "filler"), "w")}`;
     for (const [name, target] of Object.entries({
       engine: this.dataDirectory,
       swarmd: this.node.stateDirectory,
@@ -123,7 +135,7 @@ export class Host {
   }
 
   async whileDiskIsFull(action: () => Promise<unknown>): Promise<void> {
-    const filler = join(this.#disk, "filler");
+    const filler = this.#filler;
     let refill: NodeJS.Timeout | undefined;
     try {
       // Both commands fail when they have taken all the space that they can.
@@ -134,7 +146,7 @@ export class Host {
       await action();
     } finally {
       clearInterval(refill);
-      rmSync(filler, { force: true });
+      truncateSync(filler);
     }
   }
 
