@@ -18,7 +18,7 @@ const takenMin = 1024;
  */
 export class WaitingLine<Item> {
   readonly #timeoutMs: Millis;
-  #entries: Entry<Item>[] = [];
+  #entries: (Entry<Item> | undefined)[] = [];
   #first = 0;
 
   /** `timeoutMs` is the longest that any client waits. */
@@ -49,6 +49,8 @@ export class WaitingLine<Item> {
 
   #shift(): Item | undefined {
     const entry = this.#entries[this.#first];
+    // Compaction can be hours away, and even a closed TLS socket holds a large buffer.
+    this.#entries[this.#first] = undefined;
     this.#first += 1;
     if (this.#first > takenMin && this.#first > this.#entries.length / 2) {
       this.#entries = this.#entries.slice(this.#first);

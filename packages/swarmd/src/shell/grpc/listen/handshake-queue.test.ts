@@ -1,4 +1,6 @@
 import { Socket } from "node:net";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { afterEach, expect, test } from "vitest";
 import { HandshakeQueue } from "./handshake-queue.ts";
 
@@ -17,4 +19,15 @@ test("of many that come at once, a few begin in each turn of the event loop, in 
   }
   expect(counts).toEqual([3, 7, 9, 9]);
   expect(begun).toEqual(sockets.filter(({ destroyed }) => !destroyed));
+});
+
+test("a connection that has left the queue can be garbage collected", async () => {
+  queue.acceptor.emit("connection", new Socket());
+  await new Promise(setImmediate);
+  const sockets = begun.splice(0).map((socket) => new WeakRef(socket));
+  // A WeakRef keeps its target alive until the end of the turn.
+  await new Promise(setImmediate);
+  setFlagsFromString("--expose-gc");
+  runInNewContext("gc()");
+  expect(sockets.map((socket) => socket.deref() === undefined).at(-1)).toBe(true);
 });
