@@ -42,7 +42,7 @@ test.runIf(isPossible)(
     await swarm.kill(worker);
     await swarm.local.mustCtl("node", "remove", "--force", worker.name);
     rmSync(worker.stateDirectory, { recursive: true });
-    // Nobody but the former node's next self would do it.
+    // A node that is only down must keep its containers.
     await swarm.kill(neighbour);
     worker.start();
     const after = await swarm.until("the task to run on the new node only", async () => {
@@ -53,7 +53,9 @@ test.runIf(isPossible)(
     });
     expect(after).toHaveLength(1);
     expect(await findRunning("theirs")).toEqual(theirs);
-    expect(worker.logOfThisRun()).toContain("removing an orphaned task that another node left");
+    // All three nodes share the engine, so another node's periodic scan may find the orphan first.
+    const logs = swarm.local.nodes.map((node) => node.logOfThisRun()).join("");
+    expect(logs).toContain("removing an orphaned task that another node left");
   },
 );
 
