@@ -1,7 +1,7 @@
 # Builds an image that contains swarmd and swarmctl.
 #
 #   docker build -t swarmkit .        also builds the programs, using the official Node image
-#   docker run -d --name swarmd -v /var/run/docker.sock:/var/run/docker.sock -p 4242:4242 \
+#   docker run -d --name swarmd --init -v /var/run/docker.sock:/var/run/docker.sock -p 4242:4242 \
 #     swarmkit swarmd --listen-remote-api 0.0.0.0:4242          no overlay networks; to enable them, see docs/how-to/install.md
 #   docker exec swarmd swarmctl node ls
 #

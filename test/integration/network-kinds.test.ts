@@ -159,7 +159,7 @@ async function startInContainer(name: string, moreMounts: readonly string[] = []
   const paths = ["apparmor", "systempaths"].flatMap((kind) => [
     ...["--security-opt", `${kind}=unconfined`],
   ]);
-  const flags = ["--detach", "--name", "node", ...rights, ...paths, ...mounts];
+  const flags = ["--detach", "--init", "--name", "node", ...rights, ...paths, ...mounts];
   const command = ["swarmd", "--hostname", name, "--listen-remote-api", `${address}:4242`];
   await hosts.engine(name).docker("run", ...flags, "swarmkit:test", ...command);
 }

@@ -20,6 +20,16 @@ test("a program gets its input as it is, however long", async () => {
   expect(ended).toEqual({ status: 0, complaint: `$HOME \`id\` \\ 'quoted' ${rest}` });
 });
 
+test("a program does not inherit the writer of its input, which it would leave as a zombie", async () => {
+  const listChildren = `
+    for file in /proc/[0-9]*/stat; do
+      read -r _ name _ parent _ 2> /dev/null < "$file" || continue
+      if [ "$parent" = $$ ]; then echo "$name" >&2; fi
+    done`;
+  // More than a pipe holds, so the writer is still running.
+  expect(await run(listChildren, "line\n".repeat(100_000))).toEqual({ status: 0, complaint: "" });
+});
+
 test("programs run side by side, and a shell that is lost is replaced", async () => {
   const slow = run("sleep 100");
   expect(await run("exit 1")).toMatchObject({ status: 1 });
@@ -39,6 +49,7 @@ test("rejects while the process has no free descriptor, and recovers", () => {
     const { code } = await shell.run("true", [], "").catch((error) => error);
     for (const file of files) closeSync(file);
     process.stdout.write(code + " " + (await shell.run("true", [], "")).status);`;
-  const words = ["-c", 'ulimit -n 64; exec "$@"', "sh", process.execPath, "-e", program];
+  const node = [process.execPath, "--conditions=@swarmkit/source", "-e", program];
+  const words = ["-c", 'ulimit -n 64; exec "$@"', "sh", ...node];
   expect(execFileSync("sh", words, { encoding: "utf8" })).toBe("EMFILE 0");
 }, 30_000);

@@ -3,6 +3,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
+import { formatShellLine } from "@swarmkit/spec/words";
 import type { Millis } from "../../../core/lib/time.ts";
 
 const timeoutMs: Millis = 30_000;
@@ -25,7 +26,7 @@ export class ToolShell {
   readonly #waiting = new Map<string, Waiting>();
   #count = 0;
 
-  /** Runs a program and discards its stdout. `input` must end with a newline. Rejects if the outcome is unknown. */
+  /** Runs a program and discards its stdout. Rejects if the outcome is unknown. */
   run(program: string, words: readonly string[], input: string): Promise<Ended> {
     this.#count += 1;
     const id = String(this.#count);
@@ -88,13 +89,13 @@ export class ToolShell {
   }
 }
 
-/** The program runs in the background, so that the shell can accept further commands. */
+/**
+ * The program runs in the background, so that the shell can accept further commands. The input is not a here-document,
+ * because dash never waits for the process that writes a long one. If swarmd is PID 1, nothing else reaps it either.
+ */
 function toScript(id: string, command: readonly string[], input: string): string {
-  const quoted = command.map((word) => `'${word.replaceAll("'", `'\\''`)}'`).join(" ");
-  const end = `end-of-input-${id}`;
-  return `(complaint=$(${quoted} 2>&1 >/dev/null <<'${end}'
-${input}${end}
-)
+  const writer = formatShellLine(["printf", "%s", input]);
+  return `(complaint=$(${writer} | ${formatShellLine(command)} 2>&1 >/dev/null)
 printf '${id} %s %.${complaintCharactersMax}s\\n' "$?" "\${complaint%%
 *}") &
 `;
