@@ -147,11 +147,22 @@ export class LocalSwarm {
     });
   }
 
-  /** Waits until `node` reports `count` managers, all reachable and one of them the leader. */
+  /** Waits until `node` reports `count` reachable managers with a leader, and each of them accepts commands. */
   async waitUntilReachable(
     count: number = this.#managers.size,
     node: LocalNode = this.manager,
   ): Promise<readonly ListedManager[]> {
+    const managers = await this.#waitUntilListed(count, node);
+    // A manager can be listed as reachable while it is still starting.
+    const names = new Set(managers.map(({ hostname }) => hostname));
+    const others = this.nodes.filter(
+      (other) => other !== node && other.isRunning && names.has(other.name),
+    );
+    await Promise.all(others.map((other) => this.waitUntilServing(other)));
+    return managers;
+  }
+
+  async #waitUntilListed(count: number, node: LocalNode): Promise<readonly ListedManager[]> {
     let last = "nothing yet";
     const check = async (): Promise<readonly ListedManager[] | undefined> => {
       const { status, stdout, stderr } = await this.ctlOn(node, ...listNodes);
