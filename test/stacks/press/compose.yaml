@@ -10,6 +10,10 @@ services:
     configs: [{ source: settings, target: /www/wp-config.php }]
     secrets: [password]
     ports: ["8000:80"]
+    healthcheck:
+      test: [CMD, php, -r, "exit(fsockopen('127.0.0.1', 80) ? 0 : 1);"]
+      interval: 2s
+      retries: 30
     depends_on:
       db: { condition: service_healthy }
     deploy: { update_config: { monitor: 1s } }
