@@ -179,7 +179,7 @@ async function testRotation(): Promise<void> {
 async function testRemoval(): Promise<void> {
   await world.create("web");
   await world.untilRunning("web", 1);
-  await world.docker("node", "update", "--availability", "drain", "ours");
+  await world.until("the node to be drained", tryDrain);
   await world.untilRunning("web", 0);
   // A node that is down removes nothing.
   await world.clear();
@@ -187,6 +187,16 @@ async function testRemoval(): Promise<void> {
   await world.untilNode("down");
   await world.docker("node", "rm", "ours");
   expect(await world.docker("node", "ls", "--format", "{{.Hostname}}")).toBe("docker-manager\n");
+}
+
+/** The Docker CLI does not retry a version conflict, which a certificate renewal or a status report can cause. */
+async function tryDrain(): Promise<string | undefined> {
+  try {
+    return await world.docker("node", "update", "--availability", "drain", "ours");
+  } catch (error) {
+    if (String(error).includes("update out of sequence")) return undefined;
+    throw error;
+  }
 }
 
 /** Differs between any two starts. */
