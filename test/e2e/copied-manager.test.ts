@@ -29,7 +29,7 @@ test("of two machines that are one manager one takes part, and the others say so
   await original.stop("SIGKILL");
   const { status } = await local.ctlOn(follower, "--timeout", "3s", "service", "ls");
   expect(status).not.toBe(0);
-}, 120_000);
+});
 
 test("a manager whose copy has taken part in its place hears that its log is outdated", async () => {
   const world = await startManagers(3);
@@ -49,4 +49,4 @@ test("a manager whose copy has taken part in its place hears that its log is out
   expect(original.logOfThisRun()).toMatch(
     /acknowledged entries were lost: .* rejoin \[wal-corrupt\]$/m,
   );
-}, 120_000);
+});

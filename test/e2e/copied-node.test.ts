@@ -42,4 +42,4 @@ test("of two machines with one state directory one runs the tasks, and managers 
       ? true
       : undefined;
   });
-}, 90_000);
+});

@@ -10,8 +10,6 @@ import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 
 const isPossible = await hasDebianHostsFor("the Debian package on bare hosts");
 const architecture = process.arch === "arm64" ? "arm64" : "amd64";
-/** Packing and unpacking Node takes its time on a busy machine. */
-const installTimeoutMs = 300_000;
 
 describe.skipIf(!isPossible)("two hosts with the Debian package", () => {
   let hosts: DebianHosts;
@@ -37,7 +35,7 @@ describe.skipIf(!isPossible)("two hosts with the Debian package", () => {
     const upload = `set -e; cd /tmp; cat > swarmkit_${version}_${architecture}.deb`;
     const install = `${upload}\n${readTutorialStep("Install swarmctl")}`;
     await Promise.all(["first", "second"].map((host) => ssh(host, install, bytes)));
-  }, installTimeoutMs);
+  });
 
   afterAll(async () => {
     await hosts?.destroy();

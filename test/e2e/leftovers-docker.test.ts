@@ -83,7 +83,6 @@ test.runIf(isPossible)(
       90_000,
     );
   },
-  120_000,
 );
 
 test.runIf(isPossible)(

@@ -42,7 +42,7 @@ test("every manager shows which of them are there, whoever leads", async () => {
   await show({ [leader.name]: "DOWN UNREACHABLE" });
   await world.restart(leader);
   await show({ [leader.name]: "READY REACHABLE" });
-}, 240_000);
+});
 
 /** Columns are: id, name, membership, status, availability, manager status, executor. */
 function readStatuses(table: string, managers: readonly LocalNode[]): Record<string, string> {

@@ -104,7 +104,7 @@ function listDashboardQueries(): readonly string[] {
 
 const ctl = (line: string): Promise<string> => swarm.mustCtl(...line.split(" "));
 
-describe.runIf(hasProgramsFor(what, ["prometheus", "promtool"]))(what, { timeout: 120_000 }, () => {
+describe.runIf(hasProgramsFor(what, ["prometheus", "promtool"]))(what, () => {
   beforeAll(async () => {
     folder = makeTestFolder();
     cpSync(example, folder.path, { recursive: true });
@@ -114,7 +114,7 @@ describe.runIf(hasProgramsFor(what, ["prometheus", "promtool"]))(what, { timeout
       "service create -d --name web --image none --command sleep --args 600 --reserve-cpu 0.01 --autoscale min=2,max=3,cpu=70",
     );
     await ctl("service create -d --name broken --image none --command false --restart-delay 1s");
-  }, 120_000);
+  });
 
   afterAll(async () => {
     if (prometheus?.kill()) await once(prometheus, "exit");
@@ -128,7 +128,7 @@ describe.runIf(hasProgramsFor(what, ["prometheus", "promtool"]))(what, { timeout
       await swarm.stopAll();
       folder.remove();
     }
-  }, 120_000);
+  });
 
   test("has a passing promtool test for every alert", async () => {
     await runOrThrow("promtool", ["test", "rules", `${example}/prometheus/alerts.test.yml`]);

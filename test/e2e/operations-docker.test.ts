@@ -22,8 +22,6 @@ import { type Member, MixedSwarm } from "../lib/docker/mixed-swarm.ts";
 const isPossible =
   hasGoEngine("operations-docker.test.ts") &&
   hasNetworkLabFor("dockerds and our managers in one group");
-/** They take 100 s together on two busy cores; three elections alone may take up to 20 s each. */
-const timeoutMs = 300_000;
 
 const image = "swarmkit-test:latest";
 const lasting = ["sh", "-c", "trap 'exit 0' TERM; sleep 100000 & wait"];
@@ -57,7 +55,6 @@ test.runIf(isPossible)(
     await createService(manager, "later", [...onHost, ...networks]);
     await untilRunning(swarm, manager, 7);
   },
-  timeoutMs,
 );
 
 /** One manager of ours joins, one of Docker's goes, and so on. The last of Docker's is lost, and comes back. */
@@ -167,7 +164,6 @@ test.runIf(isPossible)(
     await expectAllWritten(swarm, [founder, one, two], writer);
     await writer.stop();
   },
-  timeoutMs,
 );
 
 const onTwo = ["--constraint", "node.hostname==docker-2"];

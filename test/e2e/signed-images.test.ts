@@ -66,7 +66,7 @@ beforeAll(async () => {
   await cosign("signing-config", "create", "--out", "config.sigstore");
   await cosign("trusted-root", "create", "--out", "root.sigstore");
   await swarm.local.mustCtl("cluster", "update", "--signature-keys", keyOf("ours"));
-}, 400_000);
+});
 
 afterAll(async () => {
   await swarm?.destroy();

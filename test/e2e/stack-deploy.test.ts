@@ -53,5 +53,4 @@ test.runIf(isPossible)(
     });
     expect(name).toMatch(/^shop_web\.1\.\w+ .*:8080->80\/tcp/);
   },
-  200_000,
 );

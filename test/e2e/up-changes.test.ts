@@ -56,7 +56,7 @@ async function prepareHosts(): Promise<void> {
   await sh("host-3", "sed -i '1i umask 077; printf welcome' ~/.bashrc");
 }
 
-describe.runIf(isPossible)(title, { timeout: 300_000 }, () => {
+describe.runIf(isPossible)(title, () => {
   beforeAll(async () => {
     hosts = await DebianHosts.start([...managers, "host-4"]);
     return async () => {
@@ -65,8 +65,8 @@ describe.runIf(isPossible)(title, { timeout: 300_000 }, () => {
       await untilDisconnected();
       operator.remove();
     };
-  }, 300_000);
-  beforeAll(prepareHosts, 300_000);
+  });
+  beforeAll(prepareHosts);
 
   test("creates a swarm over one connection per host, whatever the login is like", createSwarm);
   test("restores every host when swarmd cannot start, and no request fails", failUnderLoad);

@@ -61,7 +61,7 @@ beforeAll(async () => {
   web = await startWeb(swarm.local.manager);
   ({ page, errors } = await openPage(browser, web.url));
   await swarm.untilRunning(shopId, 2);
-}, timeout);
+});
 
 afterEach(async ({ task }) => {
   if (task.result?.state === "fail")
@@ -75,7 +75,7 @@ afterAll(async () => {
   await swarm?.destroy();
 });
 
-describe.runIf(isPossible)("operating a swarm", { timeout }, () => {
+describe.runIf(isPossible)("operating a swarm", () => {
   test("a user finds a crashing service, reads its log, opens a console and rolls back", async () => {
     const crash = `echo 'no database ${markup}'; exit 3`;
     await swarm.local.mustCtl("service", "update", "--detach", "shop", "--args", crash);
@@ -140,7 +140,7 @@ async function tabTo(text: string): Promise<void> {
   throw new Error(`the Tab key does not reach "${text}"`);
 }
 
-describe.runIf(isPossible)("screens", { timeout }, () => {
+describe.runIf(isPossible)("screens", () => {
   // Removes the last toast, which would otherwise expire while axe examines it.
   beforeAll(async () => void (await page.reload()));
 
@@ -190,7 +190,7 @@ describe.runIf(isPossible)("screens", { timeout }, () => {
   });
 });
 
-describe.runIf(isPossible)("details", { timeout }, () => {
+describe.runIf(isPossible)("details", () => {
   test("the overview marks flags as code, offers only logs that can exist, and has room for names", async () => {
     await page.setViewportSize({ width: 1280, height: 720 });
     await visit("overview");
@@ -245,7 +245,7 @@ describe.runIf(isPossible)("details", { timeout }, () => {
   });
 });
 
-describe.runIf(isPossible)("access", { timeout }, () => {
+describe.runIf(isPossible)("access", () => {
   test("the page explains a wrong key, read-only mode and a lost connection", async () => {
     await page.close();
     await web.stop();

@@ -7,7 +7,7 @@ import type { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts"
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import { counterPort, startCounterApp } from "../lib/apps/counter-app.ts";
-import { deployTimeoutMs, hostNames, StackHosts } from "../lib/apps/stack-hosts.ts";
+import { hostNames, StackHosts } from "../lib/apps/stack-hosts.ts";
 import { type CallCounts, SteadyCaller } from "../lib/apps/steady-caller.ts";
 import { hasTimeFor } from "../lib/base/long-tests.ts";
 
@@ -15,7 +15,6 @@ const isPossible =
   hasGoEngine("application.test.ts") &&
   hasNetworkLabFor("real applications") &&
   hasProgramsFor("real applications", ["nginx", "redis-server", "php", "mariadbd"]);
-const timeout = deployTimeoutMs + 60_000;
 
 let world: StackHosts;
 let hosts: ContainerHosts;
@@ -24,11 +23,11 @@ beforeAll(async () => {
   if (!isPossible) return;
   world = await StackHosts.start(["voting", "press", "proxy"]);
   hosts = world.hosts;
-}, 400_000);
+});
 
 afterAll(() => hosts?.destroy());
 
-describe.runIf(isPossible)("a voting application", { timeout }, () => {
+describe.runIf(isPossible)("a voting application", () => {
   test("takes votes on each host, and counts them", async () => {
     await world.deploy("voting", { SEAL: "wax" });
     const front = JSON.parse(await world.visit("two", 5000));
@@ -64,7 +63,7 @@ describe.runIf(isPossible)("a voting application", { timeout }, () => {
   });
 });
 
-describe.runIf(isPossible)("WordPress", { timeout }, () => {
+describe.runIf(isPossible)("WordPress", () => {
   test("is installed, and keeps its posts when its password changes", async () => {
     world.write("press/password", "correct-horse-battery");
     await world.deploy("press");
@@ -89,7 +88,7 @@ describe.runIf(isPossible)("WordPress", { timeout }, () => {
   });
 });
 
-describe.runIf(isPossible)("a proxy", { timeout }, () => {
+describe.runIf(isPossible)("a proxy", () => {
   test("finds services by their labels, also those that come later", async () => {
     const { controlSocket } = hosts.local.manager;
     await world.deploy("proxy", { CONTROL_SOCKET: controlSocket });
@@ -105,7 +104,7 @@ describe.runIf(isPossible)("a proxy", { timeout }, () => {
   });
 });
 
-describe.runIf(isPossible)("stacks", { timeout }, () => {
+describe.runIf(isPossible)("stacks", () => {
   test("are removed, and leave nothing but volumes", async () => {
     const stacks = await world.type("voting", ["ls", "--format", "{{.Name}}"]);
     expect(stacks).toBe("press\nproxy\nvoting\n");
@@ -123,103 +122,97 @@ describe.runIf(isPossible)("stacks", { timeout }, () => {
   });
 });
 
-describe.runIf(isPossible)(
-  "an application on three hosts",
-  () => {
-    const ctl = (...words: readonly string[]) => hosts.local.mustCtl(...words);
+describe.runIf(isPossible)("an application on three hosts", () => {
+  const ctl = (...words: readonly string[]) => hosts.local.mustCtl(...words);
 
-    beforeAll(() => startCounterApp(hosts, "one"), 360_000);
+  beforeAll(() => startCounterApp(hosts, "one"));
 
-    test("answers on each of them, and knows its callers", async () => {
-      for (const name of hostNames) {
-        const visit = (): Promise<string> => hosts.runOutside("curl", "-sS", urlOf(name));
-        // Until a task has been asked whether it answers strangers, it sees a host's address.
-        await hosts.until(`${name} to keep callers' addresses`, visit, /"caller":"192\.0\.2\.4"/);
+  test("answers on each of them, and knows its callers", async () => {
+    for (const name of hostNames) {
+      const visit = (): Promise<string> => hosts.runOutside("curl", "-sS", urlOf(name));
+      // Until a task has been asked whether it answers strangers, it sees a host's address.
+      await hosts.until(`${name} to keep callers' addresses`, visit, /"caller":"192\.0\.2\.4"/);
+    }
+    const log = await ctl("service", "logs", "web");
+    expect(log).toMatch(/ 192\.0\.2\.4 - - .* "GET \/ HTTP\/1\.1" 200 /);
+  });
+
+  test("has a store that nobody outside can reach", async () => {
+    const host = hosts.engine("one").address;
+    const connect = (address: string): Promise<string> =>
+      hosts.runOutside("curl", "-sS", "--max-time", "2", `telnet://${address}:6379`).catch(String);
+    expect(await connect(host)).toMatch(/refused|Failed to connect/);
+    // By way of the host that it runs on, as somebody on the same wire might try.
+    const address = await hosts.addressOf("store");
+    await hosts.runOutside("ip", "route", "replace", address, "via", host);
+    expect(await connect(address)).toMatch(/timed out|Failed to connect/);
+  });
+
+  describe("misses no request", () => {
+    let callers: readonly SteadyCaller[];
+
+    beforeEach(async () => {
+      callers = await startCallers(hostNames);
+    });
+
+    afterEach(async () => {
+      const counts = await stopCallers(callers);
+      expect(counts.flatMap(({ failures }) => failures)).toEqual([]);
+      expect(Math.min(...counts.map(({ done }) => done))).toBeGreaterThan(20);
+    });
+
+    test("in a rolling update", async () => {
+      await ctl("service", "update", "counter", "--env-add", "VERSION=2");
+    });
+
+    test("while it grows and shrinks, and while a node is drained", async () => {
+      await ctl("service", "scale", "counter=10");
+      await ctl("node", "update", "two", "--availability", "drain");
+      await ctl("service", "scale", "counter=3");
+      await ctl("node", "update", "two", "--availability", "active");
+      // The last of them are stopped after the command has ended.
+      await hosts.until("tasks to stop", () => hosts.countContainers("counter"), /^3$/);
+      // A node whose swarmd is away does not hear of a task that starts elsewhere, and could not answer it.
+      await hosts.until("the node's own web", () => hosts.countContainers("web"), /^3$/);
+    });
+
+    test("while a swarmd is killed, and while managers restart", async () => {
+      for (const node of hosts.local.nodes) {
+        await node.stop(node.name === "two" ? "SIGKILL" : "SIGTERM");
+        node.start();
+        await hosts.local.waitUntilReachable(hostNames.length, node);
       }
-      const log = await ctl("service", "logs", "web");
-      expect(log).toMatch(/ 192\.0\.2\.4 - - .* "GET \/ HTTP\/1\.1" 200 /);
     });
+  });
 
-    test("has a store that nobody outside can reach", async () => {
-      const host = hosts.engine("one").address;
-      const connect = (address: string): Promise<string> =>
-        hosts
-          .runOutside("curl", "-sS", "--max-time", "2", `telnet://${address}:6379`)
-          .catch(String);
-      expect(await connect(host)).toMatch(/refused|Failed to connect/);
-      // By way of the host that it runs on, as somebody on the same wire might try.
-      const address = await hosts.addressOf("store");
-      await hosts.runOutside("ip", "route", "replace", address, "via", host);
-      expect(await connect(address)).toMatch(/timed out|Failed to connect/);
-    });
+  test.runIf(hasTimeFor("the loss of an application's host"))(
+    "misses requests only until a host that is lost is known to be down",
+    async () => {
+      const callers = await startCallers(["one", "two"]);
+      await hosts.lose("three");
+      const list = ["node", "ls", "--format", "{{.Hostname}} {{.Status}}"];
+      await hosts.until("three to be down", () => ctl(...list), /^three down$/im);
+      const downAt = Date.now();
+      // The nodes hear of it at once; a task that replaces a lost one has to start.
+      await hosts.until("tasks elsewhere", () => hosts.countContainers("counter"), /^3$/);
+      const counts = await stopCallers(callers);
+      const late = counts
+        .flatMap(({ failures }) => failures)
+        .filter((failure) => beginOf(failure) > downAt);
+      expect(late).toEqual([]);
+    },
+  );
 
-    describe("misses no request", () => {
-      let callers: readonly SteadyCaller[];
+  function urlOf(name: string): string {
+    return `http://${hosts.engine(name).address}:${counterPort}/`;
+  }
 
-      beforeEach(async () => {
-        callers = await startCallers(hostNames);
-      });
-
-      afterEach(async () => {
-        const counts = await stopCallers(callers);
-        expect(counts.flatMap(({ failures }) => failures)).toEqual([]);
-        expect(Math.min(...counts.map(({ done }) => done))).toBeGreaterThan(20);
-      });
-
-      test("in a rolling update", async () => {
-        await ctl("service", "update", "counter", "--env-add", "VERSION=2");
-      });
-
-      test("while it grows and shrinks, and while a node is drained", async () => {
-        await ctl("service", "scale", "counter=10");
-        await ctl("node", "update", "two", "--availability", "drain");
-        await ctl("service", "scale", "counter=3");
-        await ctl("node", "update", "two", "--availability", "active");
-        // The last of them are stopped after the command has ended.
-        await hosts.until("tasks to stop", () => hosts.countContainers("counter"), /^3$/);
-        // A node whose swarmd is away does not hear of a task that starts elsewhere, and could not answer it.
-        await hosts.until("the node's own web", () => hosts.countContainers("web"), /^3$/);
-      });
-
-      test("while a swarmd is killed, and while managers restart", async () => {
-        for (const node of hosts.local.nodes) {
-          await node.stop(node.name === "two" ? "SIGKILL" : "SIGTERM");
-          node.start();
-          await hosts.local.waitUntilReachable(hostNames.length, node);
-        }
-      });
-    });
-
-    test.runIf(hasTimeFor("the loss of an application's host"))(
-      "misses requests only until a host that is lost is known to be down",
-      async () => {
-        const callers = await startCallers(["one", "two"]);
-        await hosts.lose("three");
-        const list = ["node", "ls", "--format", "{{.Hostname}} {{.Status}}"];
-        await hosts.until("three to be down", () => ctl(...list), /^three down$/im);
-        const downAt = Date.now();
-        // The nodes hear of it at once; a task that replaces a lost one has to start.
-        await hosts.until("tasks elsewhere", () => hosts.countContainers("counter"), /^3$/);
-        const counts = await stopCallers(callers);
-        const late = counts
-          .flatMap(({ failures }) => failures)
-          .filter((failure) => beginOf(failure) > downAt);
-        expect(late).toEqual([]);
-      },
-    );
-
-    function urlOf(name: string): string {
-      return `http://${hosts.engine(name).address}:${counterPort}/`;
-    }
-
-    /** One opens a connection for each request, the other keeps them. */
-    async function startCallers(called: readonly string[]): Promise<readonly SteadyCaller[]> {
-      const launcher = await hosts.launcherOutside();
-      return [false, true].map((keeps) => new SteadyCaller(launcher, called.map(urlOf), { keeps }));
-    }
-  },
-  240_000,
-);
+  /** One opens a connection for each request, the other keeps them. */
+  async function startCallers(called: readonly string[]): Promise<readonly SteadyCaller[]> {
+    const launcher = await hosts.launcherOutside();
+    return [false, true].map((keeps) => new SteadyCaller(launcher, called.map(urlOf), { keeps }));
+  }
+});
 
 function stopCallers(callers: readonly SteadyCaller[]): Promise<readonly CallCounts[]> {
   return Promise.all(callers.map((caller) => caller.stop()));

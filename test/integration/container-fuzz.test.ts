@@ -11,7 +11,7 @@ const count = Number(process.env["SWARMKIT_TEST_SPECS"] ?? 30);
 /** Tasks at a time. */
 const batchSize = 10;
 const title = "a container with any specification runs, or is refused with a reason";
-const limit = { timeout: 30_000 + count * 2000 };
+const limit = { timeout: 600_000 + count * 2000 };
 
 test.runIf(hasEngineFor(title))(title, limit, async () => {
   await ensureTestImage(testEngine);

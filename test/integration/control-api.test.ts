@@ -7,8 +7,6 @@ import { compareAnswers } from "../lib/compare/control-comparison.ts";
 import { controlReasons, findControlReason } from "../lib/compare/control-reasons.ts";
 
 const title = "a manager's API, beside that of SwarmKit";
-/** Some 290 calls on each side. */
-const comparisonTimeoutMs = 120_000;
 
 let engine: GoEngine;
 let swarm: RealManagers;
@@ -39,7 +37,7 @@ describe.runIf(hasGoEngine("control-api.test.ts"))(title, () => {
     await engine?.destroy();
   });
 
-  test("answers alike, but for a reason", { timeout: comparisonTimeoutMs }, async () => {
+  test("answers alike, but for a reason", async () => {
     const theirs = engine.controlSocketPath;
     const ours = swarm.first.flags.listenControlApi;
     const differences = await compareAnswers({ theirs, ours });

@@ -82,7 +82,7 @@ beforeAll(async () => {
     servers.kill();
     await hosts.destroy();
   };
-}, 180_000);
+});
 
 beforeEach(({ onTestFailed }) => onTestFailed(() => say(`The worker's log:\n${worker.tail()}`)));
 
@@ -183,7 +183,7 @@ describe.runIf(isPossible)("a task whose queries are redirected", () => {
     await hosts.engine("one").docker("run", "--detach", ...words);
     const address = await hosts.until("its name", () => client.resolve("tool"), /^10\./);
     expect(await client.resolve("helper.back")).toBe(address);
-  }, 120_000);
+  });
 });
 
 describe.runIf(isPossible)("a standalone container", () => {

@@ -27,9 +27,9 @@ beforeAll(async () => {
   const listNodes = () => docker("node", "ls", "--format", "{{.Hostname}} {{.Status}}");
   await hosts.until("the second node", listNodes, /two Ready/);
   return () => hosts.destroy();
-}, 180_000);
+});
 
-describe.runIf(isPossible)(title, { timeout: 60_000 }, () => {
+describe.runIf(isPossible)(title, () => {
   test("run where they are wished to, and are listed with their nodes", async () => {
     const place = ["--env", "constraint:node==two", "--env", "A=1"];
     await docker(
@@ -89,7 +89,7 @@ describe.runIf(isPossible)(title, { timeout: 60_000 }, () => {
   });
 });
 
-describe.runIf(isPossible)("a container of a swarm", { timeout: 60_000 }, () => {
+describe.runIf(isPossible)("a container of a swarm", () => {
   test("stops, starts again on its node, and goes", async () => {
     await docker("stop", "db");
     expect(await docker("ps", "--all", "--format", "{{.Status}}")).toMatch(/^Exited \(3\)/);
@@ -142,7 +142,7 @@ describe.runIf(isPossible)("a container of a swarm", { timeout: 60_000 }, () => 
   });
 });
 
-describe.runIf(isPossible)("credentials", { timeout: 60_000 }, () => {
+describe.runIf(isPossible)("credentials", () => {
   const password = "opensesame";
   const create = (name: string, ...words: readonly string[]) =>
     docker("service", "create", "--detach", "--name", name, ...words, image, "sh", "-c", script);

@@ -45,11 +45,11 @@ beforeAll(async () => {
   await hosts.until("overlay support on all nodes", inspectNodes, /^3$/);
   await sh("docker network create --driver overlay --subnet 10.55.0.0/24 back");
   return () => hosts.destroy();
-}, 600_000);
+});
 
 afterEach(async () => {
   if (isPossible) await sh("for id in $(docker ps -aq); do docker rm -fv $id; done");
-}, 60_000);
+});
 
 describe.runIf(isPossible)(title, () => {
   test("have one ID and one name from create to rm", async () => {
@@ -216,7 +216,7 @@ describe.runIf(isPossible)("a Compose project", () => {
   const listData = () => sh("compose exec db find /data /named -type f");
   const place = () => sh("docker inspect --format '{{.Node.Name}}' app-db-1");
 
-  test("is unchanged by a second up, and keeps its data", { timeout: 240_000 }, async () => {
+  test("is unchanged by a second up, and keeps its data", async () => {
     writeFileSync(join(directory, "compose.yaml"), composeFile);
     await sh("compose up -d; compose exec db touch /data/mark /named/mark");
     const [ids, node] = [await sh("compose ps --quiet"), await place()];
@@ -268,7 +268,7 @@ describe.runIf(isPossible)("placement", () => {
 });
 
 describe.runIf(isPossible)("a standalone container whose node fails", () => {
-  test("keeps its name and data, and restarts after the reboot", { timeout: 240_000 }, async () => {
+  test("keeps its name and data, and restarts after the reboot", async () => {
     await sh(
       `docker run -d --name db ${on("three")} --restart always --network back -v kept:/data ${image}`,
     );

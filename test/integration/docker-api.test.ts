@@ -15,10 +15,10 @@ const image = "localhost:5000/shop:1";
 
 let world: DockerApiTwins;
 
-describe.runIf(isPossible)(title, { timeout: 120_000 }, () => {
+describe.runIf(isPossible)(title, () => {
   beforeAll(async () => {
     world = await DockerApiTwins.start(files);
-  }, 120_000);
+  });
   afterAll(() => world?.destroy());
 
   test.each(quickPages)("$name is answered as by dockerd", async (page) => {

@@ -9,8 +9,6 @@ import { findCommandReason } from "../lib/compare/command-reasons.ts";
 import { files, linesOf, type Page, pages } from "../lib/compare/docker-manual.ts";
 import { TwinSwarms } from "../lib/docker/twin-swarms.ts";
 
-/** Some twenty commands each, one after the other. */
-const timeoutMs = 120_000;
 const quickPages = pages.filter(({ name }) => ["secret", "service ls"].includes(name));
 
 let world: TwinSwarms;
@@ -21,12 +19,12 @@ describe.runIf(hasGoEngine("docker-manual.test.ts"))("Docker's manual at swarmct
   });
   afterAll(() => world?.destroy());
 
-  test.each(quickPages)("$name does as with docker", { timeout: timeoutMs }, async (page) => {
+  test.each(quickPages)("$name does as with docker", async (page) => {
     const differences = await comparePage(world, page);
     const unexplained = differences.filter((each) => findCommandReason(each) === undefined);
     expect(unexplained).toEqual([]);
   });
-  test("a difference without a reason is found", { timeout: timeoutMs }, async () => {
+  test("a difference without a reason is found", async () => {
     // swarmctl has no such command as `docker info`.
     const name = "$(docker info > /dev/null 2>&1 && echo theirs || echo ours)";
     const text = `docker service create -d --name ${name} localhost:5000/shop:1`;

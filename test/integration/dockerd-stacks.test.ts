@@ -50,7 +50,7 @@ secrets: { password: { file: ./password } }
 let lab: NetworkLab;
 let engine: GoEngine;
 
-describe.runIf(isPossible)(title, { timeout: 120_000 }, () => {
+describe.runIf(isPossible)(title, () => {
   beforeAll(async () => {
     lab = await NetworkLab.create("ds");
     engine = new GoEngine({ name: "docker-host", place: await lab.add("docker-host") });
@@ -59,7 +59,7 @@ describe.runIf(isPossible)(title, { timeout: 120_000 }, () => {
     await ensureTestImage(engine.socketPath);
     const files = { "stack.yml": composeFile, greeting: "Hello\n", password: "hush\n" };
     for (const [name, text] of Object.entries(files)) writeFileSync(join(engine.path, name), text);
-  }, 120_000);
+  });
   afterAll(async () => {
     await engine?.destroy();
     await lab?.destroy();

@@ -38,7 +38,7 @@ describe.runIf(isPossible)(title, () => {
       const joined = networks.flatMap((network) => ["--network", network]);
       await docker(...create, ...tasks, ...spread, ...check, ...joined, "--name", name, image);
     }
-  }, 240_000);
+  });
 
   afterAll(() => hosts?.destroy());
 

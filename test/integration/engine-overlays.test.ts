@@ -24,8 +24,8 @@ const pingCount = 1000;
 
 let hosts: ContainerHosts;
 
-describe.runIf(isPossible)(`${title}, under our managers`, { timeout: 120_000 }, () => {
-  beforeAll(startUnderOurs, 240_000);
+describe.runIf(isPossible)(`${title}, under our managers`, () => {
+  beforeAll(startUnderOurs);
   afterAll(() => hosts?.destroy());
 
   test("has the tasks of a service on all of them", testAll);
@@ -47,8 +47,8 @@ describe.runIf(isPossible)(`${title}, under our managers`, { timeout: 120_000 },
   });
 });
 
-describe.runIf(isPossible)(`${title}, under Docker's managers`, { timeout: 120_000 }, () => {
-  beforeAll(startUnderDocker, 240_000);
+describe.runIf(isPossible)(`${title}, under Docker's managers`, () => {
+  beforeAll(startUnderDocker);
   afterAll(() => hosts?.destroy());
 
   test("has the tasks of a service on all of them", testAll);

@@ -18,13 +18,13 @@ const isPossible =
 const host = "shop.example.com";
 let lab: GatewayLab;
 
-describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
+describe.runIf(isPossible)(what, () => {
   beforeAll(async () => {
     lab = await GatewayLab.start();
     await ctl("gateway", "enable", "--email", "ops@example.com", ...lab.pebble.gatewayFlags);
-  }, 600_000);
+  });
 
-  afterAll(() => lab?.destroy(), 120_000);
+  afterAll(() => lab?.destroy());
 
   test("serves a route on every node with one certificate from one order", serveRoute);
   test("routes by whole path segments, and refuses a route that has an owner", routeByPath);

@@ -54,7 +54,7 @@ beforeAll(async () => {
     await hosts.destroy();
     rmSync(specs, { recursive: true });
   };
-}, 240_000);
+});
 
 afterEach(async () => {
   await hosts.local.ctl("service", "rm", "app");

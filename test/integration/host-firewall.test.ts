@@ -46,7 +46,7 @@ beforeAll(async () => {
   await ctl("service", "create", "--name", "web", ...flags, image);
   for (const name of names) await untilSeen(name);
   return () => hosts.destroy();
-}, 480_000);
+});
 
 describe.runIf(isPossible)("the routing mesh", () => {
   test("replaces the previous release's rules without a failed request", async () => {
@@ -72,7 +72,7 @@ describe.runIf(isPossible)("the routing mesh", () => {
     // A swarmd that starts masquerades clients until it has probed its tasks.
     expect([...seen].filter((answer) => !/^10\.0\.0\.\d+$/.test(answer))).toEqual([client]);
     for (const name of names) await untilSeen(name);
-  }, 120_000);
+  });
 
   test("obeys DOCKER-USER after a firewall reload", async () => {
     const rule = "DOCKER-USER -i eth0 -p tcp -m conntrack --ctorigdstport 8080 -j REJECT";
@@ -83,7 +83,7 @@ describe.runIf(isPossible)("the routing mesh", () => {
     await expect(call("one")).rejects.toThrow(/connect/);
     await shell("one", `iptables -D ${rule}`);
     await untilSeen("one");
-  }, 90_000);
+  });
 
   test("moves ahead of the rules that a restarted engine inserts", async () => {
     // Docker 28 drops what goes to unpublished container ports.
@@ -94,7 +94,7 @@ describe.runIf(isPossible)("the routing mesh", () => {
     );
     await untilInOrder("two");
     await untilSeen("two");
-  }, 90_000);
+  });
 
   test("answers through a VPN with its own routing table, as Tailscale has", async () => {
     await outside(vpn("100.64.0.2", "100.64.0.1", hosts.engine("one").address));
@@ -102,7 +102,7 @@ describe.runIf(isPossible)("the routing mesh", () => {
     await shell("one", `ip route add default via ${client}`);
     await outside("iptables -A INPUT -i eth0 -s 100.64.0.1 -j DROP");
     expect(await outside(curl("100.64.0.1"))).toBe("100.64.0.2");
-  }, 30_000);
+  });
 
   test("moves ahead of routing rules without a priority, as wg-quick adds them", async () => {
     const rules = ["not fwmark 51820 table 51820", "table main suppress_prefixlength 0"];
@@ -113,7 +113,7 @@ describe.runIf(isPossible)("the routing mesh", () => {
     for (const name of names) await untilSeen(name);
     await shell("two", change("del"));
     await hosts.until("the rules to return", shown, /^0:[^\n]*\n998:/);
-  }, 90_000);
+  });
 
   test("names Docker's nftables backend when it hides clients, and the remedy works", async () => {
     // The rules of Docker 29 for a bridge.
@@ -135,7 +135,7 @@ describe.runIf(isPossible)("the routing mesh", () => {
     await ctl("service", "scale", "web=4");
     await hosts.until("no finding", doctor, /report no problems/);
     await untilSeen("two");
-  }, 120_000);
+  });
 });
 
 describe.runIf(isPossible)("swarmd", () => {
@@ -144,5 +144,5 @@ describe.runIf(isPossible)("swarmd", () => {
     const node = hosts.local.nodes.find(({ name }) => name === "two");
     await node?.stop("SIGKILL");
     await hosts.until("no monitor", () => listMonitors("two"), /^$/);
-  }, 120_000);
+  });
 });

@@ -13,7 +13,7 @@ let host: DebianHost;
 
 const sh = async (script: string) => (await host.run("sh", "-ec", script)).trim();
 
-describe.runIf(isPossible)(title, { timeout: 180_000 }, () => {
+describe.runIf(isPossible)(title, () => {
   beforeAll(async () => {
     const hosts = await DebianHosts.start(["one"]);
     try {
@@ -27,7 +27,7 @@ describe.runIf(isPossible)(title, { timeout: 180_000 }, () => {
       throw error;
     }
     return () => hosts.destroy();
-  }, 300_000);
+  });
 
   test("shuts down without a stall, and runs the task again after the boot", async () => {
     await host.restart();

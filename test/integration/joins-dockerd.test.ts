@@ -14,9 +14,6 @@ const isPossible = hasGoEngine("joins-dockerd.test.ts") && hasNetworkLabFor(titl
 /** A certificate for an hour is due for its renewal 36 minutes after its issue, or sooner. */
 const aheadMs = 40 * 60_000;
 
-/** Some forty containers start for it, and stop. */
-const comparisonTimeoutMs = 180_000;
-
 /** Any small file will do for a secret and a config. */
 const payload = "package.json";
 
@@ -29,11 +26,7 @@ describe.runIf(isPossible)(title, () => {
   afterEach(() => world.clear());
   afterAll(() => world?.destroy());
 
-  test(
-    "runs the same containers as Docker does",
-    { timeout: comparisonTimeoutMs },
-    testDescription,
-  );
+  test("runs the same containers as Docker does", testDescription);
   test("has the secrets and configs that Docker keeps for its tasks", testFiles);
   test("describes itself as Docker does", testNodeDescription);
   test("has its tasks updated and scaled", testUpdate);

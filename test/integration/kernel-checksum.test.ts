@@ -55,5 +55,4 @@ test.runIf(hasNetworkLabFor("the kernel checksum"))(
     expect(steps.filter((_, index) => checksums[index] === checksums[index - 1])).toEqual(ignored);
     expect(checksums.indexOf("none")).toBe(steps.length - 1);
   },
-  60_000,
 );

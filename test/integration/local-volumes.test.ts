@@ -47,7 +47,7 @@ beforeAll(async () => {
   for (const node of hosts.local.nodes) await node.waitUntilReady();
   await mustCtl("swarm", "update", "--dispatcher-heartbeat", "60s");
   return () => hosts.destroy();
-}, 180_000);
+});
 
 describe.runIf(isPossible)("a service with a local volume", () => {
   test("is created with a warning, and keeps its node in an update", async () => {

@@ -38,7 +38,7 @@ describe.runIf(isPossible)("a move", () => {
     // The copy then takes over a minute, so every fault happens during it.
     await limitSource("add dev eth0 root tbf rate 2mbit burst 32kb latency 100ms");
     return () => hosts.destroy();
-  }, 240_000);
+  });
 
   test("is canceled by Ctrl-C", async () => {
     expect(await interruptMove(async (client) => client.kill("SIGINT"))).toBe(130);
@@ -82,7 +82,7 @@ describe.runIf(isPossible)("a move", () => {
       await hosts.until("the target", listVolumes, /target\/data\n/);
     });
     expect(exitCode).toBe(1);
-  }, 240_000);
+  });
 
   test("succeeds afterward, and leaves no partial copy", async () => {
     await limitSource("del dev eth0 root");

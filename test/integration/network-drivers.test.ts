@@ -15,7 +15,7 @@ describe.runIf(isPossible)("networks on two hosts", () => {
   beforeAll(async () => {
     hosts = await ContainerHosts.start("nd", ["one", "two"]);
     return () => hosts.destroy();
-  }, 180_000);
+  });
 
   /** A service with a task on each host. */
   async function start(name: string, ...networks: readonly string[]): Promise<void> {
@@ -83,5 +83,5 @@ describe.runIf(isPossible)("networks on two hosts", () => {
     await hosts.until("the port to be named", doctor, /allow UDP port 4789 between/);
     await hosts.runOn("two", "nft", "delete table inet closed");
     await hosts.until("it to be open", doctor, /report no problems/);
-  }, 180_000);
+  });
 });

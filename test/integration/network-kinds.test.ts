@@ -31,7 +31,7 @@ beforeAll(async () => {
     await ctl("service", "create", ...flags, image, "sleep", "1000");
   }
   return () => hosts.destroy();
-}, 180_000);
+});
 
 describe.runIf(isPossible)("between two hosts", () => {
   test("names have IPv6 addresses, and these lead to all tasks", async () => {
@@ -83,7 +83,7 @@ describe.runIf(isPossible)("between two hosts", () => {
     const key = (): Promise<string> => ctl("node", "inspect", "two", "--format", "json");
     await hosts.until("the node to have its key still", key, new RegExp(quote(before.trim())));
     expect(await callAll()).toEqual(answers);
-  }, 60_000);
+  });
 });
 
 describe.runIf(isPossible)("containers beside those of tasks", () => {
@@ -119,7 +119,7 @@ describe.runIf(isPossible)("containers beside those of tasks", () => {
     );
     await hosts.engine("two").docker("rm", "--force", "node");
     expect(await call(late)).toMatch(answer);
-  }, 120_000);
+  });
 
   test("a swarmd in a container that sees the engine's namespaces answers queries first", async () => {
     const sandboxes = `${hosts.engine("two").path}/exec/netns`;
@@ -129,7 +129,7 @@ describe.runIf(isPossible)("containers beside those of tasks", () => {
     await ctl("service", "create", "--name", "dots", ...flags, "--dns-option", "ndots:2", image);
     expect(await resolve("web", "dots")).toEqual(await resolve("web"));
     await hosts.engine("two").docker("rm", "--force", "node");
-  }, 120_000);
+  });
 });
 
 /** Starts the node's swarmd as a container of its own engine, on the same state. */

@@ -44,9 +44,9 @@ beforeAll(async () => {
     run("caller", "one", "--network", "plain", "--network", "sealed", image, "sleep", "1000"),
   ]);
   return () => hosts.destroy();
-}, 240_000);
+});
 
-describe.runIf(isPossible)("two hosts with a second interface", { timeout: 120_000 }, () => {
+describe.runIf(isPossible)("two hosts with a second interface", () => {
   test("overlays use the data-path address of one node and the advertised one of the other", async () => {
     await expectTraffic();
   });

@@ -27,7 +27,7 @@ describe.runIf(isPossible)("tasks on two hosts", () => {
     await ctl("service", "create", "--name", "caller", "--network", "back", ...here);
     await ctl("service", "create", "--name", "shy", "--network", "inside", ...here);
     return () => hosts.destroy();
-  }, 240_000);
+  });
 
   test("find names where there is no way out", async () => {
     expect(await hosts.exec("shy", "nslookup", "shy")).toMatch(/^Address: 10\./m);
@@ -43,20 +43,20 @@ describe.runIf(isPossible)("tasks on two hosts", () => {
     await hosts.runOn("two", "nft", "flush", "ruleset");
     await hosts.runOn("two", "iptables", "-P", "FORWARD", "DROP");
     await untilAllAnswer();
-  }, 180_000);
+  });
 
   test("keep their network when its name is removed", async () => {
     await hosts.runOn("two", "ip", "netns", "delete", namespace);
     await hosts.until("the name", () => hosts.listNamespaces("two"), new RegExp(namespace));
     await untilAllAnswer();
-  }, 180_000);
+  });
 
   test("get their device back when somebody has removed it", async () => {
     const links = await hosts.runOn("two", "ip", "-n", namespace, "-brief", "link");
     const [port = ""] = /^v[0-9a-f]{8}/m.exec(links) ?? [];
     await hosts.runOn("two", "ip", "-n", namespace, "link", "delete", port);
     await untilAllAnswer();
-  }, 180_000);
+  });
 
   test("are rid of what crashes have left", async () => {
     const links = (): Promise<string> => hosts.runOn("two", "ip", "-brief", "link");
@@ -65,7 +65,7 @@ describe.runIf(isPossible)("tasks on two hosts", () => {
       hosts.engine("two").docker("network", "ls", "--format", "{{.Name}}.");
     await hosts.until("no network of former tasks", networks, /^(?!.*left\.)/s);
     expect(await networks()).toContain("back.");
-  }, 180_000);
+  });
 
   test("are rid of what a swarmd that was killed has tried", async () => {
     const tried = "sk-probe-999999";
@@ -76,12 +76,12 @@ describe.runIf(isPossible)("tasks on two hosts", () => {
     node?.start();
     await hosts.until("the host to be tidy", () => hosts.listNamespaces("two"), /^(?!.*probe)/s);
     await untilAllAnswer();
-  }, 180_000);
+  });
 
   test("reach each other again after a power cut of a host", async () => {
     await hosts.restart("two");
     await untilAllAnswer();
-  }, 180_000);
+  });
 
   /** Both hosts' tasks, by the service's address and by the port of the other host. */
   async function untilAllAnswer(): Promise<void> {

@@ -21,7 +21,7 @@ describe.runIf(isPossible)("services on three hosts", () => {
     await ctl("service", "create", "--name", "web", ...flags, image);
     await ctl("service", "create", "--name", "caller", "--network", "back", image, "sleep", "1000");
     return () => hosts.destroy();
-  }, 180_000);
+  });
 
   test("find each other by names", async () => {
     const [address] = await resolve("web");
@@ -66,7 +66,7 @@ describe.runIf(isPossible)("services on three hosts", () => {
     await hosts.local.waitUntilServing();
     await hosts.until("names to be found again", () => resolve("web").then(String), /^10\./);
     expect(await callTwentyTimes(() => callFromTask(address))).toBe(3);
-  }, 120_000);
+  });
 
   test("ask servers of their own for names that are not the swarm's", async () => {
     const { address, pid } = hosts.engine("one");
@@ -102,7 +102,7 @@ describe.runIf(isPossible)("services on three hosts", () => {
     await leaving.waitUntilEnded();
     expect(await hosts.listNamespaces("three")).toBe("");
     expect(await hosts.runOn("three", "nft", "list", "tables")).not.toContain("swarmkit");
-  }, 60_000);
+  });
 });
 
 /** A server of DNS that has one answer to all questions. */

@@ -21,7 +21,7 @@ describe.runIf(hasGoEngine("own-hostname.test.ts") && hasNetworkLabFor(title))(t
     hosts = await ContainerHosts.start("oh", ["one"]);
     for (const name of ["zone", "back"]) await ctl(`network create ${name}`);
     return () => hosts.destroy();
-  }, 180_000);
+  });
 
   test("resolves to its first network, through a file that lasts as long as the container", async () => {
     await create(
@@ -41,7 +41,7 @@ describe.runIf(hasGoEngine("own-hostname.test.ts") && hasNetworkLabFor(title))(t
     expect(await exists()).toBe("true");
     await ctl("service rm web");
     await hosts.until("the file to be removed", exists, /false/);
-  }, 90_000);
+  });
 
   test("comes first in the engine's file if the service uses host-gateway", async () => {
     await create(
@@ -50,5 +50,5 @@ describe.runIf(hasGoEngine("own-hostname.test.ts") && hasNetworkLabFor(title))(t
     const address = await hosts.addressOf("db.1", "zone");
     expect(await run("db.1", "grep -m1 db-1 /etc/hosts")).toBe(`${address}\tdb-1.test db-1`);
     expect(await run("db.1", "cat /etc/hosts")).toMatch(/^[\d.]+\tgate$/m);
-  }, 90_000);
+  });
 });

@@ -27,7 +27,7 @@ describe.runIf(isPossible)("a published port", () => {
     const ports = ["--publish", "8080:80", "--publish", "5353:53/udp"];
     await ctl("service", "create", "--name", "web", ...here, ...ports, image);
     return () => hosts.destroy();
-  }, 180_000);
+  });
 
   test("answers callers by IPv6 on every address of every host", async () => {
     for (const name of names) {
@@ -71,9 +71,9 @@ describe.runIf(isPossible)("a published port", () => {
     const call = (): Promise<string> => callFrom(hosts, "one", "127.0.0.1:9000", "who");
     await hosts.until("the port to be free", call, container);
     await hosts.until("no news", () => ctl("network", "doctor"), /report no problems/);
-  }, 60_000);
+  });
 
-  test("works over IPv4 past swarmd's limit of open files", () => publishTooMany(hosts), 60_000);
+  test("works over IPv4 past swarmd's limit of open files", () => publishTooMany(hosts));
 
   test("goes on by IPv4 without swarmd, and belongs to whoever has taken it meanwhile", async () => {
     const node = hosts.local.nodes.find(({ name }) => name === "two");
@@ -85,7 +85,7 @@ describe.runIf(isPossible)("a published port", () => {
     node?.start();
     const call = (): Promise<string> => callFrom(hosts, "two", "127.0.0.1:8080", "who");
     await hosts.until("the program to have the port", call, /^a program$/);
-  }, 60_000);
+  });
 
   /** A program of a host's own that answers on a port. */
   async function startProgram(name: string, port: number): Promise<ChildProcess> {

@@ -48,7 +48,7 @@ beforeAll(async () => {
     await hosts.destroy();
     await user.engine.destroy();
   };
-}, 240_000);
+});
 
 describe.runIf(isPossible)("an image", () => {
   test("that is pushed to a follower runs on a worker, under its plain name", async () => {
@@ -95,7 +95,7 @@ describe.runIf(isPossible)("under faults, an image", () => {
       .poll(() => existsSync(path) && readFileSync(path).equals(intact), { timeout: 30_000 })
       .toBe(true);
     await mustCtl("service rm repaired");
-  }, 180_000);
+  });
 
   test("resumes when its manager is killed during the push", async () => {
     await user.build("large:1", { large: randomBytes(150_000_000) });
@@ -116,7 +116,7 @@ describe.runIf(isPossible)("under faults, an image", () => {
         { timeout: 30_000 },
       )
       .toEqual([]);
-  }, 180_000);
+  });
 
   test("is refused if too few managers have room for it", async () => {
     await user.build("crowded:1", { crowded: "no room" });
@@ -203,5 +203,5 @@ describe.runIf(isPossible)("a node that joins later", () => {
     expect(await hosts.engine("late").docker("ps", "--format", "{{.Image}}")).toMatch(
       /^swarm\.localhost\/shop\/web:sha256-/,
     );
-  }, 180_000);
+  });
 });

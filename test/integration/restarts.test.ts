@@ -35,9 +35,9 @@ beforeAll(async () => {
   await ctl("network", "create", "--subnet", "10.77.1.0/24", "app");
   await createSlowService("app");
   return () => hosts.destroy();
-}, 360_000);
+});
 
-describe.runIf(isPossible)("a container that mounts a socket", { timeout: 120_000 }, () => {
+describe.runIf(isPossible)("a container that mounts a socket", () => {
   const serveReadOnly = ["--listen-docker-api-readonly", readOnlySocket];
 
   test("keeps it through an upgrade", async () => {
@@ -80,7 +80,7 @@ describe.runIf(isPossible)("a container that mounts a socket", { timeout: 120_00
   });
 });
 
-describe.runIf(isPossible)("a network that replaces a removed one", { timeout: 120_000 }, () => {
+describe.runIf(isPossible)("a network that replaces a removed one", () => {
   // The first network was created by the previous release, which did not label it.
   test.each([
     { name: "app", subnet: "10.77.1.0/24" },
@@ -99,7 +99,7 @@ describe.runIf(isPossible)("a network that replaces a removed one", { timeout: 1
   });
 });
 
-describe.runIf(isPossible)("a reboot", { timeout: 120_000 }, () => {
+describe.runIf(isPossible)("a reboot", () => {
   test("neither completes nor fails the tasks that the engine stops", async () => {
     const flags = ["--restart-condition", "on-failure", "--restart-delay", "0s"];
     await create("--name", "web", ...flags, image);

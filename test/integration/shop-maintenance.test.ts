@@ -23,7 +23,7 @@ const committed: number[] = [];
 const ctl = (line: string) => lab.runStep(`swarmctl ${line}`);
 const query = (sql: string) => lab.hosts.exec("shop_db", "psql", "-qAt", "-U", "shop", "-c", sql);
 
-describe.runIf(isPossible)(what, { timeout: 300_000 }, () => {
+describe.runIf(isPossible)(what, () => {
   beforeAll(async () => {
     lab = await ShopLab.start({ managers: 3 });
     await lab.deploy(["preloaded.yaml"]);
@@ -36,7 +36,7 @@ describe.runIf(isPossible)(what, { timeout: 300_000 }, () => {
     await lab.untilServing();
   }, 900_000);
 
-  afterAll(() => lab?.destroy(), 120_000);
+  afterAll(() => lab?.destroy());
 
   test.each(hostNames)("draining and reactivating %s fails no request", async (name) => {
     // The health route needs neither the database nor Redis, which have one replica and must stop to move.

@@ -20,7 +20,7 @@ const canUpgrade = isPossible && (await hasReleaseFor(`the upgrade of ${what}`))
 
 let lab: ShopLab;
 
-describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
+describe.runIf(isPossible)(what, () => {
   beforeAll(async () => {
     lab = await ShopLab.start({ swarmd: canUpgrade ? (await buildRelease()).swarmd : undefined });
     // The previous release ignores the database's sticky-volumes policy, and the schedule of the dump.
@@ -32,7 +32,7 @@ describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
     );
   }, 900_000);
 
-  afterAll(() => lab?.destroy(), 120_000);
+  afterAll(() => lab?.destroy());
 
   test.runIf(canUpgrade)("fails no request or lookup in an upgrade, host by host", async () => {
     // The previous release gives no external names to a task that is also on an internal network.

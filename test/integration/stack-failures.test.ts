@@ -20,7 +20,7 @@ let projects = 0;
 
 beforeAll(async () => {
   if (isPossible) hosts = await ContainerHosts.start("sf", ["one", "two"]);
-}, timeout);
+});
 
 afterAll(() => hosts?.destroy());
 
@@ -56,7 +56,7 @@ async function mustRefuse(stack: string, compose: string, message: RegExp): Prom
   expect(await listTasks(stack)).toBe(before);
 }
 
-describe.runIf(isPossible).concurrent("a refused deployment", { timeout }, () => {
+describe.runIf(isPossible).concurrent("a refused deployment", () => {
   test("leaves the running tasks alone", async () => {
     const bind = (path: string) => `{driver_opts: {type: none, o: bind, device: ${path}}}`;
     const file = (service: string, network = "{}", path = "/tmp") =>
@@ -83,7 +83,7 @@ describe.runIf(isPossible).concurrent("a refused deployment", { timeout }, () =>
   });
 });
 
-describe.runIf(isPossible).concurrent("a broken file", { timeout }, () => {
+describe.runIf(isPossible).concurrent("a broken file", () => {
   const crashing = `services: {web: {${web}, command: [sh, -c, "echo no database; exit 1"]}}`;
 
   test("fails as an update, and again when it is unchanged", async () => {
@@ -101,7 +101,7 @@ describe.runIf(isPossible).concurrent("a broken file", { timeout }, () => {
   });
 });
 
-describe.runIf(isPossible).concurrent("a deployment", { timeout }, () => {
+describe.runIf(isPossible).concurrent("a deployment", () => {
   test("makes the restart that an interrupted one had planned", async () => {
     const dependent = `{${web}, depends_on: {db: {condition: service_healthy, restart: true}}}`;
     const file = (version: number) =>

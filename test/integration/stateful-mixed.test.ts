@@ -28,7 +28,7 @@ describe.runIf(isPossible)(what, () => {
     ours = await hosts.joinDocker("ours", "manager");
     await untilManagers(/^ours:reachable$/im);
     return () => hosts.destroy();
-  }, 240_000);
+  });
 
   test("a Docker leader's swarm refuses sticky volumes until the risk is accepted", async () => {
     const line = `${create} --sticky-volumes --constraint node.hostname==docker ${image}`;

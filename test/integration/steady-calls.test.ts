@@ -13,65 +13,61 @@ const isPossible =
 const names = ["one", "two", "three"] as const;
 const image = "swarmkit-test:latest";
 
-describe.runIf(isPossible)(
-  "no call fails",
-  () => {
-    let hosts: ContainerHosts;
-    let callers: readonly SteadyCaller[];
-    const ctl = (...words: readonly string[]) => hosts.local.mustCtl(...words);
+describe.runIf(isPossible)("no call fails", () => {
+  let hosts: ContainerHosts;
+  let callers: readonly SteadyCaller[];
+  const ctl = (...words: readonly string[]) => hosts.local.mustCtl(...words);
 
-    beforeAll(async () => {
-      hosts = await ContainerHosts.start("s", names);
-      await ctl("network", "create", "back");
-      const flags = ["--network", "back", "--replicas", "2", "--publish", "8080:80"];
-      await ctl("service", "create", "--name", "web", ...flags, image);
-      const onFirst = ["--constraint", "node.hostname==one"];
-      const idle = [image, "sleep", "10000"];
-      await ctl("service", "create", "--name", "caller", "--network", "back", ...onFirst, ...idle);
-      return () => hosts.destroy();
-    }, 180_000);
+  beforeAll(async () => {
+    hosts = await ContainerHosts.start("s", names);
+    await ctl("network", "create", "back");
+    const flags = ["--network", "back", "--replicas", "2", "--publish", "8080:80"];
+    await ctl("service", "create", "--name", "web", ...flags, image);
+    const onFirst = ["--constraint", "node.hostname==one"];
+    const idle = [image, "sleep", "10000"];
+    await ctl("service", "create", "--name", "caller", "--network", "back", ...onFirst, ...idle);
+    return () => hosts.destroy();
+  });
 
-    beforeEach(async () => {
-      const published = names.map((name) => `http://${hosts.engine(name).address}:8080/`);
-      const found = await hosts.exec("caller", "nslookup", "web");
-      const [, address] = /^Address: (10\.[\d.]+)$/m.exec(found) ?? [];
-      callers = [
-        new SteadyCaller(hosts.engine("one").launcher, published),
-        new SteadyCaller(await hosts.launcherOf("caller"), [`http://${address}/`]),
-      ];
-    });
+  beforeEach(async () => {
+    const published = names.map((name) => `http://${hosts.engine(name).address}:8080/`);
+    const found = await hosts.exec("caller", "nslookup", "web");
+    const [, address] = /^Address: (10\.[\d.]+)$/m.exec(found) ?? [];
+    callers = [
+      new SteadyCaller(hosts.engine("one").launcher, published),
+      new SteadyCaller(await hosts.launcherOf("caller"), [`http://${address}/`]),
+    ];
+  });
 
-    afterEach(async () => {
-      const counts = await Promise.all(callers.map((caller) => caller.stop()));
-      expect(counts.flatMap(({ failures }) => failures)).toEqual([]);
-      expect(Math.min(...counts.map(({ done }) => done))).toBeGreaterThan(20);
-    });
+  afterEach(async () => {
+    const counts = await Promise.all(callers.map((caller) => caller.stop()));
+    expect(counts.flatMap(({ failures }) => failures)).toEqual([]);
+    expect(Math.min(...counts.map(({ done }) => done))).toBeGreaterThan(20);
+  });
 
-    test("in an update that stops tasks first", async () => {
-      await ctl("service", "update", "web", "--force", "--update-monitor", "1s");
-    });
+  test("in an update that stops tasks first", async () => {
+    await ctl("service", "update", "web", "--force", "--update-monitor", "1s");
+  });
 
-    test("while a node is drained, and while a service grows and shrinks", async () => {
-      await ctl("node", "update", "two", "--availability", "drain");
-      await ctl("service", "scale", "web=5");
-      await ctl("node", "update", "two", "--availability", "active");
-      await ctl("service", "scale", "web=2");
-      // The last of them are stopped after the command has ended.
-      await hosts.until("tasks to stop", countContainers, /^2$/);
-    });
+  test("while a node is drained, and while a service grows and shrinks", async () => {
+    await ctl("node", "update", "two", "--availability", "drain");
+    await ctl("service", "scale", "web=5");
+    await ctl("node", "update", "two", "--availability", "active");
+    await ctl("service", "scale", "web=2");
+    // The last of them are stopped after the command has ended.
+    await hosts.until("tasks to stop", countContainers, /^2$/);
+  });
 
-    test("while swarmd is killed and started again", async () => {
-      for (const node of hosts.local.nodes) await node.stop("SIGKILL");
-      for (const node of hosts.local.nodes) node.start();
-      await hosts.local.waitUntilServing();
-      await ctl("service", "update", "web", "--force", "--update-monitor", "1s");
-    });
+  test("while swarmd is killed and started again", async () => {
+    for (const node of hosts.local.nodes) await node.stop("SIGKILL");
+    for (const node of hosts.local.nodes) node.start();
+    await hosts.local.waitUntilServing();
+    await ctl("service", "update", "web", "--force", "--update-monitor", "1s");
+  });
 
-    async function countContainers(): Promise<string> {
-      const words = ["ps", "--quiet", "--filter", "name=^web\\."];
-      const found = await Promise.all(names.map((name) => hosts.engine(name).docker(...words)));
-      return String(found.join("").trim().split("\n").length);
-    }
-  },
-  240_000,
-);
+  async function countContainers(): Promise<string> {
+    const words = ["ps", "--quiet", "--filter", "name=^web\\."];
+    const found = await Promise.all(names.map((name) => hosts.engine(name).docker(...words)));
+    return String(found.join("").trim().split("\n").length);
+  }
+});

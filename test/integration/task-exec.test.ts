@@ -15,100 +15,96 @@ import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
 const isPossible = hasGoEngine("task-exec.test.ts") && hasNetworkLabFor("task exec");
 const swarmctl = [process.execPath, resolve("packages/swarmctl/dist/swarmctl.cjs")];
 
-describe.runIf(isPossible)(
-  "task exec",
-  () => {
-    let hosts: ContainerHosts;
-    /** The first leads, the second is asked, and the third has the container. */
-    let [leader, asked, far]: LocalNode[] = [];
+describe.runIf(isPossible)("task exec", () => {
+  let hosts: ContainerHosts;
+  /** The first leads, the second is asked, and the third has the container. */
+  let [leader, asked, far]: LocalNode[] = [];
 
-    beforeAll(async () => {
-      hosts = await ContainerHosts.start("e", ["one", "two", "three"], { managers: 3 });
-      [leader, asked, far] = hosts.local.nodes;
-      const where = ["--constraint", "node.hostname==three"];
-      const what = ["swarmkit-test:latest", "sleep", "10000"];
-      await hosts.local.mustCtl("service", "create", "--name", "far", ...where, ...what);
-      return () => hosts.destroy();
-    }, 180_000);
+  beforeAll(async () => {
+    hosts = await ContainerHosts.start("e", ["one", "two", "three"], { managers: 3 });
+    [leader, asked, far] = hosts.local.nodes;
+    const where = ["--constraint", "node.hostname==three"];
+    const what = ["swarmkit-test:latest", "sleep", "10000"];
+    await hosts.local.mustCtl("service", "create", "--name", "far", ...where, ...what);
+    return () => hosts.destroy();
+  });
 
-    function exec(...words: readonly string[]): Promise<RunResult> {
-      return hosts.local.ctlOn(must(asked), "task", "exec", ...words);
-    }
+  function exec(...words: readonly string[]): Promise<RunResult> {
+    return hosts.local.ctlOn(must(asked), "task", "exec", ...words);
+  }
 
-    /** A line for a shell. */
-    function lineOf(...words: readonly string[]): string {
-      const all = [...swarmctl, "--socket", must(asked).controlSocket, "task", "exec", ...words];
-      return all.map((word) => `'${word}'`).join(" ");
-    }
+  /** A line for a shell. */
+  function lineOf(...words: readonly string[]): string {
+    const all = [...swarmctl, "--socket", must(asked).controlSocket, "task", "exec", ...words];
+    return all.map((word) => `'${word}'`).join(" ");
+  }
 
-    test("parts the outputs of a command, and ends with its exit code", async () => {
-      const script = 'echo "$A in $PWD"; echo trouble >&2; exit 42';
-      const result = await exec("-e", "A=1", "-w", "/tmp", "far", "sh", "-c", script);
-      expect(result).toMatchObject({ status: 42, stdout: "1 in /tmp\n", stderr: "trouble\n" });
-      expect((await exec("far.1", "true")).status).toBe(0);
-      expect((await exec("far", "no-such-program")).status).toBeOneOf([126, 127]);
+  test("parts the outputs of a command, and ends with its exit code", async () => {
+    const script = 'echo "$A in $PWD"; echo trouble >&2; exit 42';
+    const result = await exec("-e", "A=1", "-w", "/tmp", "far", "sh", "-c", script);
+    expect(result).toMatchObject({ status: 42, stdout: "1 in /tmp\n", stderr: "trouble\n" });
+    expect((await exec("far.1", "true")).status).toBe(0);
+    expect((await exec("far", "no-such-program")).status).toBeOneOf([126, 127]);
+  });
+
+  test("brings 50 MB through a command, whole and in order", async () => {
+    const bytes = randomBytes(50_000_000);
+    const path = join(hosts.local.directory, "input");
+    writeFileSync(path, bytes);
+    const line = `${lineOf("-i", "far", "cat")} < '${path}' | sha256sum`;
+    const { stdout } = await run("sh", ["-c", line]);
+    expect(stdout).toBe(`${createHash("sha256").update(bytes).digest("hex")}  -\n`);
+  });
+
+  test("gives a terminal as large as the user's, which is left as it was", async () => {
+    const before = "stty rows 40 cols 120; kept=$(stty -g)";
+    const after = '[ "$kept" = "$(stty -g)" ] && echo restored';
+    // The size comes a moment after the command has begun.
+    const script = "until stty size 2> /dev/null | grep 120; do :; done";
+    const line = `${before}; ${lineOf("-it", "far", "sh", "-c", script)}; ${after}`;
+    // A keyboard on which nobody types, and which does not end.
+    const keyboard = join(hosts.local.directory, "keyboard");
+    await run("mkfifo", [keyboard]);
+    const terminal = 'exec script -qec "$1" /dev/null <> "$0"';
+    const { stdout } = await run("sh", ["-c", terminal, keyboard, line]);
+    expect(stdout.replaceAll("\r", "")).toBe("40 120\nrestored\n");
+  });
+
+  test("a console follows its size, reports its exit code, and hangs up when it is closed", async () => {
+    const pid = await useConsoles(must(asked));
+    const wait = `while test -d /proc/${pid}; do sleep 0.1; done`;
+    expect((await exec("far", "sh", "-c", wait)).status).toBe(0);
+  });
+
+  test("shows what tasks use, and what nodes keep", async () => {
+    const ctl = (...words: readonly string[]) => hosts.local.mustCtlOn(must(asked), ...words);
+    const format = "{{.Name}} {{.Node}} {{.PIDs}}";
+    expect(await ctl("task", "stats", "--no-stream", "--format", format)).toBe("far.1 three 1\n");
+    const disks = await ctl("node", "df", "--format", "{{.Node}} {{.Type}} {{.TotalCount}}");
+    for (const name of ["one", "two", "three"]) expect(disks).toContain(`${name} Images 1\n`);
+  });
+
+  test.each([
+    ["node that has the container", "node", /disconnected during the request/],
+    ["leader", "leader", /leader/],
+  ] as const)("ends with an error when the %s is killed", async (_, who, reason) => {
+    const node = must(who === "leader" ? leader : far);
+    await hosts.local.waitUntilReachable(3, must(asked));
+    const script = "echo begun; sleep 1000";
+    const child = spawn("sh", ["-c", `exec ${lineOf("far", "sh", "-c", script)}`], {
+      stdio: ["ignore", "pipe", "pipe"],
     });
-
-    test("brings 50 MB through a command, whole and in order", async () => {
-      const bytes = randomBytes(50_000_000);
-      const path = join(hosts.local.directory, "input");
-      writeFileSync(path, bytes);
-      const line = `${lineOf("-i", "far", "cat")} < '${path}' | sha256sum`;
-      const { stdout } = await run("sh", ["-c", line]);
-      expect(stdout).toBe(`${createHash("sha256").update(bytes).digest("hex")}  -\n`);
+    let errors = "";
+    child.stderr.on("data", (text) => {
+      errors += text;
     });
-
-    test("gives a terminal as large as the user's, which is left as it was", async () => {
-      const before = "stty rows 40 cols 120; kept=$(stty -g)";
-      const after = '[ "$kept" = "$(stty -g)" ] && echo restored';
-      // The size comes a moment after the command has begun.
-      const script = "until stty size 2> /dev/null | grep 120; do :; done";
-      const line = `${before}; ${lineOf("-it", "far", "sh", "-c", script)}; ${after}`;
-      // A keyboard on which nobody types, and which does not end.
-      const keyboard = join(hosts.local.directory, "keyboard");
-      await run("mkfifo", [keyboard]);
-      const terminal = 'exec script -qec "$1" /dev/null <> "$0"';
-      const { stdout } = await run("sh", ["-c", terminal, keyboard, line]);
-      expect(stdout.replaceAll("\r", "")).toBe("40 120\nrestored\n");
-    });
-
-    test("a console follows its size, reports its exit code, and hangs up when it is closed", async () => {
-      const pid = await useConsoles(must(asked));
-      const wait = `while test -d /proc/${pid}; do sleep 0.1; done`;
-      expect((await exec("far", "sh", "-c", wait)).status).toBe(0);
-    });
-
-    test("shows what tasks use, and what nodes keep", async () => {
-      const ctl = (...words: readonly string[]) => hosts.local.mustCtlOn(must(asked), ...words);
-      const format = "{{.Name}} {{.Node}} {{.PIDs}}";
-      expect(await ctl("task", "stats", "--no-stream", "--format", format)).toBe("far.1 three 1\n");
-      const disks = await ctl("node", "df", "--format", "{{.Node}} {{.Type}} {{.TotalCount}}");
-      for (const name of ["one", "two", "three"]) expect(disks).toContain(`${name} Images 1\n`);
-    });
-
-    test.each([
-      ["node that has the container", "node", /disconnected during the request/],
-      ["leader", "leader", /leader/],
-    ] as const)("ends with an error when the %s is killed", async (_, who, reason) => {
-      const node = must(who === "leader" ? leader : far);
-      await hosts.local.waitUntilReachable(3, must(asked));
-      const script = "echo begun; sleep 1000";
-      const child = spawn("sh", ["-c", `exec ${lineOf("far", "sh", "-c", script)}`], {
-        stdio: ["ignore", "pipe", "pipe"],
-      });
-      let errors = "";
-      child.stderr.on("data", (text) => {
-        errors += text;
-      });
-      await once(child.stdout, "data");
-      const ended = once(child, "close");
-      await node.stop("SIGKILL");
-      expect([await ended, errors]).toEqual([[6, null], expect.stringMatching(reason)]);
-      node.start();
-    });
-  },
-  120_000,
-);
+    await once(child.stdout, "data");
+    const ended = once(child, "close");
+    await node.stop("SIGKILL");
+    expect([await ended, errors]).toEqual([[6, null], expect.stringMatching(reason)]);
+    node.start();
+  });
+});
 
 /** Exits from one shell, and closes the session while another is open. Returns the process ID of the latter. */
 async function useConsoles(manager: LocalNode): Promise<string> {

@@ -7,7 +7,7 @@ import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 const isPossible = hasGoEngine("task-why.test.ts") && hasNetworkLabFor("task why");
 const image = "swarmkit-test:latest";
 
-describe.runIf(isPossible)("task why", { timeout: 90_000 }, () => {
+describe.runIf(isPossible)("task why", () => {
   let hosts: ContainerHosts;
   const ctl = (...words: readonly string[]) => hosts.local.mustCtl(...words);
   const create = (name: string, ...words: readonly string[]) =>
@@ -16,7 +16,7 @@ describe.runIf(isPossible)("task why", { timeout: 90_000 }, () => {
   beforeAll(async () => {
     hosts = await ContainerHosts.start("w", ["one", "two"]);
     return () => hosts.destroy();
-  }, 180_000);
+  });
 
   test("tells what failed after a rollback, and the slot means the task that still runs", async () => {
     const policy = ["--update-order", "start-first", "--update-failure-action", "rollback"];

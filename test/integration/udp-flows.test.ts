@@ -48,7 +48,7 @@ describe.runIf(isPossible)("UDP flows", () => {
       for (const child of children) child.kill();
       await hosts.destroy();
     };
-  }, 180_000);
+  });
 
   test("reach a service that is created after they began", async () => {
     for (const name of names) {
@@ -63,39 +63,39 @@ describe.runIf(isPossible)("UDP flows", () => {
       send(`vip-from-${name}`, await hosts.launcherOf(`client-${name}.1`), virtualIp, 514);
     }
     await expectAllAtTask();
-  }, 90_000);
+  });
 
   test("follow an update, and keep their source address", async () => {
     await ctl("service", "update", "--force", "log");
     await expectAllAtTask();
     const outside = names.map((name) => `192.0.2.3 port-of-${name}`);
     await expectAll(outside, await hosts.launcherOf("log"), 514);
-  }, 90_000);
+  });
 
   test("follow a crash", async () => {
     await crash();
     await expectAllAtTask();
-  }, 90_000);
+  });
 
   test("follow a scale to zero, and from two tasks to one", async () => {
     for (const count of [0, 2, 1]) await ctl("service", "scale", `log=${count}`);
     await hosts.until("one task", () => hosts.countContainers("log"), /^1$/);
     await expectAllAtTask();
-  }, 90_000);
+  });
 
   test("follow a crash that happens while their node's swarmd is down", async () => {
     const [, worker] = hosts.local.nodes;
     await worker?.stop("SIGKILL");
     await crash(() => worker?.start());
     await expectAllAtTask();
-  }, 120_000);
+  });
 
   test("reach a program of the host after the service is removed", async () => {
     await ctl("service", "rm", "log");
     const sockets = () => hosts.runOn("one", "ss", "-Hlun", "sport = :5514");
     await hosts.until("the port to be free", sockets, /^$/);
     await expectAll(["port-of-one"], hosts.engine("one").launcher, 5514);
-  }, 90_000);
+  });
 });
 
 async function crash(meanwhile?: () => void): Promise<void> {

@@ -7,7 +7,7 @@ import { importStackImages } from "./stack-images.ts";
 
 export const hostNames = ["one", "two", "three"] as const;
 /** The timeout for one command. */
-export const deployTimeoutMs = 180_000;
+const deployTimeoutMs = 180_000;
 
 const swarmctl = resolve("packages/swarmctl/dist/swarmctl.cjs");
 
