@@ -81,6 +81,21 @@ test.each([
 });
 
 test.each([
+  "create -d --name admin -p 127.0.0.1:8080:80 -p [::1]:8080:80 admin:1",
+  "update -d full --publish-add 127.0.0.1:8080:80 --publish-add [::1]:8080:80",
+  "create -d --name admin -p 127.0.0.1:8080:80 -p [::1]:8080:80 -p 127.0.0.1:8080:80 admin:1",
+])("service %s publishes one port on both loopback addresses", async (words) => {
+  const { calls } = await runSwarmctl(`service ${words}`, { handlers });
+  const write = calls.findLast(({ method }) => /^(?:Create|Update)/.test(method));
+  expect(write?.request).toMatchObject({
+    spec: {
+      annotations: { labels: { "swarmkit.ts.loopback-ports": "127.0.0.1:8080:80,[::1]:8080:80" } },
+      endpoint: { ports: [{ publishedPort: 8080, targetPort: 80, publishMode: "HOST" }] },
+    },
+  });
+});
+
+test.each([
   ["service update full --env-remove", "--env-rm"],
   ["service update full --add-env", "--env-add"],
   ["service update full --append-lable", "--label-add"],

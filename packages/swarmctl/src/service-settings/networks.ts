@@ -79,6 +79,7 @@ const ports: Setting = listSetting<BoundPort>({
   ],
   shown: { place: "endpoint", toDetails: portDetails },
   replaces: (added, old) =>
+    !isSecondAddress(added, old) &&
     isPort({ ...added, publishMode: undefined }, old) &&
     (added.name === "" ? added.publishedPort === old.publishedPort : added.name === old.name),
   read: ({ endpoint }) => endpoint?.ports ?? [],
@@ -94,12 +95,20 @@ function writePorts(spec: ServiceSpec, all: readonly BoundPort[]): ServiceSpec {
     ),
     ...all.flatMap(({ address, ...port }) => (address === undefined ? [] : [{ ...port, address }])),
   ];
-  const plain = all.map(({ address: _, ...port }) => port);
+  const plain = all
+    .filter((port, index) => !all.slice(0, index).some((other) => isSecondAddress(port, other)))
+    .map(({ address: _, ...port }) => port);
   return withPolicy(
     { ...spec, endpoint: { mode: "VIP", ...spec.endpoint, ports: plain } },
     loopbackPortsPolicy,
     loopback,
   );
+}
+
+/** One command can publish the same port on several loopback addresses, such as IPv4's and IPv6's. */
+function isSecondAddress(port: BoundPort, other: BoundPort): boolean {
+  if (port.address === undefined || other.address === undefined) return false;
+  return port.address !== other.address && isSamePort(port, other);
 }
 
 function parsePorts(items: readonly string[]): Parsed<readonly WantedPort[]> {
