@@ -1,19 +1,20 @@
 import type { Task } from "@swarmkit/proto/types";
-import { beginScript, dpkgFunction, quoteWord, type Step } from "../up/steps.ts";
+import { formatShellLine } from "@swarmkit/spec/words";
+import { beginScript, dpkgFunction, type Step } from "../up/steps.ts";
 
 /** How many seconds to wait for a demoted manager to become a worker, which is allowed to leave. */
 const demotionTimeoutSeconds = 30;
 
 /** Runs on a manager and drains the nodes. */
 export function drainStep(nodeIds: readonly string[]): Step {
-  const names = nodeIds.map(quoteWord).join(" ");
+  const names = formatShellLine(nodeIds);
   return { script: `${beginScript}swarmctl node update --availability drain ${names} >&2\n` };
 }
 
 /** Lists the tasks of the nodes. */
 export function tasksStep(nodeIds: readonly string[]): Step {
   return {
-    script: `${beginScript}swarmctl node ps --format json ${nodeIds.map(quoteWord).join(" ")}\n`,
+    script: `${beginScript}swarmctl node ps --format json ${formatShellLine(nodeIds)}\n`,
   };
 }
 
@@ -24,11 +25,13 @@ export function readTasks(output: string): readonly Task[] {
 }
 
 export function demoteStep(nodeId: string): Step {
-  return { script: `${beginScript}swarmctl node update --role worker ${quoteWord(nodeId)} >&2\n` };
+  return {
+    script: `${beginScript}swarmctl node update --role worker ${formatShellLine([nodeId])} >&2\n`,
+  };
 }
 
 export function removeNodesStep(nodeIds: readonly string[]): Step {
-  const names = nodeIds.map(quoteWord).join(" ");
+  const names = formatShellLine(nodeIds);
   return { script: `${beginScript}swarmctl node remove --force ${names} >&2\n` };
 }
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { surveyHost } from "../../testing/fake-hosts.ts";
 import { readReach } from "./reachability.ts";
-import { changeNodesStep, quoteWord } from "./steps.ts";
+import { changeNodesStep } from "./steps.ts";
 import { startStep } from "./swarmd-steps.ts";
 
 test("settings are in what a host reads, and in no script", () => {
@@ -23,15 +23,6 @@ test("nodes that get the same are changed by one command", () => {
     "swarmctl node update --label-add 'zone=a b' n1 n3 >&2",
     "swarmctl node update --role manager n2 >&2",
   ]);
-});
-
-test.each([
-  ["zone=a", "zone=a"],
-  ["", "''"],
-  ["$(id)", "'$(id)'"],
-  ["it's", "'it'\\''s'"],
-])("%j is %s to a shell", (word, quoted) => {
-  expect(quoteWord(word)).toBe(quoted);
 });
 
 test("a manager that is out of reach is named as its user does", () => {

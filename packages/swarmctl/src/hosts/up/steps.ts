@@ -1,6 +1,7 @@
 // The steps that run on a host, each a root `sh` script with optional input. Every step is idempotent, so it can resume
 // after an interrupted run.
 
+import { formatShellLine } from "@swarmkit/spec/words";
 import type { Release } from "../../framework/host-access.ts";
 import type { Role } from "./desired-host.ts";
 import { releaseFile, settingsFile, takeLockScript, unfinishedMark } from "./host-files.ts";
@@ -105,16 +106,11 @@ export function changeNodesStep(changes: readonly NodeChange[]): Step {
   for (const { nodeId, role, labels } of changes) {
     const words = [...labels].flatMap(([key, value]) => ["--label-add", `${key}=${value}`]);
     if (role !== undefined) words.push("--role", role);
-    const flags = words.map(quoteWord).join(" ");
-    nodesOf.set(flags, [...(nodesOf.get(flags) ?? []), quoteWord(nodeId)]);
+    const flags = formatShellLine(words);
+    nodesOf.set(flags, [...(nodesOf.get(flags) ?? []), formatShellLine([nodeId])]);
   }
   const lines = [...nodesOf].map(([flags, nodeIds]) => {
     return `swarmctl node update ${flags} ${nodeIds.join(" ")} >&2`;
   });
   return { script: `${beginScript}${lines.join("\n")}\n` };
-}
-
-/** Quotes a word for `sh`. */
-export function quoteWord(word: string): string {
-  return /^[\w./:=@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

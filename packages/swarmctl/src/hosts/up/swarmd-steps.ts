@@ -1,5 +1,6 @@
 // Steps that restart swarmd and check its status. Each host confirms or rolls back its own change, so a lost connection
 // cannot leave it broken.
+import { formatShellLine } from "@swarmkit/spec/words";
 import { readFactLines } from "../fact-lines.ts";
 import { factMark } from "../facts-script.ts";
 import { readCertificate } from "../read-certificate.ts";
@@ -11,7 +12,7 @@ import {
   takeLockScript,
 } from "./host-files.ts";
 import { joinComment } from "./settings-file.ts";
-import { beginScript, quoteWord, type Step } from "./steps.ts";
+import { beginScript, type Step } from "./steps.ts";
 
 /** How long swarmd must keep running before its start counts as successful. */
 export const settleSeconds = 5;
@@ -128,7 +129,7 @@ export interface StartOptions {
 }
 
 /** Removes the join settings, so that the token cannot be read from the host. */
-const removeJoinSettingsScript = `sed -i -e '/^join-/d' -e ${quoteWord(`/^${joinComment}$/d`)} ${settingsFile}\n`;
+const removeJoinSettingsScript = `sed -i -e '/^join-/d' -e ${formatShellLine([`/^${joinComment}$/d`])} ${settingsFile}\n`;
 
 /** Cleans up a host that joined during a run that was then interrupted. */
 export const removeJoinSettingsStep: Step = { script: beginScript + removeJoinSettingsScript };
@@ -168,7 +169,7 @@ cat >$new
 [ "$(wc -c <$new)" -eq ${bytes} ] || fail "the new settings were truncated in transit"
 digest=
 [ ! -e ${settingsFile} ] || digest=$(sha256sum <${settingsFile})
-[ "$digest" = ${quoteWord(replacedDigest)} ] || fail "${settingsFile} was changed while this command ran"
+[ "$digest" = ${formatShellLine([replacedDigest])} ] || fail "${settingsFile} was changed while this command ran"
 if [ ! -e ${previousFile} ] || ! grep -qsxF "$digest" ${pendingFile}; then
   rm -f ${pendingFile} ${previousFile}
   [ -z "$digest" ] || cp -p ${settingsFile} ${previousFile}
@@ -193,7 +194,7 @@ export function handshakeStep(addresses: readonly string[]): Step {
 
 /** Prints a line for each address that does not respond. Requires `nodeFunctions`. */
 export function handshakeCommand(addresses: readonly string[]): string {
-  return `run_node ${[handshakeProgram, ...addresses].map(quoteWord).join(" ")}`;
+  return `run_node ${formatShellLine([handshakeProgram, ...addresses])}`;
 }
 
 /** Returns the addresses that did not respond to `handshakeStep`. */
