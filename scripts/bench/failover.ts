@@ -64,8 +64,6 @@ async function measureRound(
     control.close();
     await leader.stop();
     leader.start();
-    // The other managers may still report its status from before the restart.
-    await swarm.waitUntilServing(leader);
     await swarm.waitUntilReachable(managers, other);
   }
 }
