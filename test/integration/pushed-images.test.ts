@@ -5,6 +5,7 @@ import { chmodSync, existsSync, readdirSync, readFileSync, statSync, writeFileSy
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { beforeAll, describe, expect, test } from "vitest";
+import { waitUntil } from "../../scripts/lib/base/run.ts";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
@@ -102,9 +103,16 @@ describe.runIf(isPossible)("under faults, an image", () => {
     const client = user.spawnCtl(nodeOf("two"), "image push large:1");
     const [closed, output] = [once(client, "close"), text(client.stderr)];
     const findPartial = () => listBlobs("two").find((name) => name.endsWith(".partial")) ?? "none";
-    await expect
-      .poll(() => sizeOf("two", findPartial()), { timeout: 60_000, interval: 5 })
-      .toBeGreaterThan(1_000_000);
+    const isUploading = async () => {
+      if (client.exitCode !== null) throw new Error(`the push ended early: ${await output}`);
+      return sizeOf("two", findPartial()) > 1_000_000 || undefined;
+    };
+    // The engine exports the whole image first, which is slow on a busy machine.
+    await waitUntil(isUploading, {
+      what: "the upload to start",
+      timeoutMs: 300_000,
+      watchDirectory: blobsOf("two"),
+    });
     await nodeOf("two").stop("SIGKILL");
     nodeOf("two").start();
     expect([(await closed)[0], await output]).toEqual([0, expect.stringContaining("resuming")]);
