@@ -22,16 +22,13 @@ const RUNS_OF_EACH = 10;
 
 const root = loadProtoFiles();
 
-/** Hundreds of messages take their time on a busy machine; nothing here depends on it. */
-const allMessages = { timeout: 30_000 };
-
-test("every message decodes to what was encoded", allMessages, () => {
+test("every message decodes to what was encoded", () => {
   forEveryMessage((codec, value) => {
     expect(codec.decode(codec.encode(value))).toEqual(value);
   });
 });
 
-test("unknown fields survive in every message", allMessages, () => {
+test("unknown fields survive in every message", () => {
   // Field 5000 as a number, 5001 as text, 5002 as a group.
   const unknown = new Uint8Array(Buffer.from("c0b80205cab8020178d3b8020801d4b802", "hex"));
   forEveryMessage((codec, value) => {
@@ -41,7 +38,7 @@ test("unknown fields survive in every message", allMessages, () => {
   });
 });
 
-test("protobufjs reads our bytes, and we read its bytes, to the same values", allMessages, () => {
+test("protobufjs reads our bytes, and we read its bytes, to the same values", () => {
   forEveryMessage((codec, value, name) => {
     const type = root.lookupType(getLayout(name).fullName);
     const reflected = toReflected(name, value as PlainMessage);
@@ -57,7 +54,7 @@ test("protobufjs reads our bytes, and we read its bytes, to the same values", al
   });
 });
 
-test("any bytes decode to a value that encodes, or are refused", allMessages, () => {
+test("any bytes decode to a value that encodes, or are refused", () => {
   const bytes = fc.uint8Array({ maxLength: 64 });
   fc.assert(
     fc.property(fc.constantFrom(...names), bytes, (name, input) => checkHostile(name, input)),
@@ -65,7 +62,7 @@ test("any bytes decode to a value that encodes, or are refused", allMessages, ()
   );
 });
 
-test("damaged messages decode to a value that encodes, or are refused", allMessages, () => {
+test("damaged messages decode to a value that encodes, or are refused", () => {
   const damage = fc.record({ at: fc.nat(), byte: fc.nat(255), cut: fc.nat() });
   for (const name of ["Task", "Service", "RaftpbMessage", "StoreAction", "WatchRequest"] as const) {
     fc.assert(

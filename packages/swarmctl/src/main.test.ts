@@ -6,13 +6,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import { aNode, aService } from "./testing/builders.ts";
 import { fakeCluster } from "./testing/fake-cluster.ts";
 import { listenGrpc, listenHttp2, type TestServer } from "./testing/grpc-server.ts";
-
-// A busy machine takes seconds to start a process.
-vi.setConfig({ testTimeout: 30_000 });
 
 const main = fileURLToPath(new URL("./main.ts", import.meta.url));
 

@@ -54,7 +54,7 @@ async function scaledToSix(flags = ""): Promise<LoadedSwarm> {
   return swarm;
 }
 
-describe("an autoscaled service", { timeout: 30_000 }, () => {
+describe("an autoscaled service", () => {
   test("shows the reason for its last step, and writes nothing while the load is steady", async () => {
     const swarm = await scaledToSix();
     const reason = "scaled up from 2 to 6: CPU usage is 150% of the reservation (target 50%)";
@@ -133,7 +133,7 @@ describe("an autoscaled service", { timeout: 30_000 }, () => {
   });
 });
 
-describe("a service whose count the autoscaler owns", { timeout: 30_000 }, () => {
+describe("a service whose count the autoscaler owns", () => {
   test("can be scaled by hand only once autoscaling is off, which leaves no timer or record", async () => {
     const swarm = await scaledToSix();
     const advice = "turn it off with --autoscale off";
@@ -204,29 +204,23 @@ test.each([
     "--constraint-rm node.hostname==none",
   ],
   [`--args ${crashingCommand}`, "no task has kept running for the warm-up time", "--args serve"],
-])(
-  "a service with %s is blocked until it is repaired",
-  { timeout: 30_000 },
-  async (flags, cause, repair) => {
-    const swarm = new LoadedSwarm();
-    const recordAfter = (minutes: number) => {
-      swarm.advance(minutes * minute);
-      return listRecords(swarm.view, autoscaleRecords).get(swarm.service.id);
-    };
-    const blocked = { state: "no-metrics", message: expect.stringContaining(cause) };
-    await swarm.ctl(`service create -d --name web ${policy} ${flags} web:1`);
-    expect(recordAfter(1)?.state).toBe("waiting");
-    expect(recordAfter(2)).toMatchObject(blocked);
-    swarm.swarm.changeLeader();
-    expect(recordAfter(1)).toMatchObject(blocked);
-    await swarm.ctl(`service update web ${repair}`);
-    expect(recordAfter(5)?.state).toBe("active");
-  },
-);
+])("a service with %s is blocked until it is repaired", async (flags, cause, repair) => {
+  const swarm = new LoadedSwarm();
+  const recordAfter = (minutes: number) => {
+    swarm.advance(minutes * minute);
+    return listRecords(swarm.view, autoscaleRecords).get(swarm.service.id);
+  };
+  const blocked = { state: "no-metrics", message: expect.stringContaining(cause) };
+  await swarm.ctl(`service create -d --name web ${policy} ${flags} web:1`);
+  expect(recordAfter(1)?.state).toBe("waiting");
+  expect(recordAfter(2)).toMatchObject(blocked);
+  swarm.swarm.changeLeader();
+  expect(recordAfter(1)).toMatchObject(blocked);
+  await swarm.ctl(`service update web ${repair}`);
+  expect(recordAfter(5)?.state).toBe("active");
+});
 
-test("errors name the flag and one remedy, and inspect aligns the status", {
-  timeout: 30_000,
-}, async () => {
+test("errors name the flag and one remedy, and inspect aligns the status", async () => {
   const swarm = await scaledToSix();
   const errorOf = async (line: string) => (await swarm.run({ line })).stderr;
   expect(await errorOf(`service create --name all --mode global ${policy} web:1`)).toContain(

@@ -3,7 +3,6 @@ import { describe, expect, test } from "vitest";
 import { crashingCommand } from "./deploy-world.ts";
 import { Swarm } from "./user-swarm.ts";
 
-const timeout = 30_000;
 const resources = { nanoCpus: 2e9, memoryBytes: 2 ** 30 };
 const byZone = "--placement-pref spread=node.labels.zone";
 
@@ -20,7 +19,7 @@ function join(swarm: Swarm, number: number, zone = "a"): void {
   swarm.advance(10_000);
 }
 
-describe("a strategy", { timeout }, () => {
+describe("a strategy", () => {
   test("binpack fills one node before the next, and says when it cannot", async () => {
     const swarm = aSwarm("aaa");
     await swarm.ctl(
@@ -54,7 +53,7 @@ describe("a strategy", { timeout }, () => {
   });
 });
 
-describe("an affinity", { timeout }, () => {
+describe("an affinity", () => {
   test.each([
     ["service==db", "2 2"],
     ["service!=d*", "1 3"],
@@ -107,7 +106,7 @@ describe("an affinity", { timeout }, () => {
   });
 });
 
-describe("a zone limit", { timeout }, () => {
+describe("a zone limit", () => {
   test("is not lifted by a zone that is unavailable", async () => {
     const swarm = aSwarm("aab");
     await swarm.ctl(`service create --name web --replicas 4 --zone-max 50% ${byZone} web:1`);
@@ -126,7 +125,7 @@ describe("a zone limit", { timeout }, () => {
   });
 });
 
-describe("a rebalance", { timeout }, () => {
+describe("a rebalance", () => {
   test("makes the fewest moves within the budget, leaves the spec alone, and then has nothing to do", async () => {
     const swarm = aSwarm("aa");
     await swarm.ctl("service create --name web --replicas 6 web:1");
@@ -202,7 +201,7 @@ volumes: {data: }`;
   });
 });
 
-describe("a plan", { timeout }, () => {
+describe("a plan", () => {
   test("says what finds no room and by how much", async () => {
     const swarm = aSwarm("aa");
     const line =
@@ -273,7 +272,7 @@ describe("a plan", { timeout }, () => {
   });
 });
 
-describe("a plan in a swarm that is not at rest", { timeout }, () => {
+describe("a plan in a swarm that is not at rest", () => {
   test("lists the tasks that wait already, also for a stack that is up to date", async () => {
     const swarm = aSwarm("a");
     const files = {

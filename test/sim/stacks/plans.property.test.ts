@@ -168,7 +168,7 @@ function planAndApply(seed: number, slowNodeId = "") {
   };
 }
 
-test("plan and outcome agree for 1,000 random swarms and commands", { timeout: 240_000 }, () => {
+test("plan and outcome agree for 1,000 random swarms and commands", () => {
   const runs = Array.from({ length: 1000 }, (_, seed) => ({ seed, ...planAndApply(seed) }));
   expect(new Set(runs.flatMap(({ actions }) => actions)).size).toBe(5);
   // If tasks compete for the room that two nodes free at the same time, the faster node decides. No plan can know that.

@@ -3,10 +3,9 @@ import { describe, expect, test } from "vitest";
 import { crashingCommand } from "./deploy-world.ts";
 import { Swarm } from "./user-swarm.ts";
 
-const timeout = 30_000;
 const template = (fields: string) => `--format ${fields.replace(/\w+/g, "{{.$&}}")}`;
 
-describe("a service", { timeout }, () => {
+describe("a service", () => {
   test("is held at its canary with exit code 0, and names the next commands", async () => {
     const swarm = new Swarm();
     await swarm.ctl("service create --name web --replicas 3 --update-canary 1 web:1");
@@ -83,7 +82,7 @@ describe("a service", { timeout }, () => {
   });
 });
 
-describe("a held service", { timeout }, () => {
+describe("a held service", () => {
   test.each([
     ["requested", "--image web:2", 0],
     ["automatic", `--args ${crashingCommand} --update-failure-action rollback`, 8],
@@ -119,7 +118,7 @@ describe("a held service", { timeout }, () => {
   });
 });
 
-describe("a cron job", { timeout }, () => {
+describe("a cron job", () => {
   test("rolls back to its previous version, and shows why a run cannot start", async () => {
     const swarm = new Swarm();
     await swarm.ctl(
@@ -182,7 +181,7 @@ configs: {site: {file: site}}`;
 
 const history = `stack history shop ${template("Revision|Cause|Outcome|Changes")}`;
 
-describe("a stack", { timeout }, () => {
+describe("a stack", () => {
   test("returns with its services and configs to the previous deployment", async () => {
     const swarm = new Swarm();
     await swarm.ctl(
@@ -229,7 +228,7 @@ describe("a stack", { timeout }, () => {
   });
 });
 
-describe("a stack with a failed release", { timeout }, () => {
+describe("a stack with a failed release", () => {
   test("skips failed deployments and abandoned canaries, and replaces only their tasks", async () => {
     const swarm = new Swarm();
     const withCanary = (number: number, web = "") => {
@@ -301,7 +300,7 @@ describe("a stack with a failed release", { timeout }, () => {
   });
 });
 
-describe("a config or secret", { timeout }, () => {
+describe("a config or secret", () => {
   test("gets a new version, which its users switch to unless they are pinned or jobs", async () => {
     const swarm = new Swarm();
     const update = (text: string, flags = "") =>

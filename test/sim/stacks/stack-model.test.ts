@@ -144,4 +144,4 @@ test("deployments do what their files say, or say that they did not", async () =
   for (const outcome of [...outcomes, "empty diff", "interrupted partway"]) {
     expect(seen.get(outcome) ?? 0, outcome).toBeGreaterThan(0);
   }
-}, 900_000);
+});

@@ -42,16 +42,13 @@ const lines = [
   "--version",
 ];
 
-/** The parts of nearly all commands are loaded for it. */
-const timeout = 30_000;
-
-test("each habit does what Docker does", { timeout }, async () => {
+test("each habit does what Docker does", async () => {
   const transcript = await transcribe(lines, options);
   expect(transcript).not.toContain("exit code");
   await expect(transcript).toMatchFileSnapshot("../../testdata/missing-habits.txt");
 });
 
-test("stack deploy takes its file after -c", { timeout }, async () => {
+test("stack deploy takes its file after -c", async () => {
   const line = "stack deploy -d -c compose.yaml shop";
   const { exitCode, stdout } = await runSwarmctl(line, { files, handlers: storingCluster({}) });
   expect([exitCode, stdout]).toEqual([0, expect.stringContaining("Creating service shop_web")]);

@@ -320,23 +320,20 @@ async function describeFlags(use: Use, keys: readonly string[]): Promise<string>
   return parts.join("");
 }
 
-/** Each flag is a run of the whole program. */
-const limit = { timeout: 60_000 };
-
 const policyFlags = servicePolicies.map(({ flag }) => flag);
 
-test("what each policy flag does", limit, async () => {
+test("what each policy flag does", async () => {
   const text = await describeFlags("update", policyFlags);
   await expect(text).toMatchFileSnapshot("../../testdata/service-policy-flags.txt");
 });
 
-test("what each other flag of service update does", limit, async () => {
+test("what each other flag of service update does", async () => {
   const keys = Object.keys(flagsOf("update")).filter((key) => !policyFlags.includes(key));
   const text = await describeFlags("update", keys);
   await expect(text).toMatchFileSnapshot("../../testdata/service-update-flags.txt");
 });
 
-test("what the other flags of service create do", limit, async () => {
+test("what the other flags of service create do", async () => {
   const others = Object.keys(flagsOf("update"));
   const keys = Object.entries(flagsOf("create")).flatMap(([key, { summary }]) =>
     others.includes(key) && flagsOf("update")[key]?.summary === summary ? [] : [key],

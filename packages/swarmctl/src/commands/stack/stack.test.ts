@@ -78,19 +78,16 @@ const running = () =>
   });
 const empty = () => storingCluster({ clusters: [{ id: "clusterid" }], nodes: [aNode("a")] });
 
-/** The parts of these commands, and of what reads files, are loaded first. */
-const timeout = 30_000;
-
 async function record(lines: readonly string[], options: RunOptions, name: string): Promise<void> {
   const transcript = await transcribe(lines, { files, ...options });
   await expect(transcript).toMatchFileSnapshot(`../../../testdata/stack-${name}.txt`);
 }
 
-test("a stack is made from its files", { timeout }, async () => {
+test("a stack is made from its files", async () => {
   await record(["stack deploy --dry-run", "stack deploy -d"], { handlers: empty() }, "deploy");
 });
 
-test("a stack becomes what its files say", { timeout }, async () => {
+test("a stack becomes what its files say", async () => {
   const lines = [
     "stack diff",
     "stack diff --prune shop",
@@ -99,7 +96,7 @@ test("a stack becomes what its files say", { timeout }, async () => {
   await record(lines, { handlers: running() }, "update");
 });
 
-test("whoever sits there is asked before something goes", { timeout }, async () => {
+test("whoever sits there is asked before something goes", async () => {
   const options = { handlers: running(), files };
   const no = await runSwarmctl("stack deploy --prune -d shop", { ...options, answer: false });
   expect(no.stderr).toContain("nothing was changed: you did not confirm");
@@ -108,7 +105,7 @@ test("whoever sits there is asked before something goes", { timeout }, async () 
   expect(kept.exitCode).toBe(0);
 });
 
-test("stacks are listed, and removed", { timeout }, async () => {
+test("stacks are listed, and removed", async () => {
   const lines = [
     "stack ls",
     "stack ls --format {{.Name}}",
@@ -123,7 +120,7 @@ test("stacks are listed, and removed", { timeout }, async () => {
   await record(lines, { handlers: running() }, "list");
 });
 
-test("what does not go with the swarm is told before anything is done", { timeout }, async () => {
+test("what does not go with the swarm is told before anything is done", async () => {
   const file = `
 services:
   web:
@@ -148,7 +145,7 @@ test.each([
   ["UTF-16", Buffer.concat([Buffer.of(0xff, 0xfe), Buffer.from(compose, "utf16le")])],
   ["UTF-8 with a mark and Windows' line ends", text(`\uFEFF${compose.replaceAll("\n", "\r\n")}`)],
   ["without a last line end", text(compose.trimEnd())],
-])("a file in %s is the same", { timeout }, async (_, bytes) => {
+])("a file in %s is the same", async (_, bytes) => {
   const clean = await runSwarmctl("stack config", { files });
   const other = await runSwarmctl("stack config", {
     files: new Map([...files, ["/shop/compose.yaml", bytes]]),

@@ -208,7 +208,7 @@ describe("slow and many", () => {
     await waitFor(() => swarm.behaviourOf(0).nodes.length === count);
     release.resolve();
     await Promise.all(answers);
-  }, 30_000);
+  });
 });
 
 /** Whether a promise stays unsettled while everything that can happen happens. */

@@ -311,7 +311,7 @@ function aNode(role: string, authority: Authority): ServerIdentity {
   return { certificatePem, keyPem, rootPem: authority.certificatePem };
 }
 
-test("a connection is closed when its handshake times out", { timeout: 60_000 }, async () => {
+test("a connection is closed when its handshake times out", async () => {
   const socket = createConnection(await listener.listen("127.0.0.1", 0), "127.0.0.1").resume();
   expect(await once(socket, "close")).toEqual([false]);
 });

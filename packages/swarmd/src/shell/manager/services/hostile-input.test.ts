@@ -76,7 +76,7 @@ test("a member fills no more memory than it may with requests that never end", a
   expect(await Promise.race(codes)).toBe(constants.NGHTTP2_ENHANCE_YOUR_CALM);
   session.destroy();
   await Promise.all(codes);
-}, 30_000);
+});
 
 test("a stranger makes few calls at once, and small ones", async () => {
   const session = await dial(undefined);

@@ -52,4 +52,4 @@ test("rejects while the process has no free descriptor, and recovers", () => {
   const node = [process.execPath, "--conditions=@swarmkit/source", "-e", program];
   const words = ["-c", 'ulimit -n 64; exec "$@"', "sh", ...node];
   expect(execFileSync("sh", words, { encoding: "utf8" })).toBe("EMFILE 0");
-}, 30_000);
+});

@@ -12,9 +12,6 @@ import { silentLogger } from "../../base/log.ts";
 import { parseStat } from "./host-process.ts";
 import { ProcessExecutor } from "./process-executor.ts";
 
-/** For tests that start a Node of their own. */
-const slow = { timeout: 30_000 };
-
 let directory: string;
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "process-executor-"));
@@ -50,7 +47,7 @@ describe("the process executor keeps the contract", () => {
   }
 });
 
-test("a task outlives a killed swarmd, and the next one finds its exit code", slow, async () => {
+test("a task outlives a killed swarmd, and the next one finds its exit code", async () => {
   const task = aTask({ spec: command("sh", "-c", "read line <gate; exit 5") });
   const path = join(directory, task.id);
   const victim = spawn(process.execPath, [
