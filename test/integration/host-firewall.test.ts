@@ -6,10 +6,12 @@ import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import { buildRelease, hasReleaseFor } from "../../scripts/lib/swarm/previous-release.ts";
 
+/** A release with the earlier layout of the firewall rules. */
+const oldCommit = "a776f054e375";
 const isPossible =
   hasGoEngine("host-firewall.test.ts") &&
   hasNetworkLabFor("host firewalls") &&
-  (await hasReleaseFor("host firewalls"));
+  (await hasReleaseFor("host firewalls", oldCommit));
 const names = ["one", "two"] as const;
 const image = "swarmkit-test:latest";
 /** The machine outside is the third of the lab. */
@@ -41,7 +43,9 @@ const vpn = (own: string, other: string, peer: string): string =>
 
 beforeAll(async () => {
   if (!isPossible) return undefined;
-  hosts = await ContainerHosts.start("f", names, { swarmd: (await buildRelease()).swarmd });
+  hosts = await ContainerHosts.start("f", names, {
+    swarmd: (await buildRelease(oldCommit)).swarmd,
+  });
   const flags = ["--constraint", "node.hostname==two", "--publish", "8080:80"];
   await ctl("service", "create", "--name", "web", ...flags, image);
   for (const name of names) await untilSeen(name);
@@ -49,7 +53,7 @@ beforeAll(async () => {
 });
 
 describe.runIf(isPossible)("the routing mesh", () => {
-  test("replaces the previous release's rules without a failed request", async () => {
+  test("replaces an old release's rules without a failed request", async () => {
     expect(await shell("two", "iptables -S DOCKER-USER; ip rule")).toMatch(
       /sk-ing -j ACCEPT.*iif sk-ing lookup main/s,
     );

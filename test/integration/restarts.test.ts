@@ -6,9 +6,13 @@ import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
 import { buildRelease, hasReleaseFor } from "../../scripts/lib/swarm/previous-release.ts";
 
+/** A release that neither keeps socket mounts alive nor labels its networks. */
+const oldCommit = "a776f054e375";
 const title = "restarts of swarmd and of its host";
 const isPossible =
-  hasGoEngine("restarts.test.ts") && hasNetworkLabFor(title) && (await hasReleaseFor(title));
+  hasGoEngine("restarts.test.ts") &&
+  hasNetworkLabFor(title) &&
+  (await hasReleaseFor(title, oldCommit));
 const image = "swarmkit-test:latest";
 /** Like most images, it has /var/run as an absolute symbolic link. */
 const linkedImage = "linked:latest";
@@ -26,7 +30,7 @@ const docker = (...words: readonly string[]) => hosts.engine("one").docker(...wo
 
 beforeAll(async () => {
   if (!isPossible) return;
-  const { swarmd } = await buildRelease();
+  const { swarmd } = await buildRelease(oldCommit);
   const flags = ["--listen-docker-api", fullSocket];
   hosts = await ContainerHosts.start("rs", ["one"], { flags, swarmd });
   node = hosts.local.manager;
@@ -81,7 +85,7 @@ describe.runIf(isPossible)("a container that mounts a socket", () => {
 });
 
 describe.runIf(isPossible)("a network that replaces a removed one", () => {
-  // The first network was created by the previous release, which did not label it.
+  // The first network was created by the old release, which did not label it.
   test.each([
     { name: "app", subnet: "10.77.1.0/24" },
     { name: "app", subnet: "10.77.2.0/24" },

@@ -2,14 +2,14 @@
 
 import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { run, runOrThrow, say } from "../base/run.ts";
 import { skip } from "../base/skip.ts";
+import { findKept } from "../debian/debian-packages.ts";
 
 /** The release that the current one must be able to upgrade from. */
-export const previousCommit = "a776f054e375";
+export const previousCommit = "5312ac139da1";
 
-const cacheDirectory = resolve("node_modules/.cache/releases");
 const pnpm = resolve(".toolchain/node_modules/.bin/pnpm");
 const buildTimeoutMs = 300_000;
 
@@ -31,7 +31,7 @@ export async function hasReleaseFor(
 
 /** Builds the commit unless it is cached. Several processes may call this at the same time. */
 export async function buildRelease(commit: string = previousCommit): Promise<Release> {
-  const directory = join(cacheDirectory, commit);
+  const directory = findKept("release", [commit]);
   if (!existsSync(directory)) await buildInto(directory, commit);
   return { swarmd: join(directory, "swarmd.cjs"), swarmctl: join(directory, "swarmctl.cjs") };
 }
@@ -47,7 +47,7 @@ export async function buildInstallTree(output: string, commit: string): Promise<
 }
 
 async function buildInto(directory: string, commit: string): Promise<void> {
-  mkdirSync(cacheDirectory, { recursive: true });
+  mkdirSync(dirname(directory), { recursive: true });
   const staged = mkdtempSync(`${directory}-`);
   try {
     await runScriptOf(commit, ["scripts/build.ts"], (sources) => {
@@ -71,7 +71,6 @@ async function runScriptOf(
   collect?: (sources: string) => void,
 ): Promise<void> {
   say(`Building commit ${commit} ...`);
-  // Node does not run TypeScript below node_modules, so the sources cannot be in the cache.
   const sources = mkdtempSync(join(tmpdir(), "swarmkit-release-"));
   try {
     await runOrThrow("git", ["clone", "--quiet", "--shared", "--no-checkout", ".", sources]);
