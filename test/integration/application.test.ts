@@ -9,7 +9,6 @@ import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import { counterPort, startCounterApp } from "../lib/apps/counter-app.ts";
 import { hostNames, StackHosts } from "../lib/apps/stack-hosts.ts";
 import { type CallCounts, SteadyCaller } from "../lib/apps/steady-caller.ts";
-import { hasTimeFor } from "../lib/base/long-tests.ts";
 
 const isPossible =
   hasGoEngine("application.test.ts") &&
@@ -185,23 +184,20 @@ describe.runIf(isPossible)("an application on three hosts", () => {
     });
   });
 
-  test.runIf(hasTimeFor("the loss of an application's host"))(
-    "misses requests only until a host that is lost is known to be down",
-    async () => {
-      const callers = await startCallers(["one", "two"]);
-      await hosts.lose("three");
-      const list = ["node", "ls", "--format", "{{.Hostname}} {{.Status}}"];
-      await hosts.until("three to be down", () => ctl(...list), /^three down$/im);
-      const downAt = Date.now();
-      // The nodes hear of it at once; a task that replaces a lost one has to start.
-      await hosts.until("tasks elsewhere", () => hosts.countContainers("counter"), /^3$/);
-      const counts = await stopCallers(callers);
-      const late = counts
-        .flatMap(({ failures }) => failures)
-        .filter((failure) => beginOf(failure) > downAt);
-      expect(late).toEqual([]);
-    },
-  );
+  test("misses requests only until a host that is lost is known to be down", async () => {
+    const callers = await startCallers(["one", "two"]);
+    await hosts.lose("three");
+    const list = ["node", "ls", "--format", "{{.Hostname}} {{.Status}}"];
+    await hosts.until("three to be down", () => ctl(...list), /^three down$/im);
+    const downAt = Date.now();
+    // The nodes hear of it at once; a task that replaces a lost one has to start.
+    await hosts.until("tasks elsewhere", () => hosts.countContainers("counter"), /^3$/);
+    const counts = await stopCallers(callers);
+    const late = counts
+      .flatMap(({ failures }) => failures)
+      .filter((failure) => beginOf(failure) > downAt);
+    expect(late).toEqual([]);
+  });
 
   function urlOf(name: string): string {
     return `http://${hosts.engine(name).address}:${counterPort}/`;

@@ -6,11 +6,9 @@ import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
 import { ContainerCaller } from "../lib/apps/container-caller.ts";
-import { hasTimeFor } from "../lib/base/long-tests.ts";
 
 const title = "a swarm that moves from Docker and back";
-const isPossible =
-  hasGoEngine("engine-migration.test.ts") && hasNetworkLabFor(title) && hasTimeFor(title);
+const isPossible = hasGoEngine("engine-migration.test.ts") && hasNetworkLabFor(title);
 const image = "swarmkit-test:latest";
 const theirs = ["docker-1", "docker-2", "docker-3"] as const;
 const ours = ["one", "two", "three"] as const;

@@ -2,16 +2,12 @@
 import { expect, test } from "vitest";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
-import { hasTimeFor } from "../lib/base/long-tests.ts";
 import { NetworkChaos } from "../lib/chaos/network-chaos.ts";
 
 const seed = Number(process.env["SWARMKIT_TEST_SEED"] ?? 20_260_101);
 const durationMs = Number(process.env["SWARMKIT_TEST_CHAOS_MS"] ?? 0);
 const slackMs = 420_000;
-const isPossible =
-  hasTimeFor("chaos of networks") &&
-  hasGoEngine("overlay-chaos.test.ts") &&
-  hasNetworkLabFor("chaos of networks");
+const isPossible = hasGoEngine("overlay-chaos.test.ts") && hasNetworkLabFor("chaos of networks");
 
 test.runIf(isPossible)(
   "kernels have what managers say, whatever happened to their hosts",

@@ -4,12 +4,9 @@ import { runOrThrow } from "../../scripts/lib/base/run.ts";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
-import { hasTimeFor } from "../lib/base/long-tests.ts";
 
 const isPossible =
-  hasTimeFor("faults of overlay networks") &&
-  hasGoEngine("overlay-faults.test.ts") &&
-  hasNetworkLabFor("faults of overlay networks");
+  hasGoEngine("overlay-faults.test.ts") && hasNetworkLabFor("faults of overlay networks");
 const image = "swarmkit-test:latest";
 
 describe.runIf(isPossible)("tasks on two hosts", () => {

@@ -4,12 +4,8 @@ import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import { SteadyCaller } from "../lib/apps/steady-caller.ts";
-import { hasTimeFor } from "../lib/base/long-tests.ts";
 
-const isPossible =
-  hasTimeFor("steady calls") &&
-  hasGoEngine("steady-calls.test.ts") &&
-  hasNetworkLabFor("steady calls");
+const isPossible = hasGoEngine("steady-calls.test.ts") && hasNetworkLabFor("steady calls");
 const names = ["one", "two", "three"] as const;
 const image = "swarmkit-test:latest";
 

@@ -12,14 +12,12 @@ import {
   previousCommit,
 } from "../../scripts/lib/swarm/previous-release.ts";
 import { SteadyCaller } from "../lib/apps/steady-caller.ts";
-import { hasTimeFor } from "../lib/base/long-tests.ts";
 import { installEngine } from "../lib/hosts/debian-engine-host.ts";
 import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 import { Operator } from "../lib/hosts/operator.ts";
 
 const title = "a swarm of the previous release with an application";
 const isPossible =
-  hasTimeFor(title) &&
   hasGoEngine("up-upgrade.test.ts") &&
   (await hasReleaseFor(title)) &&
   (await hasDebianHostsFor(title));
