@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { runOrThrow } from "../lib/base/run.ts";
 import { hasCondaProgramsFor } from "../lib/debian/conda-programs.ts";
 import { hasProgramsFor } from "../lib/debian/test-programs.ts";
-import { ContainerHosts } from "../lib/hosts/container-hosts.ts";
+import { ContainerHosts, productionHeartbeat } from "../lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../lib/hosts/network-lab.ts";
 import { collectPrograms } from "../lib/images/program-image.ts";
@@ -33,7 +33,7 @@ export async function measureGateway(
     hasProgramsFor(what, ["nginx", "openssl", "wrk"]) &&
     hasCondaProgramsFor(what, ["traefik"]);
   if (!isPossible) return [];
-  const hosts = await ContainerHosts.start("bgw", ["back", "edge"]);
+  const hosts = await ContainerHosts.start("bgw", ["back", "edge"], productionHeartbeat);
   try {
     await deployGateway(hosts);
     await deployStatic(hosts);

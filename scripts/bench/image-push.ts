@@ -6,7 +6,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { runOrThrow, say } from "../lib/base/run.ts";
 import { hasProgramsFor } from "../lib/debian/test-programs.ts";
-import { ContainerHosts } from "../lib/hosts/container-hosts.ts";
+import { ContainerHosts, productionHeartbeat } from "../lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../lib/hosts/network-lab.ts";
 import { startSshServer } from "../lib/hosts/own-ssh.ts";
@@ -33,7 +33,10 @@ type Row = readonly [name: string, unit: string, value: number];
 /** One round is enough: the link sets the time, and only the first transfer makes a process grow. */
 export async function measureImagePush({ signal }: Place): Promise<readonly Figure[]> {
   if (!(hasGoEngine(what) && hasNetworkLabFor(what) && hasProgramsFor(what, ["sshd"]))) return [];
-  const hosts = await ContainerHosts.start("bip", ["one", "two", "three"], { managers: 3 });
+  const hosts = await ContainerHosts.start("bip", ["one", "two", "three"], {
+    ...productionHeartbeat,
+    managers: 3,
+  });
   const user = await Workstation.start();
   const keys = join(user.engine.path, "ssh");
   mkdirSync(keys);

@@ -4,7 +4,7 @@ import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { runOrThrow, say } from "../lib/base/run.ts";
 import { hasProgramsFor } from "../lib/debian/test-programs.ts";
-import { ContainerHosts } from "../lib/hosts/container-hosts.ts";
+import { ContainerHosts, productionHeartbeat } from "../lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../lib/hosts/network-lab.ts";
 import { startSshServer } from "../lib/hosts/own-ssh.ts";
@@ -40,7 +40,10 @@ export async function measureVolumeMove(
   const isPossible =
     hasGoEngine(what) && hasNetworkLabFor(what) && hasProgramsFor(what, ["rsync", "sshd"]);
   if (!isPossible) return [];
-  const hosts = await ContainerHosts.start("bvm", ["relay", "left", "right"], { managers: 3 });
+  const hosts = await ContainerHosts.start("bvm", ["relay", "left", "right"], {
+    ...productionHeartbeat,
+    managers: 3,
+  });
   try {
     await deploy(hosts);
     const results: Round[] = [];

@@ -66,7 +66,7 @@ async function hasModule(name: string): Promise<boolean> {
 
 async function startUnderOurs(): Promise<void> {
   // Docker nodes drop the tasks of a swarmd that is silent for 5 s, which a restart must not take.
-  hosts = await ContainerHosts.start("eo", ["one", "two"], { hasPriority: true });
+  hosts = await ContainerHosts.start("eo", ["one", "two"]);
   for (const name of engines) await hosts.addDocker(name);
   await ctl("network", "create", "back", "--attachable");
   const create = ["service", "create", "--no-resolve-image", "--network", "back"];

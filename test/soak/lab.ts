@@ -55,7 +55,6 @@ export class Lab {
     const machines = await ContainerHosts.start("sok", [], {
       swarmd: join(programs, "swarmd.cjs"),
       flags: ["--listen-debug", debugAddress],
-      hasPriority: true,
     });
     cleanUp(() => machines.destroy());
     const hosts: Host[] = [];

@@ -1,6 +1,6 @@
 // Runs swarmd or Docker's swarm mode. Both receive the same service spec through the same Control API.
 import type { DeepPartial, ServiceSpec } from "../../../packages/proto/src/index.ts";
-import { ContainerHosts } from "../../lib/hosts/container-hosts.ts";
+import { ContainerHosts, productionHeartbeat } from "../../lib/hosts/container-hosts.ts";
 import { Control } from "../control.ts";
 import { connectWithTls } from "../docker-manager.ts";
 import {
@@ -25,7 +25,7 @@ export async function startSwarm(
   const isDocker = program === "Docker";
   const hosts = isDocker
     ? await ContainerHosts.startDocker(tag, ["manager"])
-    : await ContainerHosts.start(tag, roles);
+    : await ContainerHosts.start(tag, roles, productionHeartbeat);
   const manager = hosts.engine("manager");
   const control = new Control(
     isDocker ? connectWithTls(manager.controlSocketPath) : hosts.local.manager.controlSocket,

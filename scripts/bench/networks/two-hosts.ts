@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import type { Timestamp } from "../../../packages/proto/gen/types.ts";
 import { run, runOrThrow, say } from "../../lib/base/run.ts";
-import { ContainerHosts } from "../../lib/hosts/container-hosts.ts";
+import { ContainerHosts, productionHeartbeat } from "../../lib/hosts/container-hosts.ts";
 import { startUpstream } from "../../lib/hosts/dns-upstream.ts";
 import { dockerCaller, dockerServer, startDockerOverlay } from "./docker-overlay.ts";
 import { type Memory, readSwarmdMemory } from "./swarmd-memory.ts";
@@ -43,7 +43,7 @@ export class TwoHosts {
 
   /** Pass `swarmd` to run the executable of another release. */
   static async start(swarmd?: string): Promise<TwoHosts> {
-    const options = { swarmd, files: { [near]: files, [far]: files } };
+    const options = { ...productionHeartbeat, swarmd, files: { [near]: files, [far]: files } };
     const tag = swarmd === undefined ? "b" : "bb";
     const hosts = new TwoHosts(await ContainerHosts.start(tag, [near, far], options));
     try {

@@ -5,7 +5,7 @@
 // range, and the cgroups. The caller must stop the processes in those cgroups first. Requires root and `ip`.
 
 import { randomInt } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, rmdirSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
 import { readIfThere } from "../base/read-if-there.ts";
 import { describeError, run, say } from "../base/run.ts";
@@ -80,18 +80,6 @@ export function cgroupsOf(slot: Pick<Slot, "name">): string[] {
     folder,
   ];
   return trees.filter((folder) => existsSync(folder)).flatMap(withChildren);
-}
-
-/** Creates a cgroup with a multiple of the default CPU weight, if the kernel has a CPU controller. */
-export function setCpuWeight(name: string, factor: number): void {
-  const write = (folder: string, file: string, standard: number): void => {
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(join(folder, file), String(standard * factor));
-  };
-  if (existsSync(join(cgroupRoot, "cpu", "cpu.shares")))
-    write(join(cgroupRoot, "cpu", name), "cpu.shares", 1024);
-  else if (/\bcpu\b/.test(readIfThere(join(cgroupRoot, "cgroup.subtree_control"))))
-    write(join(cgroupRoot, name), "cpu.weight", 100);
 }
 
 /** Removes cgroups, children first. Returns undefined while the kernel is still cleaning up their processes. */

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { run, runOrThrow, waitUntil } from "../base/run.ts";
 import { ensureTestImage } from "../images/test-image.ts";
 import { LocalNode, type NodePlace } from "../swarm/local-node.ts";
-import { LocalSwarm } from "../swarm/local-swarm.ts";
+import { LocalSwarm, testHeartbeatSeconds } from "../swarm/local-swarm.ts";
 import { makeTestFolder, type TestFolder } from "../swarm/swarmd-run.ts";
 import { GoEngine, type HostFiles } from "./go-engine.ts";
 import { NetworkLab } from "./network-lab.ts";
@@ -26,16 +26,6 @@ trap 'pkill -TERM -P $entered' TERM INT
 while ! wait $entered && kill -0 $entered 2> /dev/null; do :; done
 `;
 
-/**
- * A kernel with autogroups compares the priorities of sessions first. Only a session leader changes its session's, because
- * any other process shares it with the tests.
- */
-const raisePriority = `
-read -r _ _ _ _ _ session _ < /proc/$$/stat
-[ "$session" = $$ ] && [ -w /proc/$$/autogroup ] && echo -15 > /proc/$$/autogroup
-exec nice -n -15 "$@"
-`;
-
 export interface HostsOptions {
   /** The number of managers, one by default. The remaining hosts are workers. */
   readonly managers?: number;
@@ -43,14 +33,14 @@ export interface HostsOptions {
   readonly flags?: readonly string[];
   /** The swarmd of another release, which each node runs until `upgrade` is called. */
   readonly swarmd?: string | undefined;
-  /**
-   * Lets swarmd and the containers take the CPU from everything else on this machine, as if each host had its own. For
-   * tests whose clients have a timeout.
-   */
-  readonly hasPriority?: boolean;
+  /** The default is `testHeartbeatSeconds`. Benchmarks, and tests of failure detection, set their own. */
+  readonly heartbeatSeconds?: number;
   /** Configuration files by host name. */
   readonly files?: Readonly<Record<string, HostFiles>>;
 }
+
+/** The heartbeat period of a real swarm. */
+export const productionHeartbeat: HostsOptions = { heartbeatSeconds: 5 };
 
 export class ContainerHosts {
   readonly local: LocalSwarm;
@@ -60,19 +50,18 @@ export class ContainerHosts {
   readonly #lab: NetworkLab;
   readonly #folder: TestFolder;
   readonly #files: HostsOptions["files"];
-  readonly #hasPriority: boolean;
   #outside: NodePlace | undefined;
 
   private constructor(lab: NetworkLab, folder: TestFolder, options: HostsOptions) {
-    const { flags = [], swarmd, files } = options;
+    const { flags = [], swarmd, files, heartbeatSeconds = testHeartbeatSeconds } = options;
     this.#files = files;
-    this.#hasPriority = options.hasPriority ?? false;
     this.#lab = lab;
     this.#folder = folder;
     this.local = new LocalSwarm({
       directory: folder.path,
       flags: ["--engine-addr", `unix://${engineSocket}`, ...flags],
       swarmd,
+      heartbeatSeconds,
       place: (name) => this.#place(name),
     });
   }
@@ -178,9 +167,10 @@ export class ContainerHosts {
   /** Counts a service's running containers across all hosts. Returns the count as a string. */
   async countContainers(service: string): Promise<string> {
     const running = [...this.engines.values()].filter(({ pid }) => pid > 0);
-    const words = ["ps", "--quiet", "--filter", `name=^${service}\\.`];
-    const found = await Promise.all(running.map((engine) => engine.docker(...words)));
-    return String(found.join("").split("\n").length - 1);
+    const found = await Promise.all(
+      running.map((engine) => engine.findContainers(`^${service}\\.`)),
+    );
+    return String(found.flat().length);
   }
 
   /** Runs a program directly on a host. */
@@ -206,7 +196,7 @@ export class ContainerHosts {
     return (await this.runOn(name, "ls", "/run/netns")).trim();
   }
 
-  /** Waits until the result of `ask` matches `wanted`. */
+  /** Polls until the result of `ask` matches. For a condition in the store, use `local.api` or `local.untilOutput`. */
   async until(
     what: string,
     ask: () => Promise<string>,
@@ -246,8 +236,8 @@ export class ContainerHosts {
 
   async #find(task: string): Promise<{ readonly engine: GoEngine; readonly container: string }> {
     for (const engine of this.engines.values()) {
-      const found = await engine.docker("ps", "--quiet", "--filter", `name=^${task}\\.`);
-      if (found.trim() !== "") return { engine, container: found.trim() };
+      const [container] = await engine.findContainers(`^${task}\\.`);
+      if (container !== undefined) return { engine, container };
     }
     throw new Error(`there is no container of ${task}`);
   }
@@ -265,8 +255,7 @@ export class ContainerHosts {
 
   async #place(name: string): Promise<NodePlace> {
     const engine = this.engines.get(name) ?? (await this.startEngine(name));
-    const priority = this.#hasPriority ? ["sh", "-c", raisePriority, "sh"] : [];
-    const launcher = [...priority, "sh", "-c", enterAndWait, hostFileOf(engine)];
+    const launcher = ["sh", "-c", enterAndWait, hostFileOf(engine)];
     return { address: `${engine.address}:4242`, launcher };
   }
 
@@ -275,7 +264,6 @@ export class ContainerHosts {
     const place = await this.#lab.add(name);
     const engine = new GoEngine({ name, place, files: this.#files?.[name] });
     this.engines.set(name, engine);
-    if (this.#hasPriority) engine.prioritizeContainers();
     await this.#boot(name, engine);
     return engine;
   }

@@ -13,7 +13,8 @@ import { describeError, lastLines, waitUntil } from "../base/run.ts";
 import { environment } from "../base/search-path.ts";
 import { skip } from "../base/skip.ts";
 import { hasProgramsFor, hostPrograms } from "../debian/test-programs.ts";
-import { cgroupsOf, removeCgroups, setCpuWeight } from "../engine/engine-slot.ts";
+import { callEngine } from "../engine/engine-api.ts";
+import { cgroupsOf, removeCgroups } from "../engine/engine-slot.ts";
 import type { NodePlace } from "../swarm/local-node.ts";
 
 const { SWARMKIT_TEST_ENGINE_BINARY: engineBinary } = process.env;
@@ -110,14 +111,9 @@ export class GoEngine {
     const words = ["--pdeathsig", "KILL", ...this.#launcher, ...this.#command()];
     this.#process = spawn("setpriv", words, { env: environment, stdio: ["ignore", log, log] });
     closeSync(log);
-    await this.untilAnswered("version");
+    await this.#untilAnswered("/version");
     const { LocalNodeState: state, ControlAvailable: isManager } = await this.swarmInfo();
-    if (isManager || state === "pending") await this.untilAnswered("node", "ls");
-  }
-
-  /** By default, all containers of an engine together get as much of a busy CPU as one daemon of another test. */
-  prioritizeContainers(): void {
-    setCpuWeight(this.#cgroup, 8);
+    if (isManager || state === "pending") await this.#untilAnswered("/nodes");
   }
 
   /** Gracefully stops the engine and its containers. */
@@ -156,19 +152,19 @@ export class GoEngine {
     this.#directory.remove();
   }
 
-  async untilAnswered(...command: readonly string[]): Promise<void> {
+  async #untilAnswered(path: string): Promise<void> {
     let refusal = "";
     const ask = async (): Promise<true | undefined> => {
       if (this.#process?.exitCode !== null) throw new Error(`the engine ended:\n${this.tail()}`);
       try {
-        await this.docker(...command);
+        await this.#get(path);
         return true;
       } catch (error) {
         refusal = describeError(error);
         return undefined;
       }
     };
-    const what = `${this.name} to answer "${command.join(" ")}"`;
+    const what = `${this.name} to answer GET ${path}`;
     await waitUntil(ask, { what, timeoutMs: answerTimeoutMs }).catch((error) => {
       throw new Error(`${describeError(error)}; last: ${refusal}`, { cause: error });
     });
@@ -179,9 +175,20 @@ export class GoEngine {
     return (await promisify(execFile)("docker", words)).stdout;
   }
 
+  /** Returns the IDs of the running containers whose name matches a regular expression. */
+  async findContainers(name: string): Promise<readonly string[]> {
+    const filters = encodeURIComponent(JSON.stringify({ name: [name] }));
+    const containers = await this.#get<{ Id: string }[]>(`/containers/json?filters=${filters}`);
+    return containers.map(({ Id }) => Id);
+  }
+
+  async #get<Value>(path: string): Promise<Value> {
+    return JSON.parse(await callEngine(this.socketPath, { method: "GET", path }));
+  }
+
   /** Returns the Swarm section of `docker info`. */
   async swarmInfo(): Promise<SwarmInfo> {
-    return JSON.parse(await this.docker("info", "--format", "{{json .Swarm}}"));
+    return (await this.#get<{ Swarm: SwarmInfo }>("/info")).Swarm;
   }
 
   /** Initializes a swarm with this engine as the first manager. */
@@ -206,7 +213,7 @@ export class GoEngine {
     const unlocking = promisify(execFile)("docker", words);
     unlocking.child.stdin?.end(`${unlockKey}\n`);
     await unlocking;
-    await this.untilAnswered("node", "ls");
+    await this.#untilAnswered("/nodes");
   }
 
   async createConfigs(prefix: string, count: number): Promise<void> {

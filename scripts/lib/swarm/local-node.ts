@@ -20,10 +20,12 @@ const compiledFolder: string = resolve("node_modules/.cache/swarmd");
 /** How long swarmd has to exit after SIGTERM before it is killed. */
 const stopTimeoutMs = 15_000;
 const readyTimeoutMs = 30_000;
+/** This log line has the address that a manager has bound. */
+const servingMessage = "this manager is serving requests";
 
 /** Where a node runs. */
 export interface NodePlace {
-  /** The remote API address, as `host:port`. */
+  /** The remote API address, as `host:port`. With port 0, a manager keeps the port that it binds first. */
   readonly address: string;
   /** The command prefix that runs a program there, for example in a network namespace. Empty to run it directly. */
   readonly launcher: readonly string[];
@@ -48,10 +50,9 @@ export class LocalNode {
   readonly stateDirectory: string;
   readonly controlSocket: string;
   readonly logFile: string;
-  readonly flags: readonly string[];
-  /** The remote API address. Undefined if the node's flags set the listen address. */
-  readonly address: string | undefined;
   process: ChildProcess | undefined;
+  readonly #flags: readonly string[];
+  #address: string | undefined;
   /** The command that starts Node.js on the node's machine. */
   readonly #launcher: readonly string[];
   #swarmd: string;
@@ -65,21 +66,34 @@ export class LocalNode {
     this.stateDirectory = join(directory, name);
     this.controlSocket = join(directory, `${name}.sock`);
     this.logFile = join(directory, `${name}.log`);
-    this.address = place?.address;
-    const listen = place === undefined ? [] : ["--listen-remote-api", place.address];
+    this.#address = place?.address;
     const files = ["--state-dir", this.stateDirectory];
     const socket = ["--listen-control-api", this.controlSocket];
-    this.flags = [...files, ...socket, "--hostname", name, ...listen, ...flags];
+    this.#flags = [...files, ...socket, "--hostname", name, ...flags];
     this.#launcher = [...(place?.launcher ?? []), process.execPath, ...swarmdOptions, ...nodeFlags];
     this.#swarmd = swarmd ?? currentSwarmd;
     mkdirSync(this.stateDirectory, { recursive: true, mode: 0o700 });
   }
 
+  /** The remote API address. Undefined if the node's flags set the listen address. */
+  get address(): string | undefined {
+    if (this.#address?.endsWith(":0") === true) {
+      const [, bound] = /"remote":"([^"]+)"/.exec(this.#findLogLine(servingMessage)) ?? [];
+      this.#address = bound ?? this.#address;
+    }
+    return this.#address;
+  }
+
+  get flags(): readonly string[] {
+    const { address } = this;
+    return [...(address === undefined ? [] : ["--listen-remote-api", address]), ...this.#flags];
+  }
+
   /** Starts or restarts the process. The flags in `more` apply to this run only. */
   start(more: readonly string[] = []): void {
+    const [program = "", ...words] = [...this.#launcher, this.#swarmd, ...this.flags, ...more];
     const log = openSync(this.logFile, "a");
     this.#logStartBytes = fstatSync(log).size;
-    const [program = "", ...words] = [...this.#launcher, this.#swarmd, ...this.flags, ...more];
     this.process = spawn(program, words, {
       // Ctrl-C must reach only the script, which removes the services first.
       detached: true,
@@ -143,7 +157,12 @@ export class LocalNode {
 
   /** Whether the latest run has logged `message`. */
   hasLogged(message: string): boolean {
-    return this.logOfThisRun().includes(`"msg":${JSON.stringify(message)}`);
+    return this.#findLogLine(message) !== "";
+  }
+
+  #findLogLine(message: string): string {
+    const lines = this.logOfThisRun().split("\n");
+    return lines.find((line) => line.includes(`"msg":${JSON.stringify(message)}`)) ?? "";
   }
 
   /** Returns the log of the latest run. */

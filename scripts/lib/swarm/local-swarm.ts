@@ -1,11 +1,11 @@
 // A swarm of local swarmd processes, each with its own state directory, controlled through the built swarmctl. Used by
 // the quickstart, tests and benchmarks.
-import { existsSync } from "node:fs";
 import { createServer } from "node:net";
 import { resolve } from "node:path";
 import { swarmctlOptions } from "../base/node-options.ts";
-import { type RunResult, run, waitUntil } from "../base/run.ts";
+import { describeError, type RunResult, run, waitUntil } from "../base/run.ts";
 import { LocalNode, type NodePlace } from "./local-node.ts";
+import { SwarmApi } from "./swarm-api.ts";
 
 export { LocalNode, type NodePlace } from "./local-node.ts";
 
@@ -18,6 +18,12 @@ const commandTimeoutMs = 180_000;
 /** swarmctl's exit status when there is no socket, no manager or no leader. */
 const unavailable = 6;
 
+/**
+ * The heartbeat period of test swarms. A node is DOWN after a few periods, and a busy machine must not cause that. Only
+ * tests of failure detection use a shorter one.
+ */
+export const testHeartbeatSeconds = 60;
+
 export interface LocalSwarmOptions {
   /** An existing directory for state directories, sockets and logs. */
   readonly directory: string;
@@ -27,7 +33,9 @@ export interface LocalSwarmOptions {
   readonly nodeFlags?: readonly string[];
   /** The swarmd of another release, which each node runs until `upgrade` is called. */
   readonly swarmd?: string | undefined;
-  /** Chooses where each node runs. The default is a free port on the loopback interface. */
+  /** The period that `startManager` gives a new swarm. By default, swarmd's own applies. */
+  readonly heartbeatSeconds?: number | undefined;
+  /** Chooses where each node runs. The default is a port that the kernel picks on the loopback interface. */
   readonly place?: (name: string) => NodePlace | Promise<NodePlace>;
 }
 
@@ -37,12 +45,6 @@ export interface ListedManager {
   readonly hostname: string;
   readonly isLeader: boolean;
   readonly isReachable: boolean;
-}
-
-interface ListedNode {
-  readonly id: string;
-  readonly description?: { readonly hostname: string };
-  readonly managerStatus?: { readonly leader: boolean; readonly reachability: string };
 }
 
 /** Returns the Node.js arguments and environment that run swarmctl against a manager's socket. */
@@ -65,6 +67,9 @@ interface NodeCommand {
 export class LocalSwarm {
   /** Every node ever added, in the order of creation. */
   readonly nodes: LocalNode[] = [];
+  readonly api: SwarmApi = new SwarmApi(() =>
+    this.#runningManagers.map(({ controlSocket }) => controlSocket),
+  );
   readonly #options: LocalSwarmOptions;
   readonly #managers = new Set<LocalNode>();
 
@@ -94,18 +99,27 @@ export class LocalSwarm {
     return [...this.#managers];
   }
 
+  get #runningManagers(): readonly LocalNode[] {
+    return this.managers.filter(({ isRunning }) => isRunning);
+  }
+
   /** Starts a manager and waits until its control socket responds. The first initializes the swarm; others join it. */
   async startManager(name?: string): Promise<LocalNode> {
     const node = await this.addManager(name);
     node.start();
     await this.waitUntilServing(node);
+    const { heartbeatSeconds } = this.#options;
+    if (node === this.manager && heartbeatSeconds !== undefined) {
+      await this.api.setHeartbeat(heartbeatSeconds);
+    }
     return node;
   }
 
   /** Like `startManager`, but does not start the node. */
   async addManager(name = `manager-${this.#managers.size + 1}`): Promise<LocalNode> {
     const join = this.#managers.size === 0 ? [] : await this.joinFlags("manager");
-    const node = this.addNode(name, join, await this.#placeFor(name));
+    const place = (await this.#options.place?.(name)) ?? { address: "127.0.0.1:0", launcher: [] };
+    const node = this.addNode(name, join, place);
     this.#managers.add(node);
     return node;
   }
@@ -141,18 +155,27 @@ export class LocalSwarm {
   /** Waits until a manager's control socket responds. Defaults to the first manager. */
   async waitUntilServing(node: LocalNode = this.manager): Promise<void> {
     await node.waitFor("serve its control socket", async () => {
-      if (!existsSync(node.controlSocket)) return undefined;
-      const { status } = await this.ctlOn(node, "cluster", "ls", "--quiet");
-      return status === 0 ? true : undefined;
+      // Without its port, no other node could join through it.
+      if (node.address?.endsWith(":0") === true) return undefined;
+      const listing = apiOf(node).use((client) => client.call("ListClusters", {}));
+      return (await listing.catch(() => undefined)) && true;
     });
   }
 
-  /** Waits until `node` reports `count` reachable managers with a leader, and each of them accepts commands. */
+  /** Waits until `node` reports `count` reachable managers with a leader. */
   async waitUntilReachable(
     count: number = this.#managers.size,
     node: LocalNode = this.manager,
   ): Promise<readonly ListedManager[]> {
-    const managers = await this.#waitUntilListed(count, node);
+    const managers = await this.untilManagers(
+      `${count} managers to be reachable`,
+      node,
+      (managers) => {
+        const isWhole =
+          managers.length === count && managers.every(({ isReachable }) => isReachable);
+        return isWhole && managers.some(({ isLeader }) => isLeader) ? managers : undefined;
+      },
+    );
     // A manager can be listed as reachable while it is still starting.
     const names = new Set(managers.map(({ hostname }) => hostname));
     const others = this.nodes.filter(
@@ -162,49 +185,58 @@ export class LocalSwarm {
     return managers;
   }
 
-  async #waitUntilListed(count: number, node: LocalNode): Promise<readonly ListedManager[]> {
-    let last = "nothing yet";
-    const check = async (): Promise<readonly ListedManager[] | undefined> => {
-      const { status, stdout, stderr } = await this.ctlOn(node, ...listNodes);
-      last = status === 0 ? stdout : stderr;
-      const managers = status === 0 ? toManagers(stdout) : [];
-      const isWhole = managers.length === count && managers.every((manager) => manager.isReachable);
-      return isWhole && managers.some(({ isLeader }) => isLeader) ? managers : undefined;
+  /** Waits until `node` reports a leader, and returns the leader. */
+  waitForLeader(node: LocalNode = this.manager): Promise<LocalNode> {
+    return this.untilManagers(`${node.name} to name a leader`, node, (managers) => {
+      const leader = managers.find(({ isLeader }) => isLeader);
+      return this.nodes.find(({ name }) => name === leader?.hostname);
+    });
+  }
+
+  /** Polls the managers that `node` reports. Leadership and reachability are not in the store, so a watch misses them. */
+  async untilManagers<Value>(
+    what: string,
+    node: LocalNode,
+    check: (managers: readonly ListedManager[]) => Value | undefined,
+  ): Promise<Value> {
+    let last: readonly ListedManager[] | string = "";
+    const poll = async (): Promise<Value | undefined> => {
+      last = await this.listManagers(node).catch(describeError);
+      return typeof last === "string" ? undefined : check(last);
     };
-    try {
-      return await waitUntil(check, {
-        what: `${count} managers to be reachable`,
-        timeoutMs: managersTimeoutMs,
-      });
-    } catch (error) {
-      throw new Error(`${error}; ${node.name} says: ${last}\nits log ends:\n${node.tail()}`);
-    }
+    return await waitUntil(poll, { what, timeoutMs: managersTimeoutMs }).catch((error) => {
+      const answer = `${node.name} says: ${JSON.stringify(last)}`;
+      throw new Error(`${error}; ${answer}\nits log ends:\n${node.tail()}`);
+    });
   }
 
   /** Lists the managers as reported by `node`. */
   async listManagers(node: LocalNode = this.manager): Promise<readonly ListedManager[]> {
-    const { status, stdout, stderr } = await this.ctlOn(node, ...listNodes);
-    if (status !== 0) throw new Error(`swarmctl node ls failed: ${stderr.trim()}`);
-    return toManagers(stdout);
+    const { nodes } = await apiOf(node).use((client) => client.call("ListNodes", {}));
+    return nodes.flatMap(({ id, description, managerStatus }) => {
+      if (managerStatus === undefined) return [];
+      const hostname = description?.hostname ?? "";
+      const isReachable = managerStatus.reachability === "REACHABLE";
+      return [{ id, hostname, isLeader: managerStatus.leader, isReachable }];
+    });
   }
 
-  /** Waits until `node` reports a leader, and returns the leader. */
-  async waitForLeader(node: LocalNode = this.manager): Promise<LocalNode> {
-    const check = async (): Promise<LocalNode | undefined> => {
-      const { status, stdout } = await this.ctlOn(node, ...listNodes);
-      if (status !== 0) return undefined;
-      const leader = toManagers(stdout).find(({ isLeader }) => isLeader);
-      return this.nodes.find(({ name }) => name === leader?.hostname);
+  /** Waits until a command's output matches. The output must follow from the store: only a change runs it again. */
+  async untilOutput(words: readonly string[], wanted: RegExp, timeoutMs?: number): Promise<string> {
+    let last = "";
+    const check = async (): Promise<string | undefined> => {
+      last = await this.mustCtl(...words);
+      return wanted.test(last) ? last : undefined;
     };
-    return await waitUntil(check, {
-      what: `${node.name} to name a leader`,
-      timeoutMs: managersTimeoutMs,
+    const what = `swarmctl ${words.join(" ")} to print ${wanted}`;
+    return await this.api.watch(what, check, timeoutMs).catch((error) => {
+      throw new Error(`${describeError(error)}; last output:\n${last}`);
     });
   }
 
   /** Runs swarmctl against the first reachable manager. Returns the result regardless of the exit status. */
   async ctl(...commandArguments: readonly string[]): Promise<RunResult> {
-    const [first = this.manager, ...others] = this.managers.filter(({ isRunning }) => isRunning);
+    const [first = this.manager, ...others] = this.#runningManagers;
     let result = await this.ctlOn(first, ...commandArguments);
     for (const node of others) {
       if (result.status !== unavailable || !result.stderr.includes("cannot reach swarmd")) break;
@@ -236,25 +268,21 @@ export class LocalSwarm {
 
   /** Returns the join token for a role. */
   async joinToken(role: "worker" | "manager"): Promise<string> {
-    const output = await this.mustCtl("cluster", "inspect", "default", "--format", "json");
-    const cluster = JSON.parse(output) as {
-      readonly rootCa: { readonly joinTokens: Readonly<Record<string, string>> };
-    };
-    return cluster.rootCa.joinTokens[role] ?? "";
+    const { clusters } = await this.api.use((client) => client.call("ListClusters", {}));
+    return clusters[0]?.rootCa.joinTokens[role] ?? "";
   }
 
   /** Returns the flags that join a new node through the first manager. */
   async joinFlags(role: "worker" | "manager"): Promise<readonly string[]> {
     return ["--join-addr", this.managerAddress, "--join-token", await this.joinToken(role)];
   }
-
-  async #placeFor(name: string): Promise<NodePlace> {
-    const { place } = this.#options;
-    return (await place?.(name)) ?? { address: `127.0.0.1:${await freePort()}`, launcher: [] };
-  }
 }
 
-/** Returns a currently unused TCP port on the loopback interface. */
+function apiOf(node: LocalNode): SwarmApi {
+  return new SwarmApi(() => [node.controlSocket]);
+}
+
+/** Returns an unused loopback port. Another process can take it, so use it only where a program cannot bind port 0. */
 export async function freePort(): Promise<number> {
   const server = createServer();
   await new Promise<void>((done) => server.listen(0, "127.0.0.1", done));
@@ -270,17 +298,6 @@ function outputOf(
 ): string {
   if (status === 0) return stdout;
   throw new Error(`swarmctl ${commandArguments.join(" ")} failed: ${stderr.trim()}`);
-}
-
-const listNodes = ["--timeout", "3s", "node", "ls", "--format", "json"] as const;
-
-function toManagers(output: string): readonly ListedManager[] {
-  return parseLines<ListedNode>(output).flatMap(({ id, description, managerStatus }) => {
-    if (managerStatus === undefined) return [];
-    const hostname = description?.hostname ?? "";
-    const isReachable = managerStatus.reachability === "REACHABLE";
-    return [{ id, hostname, isLeader: managerStatus.leader, isReachable }];
-  });
 }
 
 function parseLines<Row>(output: string): readonly Row[] {

@@ -66,7 +66,7 @@ export class ShopLab {
     const files = Object.fromEntries(hostNames.map((name) => [name, hostFiles]));
     const flags = ["--listen-docker-api-readonly", `unix://${apiDirectory}/docker.sock`];
     const lab = new ShopLab(
-      await ContainerHosts.start("shp", hostNames, { ...options, flags, files, hasPriority: true }),
+      await ContainerHosts.start("shp", hostNames, { ...options, flags, files }),
     );
     try {
       lab.#upstream = await startUpstream(await lab.hosts.launcherOutside(), [upstreamAddress]);

@@ -20,6 +20,8 @@ export interface ManagersWorldOptions {
   readonly managers: number;
   /** Puts each node in its own network namespace so that it can be partitioned. Requires root. */
   readonly isolated?: boolean;
+  /** See `TestSwarmOptions`. */
+  readonly heartbeatSeconds?: number;
 }
 
 export class ManagersWorld {
@@ -34,12 +36,16 @@ export class ManagersWorld {
   }
 
   /** Starts `manager-1` to `manager-N` and `worker-1`. Waits until all managers are reachable and the task runs. */
-  static async start({ managers, isolated }: ManagersWorldOptions): Promise<ManagersWorld> {
+  static async start({
+    managers,
+    isolated,
+    heartbeatSeconds,
+  }: ManagersWorldOptions): Promise<ManagersWorld> {
     const lab = isolated === true ? await NetworkLab.create("m") : undefined;
     const place = lab === undefined ? {} : { place: (name: string) => lab.add(name) };
     let world: ManagersWorld | undefined;
     try {
-      const options = { managers, workers: 1, ...place };
+      const options = { managers, workers: 1, heartbeatSeconds, ...place };
       world = new ManagersWorld(await TestSwarm.startMany(processWorkload, options), lab);
       await world.local.waitUntilReachable(managers);
       await world.#startSteadyTask();

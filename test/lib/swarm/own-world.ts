@@ -1,12 +1,12 @@
 // Starts swarms that belong to a single test.
 import { onTestFinished } from "vitest";
-import { ManagersWorld } from "./managers-world.ts";
+import { ManagersWorld, type ManagersWorldOptions } from "./managers-world.ts";
 import type { TestSwarm } from "./test-swarm.ts";
 
 /** Starts managers and a worker that are destroyed when the current test finishes. A failed test keeps its logs. */
 export async function startManagers(
   managers: number,
-  options: { readonly isolated?: boolean } = {},
+  options: Omit<ManagersWorldOptions, "managers"> = {},
 ): Promise<ManagersWorld> {
   const world = await ManagersWorld.start({ managers, ...options });
   endWithTest(world.swarm, () => world.destroy());

@@ -6,7 +6,9 @@ import {
   type LocalNode,
   LocalSwarm,
   type NodePlace,
+  testHeartbeatSeconds,
 } from "../../../scripts/lib/swarm/local-swarm.ts";
+import type { SwarmState } from "../../../scripts/lib/swarm/swarm-api.ts";
 import { makeTestFolder, type TestFolder } from "../../../scripts/lib/swarm/swarmd-run.ts";
 import { lasting, type Running, type SwarmTraces, type Workload } from "./workload.ts";
 
@@ -22,7 +24,9 @@ export interface TestSwarmOptions {
   readonly workers: number;
   /** Defaults to one. */
   readonly managers?: number;
-  /** Chooses where each node runs. The default is a free port on the loopback interface. */
+  /** Only for tests that wait for a node to be DOWN, or for a node to notice a silent manager. */
+  readonly heartbeatSeconds?: number | undefined;
+  /** Chooses where each node runs. The default is the loopback interface. */
   readonly place?: (name: string) => Promise<NodePlace>;
 }
 
@@ -34,12 +38,18 @@ export class TestSwarm {
   readonly #nodeIds = new Set<string>();
   #isKept = false;
 
-  private constructor(workload: Workload, { place }: TestSwarmOptions) {
+  private constructor(workload: Workload, options: TestSwarmOptions) {
+    const { place, heartbeatSeconds = testHeartbeatSeconds } = options;
     this.workload = workload;
     this.#folder = makeTestFolder();
     const { flags } = workload;
     const where = place === undefined ? {} : { place };
-    this.local = new LocalSwarm({ directory: this.#folder.path, flags, ...where });
+    this.local = new LocalSwarm({
+      directory: this.#folder.path,
+      flags,
+      heartbeatSeconds,
+      ...where,
+    });
   }
 
   /** Starts one manager and the workers, and waits until all are READY. */
@@ -85,21 +95,26 @@ export class TestSwarm {
   }
 
   async nodes(): Promise<readonly Node[]> {
-    const nodes = await this.local.list<Node>("node", "ls");
-    for (const { id } of nodes) this.#nodeIds.add(id);
-    return nodes;
+    return (await this.#read()).nodes;
   }
 
-  services(): Promise<readonly Service[]> {
-    return this.local.list<Service>("service", "ls");
+  async services(): Promise<readonly Service[]> {
+    return (await this.#read()).services;
   }
 
   /** Lists all tasks, or those of one service, including stopped tasks. */
   async tasks(serviceId?: string): Promise<readonly Task[]> {
-    const tasks = await this.local.list<Task>("task", "ls", "--all");
-    // A node that joined on its own may not have been listed yet.
-    for (const { nodeId } of tasks) if (nodeId !== "") this.#nodeIds.add(nodeId);
+    const { tasks } = await this.#read();
     return tasks.filter((task) => serviceId === undefined || task.serviceId === serviceId);
+  }
+
+  async #read(): Promise<SwarmState> {
+    return this.#noteNodes(await this.local.api.read());
+  }
+
+  #noteNodes(state: SwarmState): SwarmState {
+    for (const { id } of state.nodes) this.#nodeIds.add(id);
+    return state;
   }
 
   /** Lists the swarm's running processes or containers without querying swarmd. */
@@ -107,14 +122,28 @@ export class TestSwarm {
     return this.workload.observe(this.traces);
   }
 
-  /** Waits for a value. Errors include the swarm's tasks and logs. */
-  async until<Value>(
+  /** Polls for something outside the store, such as a process or a file. Errors include the swarm's tasks and logs. */
+  until<Value>(
     what: string,
     check: () => Promise<Value | undefined>,
     timeoutMs: number = waitTimeoutMs,
   ): Promise<Value> {
+    return this.#explain(waitUntil(check, { what, timeoutMs }));
+  }
+
+  /** Watches the store until `check` returns a value. Errors include the swarm's tasks and logs. */
+  untilState<Value>(
+    what: string,
+    check: (state: SwarmState) => Value | undefined,
+    timeoutMs: number = waitTimeoutMs,
+  ): Promise<Value> {
+    const { api } = this.local;
+    return this.#explain(api.until(what, (state) => check(this.#noteNodes(state)), timeoutMs));
+  }
+
+  async #explain<Value>(waiting: Promise<Value>): Promise<Value> {
     try {
-      return await waitUntil(check, { what, timeoutMs });
+      return await waiting;
     } catch (error) {
       throw new Error(`${describeError(error)}\n${await this.describe()}`, { cause: error });
     }
@@ -122,8 +151,7 @@ export class TestSwarm {
 
   /** Waits until every node is READY and returns the nodes by name. */
   untilNodesReady(): Promise<ReadonlyMap<string, Node>> {
-    return this.until("every node to be READY", async () => {
-      const nodes = await this.nodes();
+    return this.untilState("every node to be READY", ({ nodes }) => {
       const isReady = nodes.every(({ status }) => status.state === "READY");
       if (nodes.length < this.local.nodes.length || !isReady) return undefined;
       return new Map(nodes.map((node) => [node.description?.hostname ?? "", node]));
@@ -139,30 +167,39 @@ export class TestSwarm {
     count: number,
     isWanted: (task: Task) => boolean = () => true,
   ): Promise<readonly Task[]> {
-    return await this.until(`exactly ${count} tasks to run`, async () => {
-      const tasks = await this.tasks(serviceId);
+    const what = `exactly ${count} tasks to run`;
+    const findRunning = (state: SwarmState) => {
+      const tasks = state.tasks.filter((task) => task.serviceId === serviceId);
       const live = tasks.filter(({ status }) => liveStates.includes(status.state));
       const running = live.filter((task) => isRunning(task) && isWanted(task));
-      if (live.length !== count || running.length !== count) return undefined;
+      return live.length === count && running.length === count ? { tasks, running } : undefined;
+    };
+    // The store can lag behind the processes, so it is watched again whenever they disagree.
+    const check = async (): Promise<readonly Task[] | undefined> => {
+      const { tasks, running } = await this.local.api.until(
+        what,
+        (state) => findRunning(this.#noteNodes(state)),
+        waitTimeoutMs,
+      );
       const ids = new Set(tasks.map(({ id }) => id));
       const seen = (await this.observe()).map(({ taskId }) => taskId).filter((id) => ids.has(id));
-      if (
-        !isSameList(
-          seen,
-          running.map(({ id }) => id),
-        )
-      )
-        return undefined;
+      const expected = running.map(({ id }) => id);
+      if (!isSameList(seen, expected)) return undefined;
       return running.sort((left, right) => left.slot - right.slot);
-    });
+    };
+    return await this.until(what, check);
   }
 
   /** Waits until no tasks, processes or containers remain. */
-  untilEmpty(): Promise<true> {
-    return this.until("everything to be gone", async () => {
-      if ((await this.tasks()).length > 0) return undefined;
-      return (await this.observe()).length === 0 ? true : undefined;
-    });
+  async untilEmpty(): Promise<void> {
+    await this.untilState(
+      "every task to be deleted",
+      ({ tasks }) => tasks.length === 0 || undefined,
+    );
+    await this.until(
+      "every task to exit",
+      async () => (await this.observe()).length === 0 || undefined,
+    );
   }
 
   /** Resets the swarm: removes all services and tasks, and sets every node to ACTIVE. */
