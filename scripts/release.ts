@@ -20,10 +20,11 @@ import { ownArchitecture } from "./release/pinned-node.ts";
 import { readPrograms, readTree } from "./release/read-tree.ts";
 import { writeTree } from "./release/write-tree.ts";
 
-const usage = `Usage: pnpm release [--arch ARCHITECTURE]... [--only KIND]... [--output DIRECTORY]
+const usage = `Usage: pnpm package [--arch ARCHITECTURE]... [--only KIND]... [--output DIRECTORY]
 
 Kinds: archive, deb, executable, image, npm, libraries. By default, all kinds are built for amd64 and arm64.
 The image is built only for this machine's architecture.
+"pnpm release" takes the same options, and first verifies that the full test suite has passed on this tree.
 `;
 
 const kinds = ["archive", "deb", "executable", "image", "npm", "libraries"] as const;

@@ -1,6 +1,7 @@
 // Finds the files of a change, and selects the quick tests for them.
-import { existsSync, globSync } from "node:fs";
-import { dirname } from "node:path";
+import { cpSync, globSync, mkdtempDisposableSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
 import { run, runOrThrow } from "../lib/base/run.ts";
 import { ioTests } from "./test-groups.ts";
 
@@ -17,16 +18,36 @@ const notImported = /\/testdata\/|^pnpm-lock\.yaml$|^vitest\.config\.ts$/;
 const simulated = /^(packages\/(raft|spec|swarmd\/src\/(core|testing))|test\/sim)\/.*\.ts$/;
 
 /**
- * The existing files that differ from `since`, including untracked ones. Returns undefined when there is nothing to
+ * The files that differ from `since`, including untracked and deleted ones. Returns undefined when there is nothing to
  * compare with, as in a source archive, or when nothing differs: then everything is checked.
  */
 export async function listChangedFiles(since?: string): Promise<readonly string[] | undefined> {
   const base = since ?? (await findBranchPoint());
   if (base === undefined) return undefined;
-  const modified = await runOrThrow("git", ["diff", "-z", "--name-only", base, "--"]);
+  const modified = await runOrThrow("git", [
+    "diff",
+    "-z",
+    "--name-only",
+    "--no-renames",
+    base,
+    "--",
+  ]);
   const added = await runOrThrow("git", ["ls-files", "-z", "--others", "--exclude-standard"]);
-  const paths = `${modified.stdout}${added.stdout}`.split("\0").filter((path) => existsSync(path));
+  const paths = `${modified.stdout}${added.stdout}`.split("\0").filter((path) => path !== "");
   return paths.length === 0 ? undefined : paths;
+}
+
+/** The hash of the tree that committing every change would create. */
+export async function hashWorkingTree(): Promise<string> {
+  using directory = mkdtempDisposableSync(join(tmpdir(), "swarmkit-index-"));
+  const index = join(directory.path, "index");
+  const { status, stdout: ownIndex } = await run("git", ["rev-parse", "--git-path", "index"]);
+  if (status !== 0) throw new Error("the full suite needs a git checkout, to identify the tree");
+  // Git compares the time of the index with that of a file to notice an edit within the same clock tick.
+  cpSync(ownIndex.trim(), index, { preserveTimestamps: true });
+  const environment = { ...process.env, GIT_INDEX_FILE: index };
+  await runOrThrow("git", ["add", "--all"], { environment });
+  return (await runOrThrow("git", ["write-tree"], { environment })).stdout.trim();
 }
 
 export function selectTests(changed: readonly string[] | undefined): Selection {

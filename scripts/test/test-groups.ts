@@ -1,6 +1,7 @@
-// Which test files run where. vitest.config.ts and the test runner share these lists.
+// Which test files run where. vitest.config.ts, the gate and the full suite share these lists.
+import { globSync } from "node:fs";
 
-/** Tests beside the sources that use real sockets, processes or files. */
+/** Quick tests that use real sockets, processes or files. */
 export const ioTests: readonly string[] = [
   "packages/swarmd/src/shell/**/*.test.ts",
   "packages/raft/src/readme.test.ts",
@@ -8,21 +9,57 @@ export const ioTests: readonly string[] = [
   "packages/swarmctl/src/main.test.ts",
   "packages/swarmctl/src/hosts/{facts-script,shell-host}.test.ts",
   "packages/swarmctl/src/web/server/web-server.test.ts",
+  "test/{releases,runner}/**/*.test.ts",
 ];
 
-/** Its clients time out as real ones do, so no other swarm may compete with a restarting swarmd for the CPU. */
-export const exclusiveTests: readonly string[] = ["test/integration/shop.test.ts"];
+export const seedsTest = "test/sim/seeds.test.ts";
 
-/** These take minutes of CPU on one thread, so a full run starts them first, in a process beside all other tests. */
-export const seedTests: readonly string[] = [
-  "test/sim/seeds.test.ts",
+/** The simulator tests that are too slow for the gate. */
+export const slowSimTests: readonly string[] = [
+  "test/sim/busy-manager.test.ts",
+  "test/sim/parallel-seeds.test.ts",
   "test/sim/planted-bugs.test.ts",
+  "test/sim/simulation.test.ts",
+  "test/sim/stacks/large-stack.test.ts",
+  "test/sim/stacks/plans.property.test.ts",
 ];
 
-/** Names the directories of the engine for `newestEngineTests`. Without it they use the installed engine. */
-export const newestEnginePathVariable = "SWARMKIT_TEST_NEWEST_ENGINE_PATH";
+/** The tests of the built programs, of real engines, and of anything else that is too slow for the quick projects. */
+export function listSwarmTests(): readonly string[] {
+  return globSync("test/{gate,integration,e2e}/**/*.test.ts").sort();
+}
 
-/** CI runs these on the newest engine instead of the installed one. They start their own dockerds. */
+/** The swarm tests of the gate. The others run only in the full suite. */
+export const gateTests: readonly string[] = [
+  "test/gate/shop.test.ts",
+  "test/gate/up.test.ts",
+  "test/e2e/images-docker.test.ts",
+  "test/e2e/managers-chaos.test.ts",
+  "test/e2e/release.test.ts",
+  "test/e2e/restore.test.ts",
+  "test/e2e/signed-images.test.ts",
+  "test/e2e/stack-deploy.test.ts",
+  "test/e2e/volumes.test.ts",
+  "test/e2e/web-page.test.ts",
+  "test/integration/container-fields.test.ts",
+  "test/integration/control-api.test.ts",
+  "test/integration/docker-executor.test.ts",
+  "test/integration/docker-objects.test.ts",
+  "test/integration/dockerd-networks.test.ts",
+  "test/integration/go-state-dir.test.ts",
+  "test/integration/process-executor.test.ts",
+];
+
+/** These require that no request fails while their clients have real timeouts, so nothing runs beside them. */
+export const exclusiveTests: readonly string[] = [
+  "test/integration/engine-overlays.test.ts",
+  "test/integration/shop.test.ts",
+  "test/integration/shop-maintenance.test.ts",
+  "test/integration/steady-calls.test.ts",
+  "test/integration/up-upgrade.test.ts",
+];
+
+/** The full suite runs these on Debian's newest engine instead of the installed one. */
 export const newestEngineTests: readonly string[] = [
   "test/integration/application.test.ts",
   "test/integration/dockerd-joins.test.ts",
@@ -32,7 +69,7 @@ export const newestEngineTests: readonly string[] = [
   "test/integration/pushed-images.test.ts",
 ];
 
-/** These are quick, so CI runs them on both engines. `npm run engines` runs every engine test on every engine. */
+/** The full suite runs these on both engines. `npm run engines` runs every engine test on every engine. */
 export const bothEnginesTests: readonly string[] = [
   "test/integration/container-fields.test.ts",
   "test/integration/docker-executor.test.ts",

@@ -61,7 +61,10 @@ describe.runIf(isPossible)(`${title}, under Docker's managers`, () => {
 async function hasModule(name: string): Promise<boolean> {
   if (existsSync(`/sys/module/${name}`)) return true;
   const loaded = await run("modprobe", [name]).catch(() => undefined);
-  return loaded?.status === 0 || skip(`parts of ${title}`, `the kernel has no module ${name}`);
+  return (
+    loaded?.status === 0 ||
+    skip(`parts of ${title}`, `the kernel has no module ${name}`, { isOptional: true })
+  );
 }
 
 async function startUnderOurs(): Promise<void> {

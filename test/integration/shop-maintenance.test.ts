@@ -26,7 +26,8 @@ const query = (sql: string) => lab.hosts.exec("shop_db", "psql", "-qAt", "-U", "
 describe.runIf(isPossible)(what, () => {
   beforeAll(async () => {
     lab = await ShopLab.start({ managers: 3 });
-    await lab.deploy(["preloaded.yaml"]);
+    await lab.preload();
+    await lab.deploy(["traefik.yaml", "preloaded.yaml"]);
     const others = hostNames.filter((name) => name !== databaseHost);
     await lab.importImage(await buildPostgresImage(), others);
     for (const name of others) await ctl(`node update ${name} --label-add shop-db=true`);
@@ -34,7 +35,7 @@ describe.runIf(isPossible)(what, () => {
     const rows = `SELECT repeat(md5(n::text), 30) FROM generate_series(1, ${megabytes * 1000}) AS n`;
     await query(`CREATE TABLE filler AS ${rows}`);
     await lab.untilServing();
-  }, 900_000);
+  });
 
   afterAll(() => lab?.destroy());
 
@@ -44,7 +45,7 @@ describe.runIf(isPossible)(what, () => {
       await whileOrdering(() => ctl(`node drain ${name} --move-volumes --wait`));
       expect(await lab.hosts.engine(name).docker("ps", "--quiet", "-f", "name=^shop_")).toBe("");
       await ctl(`node activate ${name}`);
-      await lab.hosts.until("Traefik", () => ctl("service ls"), /shop_traefik .*3\/3/);
+      await lab.hosts.local.untilOutput(["service", "ls"], /shop_traefik .*3\/3/);
       await lab.untilServing();
     }, "health");
     say(`${name}: ${traefik.done + web.done} requests`);

@@ -9,7 +9,7 @@ test("every step of the tutorial is run by a test", () => {
   );
   const steps = [...findSteps(readText("docs/tutorial.md")).keys()];
   expect(steps.length).toBeGreaterThan(5);
-  expect(run.sort()).toEqual(steps.sort());
+  expect([...new Set(run)].sort()).toEqual(steps.sort());
 });
 
 test("a step consists of the shell blocks of one section", () => {

@@ -1,7 +1,7 @@
 // Extracts Docker Engine from newer Debian suites without installing it or changing the host's package lists.
 // Containers use the host's runc.
 import { join } from "node:path";
-import { runOrThrow } from "../base/run.ts";
+import { describeError, runOrThrow, say } from "../base/run.ts";
 import { unpackPackages } from "./debian-packages.ts";
 
 /** Suites whose engine is newer than the one used to develop this project, oldest first. */
@@ -14,6 +14,18 @@ export interface UnpackedEngine {
   readonly path: string;
   /** The version that dockerd reports. */
   readonly version: string;
+}
+
+/** Extracts the engine of the newest suite whose dockerd runs on this host. */
+export async function unpackNewestEngine(folder: string): Promise<UnpackedEngine> {
+  for (const suite of newerSuites.toReversed()) {
+    try {
+      return await unpackEngine(suite, folder);
+    } catch (error) {
+      say(`Cannot get the engine of Debian ${suite}: ${describeError(error)}`);
+    }
+  }
+  throw new Error("no newer Debian suite provides a Docker engine that runs on this host");
 }
 
 /** Extracts a suite's engine into `folder`. Throws if the download fails or dockerd cannot run on this host. */

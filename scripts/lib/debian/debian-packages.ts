@@ -61,8 +61,13 @@ export async function ensurePrograms(
  */
 export function findKept(name: string, recipe: readonly unknown[]): string {
   const digest = createHash("sha256").update(JSON.stringify(recipe)).digest("hex").slice(0, 12);
+  return join(cacheDirectory(), `${name}-${digest}`);
+}
+
+/** Holds what tests keep between runs and checkouts. */
+export function cacheDirectory(): string {
   const { XDG_CACHE_HOME: cache = join(homedir(), ".cache") } = process.env;
-  return join(cache, "swarmkit", `${name}-${digest}`);
+  return join(cache, "swarmkit");
 }
 
 export function isOnPath(program: string): boolean {

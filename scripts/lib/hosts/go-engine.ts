@@ -177,9 +177,16 @@ export class GoEngine {
 
   /** Returns the IDs of the running containers whose name matches a regular expression. */
   async findContainers(name: string): Promise<readonly string[]> {
-    const filters = encodeURIComponent(JSON.stringify({ name: [name] }));
-    const containers = await this.#get<{ Id: string }[]>(`/containers/json?filters=${filters}`);
-    return containers.map(({ Id }) => Id);
+    return (await this.listContainers({ name: [name] })).map(({ id }) => id);
+  }
+
+  /** Lists the running containers that match the filters of `docker ps`. */
+  async listContainers(
+    filters: Readonly<Record<string, readonly string[]>>,
+  ): Promise<readonly { readonly id: string; readonly name: string }[]> {
+    const path = `/containers/json?filters=${encodeURIComponent(JSON.stringify(filters))}`;
+    const containers = await this.#get<{ Id: string; Names: string[] }[]>(path);
+    return containers.map(({ Id, Names: [name = ""] }) => ({ id: Id, name: name.slice(1) }));
   }
 
   async #get<Value>(path: string): Promise<Value> {

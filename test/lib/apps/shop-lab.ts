@@ -4,6 +4,7 @@
 import type { ChildProcess } from "node:child_process";
 import { cpSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { expect } from "vitest";
 import { formatShellLine } from "../../../packages/spec/src/words/index.ts";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
 import { ContainerHosts, type HostsOptions } from "../../../scripts/lib/hosts/container-hosts.ts";
@@ -13,6 +14,7 @@ import { makeSshHosts } from "../../../scripts/lib/hosts/own-ssh.ts";
 import { buildPostgresImage } from "../../../scripts/lib/images/postgres-image.ts";
 import { type ImportOptions, importImage } from "../../../scripts/lib/images/test-image.ts";
 import { buildTraefikImage } from "../../../scripts/lib/images/traefik-image.ts";
+import type { LocalNode } from "../../../scripts/lib/swarm/local-node.ts";
 import { toNodeCommand, toSwarmctlCommand } from "../../../scripts/lib/swarm/local-swarm.ts";
 import { Pebble } from "./pebble.ts";
 import { buildBaseImage, buildRedisImage, buildWebImage } from "./shop-images.ts";
@@ -26,7 +28,7 @@ export const ports = { traefik: 80, web: 8000 } as const;
 /** A name that the upstream DNS server knows. */
 export const external = { name: "wiki.corp.test", address: "203.0.113.1" } as const;
 
-/** Each host has its own, and it exists: the previous release does not create the socket's directory. */
+/** Each host has its own. */
 const apiDirectory = "/etc/docker";
 /** The address of the fourth machine. */
 const upstreamAddress = "192.0.2.4";
@@ -48,6 +50,7 @@ export class ShopLab {
   readonly directory: string;
   #upstream: ChildProcess | undefined;
   #pebble: Pebble | undefined;
+  #ports: readonly number[] = [];
   readonly #workstation = new GoEngine({ name: "workstation" });
   /** The environment of the tutorial's shell. */
   readonly #variables: NodeJS.ProcessEnv = {
@@ -60,17 +63,24 @@ export class ShopLab {
     this.directory = join(hosts.local.directory, "shop");
   }
 
-  /** Starts the hosts and gives them the images. The application is not deployed yet. */
-  static async start(options: Pick<HostsOptions, "managers" | "swarmd"> = {}): Promise<ShopLab> {
+  /** Starts the hosts and gives them the public images. The application is not deployed yet. */
+  static async start(
+    options: Pick<HostsOptions, "managers" | "swarmd" | "flags"> = {},
+  ): Promise<ShopLab> {
     const hostFiles = { "resolv.conf": `nameserver ${upstreamAddress}\n` };
     const files = Object.fromEntries(hostNames.map((name) => [name, hostFiles]));
-    const flags = ["--listen-docker-api-readonly", `unix://${apiDirectory}/docker.sock`];
+    const flags = [
+      "--listen-docker-api-readonly",
+      `unix://${apiDirectory}/docker.sock`,
+      ...(options.flags ?? []),
+    ];
     const lab = new ShopLab(
       await ContainerHosts.start("shp", hostNames, { ...options, flags, files }),
     );
     try {
       lab.#upstream = await startUpstream(await lab.hosts.launcherOutside(), [upstreamAddress]);
-      await lab.#importImages();
+      await lab.importImage(await buildPostgresImage(), [databaseHost]);
+      await lab.importImage(await buildRedisImage());
       await lab.#prepareDeployment();
       return lab;
     } catch (error) {
@@ -108,9 +118,10 @@ export class ShopLab {
     return stdout;
   }
 
-  /** Deploys the example with its own Traefik and these files of test/stacks/shop, and waits until its tasks run. Later steps use the same files. */
+  /** Deploys the example with these additional Compose files, and waits until its tasks run. Later steps use the same files. */
   async deploy(files: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<void> {
-    const COMPOSE_FILE = ["compose.yaml", "traefik.yaml", ...files].join(":");
+    const COMPOSE_FILE = ["compose.yaml", ...files].join(":");
+    this.#ports = files.includes("traefik.yaml") ? Object.values(ports) : [ports.web];
     Object.assign(this.#variables, variables, { COMPOSE_FILE });
     await this.runStep(readTutorialStep("Deploy the stack"));
   }
@@ -135,13 +146,48 @@ export class ShopLab {
     return this.hosts.runOutside("curl", "-fsS", "--max-time", "5", "--request", method, url);
   }
 
-  /** Waits until every host answers on both ports, and returns the answers. */
+  /** Waits until every host answers on the deployed ports, and returns the answers. */
   async untilServing(): Promise<readonly ShopStatus[]> {
     const answers: ShopStatus[] = [];
-    for (const url of Object.values(ports).flatMap((port) => this.urlsOf(port))) {
+    for (const url of this.#ports.flatMap((port) => this.urlsOf(port))) {
       answers.push(JSON.parse(await this.hosts.until(url, () => this.request(url), /^\{/)));
     }
     return answers;
+  }
+
+  async expectRelease(tag: string): Promise<void> {
+    // The last of the old tasks stops after the command has returned.
+    await this.hosts.until(
+      "old tasks to stop",
+      () => this.hosts.countContainers("shop_web"),
+      /^3$/,
+    );
+    for (const status of await this.untilServing()) expect(status.release).toBe(tag);
+  }
+
+  /** The names of the containers that run and have passed their health check, if they have one. */
+  async listContainers(): Promise<readonly string[]> {
+    const lists = [...this.hosts.engines.values()].map((engine) =>
+      engine.listContainers({ health: ["healthy", "none"] }),
+    );
+    return (await Promise.all(lists))
+      .flat()
+      .map(({ name }) => name)
+      .sort();
+  }
+
+  async untilHealthy(containerCount: number): Promise<void> {
+    const count = async (): Promise<string> => String((await this.listContainers()).length);
+    await this.hosts.until("all tasks to be healthy", count, new RegExp(`^${containerCount}$`));
+  }
+
+  /** Restarts one swarmd after the other. */
+  async restartEachNode(restart: (node: LocalNode) => Promise<void>): Promise<void> {
+    for (const node of this.hosts.local.nodes) {
+      await restart(node);
+      await node.waitUntilReady();
+      await this.untilServing();
+    }
   }
 
   /** Runs an action while clients call every host, on each port. Those of Traefik keep their connections, as browsers do. */
@@ -179,13 +225,11 @@ export class ShopLab {
     await importImage(this.#workstation.socketPath, await buildBaseImage());
   }
 
-  /** Large images go only where their tasks can run. */
-  async #importImages(): Promise<void> {
+  /** Imports the images of preloaded.yaml and traefik.yaml. Large images go only where their tasks can run. */
+  async preload(): Promise<void> {
     const managers = this.hosts.local.managers.map(({ name }) => name);
     await this.importImage(await buildTraefikImage(), managers);
-    await this.importImage(await buildPostgresImage(), [databaseHost]);
     await this.importImage(await buildWebImage());
-    await this.importImage(await buildRedisImage());
   }
 
   /** Shell functions that direct the tutorial's commands to the lab. It has no registry, so a deployment does not resolve tags. */

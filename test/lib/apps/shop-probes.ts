@@ -34,7 +34,7 @@ export async function readLookups(
   return lookups.filter(({ atMs }) => atMs >= sinceMs);
 }
 
-export function listSeries(lookups: readonly Lookup[]): readonly string[] {
+function listSeries(lookups: readonly Lookup[]): readonly string[] {
   return [...new Set(lookups.map(({ series }) => series))].sort();
 }
 

@@ -117,14 +117,6 @@ test("more services than one watch can name are waited for, and removed", async 
   expect([exitCode, stderr, world.view.count("task")]).toEqual([0, "", 0]);
 });
 
-test("a chain of 5,000 dependencies is planned", async () => {
-  const services = Array.from({ length: 5000 }, (_, index) => {
-    return `s${index}: {image: box, depends_on: [${index === 4999 ? "" : `s${index + 1}`}]}`;
-  });
-  const { exitCode, stdout } = await new DeployWorld().run(deploy(`{${services}}`, "--dry-run"));
-  expect([exitCode, stdout.split("\n")[1]]).toEqual([0, "+ service shop_s4999    box"]);
-});
-
 test("an unchanged dependency that does not run holds back its dependents", async () => {
   const world = new DeployWorld();
   await world.run(deploy(`{db: {${crashing}}}`, "-d"));

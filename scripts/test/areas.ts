@@ -1,0 +1,117 @@
+// Which slow tests cover which part of the tree, for `npm run test:full -- --changed`. Code outside every area is
+// common to all of them, and selects the gate's tests. A tidy test checks that every swarm test has an area.
+
+export interface Area {
+  /** Path prefixes. */
+  readonly sources: readonly string[];
+  /** Globs for the names of test files, without directory and extension. */
+  readonly tests: readonly string[];
+}
+
+const words = (text: string): readonly string[] => text.trim().split(/\s+/);
+const below =
+  (parent: string) =>
+  (names: string): readonly string[] =>
+    words(names).map((name) => `${parent}/${name}/`);
+const core = below("packages/swarmd/src/core");
+const shell = below("packages/swarmd/src/shell");
+const spec = below("packages/spec/src");
+const swarmctl = below("packages/swarmctl/src");
+
+function area(tests: string, ...sources: readonly (readonly string[])[]): Area {
+  return { tests: words(tests), sources: sources.flat() };
+}
+
+export const areas: Readonly<Record<string, Area>> = {
+  managers: area(
+    `*manager* copied-* damaged-log event-history go-recovery go-state-dir node-removal operations* restore
+     swarmd-roles`,
+    ["packages/raft/"],
+    core("manager replica role-manager store"),
+    shell("grpc manager/backup manager/cluster manager/membership manager/raft manager/store"),
+    shell("manager/transport"),
+    swarmctl("commands/cluster"),
+  ),
+  "nodes and certificates": area(
+    `control-socket-tls copied-* exit-codes external-ca host-shutdown leave-swarm managers-lock node-removal restart* root-rotation
+     secrets-at-rest swarmd-*`,
+    core("ca"),
+    shell("grpc identity manager/ca node tls"),
+    spec("swarmd-settings"),
+  ),
+  orchestration: area(
+    "application control-api service-* shop* stack-failures task-why",
+    core("control dispatcher leader log-broker orchestrator plan scheduler"),
+    shell("manager/api manager/leader manager/services"),
+    spec("checks cron placement policies releases"),
+    swarmctl("commands/job commands/service operations rollout service-settings"),
+    ["docs/tutorial.md", "examples/", "test/stacks/"],
+  ),
+  executors: area(
+    `container-* docker-executor docker-meddling docker-networks host-access host-chaos leftovers-docker process-*
+     restart* service-* task-exec`,
+    core("agent container engine-exchange"),
+    shell("worker/agent worker/docker worker/executor worker/process"),
+    spec("cdi"),
+    swarmctl("commands/task"),
+  ),
+  networks: area(
+    `dns-* dockerd-networks engine-* host-firewall host-networking kernel-checksum name-resolution overlay-*
+     own-hostname restarts shop steady-calls`,
+    core("allocator endpoints gossip network"),
+    shell("gossip worker/network"),
+    spec("addresses overlay"),
+    swarmctl("commands/network"),
+  ),
+  gateway: area(
+    "gateway shop",
+    core("gateway"),
+    shell("manager/gateway worker/network/gateway"),
+    spec("gateway"),
+    swarmctl("commands/certificate commands/gateway commands/route gateway"),
+  ),
+  volumes: area(
+    "*volumes move-faults shop* stateful-mixed",
+    core("csi orchestrator/mover orchestrator/slot-recorder volume-copy"),
+    shell("manager/volumes plugins worker/volumes"),
+    spec("stateful"),
+    swarmctl("commands/volume"),
+  ),
+  images: area(
+    "images-docker pushed-images shop signed-images",
+    core("images"),
+    shell("manager/images manager/registry"),
+    spec("images"),
+    swarmctl("commands/image images"),
+  ),
+  "Docker compatibility": area(
+    "control-api docker-api* docker-client-flags docker-manual docker-objects dockerd-* joins-dockerd",
+    ["packages/proto/"],
+    core("docker-api"),
+    shell("docker-api"),
+    spec("docker template"),
+    swarmctl("filters flags format"),
+  ),
+  stacks: area(
+    "application dockerd-stacks large-stack plans.property shop stack-*",
+    spec("compose stack"),
+    swarmctl("commands/stack diff history stack versions"),
+  ),
+  monitoring: area(
+    "event-history monitoring usage view-session web-page *metrics",
+    core("autoscale events usage watch"),
+    shell("base/debug base/metrics manager/usage worker/usage"),
+    spec("autoscale events"),
+    swarmctl("session top ui view web"),
+  ),
+  client: area(
+    "exit-codes shell-completion swarmctl-*",
+    swarmctl("client completion contexts framework program ssh"),
+  ),
+  installation: area(
+    "ansible-inventory debian-* host-shutdown image quickstart release up*",
+    swarmctl("hosts ssh"),
+    ["Dockerfile", "docs/tutorial.md", "scripts/build", "scripts/quickstart", "scripts/release"],
+    ["scripts/start/"],
+  ),
+};

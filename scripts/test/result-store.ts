@@ -1,0 +1,60 @@
+// Remembers the results of the full suite for one source tree. Each job has its own file, so the directories of shards
+// that ran on different machines can be merged by copying.
+import { mkdirSync, renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { readIfThere } from "../lib/base/read-if-there.ts";
+import type { Skip } from "../lib/base/skip.ts";
+import { describeJob, type Job } from "./jobs.ts";
+import type { JobResult } from "./run-jobs.ts";
+
+export interface StoredResult {
+  /** A job that skipped tests for lack of root, a package or an engine is incomplete. */
+  readonly outcome: "passed" | "incomplete" | "failed";
+  /** Whether any run on this tree has failed. A job that has also passed is flaky. */
+  readonly hasFailed: boolean;
+  readonly seconds: number;
+  readonly skips: readonly Skip[];
+}
+
+export class ResultStore {
+  readonly directory: string;
+
+  constructor(directory: string) {
+    this.directory = directory;
+  }
+
+  read(job: Job): StoredResult | undefined {
+    const text = readIfThere(this.#pathOf(job));
+    return text === "" ? undefined : JSON.parse(text);
+  }
+
+  hasPassed(job: Job): boolean {
+    return this.read(job)?.outcome === "passed";
+  }
+
+  isFlaky(job: Job): boolean {
+    return this.hasPassed(job) && this.read(job)?.hasFailed === true;
+  }
+
+  describe(job: Job): string {
+    return this.isFlaky(job) ? "flaky" : (this.read(job)?.outcome ?? "not run");
+  }
+
+  add({ job, hasPassed, seconds, skips }: JobResult): void {
+    const isComplete = skips.every(({ isOptional }) => isOptional);
+    const result: StoredResult = {
+      outcome: hasPassed ? (isComplete ? "passed" : "incomplete") : "failed",
+      hasFailed: !hasPassed || this.read(job)?.hasFailed === true,
+      seconds,
+      skips,
+    };
+    mkdirSync(this.directory, { recursive: true });
+    const path = this.#pathOf(job);
+    writeFileSync(`${path}.new`, JSON.stringify(result));
+    renameSync(`${path}.new`, path);
+  }
+
+  #pathOf(job: Job): string {
+    return join(this.directory, `${encodeURIComponent(describeJob(job))}.json`);
+  }
+}

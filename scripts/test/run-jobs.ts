@@ -1,0 +1,69 @@
+// Runs jobs in stages, at most one per core, and prints a line for each. A job's output is shown only if it fails.
+import { mkdtempDisposableSync } from "node:fs";
+import { availableParallelism, tmpdir } from "node:os";
+import { join } from "node:path";
+import { readIfThere } from "../lib/base/read-if-there.ts";
+import { run, say } from "../lib/base/run.ts";
+import { type Skip, skipLogVariable } from "../lib/base/skip.ts";
+import { findEngine } from "../lib/engine/engine-api.ts";
+import { readDurations, sortSlowestFirst } from "./durations.ts";
+import { canStartEngines } from "./engine-setup.ts";
+import { describeJob, type Job, stages } from "./jobs.ts";
+
+export interface JobResult {
+  readonly job: Job;
+  readonly hasPassed: boolean;
+  readonly seconds: number;
+  readonly skips: readonly Skip[];
+  readonly output: string;
+}
+
+/** Tests have their own time limits. This one catches a hang outside them. */
+const jobTimeoutMinutes = 45;
+
+export async function runJob(job: Job): Promise<JobResult> {
+  using directory = mkdtempDisposableSync(join(tmpdir(), "swarmkit-job-"));
+  const skipLog = join(directory.path, "skips.jsonl");
+  const log = join(directory.path, "output.log");
+  const startMs = performance.now();
+  // A file keeps stdout and stderr in order, and a leaked child process cannot hold it open as it would a pipe.
+  const ended = await run("sh", ["-c", 'exec "$@" > "$0" 2>&1', log, ...job.command], {
+    environment: { ...process.env, ...job.environment, NO_COLOR: "1", [skipLogVariable]: skipLog },
+    timeoutMs: jobTimeoutMinutes * 60_000,
+  }).catch(() => undefined);
+  const seconds = (performance.now() - startMs) / 1000;
+  const hasPassed = ended?.status === 0;
+  const timeout = ended === undefined ? `Killed after ${jobTimeoutMinutes} minutes.\n` : "";
+  const output = `${readIfThere(log)}${timeout}`;
+  const skips = (readIfThere(skipLog).match(/.+/g) ?? []).map((line): Skip => JSON.parse(line));
+  const verdict = hasPassed ? (skips.length > 0 ? "skips" : "ok") : "FAILED";
+  if (!hasPassed) say(output);
+  say(`${verdict.padEnd(6)} ${seconds.toFixed(0).padStart(4)} s  ${describeJob(job)}`);
+  return { job, hasPassed, seconds, skips, output };
+}
+
+/** Runs the jobs, the slowest of each stage first. `run` wraps `runJob` for callers that act on each result. */
+export async function runJobs(
+  jobs: readonly Job[],
+  run: (job: Job) => Promise<JobResult> = runJob,
+): Promise<readonly JobResult[]> {
+  const sorted = sortSlowestFirst(jobs, readDurations());
+  const results: JobResult[] = [];
+  for (const stage of stages) {
+    const queue = sorted.filter((job) => job.stage === stage);
+    const runLane = async (): Promise<void> => {
+      for (let job = queue.shift(); job !== undefined; job = queue.shift()) {
+        results.push(await run(job));
+      }
+    };
+    await Promise.all(Array.from({ length: await countLanes(stage) }, runLane));
+  }
+  return results;
+}
+
+async function countLanes(stage: Job["stage"]): Promise<number> {
+  if (stage === "exclusive") return 1;
+  // The agents of two swarms on one engine would remove each other's orphaned containers.
+  const sharesEngine = stage === "swarm" && !canStartEngines() && (await findEngine()).ok;
+  return sharesEngine ? 1 : availableParallelism();
+}

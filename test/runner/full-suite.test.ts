@@ -1,0 +1,94 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { availableParallelism, tmpdir } from "node:os";
+import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
+import { expect, onTestFinished, test } from "vitest";
+import { run } from "../../scripts/lib/base/run.ts";
+import { describeSuite, runWithRerun } from "../../scripts/test/full-suite.ts";
+import { ResultStore } from "../../scripts/test/result-store.ts";
+import { runJob, runJobs } from "../../scripts/test/run-jobs.ts";
+import { summarize } from "../../scripts/test/summary.ts";
+
+function createDirectory() {
+  const directory = mkdtempSync(join(tmpdir(), "swarmkit-runner-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
+}
+
+const shell = (name, script) => ({ name, stage: "quick", command: ["sh", "-c", script] });
+const skipping = (name, isOptional) => {
+  const line = JSON.stringify({ what: name, reason: "a reason", isOptional });
+  return shell(name, `echo '${line}' >> "$SWARMKIT_TEST_SKIP_LOG"`);
+};
+
+function runAndStore(jobs, store) {
+  return runWithRerun(jobs, async (job) => {
+    const result = await runJob(job);
+    store.add(result);
+    return result;
+  });
+}
+
+test("a job is passed, flaky, failed or incomplete, and only the first two count for a release", async () => {
+  const directory = createDirectory();
+  const store = new ResultStore(join(directory, "results"));
+  const complete = [
+    shell("stable", "true"),
+    shell("unstable", `[ -e ${directory}/ran ] || { touch ${directory}/ran; exit 1; }`),
+    skipping("optional", true),
+  ];
+  const jobs = [...complete, shell("broken", "kill -9 $$"), skipping("required", false)];
+  const results = await runAndStore(jobs, store);
+  expect(jobs.map((job) => store.describe(job))).toEqual([
+    "passed",
+    "flaky",
+    "passed",
+    "failed",
+    "incomplete",
+  ]);
+  expect(summarize(results)).toMatch(/SKIPPED: a reason\n.*FAILED: broken.*4 passed, 1 failed$/s);
+  expect(describeSuite(jobs, store)).toMatch(/^FLAKY: unstable .*\n2 of 5 jobs .* have not passed/);
+  expect(describeSuite(complete, store)).toMatch(/^FLAKY: unstable .*\n.*has passed.*1 flaky/);
+});
+
+test("a job that failed in an earlier run of the same tree is flaky when it passes", async () => {
+  const directory = createDirectory();
+  await runAndStore([shell("job", "false")], new ResultStore(directory));
+  await runAndStore([shell("job", "true")], new ResultStore(directory));
+  expect(new ResultStore(directory).describe(shell("job"))).toBe("flaky");
+  expect(new ResultStore(directory).describe({ ...shell("job"), variant: "other" })).toBe(
+    "not run",
+  );
+});
+
+test("stages do not overlap, a core runs one job, and an exclusive job runs alone", async () => {
+  const cores = availableParallelism();
+  const jobs = ["exclusive", "swarm", "quick"].flatMap((stage) =>
+    Array.from({ length: cores + 2 }, (_, index) => ({ name: `${stage} ${index}`, stage })),
+  );
+  const running = new Set();
+  const widths = new Map();
+  await runJobs(jobs, async (job) => {
+    running.add(job);
+    const stages = [...new Set([...running].map(({ stage }) => stage))].join("+");
+    widths.set(stages, Math.max(widths.get(stages) ?? 0, running.size));
+    await setImmediate();
+    running.delete(job);
+    return { job };
+  });
+  // Swarms run one at a time if they have to share the machine's engine.
+  expect([...widths]).toEqual([
+    ["quick", cores],
+    ["swarm", expect.toBeOneOf([1, cores])],
+    ["exclusive", 1],
+  ]);
+});
+
+test("a release is refused without a complete pass", async () => {
+  const directory = createDirectory();
+  const words = ["run", "release", "--", "--only=npm", `--output=${directory}/dist`];
+  const environment = { ...process.env, XDG_CACHE_HOME: directory };
+  const { status, stderr } = await run("npm", words, { environment });
+  expect(status).toBe(1);
+  expect(stderr).toMatch(/have not passed on this tree.*npm run package|needs a git checkout/s);
+});

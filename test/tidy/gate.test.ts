@@ -1,0 +1,93 @@
+// The gate stays within its time budget and covers every feature, and the full suite can select every swarm test.
+import { expect, test } from "vitest";
+import { covers } from "../../scripts/test/affected-jobs.ts";
+import { areas } from "../../scripts/test/areas.ts";
+import { estimateSeconds, readDurations } from "../../scripts/test/durations.ts";
+import { listFullJobs, listGateJobs } from "../../scripts/test/jobs.ts";
+import * as groups from "../../scripts/test/test-groups.ts";
+import { listFiles, readText } from "./repository.ts";
+
+/**
+ * Recorded seconds. On two cores a stage takes half of its total, or its slowest job if that is longer. That makes about
+ * 11 minutes, and leaves the rest of the 15 for a slower or busy machine.
+ */
+const budgets = { quick: { total: 550, job: 275 }, swarm: { total: 750, job: 375 } };
+const record = "record it with SWARMKIT_TEST_RECORD=true npm run test:full -- FILE";
+
+const durations = readDurations();
+const swarmTests = groups.listSwarmTests();
+
+function findOverruns(jobs, recorded) {
+  return Object.entries(budgets).flatMap(([stage, { total, job }]) => {
+    const seconds = jobs
+      .filter((each) => each.stage === stage)
+      .map((each) => estimateSeconds(each, recorded));
+    const sum = seconds.reduce((left, right) => left + right, 0);
+    return [
+      ...(sum > total ? [`the ${stage} jobs take ${Math.round(sum)} s, at most ${total}`] : []),
+      ...(Math.max(...seconds) > job ? [`a ${stage} job takes more than ${job} s`] : []),
+    ];
+  });
+}
+
+test("the gate is within its budget", () => {
+  const jobs = listGateJobs();
+  expect(jobs.filter(({ stage }) => !(stage in budgets))).toEqual([]);
+  expect(findOverruns(jobs, durations), "move a test to the full suite").toEqual([]);
+});
+
+test("a slow job, too many jobs, and a file that grew after it was measured exceed the budget", () => {
+  const file = "test/gate/shop.test.ts";
+  const job = { name: "x", stage: "swarm", file };
+  expect(findOverruns([job, job], { x: { seconds: 375 } })).toEqual([]);
+  expect(findOverruns([job], { x: { seconds: 376 } })).toHaveLength(1);
+  expect(findOverruns([job, job, job], { x: { seconds: 251 } })).toHaveLength(1);
+  expect(findOverruns([job], { x: { seconds: 200, lines: 100 } })).toHaveLength(1);
+});
+
+test("every job has a recorded duration, and every duration a job", () => {
+  const names = listFullJobs("0").map(({ name }) => name);
+  expect(Object.keys(durations).sort(), record).toEqual(names.sort());
+});
+
+test("every listed test exists, and every file of test/gate is in the gate", () => {
+  expect(listFiles("test/sim")).toEqual(expect.arrayContaining(groups.slowSimTests));
+  const { gateTests, exclusiveTests, newestEngineTests, bothEnginesTests } = groups;
+  const listed = [...gateTests, ...exclusiveTests, ...newestEngineTests, ...bothEnginesTests];
+  expect(listed.filter((file) => !swarmTests.includes(file))).toEqual([]);
+  expect(gateTests).toEqual(
+    expect.arrayContaining(swarmTests.filter((file) => file.startsWith("test/gate/"))),
+  );
+});
+
+test("every swarm test belongs to an area, and the areas name only existing paths", () => {
+  const all = Object.values(areas);
+  const files = listFiles();
+  const tests = all.flatMap((area) => area.tests);
+  const sources = all.flatMap((area) => area.sources);
+  expect(swarmTests.filter((file) => !covers({ tests }, file))).toEqual([]);
+  expect(
+    tests.filter(
+      (glob) =>
+        ![...swarmTests, ...groups.slowSimTests].some((file) => covers({ tests: [glob] }, file)),
+    ),
+  ).toEqual([]);
+  expect(sources.filter((prefix) => !files.some((file) => file.startsWith(prefix)))).toEqual([]);
+});
+
+test("every feature in the README names a swarm test of the gate", () => {
+  const [, list] = /^## Features\n\n((?:- .*\n)+)/m.exec(readText("README.md"));
+  const [, table] = /^\| Feature \|.*\n.*\n((?:\|.*\n)+)/m.exec(
+    readText("docs/inside/test-tiers.md"),
+  );
+  const rows = table.match(/.+/g).map((row) => row.split("|").map((cell) => cell.trim()));
+  const features = list.match(/(?<=^- ).+/gm);
+  expect(
+    features.map((text) => rows.find(([, start]) => text.startsWith(start))?.[1] ?? text),
+  ).toEqual(rows.map(([, start]) => start));
+  for (const [, feature, tests] of rows) {
+    const files = tests.match(/test\/[^`]+/g) ?? [];
+    expect(files, feature).not.toEqual([]);
+    expect(groups.gateTests, feature).toEqual(expect.arrayContaining(files));
+  }
+});
