@@ -15,6 +15,7 @@ export class ManualClock implements Clock {
   #now: Millis = testEpoch;
   readonly #isEager: boolean;
   readonly #timers: Set<Timer> = new Set();
+  readonly #awaitingTimer: (() => void)[] = [];
 
   constructor(options: { readonly isEager?: boolean } = {}) {
     this.#isEager = options.isEager ?? false;
@@ -27,6 +28,7 @@ export class ManualClock implements Clock {
   setTimer(atMs: Millis, fire: () => void): CancelTimer {
     const timer = { atMs, fire };
     this.#timers.add(timer);
+    for (const resolve of this.#awaitingTimer.splice(0)) resolve();
     if (this.#isEager) setImmediate(() => this.#fireFirst(Infinity));
     return () => this.#timers.delete(timer);
   }
@@ -41,6 +43,15 @@ export class ManualClock implements Clock {
   /** Returns the deadline of the earliest timer. */
   nextTimer(): Millis | undefined {
     return this.#first()?.atMs;
+  }
+
+  /** Waits until a timer is set, and returns the time until the earliest one is due. */
+  async untilTimer(): Promise<Millis> {
+    for (;;) {
+      const atMs = this.nextTimer();
+      if (atMs !== undefined) return atMs - this.#now;
+      await new Promise<void>((resolve) => this.#awaitingTimer.push(resolve));
+    }
   }
 
   #first(): Timer | undefined {
