@@ -1,0 +1,237 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import type { VolumeOperation } from "../../../core/model/volume-request.ts";
+import { makeTempDir } from "../../manager/raft/testing/temp-dir.ts";
+import type { VolumeEngine } from "../executor/volume-engine.ts";
+import { LocalVolumes } from "./local-volumes.ts";
+import { VolumeConnection } from "./volume-connection.ts";
+
+/** Keeps its volumes in a directory, with the same layout as Docker. */
+class DirectoryEngine implements VolumeEngine {
+  readonly root = makeTempDir();
+  readonly #labels = new Map<string, Record<string, string>>();
+  /** Volumes that have driver options. */
+  readonly remote = new Set<string>();
+  /** Volumes that a running container has mounted, and whether it can write to them. */
+  readonly mounted = new Map<string, boolean>();
+  /** How many more requests are served before one is refused. */
+  requestsLeft = Number.POSITIVE_INFINITY;
+
+  pathOf(name: string) {
+    return join(this.root.path, name, "_data");
+  }
+
+  /** Lists the files of every volume. */
+  contents() {
+    const list = (path: string) => (existsSync(path) ? readdirSync(path) : []);
+    const names = [...this.#labels.keys()];
+    return Object.fromEntries(names.map((name) => [name, list(this.pathOf(name))]));
+  }
+
+  async findVolume(name: string) {
+    this.#admit();
+    const Labels = this.#labels.get(name);
+    const Options = this.remote.has(name) ? { type: "nfs" } : null;
+    return Labels && { Driver: "local", Mountpoint: this.pathOf(name), Labels, Options };
+  }
+
+  async listVolumes(prefix: string) {
+    this.#admit();
+    return [...this.#labels.keys()].filter((name) => name.startsWith(prefix));
+  }
+
+  async createVolume({ Name, Labels = {} }: Parameters<VolumeEngine["createVolume"]>[0]) {
+    this.#admit();
+    this.#labels.set(Name, Labels);
+    mkdirSync(this.pathOf(Name), { recursive: true });
+  }
+
+  async removeVolume(name: string) {
+    this.#admit();
+    this.#labels.delete(name);
+    rmSync(join(this.root.path, name), { recursive: true });
+  }
+
+  async listContainers() {
+    this.#admit();
+    return [...this.mounted].map(([Name, RW]) => ({
+      Id: "1",
+      Names: ["/db"],
+      Mounts: [{ Name, RW }],
+    }));
+  }
+
+  async findContainer() {
+    return { State: { Running: true } };
+  }
+
+  async setup() {
+    return { DockerRootDir: this.root.path };
+  }
+
+  #admit() {
+    this.requestsLeft -= 1;
+    if (this.requestsLeft === -1) throw new Error("the engine refused");
+  }
+}
+
+/** Without this privilege, every program of a transfer fails to start, which must be just as harmless. */
+const canConfine = spawnSync("unshare", ["--mount", "--pid", "--fork", "true"]).status === 0;
+
+let engine: DirectoryEngine;
+let canceling: AbortController;
+
+beforeEach(async () => {
+  [engine, canceling] = [new DirectoryEngine(), new AbortController()];
+  await create("data", "old");
+});
+afterEach(() => {
+  canceling.abort();
+  engine.root.remove();
+});
+
+async function create(name: string, file: string) {
+  await engine.createVolume({ Name: name });
+  writeFileSync(join(engine.pathOf(name), file), file);
+}
+
+function open(operation: VolumeOperation, name: string, query = "") {
+  const volumes = new LocalVolumes(engine, () => undefined);
+  const { signal } = canceling;
+  return new VolumeConnection(operation, {
+    volumes,
+    name,
+    query: new URLSearchParams(query),
+    signal,
+  });
+}
+
+/** Status 0 stands for a response that fails after it has begun. */
+async function read({ response }: VolumeConnection) {
+  const { output, status } = await response;
+  return await text(output).then(
+    (body) => ({ status, body }),
+    (error) => ({ status: 0, body: String(error) }),
+  );
+}
+
+async function request(operation: VolumeOperation, name: string, query = "", body?: Uint8Array) {
+  const connection = open(operation, name, query);
+  if (body !== undefined) void connection.write(body);
+  await connection.end();
+  return await read(connection);
+}
+
+/** Returns the name of a staging volume that has the file `new`. */
+async function stage(name: string): Promise<string> {
+  const { staging } = JSON.parse((await request("stage", name)).body);
+  writeFileSync(join(engine.pathOf(staging), "new"), "new");
+  return staging;
+}
+
+/** An archive of the files `a` and `b`. Each takes 1,024 bytes. */
+function makeArchive(): Buffer {
+  const directory = engine.root.path;
+  for (const name of ["a", "b"]) writeFileSync(join(directory, name), "x".repeat(512));
+  return execFileSync("tar", ["--format=ustar", "-C", directory, "-cf", "-", "a", "b"]);
+}
+
+test.each<[VolumeOperation, string, string, number]>([
+  ["export", "missing", "", 404],
+  ["export", "remote", "", 400],
+  ["changes", "data", "since=yesterday", 400],
+  ["receive", "data", "", 404],
+  ["invalidate", "data", "", 404],
+  ["activate", "data", "staging=read", 404],
+  ["import", "data", "", 409],
+  ["import", "read", "replace", 409],
+  ["stage", "read", "", 409],
+  ["send", "written", "final", 409],
+])("%s of volume %s (%s) is refused with %d and changes nothing", async (...row) => {
+  const [operation, name, query, status] = row;
+  for (const other of ["remote", "read", "written"]) await create(other, other);
+  engine.remote.add("remote");
+  engine.mounted.set("read", false).set("written", true);
+  const before = engine.contents();
+  expect(await request(operation, name, query)).toMatchObject({ status });
+  expect(engine.contents()).toEqual(before);
+});
+
+test("a volume is not replaced under a container that started during the copy", async () => {
+  const staging = await stage("data");
+  engine.mounted.set("data", false);
+  expect(await request("activate", "data", `staging=${staging}`)).toMatchObject({ status: 409 });
+  expect(engine.contents()).toEqual({ data: ["old"], [staging]: ["new"] });
+});
+
+test("an activation loses no data, whichever engine request fails", async () => {
+  for (let served = 0; ; served += 1) {
+    const name = `volume-${served}`;
+    await create(name, name);
+    const staging = await stage(name);
+    engine.requestsLeft = served;
+    const { body, status } = await request("activate", name, `staging=${staging}`);
+    const wasRefused = engine.requestsLeft < 0;
+    engine.requestsLeft = Number.POSITIVE_INFINITY;
+    await request("unstage", name);
+    const contents = engine.contents();
+    expect([["new"], [name]]).toContainEqual(contents[name]);
+    expect(Object.values(contents)).toContainEqual([name]);
+    if (status === 200) {
+      expect([contents[name], contents[JSON.parse(body).keptAs]]).toEqual([["new"], [name]]);
+    }
+    if (!wasRefused) return expect([status, served > 0]).toEqual([200, true]);
+  }
+});
+
+test("a new copy removes the partial copies of its own volume only", async () => {
+  await create("data.incoming-mine", "mine");
+  const [other, abandoned] = [await stage("data2"), await stage("data")];
+  const current = await stage("data");
+  expect(current).not.toBe(abandoned);
+  expect(Object.keys(engine.contents())).toEqual(["data", "data.incoming-mine", other, current]);
+});
+
+test.each([
+  ["empty", 0, /tar/],
+  ["cut off inside a file", 1800, /Unexpected EOF/],
+  ["cut off between two files", 1024, /not a complete tar archive/],
+])("importing an archive that is %s fails and changes nothing", async (_, length, reason) => {
+  const { body, status } = await request(
+    "import",
+    "data",
+    "replace",
+    makeArchive().subarray(0, length),
+  );
+  expect(status).toBeGreaterThanOrEqual(400);
+  expect(body).toMatch(canConfine ? reason : /unshare/);
+  expect(engine.contents()).toEqual({ data: ["old"] });
+});
+
+test("an import whose client disconnects changes nothing, even if all data has arrived", async () => {
+  const connection = open("import", "data", "replace");
+  // More than the pipes hold, so tar has read the whole archive when this write completes.
+  const written = connection.write(Buffer.concat([makeArchive(), Buffer.alloc(2 ** 20)]));
+  await Promise.race([
+    written.then(() => connection.write(Buffer.alloc(2 ** 20))),
+    connection.response,
+  ]);
+  canceling.abort();
+  expect(await read(connection)).toMatchObject({ status: 500 });
+  expect(engine.contents()).toEqual({ data: ["old"] });
+});
+
+test.each<VolumeOperation>(["export", "measure", "checkpoint", "changes", "send", "digest"])(
+  "a canceled %s does not look like a success",
+  async (operation) => {
+    canceling.abort();
+    expect((await request(operation, "data", "since=0")).status).toBeOneOf([0, 500]);
+  },
+);
+
+test("a transfer fails if its sender hangs up", async () => {
+  expect(await request("receive", await stage("data"))).toMatchObject({ status: 0 });
+});
