@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
+import type { EndpointSource } from "../executor/port.ts";
+import { AttachedContainers } from "./attached-containers.ts";
 import { ContainerPorts } from "./container-ports.ts";
 
 const plan: NetworkPlan = {
@@ -32,13 +34,16 @@ function open(first: readonly NetworkPlan[]) {
     round.resolve();
     round = Promise.withResolvers();
   };
+  const engine = { readContainerNames: async () => undefined };
+  const attached = new AttachedContainers({ clock, engine, signal: new AbortController().signal });
   return {
+    attached,
     clock,
     learn,
     ports: new ContainerPorts({
       left: () => undefined,
-      isMet: () => true,
-      attached: { ask: async () => "", giveUp: async () => undefined, joined: () => undefined },
+      isMet: () => !first[0]?.isAttachable,
+      attached,
       dns: {
         addressOf: () => undefined,
         join: async () => undefined,
@@ -78,4 +83,26 @@ test("an interface is needed however slowly its container starts, until it is ab
   expect(needed()).toEqual(["sktwo"]);
   learn([{ ...plan, localAddresses: [] }]);
   expect(needed()).toEqual([]);
+});
+
+test("a standalone container is refused while no manager is reachable", async () => {
+  const { ports } = open([{ ...plan, isAttachable: true }]);
+  await expect(ports.create("one", "10.0.1.3/24")).rejects.toThrow("no manager is reachable");
+});
+
+test("a standalone container whose address is taken releases its attachment", async () => {
+  const { attached, clock, ports } = open([{ ...plan, isAttachable: true }]);
+  const released: string[] = [];
+  const source: Partial<EndpointSource> = {
+    attachNetwork: async () => ({ attachmentId: "attachment" }),
+    detachNetwork: async ({ attachmentId }) => {
+      released.push(attachmentId);
+      throw new Error("no leader");
+    },
+  };
+  attached.follow(source as EndpointSource);
+  const refused = expect(ports.create("one", "10.0.1.3/24")).rejects.toThrow("already allocated");
+  clock.advance(await clock.untilTimer());
+  await refused;
+  expect(released).toEqual(["attachment"]);
 });

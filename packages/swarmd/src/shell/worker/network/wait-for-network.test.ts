@@ -1,0 +1,47 @@
+import type { CarriedEndpoint, CarriedNetwork } from "@swarmkit/proto/types";
+import { expect, test } from "vitest";
+import { planNetworks } from "../../../core/network/network-plan.ts";
+import { aCarriedNetwork, aMapOf, aNodePlace } from "../../../testing/endpoint-world.ts";
+import { ManualClock } from "../../../testing/manual-clock.ts";
+import { waitForNetwork } from "./wait-for-network.ts";
+
+const own = aNodePlace("here", "10.0.1.2/24", "192.0.2.1");
+
+/** Waits on a node without IPsec whose kernel never gets the network. */
+function wait(
+  networks: CarriedNetwork[],
+  endpoints: CarriedEndpoint[],
+  signal = new AbortController().signal,
+) {
+  const map = aMapOf({ networks, endpoints });
+  return waitForNetwork("x1", "10.0.1.5/24", {
+    clock: new ManualClock({ isEager: true }),
+    signal,
+    endpoints: { map, plans: () => planNetworks(map, "here") },
+    kernel: {
+      failures: new Map([["back", "nft: refused"]]),
+      find: () => undefined,
+      nextRound: () => new Promise(() => undefined),
+    },
+    whyNoIpsec: () => "no IPsec",
+  });
+}
+
+test.each([
+  ["no manager has responded yet", true, [], []],
+  ["use a network with a larger subnet", true, [aCarriedNetwork()], []],
+  ["cannot set up network back on this node: nft: refused", true, [aCarriedNetwork()], [own]],
+  ["no IPsec", false, [aCarriedNetwork({ options: { encrypted: "" } })], [own]],
+])("a task stops waiting for its network: %s", async (reason, retryable, networks, endpoints) => {
+  await expect(wait(networks, endpoints)).rejects.toMatchObject({
+    message: expect.stringContaining(reason),
+    retryable,
+  });
+});
+
+test("a canceled task stops waiting for its network", async () => {
+  const canceling = new AbortController();
+  const waiting = wait([aCarriedNetwork()], [own], canceling.signal);
+  canceling.abort(new Error("canceled"));
+  await expect(waiting).rejects.toThrow("canceled");
+});
