@@ -61,3 +61,26 @@ test("an old task that fails during the pull gets no second replacement", () => 
 test("the old task stops at once while a manager would start both", () => {
   expect(aPull({}, "stateful").world.live()).toEqual(["1 node-1 RUNNING/ASSIGNED"]);
 });
+
+describe("a slot gets one replacement if both its old and its new task fail", () => {
+  test.each([
+    ["old", ["FAILED", "REJECTED"]],
+    ["new", ["REJECTED", "FAILED"]],
+  ] as const)("at the same time, and the %s task reports first", (_, states) => {
+    const { world, findNew } = aPull();
+    const ids = { FAILED: world.tasks()[0]?.id ?? "", REJECTED: findNew() };
+    for (const state of states) world.reportUnheard(ids[state], state);
+    world.harness.settle();
+    world.harness.advance(60_000);
+    expect(world.live()).toEqual(["1 node-1 RUNNING/ASSIGNED"]);
+  });
+
+  test("while the new task waits for its restart delay", () => {
+    const { world, findNew } = aPull();
+    world.report(findNew(), "REJECTED");
+    world.report(findNew(), "REJECTED");
+    world.report(world.tasks()[0]?.id ?? "", "FAILED");
+    world.harness.advance(60_000);
+    expect(world.live()).toEqual(["1 node-1 RUNNING/ASSIGNED"]);
+  });
+});

@@ -64,7 +64,7 @@ export class RestartSupervisor {
     const others = findInstanceTasks(transaction, instance).filter(isWanted);
     // A move has already created the replacement.
     if (others.some((other) => isIncoming(other) && !isHeld(other))) return;
-    const marker = inheritMarker(transaction, task, others);
+    const marker = inheritMarker(transaction, task, shutDownFailed(transaction, others));
     const plain = this.newReadyTask(transaction, instance, service, now);
     const moved = marker === undefined ? plain : withMoveMarker(plain, marker);
     const isCrash = !isNodesFault(transaction, task);
@@ -238,6 +238,16 @@ export class RestartSupervisor {
       mustWrite(transaction.update("task", { ...task, desiredState }));
     }
   }
+}
+
+/**
+ * During an update or a move, an instance has two tasks, and both can fail. One replacement covers both, so the other
+ * task must not be restarted as well. Returns the tasks that remain.
+ */
+function shutDownFailed(transaction: WriteTransaction, tasks: readonly Task[]): readonly Task[] {
+  const failed = tasks.filter((task) => needsRestart(transaction, task) && !isHeld(task));
+  for (const { id } of failed) setDesiredState(transaction, id, "SHUTDOWN");
+  return tasks.filter((task) => !failed.includes(task));
 }
 
 /** Marks the replacement of a drained task, or the next attempt of a replacement whose old task still runs. */
