@@ -8,7 +8,7 @@ import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
 import { TestSwarm } from "../lib/swarm/test-swarm.ts";
 import { dockerWorkload } from "../lib/swarm/workload.ts";
 
-describe.runIf(hasEngineFor("cluster volumes"))("volumes of the cluster", () => {
+describe.runIf(hasEngineFor("cluster volumes"))("cluster volumes", () => {
   const folder = makeTestFolder();
   const disks = join(folder.path, "disks");
   let swarm: TestSwarm;
@@ -35,10 +35,10 @@ describe.runIf(hasEngineFor("cluster volumes"))("volumes of the cluster", () => 
       return isWanted(volumes) ? volumes : undefined;
     });
 
-  test("a volume is made, follows its task from node to node with all that is in it, and goes", async () => {
+  test("a volume is created, follows its task to another node with its data, and is deleted", async () => {
     const { local } = swarm;
     await local.mustCtl("volume", "create", "--name", "data", "--driver", "disks");
-    await untilVolumes("the volume to be made", ([volume]) => volume?.volumeInfo !== undefined);
+    await untilVolumes("the volume to be created", ([volume]) => volume?.volumeInfo !== undefined);
     writeFileSync(join(disks, "disk-data/greeting"), "hello");
     const script = "trap 'exit 0' TERM; cat /data/greeting > /data/$NODE; sleep 100000 & wait";
     const flags = [
@@ -61,19 +61,17 @@ describe.runIf(hasEngineFor("cluster volumes"))("volumes of the cluster", () => 
     await local.mustCtl("service", "remove", "db");
     await untilVolumes("the volume to be free", ([volume]) => volume?.publishStatus.length === 0);
     await local.mustCtl("volume", "remove", "data");
-    await untilVolumes("the volume to be gone", (volumes) => volumes.length === 0);
+    await untilVolumes("the volume to be deleted", (volumes) => volumes.length === 0);
     const visit = [
       ...["ControllerPublishVolume", "NodeStageVolume", "NodePublishVolume"],
       ...["NodeUnpublishVolume", "NodeUnstageVolume", "ControllerUnpublishVolume"],
     ];
-    // A node whose session is replaced before it has reported a release repeats it. CSI calls are idempotent.
-    const calls = plugin.asked.join().replace(/(NodeUnpublish[^,]+,NodeUnstage[^,]+,)\1+/g, "$1");
-    expect(calls.split(",")).toEqual(
+    expect(plugin.asked).toEqual(
       ["CreateVolume", ...visit, ...visit, "DeleteVolume"].map((call) => `${call} disk-data`),
     );
   });
 
-  test("a node that was killed gives back the volume that it had", async () => {
+  test("a node that restarts after a kill releases its volume", async () => {
     const { local } = swarm;
     await local.mustCtl("volume", "create", "--name", "logs", "--driver", "disks");
     const place = ["--constraint", "node.hostname==worker-1", "--cluster-volume", "logs:/logs"];

@@ -153,9 +153,20 @@ test("a volume that was let go of is reported to the manager that there is, if a
   const updates = [{ id: "v1", unpublished: true }];
   const request = { sessionId: "session-1", updates };
   expect(effect).toEqual({ type: "send-volume-statuses", epoch, request });
-  assign(remove({ volume }));
+  assign(remove({ volume: { ...volume, id: "v2" } }));
   give({ type: "failed", epoch, ...reset });
-  expect(give(released)).toEqual([]);
+  expect(give({ ...released, id: "v2" })).toEqual([]);
+});
+
+test("a release that a replaced session did not report is reported without calling the plugin again", () => {
+  give({ type: "start", tasks: [] });
+  connect();
+  expect(assign(remove({ volume }))).toContain("resource-call");
+  give({ type: "described", description: { ...description, hostname: "renamed" } });
+  give({ type: "resource-call-finished", kind: "volume", id: "v1", outcome: { ok: true } });
+  connect();
+  version = 0;
+  expect(assign(remove({ volume }))).toEqual(["list-traces", "send-volume-statuses"]);
 });
 
 test("a session that the node replaces is nobody's failure", () => {

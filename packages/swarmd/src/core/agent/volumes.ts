@@ -7,6 +7,9 @@ import { volumeRetryDelayMs } from "../model/volume-retry.ts";
 import type { Dependencies, DependencyState } from "./dependencies.ts";
 import type { IsAnyTask, ResourceCall, ResourceOutcome } from "./node-resource.ts";
 
+/** Maximum number of released volumes to remember. Forgetting one costs at most a repeated, idempotent plugin call. */
+const releasedVolumesMax = 1024;
+
 interface HeldVolume {
   volume: VolumeAssignment;
   isWanted: boolean;
@@ -21,6 +24,8 @@ interface HeldVolume {
 export class Volumes {
   readonly #dependencies: Pick<Dependencies, "secretsOf">;
   readonly #held = new Map<string, HeldVolume>();
+  /** The IDs of volumes that this process has released and not mounted since, oldest first. */
+  readonly #released = new Set<string>();
 
   constructor(dependencies: Pick<Dependencies, "secretsOf">) {
     this.#dependencies = dependencies;
@@ -31,12 +36,19 @@ export class Volumes {
   }
 
   give({ volume }: Assignment): void {
-    if (volume !== undefined) this.#want(volume, true);
+    if (volume === undefined) return;
+    this.#released.delete(volume.id);
+    this.#want(volume, true);
   }
 
-  /** Also releases an unknown volume, which an earlier swarmd process may have mounted. */
-  withdraw({ volume }: Assignment): void {
-    if (volume !== undefined) this.#want(volume, false);
+  /**
+   * Also releases an unknown volume, which an earlier swarmd process may have mounted. Returns true if the volume is
+   * already released: a new session repeats the request unless the manager has stored the confirmation.
+   */
+  withdraw(volume: VolumeAssignment): boolean {
+    if (this.#released.has(volume.id)) return true;
+    this.#want(volume, false);
+    return false;
   }
 
   keepOnly(assignments: readonly Assignment[]): void {
@@ -59,7 +71,12 @@ export class Volumes {
     held.failureCount = 0;
     held.message = undefined;
     held.path = call === "publish" ? outcome.path : undefined;
-    return call === "unpublish" && !held.isWanted && this.#held.delete(volumeId);
+    if (call !== "unpublish" || held.isWanted) return false;
+    this.#held.delete(volumeId);
+    this.#released.add(volumeId);
+    const [oldest = ""] = this.#released;
+    if (this.#released.size > releasedVolumesMax) this.#released.delete(oldest);
+    return true;
   }
 
   /** Returns the calls that are due, with at most one in flight per volume. */

@@ -135,6 +135,15 @@ test("an agent that knows nothing of a volume lets go of it all the same when it
   expect(play.assign("COMPLETE", remove({ volume }))).toEqual(["unpublish v1"]);
 });
 
+test("a volume that was released and mounted again is unmounted for its next release", () => {
+  const play = new Play();
+  play.assign("COMPLETE", remove({ volume }));
+  play.finishVolume({ ok: true });
+  play.assign("INCREMENTAL", update({ volume }));
+  play.finishVolume(mounted);
+  expect(play.assign("INCREMENTAL", remove({ volume }))).toEqual(["unpublish v1"]);
+});
+
 test("what a complete set does not name goes, and nothing stays when the node leaves", () => {
   const play = new Play();
   play.assign("COMPLETE", update({ volume }));

@@ -226,7 +226,10 @@ export class Worker {
 
   #dropDependency(assignment: Assignment): void {
     this.#dependencies.delete(assignment);
-    this.#volumes.withdraw(assignment);
+    const { volume } = assignment;
+    if (volume !== undefined && this.#volumes.withdraw(volume)) {
+      this.#effects.push({ type: "resource-released", kind: "volume", id: volume.id });
+    }
   }
 
   #assignTask(task: Task, now: Millis): void {
