@@ -9,7 +9,7 @@ import { compareContainers } from "../lib/compare/container-comparison.ts";
 import { findReason } from "../lib/compare/container-reasons.ts";
 import { type ContainerInfo, DockerWorld, images } from "../lib/docker/docker-world.ts";
 
-const title = "our swarmd as a worker of Docker's swarm";
+const title = "swarmd as a worker in a Docker swarm";
 const isPossible = hasGoEngine("joins-dockerd.test.ts") && hasNetworkLabFor(title);
 /** A certificate for an hour is due for its renewal 36 minutes after its issue, or sooner. */
 const aheadMs = 40 * 60_000;
@@ -26,17 +26,19 @@ describe.runIf(isPossible)(title, () => {
   afterEach(() => world.clear());
   afterAll(() => world?.destroy());
 
-  test("runs the same containers as Docker does", testDescription);
-  test("has the secrets and configs that Docker keeps for its tasks", testFiles);
-  test("describes itself as Docker does", testNodeDescription);
-  test("has its tasks updated and scaled", testUpdate);
-  test("hands its tasks' output to `docker service logs`", testLogs);
-  test("swarmctl drives Docker's manager, and waits there for a job", testSwarmctl);
-  test("gets no task whose network it cannot join", testNetworks);
-  test("keeps its tasks while the manager restarts, and finds it again", testManagerKilled);
-  test("takes its tasks up after a kill, and has its certificate renewed", testWorkerKilled);
-  test("follows `docker swarm ca --rotate`, and its tasks do not notice", testRotation);
-  test("is drained, and can be removed once it is down", testRemoval);
+  test("creates the same containers as a Docker node", testDescription);
+  test("mounts the secrets and configs of its tasks", testFiles);
+  test("reports the same node description as a Docker node", testNodeDescription);
+  test("runs rolling updates and scales", testUpdate);
+  test("serves task logs to `docker service logs`", testLogs);
+  test("swarmctl creates a job on Docker's manager and waits for it", testSwarmctl);
+  test("is not assigned tasks that need an overlay network it cannot provide", testNetworks);
+  // Runs before the node's clock is set ahead, after which it renews its certificate every minute.
+  test("stops its tasks when it is drained", testDrain);
+  test("keeps its tasks while the manager restarts, and reconnects", testManagerKilled);
+  test("resumes its tasks after a kill, and renews its certificate", testWorkerKilled);
+  test("follows `docker swarm ca --rotate` without restarting tasks", testRotation);
+  test("can be removed once it is down", testRemoval);
 });
 
 /** As Docker's own agent is the reference, each difference to its containers needs a reason; docs/reference/containers.md has them. */
@@ -108,6 +110,22 @@ async function testNetworks(): Promise<void> {
   expect(error).toContain("missing plugin on 1 node");
 }
 
+async function testDrain(): Promise<void> {
+  await world.create("web");
+  await world.untilRunning("web", 1);
+  // `docker node update` fails with "update out of sequence" if the node changes between its read and its write. The
+  // last change comes 15 s after swarmd starts, when the engine gives up its search for the overlay network driver.
+  await world.until("the node to report that it has no overlay networks", async () => {
+    const format = "{{json .Description.Engine.Labels}}";
+    const labels = JSON.parse(await world.docker("node", "inspect", "--format", format, "ours"));
+    return labels["swarmkit.ts.networks"];
+  });
+  await world.docker("node", "update", "--availability", "drain", "ours");
+  await world.untilRunning("web", 0);
+  await world.docker("node", "update", "--availability", "active", "ours");
+  await world.untilRunning("web", 1);
+}
+
 async function testManagerKilled(): Promise<void> {
   await world.create("lasting", "--replicas", "2");
   const before = await world.untilRunning("lasting", 2);
@@ -170,26 +188,10 @@ async function testRotation(): Promise<void> {
 }
 
 async function testRemoval(): Promise<void> {
-  await world.create("web");
-  await world.untilRunning("web", 1);
-  await world.until("the node to be drained", tryDrain);
-  await world.untilRunning("web", 0);
-  // A node that is down removes nothing.
-  await world.clear();
   await world.ours.stop();
   await world.untilNode("down");
   await world.docker("node", "rm", "ours");
   expect(await world.docker("node", "ls", "--format", "{{.Hostname}}")).toBe("docker-manager\n");
-}
-
-/** The Docker CLI does not retry a version conflict, which a certificate renewal or a status report can cause. */
-async function tryDrain(): Promise<string | undefined> {
-  try {
-    return await world.docker("node", "update", "--availability", "drain", "ours");
-  } catch (error) {
-    if (String(error).includes("update out of sequence")) return undefined;
-    throw error;
-  }
 }
 
 /** Differs between any two starts. */
