@@ -1,0 +1,96 @@
+// Decodes the records of every kind with the product's own readers. The test runs this file in the working tree, and
+// record.ts runs it in a checkout of the release, where the imports resolve to that release's code.
+import { getCodec, type Resource } from "../../packages/proto/src/index.ts";
+import { autoscaleRecords } from "../../packages/spec/src/autoscale/index.ts";
+import * as gateway from "../../packages/spec/src/gateway/index.ts";
+import { imageRecords, parseBlobs, tagRecords } from "../../packages/spec/src/images/index.ts";
+import { resourceKinds } from "../../packages/spec/src/labels.ts";
+import { rebalanceRecords } from "../../packages/spec/src/placement/index.ts";
+import * as releases from "../../packages/spec/src/releases/index.ts";
+import * as stateful from "../../packages/spec/src/stateful/index.ts";
+import { listRecords } from "../../packages/swarmctl/src/client/records.ts";
+import { DeploymentRecord } from "../../packages/swarmctl/src/stack/deployment-record.ts";
+import { loadStackHistory } from "../../packages/swarmctl/src/stack/stack-history.ts";
+import { listResources } from "../../packages/swarmd/src/core/control/resources.ts";
+import { readKeyPair } from "../../packages/swarmd/src/core/gateway/certificate-store.ts";
+import type { ReadView } from "../../packages/swarmd/src/core/store/types.ts";
+import { unwrap } from "../../packages/swarmd/src/shell/base/refusal-error.ts";
+import * as containers from "../../packages/swarmd/src/shell/docker-api/containers/standalone/container-records.ts";
+import * as volumes from "../../packages/swarmd/src/shell/docker-api/containers/standalone/volume-locations.ts";
+import { BlobFiles } from "../../packages/swarmd/src/shell/manager/images/blob-files.ts";
+
+export const kinds: readonly string[] = Object.values(resourceKinds);
+
+/** Returns the decoded records of each kind. */
+export async function readRecords(view: ReadView): Promise<Record<string, readonly object[]>> {
+  const client = createClient(view);
+  const read = async <T extends object>(
+    kind: stateful.RecordKind<T>,
+    readMore?: (record: T, resource: Resource, key: string) => object,
+  ): Promise<object[]> =>
+    (await listRecords(client, kind)).map(({ key, record, resource }) => ({
+      key,
+      record,
+      // Shows a renamed label even if its value is the field's default.
+      labels: kind.write(key, record).labels,
+      ...readMore?.(record, resource, key),
+    }));
+  const engines = { swarm: client, findNode: (id: string) => ({ id }) } as never;
+  const records: Record<keyof typeof resourceKinds, readonly object[]> = {
+    acme: await read(gateway.acmeRecords),
+    autoscale: await read(autoscaleRecords),
+    backup: await read(stateful.backupRecords),
+    certificate: await read(gateway.certificateRecords, (_record, _resource, key) => {
+      const { chainPem = "", keyPem = "" } = readKeyPair(view, key) ?? {};
+      return { chain: Buffer.from(chainPem), privateKey: Buffer.from(keyPem) };
+    }),
+    container: (await containers.listRecords(client)).map(({ resource, ...record }) => record),
+    cron: await read(releases.cronRecords),
+    deployment: await new DeploymentRecord({ client } as never, "claimed", "intent").check().then(
+      () => [{ stack: "claimed" }],
+      () => [],
+    ),
+    drain: await read(stateful.drainRecords),
+    hold: await read(releases.holdRecords),
+    image: await read(imageRecords, (record) => ({ blobs: parseBlobs(record) })),
+    imageTag: await read(tagRecords),
+    move: await read(stateful.moveRecords),
+    rebalance: await read(rebalanceRecords),
+    revision: await read(releases.revisionRecords, (record, resource, key) => {
+      const service = view.get("service", key.split("/")[0] ?? "");
+      // The current revision is recognized by a stored digest of its spec, so the digest is a format too.
+      const current = service && releases.describeCurrent(service, record);
+      return { spec: releases.readRevisionSpec(resource), current };
+    }),
+    run: await read(releases.runRecords),
+    slot: await read(stateful.slotRecords),
+    stackRevision: (await loadStackHistory(client, "shop")).map(({ resource, ...rest }) => rest),
+    volumeLocation: await Promise.all(
+      (await volumes.findDataNodes(engines, "Data")).map(async ({ id }) => ({
+        id,
+        projectNodeIds: await volumes.locateProject(client, "test-project"),
+      })),
+    ),
+  };
+  const entries = Object.entries(resourceKinds) as [keyof typeof resourceKinds, string][];
+  return Object.fromEntries(entries.map(([name, kind]) => [kind, records[name]]));
+}
+
+/** Returns the content of each blob, keyed by digest. */
+export async function readBlobs(directory: string): Promise<Record<string, Uint8Array>> {
+  const files = new BlobFiles(directory);
+  const blobs: Record<string, Uint8Array> = {};
+  for (const digest of await files.list()) {
+    const chunks: Uint8Array[] = [];
+    for await (const chunk of files.read(digest, 0)) chunks.push(chunk);
+    blobs[digest] = Buffer.concat(chunks);
+  }
+  return blobs;
+}
+
+/** Stands in for the clients of swarmctl and of the Docker API, whose readers call only `ListResources`. */
+function createClient(view: ReadView): never {
+  const call = async (_method: "ListResources", request: object): Promise<object> =>
+    unwrap(listResources(getCodec("ListResourcesRequest").create(request), view));
+  return { call } as never;
+}

@@ -1,0 +1,192 @@
+// Opens the data that each release stored, and compares it with that release's own report. `toMatchObject` allows
+// fields that were added since. See docs/inside/stored-data.md.
+import { globSync, mkdirSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { getCodec } from "../../packages/proto/src/index.ts";
+import { parseUnlockKey } from "../../packages/swarmd/src/core/model/unlock-key.ts";
+import { tableNames } from "../../packages/swarmd/src/core/store/schema.ts";
+import { type Clock, systemClock } from "../../packages/swarmd/src/shell/base/clock.ts";
+import { silentLogger } from "../../packages/swarmd/src/shell/base/log.ts";
+import { unwrap } from "../../packages/swarmd/src/shell/base/refusal-error.ts";
+import { KeyStore } from "../../packages/swarmd/src/shell/identity/keys/key-store.ts";
+import { loadNodeCredentials } from "../../packages/swarmd/src/shell/identity/node-identity.ts";
+import { statePaths } from "../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";
+import { readBackup } from "../../packages/swarmd/src/shell/manager/backup/backup-reader.ts";
+import { prepareRestore } from "../../packages/swarmd/src/shell/manager/backup/restore.ts";
+import { LogKeys } from "../../packages/swarmd/src/shell/manager/raft/keys/log-keys.ts";
+import { SnapshotFiles } from "../../packages/swarmd/src/shell/manager/raft/snapshot/snapshot-files.ts";
+import { makeTempDir } from "../../packages/swarmd/src/shell/manager/raft/testing/temp-dir.ts";
+import { systemWalFiles } from "../../packages/swarmd/src/shell/manager/raft/wal/wal-files.ts";
+import { createManager } from "../../packages/swarmd/src/shell/manager/testing/real-managers.ts";
+import { journalPath } from "../../packages/swarmd/src/shell/node/assemble-node.ts";
+import { Remotes } from "../../packages/swarmd/src/shell/node/remotes.ts";
+import { Journal } from "../../packages/swarmd/src/shell/worker/agent/journal.ts";
+import { runOrThrow } from "../../scripts/lib/base/run.ts";
+import { openStore, readObjects } from "../lib/swarm/stored-store.ts";
+import { kinds, readBlobs, readRecords } from "./read-records.ts";
+import { type Report, sampleFiles, samplesDirectory, toPlain } from "./sample.ts";
+
+/** Record kinds that were added after the latest release. Recording the next release empties this list. */
+const unreleasedKinds: readonly string[] = [];
+
+const samples = globSync(join(samplesDirectory, "*.json")).map((path) => ({
+  commit: basename(path, ".json"),
+  report: JSON.parse(readFileSync(path, "utf8")) as Report,
+}));
+const withRecords = samples.filter(({ report }) => report.kinds.length > 0);
+
+test("every release has a sample", () => {
+  expect(samples.map(({ commit }) => commit)).toEqual(
+    expect.arrayContaining(["45b53cd", "a776f05", "5312ac13"]),
+  );
+});
+
+test("every record kind is in a sample or is listed as unreleased", () => {
+  const released = new Set(samples.flatMap(({ report }) => report.kinds));
+  expect(kinds.toSorted()).toEqual([...released, ...unreleasedKinds].sort());
+});
+
+test.each(samples)(
+  "$commit: the sample has every store table and every record kind",
+  ({ report }) => {
+    expect(tableNames.filter((table) => reported(report, table).length === 0)).toEqual([]);
+    expect(report.kinds.filter((kind) => !report.records[kind]?.length)).toEqual([]);
+  },
+);
+
+test.each(samples)(
+  "$commit: the snapshot and the log yield every object",
+  async ({ commit, report }) => {
+    const { paths } = await unpack(commit);
+    // The log starts at the first entry, so it would hide an unreadable snapshot.
+    const { dataKeys: keys } = await KeyStore.openExisting(paths.nodeKey, undefined);
+    const files = keys && new SnapshotFiles(systemWalFiles, paths.snapshots, new LogKeys(keys));
+    expect((await files?.load())?.snapshot).toBeDefined();
+    await expectAllObjects(paths.root, report);
+  },
+);
+
+test.each(samples)(
+  "$commit: the node keeps its identity and its list of managers",
+  async ({ commit, report }) => {
+    const { paths } = await unpack(commit);
+    const credentials = await loadNodeCredentials(paths);
+    expect(credentials?.identity).toMatchObject({ nodeId: report.nodeId, role: "swarm-manager" });
+    const remotes = await Remotes.open(paths.stateFile);
+    expect(remotes.inOrder(() => 0)).toEqual([expect.stringMatching(/^127\.0\.0\.1:\d+$/)]);
+  },
+);
+
+test.each(samples)(
+  "$commit: a manager starts, accepts writes and serves the event history",
+  async ({ commit, report }) => {
+    const { paths } = await unpack(commit);
+    const clock = startClockAt(report.recordedAtMs);
+    const { fatal, manager, stateDir } = await createManager({ path: paths.root, clock });
+    onTestFinished(async () => {
+      await manager.stop();
+      await stateDir.close();
+    });
+    expect(await manager.start()).toBe("serving");
+    const { api } = manager;
+    if (api === undefined) throw new Error("the manager has no API");
+    const peer = { kind: "local", address: "" } as const;
+    const origin = { peer, signal: new AbortController().signal, deadlineMs: Infinity };
+    const spec = { annotations: { name: "new" }, data: Buffer.from("test data") };
+    unwrap(
+      await api.call("CreateConfig", getCodec("CreateConfigRequest").create({ spec }), origin),
+    );
+
+    const list = getCodec("ListServicesRequest").create({});
+    const { services } = unwrap(await api.call("ListServices", list, origin));
+    expect(services.map(({ id }) => ({ id }))).toEqual(
+      expect.arrayContaining(reported(report, "service").map(({ id }) => ({ id }))),
+    );
+    const { events } = await api.listEvents(getCodec("ListEventsRequest").create({}), origin);
+    expect(toPlain(events.slice(0, report.events.length))).toMatchObject(report.events);
+    expect(events).toContainEqual(expect.objectContaining({ kind: "config", name: "new" }));
+    expect(fatal).toEqual([]);
+  },
+);
+
+test.each(samples)("$commit: the agent's journal yields every task", async ({ commit, report }) => {
+  const { paths } = await unpack(commit);
+  const journal = await Journal.open(journalPath(paths), silentLogger);
+  expect(report.journal).not.toEqual([]);
+  expect(toPlain(await journal.load())).toMatchObject(report.journal);
+});
+
+test.each(samples)("$commit: the backup restores every object", async ({ commit, report }) => {
+  const { path } = await unpack(commit);
+  const paths = statePaths(join(path, "restored"));
+  mkdirSync(paths.root);
+  await prepareRestore({
+    paths,
+    file: join(path, sampleFiles.backup),
+    unlockKey: undefined,
+    address: "127.0.0.1:4242",
+    ids: () => "restored",
+    nowMs: report.recordedAtMs,
+    log: silentLogger,
+  });
+  await expectAllObjects(paths.root, report);
+});
+
+test.each(samples)(
+  "$commit: the unlock key opens a locked key file and a locked backup",
+  async ({ commit, report }) => {
+    const { path } = await unpack(commit);
+    const unlockKey = parseUnlockKey(report.unlockKey);
+    const keyFile = join(path, sampleFiles.lockedKey);
+    await expect(KeyStore.openExisting(keyFile, undefined)).rejects.toThrow(/unlock/);
+    expect((await KeyStore.openExisting(keyFile, unlockKey)).dataKeys).toBeDefined();
+    const { isLocked, store } = await readBackup(join(path, sampleFiles.lockedBackup), unlockKey);
+    expect(isLocked).toBe(true);
+    expect(toPlain(store.secrets)).toMatchObject([{ spec: { data: "test data" } }]);
+  },
+);
+
+test.each(withRecords)(
+  "$commit: every record decodes to the same values",
+  async ({ commit, report }) => {
+    const { paths } = await unpack(commit);
+    const records = await readRecords(await openStore({ stateDirectory: paths.root }));
+    expect(toPlain(records)).toMatchObject(report.records);
+  },
+);
+
+test.each(withRecords)("$commit: every image blob is intact", async ({ commit, report }) => {
+  const { paths } = await unpack(commit);
+  expect(report.blobs).not.toEqual({});
+  expect(toPlain(await readBlobs(paths.blobs))).toEqual(report.blobs);
+});
+
+/** Each test has its own copy, because opening a state directory may change it. */
+async function unpack(commit: string) {
+  const { path, remove } = makeTempDir();
+  onTestFinished(remove);
+  await runOrThrow("tar", ["-xzf", join(samplesDirectory, `${commit}.tar.gz`), "-C", path]);
+  return { path, paths: statePaths(join(path, sampleFiles.state)) };
+}
+
+async function expectAllObjects(stateDirectory: string, report: Report) {
+  const objects = toPlain(Object.fromEntries(await readObjects(stateDirectory)));
+  expect(Object.keys(objects).sort()).toEqual(Object.keys(report.objects).sort());
+  expect(objects).toMatchObject(report.objects);
+}
+
+function reported({ objects }: Report, table: string) {
+  return Object.entries(objects).flatMap(([key, object]) =>
+    key.startsWith(`${table} `) ? [object] : [],
+  );
+}
+
+/** Events and finished moves expire, so the manager must run at the time of the recording. */
+function startClockAt(startMs: number): Clock {
+  const offsetMs = systemClock.now() - startMs;
+  return {
+    now: () => systemClock.now() - offsetMs,
+    setTimer: (atMs, fire) => systemClock.setTimer(atMs + offsetMs, fire),
+  };
+}

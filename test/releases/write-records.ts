@@ -1,0 +1,182 @@
+// Makes a running manager store a record of every kind. record.ts runs this file in a checkout of the release, where
+// the imports resolve to that release's code.
+import { createPublicKey } from "node:crypto";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import { type ListEventsResponse, type Method, services } from "../../packages/proto/src/index.ts";
+import { autoscaleRecords } from "../../packages/spec/src/autoscale/index.ts";
+import {
+  type Blob,
+  formatBlobs,
+  formatManifest,
+  imageRecords,
+  tagKey,
+  tagRecords,
+} from "../../packages/spec/src/images/index.ts";
+import { resourceKinds } from "../../packages/spec/src/labels.ts";
+import * as stateful from "../../packages/spec/src/stateful/index.ts";
+import { createRecord } from "../../packages/swarmctl/src/client/records.ts";
+import { DeploymentRecord } from "../../packages/swarmctl/src/stack/deployment-record.ts";
+import * as containers from "../../packages/swarmd/src/shell/docker-api/containers/standalone/container-records.ts";
+import { recordVolumes } from "../../packages/swarmd/src/shell/docker-api/containers/standalone/volume-locations.ts";
+import { statePaths } from "../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";
+import { BlobFiles } from "../../packages/swarmd/src/shell/manager/images/blob-files.ts";
+import { exportKey } from "../../packages/swarmd/src/shell/tls/export-key.ts";
+import * as x509 from "../../packages/swarmd/src/shell/tls/x509.ts";
+import type { ControlCaller, ControlMethod } from "../../scripts/lib/swarm/control-caller.ts";
+import { digestOf } from "./sample.ts";
+
+export interface RunningRelease {
+  /** The working directory of `swarmctl`. */
+  readonly directory: string;
+  readonly stateDirectory: string;
+  readonly control: ControlCaller;
+  /** Runs a command line, which is split at spaces, and returns its output. */
+  swarmctl(line: string): Promise<string>;
+}
+
+export async function writeRecords(release: RunningRelease): Promise<void> {
+  await runCommands(release);
+  await configureGateway(release);
+  await writeImage(release);
+  await writeDirectly(release);
+}
+
+async function runCommands({ directory, swarmctl }: RunningRelease): Promise<void> {
+  writeFileSync(join(directory, "shop.yaml"), "services: { web: { image: example.test/shop:1 } }");
+  const create = "service create --no-resolve-image --name";
+  const image = "example.test/app:1";
+  for (const line of [
+    "stack deploy --detach --resolve-image never -c shop.yaml shop",
+    `${create} db --sticky-volumes --mount type=volume,src=db,dst=/data ${image}`,
+    `${create} scaled --autoscale min=1,max=3,cpu=70 --reserve-cpu 0.01 ${image}`,
+    `${create} yearly --cron @yearly --container-label swarmkit.fake.duration-ms=1 ${image}`,
+    "job run yearly",
+    "service rebalance in-snapshot",
+    `${create} held --replicas 2 --update-canary 1 --update-monitor 100ms ${image}`,
+    "service update held --env-add VERSION=2",
+  ]) {
+    await swarmctl(line);
+  }
+}
+
+/** No route exists, so the leader never contacts the ACME directory. */
+async function configureGateway({ control }: RunningRelease): Promise<void> {
+  const acme = { directoryUrl: "https://127.0.0.1:1/directory", email: "test@example.test" };
+  await ask(control, services.Gateway.ConfigureAcme, { acme });
+  const [key, nowMs] = [x509.createPrivateKey(), Date.now()];
+  const chainPem = x509.issueLeaf({
+    authority: x509.createRootAuthority(nowMs),
+    publicKey: createPublicKey(key),
+    subject: { nodeId: "www.example.test", role: "example.test", organization: "test data" },
+    nowMs,
+    validityMs: 90 * 24 * 3_600_000,
+  });
+  const request = { name: "test", chainPem, keyPem: exportKey(key) };
+  await ask(control, services.Gateway.AddCertificate, request);
+}
+
+/** `swarmctl image push` needs an engine, so the release's blob store and record definitions write the image. */
+async function writeImage({ control, stateDirectory }: RunningRelease): Promise<void> {
+  const files = new BlobFiles(statePaths(stateDirectory).blobs);
+  const write = async (text: string): Promise<Blob> => {
+    const data = Buffer.from(text);
+    const blob = { digest: digestOf(data), size: data.length };
+    await files.write(blob, () => Readable.from([data]));
+    return blob;
+  };
+  const platform = { os: "linux", architecture: "amd64" };
+  const config = await write(JSON.stringify(platform));
+  const layer = await write("test layer");
+  const manifest = await write(
+    formatManifest({ config, layers: [{ ...layer, compression: "none" }] }),
+  );
+  const [client, name] = [toClient(control), "shop/web:V1"];
+  const blobs = formatBlobs([manifest, config, layer]);
+  await createRecord(client, imageRecords, manifest.digest, {
+    ...platform,
+    name,
+    blobs,
+    pushedAt: Date.now(),
+  });
+  await createRecord(client, tagRecords, tagKey(name), { name, digest: manifest.digest });
+}
+
+/**
+ * These kinds need an engine, load or a second node, are short-lived, or would contain a path of this machine. The
+ * release's own record definitions write them through its API.
+ */
+async function writeDirectly({ control }: RunningRelease): Promise<void> {
+  const client = toClient(control);
+  const nodeId = "test-node";
+  const { services: scaled } = await control.must("ListServices", {
+    filters: { names: ["scaled"] },
+  });
+  await createRecord(client, autoscaleRecords, scaled[0]?.id ?? "", {
+    state: "limited",
+    message: "test message",
+    serviceName: "scaled",
+    scaledAt: 1_700_000_000_000,
+    from: 2,
+    to: 1,
+    reason: "test reason",
+  });
+  await createRecord(client, stateful.drainRecords, nodeId, { startedAt: 1_700_000_000_000 });
+  await createRecord(client, stateful.backupRecords, stateful.backupKey, {
+    savedAt: 1_700_000_000_000,
+    nodeId,
+    path: "/backups/test",
+    error: "test error",
+  });
+  await createRecord(client, stateful.moveRecords, stateful.slotKey("moved", 2), {
+    ...stateful.newMove,
+    serviceId: "test-service",
+    slot: 2,
+    sourceId: nodeId,
+    targetId: "test-target",
+    skipsCopy: true,
+    phase: "done",
+    copiedBytes: 5_000_000_000,
+  });
+  // `stack deploy` stored one too, but a deployment record can be read only by comparing it with its intent.
+  await new DeploymentRecord({ client } as never, "claimed", "intent").claim();
+
+  // The Docker API registers its kinds after an error that only its own client throws.
+  for (const name of [resourceKinds.container, resourceKinds.volumeLocation]) {
+    await control.must("CreateExtension", { annotations: { name } });
+  }
+  const facts = {
+    name: "Standalone",
+    nodeId,
+    hostPorts: ["80/tcp", "53/udp"],
+    volumes: ["Data"],
+    bridgeIds: ["test-bridge"],
+    project: "test-project",
+  };
+  const record = await containers.createRecord({ swarm: client } as never, facts);
+  await containers.confirmRecord(client, record, "c".repeat(64));
+  await recordVolumes(client, facts);
+}
+
+export async function listEvents(control: ControlCaller): Promise<readonly object[]> {
+  return ((await ask(control, services.Events.ListEvents, {})) as ListEventsResponse).events;
+}
+
+/** Stands in for the clients of swarmctl and of the Docker API, whose writers use only `call`. */
+function toClient(control: ControlCaller): never {
+  const call = async (method: ControlMethod, request: object): Promise<unknown> => {
+    const end = await control.call(method, request);
+    if (end.kind === "ok") return end.value;
+    // The writers register their kind without checking for it first.
+    if (end.kind === "refused" && end.status === "ALREADY_EXISTS") return {};
+    throw new Error(`${method} failed: ${end.message}`);
+  };
+  return { call } as never;
+}
+
+async function ask(control: ControlCaller, method: Method, request: object): Promise<unknown> {
+  const end = await control.ask(method, request);
+  if (end.kind !== "ok") throw new Error(`${method.path} failed: ${end.message}`);
+  return end.value;
+}
