@@ -1,5 +1,4 @@
 // A manager that is stopped while it starts: a demotion may come at any moment, and the process lives on.
-import { existsSync } from "node:fs";
 import { connect } from "node:net";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { type Clock, systemClock } from "../base/clock.ts";
@@ -39,13 +38,16 @@ test("stopped at any moment of its start, it leaves nothing behind that runs", a
       clock,
     });
     const starting = manager.start().then(
-      () => "serving",
+      () => {
+        hasStarted = true;
+        return "serving";
+      },
       () => "given up",
     );
     for (let turn = 0; turn < turns; turn += 1) await new Promise(setImmediate);
-    hasStarted = existsSync(flags.listenControlApi);
+    const expected = hasStarted ? "serving" : "given up";
     await manager.stop();
-    if (!hasStarted) expect(await starting, `after ${turns} turns`).toBe("given up");
+    expect(await starting, `after ${turns} turns`).toBe(expected);
     expect(timers.size, `after ${turns} turns`).toBe(0);
     expect(await isListening(flags.listenControlApi), `after ${turns} turns`).toBe(false);
     expect(fatal).toEqual([]);

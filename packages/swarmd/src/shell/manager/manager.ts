@@ -52,19 +52,20 @@ export class Manager {
   /**
    * Opens the log and starts serving. The first manager of a new swarm is the leader by the time this resolves. A
    * restarted manager does not wait for a leader, so that all managers can start at once. Rejects with a coded error,
-   * or if the manager is stopped in the meantime.
+   * or if the manager is stopped in the meantime. Calls `listening` once the control socket exists.
    */
-  async start(): Promise<ManagerStart> {
+  async start(listening?: () => void): Promise<ManagerStart> {
     try {
-      return await this.#start();
+      return await this.#start(listening);
     } catch (error) {
       // A listener that was opening when the manager was stopped is open by now.
       if (this.#isStopped) this.#parts.listeners.close();
+      else this.#parts.listeners.closeLocal();
       throw error;
     }
   }
 
-  async #start(): Promise<ManagerStart> {
+  async #start(listening: (() => void) | undefined): Promise<ManagerStart> {
     const { flags, log, meter } = this.#options;
     const { signal } = this.#stopping;
     const { core, keyKeeper, listeners, membership, raftLog } = this.#parts;
@@ -72,6 +73,10 @@ export class Manager {
     const { host, port } = flags.listenRemoteApi;
     this.#address = chooseOwnAddress(flags, await listeners.bind(host, port));
     signal.throwIfAborted();
+    // Other managers list this one as reachable as soon as it answers them, so the socket must exist by then.
+    await listeners.bindLocal();
+    signal.throwIfAborted();
+    listening?.();
     const services = assembleServices(this.#options, this.#parts);
     this.#api = createManagerApi(services, this.#parts);
     listeners.serve(services, this.#address);
@@ -89,12 +94,12 @@ export class Manager {
     if (joinedMembers !== undefined || !this.#options.mayBeUninitialized)
       this.#settled.resolve("serving");
     if ((await this.#settled.promise) === "uninitialized") return "uninitialized";
-    // Apply the swarm's autolock setting to the key file before local clients can connect.
+    // Apply the swarm's autolock setting to the key file before local clients are served.
     await keyKeeper.settled();
     signal.throwIfAborted();
     await this.#parts.blobs.keeper.start();
-    await listeners.serveLocally();
     signal.throwIfAborted();
+    listeners.serveLocally();
     const shown = { remote: this.#address, control: flags.listenControlApi };
     log.info("this manager is serving requests", shown);
     return "serving";

@@ -43,6 +43,8 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
   const storage = new NodePlugins(parts.storagePlugins, log);
   const gauge = new PressureGauge(log);
   const connect = async (): ReturnType<typeof connectDispatcher> => {
+    // Registering makes the node READY, and whoever sees that may use its control socket next.
+    await supervisor.firstListen;
     const target = route.next();
     if (target !== undefined) return await connectDispatcher(target, security.identity);
     // The only manager may be the local one, which is still starting.

@@ -23,6 +23,8 @@ let events: string[];
 let supervisor: ManagerSupervisor;
 /** How the next managers start; serving when there is none left. */
 let starts: (() => Promise<"serving" | "uninitialized">)[];
+/** Settles when the managers may create their control sockets. */
+let listen: Promise<void>;
 let expel: (why: Expulsion) => void;
 let isWanted: boolean;
 
@@ -30,6 +32,7 @@ beforeEach(() => {
   clock = new ManualClock();
   events = [];
   starts = [];
+  listen = Promise.resolve();
   isWanted = false;
 });
 
@@ -45,8 +48,10 @@ function supervise(identity: typeof worker): void {
       const name = `manager ${count}`;
       expel = end;
       return {
-        start: async () => {
+        start: async (listening) => {
           events.push(`start ${name}`);
+          await listen;
+          listening();
           return await (starts.shift() ?? (() => Promise.resolve("serving" as const)))();
         },
         members: () => [],
@@ -99,6 +104,28 @@ describe("a node that starts", () => {
     expect(await supervisor.start({ isPatient: false })).toBe("uninitialized");
     expect(supervisor.isServing).toBe(false);
     expect(await happened()).toEqual(["start manager 1", "stop manager 1"]);
+  });
+
+  test.each([
+    ["has created its control socket", "resolve"],
+    ["has failed to create its control socket", "reject"],
+  ] as const)("may register and report readiness only once its manager %s", async (_, end) => {
+    const socket = Promise.withResolvers<void>();
+    listen = socket.promise;
+    starts = [() => new Promise(() => undefined)];
+    supervise(manager);
+    void supervisor.firstListen.then(() => events.push("may register"));
+    void supervisor.start({ isPatient: true }).then(() => events.push("ready"));
+    expect(await happened()).toEqual(["start manager 1"]);
+    socket[end](new Error("permission denied") as never);
+    expect(await happened()).toEqual(expect.arrayContaining(["may register", "ready"]));
+  });
+
+  test("as a worker may register at once", async () => {
+    supervise(worker);
+    void supervisor.firstListen.then(() => events.push("may register"));
+    await supervisor.start({ isPatient: true });
+    expect(await happened()).toEqual(["may register"]);
   });
 
   test("patiently does not wait for its manager, and tries again when it cannot start", async () => {

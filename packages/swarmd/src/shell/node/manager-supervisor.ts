@@ -13,7 +13,8 @@ export const roleChangeTimeoutMs: Millis = 16_000;
 export const restartDelayMs: Millis = 5000;
 
 export interface SupervisedManager {
-  start(): Promise<"serving" | "uninitialized">;
+  /** Calls `listening` once the control socket accepts connections, which wait until the manager serves. */
+  start(listening: () => void): Promise<"serving" | "uninitialized">;
   /** The Raft members, once the manager has started. */
   members(): readonly ClusterMember[];
   /** Transfers leadership and stops. Must be called even if the manager did not start. */
@@ -51,6 +52,7 @@ type End = "stopped" | "demoted" | Expulsion;
 export class ManagerSupervisor {
   readonly #options: ManagerSupervisorOptions;
   readonly #stopping = Promise.withResolvers<void>();
+  readonly #firstListen = Promise.withResolvers<void>();
   readonly #firstStart = Promise.withResolvers<void>();
   #manager: SupervisedManager | undefined;
   #isServing = false;
@@ -71,6 +73,11 @@ export class ManagerSupervisor {
     return this.#isServing ? this.#manager?.members() : undefined;
   }
 
+  /** Resolves when the first manager has created its control socket, and at the latest with `firstStart`. */
+  get firstListen(): Promise<void> {
+    return Promise.race([this.#firstListen.promise, this.#firstStart.promise]);
+  }
+
   /** Resolves when the first start of the manager succeeds or fails, or when the node turns out to be a worker. */
   get firstStart(): Promise<void> {
     return this.#firstStart.promise;
@@ -79,7 +86,7 @@ export class ManagerSupervisor {
   /**
    * Starts the manager if the node is one, and then follows role changes. Rejects with a coded error if the first start
    * fails. Later starts are retried, because the node has tasks to run in the meantime. With `isPatient`, the first
-   * start is also retried and is not awaited.
+   * start is also retried, and is awaited only until the control socket exists.
    */
   async start(options: { readonly isPatient: boolean }): Promise<FirstStart> {
     if (!this.#isManager()) {
@@ -91,6 +98,7 @@ export class ManagerSupervisor {
     if (first === undefined) return "starting";
     if (options.isPatient) {
       this.#loop = this.#run(first);
+      await this.firstListen;
       return "starting";
     }
     if ((await first.outcome) === "uninitialized") {
@@ -140,7 +148,7 @@ export class ManagerSupervisor {
     }
     this.#manager = manager;
     const start = async (): Promise<"serving" | "uninitialized"> => {
-      const outcome = await manager.start();
+      const outcome = await manager.start(this.#firstListen.resolve);
       if (outcome === "serving") {
         await started();
         if (this.#manager === manager && !this.#isStopped) this.#isServing = true;

@@ -46,6 +46,7 @@ export class NodeSocket {
   async open(): Promise<void> {
     try {
       await this.#listener.listen();
+      this.#listener.serve();
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       this.#options.log.warn(

@@ -37,6 +37,7 @@ afterEach(() => {
 function listen(group?: number): Promise<void> {
   const listener = new LocalListener(grpc, { path, group, identity, log: silentLogger });
   listeners.push(listener);
+  listener.serve();
   return listener.listen();
 }
 

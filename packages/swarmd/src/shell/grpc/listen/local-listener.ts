@@ -35,6 +35,8 @@ export class LocalListener {
   readonly #group: number | undefined;
   readonly #connections = new Set<Duplex>();
   readonly #inject: Inject;
+  /** The connections that wait for `serve`; undefined once it has been called. */
+  #waiting: Set<Socket> | undefined = new Set();
   #secureContext: SecureContext;
   readonly #log: Logger;
 
@@ -53,7 +55,7 @@ export class LocalListener {
     this.#secureContext = toSecureContext(identity);
   }
 
-  /** Starts listening, replacing a stale socket file. */
+  /** Starts listening, replacing a stale socket file. Clients wait until `serve` is called. */
   async listen(): Promise<void> {
     await listenOnSocket(this.#server, {
       path: this.#path,
@@ -65,6 +67,13 @@ export class LocalListener {
     this.#server.on("error", (error) => {
       this.#log.warn("failed to accept a control connection", { reason: error.message });
     });
+  }
+
+  /** Starts serving calls, including those of the clients that have been waiting. */
+  serve(): void {
+    const waiting = this.#waiting ?? [];
+    this.#waiting = undefined;
+    for (const socket of waiting) this.#serve(socket);
   }
 
   get load(): Load {
@@ -86,6 +95,15 @@ export class LocalListener {
 
   #accept(socket: Socket): void {
     this.#track(socket);
+    if (this.#waiting === undefined) {
+      this.#serve(socket);
+      return;
+    }
+    this.#waiting.add(socket);
+    socket.once("close", () => this.#waiting?.delete(socket));
+  }
+
+  #serve(socket: Socket): void {
     socket.once("readable", () => {
       const head: Buffer | null = socket.read(1);
       if (head === null) {

@@ -50,6 +50,11 @@ export class ManagerListeners {
     return await this.#remote.listen(host === "" ? "0.0.0.0" : host, port);
   }
 
+  /** Creates the control socket. Clients wait until `serveLocally` is called. */
+  async bindLocal(): Promise<void> {
+    await this.#local.listen();
+  }
+
   /** Starts serving other nodes. `address` is this manager's advertised address. */
   serve(services: Omit<ManagerServices, "health">, address: string): void {
     const local = { kind: "local", address } as const;
@@ -69,10 +74,10 @@ export class ManagerListeners {
     this.#remote.serve();
   }
 
-  /** Creates the control socket and starts serving on it. */
-  async serveLocally(): Promise<void> {
-    await this.#local.listen();
+  /** Starts serving on the control socket. */
+  serveLocally(): void {
     this.#health.local.set("ControlAPI", "SERVING");
+    this.#local.serve();
   }
 
   setIdentity(identity: NodeIdentity): void {
