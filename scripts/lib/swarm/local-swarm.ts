@@ -176,7 +176,7 @@ export class LocalSwarm {
         return isWhole && managers.some(({ isLeader }) => isLeader) ? managers : undefined;
       },
     );
-    // A manager can be listed as reachable while it is still starting.
+    // After a quick restart, the list can still describe the previous process.
     const names = new Set(managers.map(({ hostname }) => hostname));
     const others = this.nodes.filter(
       (other) => other !== node && other.isRunning && names.has(other.name),
