@@ -6,7 +6,7 @@ import { TestSwarm } from "../lib/swarm/test-swarm.ts";
 import { processWorkload } from "../lib/swarm/workload.ts";
 
 test("of two machines with one state directory one runs the tasks, and managers say so", async () => {
-  const swarm = await TestSwarm.start(processWorkload, 1);
+  const swarm = await TestSwarm.startMany(processWorkload, { workers: 1, heartbeatSeconds: 2 });
   endWithTest(swarm, () => swarm.destroy());
   const { local } = swarm;
   const [manager, worker] = local.nodes;
@@ -30,7 +30,7 @@ test("of two machines with one state directory one runs the tasks, and managers 
   const before = await swarm.observe();
   expect(before).toHaveLength(3);
 
-  // The one without tasks takes the place of the other.
+  // The clone takes over once the node is DOWN.
   const idle = [worker, copy].find((node) =>
     node.logOfThisRun().includes("and runs this node's tasks"),
   );

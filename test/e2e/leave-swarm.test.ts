@@ -16,7 +16,7 @@ async function idOf(swarm: TestSwarm, { name }: LocalNode): Promise<string> {
 }
 
 test("a worker ends its tasks and itself, and joins again as another node", async () => {
-  const swarm = await TestSwarm.start(processWorkload, 1);
+  const swarm = await TestSwarm.startMany(processWorkload, { workers: 1, heartbeatSeconds: 2 });
   endWithTest(swarm, () => swarm.destroy());
   const [, worker] = swarm.local.nodes;
   if (worker === undefined) throw new Error("there are two nodes");
@@ -45,7 +45,11 @@ test("a worker ends its tasks and itself, and joins again as another node", asyn
 });
 
 test("a manager stays unless it is forced, and the others go on without it", async () => {
-  const swarm = await TestSwarm.startMany(processWorkload, { managers: 3, workers: 0 });
+  const swarm = await TestSwarm.startMany(processWorkload, {
+    managers: 3,
+    workers: 0,
+    heartbeatSeconds: 2,
+  });
   endWithTest(swarm, () => swarm.destroy());
   const { local } = swarm;
   await local.waitUntilReachable();

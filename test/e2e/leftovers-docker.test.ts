@@ -21,8 +21,11 @@ async function findRunning(service: string): Promise<readonly string[]> {
   return found.map(({ Labels }) => Labels["com.docker.swarm.node.id"] ?? "");
 }
 
-async function startSwarm(workers: number): Promise<TestSwarm> {
-  const swarm = await TestSwarm.start(await dockerWorkload(testEngine), workers);
+async function startSwarm(workers: number, heartbeatSeconds?: number): Promise<TestSwarm> {
+  const swarm = await TestSwarm.startMany(await dockerWorkload(testEngine), {
+    workers,
+    heartbeatSeconds,
+  });
   endWithTest(swarm, () => swarm.destroy());
   return swarm;
 }
@@ -62,7 +65,8 @@ test.runIf(isPossible)(
 test.runIf(isPossible)(
   "a manager that is restored on its old machine does not run its tasks twice",
   async () => {
-    const swarm = await startSwarm(0);
+    // The task moves once the manager's former node is DOWN.
+    const swarm = await startSwarm(0, 2);
     const { local } = swarm;
     const { manager } = local;
     await swarm.untilRunning(await swarm.create("single", 1), 1);

@@ -4,7 +4,7 @@ import type { LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";
 import { startManagers } from "../lib/swarm/own-world.ts";
 
 test("every manager shows which of them are there, whoever leads", async () => {
-  const world = await startManagers(3);
+  const world = await startManagers(3, { heartbeatSeconds: 2 });
   const { local } = world;
   const [leader, follower, other] = await world.order();
   if (follower === undefined || other === undefined) throw new Error("there are three");
@@ -19,7 +19,7 @@ test("every manager shows which of them are there, whoever leads", async () => {
           Object.entries(expected).every(([name, status]) => last[name] === status) || undefined
         );
       };
-      // What is different is shown below. A new leader gives nodes half a minute to register before it takes them for DOWN.
+      // Ignore a timeout, because the comparison below shows the difference.
       await world.swarm.until(`${asked.name} to know them`, check, 60_000).catch(() => undefined);
       expect(last, `what ${asked.name} shows`).toMatchObject(expected);
     }

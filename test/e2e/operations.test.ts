@@ -11,7 +11,8 @@ import type { ManagersWorld } from "../lib/swarm/managers-world.ts";
 import { startManagers } from "../lib/swarm/own-world.ts";
 
 test("a manager is added, the lead is moved, and a manager is removed", async () => {
-  const swarm = await startManagers(1);
+  // Without --force, only a node that is DOWN can be removed.
+  const swarm = await startManagers(1, { heartbeatSeconds: 2 });
   const added = [await swarm.local.startManager(), await swarm.local.startManager()];
   await swarm.local.waitUntilReachable(3);
 

@@ -1,5 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe } from "vitest";
 import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
+import { chaosHeartbeatSeconds } from "../lib/chaos/chaos-run.ts";
 import { testRestarts } from "../lib/chaos/restart-suite.ts";
 import { TestSwarm } from "../lib/swarm/test-swarm.ts";
 import { dockerWorkload } from "../lib/swarm/workload.ts";
@@ -7,7 +8,10 @@ import { dockerWorkload } from "../lib/swarm/workload.ts";
 describe.runIf(hasEngineFor("restarts on a Docker engine"))("on a Docker engine", () => {
   let swarm: TestSwarm;
   beforeAll(async () => {
-    swarm = await TestSwarm.start(await dockerWorkload(testEngine), 2);
+    swarm = await TestSwarm.startMany(await dockerWorkload(testEngine), {
+      workers: 2,
+      heartbeatSeconds: chaosHeartbeatSeconds,
+    });
   });
   afterEach(() => swarm.clear());
   afterAll(() => swarm?.destroy());

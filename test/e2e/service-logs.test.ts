@@ -10,9 +10,12 @@ const spread = ["--replicas-max-per-node", "1"];
 let swarm: TestSwarm;
 let reader: CountingReader | undefined;
 beforeAll(async () => {
-  swarm = await TestSwarm.startMany(processWorkload, { managers: 3, workers: 0 });
-  // So that a node counts as down after three seconds.
-  await swarm.local.mustCtl("cluster", "update", "default", "--heartbeatperiod", "1s");
+  // `service logs` gives up on a paused node once the node is DOWN.
+  swarm = await TestSwarm.startMany(processWorkload, {
+    managers: 3,
+    workers: 0,
+    heartbeatSeconds: 2,
+  });
 });
 afterEach(async () => {
   reader?.kill();

@@ -11,6 +11,9 @@ import { findContradiction } from "../linearizability/service-model.ts";
 import type { ManagersWorld } from "../swarm/managers-world.ts";
 import { ServiceLoad } from "./service-load.ts";
 
+/** swarmd's default period, so that agents notice a paused or partitioned manager as they do in production. */
+export const chaosHeartbeatSeconds = 5;
+
 export interface ChaosPlan {
   readonly seed: number;
   /** How long to inject faults. */
