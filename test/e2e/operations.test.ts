@@ -3,7 +3,6 @@
 import { closeSync, openSync, readdirSync, readFileSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { Node } from "../../packages/proto/gen/types.ts";
 import { statePaths } from "../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";
 import { freePort, type LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";
 import { letExpire } from "../lib/swarm/expired-certificate.ts";
@@ -27,7 +26,13 @@ test("a manager is added, the lead is moved, and a manager is removed", async ()
   await swarm.local.mustCtl("node", "demote", removed.name);
   await untilManagers(swarm, 2);
   await removed.stop();
-  await removeNode(swarm, removed.name);
+  await swarm.swarm.untilState(`${removed.name} to be DOWN`, ({ nodes }) =>
+    nodes.find(
+      ({ description, status }) =>
+        description?.hostname === removed.name && status.state === "DOWN",
+    ),
+  );
+  await swarm.local.mustCtl("node", "remove", removed.name);
   await swarm.write(next === removed ? leader : next, "after");
   await swarm.expectSteadyKnown();
 });
@@ -35,7 +40,7 @@ test("a manager is added, the lead is moved, and a manager is removed", async ()
 test("a lost manager is seen, taken out and replaced", async () => {
   const swarm = await startManagers(3);
   const lost = await pickFollower(swarm);
-  await lose(lost);
+  await swarm.lose(lost);
   await swarm.swarm.until("node ls to show the manager as unreachable", async () => {
     const managers = await swarm.local.listManagers();
     const shown = managers.find(({ hostname }) => hostname === lost.name);
@@ -85,8 +90,8 @@ test("with the quorum lost, one manager goes on with all that it has", async () 
   const swarm = await startManagers(3);
   const survivor = swarm.manager(1);
   const names = await swarm.writeMany(survivor, "kept", 20);
-  const before = await inspectCluster(swarm);
-  await lose(swarm.manager(2));
+  const before = await swarm.clusterIdentity();
+  await swarm.lose(swarm.manager(2));
   await swarm.kill(swarm.manager(3));
   const refused = await swarm.local.ctl("--timeout", "5s", "service", "ls");
   expect(refused.status, refused.stderr).not.toBe(0);
@@ -96,11 +101,11 @@ test("with the quorum lost, one manager goes on with all that it has", async () 
   await swarm.local.waitUntilServing();
   expect(survivor.logOfThisRun()).toContain("is now the only manager");
   expect(await swarm.names(survivor)).toEqual([...names].sort());
-  expect(await inspectCluster(swarm)).toEqual(before);
+  expect(await swarm.clusterIdentity()).toEqual(before);
   await swarm.expectSteadyKnown();
   for (const node of [swarm.manager(2), swarm.manager(3)]) {
     await swarm.local.mustCtl("node", "demote", node.name);
-    await removeNode(swarm, node.name, "--force");
+    await swarm.local.mustCtl("node", "remove", "--force", node.name);
   }
 
   await survivor.stop();
@@ -227,7 +232,7 @@ test("a locked manager and a locked backup open with the unlock key only", async
 
   const file = join(swarm.swarm.directory, "backup");
   await swarm.local.mustCtl("cluster", "snapshot", "save", file);
-  await lose(manager);
+  await swarm.lose(manager);
   manager.start(["--restore", file]);
   await manager.waitUntilEnded();
   expect(manager.logOfThisRun()).toContain("[backup-locked]");
@@ -237,50 +242,6 @@ test("a locked manager and a locked backup open with the unlock key only", async
   await expectLocked(manager);
   manager.start(["--unlock-key", second]);
   await swarm.local.waitUntilServing();
-  await swarm.expectSteadyKnown();
-});
-
-test("a swarm that lost all managers is restored from its backup", async () => {
-  const swarm = await startManagers(3);
-  const [leader, follower = leader] = await swarm.order();
-  const names = await swarm.writeMany(leader, "kept", 20);
-  const before = await inspectCluster(swarm);
-  const file = join(swarm.swarm.directory, "backup");
-  const save = ["cluster", "snapshot", "save", file] as const;
-  const saved = await swarm.local.mustCtlOn(follower, ...save);
-  expect(saved).toMatch(/^Objects\s+: 4 nodes, 21 services, 3 networks, 1 task, 1 cluster$/m);
-  expect((await swarm.local.ctlOn(follower, ...save)).status).toBe(5);
-  await swarm.write(leader, "after-the-backup");
-  for (const node of swarm.managers) await lose(node);
-  await swarm.expectSteady();
-
-  const restored = swarm.manager(1);
-  restored.start(["--restore", file]);
-  await swarm.local.waitUntilServing();
-  expect(await swarm.names(restored)).toEqual([...names].sort());
-  expect(await inspectCluster(swarm)).toEqual(before);
-  await swarm.expectSteadyKnown();
-  const former = await formerManagers(swarm);
-  expect(former).toHaveLength(3);
-  for (const id of former) {
-    await swarm.local.mustCtl("node", "demote", id);
-    await removeNode(swarm, id, "--force");
-  }
-
-  // A supervisor that starts swarmd with the same flags again does no harm; another backup is refused.
-  await restored.stop();
-  restored.start(["--restore", file]);
-  await swarm.local.waitUntilServing();
-  await swarm.local.mustCtl(...save, "--force");
-  await restored.stop();
-  restored.start(["--restore", file]);
-  await restored.waitUntilEnded();
-  expect(restored.logOfThisRun()).toContain("[restore-refused]");
-  restored.start();
-  await swarm.local.waitUntilServing();
-
-  for (const name of ["manager-4", "manager-5"]) await swarm.local.startManager(name);
-  await swarm.local.waitUntilReachable(3);
   await swarm.expectSteadyKnown();
 });
 
@@ -297,13 +258,6 @@ async function nodeIds(swarm: ManagersWorld): Promise<readonly string[]> {
   return (await swarm.swarm.nodes()).map(({ id }) => id).sort();
 }
 
-/** What a swarm is known by: its id, root certificate and tokens. */
-async function inspectCluster(swarm: ManagersWorld): Promise<unknown> {
-  const { clusters } = await swarm.caller(swarm.manager(1)).must("ListClusters", {});
-  const [{ id, rootCa } = {}] = clusters;
-  return { id, certificate: rootCa?.caCertHash, tokens: rootCa?.joinTokens };
-}
-
 /** A manager that neither leads nor has founded the swarm. */
 async function pickFollower(swarm: ManagersWorld): Promise<LocalNode> {
   const [, ...followers] = await swarm.order();
@@ -312,37 +266,11 @@ async function pickFollower(swarm: ManagersWorld): Promise<LocalNode> {
   return follower;
 }
 
-/** The machine is gone, and its disk with it. */
-async function lose(node: LocalNode): Promise<void> {
-  await node.stop("SIGKILL");
-  rmSync(node.stateDirectory, { recursive: true });
-}
-
 async function untilManagers(swarm: ManagersWorld, count: number): Promise<void> {
   await swarm.swarm.until(`node ls to show ${count} managers`, async () => {
     const managers = await swarm.local.listManagers();
     return managers.length === count ? true : undefined;
   });
-}
-
-/** Removes a node as soon as the swarm lets it go. */
-async function removeNode(
-  swarm: ManagersWorld,
-  name: string,
-  ...flags: readonly string[]
-): Promise<void> {
-  await swarm.swarm.until(`${name} to be removed`, async () => {
-    const { status } = await swarm.local.ctl("node", "remove", ...flags, name);
-    return status === 0 ? true : undefined;
-  });
-}
-
-/** The ids of nodes that should be managers and are none. */
-async function formerManagers(swarm: ManagersWorld): Promise<readonly string[]> {
-  const nodes = await swarm.swarm.nodes();
-  const isFormer = ({ managerStatus, spec }: Node): boolean =>
-    spec.desiredRole === "MANAGER" && managerStatus === undefined;
-  return nodes.filter(isFormer).map(({ id }) => id);
 }
 
 /** Stops a manager; it does not start with these flags, as it is locked. */

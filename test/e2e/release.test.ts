@@ -5,7 +5,9 @@ import { readdirSync, readFileSync, readlinkSync, symlinkSync, writeFileSync } f
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { run, runOrThrow, waitUntil } from "../../scripts/lib/base/run.ts";
+import { skip } from "../../scripts/lib/base/skip.ts";
 import { packTar, type TarEntry } from "../../scripts/lib/base/tar.ts";
+import { isOnPath } from "../../scripts/lib/debian/debian-packages.ts";
 import { flagsIn, makeTestFolder, type TestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
 import { compress } from "../../scripts/release/compress.ts";
 import { makeDebianPackage } from "../../scripts/release/debian-package.ts";
@@ -84,7 +86,10 @@ test("the list of files names what is there", async () => {
   expect(found.stdout.split("\n").sort()).toEqual(listed.split("\n").sort());
 });
 
-test("the Debian package is the same each time, and dpkg reads it", async (context) => {
+const hasDpkg =
+  isOnPath("dpkg-deb") || skip("the Debian package of a release", "dpkg-deb is not installed");
+
+test.runIf(hasDpkg)("the Debian package is reproducible, and dpkg can unpack it", async () => {
   // Its size makes no difference here.
   const small = tree.filter(({ path }) => !path.endsWith("/node"));
   const content = { version, architecture, tree: small, timeSeconds: 1 };
@@ -92,8 +97,7 @@ test("the Debian package is the same each time, and dpkg reads it", async (conte
   expect(Buffer.compare(await makeDebianPackage(content), file)).toBe(0);
   const path = join(folder.path, "release.deb");
   writeFileSync(path, file);
-  const listing = await run("dpkg-deb", ["--contents", path]).catch(() => undefined);
-  if (listing === undefined) return context.skip("there is no dpkg-deb");
+  const listing = await run("dpkg-deb", ["--contents", path]);
   expect(listing).toMatchObject({ status: 0, stderr: "" });
   expect(listing.stdout).toMatch(/^-rwxr-xr-x 0\/0 .* usr\/bin\/swarmd$/m);
   const target = join(folder.path, "unpacked");

@@ -7,6 +7,7 @@ import { readText } from "./repository.ts";
 const testPaths = [
   "test/e2e/operations.test.ts",
   "test/e2e/operations-docker.test.ts",
+  "test/e2e/restore.test.ts",
   "test/e2e/root-rotation.test.ts",
 ];
 

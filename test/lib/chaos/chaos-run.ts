@@ -1,7 +1,7 @@
 // Randomly kills, pauses, stops and partitions managers while clients read and write through every control socket. The
 // history must be linearizable, no acknowledged write may be lost, and all managers must end with identical stores.
 import { setTimeout as pause } from "node:timers/promises";
-import { expect } from "vitest";
+import { expect, type TestOptions } from "vitest";
 import { seededRandom } from "../../../scripts/lib/base/random.ts";
 import { describeError } from "../../../scripts/lib/base/run.ts";
 import { between, type Cut } from "../../../scripts/lib/hosts/network-lab.ts";
@@ -18,6 +18,18 @@ export interface ChaosPlan {
   readonly seed: number;
   /** How long to inject faults. */
   readonly durationMs: number;
+}
+
+/** Reads the plan from the environment. A run with a custom duration has no time limit, because it can be of any length. */
+export function readChaosPlan(defaultDurationMs: number): {
+  readonly plan: ChaosPlan;
+  readonly testOptions: TestOptions;
+} {
+  const { SWARMKIT_TEST_SEED: seed = 20_260_101, SWARMKIT_TEST_CHAOS_MS: durationMs } = process.env;
+  return {
+    plan: { seed: Number(seed), durationMs: Number(durationMs ?? defaultDurationMs) },
+    testOptions: durationMs === undefined ? {} : { timeout: 0 },
+  };
 }
 
 type Fault = "kill" | "pause" | "stop" | "partition" | "one-way";

@@ -1,4 +1,5 @@
 // A test swarm with several managers and one worker, whose task must keep running whatever happens to the managers.
+import { rmSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { expect } from "vitest";
 import type { DeepPartial, ServiceSpec } from "../../../packages/proto/gen/types.ts";
@@ -151,6 +152,19 @@ export class ManagersWorld {
 
   async kill(...nodes: readonly LocalNode[]): Promise<void> {
     await Promise.all(nodes.map((node) => node.stop("SIGKILL")));
+  }
+
+  /** Kills a node and deletes its state directory, like the loss of its host. */
+  async lose(node: LocalNode): Promise<void> {
+    await this.kill(node);
+    rmSync(node.stateDirectory, { recursive: true });
+  }
+
+  /** Returns the cluster's ID, root CA hash and join tokens. */
+  async clusterIdentity(): Promise<unknown> {
+    const { clusters } = await this.local.api.use((client) => client.call("ListClusters", {}));
+    const [{ id, rootCa } = {}] = clusters;
+    return { id, certificate: rootCa?.caCertHash, tokens: rootCa?.joinTokens };
   }
 
   /** Restarts killed managers and waits until their control sockets respond. */

@@ -1,0 +1,3 @@
+import { testManagerChaos } from "../lib/chaos/managers-suite.ts";
+
+testManagerChaos(5);
