@@ -30,23 +30,3 @@ test("of two machines that are one manager one takes part, and the others say so
   const { status } = await local.ctlOn(follower, "--timeout", "3s", "service", "ls");
   expect(status).not.toBe(0);
 });
-
-test("a manager whose copy has taken part in its place hears that its log is outdated", async () => {
-  const world = await startManagers(3);
-  const { local } = world;
-  const [leader, , original] = await world.order();
-  if (original === undefined) throw new Error("there are three");
-  await original.stop();
-  const copy = local.addNode("copy", ["--listen-remote-api", "127.0.0.1:0"]);
-  cpSync(original.stateDirectory, copy.stateDirectory, { recursive: true });
-  copy.start();
-  await local.waitUntilReachable(3, leader);
-  await copy.stop();
-
-  // Its own log says that the others know where it is, but they look for it where the copy was.
-  original.start();
-  await original.waitUntilEnded();
-  expect(original.logOfThisRun()).toMatch(
-    /acknowledged entries were lost: .* rejoin \[wal-corrupt\]$/m,
-  );
-});

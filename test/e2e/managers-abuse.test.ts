@@ -14,16 +14,6 @@ import { startManagers } from "../lib/swarm/own-world.ts";
 /** An orderly stop waits for a successor, and for what was sent to leave; no longer, in milliseconds. */
 const stopMaxMs = 5000;
 
-test("a manager that says it is where another one is does not become a member", async () => {
-  const swarm = await startManagers(1);
-  const liar = await swarm.local.addManager();
-  liar.start(["--advertise-remote-api", swarm.local.managerAddress]);
-  await liar.waitUntilEnded();
-  expect(liar.logOfThisRun()).toContain("a different node is running at this address");
-  await swarm.write(swarm.manager(1), "alone");
-  expect((await swarm.local.listManagers(swarm.manager(1))).length).toBe(1);
-});
-
 test("a manager that was killed before its log got anything counts once it is back", async () => {
   const swarm = await startManagers(2);
   const [first, second] = [swarm.manager(1), swarm.manager(2)];

@@ -9,6 +9,9 @@ import { letExpire } from "../lib/swarm/expired-certificate.ts";
 import type { ManagersWorld } from "../lib/swarm/managers-world.ts";
 import { startManagers } from "../lib/swarm/own-world.ts";
 
+/** A manager without a quorum must fail a request within this time. */
+const refusalMaxMs = 5000;
+
 test("a manager is added, the lead is moved, and a manager is removed", async () => {
   // Without --force, only a node that is DOWN can be removed.
   const swarm = await startManagers(1, { heartbeatSeconds: 2 });
@@ -93,8 +96,7 @@ test("with the quorum lost, one manager goes on with all that it has", async () 
   const before = await swarm.clusterIdentity();
   await swarm.lose(swarm.manager(2));
   await swarm.kill(swarm.manager(3));
-  const refused = await swarm.local.ctl("--timeout", "5s", "service", "ls");
-  expect(refused.status, refused.stderr).not.toBe(0);
+  await expectNoQuorum(swarm, survivor);
 
   await survivor.stop();
   survivor.start(["--force-new-cluster"]);
@@ -264,6 +266,24 @@ async function pickFollower(swarm: ManagersWorld): Promise<LocalNode> {
   const follower = followers.find((node) => node !== swarm.manager(1));
   if (follower === undefined) throw new Error("there is no follower");
   return follower;
+}
+
+/** Checks that reads and writes fail promptly, and with the reason. */
+async function expectNoQuorum(swarm: ManagersWorld, node: LocalNode): Promise<void> {
+  const text = /does not have a leader|more than half|lost leader/i;
+  const caller = swarm.caller(node, refusalMaxMs);
+  // The first requests may reach a leader that has not stepped down yet.
+  await swarm.swarm.until(`${node.name} to have no leader`, async () => {
+    const end = await caller.call("ListServices", {});
+    return end.kind === "unknown" && text.test(end.message) ? true : undefined;
+  });
+  for (const command of ["service ls", "service create --replicas 0 --no-resolve-image none"]) {
+    const words = ["--timeout", `${refusalMaxMs}ms`, ...command.split(" ")];
+    expect(await swarm.local.ctlOn(node, ...words)).toMatchObject({
+      status: 6,
+      stderr: expect.stringContaining("The swarm does not have a leader"),
+    });
+  }
 }
 
 async function untilManagers(swarm: ManagersWorld, count: number): Promise<void> {

@@ -1,7 +1,8 @@
-import { afterAll, afterEach, beforeAll, describe } from "vitest";
+// Kills swarmd while it creates and removes containers. restart-process.test.ts has the directed cases.
+import { afterAll, beforeAll, describe, test } from "vitest";
 import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
-import { chaosHeartbeatSeconds } from "../lib/chaos/chaos-run.ts";
-import { testRestarts } from "../lib/chaos/restart-suite.ts";
+import { chaosHeartbeatSeconds, chaosSeed } from "../lib/chaos/chaos-run.ts";
+import { KillRun } from "../lib/chaos/kill-run.ts";
 import { TestSwarm } from "../lib/swarm/test-swarm.ts";
 import { dockerWorkload } from "../lib/swarm/workload.ts";
 
@@ -13,8 +14,9 @@ describe.runIf(hasEngineFor("restarts on a Docker engine"))("on a Docker engine"
       heartbeatSeconds: chaosHeartbeatSeconds,
     });
   });
-  afterEach(() => swarm.clear());
   afterAll(() => swarm?.destroy());
 
-  testRestarts(() => swarm, { rounds: 10, roundsPerCheck: 5 });
+  test("random kills lose no acknowledged change and duplicate no task", async () => {
+    await new KillRun(swarm, chaosSeed, { rounds: 10, roundsPerCheck: 5 }).run();
+  });
 });

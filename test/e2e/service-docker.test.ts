@@ -1,10 +1,10 @@
+// Tests the service behavior that depends on Docker Engine. service-process.test.ts covers orchestration.
 import { mkdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { callEngine, requestEngine } from "../../scripts/lib/engine/engine-api.ts";
 import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
 import { testSecrets } from "../lib/swarm/secret-case.ts";
-import { serviceTests } from "../lib/swarm/service-suite.ts";
 import { TestSwarm } from "../lib/swarm/test-swarm.ts";
 import { dockerWorkload, listContainers } from "../lib/swarm/workload.ts";
 
@@ -15,8 +15,6 @@ describe.runIf(hasEngineFor("services on a Docker engine"))("on a Docker engine"
   });
   afterEach(() => swarm.clear());
   afterAll(() => swarm?.destroy());
-
-  for (const { name, run } of serviceTests) test(name, () => run(swarm));
 
   test("containers run the image, and none is left behind when the service is removed", async () => {
     const [image, other] = swarm.workload.images;

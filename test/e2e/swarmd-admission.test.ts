@@ -54,6 +54,11 @@ test("a node waits over restarts of both sides, and goes on as soon as it is acc
   expect(joiner.logOfThisRun()).toContain("without verification");
   expect(await listed(id)).toMatchObject({ role: "WORKER", spec: { membership: "PENDING" } });
   expect(await swarm.mustCtl("node", "inspect", id)).toContain(fingerprint);
+  // A pending node has no host name yet, only an address.
+  expect(await swarm.mustCtl("node", "ls")).toMatch(/ \(127\.0\.0\.1\) +PENDING /);
+  expect((await swarm.ctlOn(joiner, "node", "ls")).stderr).toContain(
+    "swarmd is running, but this node is still waiting to join a swarm; on a manager (127.0.0.1), ",
+  );
 
   await joiner.stop("SIGKILL");
   joiner.start();
@@ -70,6 +75,14 @@ test("a node waits over restarts of both sides, and goes on as soon as it is acc
     status: { state: "READY" },
   });
   expect(existsSync(statePaths(joiner.stateDirectory).joinRequest)).toBe(false);
+  expect(await swarm.ctlOn(joiner, "node", "ls")).toMatchObject({
+    status: 6,
+    stdout: "",
+    stderr:
+      `Error: cannot reach swarmd at ${joiner.controlSocket}: this node is a worker, and only ` +
+      "managers accept commands; run this command on a manager (127.0.0.1), or promote this node from " +
+      "there with 'swarmctl node promote'\n",
+  });
 });
 
 test("a node that is rejected says so and ends, now and when it is started again", async () => {

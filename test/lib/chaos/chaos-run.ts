@@ -14,6 +14,9 @@ import { ServiceLoad } from "./service-load.ts";
 /** swarmd's default period, so that agents notice a paused or partitioned manager as they do in production. */
 export const chaosHeartbeatSeconds = 5;
 
+/** The seed determines the faults and their timing. Failures report it. */
+export const chaosSeed: number = Number(process.env["SWARMKIT_TEST_SEED"] ?? 20_260_101);
+
 export interface ChaosPlan {
   readonly seed: number;
   /** How long to inject faults. */
@@ -25,9 +28,9 @@ export function readChaosPlan(defaultDurationMs: number): {
   readonly plan: ChaosPlan;
   readonly testOptions: TestOptions;
 } {
-  const { SWARMKIT_TEST_SEED: seed = 20_260_101, SWARMKIT_TEST_CHAOS_MS: durationMs } = process.env;
+  const durationMs = process.env["SWARMKIT_TEST_CHAOS_MS"];
   return {
-    plan: { seed: Number(seed), durationMs: Number(durationMs ?? defaultDurationMs) },
+    plan: { seed: chaosSeed, durationMs: Number(durationMs ?? defaultDurationMs) },
     testOptions: durationMs === undefined ? {} : { timeout: 0 },
   };
 }

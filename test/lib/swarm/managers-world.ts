@@ -117,7 +117,8 @@ export class ManagersWorld {
   }
 
   /** Waits until the managers' stores match on disk, then kills the managers and compares the stores again. */
-  async expectSameStores(managers: readonly LocalNode[] = this.managers): Promise<void> {
+  async expectSameStores(): Promise<void> {
+    const { managers } = this;
     const read = (): Promise<readonly (readonly string[])[]> =>
       Promise.all(managers.map(readStore));
     const check = async (): Promise<true | undefined> => {

@@ -191,3 +191,20 @@ describe("refusals", () => {
     expect(refusalOf(...argv)).toBe(refusal);
   });
 });
+
+test.each([
+  [
+    ["--state-dri", "/x"],
+    "flag-invalid: unknown option '--state-dri' (Did you mean --state-dir?); see swarmd --help",
+  ],
+  [
+    ["--state-dir"],
+    "flag-invalid: option '-d, --state-dir <path>' argument missing; see swarmd --help",
+  ],
+  [
+    ["--executor", "podman"],
+    "flag-invalid: option '--executor <kind>' argument 'podman' is invalid. Allowed choices are auto, docker, process, fake; see swarmd --help",
+  ],
+])("the usage error for %j says what is wrong", (argv, refusal) => {
+  expect(refusalOf(...argv)).toBe(refusal);
+});

@@ -17,6 +17,8 @@ let paths: StatePaths;
 let removed: string[];
 /** Whether the process executor was made to refuse images. */
 let imagesAreOut: boolean;
+/** The warnings of the last choice. */
+let warnings: object[];
 
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), "executor-"));
@@ -41,6 +43,7 @@ function flags(...argv: readonly string[]): SwarmdFlags {
 
 async function choose(isEngineUp: boolean | "hangs", ...argv: readonly string[]): Promise<string> {
   removed = [];
+  warnings = [];
   const anExecutor = (kind: ExecutorKind): Executor => ({
     kind,
     describe: () => {
@@ -71,7 +74,8 @@ async function choose(isEngineUp: boolean | "hangs", ...argv: readonly string[])
     },
     fake: () => anExecutor("fake"),
   };
-  const options = { paths, log: silentLogger, answerLimitMs: 1 };
+  const warn = (message: string, fields?: object) => void warnings.push({ message, ...fields });
+  const options = { paths, log: { ...silentLogger, warn }, answerLimitMs: 1 };
   return (await chooseExecutor(flags(...argv), factory, options)).kind;
 }
 
@@ -79,8 +83,14 @@ test("an engine that answers is used", async () => {
   expect(await choose(true)).toBe("docker");
 });
 
-test("a host whose engine is late waits for it", async () => {
+test("a host without an engine waits for one, and suggests --executor process", async () => {
   expect(await choose(false)).toBe("docker");
+  expect(warnings).toEqual([
+    {
+      message: expect.stringContaining("start swarmd with --executor process"),
+      reason: "nothing listens there",
+    },
+  ]);
   expect(await choose("hangs")).toBe("docker");
 });
 
