@@ -35,9 +35,10 @@ test("nodes get certificates from an external CA, wait while it is away, and lea
 
   // The next root is the swarm's own; its certificate is the authority's last signature.
   await swarm.mustCtl("cluster", "update", "default", "--rotate-ca");
-  await manager.waitFor("end the rotation", async () =>
-    (await isRotating(swarm)) ? undefined : true,
-  );
+  await swarm.api.watch("the rotation to complete", async (client) => {
+    const { clusters } = await client.call("ListClusters", {});
+    return clusters.find(({ rootCa }) => rootCa.rootRotation === undefined);
+  });
   await signer.stop();
   await (await swarm.startWorker("worker-2")).waitUntilReady();
   expect(await swarm.list("node", "ls")).toHaveLength(3);
@@ -59,8 +60,4 @@ function putCertificates(stateDirectory: string, { root }: CfsslSigner): void {
   writeFileSync(join(directory, "swarm-node.crt"), certificate);
   const keyPem = key.export({ type: "pkcs8", format: "pem" });
   writeFileSync(join(directory, "swarm-node.key"), keyPem, { mode: 0o600 });
-}
-
-async function isRotating(swarm: LocalSwarm): Promise<boolean> {
-  return (await swarm.mustCtl("cluster", "inspect", "default")).includes("Root Rotation");
 }

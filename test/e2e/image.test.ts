@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { buildImage } from "../../scripts/build-image.ts";
 import { runOrThrow, waitUntil } from "../../scripts/lib/base/run.ts";
+import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
 import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
 import { makeContainerImage } from "../../scripts/release/container-image.ts";
 import { readManifest } from "../../scripts/release/manifest.ts";
@@ -90,9 +91,10 @@ describe.runIf(hasEngineFor("the container image"))("the container image", () =>
     }
   }
 
-  async function running(): Promise<readonly string[]> {
-    const filter = ["--filter", "label=com.docker.swarm.service.name=in-image"];
-    return (await docker("ps", "--all", "--quiet", ...filter)).split("\n").filter((line) => line);
+  async function running(): Promise<readonly unknown[]> {
+    const filters = JSON.stringify({ label: ["com.docker.swarm.service.name=in-image"] });
+    const path = `/containers/json?all=1&filters=${encodeURIComponent(filters)}`;
+    return JSON.parse(await callEngine(testEngine, { method: "GET", path }));
   }
 
   function ctl(...commandArguments: readonly string[]): Promise<string> {

@@ -59,8 +59,8 @@ describe.runIf(hasEngineFor(title) && hasProgramsFor(title, ["docker-registry"])
     const flags = ["--name", "other", "--image", image, "--restart-condition", "none"];
     const { stderr } = await swarm.ctl("service", "create", "--detach", ...flags);
     expect(stderr).toContain("use --with-registry-auth to send your credentials");
-    const task = await swarm.until("the task to be rejected", async () =>
-      (await swarm.tasks()).find(({ status }) => status.state === "REJECTED"),
+    const task = await swarm.untilState("the task to be rejected", ({ tasks }) =>
+      tasks.find(({ status }) => status.state === "REJECTED"),
     );
     expect(task.status.err).toContain("with --with-registry-auth");
     expect(await swarm.local.mustCtl("task", "why", task.id)).toContain("'docker login'");
@@ -75,7 +75,7 @@ describe.runIf(hasEngineFor(title) && hasProgramsFor(title, ["docker-registry"])
       return swarm.ctl("stack", ...words, "-c", file, "data");
     };
     const imageOfService = async (): Promise<string | undefined> => {
-      const services = await swarm.local.list<Service>("service", "ls");
+      const services = await swarm.services();
       const service = services.find(({ spec }) => spec.annotations.name === "data_db");
       return service?.spec.task.container?.image;
     };

@@ -6,9 +6,10 @@ import { endWithTest } from "../lib/swarm/own-world.ts";
 import { TestSwarm } from "../lib/swarm/test-swarm.ts";
 import { processWorkload } from "../lib/swarm/workload.ts";
 
-/** Each node of the list, by its id. */
-async function statesOf(swarm: TestSwarm): Promise<ReadonlyMap<string, string>> {
-  return new Map((await swarm.nodes()).map(({ id, status }) => [id, status.state]));
+async function untilDown(swarm: TestSwarm, nodeId: string): Promise<void> {
+  await swarm.untilState("the node to be DOWN", ({ nodes }) =>
+    nodes.find(({ id, status }) => id === nodeId && status.state === "DOWN"),
+  );
 }
 
 async function idOf(swarm: TestSwarm, { name }: LocalNode): Promise<string> {
@@ -32,9 +33,7 @@ test("a worker ends its tasks and itself, and joins again as another node", asyn
   expect(worker.process?.exitCode).toBe(0);
   expect(existsSync(`${worker.controlSocket}.node`)).toBe(false);
 
-  await swarm.until("the node to be DOWN", async () =>
-    (await statesOf(swarm)).get(id) === "DOWN" ? true : undefined,
-  );
+  await untilDown(swarm, id);
   await swarm.local.mustCtl("node", "remove", id);
   worker.start();
   await worker.waitUntilReady();
@@ -66,10 +65,9 @@ test("a manager stays unless it is forced, and the others go on without it", asy
   await local.mustCtlOn(leaving, "swarm", "leave", "--force");
   await leaving.waitUntilEnded();
   await local.mustCtlOn(first, "node", "demote", id);
-  await swarm.until("it to be gone", async () => {
-    const { status } = await local.ctlOn(first, "node", "remove", id);
-    return status === 0 ? true : undefined;
-  });
+  await local.waitUntilReachable(2, first);
+  await untilDown(swarm, id);
+  await local.mustCtlOn(first, "node", "remove", id);
   expect(await local.listManagers(first)).toHaveLength(2);
 });
 

@@ -30,6 +30,13 @@ async function startSwarm(workers: number, heartbeatSeconds?: number): Promise<T
   return swarm;
 }
 
+/** This also tells the swarm which containers to remove when it is destroyed. */
+async function untilNewNode(swarm: TestSwarm, { name }: LocalNode, oldId?: string): Promise<void> {
+  await swarm.untilState(`${name} to be a new node`, ({ nodes }) =>
+    nodes.find(({ id, description }) => description?.hostname === name && id !== oldId),
+  );
+}
+
 const on = (node: LocalNode): readonly string[] => ["--constraint", `node.hostname==${node.name}`];
 
 test.runIf(isPossible)(
@@ -48,9 +55,8 @@ test.runIf(isPossible)(
     // A node that is only down must keep its containers.
     await swarm.kill(neighbour);
     worker.start();
+    await untilNewNode(swarm, worker, before?.nodeId);
     const after = await swarm.until("the task to run on the new node only", async () => {
-      // Asked so that the swarm's end knows the new node's containers, too.
-      await swarm.nodes();
       const running = await findRunning("leftover");
       return running.length === 1 && running[0] !== before?.nodeId ? running : undefined;
     });
@@ -76,12 +82,12 @@ test.runIf(isPossible)(
     await swarm.kill(manager);
     rmSync(manager.stateDirectory, { recursive: true });
     manager.start(["--restore", backup]);
+    await untilNewNode(swarm, manager, before);
     await swarm.until(
       "the task to run once, on the new node",
       async () => {
         const running = await findRunning("single");
         expect(running.length).toBeLessThan(2);
-        await swarm.nodes().catch(() => []);
         return running.length === 1 && running[0] !== before ? true : undefined;
       },
       90_000,

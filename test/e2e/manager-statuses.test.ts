@@ -1,5 +1,6 @@
 // Tests the manager statuses that are reported while one manager is down and after it returns.
 import { expect, test } from "vitest";
+import type { Node } from "../../packages/proto/gen/types.ts";
 import type { LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";
 import { startManagers } from "../lib/swarm/own-world.ts";
 
@@ -9,19 +10,23 @@ test("every manager shows which of them are there, whoever leads", async () => {
   const [leader, follower, other] = await world.order();
   if (follower === undefined || other === undefined) throw new Error("there are three");
 
-  /** Waits until `node ls` shows this by every socket; each node's status, and what it is among managers. */
+  /** Waits until every running manager reports these statuses, and checks them in `node ls`. */
   const show = async (expected: Readonly<Record<string, string>>): Promise<void> => {
     for (const asked of world.managers.filter(({ isRunning }) => isRunning)) {
-      let last: Record<string, string> = {};
-      const check = async (): Promise<true | undefined> => {
-        last = readStatuses((await local.ctlOn(asked, "node", "ls")).stdout, world.managers);
+      const caller = world.caller(asked);
+      // Reachability is not in the store, so a watch would miss it.
+      await world.swarm.until(`${asked.name} to report ${JSON.stringify(expected)}`, async () => {
+        const end = await caller.call("ListNodes", {});
+        const statuses = new Map(end.kind === "ok" ? end.value.nodes.map(toStatus) : []);
         return (
-          Object.entries(expected).every(([name, status]) => last[name] === status) || undefined
+          Object.entries(expected).every(([name, status]) => statuses.get(name) === status) ||
+          undefined
         );
-      };
-      // Ignore a timeout, because the comparison below shows the difference.
-      await world.swarm.until(`${asked.name} to know them`, check, 60_000).catch(() => undefined);
-      expect(last, `what ${asked.name} shows`).toMatchObject(expected);
+      });
+      const table = await local.mustCtlOn(asked, "node", "ls");
+      expect(readStatuses(table, world.managers), `node ls on ${asked.name}`).toMatchObject(
+        expected,
+      );
     }
   };
 
@@ -43,6 +48,11 @@ test("every manager shows which of them are there, whoever leads", async () => {
   await world.restart(leader);
   await show({ [leader.name]: "READY REACHABLE" });
 });
+
+function toStatus({ description, managerStatus, status }: Node): [string, string] {
+  const role = managerStatus?.leader === true ? "LEADER" : managerStatus?.reachability;
+  return [description?.hostname ?? "", `${status.state} ${role}`];
+}
 
 /** Columns are: id, name, membership, status, availability, manager status, executor. */
 function readStatuses(table: string, managers: readonly LocalNode[]): Record<string, string> {

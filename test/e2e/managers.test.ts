@@ -15,17 +15,13 @@ test("a leader that is demoted under writes loses none of them, and becomes a wo
     }
   })();
   await swarm.local.mustCtlOn(other, "node", "demote", leader.name);
-  await swarm.swarm.until("the leader to be out of the group", async () => {
-    const managers = await swarm.local.listManagers(other);
-    return managers.length === 2 && managers.some(({ isLeader }) => isLeader) ? true : undefined;
-  });
+  await swarm.local.waitUntilReachable(2, other);
   isDemoted = true;
   await writing;
   expect(await swarm.names(other)).toEqual(written.sort());
-  await swarm.swarm.until("the demoted node to be a READY worker", async () => {
-    const { nodes } = await swarm.caller(other).must("ListNodes", {});
+  await swarm.swarm.untilState("the demoted node to be a READY worker", ({ nodes }) => {
     const node = nodes.find(({ description }) => description?.hostname === leader.name);
-    return node?.role === "WORKER" && node.status.state === "READY" ? true : undefined;
+    return (node?.role === "WORKER" && node.status.state === "READY") || undefined;
   });
   expect(leader.isRunning, "the demoted swarmd runs").toBe(true);
   await swarm.expectSteadyKnown();

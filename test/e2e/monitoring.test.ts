@@ -4,9 +4,9 @@ import { once } from "node:events";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { runOrThrow } from "../../scripts/lib/base/run.ts";
+import { runOrThrow, waitUntil } from "../../scripts/lib/base/run.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
-import { freePort, LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
+import { LocalSwarm, testHeartbeatSeconds } from "../../scripts/lib/swarm/local-swarm.ts";
 import { makeTestFolder, type TestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
 
 interface Dashboard {
@@ -18,7 +18,7 @@ const what = "the monitoring example";
 const example = "examples/monitoring";
 const read = (path: string): string => readFileSync(join(example, path), "utf8");
 const rules = read("prometheus/alerts.yml");
-const patience = { timeout: 90_000, interval: 250 };
+const polling = { timeout: 90_000, interval: 250 };
 
 let folder: TestFolder;
 let swarm: LocalSwarm;
@@ -28,25 +28,27 @@ let metricsPort: number;
 
 /** The nodes share a metrics port, as real hosts do, so each has its own loopback address. */
 async function startSwarm(): Promise<void> {
-  swarm = new LocalSwarm({ directory: folder.path, flags: ["--executor", "process"] });
+  swarm = new LocalSwarm({
+    directory: folder.path,
+    flags: ["--executor", "process"],
+    place: () => ({ address: "127.0.0.2:0", launcher: [] }),
+  });
   const manager = await swarm.addManager();
-  const address = `127.0.0.2:${await freePort()}`;
-  metricsPort = await freePort();
   manager.start([
-    "--listen-remote-api",
-    address,
     "--listen-metrics",
-    `127.0.0.2:${metricsPort}`,
+    "127.0.0.2:0",
     "--listen-docker-api-readonly",
     `unix://${folder.path}/docker.sock`,
   ]);
   await manager.waitUntilReady();
-  const worker = swarm.addNode("worker-1", [
-    "--join-addr",
-    address,
-    "--join-token",
-    await swarm.joinToken("worker"),
-  ]);
+  await swarm.api.setHeartbeat(testHeartbeatSeconds);
+  const entries = manager
+    .logOfThisRun()
+    .trim()
+    .split("\n")
+    .map((line) => JSON.parse(line));
+  metricsPort = entries.find(({ flag }) => flag === "--listen-metrics").port;
+  const worker = swarm.addNode("worker-1", await swarm.joinFlags("worker"));
   worker.start([
     "--listen-remote-api",
     "127.0.0.1:0",
@@ -59,18 +61,26 @@ async function startSwarm(): Promise<void> {
 async function startPrometheus(): Promise<void> {
   const file = join(folder.path, "prometheus/prometheus.yml");
   const config = read("prometheus/prometheus.yml")
-    .replaceAll("15s", "2s")
+    .replaceAll("15s", "1s")
     .replaceAll("9323", String(metricsPort))
     .replace("/run/swarmd-api", folder.path);
   writeFileSync(file, config);
-  prometheusAddress = `127.0.0.1:${await freePort()}`;
   const flags = [
     `--config.file=${file}`,
     `--storage.tsdb.path=${folder.path}/data`,
-    `--web.listen-address=${prometheusAddress}`,
-    "--log.level=error",
+    "--web.listen-address=127.0.0.1:0",
   ];
-  prometheus = spawn("prometheus", flags, { stdio: ["ignore", "ignore", "inherit"] });
+  const child = spawn("prometheus", flags, { stdio: ["ignore", "ignore", "pipe"] });
+  prometheus = child;
+  let log = "";
+  child.stderr.on("data", (data) => {
+    log += data;
+  });
+  const findAddress = () => /"Listening on".* address=(\S+)\s/.exec(log)?.[1];
+  const options = { what: "Prometheus to listen", timeoutMs: polling.timeout };
+  prometheusAddress = await waitUntil(findAddress, options).catch((cause) => {
+    throw new Error(`Prometheus logged:\n${log}`, { cause });
+  });
 }
 
 /** Returns one label of each series in the result that has a numeric value. */
@@ -113,16 +123,16 @@ describe.runIf(hasProgramsFor(what, ["prometheus", "promtool"]))(what, () => {
     await ctl(
       "service create -d --name web --image none --command sleep --args 600 --reserve-cpu 0.01 --autoscale min=2,max=3,cpu=70",
     );
-    await ctl("service create -d --name broken --image none --command false --restart-delay 1s");
+    await ctl("service create -d --name broken --image none --command false --restart-delay 500ms");
   });
 
   afterAll(async () => {
     if (prometheus?.kill()) await once(prometheus, "exit");
     try {
       await ctl("service rm web broken");
-      await swarm.manager.waitFor(
-        "stop its tasks",
-        async () => (await ctl("task ls --all --quiet")) === "" || undefined,
+      await swarm.api.until(
+        "every task to be deleted",
+        ({ tasks }) => tasks.length === 0 || undefined,
       );
     } finally {
       await swarm.stopAll();
@@ -142,8 +152,8 @@ describe.runIf(hasProgramsFor(what, ["prometheus", "promtool"]))(what, () => {
   });
 
   test("discovers and scrapes every node", async () => {
-    await expect.poll(() => query("swarm_node_manager == 1"), patience).toEqual(["manager-1"]);
-    await expect.poll(() => query("swarm_node_manager == 0"), patience).toEqual(["worker-1"]);
+    await expect.poll(() => query("swarm_node_manager == 1"), polling).toEqual(["manager-1"]);
+    await expect.poll(() => query("swarm_node_manager == 0"), polling).toEqual(["worker-1"]);
   });
 
   test("has data for every query of the dashboard", async () => {
@@ -151,7 +161,7 @@ describe.runIf(hasProgramsFor(what, ["prometheus", "promtool"]))(what, () => {
     expect(expressions.length).toBeGreaterThan(20);
     for (const expression of expressions) {
       await expect
-        .poll(() => query(expression), { ...patience, message: expression })
+        .poll(() => query(expression), { ...polling, message: expression })
         .not.toEqual([]);
     }
   });
@@ -165,7 +175,7 @@ describe.runIf(hasProgramsFor(what, ["prometheus", "promtool"]))(what, () => {
 
   test("tells a crashing service from a healthy, autoscaled one", async () => {
     const services = (expression: string) =>
-      expect.poll(() => query(expression, "service"), patience);
+      expect.poll(() => query(expression, "service"), polling);
     await services('ALERTS{alertname="SwarmServiceCrashLooping"}').toEqual(["broken"]);
     await services(
       "swarm_service_running_tasks == 2 and swarm_service_autoscale_blocked == 0",

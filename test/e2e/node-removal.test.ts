@@ -97,16 +97,15 @@ test("a machine that joins anew with an empty state directory ends what it ran b
 test("a manager that is removed while it is down ends its tasks when it comes", async () => {
   const swarm = await TestSwarm.startMany(processWorkload, { managers: 3, workers: 0 });
   endWithTest(swarm, () => swarm.destroy());
+  await swarm.local.waitUntilReachable();
   const [, , lost] = swarm.local.nodes;
   if (lost === undefined) throw new Error("there are three managers");
   const here = ["--constraint", `node.hostname==${lost.name}`];
   await swarm.untilRunning(await swarm.create("web", 1, ...here), 1);
   await swarm.kill(lost);
-  await swarm.until("it to be out of the group", async () => {
-    await swarm.ctl("node", "demote", lost.name);
-    const { status } = await swarm.ctl("node", "remove", "--force", lost.name);
-    return status === 0 ? true : undefined;
-  });
+  await swarm.local.mustCtl("node", "demote", lost.name);
+  await swarm.local.waitUntilReachable(2);
+  await swarm.local.mustCtl("node", "remove", "--force", lost.name);
   lost.start();
   await expectGone({ swarm, worker: lost });
 });

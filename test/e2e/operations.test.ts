@@ -27,7 +27,7 @@ test("a manager is added, the lead is moved, and a manager is removed", async ()
 
   const removed = added.find((node) => node !== next) ?? next;
   await swarm.local.mustCtl("node", "demote", removed.name);
-  await untilManagers(swarm, 2);
+  await swarm.local.waitUntilReachable(2);
   await removed.stop();
   await swarm.swarm.untilState(`${removed.name} to be DOWN`, ({ nodes }) =>
     nodes.find(
@@ -44,17 +44,15 @@ test("a lost manager is seen, taken out and replaced", async () => {
   const swarm = await startManagers(3);
   const lost = await pickFollower(swarm);
   await swarm.lose(lost);
-  await swarm.swarm.until("node ls to show the manager as unreachable", async () => {
-    const managers = await swarm.local.listManagers();
-    const shown = managers.find(({ hostname }) => hostname === lost.name);
-    return shown?.isReachable === false ? true : undefined;
-  });
+  await swarm.local.untilManagers(`${lost.name} to be unreachable`, swarm.manager(1), (managers) =>
+    managers.find(({ hostname, isReachable }) => hostname === lost.name && !isReachable),
+  );
   const table = await swarm.local.mustCtl("node", "ls");
   expect(table.split("\n").find((line) => line.includes(lost.name))).toContain("UNREACHABLE");
   await swarm.write(swarm.manager(1), "meanwhile");
 
   await swarm.local.mustCtl("node", "demote", lost.name);
-  await untilManagers(swarm, 2);
+  await swarm.local.waitUntilReachable(2);
   await swarm.local.mustCtl("node", "remove", "--force", lost.name);
   await swarm.local.startManager("manager-4");
   await swarm.local.waitUntilReachable(3);
@@ -66,6 +64,7 @@ test("managers that have all moved at once find each other by --join-addr", asyn
   const { managers } = swarm;
   const names = await swarm.writeMany(swarm.manager(1), "kept", 5);
   await swarm.kill(...managers);
+  // Each manager must know the new ports of the others before it starts, so it cannot bind port 0.
   const addresses = await Promise.all(managers.map(async () => `127.0.0.1:${await freePort()}`));
   for (const [position, manager] of managers.entries()) {
     const others = addresses.filter((_, other) => other !== position);
@@ -75,7 +74,7 @@ test("managers that have all moved at once find each other by --join-addr", asyn
   await swarm.local.waitUntilReachable(3);
   await swarm.write(swarm.manager(2), "after");
   expect(await swarm.names(swarm.manager(3))).toEqual(["after", ...names].sort());
-  // Each tells its address by itself, a moment later. From then on the log has it.
+  // Each manager announces its address shortly afterward. Addresses are Raft membership, which a watch misses.
   const isKnown = async (): Promise<true | undefined> => {
     const nodes = await swarm.swarm.nodes();
     const known = nodes.map(({ managerStatus }) => managerStatus?.addr);
@@ -135,7 +134,7 @@ test("a damaged log is refused, and its manager joins again as a new node", asyn
   expect(damaged.logOfThisRun()).toContain("[wal-corrupt]");
 
   await swarm.local.mustCtl("node", "demote", damaged.name);
-  await untilManagers(swarm, 2);
+  await swarm.local.waitUntilReachable(2);
   await swarm.local.mustCtl("node", "remove", "--force", damaged.name);
   rmSync(damaged.stateDirectory, { recursive: true });
   damaged.start();
@@ -284,13 +283,6 @@ async function expectNoQuorum(swarm: ManagersWorld, node: LocalNode): Promise<vo
       stderr: expect.stringContaining("The swarm does not have a leader"),
     });
   }
-}
-
-async function untilManagers(swarm: ManagersWorld, count: number): Promise<void> {
-  await swarm.swarm.until(`node ls to show ${count} managers`, async () => {
-    const managers = await swarm.local.listManagers();
-    return managers.length === count ? true : undefined;
-  });
 }
 
 /** Stops a manager; it does not start with these flags, as it is locked. */

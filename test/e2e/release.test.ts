@@ -4,10 +4,11 @@ import { once } from "node:events";
 import { readdirSync, readFileSync, readlinkSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { run, runOrThrow, waitUntil } from "../../scripts/lib/base/run.ts";
+import { run, runOrThrow } from "../../scripts/lib/base/run.ts";
 import { skip } from "../../scripts/lib/base/skip.ts";
 import { packTar, type TarEntry } from "../../scripts/lib/base/tar.ts";
 import { isOnPath } from "../../scripts/lib/debian/debian-packages.ts";
+import { SwarmApi } from "../../scripts/lib/swarm/swarm-api.ts";
 import { flagsIn, makeTestFolder, type TestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
 import { compress } from "../../scripts/release/compress.ts";
 import { makeDebianPackage } from "../../scripts/release/debian-package.ts";
@@ -49,23 +50,31 @@ test("an unpacked archive runs a swarm with a service, also by links to its prog
 
   const flags = [...flagsIn(folder.path, "node"), "--executor", "process"];
   const swarmd = spawn(join(links, "swarmd"), flags, { stdio: "ignore" });
+  const api = new SwarmApi(() => [environment.SWARM_SOCKET]);
   try {
-    await waitUntil(async () => (await isAnswered(ctl)) || undefined, {
-      what: "swarmd to answer",
-      timeoutMs: 30_000,
-      watchDirectory: folder.path,
-    });
-    const kept = readdirSync(join(folder.path, "cache"));
-    expect(kept.filter((name) => name.startsWith("program-"))).toHaveLength(1);
+    await api.until("the node to be READY", ({ nodes }) =>
+      nodes.find(({ status }) => status.state === "READY"),
+    );
     const node = readlinkSync(`/proc/${swarmd.pid}/exe`);
     expect(node).toBe(join(folder.path, "prefix/lib/swarmkit/node"));
-    await ctl("service", "create", "--name", "web", "--replicas", "2", "none", "sleep", "1000");
+    await ctl(
+      "service",
+      "create",
+      "--name",
+      "web",
+      "--replicas",
+      "2",
+      "--update-monitor",
+      "100ms",
+      "none",
+      "sleep",
+      "1000",
+    );
     expect(await ctl("service", "ls")).toMatch(/ web +none +2\/2\n$/);
+    const kept = readdirSync(join(folder.path, "cache"));
+    expect(kept.filter((name) => name.startsWith("program-"))).toHaveLength(1);
     await ctl("service", "remove", "web");
-    await waitUntil(async () => (await ctl("task", "ls", "--quiet")) === "" || undefined, {
-      what: "no task to be left",
-      timeoutMs: 30_000,
-    });
+    await api.until("every task to be deleted", ({ tasks }) => tasks.length === 0 || undefined);
   } finally {
     swarmd.kill();
     await once(swarmd, "exit");
@@ -131,10 +140,3 @@ test("one file runs both programs, unpacks them once, and says when it is damage
   expect((await start("swarmctl")).stderr).toContain("this file is corrupt");
   expect(readdirSync(at("cache/swarmkit"))).toHaveLength(1);
 });
-
-async function isAnswered(ctl: (...words: readonly string[]) => Promise<string>): Promise<boolean> {
-  return await ctl("cluster", "ls").then(
-    () => true,
-    () => false,
-  );
-}

@@ -3,7 +3,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "node:tls";
 import { expect, onTestFinished, test } from "vitest";
-import type { Cluster, Node, Task } from "../../packages/proto/gen/types.ts";
+import type { Cluster, Task } from "../../packages/proto/gen/types.ts";
+import type { ControlClient } from "../../packages/swarmctl/src/client/control-client.ts";
 import type { LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";
 import { AgentCrowd } from "../lib/swarm/agent-crowd.ts";
 import type { ManagersWorld } from "../lib/swarm/managers-world.ts";
@@ -21,7 +22,7 @@ test("the root is rotated: no task restarts, no node is lost, the old root is re
   const constraints = onCrowd.flatMap((constraint) => ["--constraint", constraint]);
   const service = await world.swarm.create("many", 2 * agents, ...constraints);
   const before = await runningTasks(world, service);
-  const old = await findRoot(world);
+  const old = await world.local.api.use(readRoot);
   const stolen = stealIdentity(world.local.nodes.at(-1) as LocalNode);
 
   await world.local.mustCtlOn(leader, "cluster", "update", "default", "--rotate-ca");
@@ -30,10 +31,10 @@ test("the root is rotated: no task restarts, no node is lost, the old root is re
   await world.kill(leader);
   await world.restart(leader);
 
-  const next = await world.swarm.until(
-    "the rotation to end",
-    async () => {
-      const rootCa = await findRoot(world);
+  const next = await world.local.api.watch(
+    "the rotation to complete",
+    async (client) => {
+      const rootCa = await readRoot(client);
       return rootCa.rootRotation === undefined ? rootCa : undefined;
     },
     rotationTimeoutMs,
@@ -42,7 +43,7 @@ test("the root is rotated: no task restarts, no node is lost, the old root is re
   expect(next.joinTokens.worker).not.toBe(old.joinTokens.worker);
   await world.expectSteadyKnown();
   expect(await runningTasks(world, service)).toEqual(before);
-  const nodes = await world.local.list<Node>("node", "ls");
+  const nodes = await world.swarm.nodes();
   expect(nodes.map(({ status }) => status.state)).toEqual(nodes.map(() => "READY"));
 
   await world.swarm.until("the old root to be refused", async () =>
@@ -61,8 +62,8 @@ async function joinCrowd(world: ManagersWorld): Promise<AgentCrowd> {
 
 /** Ids of a service's tasks once all run, with the nodes that they run on. */
 async function runningTasks(world: ManagersWorld, serviceId: string): Promise<readonly string[]> {
-  return await world.swarm.until("all tasks to run", async () => {
-    const tasks = await world.swarm.tasks(serviceId);
+  return await world.swarm.untilState("all tasks to run", (state) => {
+    const tasks = state.tasks.filter((task) => task.serviceId === serviceId);
     const isRunning = ({ desiredState, status }: Task): boolean =>
       desiredState === "RUNNING" && status.state === "RUNNING";
     if (tasks.length < 2 * agents || !tasks.every(isRunning)) return undefined;
@@ -70,9 +71,10 @@ async function runningTasks(world: ManagersWorld, serviceId: string): Promise<re
   });
 }
 
-async function findRoot(world: ManagersWorld): Promise<Cluster["rootCa"]> {
-  const text = await world.local.mustCtl("cluster", "inspect", "default", "--format", "json");
-  return (JSON.parse(text) as Cluster).rootCa;
+async function readRoot(client: ControlClient): Promise<Cluster["rootCa"]> {
+  const [cluster] = (await client.call("ListClusters", {})).clusters;
+  if (cluster === undefined) throw new Error("there is no cluster");
+  return cluster.rootCa;
 }
 
 interface Stolen {

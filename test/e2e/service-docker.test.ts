@@ -28,7 +28,7 @@ describe.runIf(hasEngineFor("services on a Docker engine"))("on a Docker engine"
     await swarm.until("no container to be left", async () =>
       (await images()).length === 0 ? true : undefined,
     );
-    expect(await swarm.tasks()).toEqual([]);
+    await swarm.untilEmpty();
   });
 
   async function images(): Promise<readonly string[]> {
@@ -45,20 +45,17 @@ describe.runIf(hasEngineFor("services on a Docker engine"))("on a Docker engine"
     const image = "127.0.0.1:1/no-such-image:1";
     const restart = ["--restart-condition", "none"];
     const id = await swarm.create("unknown", 1, "--image", image, ...restart);
-    const [task] = await swarm.until("the task to be rejected", async () => {
-      const tasks = await swarm.tasks(id);
-      return tasks[0]?.status.state === "REJECTED" ? tasks : undefined;
-    });
+    const task = await swarm.untilState("the task to be rejected", ({ tasks }) =>
+      tasks.find(({ serviceId, status }) => serviceId === id && status.state === "REJECTED"),
+    );
     const reason =
       `No such image: ${image} (it is not on this node, and pulling it failed: ` +
       `${await pullFailure(image)})`;
-    expect(task?.status.err).toBe(reason);
-    const text = await swarm.local.mustCtl("task", "inspect", task?.id ?? "");
+    expect(task.status.err).toBe(reason);
+    const text = await swarm.local.mustCtl("task", "inspect", task.id);
     expect(/^ *Error *: (.*)$/m.exec(text)?.[1]).toBe(reason);
     const table = await swarm.local.mustCtl("task", "ls", "--all");
-    expect(table.split("\n").find((line) => line.startsWith(task?.id ?? "?"))).toMatch(
-      / REJECTED /,
-    );
+    expect(table.split("\n").find((line) => line.startsWith(task.id))).toMatch(/ REJECTED /);
   });
 });
 

@@ -69,8 +69,8 @@ test("a rolling update replaces one task at a time, and pauses on failure", asyn
   const before = await swarm.untilRunning(id, 4);
   await swarm.local.mustCtl("service", "update", "--detach", "rolled", "--image", image);
   const counts: number[] = [];
-  const rolled = await swarm.until("all tasks to have the new image", async () => {
-    const running = (await swarm.tasks(id)).filter(({ status }) => status.state === "RUNNING");
+  const rolled = await swarm.untilState("all tasks to have the new image", ({ tasks }) => {
+    const running = tasks.filter(({ status }) => status.state === "RUNNING");
     counts.push(running.length);
     const isDone = running.length === 4 && running.every((task) => hasImage(task, image));
     return isDone ? running : undefined;
@@ -92,8 +92,7 @@ test("a killed task is replaced after the restart delay", async () => {
   const before = await swarm.untilRunning(id, 3);
   const victim = before[1] as Task;
   await swarm.workload.kill(swarm.traces, victim.id);
-  const after = await swarm.until("a replacement to run", async () => {
-    const tasks = await swarm.tasks(id);
+  const after = await swarm.untilState("a replacement to run", ({ tasks }) => {
     return tasks.find(
       (task) => task.slot === victim.slot && task.id !== victim.id && isRunning(task),
     );
@@ -112,8 +111,7 @@ test("a killed task is replaced after the restart delay", async () => {
 test("an unsatisfiable constraint leaves tasks PENDING, with the reason", async () => {
   const id = await swarm.create("nowhere", 2, "--constraint", "node.hostname==elsewhere");
   const reason = "no suitable node (scheduling constraints not satisfied on 3 nodes)";
-  const [task] = await swarm.until("two tasks to have a reason", async () => {
-    const tasks = await swarm.tasks(id);
+  const [task] = await swarm.untilState("two tasks to have a reason", ({ tasks }) => {
     return tasks.length === 2 && tasks.every(({ status }) => status.err === reason)
       ? tasks
       : undefined;

@@ -36,6 +36,8 @@ const create = (name: string, ...flags: string[]) =>
     "service",
     "create",
     "--with-registry-auth",
+    "--update-monitor",
+    "0.1s",
     "--name",
     name,
     ...flags,

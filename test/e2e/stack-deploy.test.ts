@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
@@ -47,10 +48,15 @@ test.runIf(isPossible)(
     const stack = ["--resolve-image", "never", "--compose-file", join(docker.path, "compose.yaml")];
     await docker.docker("stack", "deploy", ...stack, "shop");
 
-    const name = await swarm.until("the stack's container to run", async () => {
-      const format = ["--format", "{{.Names}} {{.Ports}}"];
-      return (await engine.docker("ps", ...format)).trim() || undefined;
+    await swarm.until("the stack's container to run", async () => {
+      const running = await callEngine(engine.socketPath, {
+        method: "GET",
+        path: "/containers/json",
+      });
+      return JSON.parse(running)[0];
     });
-    expect(name).toMatch(/^shop_web\.1\.\w+ .*:8080->80\/tcp/);
+    expect(await engine.docker("ps", "--format", "{{.Names}} {{.Ports}}")).toMatch(
+      /^shop_web\.1\.\w+ .*:8080->80\/tcp/,
+    );
   },
 );

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type RunResult, run, waitUntil } from "../../scripts/lib/base/run.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { makeSshHosts } from "../../scripts/lib/hosts/own-ssh.ts";
-import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
+import { LocalSwarm, testHeartbeatSeconds } from "../../scripts/lib/swarm/local-swarm.ts";
 import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
 
 const swarmctlPath = resolve("packages/swarmctl/dist/swarmctl.cjs");
@@ -37,7 +37,11 @@ const refusals = [
 describe.runIf(isPossible)("a manager behind ssh", () => {
   const folder = makeTestFolder();
   const temporary = join(folder.path, "tmp");
-  const swarm = new LocalSwarm({ directory: folder.path, flags: ["--executor", "fake"] });
+  const swarm = new LocalSwarm({
+    directory: folder.path,
+    flags: ["--executor", "fake"],
+    heartbeatSeconds: testHeartbeatSeconds,
+  });
   let environment: NodeJS.ProcessEnv;
   let url: string;
 

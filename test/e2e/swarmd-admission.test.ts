@@ -3,7 +3,11 @@ import { existsSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Cluster, Node } from "../../packages/proto/gen/types.ts";
 import { statePaths } from "../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";
-import { type LocalNode, LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
+import {
+  type LocalNode,
+  LocalSwarm,
+  testHeartbeatSeconds,
+} from "../../scripts/lib/swarm/local-swarm.ts";
 import { makeTestFolder, runSwarmd, type TestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
 
 let folder: TestFolder;
@@ -11,7 +15,11 @@ let swarm: LocalSwarm;
 
 beforeAll(async () => {
   folder = makeTestFolder();
-  swarm = new LocalSwarm({ directory: folder.path, flags: ["--executor", "fake"] });
+  swarm = new LocalSwarm({
+    directory: folder.path,
+    flags: ["--executor", "fake"],
+    heartbeatSeconds: testHeartbeatSeconds,
+  });
   await swarm.startManager();
 });
 
@@ -45,7 +53,7 @@ async function untilWaiting(node: LocalNode): Promise<Waiting> {
 }
 
 const listed = async (id: string): Promise<Node | undefined> =>
-  (await swarm.list<Node>("node", "ls")).find((node) => node.id === id);
+  (await swarm.api.read()).nodes.find((node) => node.id === id);
 
 test("a node waits over restarts of both sides, and goes on as soon as it is accepted", async () => {
   const joiner = addStranger("joiner");

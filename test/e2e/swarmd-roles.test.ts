@@ -15,45 +15,19 @@ async function startSwarm(managers: number, workers: number): Promise<TestSwarm>
   return swarm;
 }
 
-/** The nodes as one manager's socket shows them; undefined while it does not answer. */
-async function listNodes(swarm: TestSwarm, asked: LocalNode): Promise<readonly Node[] | undefined> {
-  const { status, stdout } = await swarm.local.ctlOn(asked, "node", "ls", "--format", "json");
-  if (status !== 0) return undefined;
-  return stdout
-    .trim()
-    .split("\n")
-    .map((line) => JSON.parse(line) as Node);
-}
-
-/** Waits until as many managers are members, all reachable, as `asked` sees it. */
-async function untilManagers(swarm: TestSwarm, count: number, asked: LocalNode): Promise<void> {
-  await swarm.until(`${count} managers`, async () => {
-    const nodes = await listNodes(swarm, asked);
-    const managers = nodes?.flatMap(({ managerStatus }) => managerStatus ?? []) ?? [];
-    const isWhole = managers.every(({ reachability }) => reachability === "REACHABLE");
-    const isLed = managers.some(({ leader }) => leader);
-    return managers.length === count && isWhole && isLed ? true : undefined;
-  });
-}
-
-/** Waits until a node has its role in the store and by its certificate, and the socket that goes with it. */
-async function untilRole(
-  swarm: TestSwarm,
-  node: LocalNode,
-  options: { readonly role: Node["role"]; readonly asked: LocalNode },
-): Promise<Node> {
-  const { role, asked } = options;
+/** Waits until a node has a role in the store, and the certificate and the control socket of that role. */
+async function untilRole(swarm: TestSwarm, node: LocalNode, role: Node["role"]): Promise<Node> {
   const isManager = role === "MANAGER";
-  return await swarm.until(`${node.name} to be a ${role}`, async () => {
-    const nodes = (await listNodes(swarm, asked)) ?? [];
-    const found = nodes.find(({ description }) => description?.hostname === node.name);
-    const isThere = existsSync(node.controlSocket) === isManager;
+  await node.waitFor(`have the files of a ${role}`, () => {
     const certificate = readFileSync(join(node.stateDirectory, "certificates", "swarm-node.crt"));
     const isCertified = new X509Certificate(certificate).subject.includes(
       isManager ? "OU=swarm-manager" : "OU=swarm-worker",
     );
-    return found?.role === role && isThere && isCertified ? found : undefined;
+    return (isCertified && existsSync(node.controlSocket) === isManager) || undefined;
   });
+  return await swarm.untilState(`${node.name} to be a ${role}`, ({ nodes }) =>
+    nodes.find((found) => found.description?.hostname === node.name && found.role === role),
+  );
 }
 
 test("a worker is promoted, demoted and promoted again, and its task runs on", async () => {
@@ -64,28 +38,28 @@ test("a worker is promoted, demoted and promoted again, and its task runs on", a
   const serviceId = await swarm.create("web", 1, ...here);
   await swarm.untilRunning(serviceId, 1);
   const before = await swarm.observe();
-  const first = await untilRole(swarm, worker, { role: "WORKER", asked: manager });
+  const first = await untilRole(swarm, worker, "WORKER");
 
   for (const _ of ["once", "and again"]) {
     await swarm.local.mustCtl("node", "promote", worker.name);
-    await untilManagers(swarm, 2, worker);
+    await swarm.local.waitUntilReachable(2, worker);
     // The new manager serves like the other one.
     await swarm.local.mustCtlOn(worker, "service", "ls");
-    expect((await untilRole(swarm, worker, { role: "MANAGER", asked: manager })).id).toBe(first.id);
+    expect((await untilRole(swarm, worker, "MANAGER")).id).toBe(first.id);
 
     await swarm.local.mustCtl("node", "demote", worker.name);
-    await untilRole(swarm, worker, { role: "WORKER", asked: manager });
-    await untilManagers(swarm, 1, manager);
+    await untilRole(swarm, worker, "WORKER");
+    await swarm.local.waitUntilReachable(1, manager);
   }
   // Taken back before the node has noticed.
   await swarm.local.mustCtl("node", "promote", worker.name);
-  await untilManagers(swarm, 2, worker);
+  await swarm.local.waitUntilReachable(2, worker);
   await swarm.local.mustCtl("node", "demote", worker.name);
-  await untilManagers(swarm, 1, manager);
+  await swarm.local.waitUntilReachable(1, manager);
   await swarm.local.mustCtl("node", "promote", worker.name);
-  await untilManagers(swarm, 2, manager);
+  await swarm.local.waitUntilReachable(2, manager);
   await swarm.local.mustCtl("node", "demote", worker.name);
-  await untilRole(swarm, worker, { role: "WORKER", asked: manager });
+  await untilRole(swarm, worker, "WORKER");
 
   await swarm.untilRunning(serviceId, 1);
   expect(await swarm.observe()).toEqual(before);
@@ -106,7 +80,7 @@ test("a worker that is promoted while it is down is a manager when it comes", as
   await swarm.kill(worker);
   await swarm.local.mustCtl("node", "promote", worker.name);
   worker.start();
-  await untilManagers(swarm, 2, manager);
+  await swarm.local.waitUntilReachable(2, manager);
   await swarm.local.waitUntilServing(worker);
 });
 
@@ -116,9 +90,9 @@ test("a manager that is demoted while it is down is a worker when it comes", asy
   if (follower === undefined) throw new Error("there is no follower");
   await world.kill(follower);
   await world.local.mustCtlOn(leader, "node", "demote", follower.name);
-  await untilManagers(world.swarm, 2, leader);
+  await world.local.waitUntilReachable(2, leader);
   follower.start();
-  await untilRole(world.swarm, follower, { role: "WORKER", asked: leader });
+  await untilRole(world.swarm, follower, "WORKER");
   await world.swarm.untilNodesReady();
   await world.write(leader, "after");
   await world.expectSteadyKnown();
@@ -131,22 +105,22 @@ test("the leader is demoted until one manager is left, which cannot be, and prom
   const [observer] = rest;
   if (observer === undefined) throw new Error("there is no follower");
   await world.local.mustCtlOn(observer, "node", "demote", first.name);
-  await untilManagers(world.swarm, 2, observer);
+  await world.local.waitUntilReachable(2, observer);
   const second = await world.local.waitForLeader(observer);
   const last = rest.find((node) => node !== second) ?? observer;
   await world.local.mustCtlOn(last, "node", "demote", second.name);
-  await untilManagers(world.swarm, 1, last);
+  await world.local.waitUntilReachable(1, last);
   await world.write(last, "alone");
   const { status, stderr } = await world.local.ctlOn(last, "node", "demote", last.name);
   expect([status, stderr]).toEqual([
     1,
     expect.stringContaining("attempting to demote the last manager of the swarm"),
   ]);
-  await untilRole(world.swarm, first, { role: "WORKER", asked: last });
-  await untilRole(world.swarm, second, { role: "WORKER", asked: last });
+  await untilRole(world.swarm, first, "WORKER");
+  await untilRole(world.swarm, second, "WORKER");
   await world.local.mustCtlOn(last, "node", "promote", first.name);
-  await untilManagers(world.swarm, 2, last);
-  await untilRole(world.swarm, first, { role: "MANAGER", asked: last });
+  await world.local.waitUntilReachable(2, last);
+  await untilRole(world.swarm, first, "MANAGER");
   await world.write(first, "back");
   await world.expectSteady();
 });
@@ -156,10 +130,9 @@ test("a demotion that would cost the quorum is refused, unless it is forced", as
   const [leader, other, down] = await world.order();
   if (other === undefined || down === undefined) throw new Error("there are not three managers");
   await world.kill(down);
-  await world.swarm.until("the manager to be seen as down", async () => {
-    const managers = await world.local.listManagers(leader);
-    return managers.some(({ isReachable }) => !isReachable) ? true : undefined;
-  });
+  await world.local.untilManagers(`${down.name} to be unreachable`, leader, (managers) =>
+    managers.find(({ isReachable }) => !isReachable),
+  );
   const refused = await world.local.ctlOn(leader, "node", "demote", other.name);
   expect([refused.status, refused.stderr]).toEqual([
     1,
@@ -168,9 +141,9 @@ test("a demotion that would cost the quorum is refused, unless it is forced", as
   await world.local.mustCtlOn(leader, "node", "demote", "--force", other.name);
   // What was lost is found again with the manager that was down.
   down.start();
-  await untilManagers(world.swarm, 2, leader);
+  await world.local.waitUntilReachable(2, leader);
   await world.write(leader, "two");
-  await untilRole(world.swarm, other, { role: "WORKER", asked: leader });
+  await untilRole(world.swarm, other, "WORKER");
   const nodes = await world.caller(leader).must("ListNodes", {});
   const demoted = nodes.nodes.find(({ description }) => description?.hostname === other.name);
   expect(demoted?.spec.annotations.labels).toEqual({});
@@ -204,7 +177,7 @@ test("a manager that has lost its log joins anew when it is told whom, and not o
     const kept = (await memberIds()).filter((member) => before.includes(member));
     return kept.length === 2 ? true : undefined;
   });
-  await untilManagers(world.swarm, 3, leader);
+  await world.local.waitUntilReachable(3, leader);
   // It counts, and it has what was written while it was away.
   await world.kill(world.managers.find((node) => node !== leader && node !== unlucky) ?? leader);
   await world.write(unlucky, "last");

@@ -9,7 +9,7 @@ import { findAxeViolations, openPage, startWeb, type WebCommand } from "../lib/s
 import { dockerWorkload } from "../lib/swarm/workload.ts";
 
 const isPossible = hasEngineFor("the web UI") && hasProgramsFor("the web UI", ["chromium"]);
-const timeout = 300_000;
+const chartTimeoutMs = 90_000;
 const markup = "<img src=x onerror=alert(1)>";
 
 let swarm: TestSwarm;
@@ -227,7 +227,7 @@ describe.runIf(isPossible)("details", () => {
     }`);
     await visit("services/shop");
     await expect
-      .poll(() => page.evaluate("window.ticks?.length ?? 0"), { timeout })
+      .poll(() => page.evaluate("window.ticks?.length ?? 0"), { timeout: chartTimeoutMs })
       .toBeGreaterThan(1);
     const ticks: number[] = await page.evaluate("window.ticks");
     expect(ticks).toEqual(ticks.map((_, index) => index * (ticks[1] ?? 0)));

@@ -11,7 +11,6 @@ import { GoEngine } from "../../../scripts/lib/hosts/go-engine.ts";
 import { ensureTestImage } from "../../../scripts/lib/images/test-image.ts";
 import { ControlCaller } from "../../../scripts/lib/swarm/control-caller.ts";
 import { LocalNode } from "../../../scripts/lib/swarm/local-node.ts";
-import { freePort } from "../../../scripts/lib/swarm/local-swarm.ts";
 import { makeTestFolder } from "../../../scripts/lib/swarm/swarmd-run.ts";
 
 const images = ["swarmkit-test:latest", "swarmkit-test:2"];
@@ -55,13 +54,13 @@ export class HostChaos {
   readonly #counts: Record<string, number> = {};
   #created = 0;
 
-  constructor(plan: HostChaosPlan, port: number) {
+  constructor(plan: HostChaosPlan) {
     this.#plan = plan;
     this.#random = seededRandom(plan.seed);
     this.#node = new LocalNode({
       name: "chaos",
       directory: this.#folder.path,
-      place: { address: `127.0.0.1:${port}`, launcher: [] },
+      place: { address: "127.0.0.1:0", launcher: [] },
       flags: ["--engine-addr", `unix://${this.#engine.socketPath}`],
     });
     const socketPath = this.#node.controlSocket;
@@ -70,7 +69,7 @@ export class HostChaos {
 
   /** Returns the count of each event. Errors include the counts, the seed and swarmd's log. */
   static async run(plan: HostChaosPlan): Promise<Readonly<Record<string, number>>> {
-    const chaos = new HostChaos(plan, await freePort());
+    const chaos = new HostChaos(plan);
     try {
       await chaos.#run();
       return chaos.#counts;

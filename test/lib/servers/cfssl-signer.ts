@@ -32,6 +32,7 @@ export class CfsslSigner {
   static async create(parent: string): Promise<CfsslSigner> {
     const directory = join(parent, "signer");
     mkdirSync(directory);
+    // A manager needs the URL before the server starts, so the server cannot bind port 0.
     const signer = new CfsslSigner(directory, await freePort());
     writeFileSync(signer.rootPath, signer.root.certificatePem);
     writeFileSync(signer.keyPath, signer.root.key.export({ type: "pkcs8", format: "pem" }));
