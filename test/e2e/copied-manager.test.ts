@@ -3,7 +3,7 @@ import { cpSync } from "node:fs";
 import { expect, test } from "vitest";
 import { startManagers } from "../lib/swarm/own-world.ts";
 
-test("of two machines that are one manager one takes part, and the others say so", async () => {
+test("a clone of a manager stops, and the other managers log a warning", async () => {
   const world = await startManagers(3);
   const { local } = world;
   const [leader, follower, original] = await world.order();

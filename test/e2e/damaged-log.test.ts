@@ -60,7 +60,7 @@ beforeAll(async () => {
 afterAll(() => folder.remove());
 
 for (const part of [0.99, 0.8, 0.5, 0.1, 0]) {
-  test(`a log cut off at ${part * 100} % of its content is refused, not shortened`, async () => {
+  test(`a log truncated to ${part * 100}% is rejected and left unchanged`, async () => {
     const { node } = await copyOriginal(`cut-${part * 100}`);
     const path = logOf(node.stateDirectory);
     // Records begin and end at multiples of 8: this is within one.
@@ -70,7 +70,7 @@ for (const part of [0.99, 0.8, 0.5, 0.1, 0]) {
 }
 
 for (const part of [0.05, 0.3, 0.6, 0.95]) {
-  test(`a bit flipped at ${part * 100} % of the log is found, and nothing is lost`, async () => {
+  test(`a bit flip at ${part * 100}% of the log is detected, and the repaired log is complete`, async () => {
     const { swarm, node } = await copyOriginal(`flip-${part * 100}`);
     const path = logOf(node.stateDirectory);
     const offset = Math.floor(usedBytes * part);
@@ -85,7 +85,7 @@ for (const part of [0.05, 0.3, 0.6, 0.95]) {
   });
 }
 
-test("a log that is gone is refused, and no new swarm takes its place", async () => {
+test("a manager without its log exits instead of initializing a new swarm", async () => {
   const { node } = await copyOriginal("gone");
   const directory = join(node.stateDirectory, "raft", "wal-v3-encrypted");
   rmSync(logOf(node.stateDirectory));

@@ -22,7 +22,7 @@ describe.skipIf(!isPossible)("three Debian hosts", () => {
     expect(await listTraces()).toEqual([]);
   });
 
-  test("answer by ssh, by name and by address, to root and to a user with sudo", async () => {
+  test("accept SSH by name and by address, for root and for a user with sudo", async () => {
     for (const name of ["anna", "berta", "clara"]) {
       expect((await ssh(name, "hostname; id -un")).stdout).toBe(`${name}\nroot\n`);
     }
@@ -31,18 +31,18 @@ describe.skipIf(!isPossible)("three Debian hosts", () => {
     expect(asUser.stdout).toBe("debian\nroot\n");
   });
 
-  test("have systemd, and neither Node nor an engine", async () => {
+  test("run systemd, and have neither Node.js nor Docker", async () => {
     const host = hosts.host("anna");
     expect(await host.run("ps", "-o", "comm=", "1")).toBe("systemd\n");
     expect(await host.run("systemctl", "is-active", "ssh.service")).toBe("active\n");
     expect((await ssh("anna", "command -v node docker dockerd")).stdout).toBe("");
   });
 
-  test("reach each other", async () => {
+  test("can reach each other", async () => {
     await hosts.host("anna").run("ping", "-c", "1", hosts.host("clara").address);
   });
 
-  test("keep their files over a power cut, and nothing else", async () => {
+  test("keep their files but not their kernel state after a power failure", async () => {
     const host = hosts.host("berta");
     await host.run("sh", "-c", "echo kept > /var/lib/file; ip link add extra type bridge");
     await host.cutPower();
@@ -52,7 +52,7 @@ describe.skipIf(!isPossible)("three Debian hosts", () => {
     expect(seen.stdout).toBe("kept\n");
   });
 
-  test("shut down in order and start again", async () => {
+  test("reboot cleanly", async () => {
     const host = hosts.host("clara");
     const readBoot = () => host.run("cat", "/proc/sys/kernel/random/boot_id");
     const before = await readBoot();

@@ -41,7 +41,7 @@ describe.skipIf(!isPossible)("two hosts with the Debian package", () => {
     await hosts?.destroy();
   });
 
-  test("become a swarm that runs a service", async () => {
+  test("form a swarm that runs a service", async () => {
     await startNode("first", []);
     const token = (await ssh("first", "swarmctl cluster join-token --quiet worker")).trim();
     const manager = `${hosts.host("first").address}:4242`;
@@ -51,7 +51,7 @@ describe.skipIf(!isPossible)("two hosts with the Debian package", () => {
     expect((await listTasks("second")).split("\n")).toHaveLength(3);
   });
 
-  test("keep their tasks while the unit stops and starts", async () => {
+  test("keep their tasks running while the systemd unit restarts", async () => {
     const before = await listTasks("second");
     await ssh("second", "systemctl stop swarmd");
     expect(await listTasks("second")).toBe(before);
@@ -59,7 +59,7 @@ describe.skipIf(!isPossible)("two hosts with the Debian package", () => {
     expect(await listTasks("second")).toBe(before);
   });
 
-  test("run their tasks again after a power cut", async () => {
+  test("restart their tasks after a power failure", async () => {
     await hosts.host("second").cutPower();
     await hosts.host("second").start();
     const check = async () =>

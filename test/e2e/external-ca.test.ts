@@ -8,7 +8,7 @@ import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
 import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
 import { CfsslSigner } from "../lib/servers/cfssl-signer.ts";
 
-test("nodes get certificates from an external CA, wait while it is away, and leave it", async () => {
+test("nodes wait for an external CA to sign, and a rotation returns to the built-in CA", async () => {
   const folder = makeTestFolder();
   const signer = await CfsslSigner.create(folder.path);
   const externalCa = ["--external-ca", `protocol=cfssl,url=${signer.url}`];

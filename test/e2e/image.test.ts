@@ -32,7 +32,7 @@ describe.runIf(hasEngineFor("the container image"))("the container image", () =>
     await docker("rmi", tag);
   });
 
-  test("swarmctl inside it commands a swarm whose tasks are containers beside it", async () => {
+  test("runs a swarm whose tasks are sibling containers, and survives a restart", async () => {
     const nodes = await ctl("node", "ls", "--format", "json");
     expect(JSON.parse(nodes)).toMatchObject({ role: "MANAGER", status: { state: "READY" } });
 
@@ -55,7 +55,7 @@ describe.runIf(hasEngineFor("the container image"))("the container image", () =>
     });
   });
 
-  test("that of a release is the same each time, and the engine takes it without a build", async () => {
+  test("of a release is reproducible, and loads without a build", async () => {
     const { version } = readManifest();
     const content = { version, architecture: ownArchitecture(), timeSeconds: 1 };
     const file = await makeContainerImage(content);

@@ -11,7 +11,7 @@ import { type DockerRegistry, startDockerRegistry } from "../lib/servers/docker-
 import { TestSwarm } from "../lib/swarm/test-swarm.ts";
 import { dockerWorkload, lasting, listContainers } from "../lib/swarm/workload.ts";
 
-const title = "images of a private registry";
+const title = "images in a private registry";
 
 describe.runIf(hasEngineFor(title) && hasProgramsFor(title, ["docker-registry"]))(title, () => {
   let swarm: TestSwarm;
@@ -27,7 +27,7 @@ describe.runIf(hasEngineFor(title) && hasProgramsFor(title, ["docker-registry"])
     await registry?.stop();
   });
 
-  test("a push under the same tag is what the next update brings, to every task", async () => {
+  test("an update rolls out the image that was last pushed to the tag", async () => {
     const [first, second] = swarm.workload.images;
     const image = `${registry.address}/team/shop:latest`;
     const old = await registry.push(testEngine, first, "team/shop:latest");
@@ -53,7 +53,7 @@ describe.runIf(hasEngineFor(title) && hasProgramsFor(title, ["docker-registry"])
     expect(JSON.stringify(service)).not.toContain("registryAuth");
   });
 
-  test("without credentials a task says which flag it wants", async () => {
+  test("a task without credentials is rejected with a hint to use --with-registry-auth", async () => {
     await registry.push(testEngine, swarm.workload.images[0], "team/other:1");
     const image = `${registry.address}/team/other:1`;
     const flags = ["--name", "other", "--image", image, "--restart-condition", "none"];
@@ -66,7 +66,7 @@ describe.runIf(hasEngineFor(title) && hasProgramsFor(title, ["docker-registry"])
     expect(await swarm.local.mustCtl("task", "why", task.id)).toContain("'docker login'");
   });
 
-  test("a typo in a tag is refused, unless the image is not to be resolved", async () => {
+  test("an unknown tag is rejected unless --no-resolve-image is set", async () => {
     const pinned = await registry.push(testEngine, swarm.workload.images[0], "team/db:15");
     const file = join(registry.loginFolder, "compose.yaml");
     const stack = (tag: string, ...words: string[]): ReturnType<TestSwarm["ctl"]> => {

@@ -16,7 +16,7 @@ async function idOf(swarm: TestSwarm, { name }: LocalNode): Promise<string> {
   return (await swarm.untilNodesReady()).get(name)?.id ?? "";
 }
 
-test("a worker ends its tasks and itself, and joins again as another node", async () => {
+test("a worker that leaves stops its tasks, exits, and can rejoin as a new node", async () => {
   const swarm = await TestSwarm.startMany(processWorkload, { workers: 1, heartbeatSeconds: 2 });
   endWithTest(swarm, () => swarm.destroy());
   const [, worker] = swarm.local.nodes;
@@ -43,7 +43,7 @@ test("a worker ends its tasks and itself, and joins again as another node", asyn
   );
 });
 
-test("a manager stays unless it is forced, and the others go on without it", async () => {
+test("a manager leaves only with --force, and the other managers can remove it", async () => {
   const swarm = await TestSwarm.startMany(processWorkload, {
     managers: 3,
     workers: 0,
@@ -71,7 +71,7 @@ test("a manager stays unless it is forced, and the others go on without it", asy
   expect(await local.listManagers(first)).toHaveLength(2);
 });
 
-test("the last manager takes its swarm along, and founds another when it starts again", async () => {
+test("the last manager deletes the swarm when it leaves, and initializes a new one on restart", async () => {
   const swarm = await TestSwarm.start(processWorkload, 0);
   endWithTest(swarm, () => swarm.destroy());
   const { local } = swarm;

@@ -11,7 +11,7 @@ import { endWithTest } from "../lib/swarm/own-world.ts";
 import { TestSwarm } from "../lib/swarm/test-swarm.ts";
 import { type Container, dockerWorkload } from "../lib/swarm/workload.ts";
 
-const isPossible = hasEngineFor("what nodes leave behind on a Docker engine");
+const isPossible = hasEngineFor("orphaned containers on Docker Engine");
 
 /** The containers of a service that run on the engine, whoever started them. */
 async function findRunning(service: string): Promise<readonly string[]> {
@@ -40,7 +40,7 @@ async function untilNewNode(swarm: TestSwarm, { name }: LocalNode, oldId?: strin
 const on = (node: LocalNode): readonly string[] => ["--constraint", `node.hostname==${node.name}`];
 
 test.runIf(isPossible)(
-  "a node that was removed and joins anew has none of its old containers, and others keep theirs",
+  "a removed node that rejoins loses its old containers, and other nodes keep theirs",
   async () => {
     const swarm = await startSwarm(2);
     const [, worker, neighbour] = swarm.local.nodes;
@@ -69,7 +69,7 @@ test.runIf(isPossible)(
 );
 
 test.runIf(isPossible)(
-  "a manager that is restored on its old machine does not run its tasks twice",
+  "a manager restored on its original host does not duplicate its tasks",
   async () => {
     // The task moves once the manager's former node is DOWN.
     const swarm = await startSwarm(0, 2);
@@ -96,7 +96,7 @@ test.runIf(isPossible)(
 );
 
 test.runIf(isPossible)(
-  "containers of a node that nobody knows are named, with what stops them",
+  "containers of an unknown node are logged with a command that stops them",
   async () => {
     const first = await startSwarm(0);
     await first.untilRunning(await first.create("foreign", 1), 1);

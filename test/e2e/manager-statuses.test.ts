@@ -4,7 +4,7 @@ import type { Node } from "../../packages/proto/gen/types.ts";
 import type { LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";
 import { startManagers } from "../lib/swarm/own-world.ts";
 
-test("every manager shows which of them are there, whoever leads", async () => {
+test("every manager reports a stopped follower or leader as DOWN and UNREACHABLE until it returns", async () => {
   const world = await startManagers(3, { heartbeatSeconds: 2 });
   const { local } = world;
   const [leader, follower, other] = await world.order();

@@ -14,7 +14,7 @@ import { startManagers } from "../lib/swarm/own-world.ts";
 /** An orderly stop waits for a successor, and for what was sent to leave; no longer, in milliseconds. */
 const stopMaxMs = 5000;
 
-test("a manager that was killed before its log got anything counts once it is back", async () => {
+test("a manager killed before its first log entry counts toward the quorum after a restart", async () => {
   const swarm = await startManagers(2);
   const [first, second] = [swarm.manager(1), swarm.manager(2)];
   await swarm.write(second, "both");
@@ -28,7 +28,7 @@ test("a manager that was killed before its log got anything counts once it is ba
   await swarm.expectSteadyKnown();
 });
 
-test("a manager that comes back at another address is a member there, also for others that restart", async () => {
+test("a manager's new address is still known after the other managers restart", async () => {
   const swarm = await startManagers(3);
   const [leader, other, moved] = await swarm.order();
   if (other === undefined || moved === undefined) throw new Error("there are not three managers");
@@ -45,7 +45,7 @@ test("a manager that comes back at another address is a member there, also for o
   await swarm.expectSteadyKnown();
 });
 
-test("a leader stops in order while no other manager answers", async () => {
+test("a leader shuts down promptly while the other managers are unresponsive", async () => {
   const swarm = await startManagers(3);
   const [leader, ...others] = await swarm.order();
   for (const { process } of others) process?.kill("SIGSTOP");

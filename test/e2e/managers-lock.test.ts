@@ -6,7 +6,7 @@ import type { LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";
 import type { ManagersWorld } from "../lib/swarm/managers-world.ts";
 import { startManagers } from "../lib/swarm/own-world.ts";
 
-test("locked managers start again with their key only, and a new one is locked from its first day", async () => {
+test("locked managers restart only with the unlock key, and a new manager is locked from the start", async () => {
   const swarm = await startManagers(3);
   const [leader, second, third] = (await swarm.order()) as [LocalNode, LocalNode, LocalNode];
   expect(swarm.managers.map(isLocked)).toEqual([false, false, false]);
@@ -39,7 +39,7 @@ test("locked managers start again with their key only, and a new one is locked f
   await swarm.expectSteadyKnown();
 });
 
-test("a manager that was down follows a new unlock key, and unlocking, once it is back", async () => {
+test("a manager that was down applies a rotated unlock key or disabled autolock when it returns", async () => {
   const swarm = await startManagers(3);
   const [leader, , away] = (await swarm.order()) as [LocalNode, LocalNode, LocalNode];
   await swarm.local.mustCtlOn(leader, "cluster", "update", "default", "--autolock");

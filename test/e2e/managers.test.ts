@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { startManagers } from "../lib/swarm/own-world.ts";
 
-test("a leader that is demoted under writes loses none of them, and becomes a worker", async () => {
+test("a leader demoted during writes loses none of them, and becomes a worker", async () => {
   const swarm = await startManagers(3);
   const [leader, other] = await swarm.order();
   if (other === undefined) throw new Error("there is no follower");
@@ -27,7 +27,7 @@ test("a leader that is demoted under writes loses none of them, and becomes a wo
   await swarm.expectSteadyKnown();
 });
 
-test("all managers killed at once come back with all there was, and tasks go on", async () => {
+test("killing all managers at once loses no data and stops no task", async () => {
   const swarm = await startManagers(3);
   const [leader] = await swarm.order();
   const names = await swarm.writeMany(leader, "kept", 50);
@@ -40,7 +40,7 @@ test("all managers killed at once come back with all there was, and tasks go on"
   await swarm.expectSteadyKnown();
 });
 
-test("the worker follows the leader over three failovers, and its task never notices", async () => {
+test("a worker reconnects after each of three failovers, and its task keeps running", async () => {
   const swarm = await startManagers(3);
   for (let round = 1; round <= 3; round += 1) {
     const [leader, other] = await swarm.order();

@@ -173,7 +173,7 @@ describe.runIf(hasProgramsFor(what, ["prometheus", "promtool"]))(what, () => {
     ).toEqual([]);
   });
 
-  test("tells a crashing service from a healthy, autoscaled one", async () => {
+  test("distinguishes a crashing service from a healthy, autoscaled one", async () => {
     const services = (expression: string) =>
       expect.poll(() => query(expression, "service"), polling);
     await services('ALERTS{alertname="SwarmServiceCrashLooping"}').toEqual(["broken"]);

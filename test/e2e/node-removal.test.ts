@@ -30,7 +30,7 @@ async function expectGone({ swarm, worker }: World): Promise<void> {
   expect(await swarm.observe()).toEqual([]);
 }
 
-test("a worker that is removed ends its tasks, and then itself", async () => {
+test("a removed worker stops its tasks and exits", async () => {
   const world = await startWorld();
   await world.swarm.local.mustCtl("node", "remove", "--force", world.worker.name);
   await expectGone(world);
@@ -39,7 +39,7 @@ test("a worker that is removed ends its tasks, and then itself", async () => {
   await expectGone(world);
 });
 
-test("a worker that is removed while it is down ends its tasks when it comes", async () => {
+test("a worker removed while it is down stops its tasks when it restarts", async () => {
   const world = await startWorld();
   const { swarm, worker } = world;
   await swarm.kill(worker);
@@ -49,7 +49,7 @@ test("a worker that is removed while it is down ends its tasks when it comes", a
   await expectGone(world);
 });
 
-test("a worker that a restored manager has never heard of keeps its tasks", async () => {
+test("a worker that is missing from a restored backup keeps its tasks", async () => {
   const swarm = await TestSwarm.start(processWorkload, 0);
   endWithTest(swarm, () => swarm.destroy());
   const { local } = swarm;
@@ -80,7 +80,7 @@ test("a worker that a restored manager has never heard of keeps its tasks", asyn
   expect(worker.isRunning).toBe(true);
 });
 
-test("a machine that joins anew with an empty state directory ends what it ran before", async () => {
+test("a host that rejoins with an empty state directory stops its old tasks", async () => {
   const world = await startWorld();
   const { swarm, worker } = world;
   const [old] = await swarm.observe();
@@ -94,7 +94,7 @@ test("a machine that joins anew with an empty state directory ends what it ran b
   });
 });
 
-test("a manager that is removed while it is down ends its tasks when it comes", async () => {
+test("a manager removed while it is down stops its tasks when it restarts", async () => {
   const swarm = await TestSwarm.startMany(processWorkload, { managers: 3, workers: 0 });
   endWithTest(swarm, () => swarm.destroy());
   await swarm.local.waitUntilReachable();

@@ -21,7 +21,7 @@ import { type Member, MixedSwarm } from "../lib/docker/mixed-swarm.ts";
 
 const isPossible =
   hasGoEngine("operations-docker.test.ts") &&
-  hasNetworkLabFor("dockerds and our managers in one group");
+  hasNetworkLabFor("dockerd and swarmd managers in one swarm");
 
 const image = "swarmkit-test:latest";
 const lasting = ["sh", "-c", "trap 'exit 0' TERM; sleep 100000 & wait"];
@@ -31,7 +31,7 @@ const onHost = ["--constraint", "node.hostname==docker-host"];
 type Three<Item> = readonly [Item, Item, Item];
 
 test.runIf(isPossible)(
-  "a swarm moves from Docker's managers to ours and back, while its tasks run",
+  "a swarm migrates from dockerd managers to swarmd and back while its tasks keep running",
   async () => {
     const swarm = await MixedSwarm.create("od");
     const { engines, host } = await foundDockerSwarm(swarm);
@@ -126,7 +126,7 @@ async function moveToDocker(
 }
 
 test.runIf(isPossible)(
-  "Docker's managers join a swarm of ours, and lead it while ours is lost",
+  "dockerd managers join a swarmd swarm, and take over when its leader fails",
   async () => {
     const swarm = await MixedSwarm.create("oj");
     const founder = await swarm.startFounder("manager-1");

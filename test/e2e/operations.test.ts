@@ -12,7 +12,7 @@ import { startManagers } from "../lib/swarm/own-world.ts";
 /** A manager without a quorum must fail a request within this time. */
 const refusalMaxMs = 5000;
 
-test("a manager is added, the lead is moved, and a manager is removed", async () => {
+test("a manager is added, leadership is transferred, and a manager is removed", async () => {
   // Without --force, only a node that is DOWN can be removed.
   const swarm = await startManagers(1, { heartbeatSeconds: 2 });
   const added = [await swarm.local.startManager(), await swarm.local.startManager()];
@@ -40,7 +40,7 @@ test("a manager is added, the lead is moved, and a manager is removed", async ()
   await swarm.expectSteadyKnown();
 });
 
-test("a lost manager is seen, taken out and replaced", async () => {
+test("a failed manager is shown as unreachable, removed and replaced", async () => {
   const swarm = await startManagers(3);
   const lost = await pickFollower(swarm);
   await swarm.lose(lost);
@@ -59,7 +59,7 @@ test("a lost manager is seen, taken out and replaced", async () => {
   await swarm.expectSteadyKnown();
 });
 
-test("managers that have all moved at once find each other by --join-addr", async () => {
+test("managers that all change their addresses at once find each other with --join-addr", async () => {
   const swarm = await startManagers(3);
   const { managers } = swarm;
   const names = await swarm.writeMany(swarm.manager(1), "kept", 5);
@@ -88,7 +88,7 @@ test("managers that have all moved at once find each other by --join-addr", asyn
   await swarm.local.waitUntilReachable(3);
 });
 
-test("with the quorum lost, one manager goes on with all that it has", async () => {
+test("after quorum loss, --force-new-cluster recovers the swarm from one manager", async () => {
   const swarm = await startManagers(3);
   const survivor = swarm.manager(1);
   const names = await swarm.writeMany(survivor, "kept", 20);
@@ -123,7 +123,7 @@ test("with the quorum lost, one manager goes on with all that it has", async () 
   await swarm.expectSteady();
 });
 
-test("a damaged log is refused, and its manager joins again as a new node", async () => {
+test("a manager with a corrupt log exits, and rejoins as a new node", async () => {
   const swarm = await startManagers(3);
   const names = await swarm.writeMany(swarm.manager(1), "kept", 20);
   const damaged = await pickFollower(swarm);
@@ -144,7 +144,7 @@ test("a damaged log is refused, and its manager joins again as a new node", asyn
   await swarm.expectSteadyKnown();
 });
 
-test("a damaged snapshot is put aside, and a lost log is fetched from the others", async () => {
+test("a corrupt snapshot is moved aside, and a lost log is replicated from the other managers", async () => {
   const swarm = await startManagers(3);
   await swarm.local.mustCtl("cluster", "update", "default", "--snapshot-interval", "20");
   const names = await swarm.writeMany(swarm.manager(1), "kept", 100);
@@ -170,7 +170,7 @@ test("a damaged snapshot is put aside, and a lost log is fetched from the others
   await swarm.expectSteadyKnown();
 });
 
-test("nodes that were off until their certificates expired come back by themselves", async () => {
+test("nodes whose certificates expired while they were down renew them automatically", async () => {
   const swarm = await startManagers(3);
   const names = await swarm.writeMany(swarm.manager(1), "kept", 5);
   const before = await nodeIds(swarm);
@@ -187,7 +187,7 @@ test("nodes that were off until their certificates expired come back by themselv
   await swarm.expectSteadyKnown();
 });
 
-test("a certificate that expired too long ago needs an operator's word", async () => {
+test("a certificate that expired before the grace period requires manual recovery", async () => {
   const swarm = await startManagers(1);
   const manager = swarm.manager(1);
   await swarm.write(manager, "kept");
@@ -214,7 +214,7 @@ test("a certificate that expired too long ago needs an operator's word", async (
   await swarm.expectSteadyKnown();
 });
 
-test("a locked manager and a locked backup open with the unlock key only", async () => {
+test("a locked manager and a locked backup require the unlock key", async () => {
   const swarm = await startManagers(1);
   const manager = swarm.manager(1);
   await swarm.write(manager, "kept");

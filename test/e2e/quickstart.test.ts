@@ -14,7 +14,7 @@ beforeAll(() => {
 });
 afterAll(() => folder.remove());
 
-test("without an engine it runs five of five processes, and leaves nothing behind", async () => {
+test("without an engine, the quickstart runs five processes and cleans up", async () => {
   const socketPath = join(folder.path, "no-docker.sock");
   const result = await quickstart(`unix://${socketPath}`);
   expectSuccess(result);
@@ -25,7 +25,7 @@ test("without an engine it runs five of five processes, and leaves nothing behin
 });
 
 describe.runIf(hasEngineFor("the quickstart on a Docker engine"))("with an engine", () => {
-  test("it runs five of five containers, and leaves nothing behind", async () => {
+  test("the quickstart runs five containers and cleans up", async () => {
     const before = await containers();
     const result = await quickstart(`unix://${testEngine}`);
     expectSuccess(result);
@@ -34,7 +34,7 @@ describe.runIf(hasEngineFor("the quickstart on a Docker engine"))("with an engin
   });
 });
 
-test("it says what it does, and starts nothing", async () => {
+test("--help prints the usage", async () => {
   const result = await run(process.execPath, ["scripts/quickstart.ts", "--help"]);
   expect(result).toMatchObject({ status: 0, stderr: "" });
   expect(result.stdout).toMatch(/^Usage: npm run quickstart /);

@@ -33,7 +33,7 @@ beforeAll(async () => {
 });
 afterAll(() => folder.remove());
 
-test("an unpacked archive runs a swarm with a service, also by links to its programs", async () => {
+test("the programs of an unpacked archive run a service when started through symlinks", async () => {
   const links = join(folder.path, "links");
   await runOrThrow("mkdir", [links]);
   for (const name of ["swarmd", "swarmctl"]) {
@@ -81,14 +81,14 @@ test("an unpacked archive runs a swarm with a service, also by links to its prog
   }
 });
 
-test("swarmctl loads the parts that are files of their own, and says nothing beside", async () => {
+test("swarmctl loads its Compose bundle without warnings", async () => {
   writeFileSync(join(folder.path, "compose.yaml"), "services: { web: { image: nginx } }\n");
   const words = ["stack", "config", "--compose-file", join(folder.path, "compose.yaml")];
   const told = await runOrThrow(join(folder.path, "prefix/bin/swarmctl"), words);
   expect(told).toMatchObject({ stdout: expect.stringContaining("image: nginx"), stderr: "" });
 });
 
-test("the list of files names what is there", async () => {
+test("files.txt lists exactly the installed files", async () => {
   const prefix = join(folder.path, "prefix");
   const found = await runOrThrow("find", [".", "-type", "f", "-printf", "%P\\n"], { cwd: prefix });
   const listed = readFileSync(join(prefix, "lib/swarmkit/files.txt"), "utf8");
@@ -115,7 +115,7 @@ test.runIf(hasDpkg)("the Debian package is reproducible, and dpkg can unpack it"
   expect(readFileSync(join(target, "usr/bin/swarmd"))).toEqual(Buffer.from(launcher?.data ?? []));
 });
 
-test("one file runs both programs, unpacks them once, and says when it is damaged", async () => {
+test("the self-extracting file runs both programs, unpacks once, and reports corruption", async () => {
   const says = (name: string): TarEntry => ({
     type: "file",
     path: `bin/${name}`,

@@ -16,7 +16,7 @@ afterEach(() => swarm.clear());
 afterAll(() => swarm?.destroy());
 
 for (const victim of ["manager-1", "worker-1"]) {
-  test(`${victim} comes back from a kill as it was, and its tasks have gone on`, async () => {
+  test(`${victim} recovers its state after a kill, and its tasks keep running`, async () => {
     const id = await swarm.create("steady", 3);
     await swarm.untilRunning(id, 3);
     const before = await snapshot(swarm);
@@ -32,7 +32,7 @@ for (const victim of ["manager-1", "worker-1"]) {
   });
 }
 
-test("a task that ends while its swarmd is down is replaced", async () => {
+test("a task that exits while swarmd is down is replaced", async () => {
   const id = await swarm.create("ended", 3, "--restart-delay", "100ms");
   const before = await swarm.untilRunning(id, 3);
   for (const node of swarm.local.nodes) await swarm.kill(node);

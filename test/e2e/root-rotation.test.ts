@@ -13,7 +13,7 @@ import { startManagers } from "../lib/swarm/own-world.ts";
 const agents = Number(process.env["SWARMKIT_TEST_AGENTS"] ?? 24);
 const rotationTimeoutMs = 60_000;
 
-test("the root is rotated: no task restarts, no node is lost, the old root is refused", async () => {
+test("CA rotation restarts no task, loses no node, and invalidates old certificates", async () => {
   const world = await startManagers(3);
   const [leader, follower] = await world.order();
   const crowd = await joinCrowd(world);

@@ -37,7 +37,7 @@ const meant: readonly RegExp[] = [
   /^private key of worker-1 in worker-1\/certificates\/swarm-node\.key$/,
 ];
 
-test("secrets are found only where they are meant to be", async () => {
+test("secrets appear only in the expected files, outputs and processes", async () => {
   const flags = [...processWorkload.flags, "--log-level", "debug"];
   const swarm = await TestSwarm.start({ ...processWorkload, flags }, 1);
   endWithTest(swarm, () => swarm.destroy());

@@ -16,7 +16,7 @@ describe.runIf(hasEngineFor("services on a Docker engine"))("on a Docker engine"
   afterEach(() => swarm.clear());
   afterAll(() => swarm?.destroy());
 
-  test("containers run the image, and none is left behind when the service is removed", async () => {
+  test("containers run the service's image, and are removed with the service", async () => {
     const [image, other] = swarm.workload.images;
     const id = await swarm.create("imaged", 2);
     await swarm.untilRunning(id, 2);
@@ -36,12 +36,12 @@ describe.runIf(hasEngineFor("services on a Docker engine"))("on a Docker engine"
     return containers.map(({ Image }) => Image);
   }
 
-  test("a container reads its secrets and configs, and nobody else can", () => testSecrets(swarm));
+  test("secrets and configs reach only the containers that use them", () => testSecrets(swarm));
 
-  test("what is typed arrives in the container, and what is in a named volume stays", () =>
+  test("flag values reach the container unchanged, and a named volume outlives its tasks", () =>
     testTypedValues(swarm));
 
-  test("an image that is not to be had rejects the task with the engine's reason", async () => {
+  test("a task whose image cannot be pulled is rejected with the engine's error", async () => {
     const image = "127.0.0.1:1/no-such-image:1";
     const restart = ["--restart-condition", "none"];
     const id = await swarm.create("unknown", 1, "--image", image, ...restart);

@@ -31,7 +31,7 @@ async function findParts(): Promise<readonly [LocalNode, LocalNode, LocalNode]> 
   return [leader, used, other];
 }
 
-test("logs end when a node hangs, with what there is and a word about the rest", async () => {
+test("when a node hangs, service logs prints the available lines and names the missing tasks", async () => {
   const [leader, used, other] = await findParts();
   const id = await createCounting(swarm, "cut", 3, ...spread);
   const tasks = await swarm.tasks(id);
@@ -53,7 +53,7 @@ test("logs end when a node hangs, with what there is and a word about the rest",
   await swarm.untilNodesReady();
 });
 
-test("logs are followed through the death of a node and of the leader, without gaps or repeats", async () => {
+test("followed logs have no gaps or duplicates when a node and the leader are killed", async () => {
   const [leader, used, other] = await findParts();
   await createCounting(swarm, "counted", 3, ...spread);
   reader = new CountingReader(swarm, "counted", used);

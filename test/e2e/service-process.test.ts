@@ -196,7 +196,7 @@ function toMs({ status }: Task): number {
   return seconds * 1000 + nanos / 1e6;
 }
 
-test("a service of a kind of its own is run by the nodes' program for it", async () => {
+test("a generic task is run by the node's runtime for its kind", async () => {
   const { controlSocket } = swarm.local.manager;
   const secret = await swarm.local.mustCtl("secret", "create", "key", "--file", "/etc/hostname");
   const caller = new ControlCaller({ socketPath: controlSocket, timeoutMs: 10_000 });

@@ -81,7 +81,7 @@ describe.runIf(isPossible).each(Object.entries(formats))(
     const sign = (image: string, key: string) =>
       cosign("sign", "--yes", "--key", `${key}.key`, ...flags, image);
 
-    test("runs only once the right key has signed it", async () => {
+    test("runs only after a trusted key has signed it", async () => {
       const image = await push(format);
       expect((await create(format)).stderr).toContain("it is not signed");
       await sign(image, "theirs");
@@ -151,7 +151,7 @@ describe.runIf(isPossible).each(Object.entries(formats))(
   },
 );
 
-describe.runIf(isPossible)("without its registry", () => {
+describe.runIf(isPossible)("when the registry is down", () => {
   test("a new image is rejected, and an existing service can still be changed", async () => {
     const pinned = await push("late");
     await registry.stop();

@@ -9,7 +9,7 @@ import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
 import { MixedSwarm } from "../lib/docker/mixed-swarm.ts";
 
 const isPossible =
-  hasGoEngine("stack-deploy.test.ts") && hasNetworkLabFor("a Docker host that joins ours");
+  hasGoEngine("stack-deploy.test.ts") && hasNetworkLabFor("a dockerd manager in a swarmd swarm");
 const image = "swarmkit-test:latest";
 /** Without an overlay network: in a swarm with Docker's nodes ours carry none. */
 const composeFile = `version: "3.8"

@@ -71,7 +71,7 @@ async function restart(command: RunningCommand): Promise<void> {
   await manager.waitUntilReady();
 }
 
-test("events go on behind the last one", async () => {
+test("events resumes after the last event when the manager restarts", async () => {
   // From the beginning, so that it does not matter who is quicker.
   const only = ["--kind", "service", "--action", "create"];
   const events = new RunningCommand("events", "--since", "0", ...only);
@@ -87,7 +87,7 @@ test("events go on behind the last one", async () => {
   expect(events.stderr).toMatch(away);
 });
 
-test("who waits for a service waits on", async () => {
+test("service scale keeps waiting when the manager restarts", async () => {
   const id = await swarm.create("slow", 1);
   await swarm.untilRunning(id, 1);
   const scaling = new RunningCommand("service", "scale", "slow=2");
@@ -101,7 +101,7 @@ test("who waits for a service waits on", async () => {
   );
 });
 
-test("logs are followed without gaps or repeats", async () => {
+test("followed logs have no gaps or duplicates when the manager restarts", async () => {
   await createCounting(swarm, "counted", 2);
   const reader = new CountingReader(swarm, "counted");
   running = reader;

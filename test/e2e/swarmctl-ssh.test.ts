@@ -34,7 +34,7 @@ const refusals = [
   ["ssh://nobody-knows", 6, "cannot reach nobody-knows over ssh: "],
 ] as const;
 
-describe.runIf(isPossible)("a manager behind ssh", () => {
+describe.runIf(isPossible)("swarmctl over SSH", () => {
   const folder = makeTestFolder();
   const temporary = join(folder.path, "tmp");
   const swarm = new LocalSwarm({
@@ -72,14 +72,14 @@ describe.runIf(isPossible)("a manager behind ssh", () => {
     await waitUntil(isTidy, { what, timeoutMs: endTimeoutMs, watchDirectory: temporary });
   }
 
-  test("answers as it does on its own host", async () => {
+  test("prints the same output as on the manager's host", async () => {
     const [here, there] = [await swarm.ctl("node", "ls"), await ctl("--host", url, "node", "ls")];
     expect(there).toEqual(here);
     expect(there.stdout).toContain("LEADER");
     await untilTidy();
   });
 
-  test("is reached by the name of its context", async () => {
+  test("connects through a named context", async () => {
     expect(await ctl("context", "create", "shop", "--host", url)).toMatchObject({ status: 0 });
     const list = await swarm.mustCtl("node", "ls", "-q");
     await ctl("context", "use", "shop");
@@ -95,7 +95,7 @@ describe.runIf(isPossible)("a manager behind ssh", () => {
     ["SIGINT", "all"],
     ["SIGTERM", "all"],
     ["SIGKILL", "swarmctl"],
-  ] as const)("leaves nothing behind after %s to %s", async (signal, receiver) => {
+  ] as const)("removes its sockets after %s to %s", async (signal, receiver) => {
     const words = [swarmctlPath, "--host", url, "events", "--since", "0"];
     const child = spawn(process.execPath, words, {
       env: environment,
@@ -109,14 +109,14 @@ describe.runIf(isPossible)("a manager behind ssh", () => {
     await untilTidy();
   });
 
-  test.each(refusals)("%s is refused with what to do", async (host, status, line) => {
+  test.each(refusals)("fails for %s with the cause", async (host, status, line) => {
     const place = host.replace("/SOCKET", swarm.manager.controlSocket);
     const refused = await ctl("--host", place, "node", "ls");
     expect(refused).toMatchObject({ status, stdout: "", stderr: expect.stringContaining(line) });
     expect(refused.stderr).toMatch(/^Error: .+\n$/);
   });
 
-  test("a worker names the managers", async () => {
+  test("explains that a worker accepts no commands", async () => {
     const worker = await swarm.startWorker("two");
     await worker.waitUntilReady();
     const { stderr } = await ctl("--host", `ssh://manager${worker.controlSocket}`, "node", "ls");

@@ -55,7 +55,7 @@ async function untilWaiting(node: LocalNode): Promise<Waiting> {
 const listed = async (id: string): Promise<Node | undefined> =>
   (await swarm.api.read()).nodes.find((node) => node.id === id);
 
-test("a node waits over restarts of both sides, and goes on as soon as it is accepted", async () => {
+test("a pending node survives restarts of both sides, and joins once it is accepted", async () => {
   const joiner = addStranger("joiner");
   joiner.start();
   const { node: id, fingerprint } = await untilWaiting(joiner);
@@ -93,7 +93,7 @@ test("a node waits over restarts of both sides, and goes on as soon as it is acc
   });
 });
 
-test("a node that is rejected says so and ends, now and when it is started again", async () => {
+test("a rejected node exits with an error, and again after a restart", async () => {
   const [cluster] = await swarm.list<Cluster>("cluster", "ls");
   const joiner = addStranger("rejected", "--ca-hash", cluster?.rootCa.caCertHash ?? "");
   joiner.start();
@@ -109,7 +109,7 @@ test("a node that is rejected says so and ends, now and when it is started again
   expect((await runSwarmd(...joiner.flags)).stderr).toContain(refusal);
 });
 
-test("a swarm with another root certificate than --ca-hash is not asked", async () => {
+test("a node sends no join request if the CA certificate does not match --ca-hash", async () => {
   const stranger = addStranger("wary", "--ca-hash", `sha256:${"0".repeat(64)}`);
   const { status, stderr } = await runSwarmd(...stranger.flags);
   expect({ status, stderr }).toEqual({
@@ -121,7 +121,7 @@ test("a swarm with another root certificate than --ca-hash is not asked", async 
   );
 });
 
-test("with --auto-accept a worker is in at once, and everybody is told what that means", async () => {
+test("with --auto-accept, a worker joins immediately and the manager logs a warning", async () => {
   await swarm.mustCtl("cluster", "update", "default", "--auto-accept", "worker");
   expect(await swarm.mustCtl("cluster", "inspect", "default")).toMatch(/Auto-accept\s+: WORKER/);
   expect(swarm.manager.logOfThisRun()).toContain("workers are accepted automatically");

@@ -15,7 +15,7 @@ beforeAll(() => {
 });
 afterAll(() => folder.remove());
 
-test("a first manager that is killed again and again founds its swarm in the end", async () => {
+test("a first manager that is killed repeatedly during startup still initializes its swarm", async () => {
   const random = seededRandom(seed);
   for (let round = 1; round <= 3; round += 1) {
     const swarm = new LocalSwarm({ directory: folder.path, flags: ["--executor", "fake"] });

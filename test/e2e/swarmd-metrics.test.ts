@@ -28,13 +28,13 @@ async function get(flag: string, path: string): Promise<string> {
   return await (await fetch(`http://${told.host}:${told.port}${path}`)).text();
 }
 
-test("metrics tell of the node and its manager", async () => {
+test("--listen-metrics serves node and manager metrics", async () => {
   const metrics = (await get("--listen-metrics", "/metrics")).split("\n");
   expect(metrics).toContain("swarm_node_manager 1");
   expect(metrics).toContain("swarm_manager_leader 1");
 });
 
-test("a profile is recorded", async () => {
+test("--listen-debug serves a CPU profile", async () => {
   const profile = await get("--listen-debug", "/debug/pprof/profile?seconds=0.1");
   expect(JSON.parse(profile)).toHaveProperty("samples");
 });

@@ -30,7 +30,7 @@ async function untilRole(swarm: TestSwarm, node: LocalNode, role: Node["role"]):
   );
 }
 
-test("a worker is promoted, demoted and promoted again, and its task runs on", async () => {
+test("a worker's task keeps running through repeated promotion and demotion", async () => {
   const swarm = await startSwarm(1, 1);
   const [manager, worker] = swarm.local.nodes;
   if (manager === undefined || worker === undefined) throw new Error("there are two nodes");
@@ -73,7 +73,7 @@ test("a worker is promoted, demoted and promoted again, and its task runs on", a
   expect(await swarm.observe()).toEqual(before);
 });
 
-test("a worker that is promoted while it is down is a manager when it comes", async () => {
+test("a worker promoted while it is down restarts as a manager", async () => {
   const swarm = await startSwarm(1, 1);
   const [manager, worker] = swarm.local.nodes;
   if (manager === undefined || worker === undefined) throw new Error("there are two nodes");
@@ -84,7 +84,7 @@ test("a worker that is promoted while it is down is a manager when it comes", as
   await swarm.local.waitUntilServing(worker);
 });
 
-test("a manager that is demoted while it is down is a worker when it comes", async () => {
+test("a manager demoted while it is down restarts as a worker", async () => {
   const world = await startManagers(3);
   const [leader, , follower] = await world.order();
   if (follower === undefined) throw new Error("there is no follower");
@@ -98,7 +98,7 @@ test("a manager that is demoted while it is down is a worker when it comes", asy
   await world.expectSteadyKnown();
 });
 
-test("the leader is demoted until one manager is left, which cannot be, and promoted again", async () => {
+test("every leader but the last can be demoted, and promoted again", async () => {
   const world = await startManagers(3);
   const [first] = await world.order();
   const rest = world.managers.filter((node) => node !== first);
@@ -125,7 +125,7 @@ test("the leader is demoted until one manager is left, which cannot be, and prom
   await world.expectSteady();
 });
 
-test("a demotion that would cost the quorum is refused, unless it is forced", async () => {
+test("a demotion that would lose the quorum requires --force", async () => {
   const world = await startManagers(3);
   const [leader, other, down] = await world.order();
   if (other === undefined || down === undefined) throw new Error("there are not three managers");
@@ -150,7 +150,7 @@ test("a demotion that would cost the quorum is refused, unless it is forced", as
   await world.expectSteady();
 });
 
-test("a manager that has lost its log joins anew when it is told whom, and not otherwise", async () => {
+test("a manager that has lost its log rejoins as a new member, but only with --join-addr", async () => {
   const world = await startManagers(3);
   const [leader, , unlucky] = await world.order();
   if (unlucky === undefined) throw new Error("there is no follower");

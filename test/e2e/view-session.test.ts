@@ -129,7 +129,7 @@ test("a service is scaled, restarted, promoted and restored as planned", async (
   expect(warnings).toContain("api: the update pauses until its canaries are promoted");
 });
 
-test("only the latest run of a cron job is a problem", async () => {
+test("a cron job is reported as a problem only while its latest run has failed", async () => {
   const flag = `${swarm.directory}/has-run`;
   const serviceId = await create(
     "report",

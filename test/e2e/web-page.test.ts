@@ -174,7 +174,7 @@ describe.runIf(isPossible)("screens", () => {
     ).toBe(false);
   });
 
-  test("the map leads to a task, whose link survives a reload and whose console passes axe", async () => {
+  test("the map links to a task, whose URL survives a reload and whose console passes axe", async () => {
     await visit("nodes");
     await page.locator("canvas").click({ position: { x: 40, y: 90 } });
     await see("Desired state");
@@ -233,7 +233,7 @@ describe.runIf(isPossible)("details", () => {
     expect(ticks).toEqual(ticks.map((_, index) => index * (ticks[1] ?? 0)));
   });
 
-  test("the checks notice an unlabeled button and a foreign script", async () => {
+  test("the checks detect an unlabeled button and a script that violates the CSP", async () => {
     await visit("missing");
     const refusal = page.waitForEvent("console");
     await page.evaluate(
