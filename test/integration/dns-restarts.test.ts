@@ -58,8 +58,6 @@ beforeAll(async () => {
   if (!isPossible) return;
   hosts = await ContainerHosts.start("d", ["one", "two"]);
   [manager, worker] = hosts.local.nodes as [LocalNode, LocalNode];
-  // On a busy machine these restarts outlast the default, and the tasks of a node that is DOWN are replaced.
-  await hosts.local.mustCtl("swarm", "update", "--dispatcher-heartbeat", "60s");
   const servers = await startUpstream(await hosts.launcherOutside(), [upstream]);
   await hosts.local.mustCtl("network", "create", "--attachable", "back");
   const network = ["--network", `name=back,alias=${longAlias}`];

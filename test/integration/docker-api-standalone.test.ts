@@ -35,7 +35,8 @@ beforeAll(async () => {
   ];
   programs = `docker() { ${docker} "$@"; }; compose() { ${compose} --project-name app "$@"; }`;
   const flags = ["--listen-docker-api", "unix:///run/docker/swarm.sock"];
-  hosts = await ContainerHosts.start("ds", ["one", "two", "three"], { flags });
+  // The last test waits for a node to be DOWN.
+  hosts = await ContainerHosts.start("ds", ["one", "two", "three"], { flags, heartbeatSeconds: 5 });
   directory = hosts.engine("one").path;
   socket = join(directory, "run", "swarm.sock");
   for (const { socketPath } of hosts.engines.values())

@@ -28,9 +28,8 @@ describe.runIf(isPossible)(title, () => {
     // The manager's own node must not run what is meant for dockerd.
     const workload = { ...(await dockerWorkload(engine.socketPath)), flags: processExecutor };
     const place = (name: string) => lab.add(name);
-    swarm = await TestSwarm.startMany(workload, { workers: 0, place });
-    // A node that has left is DOWN after three periods; the usual 5 s would make it 15 s.
-    await swarm.local.mustCtl("cluster", "update", "default", "--heartbeatperiod", "1s");
+    // Two tests wait for the node to be DOWN, which takes three periods.
+    swarm = await TestSwarm.startMany(workload, { workers: 0, place, heartbeatSeconds: 2 });
     await engine.joinSwarm(swarm.local.managerAddress, await swarm.local.joinToken("worker"));
     nodeId = (await engine.swarmInfo()).NodeID;
   });

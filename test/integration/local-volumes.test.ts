@@ -45,7 +45,6 @@ beforeAll(async () => {
   if (!isPossible) return;
   hosts = await ContainerHosts.start("vol", ["one", "two", "three"]);
   for (const node of hosts.local.nodes) await node.waitUntilReady();
-  await mustCtl("swarm", "update", "--dispatcher-heartbeat", "60s");
   return () => hosts.destroy();
 });
 

@@ -28,7 +28,9 @@ const limitSource = (line: string) => hosts.runOn("source", "tc", "qdisc", ...li
 
 describe.runIf(isPossible)("a move", () => {
   beforeAll(async () => {
-    hosts = await ContainerHosts.start("mvf", ["relay", "source", "target"], { managers: 3 });
+    // When the target's link is down, only missed heartbeats tell it and the leader.
+    const options = { managers: 3, heartbeatSeconds: 5 };
+    hosts = await ContainerHosts.start("mvf", ["relay", "source", "target"], options);
     for (const node of hosts.local.nodes) await node.waitUntilReady();
     await ctl(
       `service create --name db --volume data:/data --sticky-volumes --constraint node.hostname==source ${image}`,

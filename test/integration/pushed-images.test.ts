@@ -43,7 +43,9 @@ beforeAll(async () => {
   // Engines before 24 have only the classic store.
   const version = await user.engine.docker("version", "--format", "{{.Server.Version}}");
   const files = Number.parseInt(version, 10) >= 24 ? { worker: containerdStore } : {};
-  hosts = await ContainerHosts.start("pi", [...managers, "worker"], { managers: 3, files });
+  // In the last test, a worker may have to notice that its manager is silent.
+  const options = { managers: 3, files, heartbeatSeconds: 5 };
+  hosts = await ContainerHosts.start("pi", [...managers, "worker"], options);
   for (const node of hosts.local.nodes) await node.waitUntilReady();
   return async () => {
     await hosts.destroy();

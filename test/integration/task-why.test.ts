@@ -14,7 +14,8 @@ describe.runIf(isPossible)("task why", () => {
     ctl("service", "create", "--name", name, "--no-resolve-image", ...words);
 
   beforeAll(async () => {
-    hosts = await ContainerHosts.start("w", ["one", "two"]);
+    // The last test waits for a node to be DOWN.
+    hosts = await ContainerHosts.start("w", ["one", "two"], { heartbeatSeconds: 3 });
     return () => hosts.destroy();
   });
 
@@ -32,7 +33,6 @@ describe.runIf(isPossible)("task why", () => {
   });
 
   test("advises waiting for a pinned database's node, not moving it", async () => {
-    await ctl("cluster", "update", "default", "--dispatcher-heartbeat", "2s");
     const place = ["--constraint", "node.hostname==two", "--mount", "source=data,target=/data"];
     await create("db", ...place, image, "sleep", "999");
     await hosts.lose("two");

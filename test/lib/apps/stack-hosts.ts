@@ -24,7 +24,9 @@ export class StackHosts {
 
   /** `stacks` names directories in `test/stacks`. */
   static async start(stacks: readonly string[]): Promise<StackHosts> {
-    const hosts = await ContainerHosts.start("s", hostNames, { managers: hostNames.length });
+    // A test waits for a lost host to be DOWN.
+    const options = { managers: hostNames.length, heartbeatSeconds: 5 };
+    const hosts = await ContainerHosts.start("s", hostNames, options);
     const world = new StackHosts(hosts);
     for (const stack of stacks) {
       const source = join("test/stacks", stack);

@@ -3,7 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type RunResult, run } from "../../../scripts/lib/base/run.ts";
-import { ContainerHosts } from "../../../scripts/lib/hosts/container-hosts.ts";
+import { ContainerHosts, productionHeartbeat } from "../../../scripts/lib/hosts/container-hosts.ts";
 import { GoEngine } from "../../../scripts/lib/hosts/go-engine.ts";
 import { NetworkLab } from "../../../scripts/lib/hosts/network-lab.ts";
 import { ensureTestImage } from "../../../scripts/lib/images/test-image.ts";
@@ -83,7 +83,8 @@ export class DockerApiTwins {
   async #startOurs(): Promise<ClientOfSwarm> {
     const socketPath = join(this.#folder.path, "docker-api.sock");
     const flags = ["--listen-docker-api", `unix://${socketPath}`];
-    this.#hosts = await ContainerHosts.start("do", [nodeName], { flags });
+    // The comparison includes the cluster's settings.
+    this.#hosts = await ContainerHosts.start("do", [nodeName], { ...productionHeartbeat, flags });
     const { local } = this.#hosts;
     const engine = this.#hosts.engine(nodeName);
     for (const image of images) await ensureTestImage(engine.socketPath, image);
