@@ -1,7 +1,7 @@
-// A three-host swarm and a directory of Compose files to deploy to it.
-import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+// A three-host swarm and a Compose project to deploy to it.
+import { cpSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { type RunResult, run } from "../../../scripts/lib/base/run.ts";
+import { run } from "../../../scripts/lib/base/run.ts";
 import { ContainerHosts } from "../../../scripts/lib/hosts/container-hosts.ts";
 import { importStackImages } from "./stack-images.ts";
 
@@ -11,58 +11,48 @@ const deployTimeoutMs = 180_000;
 
 const swarmctl = resolve("packages/swarmctl/dist/swarmctl.cjs");
 
-type Variables = Readonly<Record<string, string>>;
-
 export class StackHosts {
   readonly hosts: ContainerHosts;
-  readonly #folder: string;
+  readonly #stack: string;
+  readonly #directory: string;
 
-  private constructor(hosts: ContainerHosts) {
+  private constructor(hosts: ContainerHosts, stack: string) {
     this.hosts = hosts;
-    this.#folder = join(hosts.local.directory, "stacks");
+    this.#stack = stack;
+    this.#directory = join(hosts.local.directory, stack);
   }
 
-  /** `stacks` names directories in `test/stacks`. */
-  static async start(stacks: readonly string[]): Promise<StackHosts> {
+  /** `stack` names a directory in `test/stacks`. */
+  static async start(stack: string): Promise<StackHosts> {
     // A test waits for a lost host to be DOWN.
     const options = { managers: hostNames.length, heartbeatSeconds: 5 };
     const hosts = await ContainerHosts.start("s", hostNames, options);
-    const world = new StackHosts(hosts);
-    for (const stack of stacks) {
-      const source = join("test/stacks", stack);
-      mkdirSync(join(world.#folder, stack), { recursive: true });
-      for (const file of readdirSync(source)) {
-        copyFileSync(join(source, file), join(world.#folder, stack, file));
-      }
-    }
+    const world = new StackHosts(hosts, stack);
+    cpSync(join("test/stacks", stack), world.#directory, { recursive: true });
     const sockets = [...hosts.engines.values()].map(({ socketPath }) => socketPath);
     await importStackImages(sockets, hosts.local.directory);
     return world;
   }
 
   write(path: string, text: string): void {
-    writeFileSync(join(this.#folder, path), text);
+    writeFileSync(join(this.#directory, path), text);
   }
 
-  /** Runs `swarmctl stack` in a stack's directory. Throws with the command's output if it fails. */
-  async type(stack: string, words: readonly string[], variables: Variables = {}): Promise<string> {
+  /** Runs `swarmctl stack` in the stack's directory. Throws with the command's output if it fails. */
+  async run(...words: readonly string[]): Promise<string> {
     const socket = ["--socket", this.hosts.local.manager.controlSocket];
-    const { status, stdout, stderr }: RunResult = await run(
+    const { status, stdout, stderr } = await run(
       process.execPath,
       ["--", swarmctl, ...socket, "stack", ...words],
-      {
-        cwd: join(this.#folder, stack),
-        environment: { ...process.env, ...variables },
-        timeoutMs: deployTimeoutMs,
-      },
+      { cwd: this.#directory, timeoutMs: deployTimeoutMs },
     );
     if (status === 0) return stdout;
     throw new Error(`swarmctl stack ${words.join(" ")} failed:\n${stdout}${stderr}`);
   }
 
   /** Deploys without resolving images, which exist only on the hosts. */
-  async deploy(stack: string, variables: Variables = {}): Promise<string> {
-    return await this.type(stack, ["deploy", "--resolve-image", "never", stack], variables);
+  async deploy(): Promise<string> {
+    return await this.run("deploy", "--resolve-image", "never", this.#stack);
   }
 
   /** Sends an HTTP request to a host from outside the swarm and returns the response. */

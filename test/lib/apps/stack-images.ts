@@ -1,4 +1,4 @@
-// Images for the test stacks, built from Debian packages installed on this machine.
+// Images for the WordPress stack, built from Debian packages installed on this machine.
 import { existsSync, globSync, mkdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
@@ -11,22 +11,9 @@ export async function importStackImages(
   socketPaths: readonly string[],
   folder: string,
 ): Promise<void> {
-  const images = [...programImages(), ...(await pressImages(folder))];
-  for (const image of images) {
+  for (const image of await pressImages(folder)) {
     await Promise.all(socketPaths.map((socketPath) => importPrograms(socketPath, image)));
   }
-}
-
-function programImages(): readonly ProgramImage[] {
-  const node = { "/usr/local/bin/node": process.execPath, "/usr/bin/test": "/usr/bin/test" };
-  const swarmctl = readEntry("packages/swarmctl/dist/swarmctl.cjs", "app/swarmctl.cjs");
-  const programs = ["programs:1", "programs:2"].map((name) => ({
-    name,
-    programs: node,
-    entries: [swarmctl, { type: "file", path: "etc/image", data: Buffer.from(name) } as const],
-  }));
-  const queue = { name: "queue:1", programs: { "/usr/bin/redis-server": "/usr/bin/redis-server" } };
-  return [...programs, queue];
 }
 
 const packages = ["wordpress", "libphp-phpmailer", "php-getid3"];
