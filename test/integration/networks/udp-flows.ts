@@ -1,15 +1,11 @@
 // Tests UDP clients that reuse one socket, as syslog and statsd clients do, while their service changes.
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import { beforeAll, describe, expect, test } from "vitest";
-import { runOrThrow } from "../../scripts/lib/base/run.ts";
-import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
-import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
-import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { runOrThrow } from "../../../scripts/lib/base/run.ts";
+import { clearSwarm, ctl, hosts, image, on } from "./shared-hosts.ts";
 
-const isPossible = hasGoEngine("udp-flows.test.ts") && hasNetworkLabFor("UDP flows");
 const names = ["one", "two"] as const;
-const image = "swarmkit-test:latest";
 /** Flows per route, so that a service with two tasks has some on each. */
 const socketCount = 8;
 
@@ -28,15 +24,11 @@ require("node:dgram").createSocket("udp4").on("message", (message, { address }) 
   }
 }).bind(Number(process.argv[1]));`;
 
-let hosts: ContainerHosts;
 const children: ChildProcess[] = [];
 const routes = new Set<string>();
-const ctl = (...words: readonly string[]) => hosts.local.mustCtl(...words);
-const on = (name: string) => ["--constraint", `node.hostname==${name}`];
 
-describe.runIf(isPossible)("UDP flows", () => {
+export function udpFlowsSuite(): void {
   beforeAll(async () => {
-    hosts = await ContainerHosts.start("u", names);
     await ctl("network", "create", "back");
     for (const name of names) {
       const flags = ["--name", `client-${name}`, "--network", "back", ...on(name)];
@@ -44,13 +36,14 @@ describe.runIf(isPossible)("UDP flows", () => {
       send(`port-of-${name}`, await hosts.launcherOutside(), hosts.engine(name).address, 5514);
     }
     send("ipv6", hosts.engine("two").launcher, "::1", 5514);
-    return async () => {
-      for (const child of children) child.kill();
-      await hosts.destroy();
-    };
   });
 
-  test("reach a service that is created after they began", async () => {
+  afterAll(async () => {
+    for (const child of children) child.kill();
+    await clearSwarm();
+  });
+
+  test("reach a service that is created after they have started", async () => {
     for (const name of names) {
       const flows = () => hosts.runOn(name, "conntrack", "-L", "-p", "udp");
       await hosts.until("an untranslated flow", flows, /dport=5514/);
@@ -65,43 +58,43 @@ describe.runIf(isPossible)("UDP flows", () => {
     await expectAllAtTask();
   });
 
-  test("follow an update, and keep their source address", async () => {
+  test("move to the new task in an update, and keep their source IP", async () => {
     await ctl("service", "update", "--force", "log");
     await expectAllAtTask();
     const outside = names.map((name) => `192.0.2.3 port-of-${name}`);
     await expectAll(outside, await hosts.launcherOf("log"), 514);
   });
 
-  test("follow a crash", async () => {
+  test("move to the new task after a crash", async () => {
     await crash();
     await expectAllAtTask();
   });
 
-  test("follow a scale to zero, and from two tasks to one", async () => {
+  test("reach the remaining task after scaling to zero, two and one", async () => {
     for (const count of [0, 2, 1]) await ctl("service", "scale", `log=${count}`);
     await hosts.until("one task", () => hosts.countContainers("log"), /^1$/);
     await expectAllAtTask();
   });
 
-  test("follow a crash that happens while their node's swarmd is down", async () => {
+  test("move to the new task after a crash while the node's swarmd is down", async () => {
     const [, worker] = hosts.local.nodes;
     await worker?.stop("SIGKILL");
     await crash(() => worker?.start());
     await expectAllAtTask();
   });
 
-  test("reach a program of the host after the service is removed", async () => {
+  test("reach a host program after the service is removed", async () => {
     await ctl("service", "rm", "log");
     const sockets = () => hosts.runOn("one", "ss", "-Hlun", "sport = :5514");
     await hosts.until("the port to be free", sockets, /^$/);
     await expectAll(["port-of-one"], hosts.engine("one").launcher, 5514);
   });
-});
+}
 
 async function crash(meanwhile?: () => void): Promise<void> {
   const engine = hosts.engine("two");
-  const list = () => engine.docker("ps", "--quiet", "--filter", "name=^log\\.");
-  const old = (await list()).trim();
+  const list = async () => (await engine.findContainers("^log\\.")).join();
+  const old = await list();
   const pid = await engine.docker("inspect", "--format", "{{.State.Pid}}", old);
   const inHost = ["--target", String(engine.pid), "--pid", "--"];
   await runOrThrow("nsenter", [...inHost, "kill", "-KILL", pid.trim()]);

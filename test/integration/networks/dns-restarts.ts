@@ -1,28 +1,21 @@
 // Tests DNS while swarmd is stopped, killed and restarted, with real kernel networking and engines.
 
-import { spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { run, say } from "../../scripts/lib/base/run.ts";
-import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
-import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
-import { startUpstream } from "../../scripts/lib/hosts/dns-upstream.ts";
-import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
-import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
-import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
-import { OneSocketClient } from "../lib/dns/one-socket-client.ts";
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { run, say } from "../../../scripts/lib/base/run.ts";
+import { startUpstream } from "../../../scripts/lib/hosts/dns-upstream.ts";
+import type { LocalNode } from "../../../scripts/lib/swarm/local-node.ts";
+import { OneSocketClient } from "../../lib/dns/one-socket-client.ts";
+import { clearSwarm, ctl, hosts, image, on } from "./shared-hosts.ts";
 
-const isPossible =
-  hasGoEngine("dns-restarts.test.ts") &&
-  hasNetworkLabFor("DNS across restarts") &&
-  hasProgramsFor("DNS across restarts", ["dig"]);
-const image = "swarmkit-test:latest";
+/** The machine outside the swarm, which is the third of the lab. */
 const upstream = "192.0.2.3";
 const external = "server.example.test";
 const longAlias = "a-long-alias-that-looks-external.example.test";
 const swarmNames = ["db", "DB.back", "tasks.db", "db.1", "db-1", longAlias];
 
-let hosts: ContainerHosts;
+let servers: ChildProcess;
 let manager: LocalNode;
 let worker: LocalNode;
 let client: OneSocketClient;
@@ -41,25 +34,29 @@ const digByTcp = async (name: string) =>
 const untilPortCloses = () =>
   hosts.until("port 53 to close", () => hosts.runOn("two", "ss", "-N", namespace, "-Hlntu"), /^$/);
 const create = (name: string, host: string, ...words: readonly string[]) =>
-  hosts.local.mustCtl(
-    ...[
-      "service",
-      "create",
-      "--no-resolve-image",
-      "--name",
-      name,
-      "--constraint",
-      `node.hostname==${host}`,
-      ...words,
-    ],
-  );
+  ctl("service", "create", "--no-resolve-image", "--name", name, ...on(host), ...words);
 
-beforeAll(async () => {
-  if (!isPossible) return;
-  hosts = await ContainerHosts.start("d", ["one", "two"]);
+export function dnsRestartsSuite(): void {
+  beforeAll(createServices);
+  beforeEach(({ onTestFailed }) => onTestFailed(() => say(`The worker's log:\n${worker.tail()}`)));
+  afterAll(async () => {
+    client?.close();
+    servers?.kill();
+    const engine = hosts.engine("one");
+    for (const id of await engine.findContainers("^tool$"))
+      await engine.docker("rm", "--force", id);
+    await clearSwarm();
+  });
+
+  describe("across restarts of swarmd, a task", restartTests);
+  describe("a task whose queries are redirected", redirectTests);
+  describe("a standalone container", standaloneTests);
+}
+
+async function createServices(): Promise<void> {
   [manager, worker] = hosts.local.nodes as [LocalNode, LocalNode];
-  const servers = await startUpstream(await hosts.launcherOutside(), [upstream]);
-  await hosts.local.mustCtl("network", "create", "--attachable", "back");
+  servers = await startUpstream(await hosts.launcherOutside(), [upstream]);
+  await ctl("network", "create", "--attachable", "back");
   const network = ["--network", `name=back,alias=${longAlias}`];
   await Promise.all([
     create("db", "one", ...network, "--hostname", "db-{{.Task.Slot}}", image),
@@ -73,18 +70,11 @@ beforeAll(async () => {
   const subnetOf = (address: string) => address.replace(/\d+$/, "");
   const isOnBack = subnetOf(serverAddress) === subnetOf(await hosts.addressOf("app", "back"));
   const filter = `name=${isOnBack ? "back" : "ingress"}`;
-  const id = await hosts.local.mustCtl("network", "ls", "--quiet", "--filter", filter);
+  const id = await ctl("network", "ls", "--quiet", "--filter", filter);
   namespace = `sk-${id.slice(0, 12)}`;
-  return async () => {
-    client.close();
-    servers.kill();
-    await hosts.destroy();
-  };
-});
+}
 
-beforeEach(({ onTestFailed }) => onTestFailed(() => say(`The worker's log:\n${worker.tail()}`)));
-
-describe.runIf(isPossible)("across restarts of swarmd, a task", () => {
+function restartTests(): void {
   test("resolves the swarm's names and external ones", async () => {
     const [virtual] = expected;
     const task = await hosts.addressOf("db");
@@ -95,7 +85,7 @@ describe.runIf(isPossible)("across restarts of swarmd, a task", () => {
   });
 
   test.each(["SIGTERM", "SIGKILL"] as const)(
-    "after %s keeps resolving external names, and gets the others from the next swarmd",
+    "after %s, resolves external names at once and the swarm's names when swarmd is back",
     async (signal) => {
       await worker.stop(signal);
       await untilPortCloses();
@@ -135,7 +125,7 @@ describe.runIf(isPossible)("across restarts of swarmd, a task", () => {
     await worker.waitUntilReady();
   });
 
-  test("gets DNS back from a process that an earlier release has left on the port", async () => {
+  test("resolves names again when an orphan of an earlier release holds the DNS port", async () => {
     await worker.stop();
     await untilPortCloses();
     const program = `require("node:net").createServer().listen(53, "${serverAddress}", () => console.log("listening"));
@@ -153,10 +143,10 @@ describe.runIf(isPossible)("across restarts of swarmd, a task", () => {
     expect(await resolveAll()).toEqual(expected);
     await worker.waitUntilReady();
   });
-});
+}
 
-describe.runIf(isPossible)("a task whose queries are redirected", () => {
-  test("does not let neighbours reach its loopback addresses", async () => {
+function redirectTests(): void {
+  test("does not expose its loopback addresses to other containers", async () => {
     const address = await hosts.addressOf("app", "back");
     await hosts.exec("app", "httpd", "-p", "127.0.0.5:81", "-h", "/www");
     const setUp = `sysctl -qw net.ipv4.conf.all.route_localnet=1
@@ -182,9 +172,9 @@ describe.runIf(isPossible)("a task whose queries are redirected", () => {
     const address = await hosts.until("its name", () => client.resolve("tool"), /^10\./);
     expect(await client.resolve("helper.back")).toBe(address);
   });
-});
+}
 
-describe.runIf(isPossible)("a standalone container", () => {
+function standaloneTests(): void {
   test("loses its names when it stops after a restart of swarmd", async () => {
     await manager.stop();
     manager.start();
@@ -194,12 +184,12 @@ describe.runIf(isPossible)("a standalone container", () => {
     await expect.poll(() => client.resolve("tool"), { timeout: 25_000 }).toBe("rcode 3");
   });
 
-  test("starts again after its node has left the network and come back", async () => {
-    await hosts.local.mustCtl("service", "rm", "db");
+  test("restarts after its node has left and rejoined the network", async () => {
+    await ctl("service", "rm", "db");
     const containers = () => hosts.engine("one").docker("ps", "--all", "--format", "{{.Names}}");
     await hosts.until("the task's container to be removed", containers, /^tool\n$/);
     await create("db", "one", "--network", "back", image);
     await hosts.engine("one").docker("start", "tool");
     await hosts.until("its name", () => client.resolve("tool"), /^10\./);
   });
-});
+}
