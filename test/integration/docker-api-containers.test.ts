@@ -24,8 +24,10 @@ beforeAll(async () => {
   ];
   hosts = await ContainerHosts.start("da", ["one", "two"], { flags });
   socket = join(hosts.engine("one").path, "run", "swarm.sock");
-  const listNodes = () => docker("node", "ls", "--format", "{{.Hostname}} {{.Status}}");
-  await hosts.until("the second node", listNodes, /two Ready/);
+  await hosts.local.api.until(
+    "both nodes to be READY",
+    ({ nodes }) => nodes.filter(({ status }) => status.state === "READY")[1],
+  );
   return () => hosts.destroy();
 });
 
@@ -158,8 +160,13 @@ describe.runIf(isPossible)("credentials", () => {
     const options = `volume-opt=type=cifs,volume-opt=device=${device},"volume-opt=o=${o}"`;
     const mount = `source=${name},target=/data,volume-driver=local,${options}`;
     await create(name, "--restart-condition", "none", "--mount", mount);
-    const readError = () => docker("service", "ps", "--no-trunc", "--format", "{{.Error}}", name);
-    const error = await hosts.until("the mount to fail", readError, /mount/);
+    await hosts.local.api.until("the mount to fail", ({ tasks }) =>
+      tasks.find(
+        (task) => task.spec.container?.mounts[0]?.source === name && /mount/.test(task.status.err),
+      ),
+    );
+    const error = await docker("service", "ps", "--no-trunc", "--format", "{{.Error}}", name);
+    expect(error).toMatch(/mount/);
     const logs = hosts.local.nodes.map(({ logFile }) => readFileSync(logFile, "utf8"));
     const events = await look(`/events?since=1&until=${Date.now() / 1000}`);
     const seen = [error, await look("/tasks"), await look("/services"), events, ...logs];

@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeAll, describe, expect, test } from "vitest";
+import { supportsOverlays } from "../../packages/swarmctl/src/format/explain-networks.ts";
 import { ask } from "../../packages/swarmd/src/shell/docker-api/testing/docker-api-world.ts";
 import { type RunResult, run } from "../../scripts/lib/base/run.ts";
 import {
@@ -41,9 +42,10 @@ beforeAll(async () => {
   socket = join(directory, "run", "swarm.sock");
   for (const { socketPath } of hosts.engines.values())
     await ensureTestImage(socketPath, database, ["VOLUME /data"]);
-  const inspectNodes = () =>
-    sh('docker node inspect one two three | grep -c \'"Name": "overlay"\'');
-  await hosts.until("overlay support on all nodes", inspectNodes, /^3$/);
+  await hosts.local.api.until(
+    "all nodes to support overlay networks",
+    ({ nodes }) => nodes.filter(supportsOverlays).length === 3 || undefined,
+  );
   await sh("docker network create --driver overlay --subnet 10.55.0.0/24 back");
   return () => hosts.destroy();
 });
@@ -279,7 +281,10 @@ describe.runIf(isPossible)("a standalone container whose node fails", () => {
     );
     const worker = hosts.local.nodes.find(({ name }) => name === "three");
     await worker?.stop("SIGKILL");
-    await hosts.until("the node to be down", () => sh("docker node ls"), /three +Down/);
+    await hosts.local.api.until("the node to be DOWN", ({ nodes }) =>
+      nodes.find(({ status }) => status.state === "DOWN"),
+    );
+    expect(await sh("docker node ls")).toMatch(/three +Down/);
     expect(await sh("docker ps --format '{{.Names}}'")).toBe("client");
     await expect(sh("docker volume rm kept")).rejects.toThrow("its data is on node three");
     await expect(sh("docker logs db")).rejects.toThrow("node three is down");

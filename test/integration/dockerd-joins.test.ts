@@ -41,7 +41,7 @@ describe.runIf(isPossible)(title, () => {
   });
 
   test("is READY, and says what its engine has", async () => {
-    const { description, role, managerStatus } = await untilState("READY");
+    const { description, role, managerStatus } = await untilNode("READY");
     expect({ role, managerStatus }).toEqual({ role: "WORKER" });
     expect(description).toMatchObject({ hostname: engine.name, platform: { os: "linux" } });
     expect(description?.engine?.plugins).toContainEqual({ type: "Network", name: "overlay" });
@@ -54,7 +54,7 @@ describe.runIf(isPossible)(title, () => {
   test("follows a rotation of the root, and keeps its containers", testRotation);
   test("is DOWN once it has left, and can be removed", async () => {
     await engine.docker("swarm", "leave");
-    await untilState("DOWN");
+    await untilNode("DOWN");
     await swarm.local.mustCtl("node", "remove", nodeId);
     expect((await swarm.nodes()).map(({ id }) => id)).not.toContain(nodeId);
   });
@@ -92,10 +92,8 @@ async function testFailure(): Promise<void> {
   const end = ["--command", "sh,-c", "--args", "exit 3", "--restart-condition", "none"];
   const flags = ["--name", "failing", "--image", image, ...end, ...onDockerd()];
   const id = (await swarm.local.mustCtl("service", "create", "--detach", ...flags)).trim();
-  const status = await swarm.until("the task to fail", async () => {
-    const [task] = await swarm.tasks(id);
-    return task?.status.state === "FAILED" ? task.status : undefined;
-  });
+  const status = await untilExited(id);
+  expect(status.state).toBe("FAILED");
   expect(status.err).toBe("task: non-zero exit (3)");
   expect(status.container?.exitCode).toBe(3);
 }
@@ -114,11 +112,7 @@ async function testFiles(): Promise<void> {
   const flags = ["--name", "reading", "--image", image, "--restart-condition", "none"];
   const words = ["service", "create", "--detach", ...flags, ...files, ...command, ...onDockerd()];
   const id = (await local.mustCtl(...words)).trim();
-  const status = await swarm.until("the task to end", async () => {
-    const [task] = await swarm.tasks(id);
-    const hasEnded = ["COMPLETE", "FAILED", "REJECTED"].includes(task?.status.state ?? "");
-    return hasEnded ? task?.status : undefined;
-  });
+  const status = await untilExited(id);
   expect(status).toMatchObject({ state: "COMPLETE", err: "" });
 }
 
@@ -129,9 +123,9 @@ async function testLogs(): Promise<void> {
   try {
     await reader.untilCounted(1, 20);
     await lab.cut(between([engine.name], [swarm.local.manager.name]));
-    await untilState("DOWN");
+    await untilNode("DOWN");
     await lab.heal();
-    await untilState("READY");
+    await untilNode("READY");
     // The task has a successor by now, as its node was down.
     await reader.untilCounted(2, 20);
   } finally {
@@ -141,16 +135,13 @@ async function testLogs(): Promise<void> {
 
 async function testRotation(): Promise<void> {
   const { local } = swarm;
-  await untilState("READY");
+  await untilNode("READY");
   const id = await create("lasting", 2);
   await swarm.untilRunning(id, 2);
   const before = await swarm.observe();
   await local.mustCtl("cluster", "update", "default", "--rotate-ca");
-  await swarm.until("the rotation to end", async () => {
-    const cluster = await local.mustCtl("cluster", "inspect", "default");
-    return cluster.includes("Root Rotation") ? undefined : true;
-  });
-  await untilState("READY");
+  await local.untilOutput(["cluster", "inspect", "default"], /^(?!.*Root Rotation)/s);
+  await untilNode("READY");
   await local.mustCtl("service", "update", "--detach", "lasting", "--replicas", "3");
   await swarm.untilRunning(id, 3);
   expect(await swarm.observe()).toEqual(expect.arrayContaining([...before]));
@@ -164,7 +155,7 @@ async function testManagerKilled(): Promise<void> {
   await swarm.kill(local.manager);
   local.manager.start();
   await local.waitUntilServing();
-  await untilState("READY");
+  await untilNode("READY");
   await local.mustCtl("service", "update", "--detach", "lasting", "--replicas", "3");
   await swarm.untilRunning(id, 3);
   expect(await swarm.observe(), "the first two go on").toEqual(expect.arrayContaining([...before]));
@@ -184,10 +175,17 @@ async function inspect(containerId = ""): Promise<unknown> {
   return JSON.parse(await callEngine(engine.socketPath, { method: "GET", path })).Config;
 }
 
-function untilState(state: NodeStatusState): Promise<Node> {
-  const check = async (): Promise<Node | undefined> => {
-    const nodes = await swarm.nodes();
-    return nodes.find(({ id, status }) => id === nodeId && status.state === state);
-  };
-  return swarm.until(`dockerd to be ${state}`, check, reconnectTimeoutMs);
+function untilNode(state: NodeStatusState): Promise<Node> {
+  return swarm.untilState(
+    `dockerd to be ${state}`,
+    ({ nodes }) => nodes.find(({ id, status }) => id === nodeId && status.state === state),
+    reconnectTimeoutMs,
+  );
+}
+
+function untilExited(serviceId: string): Promise<Task["status"]> {
+  return swarm.untilState("the task to exit", ({ tasks }) => {
+    const status = tasks.find((task) => task.serviceId === serviceId)?.status;
+    return ["COMPLETE", "FAILED", "REJECTED"].includes(status?.state ?? "") ? status : undefined;
+  });
 }

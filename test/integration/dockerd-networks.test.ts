@@ -55,10 +55,10 @@ describe.runIf(isPossible)(title, () => {
     const [one] = tasks as [Task];
     const run = ["run", "--rm", "--network", "back", image];
     expect(await ping(run, one)).toContain(addressOf(one));
-    await swarm.until("its place to be free", async () => {
-      const all = await swarm.tasks();
-      return all.every(({ serviceId }) => serviceId !== "") ? true : undefined;
-    });
+    await swarm.untilState(
+      "its attachment to be released",
+      (state) => state.tasks.every(({ serviceId }) => serviceId !== "") || undefined,
+    );
   });
 });
 
@@ -67,9 +67,9 @@ async function startTasks(): Promise<readonly Task[]> {
   await local.mustCtl("network", "create", "--name", "back", "--attachable");
   const flags = ["--name", "web", "--replicas", "2", "--replicas-max-per-node", "1"];
   const task = ["--image", image, "--network", "back", "--command", "sleep,1000"];
-  const id = (await local.mustCtl("service", "create", "--detach", ...flags, ...task)).trim();
-  return await swarm.until("two tasks to run", async () => {
-    const running = (await swarm.tasks(id)).filter(({ status }) => status.state === "RUNNING");
+  await local.mustCtl("service", "create", "--detach", ...flags, ...task);
+  return await swarm.untilState("two tasks to run", (state) => {
+    const running = state.tasks.filter(({ status }) => status.state === "RUNNING");
     return running.length === 2 ? running : undefined;
   });
 }

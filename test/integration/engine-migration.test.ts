@@ -68,7 +68,7 @@ const steps: string[] = [];
 async function ctl(...words: readonly string[]): Promise<string> {
   const node = managers.at(-1);
   if (node === undefined) throw new Error("no manager of ours has joined yet");
-  if (words[1] !== "ls") steps.push(`${new Date().toISOString()} ${words.join(" ")}`);
+  steps.push(`${new Date().toISOString()} ${words.join(" ")}`);
   return await hosts.local.mustCtlOn(node, ...words);
 }
 
@@ -84,9 +84,11 @@ async function demote(name: string): Promise<void> {
 }
 
 async function untilManagers(count: number): Promise<void> {
-  const list = (): Promise<string> => ctl("node", "ls", "--format", "{{.ManagerStatus}}");
-  const all = new RegExp(`^(?:\\s*(?:Leader|Reachable|LEADER|REACHABLE)\\s*){${count}}$`, "i");
-  await hosts.until(`${count} managers`, list, all);
+  const countReachable = async (): Promise<string> => {
+    const listed = await hosts.local.listManagers(managers.at(-1));
+    return String(listed.every(({ isReachable }) => isReachable) && listed.length);
+  };
+  await hosts.until(`${count} reachable managers`, countReachable, new RegExp(`^${count}$`));
 }
 
 /** Its tasks go to other nodes, or may come back. */

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { run } from "../../scripts/lib/base/run.ts";
 import { skip } from "../../scripts/lib/base/skip.ts";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
-import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { type GoEngine, hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import { ContainerCaller } from "../lib/apps/container-caller.ts";
 
@@ -98,8 +98,7 @@ async function startUnderDocker(): Promise<void> {
   const place = ["--constraint", "node.hostname==two"];
   await docker(...create, "--name", "shown", ...place, "--publish", "8083:80", image);
   // Docker's managers may tell its engine of the container before they tell it of the network.
-  const find = (): Promise<string> => docker("ps", "--quiet", "--filter", "name=^web");
-  await hosts.until("a task beside it", find, /./);
+  await untilWebRuns(hosts.engine("docker"));
   await docker("run", "--detach", "--name", guest, "--network", "back", image);
 }
 
@@ -108,9 +107,8 @@ async function testAll(): Promise<void> {
   const all = [...hosts.engines.values()];
   const many = new RegExp(`(?:Address: 10\\.[\\d.]+\\n[\\s\\S]*){${all.length}}`);
   for (const engine of all) {
-    const find = (): Promise<string> => engine.docker("ps", "--quiet", "--filter", "name=^web");
-    const container = await hosts.until(`a task on ${engine.name}`, find, /./);
-    const exec = (...words: readonly string[]) => engine.docker("exec", container.trim(), ...words);
+    const container = await untilWebRuns(engine);
+    const exec = (...words: readonly string[]) => engine.docker("exec", container, ...words);
     await hosts.until("all by the name", () => exec("nslookup", "web"), many);
     const found = await hosts.until("all tasks", () => exec("nslookup", "tasks.web"), many);
     for (const address of [guest, ...(found.match(/(?<=Address: )10\.[\d.]+/g) ?? [])]) {
@@ -185,6 +183,12 @@ function ctl(...words: readonly string[]): Promise<string> {
 
 function docker(...words: readonly string[]): Promise<string> {
   return hosts.engine("docker").docker(...words);
+}
+
+/** Returns the ID of the container. */
+function untilWebRuns(engine: GoEngine): Promise<string> {
+  const find = async (): Promise<string> => (await engine.findContainers("^web")).join();
+  return hosts.until(`a task on ${engine.name}`, find, /./);
 }
 
 async function untilAnswered(container: string, name: string): Promise<void> {

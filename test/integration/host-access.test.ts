@@ -20,6 +20,8 @@ const hasCdi =
 
 let hosts: ContainerHosts;
 const ctl = (line: string) => hosts.local.mustCtl(...line.split(" "));
+const untilOutput = (line: string, wanted: RegExp) =>
+  hosts.local.untilOutput(line.split(" "), wanted);
 const create = (flags: string) =>
   ctl(`service create --no-resolve-image --name app --stop-grace-period 0.1s ${flags} ${image}`);
 const inspect = async (template: string) => {
@@ -45,11 +47,7 @@ beforeAll(async () => {
   const [, open] = hosts.local.nodes;
   await open?.stop();
   open?.start(["--allow", "all"]);
-  await hosts.until(
-    "its permissions",
-    () => ctl("node inspect open --format json"),
-    /feature\.privileged/,
-  );
+  await untilOutput("node inspect open --format json", /feature\.privileged/);
   return async () => {
     await hosts.destroy();
     rmSync(specs, { recursive: true });
@@ -76,7 +74,7 @@ describe.runIf(isPossible)(what, () => {
 
   test("works as a plain label, and 'task why' names the flag", async () => {
     await create("--detach --label swarmkit.ts.privileged=true --constraint node.hostname==closed");
-    await hosts.until("the reason", () => ctl("task why app"), /--allow privileged.*\(closed\)/s);
+    await untilOutput("task why app", /--allow privileged.*\(closed\)/s);
   });
 
   test("is refused by the node, whatever the manager sends", async () => {
@@ -92,20 +90,12 @@ describe.runIf(isPossible)(what, () => {
 
   test("to a missing device is rejected with advice", async () => {
     await create("--detach --device /dev/no-such-device");
-    await hosts.until(
-      "the reason",
-      () => ctl("service ps app --no-trunc"),
-      /selects the nodes with this device/,
-    );
+    await untilOutput("service ps app --no-trunc", /selects the nodes with this device/);
   });
 
   test.runIf(hasCdi)("gives each CDI device to one task at a time", async () => {
     await create("--detach --replicas 3 --gpus 1");
-    await hosts.until(
-      "the third task to wait",
-      () => ctl("task why app"),
-      /insufficient resources/,
-    );
+    await untilOutput("task why app", /insufficient resources/);
     await hosts.until("two tasks", () => hosts.countContainers("app"), /^2$/);
     const engine = hosts.engine("open");
     const ids = (await engine.docker("ps", "--quiet", "--filter", "name=^app")).trim().split("\n");
@@ -146,6 +136,6 @@ describe.runIf(isPossible)("a service", () => {
 
   test("never pulls with the policy never", async () => {
     await ctl("service create --detach --no-resolve-image --name app --pull never absent:1");
-    await hosts.until("the reason", () => ctl("service ps app --no-trunc"), /pull policy is never/);
+    await untilOutput("service ps app --no-trunc", /pull policy is never/);
   });
 });

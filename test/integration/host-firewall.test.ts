@@ -131,13 +131,13 @@ describe.runIf(isPossible)("the routing mesh", () => {
     onTestFinished(async () => void (await shell("two", "nft delete table ip docker-bridges")));
     // Each new task makes its node probe all of them.
     for (const count of [2, 3]) await ctl("service", "scale", `web=${count}`);
-    const doctor = async () => (await hosts.local.ctl("network", "doctor")).stdout;
+    const doctor = ["network", "doctor"];
     const advice = /nftables.*"bridge-accept-fwmark":\s"(\w+)\/(\w+)"/s;
-    const [, mark, mask] = advice.exec(await hosts.until("the cause", doctor, advice)) ?? [];
+    const [, mark, mask] = advice.exec(await hosts.local.untilOutput(doctor, advice)) ?? [];
     expect(await call("two")).toMatch(/^10\.0\.0\.\d+$/);
     await shell("two", `nft insert rule ${chain} meta mark and ${mask} == ${mark} accept`);
     await ctl("service", "scale", "web=4");
-    await hosts.until("no finding", doctor, /report no problems/);
+    await hosts.local.untilOutput(doctor, /report no problems/);
     await untilSeen("two");
   });
 });

@@ -2,6 +2,7 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { waitUntil } from "../../scripts/lib/base/run.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { SwarmApi, type SwarmState } from "../../scripts/lib/swarm/swarm-api.ts";
 import { installSwarm } from "../lib/hosts/debian-engine-host.ts";
 import type { DebianHost } from "../lib/hosts/debian-host.ts";
 import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
@@ -62,14 +63,17 @@ describe.runIf(isPossible)(title, () => {
   });
 });
 
-/** The states of the service's tasks in alphabetical order, once a task runs in place of so many earlier ones. */
-async function untilReplaced(count: number): Promise<readonly string[]> {
-  const check = async (): Promise<readonly string[] | undefined> => {
-    const lines = (await sh("swarmctl service ps --format json web")).split("\n");
-    const states = lines.map((line): string => JSON.parse(line).status.state).sort();
+/** Waits until a task runs in place of `count` earlier ones. Returns the states of all tasks in alphabetical order. */
+function untilReplaced(count: number): Promise<readonly string[]> {
+  const check = ({ tasks }: SwarmState): readonly string[] | undefined => {
+    const states = tasks.map(({ status }) => status.state).sort();
     return states.length > count && states.includes("RUNNING") ? states : undefined;
   };
-  return await waitUntil(check, { what: "the next task", timeoutMs: 90_000 });
+  return new SwarmApi(() => [host.pathOf("/run/swarmd.sock")]).until(
+    "the next task",
+    check,
+    90_000,
+  );
 }
 
 async function expectNoStall(): Promise<void> {

@@ -160,7 +160,7 @@ describe.runIf(isPossible)("an archive", () => {
   test("copies files into and out of a task", async () => {
     await mustCtl("node", "activate", "two");
     await hosts.until("the task to run", () => hosts.countContainers("db"), /^1$/);
-    await hosts.until("its report", () => mustCtl("task", "why", "db"), /is running/);
+    await hosts.local.untilOutput(["task", "why", "db"], /is running/);
     mkdirSync(file("notes"));
     writeFileSync(file("notes/a.txt"), "hello");
     await shell(file("notes"), "ln -s ./a.txt link");
@@ -198,12 +198,12 @@ describe.runIf(isPossible)("maintenance", () => {
     const data = join(hosts.engine("three").path, "data");
     await hosts.runOn("three", "mount", "-t", "tmpfs", "-o", "size=1m", "full", data);
     await hosts.runOn("three", "fallocate", "-l", "1MiB", join(data, "filler"));
-    await hosts.until("the condition", () => mustCtl("node", "ls"), /three.*disk/i);
+    await hosts.local.untilOutput(["node", "ls"], /three.*disk/i);
     await mustCtl("service", "create", "--name", "spread", "--replicas", "3", image);
     expect(await mustCtl("service", "ps", "spread", "--format", "{{.Node}}")).not.toContain(
       "three",
     );
     await hosts.runOn("three", "umount", data);
-    await hosts.until("it to clear", () => mustCtl("node", "ls"), /^(?!.*disk)/is);
+    await hosts.local.untilOutput(["node", "ls"], /^(?!.*disk)/is);
   });
 });

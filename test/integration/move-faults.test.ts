@@ -68,7 +68,7 @@ describe.runIf(isPossible)("a move", () => {
       () => hosts.engine("target").docker("volume", "ls", "-q"),
       /^data\n$/,
     );
-    await hosts.until("all nodes", () => ctl("node ls --format {{.Status}}"), /^(ready\n){3}$/i);
+    await untilAllReady();
   });
 
   test("leaves no partial copy on a target that is unreachable until the leader has changed", async () => {
@@ -97,12 +97,19 @@ describe.runIf(isPossible)("a move", () => {
   });
 });
 
+async function untilAllReady(): Promise<void> {
+  await hosts.local.api.until(
+    "all nodes to be READY",
+    ({ nodes }) => nodes.every(({ status }) => status.state === "READY") || undefined,
+  );
+}
+
 /** Checks that the task was not disturbed, and returns the exit code of the client, which is connected to `manager`. */
 async function interruptMove(
   fault: (client: ReturnType<typeof spawn>) => Promise<unknown>,
   manager = "relay",
 ): Promise<number> {
-  await hosts.until("all nodes", () => ctl("node ls --format {{.Status}}"), /^(ready\n){3}$/i);
+  await untilAllReady();
   // A restarted node can be listed as ready before its own manager serves requests.
   await hosts.local.waitUntilServing(nodeOf(manager));
   const container = await findContainer("source");

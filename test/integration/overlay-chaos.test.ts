@@ -6,7 +6,8 @@ import { NetworkChaos } from "../lib/chaos/network-chaos.ts";
 
 const seed = Number(process.env["SWARMKIT_TEST_SEED"] ?? 20_260_101);
 const durationMs = Number(process.env["SWARMKIT_TEST_CHAOS_MS"] ?? 0);
-const slackMs = 420_000;
+/** The limit of the other tests, which this one needs on top of its duration. */
+const slackMs = 600_000;
 const isPossible = hasGoEngine("overlay-chaos.test.ts") && hasNetworkLabFor("chaos of networks");
 
 test.runIf(isPossible)(

@@ -36,7 +36,9 @@ describe.runIf(hasGoEngine("own-hostname.test.ts") && hasNetworkLabFor(title))(t
     const path = await engine.docker("inspect", "--format", "{{.HostsPath}}", id);
     const exists = async () => String(existsSync(path.trim()));
     await engine.docker("kill", id);
-    await hosts.until("the task to fail", () => ctl("service ps web"), /failed/i);
+    await hosts.local.api.until("the task to fail", ({ tasks }) =>
+      tasks.find(({ status }) => status.state === "FAILED"),
+    );
     expect(await engine.docker("cp", `${id}:/etc/hostname`, "-")).toContain(id);
     expect(await exists()).toBe("true");
     await ctl("service rm web");

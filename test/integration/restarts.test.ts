@@ -5,6 +5,7 @@ import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
 import { buildRelease, hasReleaseFor } from "../../scripts/lib/swarm/previous-release.ts";
+import type { SwarmState } from "../../scripts/lib/swarm/swarm-api.ts";
 
 /** A release that neither keeps socket mounts alive nor labels its networks. */
 const oldCommit = "a776f054e375";
@@ -109,9 +110,11 @@ describe.runIf(isPossible)("a reboot", () => {
     await create("--name", "web", ...flags, image);
     await hosts.engine("one").stop();
     await hosts.restart("one");
-    const states = async () => (await statesOf("web")).join();
-    await hosts.until("the next task", states, /RUNNING,[A-Z]+$/);
-    expect(await states()).toBe("RUNNING,SHUTDOWN");
+    await hosts.local.api.until("the next task to run", (state) => {
+      const states = findStates(state, "web");
+      return (states.length > 1 && states.includes("RUNNING")) || undefined;
+    });
+    expect(await statesOf("web")).toEqual(["RUNNING", "SHUTDOWN"]);
   });
 
   test("creates the socket before the tasks that mount it", async () => {
@@ -128,10 +131,17 @@ async function createSlowService(network: string): Promise<void> {
   await hosts.until("the slow task", () => hosts.countContainers("slow"), /^1$/);
 }
 
-/** In alphabetical order. */
 async function statesOf(service: string): Promise<readonly string[]> {
-  const tasks = await hosts.local.list<{ status: { state: string } }>("service", "ps", service);
-  return tasks.map(({ status }) => status.state).sort();
+  return findStates(await hosts.local.api.read(), service);
+}
+
+/** Returns the states of a service's tasks in alphabetical order. */
+function findStates({ services, tasks }: SwarmState, service: string): readonly string[] {
+  const id = services.find(({ spec }) => spec.annotations.name === service)?.id;
+  return tasks
+    .filter(({ serviceId }) => serviceId === id)
+    .map(({ status }) => status.state)
+    .sort();
 }
 
 async function restart(signal: NodeJS.Signals, flags: readonly string[] = []): Promise<void> {

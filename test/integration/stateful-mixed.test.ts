@@ -4,6 +4,7 @@ import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
+import { SwarmApi } from "../../scripts/lib/swarm/swarm-api.ts";
 
 const what = "local data in a mixed swarm";
 const isPossible = hasGoEngine("stateful-mixed.test.ts") && hasNetworkLabFor(what);
@@ -15,18 +16,31 @@ let ours: LocalNode;
 const ctl = (line: string) => hosts.local.ctlOn(ours, ...line.split(" "));
 const mustCtl = (line: string) => hosts.local.mustCtlOn(ours, ...line.split(" "));
 const findContainer = (name: string) => hosts.engine(name).docker("ps", "-q", "-f", "name=^db");
-const untilManagers = (wanted: RegExp) =>
-  hosts.until(
-    "the managers",
-    () => mustCtl("node ls --format {{.Hostname}}:{{.ManagerStatus}}"),
-    wanted,
+const api = new SwarmApi(() => [ours.controlSocket]);
+const untilExplained = (wanted: RegExp) =>
+  api.watch(
+    `task why to print ${wanted}`,
+    async () => wanted.test(await mustCtl("task why db")) || undefined,
   );
+
+/** Waits until our manager reports exactly these managers, all reachable, and one of them as the leader. */
+async function untilManagers(...names: readonly string[]): Promise<void> {
+  const list = async (): Promise<string> => {
+    const managers = await hosts.local.listManagers(ours);
+    if (!managers.some(({ isLeader }) => isLeader)) return "no leader";
+    return managers
+      .map(({ hostname, isReachable }) => (isReachable ? hostname : "unreachable"))
+      .sort()
+      .join();
+  };
+  await hosts.until("the managers", list, new RegExp(`^${names.join()}$`));
+}
 
 describe.runIf(isPossible)(what, () => {
   beforeAll(async () => {
     hosts = await ContainerHosts.startDocker("sm", ["docker"]);
     ours = await hosts.joinDocker("ours", "manager");
-    await untilManagers(/^ours:reachable$/im);
+    await untilManagers("docker", "ours");
     return () => hosts.destroy();
   });
 
@@ -44,7 +58,7 @@ describe.runIf(isPossible)(what, () => {
     const label = ["--label-add", "swarmkit.ts.from-the-future=1"];
     await hosts.engine("docker").docker("service", "update", "--detach", ...label, "db");
     await mustCtl("node demote docker");
-    await untilManagers(/^docker:\n(.*\n)*ours:leader$/im);
+    await untilManagers("ours");
     await mustCtl("service update db --label-add tier=data");
   });
 
@@ -57,7 +71,7 @@ describe.runIf(isPossible)(what, () => {
   });
 
   test("a move of its volumes fails without stopping the task", async () => {
-    await hosts.until("its report", () => mustCtl("task why db"), /is running/);
+    await untilExplained(/is running/);
     const container = await findContainer("docker");
     expect(await ctl("service move db ours")).toMatchObject({
       status: 1,
@@ -69,17 +83,17 @@ describe.runIf(isPossible)(what, () => {
   test("the binding survives a period in which only Docker manages the swarm", async () => {
     await mustCtl("service scale db=0");
     await mustCtl("node promote docker");
-    await untilManagers(/^docker:reachable$/im);
+    await untilManagers("docker", "ours");
     const docker = hosts.engine("docker");
     const roles = () => docker.docker("node", "ls", "--format", "{{.Hostname}}:{{.ManagerStatus}}");
     await mustCtl("node demote ours");
     await hosts.until("Docker to be the only manager", roles, /^docker:Leader\nours:\n$/);
     await docker.docker("node", "promote", "ours");
-    await untilManagers(/^ours:reachable$/im);
+    await untilManagers("docker", "ours");
     await mustCtl("node demote docker");
-    await untilManagers(/^docker:\n(.*\n)*ours:leader$/im);
+    await untilManagers("ours");
     await mustCtl("node pause docker");
     await mustCtl("service scale --detach db=1");
-    await hosts.until("the task to wait", () => mustCtl("task why db"), /waits for node docker/);
+    await untilExplained(/waits for node docker/);
   });
 });

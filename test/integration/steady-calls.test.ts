@@ -51,7 +51,7 @@ describe.runIf(isPossible)("no call fails", () => {
     await ctl("node", "update", "two", "--availability", "active");
     await ctl("service", "scale", "web=2");
     // The last of them are stopped after the command has ended.
-    await hosts.until("tasks to stop", countContainers, /^2$/);
+    await hosts.until("tasks to stop", () => hosts.countContainers("web"), /^2$/);
   });
 
   test("while swarmd is killed and started again", async () => {
@@ -60,10 +60,4 @@ describe.runIf(isPossible)("no call fails", () => {
     await hosts.local.waitUntilServing();
     await ctl("service", "update", "web", "--force", "--update-monitor", "1s");
   });
-
-  async function countContainers(): Promise<string> {
-    const words = ["ps", "--quiet", "--filter", "name=^web\\."];
-    const found = await Promise.all(names.map((name) => hosts.engine(name).docker(...words)));
-    return String(found.join("").trim().split("\n").length);
-  }
 });

@@ -36,7 +36,7 @@ describe.runIf(isPossible)("task why", () => {
     const place = ["--constraint", "node.hostname==two", "--mount", "source=data,target=/data"];
     await create("db", ...place, image, "sleep", "999");
     await hosts.lose("two");
-    const text = await hosts.until("db to wait", () => ctl("task", "why", "db"), /two is DOWN\)/);
+    const text = await hosts.local.untilOutput(["task", "why", "db"], /two is DOWN\)/);
     expect(text.match(/(?<=What to do +: ).*/g)).toEqual([
       expect.stringMatching(/^wait for two to come back/),
       expect.stringMatching(

@@ -22,7 +22,8 @@ const isPossible =
   (await hasReleaseFor(title)) &&
   (await hasDebianHostsFor(title));
 
-const timeout = 900_000;
+/** Includes a build of the previous release. */
+const setupTimeoutMs = 900_000;
 const names = ["host-1", "host-2", "host-3", "host-4"];
 const swarmctl = "swarmctl --host ssh://host-1 --timeout 3m";
 const deploy = `${swarmctl} stack deploy --resolve-image never -f test/stacks/relay/compose.yaml app`;
@@ -30,7 +31,7 @@ const deploy = `${swarmctl} stack deploy --resolve-image never -f test/stacks/re
 let hosts: DebianHosts;
 let operator: Operator;
 
-describe.runIf(isPossible)(title, { timeout }, () => {
+describe.runIf(isPossible)(title, () => {
   beforeAll(async () => {
     using output = mkdtempDisposableSync(join(tmpdir(), "swarmkit-previous-"));
     const release = await buildInstallTree(output.path, previousCommit);
@@ -40,12 +41,12 @@ describe.runIf(isPossible)(title, { timeout }, () => {
     await sh(`swarmctl up ${names.join(" ")}
       ${deploy}`);
     await expectAnswers();
-  }, timeout);
+  }, setupTimeoutMs);
 
   afterAll(async () => {
     operator?.remove();
     await hosts?.destroy();
-  }, timeout);
+  });
 
   test("is upgraded with no task restarted and no request failed", async () => {
     const containers = await listContainers();

@@ -76,8 +76,8 @@ describe.concurrent("usage", () => {
     const swarm = await TestSwarm.startMany(processWorkload, { managers: 2, workers: 1 });
     onTestFinished(() => swarm.destroy());
     await createService(swarm, `${holdMemory} ${useCpu}`, "--constraint", "node.role==worker");
-    const started = await swarm.until("the task to run", async () =>
-      (await swarm.tasks()).find(({ status }) => status.state === "RUNNING"),
+    const started = await swarm.untilState("the task to run", ({ tasks }) =>
+      tasks.find(({ status }) => status.state === "RUNNING"),
     );
     const [, follower, worker] = swarm.local.nodes;
     await worker?.stop();

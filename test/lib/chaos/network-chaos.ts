@@ -153,12 +153,10 @@ export class NetworkChaos {
 
   async #findFaults(): Promise<readonly string[]> {
     const map = await this.#readMap();
-    const nodes = await this.#hosts.local.list<{ id: string; description: { hostname: string } }>(
-      ...["node", "ls"],
-    );
+    const { nodes } = await this.#hosts.local.api.read();
     const faults: string[] = [];
     for (const { description, id } of nodes) {
-      const host = description.hostname;
+      const host = description?.hostname ?? "";
       const plans = planNetworks(map, id);
       if (plans.length !== networkNames.length + 1) faults.push(`${host} has no place everywhere`);
       const namespaces = (await this.#hosts.listNamespaces(host)).split("\n").sort();

@@ -132,11 +132,16 @@ class SurveyLab {
       const { id } = await this.#waitFor(`ailing@${host}`);
       await this.#hosts.engine(host).docker("exec", id, "touch", "/healthy");
     }
-    await this.#hosts.until(
-      "both tasks of ailing to run",
-      () => this.#cli("service", "ls", "--filter", "name=ailing", "--format", "{{.Replicas}}"),
-      /^2\/2/,
-    );
+    const countRunning = async (): Promise<string> => {
+      const { services } = await this.#caller.must("ListServices", {});
+      const { tasks } = await this.#caller.must("ListTasks", {});
+      const id = services.find(({ spec }) => spec.annotations.name === "ailing")?.id;
+      return String(
+        tasks.filter(({ serviceId, status }) => serviceId === id && status.state === "RUNNING")
+          .length,
+      );
+    };
+    await this.#hosts.until("both tasks of ailing to run", countRunning, /^2$/);
   }
 
   /** Makes one task unhealthy and kills another. Returns the killed container once it has been replaced. */

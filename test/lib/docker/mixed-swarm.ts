@@ -3,6 +3,7 @@ import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { describeError, waitUntil } from "../../../scripts/lib/base/run.ts";
+import { callEngine } from "../../../scripts/lib/engine/engine-api.ts";
 import { GoEngine } from "../../../scripts/lib/hosts/go-engine.ts";
 import { NetworkLab } from "../../../scripts/lib/hosts/network-lab.ts";
 import { ControlCaller } from "../../../scripts/lib/swarm/control-caller.ts";
@@ -15,6 +16,11 @@ import type { ConfigWriter } from "./config-writer.ts";
 
 /** A node of either implementation. */
 export type Member = GoEngine | LocalNode;
+
+interface DockerNode {
+  readonly Description: { readonly Hostname?: string };
+  readonly ManagerStatus?: { readonly Leader?: boolean; readonly Reachability: string };
+}
 
 /** An election among Go managers takes up to 20 s, and longer on a busy machine. */
 const waitTimeoutMs = 60_000;
@@ -95,14 +101,15 @@ export class MixedSwarm {
       const reachable = managers.filter(({ isReachable }) => isReachable);
       return { names: reachable.map(({ hostname }) => hostname).sort(), leader };
     }
-    const table = await by.docker("node", "ls", "--format", "{{.Hostname}} {{.ManagerStatus}}");
-    const rows = table.split("\n").map((line) => line.split(" "));
-    const isReachable = ([, status = ""]: readonly string[]): boolean =>
-      status === "Leader" || status === "Reachable";
-    const names = rows.filter(isReachable).map(([name = ""]) => name);
+    const nodes: readonly DockerNode[] = JSON.parse(
+      await callEngine(by.socketPath, { method: "GET", path: "/nodes" }),
+    );
+    const reachable = nodes.filter(
+      ({ ManagerStatus }) => ManagerStatus?.Reachability === "reachable",
+    );
     return {
-      names: names.sort(),
-      leader: rows.find(([, status]) => status === "Leader")?.[0] ?? "",
+      names: reachable.map(({ Description }) => Description.Hostname ?? "").sort(),
+      leader: nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader)?.Description.Hostname ?? "",
     };
   }
 
