@@ -269,7 +269,7 @@ function generate(format: "ini" | "json"): Files {
   };
 }
 
-describe.runIf(hasAnsible)("Ansible agrees", () => {
+describe.runIf(hasAnsible)("the inventory parser agrees with Ansible", () => {
   test.each(Object.entries(inventories))("on %s", (_, files) => expectSame(files));
 
   test.each(["ini", "json"] as const)("on random groups in %s", (format) =>

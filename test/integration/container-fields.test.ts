@@ -14,7 +14,7 @@ import { PrivateRegistry } from "../lib/servers/private-registry.ts";
 import { anEngineTask } from "../lib/specs/engine-task.ts";
 import { type ContainerField, everyField } from "../lib/specs/every-field.ts";
 
-const title = "a container's fields";
+const title = "container spec fields";
 const nodeId = "node-fields-test";
 const unaborted = new AbortController().signal;
 
@@ -134,7 +134,7 @@ describe.runIf(hasEngineFor(title))(title, () => {
     expect(info).toMatchObject(expected);
   });
 
-  test("resources, log driver and generic resources of the task", () => {
+  test("applies the task's resources, log driver and generic resources", () => {
     expect(info).toMatchObject({
       Config: { Env: expect.arrayContaining(["DOCKER_RESOURCE_GPU=uuid-1"]) },
       HostConfig: {
@@ -146,7 +146,7 @@ describe.runIf(hasEngineFor(title))(title, () => {
     });
   });
 
-  test("pullOptions, and an image that is named by its digest", async () => {
+  test("pullOptions authenticate a pull by digest", async () => {
     const registry = await PrivateRegistry.start();
     try {
       const { image: name, credentials } = registry;
@@ -160,7 +160,7 @@ describe.runIf(hasEngineFor(title))(title, () => {
     }
   });
 
-  test("isolation, which is for Windows, is refused", async () => {
+  test("isolation is rejected as Windows-only", async () => {
     const { image } = everyField;
     const spec = { container: { image, isolation: "ISOLATION_HYPERV" } } as const;
     await expect(prepare("windows", spec)).rejects.toThrow("isolation modes require Windows");

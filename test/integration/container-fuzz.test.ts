@@ -10,7 +10,7 @@ const seed = Number(process.env["SWARMKIT_TEST_SEED"] ?? 20_260_101);
 const count = Number(process.env["SWARMKIT_TEST_SPECS"] ?? 30);
 /** Tasks at a time. */
 const batchSize = 10;
-const title = "a container with any specification runs, or is refused with a reason";
+const title = "a container with a random spec runs, or is rejected with a reason";
 const limit = { timeout: 600_000 + count * 2000 };
 
 test.runIf(hasEngineFor(title))(title, limit, async () => {
@@ -18,7 +18,7 @@ test.runIf(hasEngineFor(title))(title, limit, async () => {
   await runAll(await ExecutorAgent.onEngine(testEngine));
 });
 
-test("a process with any specification runs, or is refused with a reason", limit, async () => {
+test("a process with a random spec runs, or is rejected with a reason", limit, async () => {
   await runAll(await ExecutorAgent.onHost());
 });
 

@@ -6,7 +6,7 @@ import { GoEngine, hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { compareAnswers } from "../lib/compare/control-comparison.ts";
 import { controlReasons, findControlReason } from "../lib/compare/control-reasons.ts";
 
-const title = "a manager's API, beside that of SwarmKit";
+const title = "the Control API compared with Go SwarmKit's";
 
 let engine: GoEngine;
 let swarm: RealManagers;
@@ -37,7 +37,7 @@ describe.runIf(hasGoEngine("control-api.test.ts"))(title, () => {
     await engine?.destroy();
   });
 
-  test("answers alike, but for a reason", async () => {
+  test("gives the same responses, except for the listed differences", async () => {
     const theirs = engine.controlSocketPath;
     const ours = swarm.first.flags.listenControlApi;
     const differences = await compareAnswers({ theirs, ours });

@@ -27,7 +27,7 @@ afterAll(async () => {
 
 const authorities: readonly (readonly [string, () => string])[] = [
   ["the socket's path", () => socketPath],
-  ["the path that is usual", () => "/var/run/swarmd.sock"],
+  ["the default socket path", () => "/var/run/swarmd.sock"],
   ["an escaped path", () => encodeURIComponent(socketPath)],
   ["a plain name", () => "localhost"],
 ];
@@ -44,7 +44,7 @@ for (const [what, authority] of authorities) {
   });
 }
 
-test("one connection over TLS carries many calls", async () => {
+test("one TLS connection serves many requests", async () => {
   const session = await openTls();
   try {
     const calls = Array.from({ length: 20 }, () => listNodes(session, socketPath));

@@ -8,7 +8,7 @@ import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 
-const title = "containers of a swarm, by Docker's client";
+const title = "containers managed with the Docker CLI";
 const isPossible = hasGoEngine("docker-api-containers.test.ts") && hasNetworkLabFor(title);
 const image = "swarmkit-test:latest";
 const untilStopped = "trap 'exit 3' TERM; while :; do sleep 0.2; done";
@@ -32,7 +32,7 @@ beforeAll(async () => {
 });
 
 describe.runIf(isPossible)(title, () => {
-  test("run where they are wished to, and are listed with their nodes", async () => {
+  test("run on the node that a constraint selects, and are listed with that node", async () => {
     const place = ["--env", "constraint:node==two", "--env", "A=1"];
     await docker(
       "run",
@@ -53,7 +53,7 @@ describe.runIf(isPossible)(title, () => {
     );
   });
 
-  test("take commands, with their input, exit code and terminal", async () => {
+  test("support exec with stdin, an exit code and a TTY", async () => {
     expect(await docker("exec", "db", "sh", "-c", "echo $A")).toBe("1\n");
     await expect(docker("exec", "db", "sh", "-c", "exit 5")).rejects.toThrow(/status 5|code 5/);
     const typed = `head -c 5000000 /dev/urandom > "$0"; docker exec --interactive db cat < "$0" | cmp - "$0"`;
@@ -65,7 +65,7 @@ describe.runIf(isPossible)(title, () => {
     expect(screen).toContain("33 101");
   });
 
-  test("are heard of, and have volumes, on all hosts", async () => {
+  test("have their events and volumes reported from every host", async () => {
     const since = String(Date.now() / 1000);
     const format = '{{.Action}} {{index .Actor.Attributes "node.name"}}';
     const listen = [
@@ -91,8 +91,8 @@ describe.runIf(isPossible)(title, () => {
   });
 });
 
-describe.runIf(isPossible)("a container of a swarm", () => {
-  test("stops, starts again on its node, and goes", async () => {
+describe.runIf(isPossible)("a container in a swarm", () => {
+  test("stops, restarts on the same node, and is removed", async () => {
     await docker("stop", "db");
     expect(await docker("ps", "--all", "--format", "{{.Status}}")).toMatch(/^Exited \(3\)/);
     await docker("start", "db");
@@ -123,7 +123,7 @@ describe.runIf(isPossible)("a container of a swarm", () => {
     expect(await docker("service", "ls", "--quiet")).toBe("");
   });
 
-  test("need not be healthy to be there", async () => {
+  test("is listed and accepts exec before it is healthy", async () => {
     await docker("run", "--detach", "--name", "ill", "--health-cmd", "false", image, "sleep", "99");
     expect(await docker("ps", "--format", "{{.Status}}")).toContain("health: starting");
     expect(await docker("exec", "ill", "echo", "here")).toBe("here\n");
@@ -131,7 +131,7 @@ describe.runIf(isPossible)("a container of a swarm", () => {
     expect(await docker("ps", "--all", "--quiet")).toBe("");
   });
 
-  test("shows what it writes to whoever waits for it, and leaves nothing", async () => {
+  test("prints its output to an attached client, and is removed by --rm", async () => {
     await docker("network", "create", "--driver", "overlay", "--attachable", "shared");
     for (const words of [[], ["--interactive"]]) {
       const place = ["--rm", "--name", "once", "--network", "shared", ...words];
@@ -156,23 +156,27 @@ describe.runIf(isPossible)("credentials", () => {
     ["options", "//127.0.0.1/share", `addr=127.0.0.1,user=anna,pass=${password}`],
     ["device", `//anna:${password}@127.0.0.1/share`, "ro"],
     ["invalid", `//anna:${password}/x@127.0.0.1/share`, "ro"],
-  ])("of a volume that fails to mount are in no error or log: %s", async (name, device, o) => {
-    const options = `volume-opt=type=cifs,volume-opt=device=${device},"volume-opt=o=${o}"`;
-    const mount = `source=${name},target=/data,volume-driver=local,${options}`;
-    await create(name, "--restart-condition", "none", "--mount", mount);
-    await hosts.local.api.until("the mount to fail", ({ tasks }) =>
-      tasks.find(
-        (task) => task.spec.container?.mounts[0]?.source === name && /mount/.test(task.status.err),
-      ),
-    );
-    const error = await docker("service", "ps", "--no-trunc", "--format", "{{.Error}}", name);
-    expect(error).toMatch(/mount/);
-    const logs = hosts.local.nodes.map(({ logFile }) => readFileSync(logFile, "utf8"));
-    const events = await look(`/events?since=1&until=${Date.now() / 1000}`);
-    const seen = [error, await look("/tasks"), await look("/services"), events, ...logs];
-    for (const text of seen) expect(text).not.toContain(password);
-    await docker("service", "rm", name);
-  });
+  ])(
+    "of a volume that fails to mount do not appear in errors or logs: %s",
+    async (name, device, o) => {
+      const options = `volume-opt=type=cifs,volume-opt=device=${device},"volume-opt=o=${o}"`;
+      const mount = `source=${name},target=/data,volume-driver=local,${options}`;
+      await create(name, "--restart-condition", "none", "--mount", mount);
+      await hosts.local.api.until("the mount to fail", ({ tasks }) =>
+        tasks.find(
+          (task) =>
+            task.spec.container?.mounts[0]?.source === name && /mount/.test(task.status.err),
+        ),
+      );
+      const error = await docker("service", "ps", "--no-trunc", "--format", "{{.Error}}", name);
+      expect(error).toMatch(/mount/);
+      const logs = hosts.local.nodes.map(({ logFile }) => readFileSync(logFile, "utf8"));
+      const events = await look(`/events?since=1&until=${Date.now() / 1000}`);
+      const seen = [error, await look("/tasks"), await look("/services"), events, ...logs];
+      for (const text of seen) expect(text).not.toContain(password);
+      await docker("service", "rm", name);
+    },
+  );
 
   test("are not in a container's mounts or log details on the read-only socket", async () => {
     const digest = "7ea5e80d745e";

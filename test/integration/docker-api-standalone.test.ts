@@ -84,7 +84,7 @@ describe.runIf(isPossible)(title, () => {
     expect(await sh("docker container prune --force")).toContain(id);
   });
 
-  test("get every setting, or an error that names it", async () => {
+  test("apply each setting, or fail with an error that names it", async () => {
     const script = "ls /sys/class/net; grep -c ' /anon ' /proc/mounts";
     const body = {
       Image: image,
@@ -155,7 +155,7 @@ describe.runIf(isPossible)("on several nodes, containers", () => {
     expect(await sh("docker network inspect --format '{{len .Containers}}' back")).toBe("1");
   });
 
-  test("do not hold on to an address or a network while they are stopped", async () => {
+  test("release their addresses and networks while they are stopped", async () => {
     const create = "docker network create --driver overlay --subnet";
     await sh(
       `${create} 10.56.0.0/24 brief; docker run -d --name old ${on("two")} --network brief ${image}`,
@@ -172,7 +172,7 @@ describe.runIf(isPossible)("on several nodes, containers", () => {
     expect(await sh("docker start old; docker exec old ip address")).toContain("10.57.0.");
   });
 
-  test("on a bridge network stay together", async () => {
+  test("that share a bridge network are placed on the same node", async () => {
     await sh(`docker network create local; docker create --name web ${on("two")} ${image}`);
     await sh("docker network connect --alias site local web; docker start web");
     expect(await sh(`docker run --rm --network local ${image} wget -qO- http://site/`)).toBe(image);

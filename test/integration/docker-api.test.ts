@@ -8,7 +8,7 @@ import { findApiReason } from "../lib/compare/docker-api-reasons.ts";
 import { DockerApiTwins } from "../lib/docker/docker-api-twins.ts";
 import { everyField } from "../lib/specs/every-field.ts";
 
-const title = "Docker's client at the Docker API";
+const title = "the Docker API with the Docker CLI";
 const isPossible = hasGoEngine("docker-api.test.ts") && hasNetworkLabFor(title);
 const quickPages = pages.filter(({ name }) => ["stack", "requests"].includes(name));
 const image = "localhost:5000/shop:1";
@@ -21,13 +21,13 @@ describe.runIf(isPossible)(title, () => {
   });
   afterAll(() => world?.destroy());
 
-  test.each(quickPages)("$name is answered as by dockerd", async (page) => {
+  test.each(quickPages)("$name commands get the same responses as from dockerd", async (page) => {
     const differences = await compareAnswers(world, page);
     const unexplained = differences.filter((each) => findApiReason(each) === undefined);
     expect(unexplained).toEqual([]);
   });
 
-  test("an update that changes nothing leaves a service's tasks, whoever has made it", async () => {
+  test("an update without changes keeps the tasks of a service created through the Control API", async () => {
     await createWithEveryField();
     await typeOurs("docker service update --quiet every");
     const before = await listTasks();

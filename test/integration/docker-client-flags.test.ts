@@ -19,11 +19,14 @@ function readDockersFlags(command: string): readonly string[] | undefined {
 
 const hasClient = hasProgramsFor("the flags of Docker's client", ["docker"]);
 
-test.runIf(hasClient).each(commands)("swarmctl %s has all flags of docker's", async (command) => {
-  const wanted = readDockersFlags(command) ?? [];
-  expect(wanted.length).toBeGreaterThan(60);
-  const line = await readCommandLine([...command.split(" "), "--help"], 80);
-  const help = line.kind === "help" ? line.text : "";
-  const known = new Set(help.match(/(?<=^ {2}|, )--?[a-z-]+/gm));
-  expect(wanted.filter((flag) => !known.has(flag))).toEqual([]);
-});
+test.runIf(hasClient).each(commands)(
+  "swarmctl %s accepts every flag of the Docker CLI",
+  async (command) => {
+    const wanted = readDockersFlags(command) ?? [];
+    expect(wanted.length).toBeGreaterThan(60);
+    const line = await readCommandLine([...command.split(" "), "--help"], 80);
+    const help = line.kind === "help" ? line.text : "";
+    const known = new Set(help.match(/(?<=^ {2}|, )--?[a-z-]+/gm));
+    expect(wanted.filter((flag) => !known.has(flag))).toEqual([]);
+  },
+);

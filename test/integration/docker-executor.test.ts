@@ -37,7 +37,7 @@ afterAll(async () => {
   for (const executor of opened) await executor.close();
 });
 
-describe.runIf(socketPath !== "")("the docker executor keeps the contract", () => {
+describe.runIf(socketPath !== "")("the Docker executor meets the executor contract", () => {
   for (const { name, run } of executorContract) {
     test(name, async () => {
       await run({
@@ -69,8 +69,8 @@ describe.runIf(socketPath !== "")("the docker executor keeps the contract", () =
   }
 });
 
-describe.runIf(socketPath !== "")("the docker executor", () => {
-  test("a container that becomes healthy lets its start end, one that does not fails", async () => {
+describe.runIf(socketPath !== "")("the Docker executor", () => {
+  test("start succeeds when the container becomes healthy, and fails when it is unhealthy", async () => {
     const executor = await open();
     const check = (command: string): object => ({
       container: {
@@ -99,7 +99,7 @@ describe.runIf(socketPath !== "")("the docker executor", () => {
     }
   });
 
-  test("limits, labels and host ports reach the container", async () => {
+  test("reports the host port that the engine assigns to a container with resource limits", async () => {
     const task = anEngineTask({
       id: "fields",
       nodeId,
@@ -122,7 +122,7 @@ describe.runIf(socketPath !== "")("the docker executor", () => {
   });
 
   test.runIf(process.getuid?.() === 0)(
-    "files have their owner and mode, also where the root is read-only and no user is root",
+    "sets the owner and mode of files, even with a read-only root and a non-root user",
     async () => {
       const executor = await open();
       const script = `
@@ -152,7 +152,7 @@ describe.runIf(socketPath !== "")("the docker executor", () => {
     },
   );
 
-  test("a task whose name is taken by a foreign container is rejected and leaves that one be", async () => {
+  test("rejects a task whose container name is taken, and leaves the other container running", async () => {
     const executor = await open();
     const task = lastingTask("owner", "taken");
     const owner = executor.controller(task);
@@ -169,11 +169,11 @@ describe.runIf(socketPath !== "")("the docker executor", () => {
   });
 });
 
-describe.runIf(socketPath !== "")("the docker executor's engine", () => {
-  test("forgets whose a task's volumes are, and they go with it all the same", testVolumes);
-  test("has a volume with other options, and a new task is rejected", testVolumeOptions);
+describe.runIf(socketPath !== "")("the Docker executor and its engine", () => {
+  test("a task's anonymous volumes are removed even if its container is already gone", testVolumes);
+  test("a new task is rejected if its volume exists with different options", testVolumeOptions);
 
-  test("goes away and fails no task; an end that it saw alone is told later", async () => {
+  test("an engine outage fails no task, and an exit during the outage is reported afterward", async () => {
     const proxy = await EngineProxy.open();
     const executor = new DockerExecutor({
       socketPath: proxy.socketPath,
@@ -198,7 +198,7 @@ describe.runIf(socketPath !== "")("the docker executor's engine", () => {
     }
   });
 
-  test("gives a retryable error that names its socket when it is not there", async () => {
+  test("a missing engine causes a retryable error that names the socket", async () => {
     const executor = new DockerExecutor({
       socketPath: "/nonexistent/docker.sock",
       clock: systemClock,

@@ -13,18 +13,21 @@ const quickPages = pages.filter(({ name }) => ["secret", "service ls"].includes(
 
 let world: TwinSwarms;
 
-describe.runIf(hasGoEngine("docker-manual.test.ts"))("Docker's manual at swarmctl", () => {
+describe.runIf(hasGoEngine("docker-manual.test.ts"))("examples from Docker's manual", () => {
   beforeAll(async () => {
     world = await TwinSwarms.start(files);
   });
   afterAll(() => world?.destroy());
 
-  test.each(quickPages)("$name does as with docker", async (page) => {
-    const differences = await comparePage(world, page);
-    const unexplained = differences.filter((each) => findCommandReason(each) === undefined);
-    expect(unexplained).toEqual([]);
-  });
-  test("a difference without a reason is found", async () => {
+  test.each(quickPages)(
+    "$name commands have the same effect with swarmctl as with docker",
+    async (page) => {
+      const differences = await comparePage(world, page);
+      const unexplained = differences.filter((each) => findCommandReason(each) === undefined);
+      expect(unexplained).toEqual([]);
+    },
+  );
+  test("the comparison detects an unexplained difference", async () => {
     // swarmctl has no such command as `docker info`.
     const name = "$(docker info > /dev/null 2>&1 && echo theirs || echo ours)";
     const text = `docker service create -d --name ${name} localhost:5000/shop:1`;
@@ -43,7 +46,7 @@ const commands = ["service", "node", "secret", "config"];
 /** It ends when somebody ends it; the tests of logs have it. */
 const endless = "service logs --follow";
 
-test.runIf(hasClient).each(commands)("all flags of docker %s are typed", (noun) => {
+test.runIf(hasClient).each(commands)("the examples use every flag of docker %s", (noun) => {
   const verbs = [...help(noun).matchAll(/^ {2}([a-z]+) /gm)].map(([, verb = ""]) => verb);
   expect(verbs.length).toBeGreaterThan(3);
   const lines = pages.flatMap(linesOf);

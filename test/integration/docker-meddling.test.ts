@@ -25,7 +25,7 @@ describe.runIf(hasEngineFor(title))(title, () => {
   });
   afterEach(() => agent.leave());
 
-  test("that was restarted by hand does not run on beside the task's successor", async () => {
+  test("that is restarted manually fails its task and is stopped", async () => {
     const id = await run("restarted", lasting);
     await meddle(`${id}/restart`);
     await agent.dispatcher.reported("restarted", "FAILED");
@@ -35,7 +35,7 @@ describe.runIf(hasEngineFor(title))(title, () => {
     await untilState(id, "exited");
   });
 
-  test("that was renamed and paused is still the task's, and goes with it", async () => {
+  test("that is renamed and paused is still removed with its task", async () => {
     const id = await run("renamed", lasting);
     await meddle(`${id}/rename?name=renamed-${process.pid}`);
     await meddle(`${id}/pause`);
@@ -43,7 +43,7 @@ describe.runIf(hasEngineFor(title))(title, () => {
     await untilState(id, undefined);
   });
 
-  test("that was removed or killed fails the task with the reason", async () => {
+  test("that is removed or killed fails its task with the reason", async () => {
     const [removed, killed] = [await run("removed", lasting), await run("killed", lasting)];
     await meddle(`${killed}/kill`);
     expect(await agent.dispatcher.reported("killed", "FAILED")).toMatchObject({
@@ -56,7 +56,7 @@ describe.runIf(hasEngineFor(title))(title, () => {
     );
   });
 
-  test("that becomes unhealthy is stopped, and the task fails with the check's words", async () => {
+  test("that becomes unhealthy is stopped, and its task fails with the health check's output", async () => {
     const healthcheck = {
       // Healthy once, never again.
       test: ["CMD-SHELL", "test ! -e /tmp/seen && : >/tmp/seen || { echo sick; false; }"],
@@ -69,7 +69,7 @@ describe.runIf(hasEngineFor(title))(title, () => {
     await untilState(container?.containerId ?? "", "exited");
   });
 
-  test("that runs out of memory, or cannot run its program, says so", async () => {
+  test("that runs out of memory or lacks its executable fails its task with the cause", async () => {
     const resources = { limits: { memoryBytes: 2 ** 23 } };
     // containerd watches for OOM kills only once the container has started, and the engine ignores one that it learns
     // of after the exit. The task therefore waits for a file before each step.

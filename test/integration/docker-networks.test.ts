@@ -19,7 +19,7 @@ interface Network {
   readonly Containers: Readonly<Record<string, { readonly Name: string }>>;
 }
 
-const title = "a task's own networks";
+const title = "node-local networks";
 const { signal } = new AbortController();
 /** Of this file alone, as tests share the engine. */
 const [back, front] = [`back-${process.pid}`, `front-${process.pid}`];
@@ -30,19 +30,19 @@ let executors: readonly DockerExecutor[];
 let controllers: Controller[];
 let taskCount = 0;
 
-describe.runIf(hasEngineFor(title))(`${title}, made and removed`, () => {
+describe.runIf(hasEngineFor(title))(`creating and removing ${title}`, () => {
   useNodes();
 
   test.each([
-    ["whose subnet the engine chooses", undefined],
-    ["with a subnet, which only one can have", subnet],
-  ])("tasks of several nodes that start at once share one network %s", async (_, range) => {
+    ["with a subnet that the engine chooses", undefined],
+    ["with a fixed subnet", subnet],
+  ])("tasks that start concurrently on several nodes share one network %s", async (_, range) => {
     const tasks = Array.from({ length: 6 }, (_, index) => aNetworkTask([back], index % 2, range));
     await Promise.all(tasks.map(run));
     expect(await containersOn(back)).toEqual([tasks.map(taskName).sort()]);
   });
 
-  test("of several networks of one name, as earlier versions left them, one stays", async () => {
+  test("duplicate networks left by earlier releases are reduced to one", async () => {
     // Engines since Docker 25 refuse the second.
     for (let count = 0; count < 3; count++) await create(back);
     const [one, two] = [aNetworkTask([back]), aNetworkTask([back])];
@@ -50,7 +50,7 @@ describe.runIf(hasEngineFor(title))(`${title}, made and removed`, () => {
     expect(await containersOn(back)).toEqual([[taskName(one), taskName(two)].sort()]);
   });
 
-  test("of several networks of one name, that with a running container stays", async () => {
+  test("among duplicate networks, the one with a running container is kept", async () => {
     await create(back);
     const one = aNetworkTask([back]);
     await run(one);
@@ -60,14 +60,14 @@ describe.runIf(hasEngineFor(title))(`${title}, made and removed`, () => {
     expect(await containersOn(back)).toEqual([[taskName(one), taskName(two)].sort()]);
   });
 
-  test("several networks of one name go with the last task that has it", async () => {
+  test("duplicate networks are removed with the last task that uses them", async () => {
     const controller = await prepare(aNetworkTask([back]));
     await create(back);
     await controller.remove(signal);
     expect(await list(back)).toEqual([]);
   });
 
-  test("a network stays while a container is there that was not started, also another node's", async () => {
+  test("a network is kept for a container that has not started yet, even another node's", async () => {
     const task = aNetworkTask([back], 0);
     const waiting = await prepare(task);
     const [network] = await list(back);
@@ -78,7 +78,7 @@ describe.runIf(hasEngineFor(title))(`${title}, made and removed`, () => {
     expect(await containersOn(back)).toEqual([[taskName(task)]]);
   });
 
-  test("a leftover of a task that nobody knows takes its network along", async () => {
+  test("removing an orphaned container also removes its network", async () => {
     const task = aNetworkTask([back]);
     await run(task);
     controllers = [];
@@ -87,10 +87,10 @@ describe.runIf(hasEngineFor(title))(`${title}, made and removed`, () => {
   });
 });
 
-describe.runIf(testEngine !== "")(`${title}, removed by somebody`, () => {
+describe.runIf(testEngine !== "")(`${title} that are changed externally`, () => {
   useNodes();
 
-  test("a network that went before the start, or was made anew, is joined all the same", async () => {
+  test("a container joins a network that was removed or recreated before its start", async () => {
     const [one, two] = [aNetworkTask([back, front]), aNetworkTask([back, front])];
     const [first, second] = [await prepare(one), await prepare(two)];
     await remove(back);
@@ -121,7 +121,7 @@ describe.runIf(testEngine !== "")(`${title}, removed by somebody`, () => {
     expect(await containersOn(back)).toEqual([[taskName(task)]]);
   });
 
-  test("a container that was left with one of its networks gets the others before it starts", async () => {
+  test("a container with only some of its networks is connected to the rest before it starts", async () => {
     const task = aNetworkTask([back, front]);
     await prepare(task);
     // Engines before 25 have it so far with one of them only.
@@ -137,7 +137,7 @@ describe.runIf(testEngine !== "")(`${title}, removed by somebody`, () => {
     expect(await containersOn(front)).toEqual([[taskName(task)]]);
   });
 
-  test("a task whose container never ran is not waited for", async () => {
+  test("waiting for a container that never started fails the task", async () => {
     const task = aNetworkTask([back]);
     const controller = await prepare(task);
     await remove(back);
@@ -150,7 +150,7 @@ describe.runIf(testEngine !== "")(`${title}, removed by somebody`, () => {
     });
   });
 
-  test("a container that is gone before its start is no missing network", async () => {
+  test("a container removed before its start is not reported as a missing network", async () => {
     const task = aNetworkTask([back]);
     const controller = await prepare(task);
     await callEngine(testEngine, { method: "DELETE", path: `/containers/${taskName(task)}` });
@@ -159,7 +159,7 @@ describe.runIf(testEngine !== "")(`${title}, removed by somebody`, () => {
     );
   });
 
-  test("a network is not mistaken for one whose id begins with its name", async () => {
+  test("a network is not mistaken for one whose ID starts with its name", async () => {
     await create(front);
     const [other] = await list(front);
     const name = other?.Id.slice(0, 6) ?? "";

@@ -100,60 +100,63 @@ const services: Readonly<Record<string, DeepPartial<ServiceSpec>>> = {
 let engine: GoEngine;
 let control: ControlCaller;
 
-describe.runIf(hasGoEngine("docker-objects.test.ts"))("Docker's JSON of a swarm's objects", () => {
-  beforeAll(async () => {
-    engine = new GoEngine();
-    await engine.start();
-    await engine.initSwarm("--task-history-limit", "0", "--snapshot-interval", "500");
-    const { controlSocketPath: socketPath } = engine;
-    control = new ControlCaller({ socketPath, timeoutMs: 20_000 });
-    await fill();
-  });
-  afterAll(async () => {
-    control?.close();
-    await engine?.destroy();
-  });
+describe.runIf(hasGoEngine("docker-objects.test.ts"))(
+  "our Docker API representation matches dockerd's",
+  () => {
+    beforeAll(async () => {
+      engine = new GoEngine();
+      await engine.start();
+      await engine.initSwarm("--task-history-limit", "0", "--snapshot-interval", "500");
+      const { controlSocketPath: socketPath } = engine;
+      control = new ControlCaller({ socketPath, timeoutMs: 20_000 });
+      await fill();
+    });
+    afterAll(async () => {
+      control?.close();
+      await engine?.destroy();
+    });
 
-  test("services", async () => {
-    const { services: all } = unwrap(await control.call("ListServices", {}));
-    expect(all).toHaveLength(Object.keys(services).length);
-    for (const service of all) await compare(`services/${service.id}`, toDockerService(service));
-    // Jobs get no update configuration from our managers, since it could not be sent back.
-    for (const service of all.filter(({ spec }) => !isJob(spec))) {
-      const complete = { ...service, spec: insertDefaults(service.spec) };
-      await compare(`services/${service.id}?insertDefaults=true`, toDockerService(complete));
-    }
-  });
+    test("for services", async () => {
+      const { services: all } = unwrap(await control.call("ListServices", {}));
+      expect(all).toHaveLength(Object.keys(services).length);
+      for (const service of all) await compare(`services/${service.id}`, toDockerService(service));
+      // Jobs get no update configuration from our managers, since it could not be sent back.
+      for (const service of all.filter(({ spec }) => !isJob(spec))) {
+        const complete = { ...service, spec: insertDefaults(service.spec) };
+        await compare(`services/${service.id}?insertDefaults=true`, toDockerService(complete));
+      }
+    });
 
-  test("tasks", async () => {
-    const { tasks } = unwrap(await control.call("ListTasks", {}));
-    expect(tasks.length).toBeGreaterThan(1);
-    for (const task of tasks) await compare(`tasks/${task.id}`, toDockerTask(task));
-  });
+    test("for tasks", async () => {
+      const { tasks } = unwrap(await control.call("ListTasks", {}));
+      expect(tasks.length).toBeGreaterThan(1);
+      for (const task of tasks) await compare(`tasks/${task.id}`, toDockerTask(task));
+    });
 
-  test("nodes, and the swarm itself", async () => {
-    const { nodes } = unwrap(await control.call("ListNodes", {}));
-    const { clusters } = unwrap(await control.call("ListClusters", {}));
-    for (const node of nodes) await compare(`nodes/${node.id}`, toDockerNode(node));
-    for (const cluster of clusters) await compare("swarm", toDockerSwarm(cluster));
-    expect([nodes.length, clusters.length]).toEqual([1, 1]);
-  });
+    test("for nodes and the swarm", async () => {
+      const { nodes } = unwrap(await control.call("ListNodes", {}));
+      const { clusters } = unwrap(await control.call("ListClusters", {}));
+      for (const node of nodes) await compare(`nodes/${node.id}`, toDockerNode(node));
+      for (const cluster of clusters) await compare("swarm", toDockerSwarm(cluster));
+      expect([nodes.length, clusters.length]).toEqual([1, 1]);
+    });
 
-  test("secrets and configs", async () => {
-    const { secrets } = unwrap(await control.call("ListSecrets", {}));
-    const { configs } = unwrap(await control.call("ListConfigs", {}));
-    for (const secret of secrets) await compare(`secrets/${secret.id}`, toDockerSecret(secret));
-    for (const config of configs) await compare(`configs/${config.id}`, toDockerConfig(config));
-    expect([secrets.length, configs.length]).toEqual([1, 1]);
-  });
+    test("for secrets and configs", async () => {
+      const { secrets } = unwrap(await control.call("ListSecrets", {}));
+      const { configs } = unwrap(await control.call("ListConfigs", {}));
+      for (const secret of secrets) await compare(`secrets/${secret.id}`, toDockerSecret(secret));
+      for (const config of configs) await compare(`configs/${config.id}`, toDockerConfig(config));
+      expect([secrets.length, configs.length]).toEqual([1, 1]);
+    });
 
-  test("networks", async () => {
-    const { networks } = unwrap(await control.call("ListNetworks", {}));
-    const mine = networks.filter(({ spec }) => spec.annotations.name === "back");
-    for (const network of mine) await compare(`networks/${network.id}`, toDockerNetwork(network));
-    expect(mine).toHaveLength(1);
-  });
-});
+    test("for networks", async () => {
+      const { networks } = unwrap(await control.call("ListNetworks", {}));
+      const mine = networks.filter(({ spec }) => spec.annotations.name === "back");
+      for (const network of mine) await compare(`networks/${network.id}`, toDockerNetwork(network));
+      expect(mine).toHaveLength(1);
+    });
+  },
+);
 
 async function fill(): Promise<void> {
   const labels = { tier: "front" };

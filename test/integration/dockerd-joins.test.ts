@@ -40,18 +40,18 @@ describe.runIf(isPossible)(title, () => {
     await lab?.destroy();
   });
 
-  test("is READY, and says what its engine has", async () => {
+  test("becomes READY, and reports its platform and plugins", async () => {
     const { description, role, managerStatus } = await untilNode("READY");
     expect({ role, managerStatus }).toEqual({ role: "WORKER" });
     expect(description).toMatchObject({ hostname: engine.name, platform: { os: "linux" } });
     expect(description?.engine?.plugins).toContainEqual({ type: "Network", name: "overlay" });
   });
-  test("runs a service's tasks, has them updated, and leaves none behind", testLifeOfService);
+  test("runs, updates and removes a service's tasks", testLifeOfService);
   test("reports why a task failed", testFailure);
-  test("gives a task its secret and a config that is a template", testFiles);
-  test("hands over its tasks' output, and goes on when its line was cut", testLogs);
-  test("keeps its containers while the manager is killed, and finds it again", testManagerKilled);
-  test("follows a rotation of the root, and keeps its containers", testRotation);
+  test("gives a task its secret and a templated config", testFiles);
+  test("streams its tasks' logs, and resumes after a network partition", testLogs);
+  test("keeps its containers when the manager is killed, and reconnects", testManagerKilled);
+  test("keeps its containers through a root CA rotation", testRotation);
   test("is DOWN once it has left, and can be removed", async () => {
     await engine.docker("swarm", "leave");
     await untilNode("DOWN");

@@ -10,7 +10,7 @@ import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
 import { TestSwarm } from "../lib/swarm/test-swarm.ts";
 import { processWorkload } from "../lib/swarm/workload.ts";
 
-const title = "stock dockerds on a network of our managers";
+const title = "stock dockerd workers on an overlay network that swarmd allocates";
 const isPossible = hasGoEngine("dockerd-networks.test.ts") && hasNetworkLabFor(title);
 const image = "swarmkit-test:latest";
 
@@ -51,7 +51,7 @@ describe.runIf(isPossible)(title, () => {
     expect(await ping(["exec", nameOf(two)], one)).toContain(addressOf(one));
   });
 
-  test("so does a container that was started by hand", async () => {
+  test("a standalone container reaches a task by name, and releases its attachment", async () => {
     const [one] = tasks as [Task];
     const run = ["run", "--rm", "--network", "back", image];
     expect(await ping(run, one)).toContain(addressOf(one));

@@ -65,7 +65,7 @@ describe.runIf(isPossible)(title, () => {
     await lab?.destroy();
   });
 
-  test("keeps its tasks when swarmctl goes on with what docker deployed", async () => {
+  test("is up to date for swarmctl after docker has deployed it", async () => {
     await typeDocker();
     const { stdout } = await typeSwarmctl(
       "diff",
@@ -79,7 +79,7 @@ describe.runIf(isPossible)(title, () => {
     expect((await typeSwarmctl(...deploy)).stdout).toBe("Stack shop is up to date\n");
   });
 
-  test("is docker's again after swarmctl has changed it", async () => {
+  test("keeps its tasks when docker redeploys it after a change by swarmctl", async () => {
     writeFileSync(join(engine.path, "stack.yml"), composeFile.replace('B: "2"', 'B: "3"'));
     const { stdout } = await typeSwarmctl(...deploy);
     expect(stdout).toMatch(/^~ service shop_web +environment \(B\); replaces tasks\n/);
@@ -88,7 +88,7 @@ describe.runIf(isPossible)(title, () => {
     expect(await listTasks()).toEqual(before);
   });
 
-  test("is removed by swarmctl with nothing left, and deployed again at once", async () => {
+  test("is removed completely by swarmctl, and can be redeployed immediately", async () => {
     await typeSwarmctl("rm", "shop");
     // Docker's workers remove the containers of tasks that their manager has forgotten.
     const areGone = async () => (await engine.docker("ps", "--all", "--quiet")) === "" || undefined;

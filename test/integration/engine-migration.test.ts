@@ -7,7 +7,7 @@ import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
 import { ContainerCaller } from "../lib/apps/container-caller.ts";
 
-const title = "a swarm that moves from Docker and back";
+const title = "a migration from Docker to swarmd and back";
 const isPossible = hasGoEngine("engine-migration.test.ts") && hasNetworkLabFor(title);
 const image = "swarmkit-test:latest";
 const theirs = ["docker-1", "docker-2", "docker-3"] as const;
@@ -40,7 +40,7 @@ describe.runIf(isPossible)(title, () => {
 
   afterAll(() => hosts?.destroy());
 
-  test("misses no call", { timeout: 1_800_000 }, async () => {
+  test("fails no request", { timeout: 1_800_000 }, async () => {
     const callers = await startCallers();
     for (const [index, name] of ours.entries()) {
       const node = await hosts.joinDocker(name, "manager");

@@ -10,7 +10,7 @@ import { type GoEngine, hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import { ContainerCaller } from "../lib/apps/container-caller.ts";
 
-const title = "an overlay of Docker's nodes and ours";
+const title = "an overlay network shared by Docker and swarmd nodes";
 const isPossible = hasGoEngine("engine-overlays.test.ts") && hasNetworkLabFor(title);
 const image = "swarmkit-test:latest";
 const hasIpvs = await hasModule("ip_vs");
@@ -24,35 +24,41 @@ const pingCount = 1000;
 
 let hosts: ContainerHosts;
 
-describe.runIf(isPossible)(`${title}, under our managers`, () => {
+describe.runIf(isPossible)(`${title}, with swarmd managers`, () => {
   beforeAll(startUnderOurs);
   afterAll(() => hosts?.destroy());
 
-  test("has the tasks of a service on all of them", testAll);
-  test("has both kinds by name", testNames);
-  test("leads published ports of our nodes to tasks on Docker's", async () => {
+  test("connects a service's tasks on all nodes", testAll);
+  test("resolves names across both kinds of node", testNames);
+  test("routes published ports of swarmd nodes to tasks on Docker nodes", async () => {
     await untilVisited("one", 8082);
   });
-  test.runIf(hasIpvs)("leads addresses and ports of Docker's nodes to our tasks", async () => {
-    await untilAnswered(guest, "ours");
-    await untilVisited("docker", 8081);
-  });
-  test("has calls by Docker's mesh find the port within our tasks", testTranslation);
-  test("loses nothing while a swarmd is killed and starts again", testRestart);
-  test.runIf(hasIpsec)("encrypts what both send each other, by IPsec", testEncryption);
-  test("misses no request while our tasks are updated", testUpdate);
-  test("forgets a task that has gone", async () => {
+  test.runIf(hasIpvs)(
+    "routes virtual IPs and published ports of Docker nodes to swarmd's tasks",
+    async () => {
+      await untilAnswered(guest, "ours");
+      await untilVisited("docker", 8081);
+    },
+  );
+  test("translates the published port for requests from Docker's routing mesh", testTranslation);
+  test("loses no packet while a swarmd is killed and restarted", testRestart);
+  test.runIf(hasIpsec)(
+    "connects both kinds of node over an IPsec-encrypted network",
+    testEncryption,
+  );
+  test("fails no request while swarmd's tasks are updated", testUpdate);
+  test("stops resolving the name of a removed service", async () => {
     await ctl("service", "rm", "ours");
     await hosts.until("its name to go", () => ping(guest, "tasks.ours", 1), /bad address/);
   });
 });
 
-describe.runIf(isPossible)(`${title}, under Docker's managers`, () => {
+describe.runIf(isPossible)(`${title}, with Docker managers`, () => {
   beforeAll(startUnderDocker);
   afterAll(() => hosts?.destroy());
 
-  test("has the tasks of a service on all of them", testAll);
-  test("leads published ports of our nodes to tasks of others", async () => {
+  test("connects a service's tasks on all nodes", testAll);
+  test("routes published ports of every swarmd node to the task", async () => {
     for (const host of ["one", "two"]) await untilVisited(host, 8083);
   });
 });

@@ -27,7 +27,7 @@ describe.runIf(isPossible)(what, () => {
   afterAll(() => lab?.destroy());
 
   test("serves a route on every node with one certificate from one order", serveRoute);
-  test("routes by whole path segments, and refuses a route that has an owner", routeByPath);
+  test("routes by whole path segments, and rejects a route that another service owns", routeByPath);
   test("forwards HTTP/2, gRPC, a streamed response and a large upload", forwardProtocols);
   test("fails no request in an update, a renewal, a route change or a drain", changeUnderLoad);
   test("gives a canary its share of the requests", weighCanary);

@@ -81,18 +81,21 @@ async function addLostMember(paths: StatePaths): Promise<void> {
   await wal.close();
 }
 
-test.runIf(isRunnable)("a manager of Go's that was made to go on alone does so", async () => {
-  const paths = await found();
-  await addLostMember(paths);
-  const { storage, wal } = await openLog(paths, true);
-  const { hardState } = storage.initialState();
-  expect(hardState.commit).toBe(storage.lastIndex());
-  await wal.close();
-  await engine.start();
-  expect(await engine.listConfigs()).toEqual(names);
-  await engine.createConfigs("more", 1);
-  expect(await engine.listConfigs()).toEqual([...names, "more0"]);
-});
+test.runIf(isRunnable)(
+  "Go SwarmKit regains quorum from a log on which we forced a new cluster",
+  async () => {
+    const paths = await found();
+    await addLostMember(paths);
+    const { storage, wal } = await openLog(paths, true);
+    const { hardState } = storage.initialState();
+    expect(hardState.commit).toBe(storage.lastIndex());
+    await wal.close();
+    await engine.start();
+    expect(await engine.listConfigs()).toEqual(names);
+    await engine.createConfigs("more", 1);
+    expect(await engine.listConfigs()).toEqual([...names, "more0"]);
+  },
+);
 
 /** The whole store that a log says, as a backup has it. */
 async function readStore(): Promise<StoreSnapshot> {
@@ -113,34 +116,37 @@ async function writeBackupFile(store: StoreSnapshot, path: string): Promise<void
   writeFileSync(path, Buffer.concat(chunks));
 }
 
-test.runIf(isRunnable)("a restored state directory is one that Go starts on", async () => {
-  await found();
-  const file = join(engine.path, "backup");
-  await writeBackupFile(await readStore(), file);
+test.runIf(isRunnable)(
+  "Go SwarmKit starts from a state directory that we restored from a backup",
+  async () => {
+    await found();
+    const file = join(engine.path, "backup");
+    await writeBackupFile(await readStore(), file);
 
-  const restored = join(engine.path, "restored");
-  const state = await openStateDir(restored);
-  const ids = createIdSource(createPrng(3));
-  const options = { paths: state.paths, file, unlockKey: undefined, ids, log: silentLogger };
-  await prepareRestore({ ...options, address: "127.0.0.1:2377", nowMs: Date.now() });
-  await state.close();
+    const restored = join(engine.path, "restored");
+    const state = await openStateDir(restored);
+    const ids = createIdSource(createPrng(3));
+    const options = { paths: state.paths, file, unlockKey: undefined, ids, log: silentLogger };
+    await prepareRestore({ ...options, address: "127.0.0.1:2377", nowMs: Date.now() });
+    await state.close();
 
-  // What the engine itself keeps beside SwarmKit's files says that it is in a swarm.
-  for (const name of await readdir(engine.swarmDirectory)) {
-    if (!name.startsWith("docker-")) continue;
-    await cp(join(engine.swarmDirectory, name), join(restored, name));
-  }
-  await rm(engine.swarmDirectory, { recursive: true });
-  await rename(restored, engine.swarmDirectory);
-  await engine.start();
-  expect(await engine.listConfigs()).toEqual(names);
-  await engine.createConfigs("more", 1);
-  expect(await engine.listConfigs()).toEqual([...names, "more0"]);
-  const managers = await engine.docker("node", "ls", "--format", "{{.ManagerStatus}}");
-  expect(
-    managers
-      .trim()
-      .split("\n")
-      .filter((status) => status !== ""),
-  ).toContain("Leader");
-});
+    // What the engine itself keeps beside SwarmKit's files says that it is in a swarm.
+    for (const name of await readdir(engine.swarmDirectory)) {
+      if (!name.startsWith("docker-")) continue;
+      await cp(join(engine.swarmDirectory, name), join(restored, name));
+    }
+    await rm(engine.swarmDirectory, { recursive: true });
+    await rename(restored, engine.swarmDirectory);
+    await engine.start();
+    expect(await engine.listConfigs()).toEqual(names);
+    await engine.createConfigs("more", 1);
+    expect(await engine.listConfigs()).toEqual([...names, "more0"]);
+    const managers = await engine.docker("node", "ls", "--format", "{{.ManagerStatus}}");
+    expect(
+      managers
+        .trim()
+        .split("\n")
+        .filter((status) => status !== ""),
+    ).toContain("Leader");
+  },
+);

@@ -28,7 +28,7 @@ beforeEach(() => {
 
 afterEach(() => engine.destroy());
 
-test.runIf(isRunnable)("Go's log is taken over and given back", async () => {
+test.runIf(isRunnable)("swarmd and Go SwarmKit each continue the other's Raft log", async () => {
   await engine.start();
   await engine.initSwarm();
   await engine.createConfigs("first", 3);
@@ -45,26 +45,29 @@ test.runIf(isRunnable)("Go's log is taken over and given back", async () => {
   expect(again.configNames()).toEqual(["first0", "first1", "first2", "ours", "second0", "second1"]);
 });
 
-test.runIf(isRunnable)("a locked manager of Go's is, too, and the data key changes", async () => {
-  await engine.start();
-  await engine.initSwarm("--autolock");
-  await engine.createConfigs("first", 3);
-  const text = (await engine.docker("swarm", "unlock-key", "--quiet")).trim();
-  await engine.stop();
-  const { nodeKey } = statePaths(engine.swarmDirectory);
-  await expect(KeyStore.open(nodeKey)).rejects.toMatchObject({ code: "node-locked" });
-  const unlockKey = parseUnlockKey(text);
-  const before = (await KeyStore.openExisting(nodeKey, unlockKey)).dataKeys?.current;
-  const host = await takeOver({ unlockKey, rotatesDataKey: true });
-  expect(host.configNames()).toEqual(["first0", "first1", "first2"]);
-  const { dataKeys } = await KeyStore.openExisting(nodeKey, unlockKey);
-  expect(dataKeys?.pending).toBeUndefined();
-  expect(dataKeys?.current).not.toEqual(before);
+test.runIf(isRunnable)(
+  "Go SwarmKit unlocks its state after swarmd has rotated the data key",
+  async () => {
+    await engine.start();
+    await engine.initSwarm("--autolock");
+    await engine.createConfigs("first", 3);
+    const text = (await engine.docker("swarm", "unlock-key", "--quiet")).trim();
+    await engine.stop();
+    const { nodeKey } = statePaths(engine.swarmDirectory);
+    await expect(KeyStore.open(nodeKey)).rejects.toMatchObject({ code: "node-locked" });
+    const unlockKey = parseUnlockKey(text);
+    const before = (await KeyStore.openExisting(nodeKey, unlockKey)).dataKeys?.current;
+    const host = await takeOver({ unlockKey, rotatesDataKey: true });
+    expect(host.configNames()).toEqual(["first0", "first1", "first2"]);
+    const { dataKeys } = await KeyStore.openExisting(nodeKey, unlockKey);
+    expect(dataKeys?.pending).toBeUndefined();
+    expect(dataKeys?.current).not.toEqual(before);
 
-  await engine.start();
-  await engine.unlock(text);
-  expect(await engine.listConfigs()).toEqual(["first0", "first1", "first2", "ours"]);
-});
+    await engine.start();
+    await engine.unlock(text);
+    expect(await engine.listConfigs()).toEqual(["first0", "first1", "first2", "ours"]);
+  },
+);
 
 interface TakeOver {
   readonly unlockKey?: Uint8Array | undefined;

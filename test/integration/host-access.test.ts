@@ -60,7 +60,7 @@ afterEach(async () => {
 });
 
 describe.runIf(isPossible)(what, () => {
-  test("reaches the container, on the node that allows it, and can be taken away", async () => {
+  test("is granted on the node that allows it, and can be changed by an update", async () => {
     await create("--pid host --ipc host --uts host --cgroupns host --device /dev/zero:/dev/mine:r");
     const modes =
       "{{with .HostConfig}}{{.PidMode}} {{.IpcMode}} {{.UTSMode}} {{.CgroupnsMode}}{{end}}";
@@ -72,12 +72,12 @@ describe.runIf(isPossible)(what, () => {
     await hosts.until("a privileged container", newest, /^true\/$/);
   });
 
-  test("works as a plain label, and 'task why' names the flag", async () => {
+  test("can be requested with a label, and 'task why' names the missing flag", async () => {
     await create("--detach --label swarmkit.ts.privileged=true --constraint node.hostname==closed");
     await untilOutput("task why app", /--allow privileged.*\(closed\)/s);
   });
 
-  test("is refused by the node, whatever the manager sends", async () => {
+  test("is rejected by a node that does not allow it, even if the manager assigns the task", async () => {
     const agent = await ExecutorAgent.onEngine(hosts.engine("closed").socketPath);
     agent.assign("forced", { container: { image, labels: { "swarmkit.ts.privileged": "true" } } });
     const status = await agent.dispatcher.reported("forced", "RUNNING");
@@ -134,7 +134,7 @@ describe.runIf(isPossible)("a service", () => {
     );
   });
 
-  test("never pulls with the policy never", async () => {
+  test("does not pull its image with --pull never", async () => {
     await ctl("service create --detach --no-resolve-image --name app --pull never absent:1");
     await untilOutput("service ps app --no-trunc", /pull policy is never/);
   });

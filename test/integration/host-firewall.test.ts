@@ -89,7 +89,7 @@ describe.runIf(isPossible)("the routing mesh", () => {
     await untilSeen("one");
   });
 
-  test("moves ahead of the rules that a restarted engine inserts", async () => {
+  test("moves its firewall rules ahead of those that a restarted engine inserts", async () => {
     // Docker 28 drops what goes to unpublished container ports.
     await shell(
       "two",
@@ -100,7 +100,7 @@ describe.runIf(isPossible)("the routing mesh", () => {
     await untilSeen("two");
   });
 
-  test("answers through a VPN with its own routing table, as Tailscale has", async () => {
+  test("responds through a VPN that has its own routing table, like Tailscale", async () => {
     await outside(vpn("100.64.0.2", "100.64.0.1", hosts.engine("one").address));
     await shell("one", vpn("100.64.0.1", "100.64.0.2", client));
     await shell("one", `ip route add default via ${client}`);
@@ -108,7 +108,7 @@ describe.runIf(isPossible)("the routing mesh", () => {
     expect(await outside(curl("100.64.0.1"))).toBe("100.64.0.2");
   });
 
-  test("moves ahead of routing rules without a priority, as wg-quick adds them", async () => {
+  test("moves its routing rules ahead of those that wg-quick adds without a priority", async () => {
     const rules = ["not fwmark 51820 table 51820", "table main suppress_prefixlength 0"];
     const change = (verb: string) => rules.map((rule) => `ip rule ${verb} ${rule}`).join(";");
     await shell("two", change("add"));
@@ -119,7 +119,7 @@ describe.runIf(isPossible)("the routing mesh", () => {
     await hosts.until("the rules to return", shown, /^0:[^\n]*\n998:/);
   });
 
-  test("names Docker's nftables backend when it hides clients, and the remedy works", async () => {
+  test("reports that Docker's nftables backend hides source IPs, with a remedy that works", async () => {
     // The rules of Docker 29 for a bridge.
     const chain = "ip docker-bridges forward";
     await shell(
@@ -143,7 +143,7 @@ describe.runIf(isPossible)("the routing mesh", () => {
 });
 
 describe.runIf(isPossible)("swarmd", () => {
-  test("leaves no monitor behind when it is killed", async () => {
+  test("leaves no monitor process behind when it is killed", async () => {
     await untilMonitored("two");
     const node = hosts.local.nodes.find(({ name }) => name === "two");
     await node?.stop("SIGKILL");

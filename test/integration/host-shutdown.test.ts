@@ -49,7 +49,7 @@ describe.runIf(isPossible)(title, () => {
     );
   });
 
-  test("hands the driver back to swarmd, also in a restart", async () => {
+  test("returns the network driver's socket to swarmd when it starts or restarts", async () => {
     await sh("systemctl start swarmd; systemctl restart swarmd");
     expect(await sh("systemctl show --value -p ActiveState swarmd-standby.socket")).toBe(
       "inactive",
@@ -57,7 +57,7 @@ describe.runIf(isPossible)(title, () => {
     await sh("swarmctl service update --force web");
   });
 
-  test("restarts swarmd at once after a crash, but not after the next one", async () => {
+  test("restarts swarmd immediately after one crash, and with a delay after a second", async () => {
     expect(await measureRestartMs()).toBeLessThan(2000);
     expect(await measureRestartMs()).toBeGreaterThan(2000);
   });

@@ -84,7 +84,7 @@ describe.runIf(isPossible)("a service with a local volume", () => {
     expect(await listVolumes()).toBe("three data db.1\ntwo data \n");
   });
 
-  test("moves back in a drain, and the outdated copy is set aside", async () => {
+  test("moves back in a drain, and the outdated copy is renamed", async () => {
     const { status, stderr } = await ctl("node", "drain", "three", "--move-volumes", "--wait");
     expect([status, stderr]).toEqual([0, expect.stringContaining("db.1 moved to two")]);
     expect(await listVolumes()).toMatch(/^three data \ntwo data db.1\ntwo data.replaced-\w+ \n$/);
@@ -113,7 +113,7 @@ describe.runIf(isPossible)("a service with a local volume", () => {
     await hosts.until("the partial copy to be removed", listVolumes, /^(?!.*incoming)/s);
   });
 
-  test("waits for its drained node, and says why", async () => {
+  test("waits for its drained node, and 'task why' explains it", async () => {
     const { stderr } = await ctl("node", "drain", "two", "--wait");
     expect(stderr).toContain("Warning: db.1 is bound to two");
     expect(await mustCtl("task", "why", "db")).toContain("waits for node two, which has its data");
@@ -123,7 +123,7 @@ describe.runIf(isPossible)("a service with a local volume", () => {
 describe.runIf(isPossible)("an archive", () => {
   const file = (name: string) => join(hosts.local.directory, name);
 
-  test("carries a volume to another node", async () => {
+  test("copies a volume to another node", async () => {
     await mustCtl("volume", "export", "data", "--node", "two", "-o", file("data.tar"));
     await shell(hosts.local.directory, "gzip -k -1 data.tar");
     await mustCtl("volume", "import", "copy", file("data.tar.gz"), "--node", "one");
@@ -133,7 +133,7 @@ describe.runIf(isPossible)("an archive", () => {
   });
 
   test.each([
-    ["is cut off", "head -c 3000000 data.tar > bad.tar"],
+    ["is truncated", "head -c 3000000 data.tar > bad.tar"],
     ["lacks its end marker", "echo a > a; tar -cf - a | head -c 1024 > bad.tar"],
     ["is empty", ": > bad.tar"],
     ["is not an archive", "seq 10000 > bad.tar"],

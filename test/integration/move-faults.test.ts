@@ -58,7 +58,7 @@ describe.runIf(isPossible)("a move", () => {
     expect(exitCode).toBe(1);
   });
 
-  test("leaves no partial copy on a target that returns after the leader has given up", async () => {
+  test("leaves no partial copy on a target that restarts after the move has failed", async () => {
     await nodeOf("target").stop("SIGKILL");
     const label = "--label=swarmkit.ts.staging-for=data";
     await hosts.engine("target").docker("volume", "create", label, "data.incoming-0");

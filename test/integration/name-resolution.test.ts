@@ -12,7 +12,7 @@ import { type Cell, describeCells, toCells } from "../lib/dns/compare.ts";
 import { type Difference, expectedIn, listDifferences } from "../lib/dns/differences.ts";
 import { survey } from "../lib/dns/survey.ts";
 
-const title = "name resolution beside Docker's";
+const title = "DNS resolution compared with Docker's";
 const isPossible =
   hasGoEngine("name-resolution.test.ts") &&
   hasNetworkLabFor(title) &&
@@ -28,7 +28,7 @@ describe.runIf(isPossible)(title, () => {
     listed = listDifferences(await readEngineMajor());
   }, 900_000);
 
-  test("every answer is Docker's, or differs as listed", () => {
+  test("every response matches Docker's, except for the listed differences", () => {
     const wrong = cells
       .map((cell) => ({ ...cell, expected: expectedIn(cell, listed).response }))
       .filter(({ ours, expected }) => !isDeepStrictEqual(ours, expected));

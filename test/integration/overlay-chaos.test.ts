@@ -8,10 +8,11 @@ const seed = Number(process.env["SWARMKIT_TEST_SEED"] ?? 20_260_101);
 const durationMs = Number(process.env["SWARMKIT_TEST_CHAOS_MS"] ?? 0);
 /** The limit of the other tests, which this one needs on top of its duration. */
 const slackMs = 600_000;
-const isPossible = hasGoEngine("overlay-chaos.test.ts") && hasNetworkLabFor("chaos of networks");
+const isPossible =
+  hasGoEngine("overlay-chaos.test.ts") && hasNetworkLabFor("overlay network chaos");
 
 test.runIf(isPossible)(
-  "kernels have what managers say, whatever happened to their hosts",
+  "each host's kernel state converges to the managers' after random faults",
   { timeout: durationMs + slackMs },
   async () => {
     const counts = await NetworkChaos.run({ seed, durationMs });

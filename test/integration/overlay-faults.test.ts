@@ -6,7 +6,7 @@ import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 
 const isPossible =
-  hasGoEngine("overlay-faults.test.ts") && hasNetworkLabFor("faults of overlay networks");
+  hasGoEngine("overlay-faults.test.ts") && hasNetworkLabFor("overlay network faults");
 const image = "swarmkit-test:latest";
 
 describe.runIf(isPossible)("tasks on two hosts", () => {
@@ -26,11 +26,11 @@ describe.runIf(isPossible)("tasks on two hosts", () => {
     return () => hosts.destroy();
   });
 
-  test("find names where there is no way out", async () => {
+  test("resolve names on an internal network", async () => {
     expect(await hosts.exec("shy", "nslookup", "shy")).toMatch(/^Address: 10\./m);
   });
 
-  test("reach each other again when somebody has removed what the kernel needs", async () => {
+  test("reach each other again after interfaces and firewall rules are deleted", async () => {
     await untilAllAnswer();
     await hosts.runOn("two", "ip", "link", "add", "sk0badcafe", "type", "veth");
     await hosts.engine("two").docker("network", "create", "--driver", "swarmkit", "left");
@@ -42,20 +42,20 @@ describe.runIf(isPossible)("tasks on two hosts", () => {
     await untilAllAnswer();
   });
 
-  test("keep their network when its name is removed", async () => {
+  test("keep their network when its named namespace is deleted", async () => {
     await hosts.runOn("two", "ip", "netns", "delete", namespace);
     await hosts.until("the name", () => hosts.listNamespaces("two"), new RegExp(namespace));
     await untilAllAnswer();
   });
 
-  test("get their device back when somebody has removed it", async () => {
+  test("get a new interface when their veth pair is deleted", async () => {
     const links = await hosts.runOn("two", "ip", "-n", namespace, "-brief", "link");
     const [port = ""] = /^v[0-9a-f]{8}/m.exec(links) ?? [];
     await hosts.runOn("two", "ip", "-n", namespace, "link", "delete", port);
     await untilAllAnswer();
   });
 
-  test("are rid of what crashes have left", async () => {
+  test("have orphaned interfaces and engine networks removed from their host", async () => {
     const links = (): Promise<string> => hosts.runOn("two", "ip", "-brief", "link");
     await hosts.until("no device of former containers", links, /^(?!.*sk0badcafe)/s);
     const networks = (): Promise<string> =>
@@ -64,7 +64,7 @@ describe.runIf(isPossible)("tasks on two hosts", () => {
     expect(await networks()).toContain("back.");
   });
 
-  test("are rid of what a swarmd that was killed has tried", async () => {
+  test("have a killed swarmd's probe namespace removed from their host", async () => {
     const tried = "sk-probe-999999";
     const inside = ["--target", String(hosts.engine("two").pid), "--mount", "--net", "--pid"];
     await runOrThrow("nsenter", [...inside, "ip", "netns", "add", tried]);
@@ -75,7 +75,7 @@ describe.runIf(isPossible)("tasks on two hosts", () => {
     await untilAllAnswer();
   });
 
-  test("reach each other again after a power cut of a host", async () => {
+  test("reach each other again after a host loses power", async () => {
     await hosts.restart("two");
     await untilAllAnswer();
   });

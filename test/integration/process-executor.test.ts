@@ -29,7 +29,7 @@ afterAll(() => host.destroy());
 
 const shell = (line: string) => ({ container: { command: ["sh", "-c", line] } });
 
-test("daemons end with their task, also those that have left its process group", async () => {
+test("background processes are killed with their task, even outside its process group", async () => {
   const line = "sleep 1000 & echo $!; setsid sleep 1000 & echo $!; sleep 0.1; exit 3";
   const { exitCode, said } = await host.run(shell(line));
   expect(exitCode).toBe(3);
@@ -38,7 +38,7 @@ test("daemons end with their task, also those that have left its process group",
   expect(daemons.filter((pid) => isRunning(Number(pid)))).toEqual([]);
 });
 
-test.runIf(isRoot)("swarmd goes before its tasks when all processors are busy", async () => {
+test.runIf(isRoot)("tasks do not inherit swarmd's raised CPU priority", async () => {
   const before = getPriority();
   setPriority(0);
   goFirst();
@@ -51,7 +51,7 @@ test.runIf(isRoot)("swarmd goes before its tasks when all processors are busy", 
   }
 });
 
-test("of a task that writes without end the newest output is kept, within bounds", async () => {
+test("a task's log is rotated at its size limit, and keeps the newest output", async () => {
   const line = "head -c 20m /dev/zero | tr '\\0' x; echo end; sleep 1000";
   const { task } = await host.start(shell(line));
   const [path, before] = [host.trace(task, "stdout.log"), host.trace(task, "stdout.log.1")];
@@ -62,12 +62,12 @@ test("of a task that writes without end the newest output is kept, within bounds
   expect((await host.read(task, "end\n")).slice(-6)).toBe("xxend\n");
 });
 
-test("a program that opens /dev/stderr anew empties nothing", async () => {
+test("reopening /dev/stderr does not truncate a task's log", async () => {
   const line = "echo one >&2; echo two >/dev/stderr; echo three | tee /dev/stderr >/dev/null";
   expect((await host.run(shell(line))).said).toBe("one\ntwo\nthree\n");
 });
 
-test.runIf(isRoot)("what a task's user could have put there is loaded by nobody else", async () => {
+test.runIf(isRoot)("a task's LD_PRELOAD does not apply to processes that run as root", async () => {
   const folder = mkdtempSync(join(tmpdir(), "libraries-"));
   chmodSync(folder, 0o755);
   // The loader says so when it tries to load this, and as whom it does.
@@ -83,20 +83,23 @@ test.runIf(isRoot)("what a task's user could have put there is loaded by nobody 
   rmSync(folder, { recursive: true });
 });
 
-test.runIf(isRoot)("a task that takes more memory than it may is killed, and says so", async () => {
-  const resources = { limits: { memoryBytes: 2 ** 25 } };
-  const spec = { ...shell("head -c 100m /dev/zero | tail"), resources };
-  expect(await host.run(spec)).toMatchObject({ exitCode: 137, cause: "out of memory" });
-});
+test.runIf(isRoot)(
+  "a task that exceeds its memory limit is killed and reported as out of memory",
+  async () => {
+    const resources = { limits: { memoryBytes: 2 ** 25 } };
+    const spec = { ...shell("head -c 100m /dev/zero | tail"), resources };
+    expect(await host.run(spec)).toMatchObject({ exitCode: 137, cause: "out of memory" });
+  },
+);
 
-test.runIf(isRoot)("a task gets no more time of processors than it may have", async () => {
+test.runIf(isRoot)("a task is throttled to its CPU limit", async () => {
   const spin = "timeout 1 sh -c 'while :; do :; done'; times";
   const { said } = await host.run({ ...shell(spin), resources: { limits: { nanoCpus: 1e8 } } });
   const [, user = ""] = /\n0m([\d.]+)s/.exec(said) ?? [];
   expect(Number(user)).toBeLessThan(0.4);
 });
 
-test("a stranger that has got a process number of the task's is left alone", async () => {
+test("an unrelated process that reuses a task's PID is not signaled", async () => {
   const stranger = spawn("sleep", ["1000"], { detached: true, stdio: "ignore" });
   await once(stranger, "spawn");
   const { task, controller } = await host.start(shell("exit 1"));
@@ -116,7 +119,7 @@ test("a stranger that has got a process number of the task's is left alone", asy
   stranger.kill();
 });
 
-test("a task goes on through a restart, with its health", async () => {
+test("a task and its health check keep running through a restart of the executor", async () => {
   const interval = { seconds: 0, nanos: 5e7 };
   const dir = mkdtempSync(join(tmpdir(), "restart-"));
   const healthcheck = { test: ["CMD", "test", "!", "-e", "sick"], interval, retries: 1 };
@@ -132,14 +135,14 @@ test("a task goes on through a restart, with its health", async () => {
   rmSync(dir, { recursive: true });
 });
 
-test("a task that is to be healthy and ends says so", async () => {
+test("a task that exits before it becomes healthy fails with its exit code", async () => {
   const container = { command: ["false"], healthcheck: { test: ["CMD", "true"] } };
   await expect(host.start({ container })).rejects.toThrow(
     "task: exited (1) before it became healthy",
   );
 });
 
-test("a task of a kind of its own is run by the program for that kind", async () => {
+test("a task with a generic runtime is run by the program for its kind", async () => {
   const folder = mkdtempSync(join(tmpdir(), "runtimes-"));
   const program = join(folder, "swarmkit-runtime-wasm");
   writeFileSync(

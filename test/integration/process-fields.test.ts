@@ -164,12 +164,12 @@ test.runIf(isRoot)("pidsLimit", async () => {
   expect(await say(line, { pidsLimit: 4 })).toMatch(/Cannot fork/);
 });
 
-test("image, labels, pullOptions and init, which say nothing to a process", async () => {
+test("image, labels, pullOptions and init are ignored", async () => {
   const container = { image: "none", labels: { a: "b" }, pullOptions: { registryAuth: "x" } };
   expect(await say("echo fine", { ...container, init: { value: true } })).toBe("fine");
 });
 
-test.each(Object.entries(refused))("%s is refused", async (_, [container, reason]) => {
+test.each(Object.entries(refused))("%s is rejected", async (_, [container, reason]) => {
   const task = host.task({ container: { command: ["true"], ...container } });
   const remedy = "this node runs plain processes: use a node with Docker";
   await expect(host.controller(task).prepare(unaborted)).rejects.toThrow(

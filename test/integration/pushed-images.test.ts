@@ -128,7 +128,7 @@ describe.runIf(isPossible)("under faults, an image", () => {
       .toEqual([]);
   });
 
-  test("is refused if too few managers have room for it", async () => {
+  test("is rejected if too few managers have disk space for it", async () => {
     await user.build("crowded:1", { crowded: "no room" });
     for (const name of ["one", "three"])
       await hosts.runOn(name, "mount", "-t", "tmpfs", "-o", "size=1m", "full", blobsOf(name));

@@ -77,7 +77,7 @@ describe.runIf(isPossible)("a container that mounts a socket", () => {
     await docker("rm", "--force", reader);
   });
 
-  test("does not keep swarmd from starting if the engine has put a directory there", async () => {
+  test("does not prevent swarmd from starting if the engine creates a directory at that path", async () => {
     await node.stop();
     await docker("run", "--rm", "-v", `${fullSocket}:/docker.sock`, image, "true");
     await restart("SIGTERM");

@@ -48,7 +48,7 @@ describe.each(Object.keys(completionScripts))("%s", (shell) => {
   const programs = shell === "zsh" || shell === "fish" ? ([shell] as const) : [];
   const isPossible = hasProgramsFor(`completion in ${shell}`, ["script", ...programs]);
 
-  test.runIf(isPossible)("quotes what it completes", async () => {
+  test.runIf(isPossible)("quotes special characters in completions", async () => {
     const folder = makeTestFolder();
     onTestFinished(() => folder.remove());
     const handlers = fakeCluster({ nodes: names.map((name) => aNode(name)) });

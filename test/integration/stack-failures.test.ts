@@ -56,8 +56,8 @@ async function mustRefuse(stack: string, compose: string, message: RegExp): Prom
   expect(await listTasks(stack)).toBe(before);
 }
 
-describe.runIf(isPossible).concurrent("a refused deployment", () => {
-  test("leaves the running tasks alone", async () => {
+describe.runIf(isPossible).concurrent("a rejected deployment", () => {
+  test("does not affect the running tasks", async () => {
     const bind = (path: string) => `{driver_opts: {type: none, o: bind, device: ${path}}}`;
     const file = (service: string, network = "{}", path = "/tmp") =>
       `services:\n  ${service}\nnetworks: {default: ${network}}\nvolumes: {data: ${bind(path)}}`;
@@ -83,10 +83,10 @@ describe.runIf(isPossible).concurrent("a refused deployment", () => {
   });
 });
 
-describe.runIf(isPossible).concurrent("a broken file", () => {
+describe.runIf(isPossible).concurrent("a service that crashes", () => {
   const crashing = `services: {web: {${web}, command: [sh, -c, "echo no database; exit 1"]}}`;
 
-  test("fails as an update, and again when it is unchanged", async () => {
+  test("fails its update, and fails again when the same file is deployed", async () => {
     await mustDeploy("update", `services: {web: {${web}}}`);
     for (const _ of ["first", "second"]) {
       const { status, stderr } = await deploy("update", crashing);
@@ -94,7 +94,7 @@ describe.runIf(isPossible).concurrent("a broken file", () => {
     }
   });
 
-  test("ends the wait for a new service, with its last log lines", async () => {
+  test("fails its first deployment, which prints its last log lines", async () => {
     const { status, stderr } = await deploy("loop", crashing);
     expect([status, stderr]).toEqual([7, expect.stringContaining("keeps crashing")]);
     expect(stderr).toMatch(/^Last log lines of loop_web .*\n {2}no database\n/m);
@@ -102,7 +102,7 @@ describe.runIf(isPossible).concurrent("a broken file", () => {
 });
 
 describe.runIf(isPossible).concurrent("a deployment", () => {
-  test("makes the restart that an interrupted one had planned", async () => {
+  test("performs the restart that an interrupted deployment had planned", async () => {
     const dependent = `{${web}, depends_on: {db: {condition: service_healthy, restart: true}}}`;
     const file = (version: number) =>
       `services: {db: {${web}, environment: [V=${version}]}, web: ${dependent}}`;
@@ -146,7 +146,7 @@ describe.runIf(isPossible).concurrent("a deployment", () => {
     );
   });
 
-  test("runs its job right after a removal that was not waited for", async () => {
+  test("runs its job immediately after a detached removal of the stack", async () => {
     const slow = `slow: {${web}, command: [sleep, "9999"], stop_grace_period: 8s, deploy: {mode: global}}`;
     const job = `job: {${web}, command: ["true"], restart: "no", deploy: {mode: global-job}}`;
     await mustDeploy("again", `services: {${slow}, ${job}}`);
@@ -154,7 +154,7 @@ describe.runIf(isPossible).concurrent("a deployment", () => {
     await mustDeploy("again", `services: {${slow}, ${job}}`);
   });
 
-  test("beside another succeeds, or says that the other has taken over", async () => {
+  test("that races with another succeeds, or reports the conflict", async () => {
     const file = (version: number) =>
       `services: {a: {${web}, configs: [c]}, b: {${web}, configs: [c]}}\n` +
       `configs: {c: {content: '${version}'}}`;

@@ -44,7 +44,7 @@ describe.runIf(isPossible)(what, () => {
     return () => hosts.destroy();
   });
 
-  test("a Docker leader's swarm refuses sticky volumes until the risk is accepted", async () => {
+  test("sticky volumes are rejected under a Docker leader until mixed managers are allowed", async () => {
     const line = `${create} --sticky-volumes --constraint node.hostname==docker ${image}`;
     expect((await ctl(line)).stderr).toMatch(/would be ignored .*: docker;/);
     await mustCtl("cluster update --allow-mixed-managers");
@@ -54,7 +54,7 @@ describe.runIf(isPossible)(what, () => {
     expect((await ctl("service move db ours")).stderr).toContain("do not support moves: docker");
   });
 
-  test("our leader accepts the unknown labels that Docker's has stored", async () => {
+  test("a swarmd leader accepts unknown labels that a Docker leader has stored", async () => {
     const label = ["--label-add", "swarmkit.ts.from-the-future=1"];
     await hosts.engine("docker").docker("service", "update", "--detach", ...label, "db");
     await mustCtl("node demote docker");

@@ -9,7 +9,7 @@ const isPossible = hasGoEngine("steady-calls.test.ts") && hasNetworkLabFor("stea
 const names = ["one", "two", "three"] as const;
 const image = "swarmkit-test:latest";
 
-describe.runIf(isPossible)("no call fails", () => {
+describe.runIf(isPossible)("no request fails", () => {
   let hosts: ContainerHosts;
   let callers: readonly SteadyCaller[];
   const ctl = (...words: readonly string[]) => hosts.local.mustCtl(...words);
@@ -45,7 +45,7 @@ describe.runIf(isPossible)("no call fails", () => {
     await ctl("service", "update", "web", "--force", "--update-monitor", "1s");
   });
 
-  test("while a node is drained, and while a service grows and shrinks", async () => {
+  test("while a node is drained and a service scales up and down", async () => {
     await ctl("node", "update", "two", "--availability", "drain");
     await ctl("service", "scale", "web=5");
     await ctl("node", "update", "two", "--availability", "active");
@@ -54,7 +54,7 @@ describe.runIf(isPossible)("no call fails", () => {
     await hosts.until("tasks to stop", () => hosts.countContainers("web"), /^2$/);
   });
 
-  test("while swarmd is killed and started again", async () => {
+  test("while swarmd is killed and restarted", async () => {
     for (const node of hosts.local.nodes) await node.stop("SIGKILL");
     for (const node of hosts.local.nodes) node.start();
     await hosts.local.waitUntilServing();

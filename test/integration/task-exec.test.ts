@@ -39,7 +39,7 @@ describe.runIf(isPossible)("task exec", () => {
     return all.map((word) => `'${word}'`).join(" ");
   }
 
-  test("parts the outputs of a command, and ends with its exit code", async () => {
+  test("separates stdout from stderr, and exits with the command's exit code", async () => {
     const script = 'echo "$A in $PWD"; echo trouble >&2; exit 42';
     const result = await exec("-e", "A=1", "-w", "/tmp", "far", "sh", "-c", script);
     expect(result).toMatchObject({ status: 42, stdout: "1 in /tmp\n", stderr: "trouble\n" });
@@ -47,7 +47,7 @@ describe.runIf(isPossible)("task exec", () => {
     expect((await exec("far", "no-such-program")).status).toBeOneOf([126, 127]);
   });
 
-  test("brings 50 MB through a command, whole and in order", async () => {
+  test("pipes 50 MB through a command without corruption", async () => {
     const bytes = randomBytes(50_000_000);
     const path = join(hosts.local.directory, "input");
     writeFileSync(path, bytes);
@@ -56,7 +56,7 @@ describe.runIf(isPossible)("task exec", () => {
     expect(stdout).toBe(`${createHash("sha256").update(bytes).digest("hex")}  -\n`);
   });
 
-  test("gives a terminal as large as the user's, which is left as it was", async () => {
+  test("allocates a TTY of the user's terminal size, and restores the terminal afterward", async () => {
     const before = "stty rows 40 cols 120; kept=$(stty -g)";
     const after = '[ "$kept" = "$(stty -g)" ] && echo restored';
     // The size comes a moment after the command has begun.
@@ -70,13 +70,13 @@ describe.runIf(isPossible)("task exec", () => {
     expect(stdout.replaceAll("\r", "")).toBe("40 120\nrestored\n");
   });
 
-  test("a console follows its size, reports its exit code, and hangs up when it is closed", async () => {
+  test("a console is resized, reports its exit code, and stops its shell when closed", async () => {
     const pid = await useConsoles(must(asked));
     const wait = `while test -d /proc/${pid}; do sleep 0.1; done`;
     expect((await exec("far", "sh", "-c", wait)).status).toBe(0);
   });
 
-  test("shows what tasks use, and what nodes keep", async () => {
+  test("task stats and node df report usage from other nodes", async () => {
     const ctl = (...words: readonly string[]) => hosts.local.mustCtlOn(must(asked), ...words);
     const format = "{{.Name}} {{.Node}} {{.PIDs}}";
     expect(await ctl("task", "stats", "--no-stream", "--format", format)).toBe("far.1 three 1\n");
@@ -87,7 +87,7 @@ describe.runIf(isPossible)("task exec", () => {
   test.each([
     ["node that has the container", "node", /disconnected during the request/],
     ["leader", "leader", /leader/],
-  ] as const)("ends with an error when the %s is killed", async (_, who, reason) => {
+  ] as const)("fails with an error when the %s is killed", async (_, who, reason) => {
     const node = must(who === "leader" ? leader : far);
     await hosts.local.waitUntilReachable(3, must(asked));
     const script = "echo begun; sleep 1000";

@@ -19,7 +19,7 @@ describe.runIf(isPossible)("task why", () => {
     return () => hosts.destroy();
   });
 
-  test("tells what failed after a rollback, and the slot means the task that still runs", async () => {
+  test("explains a rollback, and resolves a slot name to the task that is still running", async () => {
     const policy = ["--update-order", "start-first", "--update-failure-action", "rollback"];
     const command = ["sh", "-c", '[ -z "$BROKEN" ] && exec sleep 999'];
     const health = ["--health-cmd", '[ -z "$BROKEN" ]', "--health-interval", "500ms"];

@@ -69,7 +69,7 @@ async function readStats({
 }
 
 describe.concurrent("usage", () => {
-  test("a process is measured, also after swarmd restarts, and a follower serves its history", async ({
+  test("a process is measured after swarmd restarts, and a follower serves its history", async ({
     expect,
     onTestFinished,
   }) => {
@@ -110,7 +110,7 @@ describe.concurrent("usage", () => {
   });
 
   test.runIf(hasEngineFor("the usage of containers"))(
-    "a container's figures agree with the engine's statistics",
+    "a container's usage matches the engine's statistics",
     async ({ expect, onTestFinished }) => {
       const swarm = await TestSwarm.start(await dockerWorkload(testEngine), 0);
       onTestFinished(() => swarm.destroy());

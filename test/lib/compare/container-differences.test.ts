@@ -19,7 +19,7 @@ function describe(name: string, settings: object = {}): ContainerInfo {
   };
 }
 
-test("containers of one service are the same, whatever their ids, and empty is as good as absent", () => {
+test("the comparison ignores IDs and mount order, and treats empty values as absent", () => {
   const mounts = [
     { Target: "/a", Source: "x" },
     { Target: "/b", Source: "y" },
@@ -29,7 +29,7 @@ test("containers of one service are the same, whatever their ids, and empty is a
   expect(findDifferences(one, other)).toEqual([]);
 });
 
-test("a difference is named by its setting, and one that nobody has thought of has no reason", () => {
+test("a difference is named after its setting, and an unlisted one has no reason", () => {
   const one = describe("1", { HostConfig: { Mounts: [{ Target: "/a" }], Memory: 1 } });
   const other = describe("2", {
     Mounts: [{ Destination: "/b" }],
