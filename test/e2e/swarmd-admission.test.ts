@@ -77,10 +77,12 @@ test("a pending node survives restarts of both sides, and joins once it is accep
 
   await swarm.mustCtl("node", "accept", id);
   await joiner.waitUntilReady();
-  expect(await listed(id)).toMatchObject({
+  const registered = await swarm.api.until("the node to be READY", ({ nodes }) =>
+    nodes.find((node) => node.id === id && node.status.state === "READY"),
+  );
+  expect(registered).toMatchObject({
     description: { hostname: "joiner" },
     spec: { membership: "ACCEPTED" },
-    status: { state: "READY" },
   });
   expect(existsSync(statePaths(joiner.stateDirectory).joinRequest)).toBe(false);
   expect(await swarm.ctlOn(joiner, "node", "ls")).toMatchObject({
