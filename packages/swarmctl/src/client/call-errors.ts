@@ -16,6 +16,14 @@ export function connectionLost(cause: Error | undefined): CliError {
   );
 }
 
+/** A manager accepts connections while it is starting, but answers them only once it serves. */
+export function connectionTimedOut(timeoutMs: number): CliError {
+  return new CliError("timeout", {
+    ...timedOut(timeoutMs).parts,
+    remedy: "swarmd may still be starting, so check its log, or increase --timeout",
+  });
+}
+
 export function timedOut(timeoutMs: number): CliError {
   return new CliError("timeout", {
     what: "no response from swarmd",

@@ -3,7 +3,13 @@
 // is safe to retry with TLS.
 import { connect as connectSocket, type Socket } from "node:net";
 import { CliError } from "../base/errors.ts";
-import { interrupted, noManager, notSwarmd, socketUnreachable, timedOut } from "./call-errors.ts";
+import {
+  connectionTimedOut,
+  interrupted,
+  noManager,
+  notSwarmd,
+  socketUnreachable,
+} from "./call-errors.ts";
 import { Http2Connection } from "./http2/http2-connection.ts";
 import { keepAwake } from "./keep-awake.ts";
 import { readNodeStatus } from "./node-status.ts";
@@ -54,7 +60,7 @@ async function tryOpen(
     connection.destroy();
   };
   const interrupt = (): void => stop(interrupted());
-  const timer = setTimeout(() => stop(timedOut(timeoutMs)), timeoutMs);
+  const timer = setTimeout(() => stop(connectionTimedOut(timeoutMs)), timeoutMs);
   signal.addEventListener("abort", interrupt, { once: true });
   if (signal.aborted) interrupt();
   const hasSpoken = await connection.hasSpoken;

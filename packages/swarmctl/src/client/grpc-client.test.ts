@@ -211,7 +211,11 @@ describe("a server that is slow", () => {
     const sockets: Socket[] = [];
     const silent = createServer((socket) => sockets.push(socket));
     await new Promise<void>((resolve) => silent.listen(socketPath, resolve));
-    expect(await failureOf(client.call("ListNodes", {}))).toMatchObject({ kind: "timeout" });
+    const message = expect.stringContaining("may still be starting, so check its log");
+    expect(await failureOf(client.call("ListNodes", {}))).toMatchObject({
+      kind: "timeout",
+      message,
+    });
     for (const socket of sockets) socket.destroy();
     await new Promise((resolve) => silent.close(resolve));
   });
