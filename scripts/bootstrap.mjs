@@ -1,7 +1,15 @@
 // Runs one of the project's TypeScript scripts on the pinned Node, after installing any missing tools and packages.
 // This file is plain JavaScript because it must run on the system's Node (20 or later).
 import { spawn, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { constants } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -69,6 +77,8 @@ function installPackages() {
     cwd: root,
     env: { ...environment, CI: "true" },
   });
+  // pnpm does not rewrite this file if nothing changed.
+  utimesSync(installed, new Date(), new Date());
 }
 
 /** Runs a command with its output on stderr. Exits if the command fails. */

@@ -1,14 +1,14 @@
 // The full suite: every test, for a release and for the directories that a change touches.
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, normalize } from "node:path";
 import { parseArgs } from "node:util";
 import { buildPrograms } from "./build.ts";
 import { describeError, runOrThrow, say } from "./lib/base/run.ts";
 import { unpackNewestEngine } from "./lib/debian/debian-engine.ts";
 import { cacheDirectory } from "./lib/debian/debian-packages.ts";
 import { selectAffectedJobs } from "./test/affected-jobs.ts";
-import { hashWorkingTree, listChangedFiles } from "./test/changed-files.ts";
+import { hashWorkingTree, listChangedFiles, readModificationTimes } from "./test/changed-files.ts";
 import { readDurations, recordDurations, splitIntoShards } from "./test/durations.ts";
 import { canStartEngines } from "./test/engine-setup.ts";
 import { describeSuite, runWithRerun } from "./test/full-suite.ts";
@@ -54,24 +54,29 @@ async function main(): Promise<boolean> {
     return true;
   }
   const tree = await hashWorkingTree();
+  const times = await readModificationTimes();
+  const isTreeIntact = async (): Promise<boolean> => (await readModificationTimes()) === times;
   const store = new ResultStore(join(cacheDirectory(), "test-results", tree));
   const all = listFullJobs((await runOrThrow("git", ["rev-parse", "HEAD"])).stdout);
   if (values.verify) return verify(all, store);
-  const selected = await select(all, values, positionals);
+  const selected = await select(all, values, positionals.map(normalize));
   if (values.list) {
     const lines = selected.map((job) => `${describeJob(job)}: ${store.describe(job)}\n`);
     process.stdout.write(lines.join(""));
     return true;
   }
+  refuseTestVariables();
   const pending = selected.filter((job) => !store.hasPassed(job));
   say(`Running ${pending.length} of ${selected.length} jobs. Results: ${store.directory}`);
   if (values.install) await installTestPackages();
-  const results = pending.length === 0 ? [] : await runPending(pending, tree, store);
+  const results = pending.length === 0 ? [] : await runPending(pending, store, isTreeIntact);
+  const isValid = await isTreeIntact();
   recordDurations(results);
   suggestPackages("npm run test:full");
   say(describeSuite(all, store));
   if (results.length > 0) say(summarize(results));
-  const passed = results.every(({ hasPassed }) => hasPassed);
+  if (!isValid) say("Files changed during the run. The results since then were not stored.");
+  const passed = isValid && results.every(({ hasPassed }) => hasPassed);
   say(`${passed ? "Passed" : "FAILED"} after ${Math.round(process.uptime())} s.`);
   return passed;
 }
@@ -82,6 +87,13 @@ function verify(jobs: readonly Job[], store: ResultStore): boolean {
   say("A release needs a complete pass: run `npm run test:full -- --install` as root on Debian.");
   say("To build packages without making a release, run `npm run package` with the same options.");
   return false;
+}
+
+/** These variables shorten or redirect tests, so a pass with them would not stand for the tree. */
+function refuseTestVariables(): void {
+  const name = Object.keys(process.env).find((name) => /^SWARMKIT_TEST_(?!RECORD$)/.test(name));
+  if (name === undefined) return;
+  throw new Error(`${name} changes what the tests do; unset it, or use "npm test -- FILE"`);
 }
 
 async function select(
@@ -113,8 +125,8 @@ async function select(
 
 async function runPending(
   jobs: readonly Job[],
-  tree: string,
   store: ResultStore,
+  isTreeIntact: () => Promise<boolean>,
 ): Promise<readonly JobResult[]> {
   using engines = mkdtempDisposableSync(join(tmpdir(), "swarmkit-engines-"));
   await buildPrograms();
@@ -124,16 +136,12 @@ async function runPending(
   const needsEngine = canStartEngines() && jobs.some((job) => job.needsNewestEngine);
   const newest = needsEngine ? await unpackNewestEngine(engines.path) : undefined;
   if (newest !== undefined) say(`The newest engine is Docker ${newest.version}.`);
-  let isTreeIntact = true;
-  const results = await runWithRerun(jobs, async (job) => {
+  return await runWithRerun(jobs, async (job) => {
     const result = await runJob(job.needsNewestEngine && newest ? onEngine(job, newest) : job);
     // Tests read their sources when they start, so a result after an edit belongs to no tree.
-    isTreeIntact &&= (await hashWorkingTree()) === tree;
-    if (isTreeIntact) store.add(result);
+    if (await isTreeIntact()) store.add(result);
     return result;
   });
-  if (!isTreeIntact) say("Files changed during the run. The results since then were not stored.");
-  return results;
 }
 
 try {

@@ -1,5 +1,4 @@
-// The gate: what must pass before a change lands. It never runs a job twice. `--install` first installs the missing
-// Debian packages. Any other arguments go to Vitest, which then runs instead of the gate's tests.
+// The gate: what must pass before a change lands. It never runs a job twice.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { buildPrograms } from "./build.ts";
@@ -11,6 +10,14 @@ import { fillCaches, installTestPackages, suggestPackages } from "./test/prepare
 import { runJobs } from "./test/run-jobs.ts";
 import { staticChecks } from "./test/static-checks.ts";
 import { summarize } from "./test/summary.ts";
+
+const usage = `Usage: npm test -- [--install] [FILE ...]
+
+Runs the gate: the static checks, the quick tests, and every capability once on real engines.
+
+  --install  install the missing Debian packages first (needs root)
+  FILE ...   run the static checks and then only these files; Vitest receives all other arguments
+`;
 
 const mayInstall = process.argv.includes("--install");
 const vitestArguments = process.argv.slice(2).filter((argument) => argument !== "--install");
@@ -41,6 +48,10 @@ async function runSelection(): Promise<boolean> {
   return status === 0;
 }
 
-const passed = await (vitestArguments.length === 0 ? runGate() : runSelection());
-say(`${passed ? "Passed" : "FAILED"} after ${Math.round(process.uptime())} s.`);
-process.exitCode = passed ? 0 : 1;
+if (vitestArguments.some((argument) => argument === "--help" || argument === "-h")) {
+  process.stdout.write(usage);
+} else {
+  const passed = await (vitestArguments.length === 0 ? runGate() : runSelection());
+  say(`${passed ? "Passed" : "FAILED"} after ${Math.round(process.uptime())} s.`);
+  process.exitCode = passed ? 0 : 1;
+}

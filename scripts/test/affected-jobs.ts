@@ -37,8 +37,10 @@ export function covers({ tests }: Pick<Area, "tests">, file: string): boolean {
   return tests.some((glob) => matchesGlob(basename(file, ".test.ts"), glob));
 }
 
-function holds({ sources }: Area, path: string): boolean {
-  return sources.some((prefix) => path.startsWith(prefix));
+export function holds({ sources }: Pick<Area, "sources">, path: string): boolean {
+  return sources.some(
+    (source) => path.startsWith(source) || (source.includes("*") && matchesGlob(path, source)),
+  );
 }
 
 /** The files of the test libraries that a file imports, directly or not. */

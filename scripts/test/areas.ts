@@ -2,7 +2,7 @@
 // common to all of them, and selects the gate's tests. A tidy test checks that every swarm test has an area.
 
 export interface Area {
-  /** Path prefixes. */
+  /** Path prefixes or globs. */
   readonly sources: readonly string[];
   /** Globs for the names of test files, without directory and extension. */
   readonly tests: readonly string[];
@@ -24,9 +24,9 @@ function area(tests: string, ...sources: readonly (readonly string[])[]): Area {
 
 export const areas: Readonly<Record<string, Area>> = {
   managers: area(
-    `*manager* copied-* damaged-log event-history go-recovery go-state-dir node-removal operations* restore
-     swarmd-roles`,
-    ["packages/raft/"],
+    `*manager* control-socket-tls copied-* damaged-log event-history go-recovery go-state-dir node-removal operations*
+     restore swarmd-roles`,
+    ["packages/raft/", "packages/swarmd/src/shell/manager/*.ts"],
     core("manager replica role-manager store"),
     shell("grpc manager/backup manager/cluster manager/membership manager/raft manager/store"),
     shell("manager/transport"),

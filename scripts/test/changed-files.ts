@@ -1,5 +1,5 @@
 // Finds the files of a change, and selects the quick tests for them.
-import { cpSync, globSync, mkdtempDisposableSync } from "node:fs";
+import { globSync, mkdtempDisposableSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { run, runOrThrow } from "../lib/base/run.ts";
@@ -40,14 +40,21 @@ export async function listChangedFiles(since?: string): Promise<readonly string[
 /** The hash of the tree that committing every change would create. */
 export async function hashWorkingTree(): Promise<string> {
   using directory = mkdtempDisposableSync(join(tmpdir(), "swarmkit-index-"));
-  const index = join(directory.path, "index");
-  const { status, stdout: ownIndex } = await run("git", ["rev-parse", "--git-path", "index"]);
+  // A new index has no flags, such as assume-unchanged, that could hide an edit.
+  const environment = { ...process.env, GIT_INDEX_FILE: join(directory.path, "index") };
+  const { status } = await run("git", ["read-tree", "HEAD"], { environment });
   if (status !== 0) throw new Error("the full suite needs a git checkout, to identify the tree");
-  // Git compares the time of the index with that of a file to notice an edit within the same clock tick.
-  cpSync(ownIndex.trim(), index, { preserveTimestamps: true });
-  const environment = { ...process.env, GIT_INDEX_FILE: index };
   await runOrThrow("git", ["add", "--all"], { environment });
   return (await runOrThrow("git", ["write-tree"], { environment })).stdout.trim();
+}
+
+/** A value that changes with every edit, even one that is undone. */
+export async function readModificationTimes(): Promise<string> {
+  const words = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
+  const paths = (await runOrThrow("git", words)).stdout.split("\0").sort();
+  return paths
+    .map((path) => `${path} ${statSync(path, { throwIfNoEntry: false })?.mtimeMs}`)
+    .join();
 }
 
 export function selectTests(changed: readonly string[] | undefined): Selection {

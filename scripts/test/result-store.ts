@@ -1,8 +1,7 @@
 // Remembers the results of the full suite for one source tree. Each job has its own file, so the directories of shards
 // that ran on different machines can be merged by copying.
-import { mkdirSync, renameSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readIfThere } from "../lib/base/read-if-there.ts";
 import type { Skip } from "../lib/base/skip.ts";
 import { describeJob, type Job } from "./jobs.ts";
 import type { JobResult } from "./run-jobs.ts";
@@ -24,8 +23,12 @@ export class ResultStore {
   }
 
   read(job: Job): StoredResult | undefined {
-    const text = readIfThere(this.#pathOf(job));
-    return text === "" ? undefined : JSON.parse(text);
+    try {
+      return JSON.parse(readFileSync(this.#pathOf(job), "utf8"));
+    } catch {
+      // A job whose result is missing or corrupt runs again.
+      return undefined;
+    }
   }
 
   hasPassed(job: Job): boolean {
@@ -49,9 +52,7 @@ export class ResultStore {
       skips,
     };
     mkdirSync(this.directory, { recursive: true });
-    const path = this.#pathOf(job);
-    writeFileSync(`${path}.new`, JSON.stringify(result));
-    renameSync(`${path}.new`, path);
+    writeFileSync(this.#pathOf(job), JSON.stringify(result));
   }
 
   #pathOf(job: Job): string {

@@ -35,11 +35,18 @@ export async function runJob(job: Job): Promise<JobResult> {
   const hasPassed = ended?.status === 0;
   const timeout = ended === undefined ? `Killed after ${jobTimeoutMinutes} minutes.\n` : "";
   const output = `${readIfThere(log)}${timeout}`;
-  const skips = (readIfThere(skipLog).match(/.+/g) ?? []).map((line): Skip => JSON.parse(line));
+  const skips = hasPassed ? listSkips(job, readIfThere(skipLog), output) : [];
   const verdict = hasPassed ? (skips.length > 0 ? "skips" : "ok") : "FAILED";
   if (!hasPassed) say(output);
   say(`${verdict.padEnd(6)} ${seconds.toFixed(0).padStart(4)} s  ${describeJob(job)}`);
   return { job, hasPassed, seconds, skips, output };
+}
+
+/** A test that Vitest skipped counts even if it has not reported why. */
+function listSkips(job: Job, log: string, output: string): readonly Skip[] {
+  const skips = (log.match(/.+/g) ?? []).map((line): Skip => JSON.parse(line));
+  if (skips.length > 0 || !/^ +Tests .*\d (skipped|todo)/m.test(output)) return skips;
+  return [{ what: describeJob(job), reason: "no reason was reported", isOptional: false }];
 }
 
 /** Runs the jobs, the slowest of each stage first. `run` wraps `runJob` for callers that act on each result. */

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
@@ -59,6 +59,19 @@ test("a job that failed in an earlier run of the same tree is flaky when it pass
   expect(new ResultStore(directory).describe({ ...shell("job"), variant: "other" })).toBe(
     "not run",
   );
+});
+
+test("a test that is skipped without a reason makes its job incomplete", async () => {
+  const store = new ResultStore(createDirectory());
+  const job = shell("silent", "echo '      Tests  3 passed | 1 skipped (4)'");
+  await runAndStore([job], store);
+  expect(store.describe(job)).toBe("incomplete");
+});
+
+test("a job whose result is corrupt has not run", () => {
+  const directory = createDirectory();
+  writeFileSync(join(directory, "job.json"), "{");
+  expect(new ResultStore(directory).describe(shell("job"))).toBe("not run");
 });
 
 test("stages do not overlap, a core runs one job, and an exclusive job runs alone", async () => {

@@ -42,6 +42,9 @@ test("a change selects the tests of its directory", () => {
   expect(network).not.toContain("test/e2e/up.test.ts");
   expect(network).not.toContain(plantedBugsTest);
   expect(selectFiles("packages/swarmctl/src/hosts/up/x.ts")).toContain("test/e2e/up.test.ts");
+  expect(selectFiles("packages/swarmd/src/shell/manager/x.ts")).toContain(
+    "test/e2e/managers.test.ts",
+  );
   expect(selectFiles("packages/raft/src/raft-node.ts")).toContain(plantedBugsTest);
 });
 

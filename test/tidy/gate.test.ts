@@ -1,6 +1,6 @@
 // The gate stays within its time budget and covers every feature, and the full suite can select every swarm test.
 import { expect, test } from "vitest";
-import { covers } from "../../scripts/test/affected-jobs.ts";
+import { covers, holds } from "../../scripts/test/affected-jobs.ts";
 import { areas } from "../../scripts/test/areas.ts";
 import { estimateSeconds, readDurations } from "../../scripts/test/durations.ts";
 import { listFullJobs, listGateJobs } from "../../scripts/test/jobs.ts";
@@ -72,7 +72,9 @@ test("every swarm test belongs to an area, and the areas name only existing path
         ![...swarmTests, ...groups.slowSimTests].some((file) => covers({ tests: [glob] }, file)),
     ),
   ).toEqual([]);
-  expect(sources.filter((prefix) => !files.some((file) => file.startsWith(prefix)))).toEqual([]);
+  expect(
+    sources.filter((source) => !files.some((file) => holds({ sources: [source] }, file))),
+  ).toEqual([]);
 });
 
 test("every feature in the README names a swarm test of the gate", () => {
