@@ -171,8 +171,11 @@ export class LocalSwarm {
       `${count} managers to be reachable`,
       node,
       (managers) => {
-        const isWhole =
-          managers.length === count && managers.every(({ isReachable }) => isReachable);
+        // A new manager has no hostname until its agent has registered.
+        const known = managers.filter(
+          ({ isReachable, hostname }) => isReachable && hostname !== "",
+        );
+        const isWhole = managers.length === count && known.length === count;
         return isWhole && managers.some(({ isLeader }) => isLeader) ? managers : undefined;
       },
     );
