@@ -17,6 +17,7 @@ export const seedsTest = "test/sim/seeds.test.ts";
 /** The simulator tests that are too slow for the gate. */
 export const slowSimTests: readonly string[] = [
   "test/sim/busy-manager.test.ts",
+  "test/sim/growth.test.ts",
   "test/sim/parallel-seeds.test.ts",
   "test/sim/planted-bugs.test.ts",
   "test/sim/simulation.test.ts",

@@ -1,22 +1,22 @@
-// What grows with a swarm: each piece of work is done at a size, at ten and at a hundred times that size. Work on one
-// task, node or service costs as much in a large swarm as in a small one; what has to look at all of them costs so much
-// for each.
-import { getCodec } from "@swarmkit/proto";
-import type { Service, Task } from "@swarmkit/proto/types";
+// Each operation runs at three swarm sizes. An operation on one task, node or service must take constant time, and an
+// operation on all of them linear time.
+
 import { describe, expect, test } from "vitest";
-import { aCluster, aNode, aService, aTask } from "../../testing/builders.ts";
-import { ComponentHarness } from "../../testing/component-harness.ts";
-import { countSteps } from "../../testing/count-steps.ts";
-import { DispatcherWorld } from "../../testing/dispatcher-world.ts";
-import { countingIds } from "../../testing/orchestration-world.ts";
-import { listServiceStatuses } from "../control/service-statuses.ts";
-import { listServices } from "../control/services.ts";
-import { TaskCounter } from "../control/task-counter.ts";
-import { listTasksInOrder } from "../control/task-lists.ts";
-import { listTasks } from "../control/tasks.ts";
-import { compileFilter } from "../watch/event-filter.ts";
-import { WatchQueue } from "../watch/watch-queue.ts";
-import { createComponents } from "./components.ts";
+import type { Service, Task } from "../../packages/proto/gen/types.ts";
+import { getCodec } from "../../packages/proto/src/index.ts";
+import { listServiceStatuses } from "../../packages/swarmd/src/core/control/service-statuses.ts";
+import { listServices } from "../../packages/swarmd/src/core/control/services.ts";
+import { TaskCounter } from "../../packages/swarmd/src/core/control/task-counter.ts";
+import { listTasksInOrder } from "../../packages/swarmd/src/core/control/task-lists.ts";
+import { listTasks } from "../../packages/swarmd/src/core/control/tasks.ts";
+import { createComponents } from "../../packages/swarmd/src/core/leader/components.ts";
+import { compileFilter } from "../../packages/swarmd/src/core/watch/event-filter.ts";
+import { WatchQueue } from "../../packages/swarmd/src/core/watch/watch-queue.ts";
+import { aCluster, aNode, aService, aTask } from "../../packages/swarmd/src/testing/builders.ts";
+import { ComponentHarness } from "../../packages/swarmd/src/testing/component-harness.ts";
+import { countSteps } from "../../packages/swarmd/src/testing/count-steps.ts";
+import { DispatcherWorld } from "../../packages/swarmd/src/testing/dispatcher-world.ts";
+import { countingIds } from "../../packages/swarmd/src/testing/orchestration-world.ts";
 
 const sizes = [40, 400, 4000] as const;
 const tasksPerService = 10;
@@ -101,14 +101,12 @@ const perTask: Readonly<Record<string, Work>> = {
       },
     ]),
   ),
-  "a service that gets as many tasks": onSwarm((harness, size) => {
+  "creating a service with as many tasks": onSwarm((harness, size) => {
     harness.create("service", aService({ id: "new", spec: { replicated: { replicas: size } } }));
     harness.advance(minute);
     expect(harness.view.find("task", { by: "task-state", state: "ASSIGNED" })).toHaveLength(size);
   }),
-  "a task that fails, and looks at every node for its successor": onSwarm((harness) =>
-    report(harness, "FAILED"),
-  ),
+  "scheduling the replacement of a failed task": onSwarm((harness) => report(harness, "FAILED")),
   "counts of all services": onSwarm(({ view }) => new TaskCounter().count(view)),
   "a list of all tasks": onSwarm(({ view }, size) =>
     expect([...listTasksInOrder(view, true)].flat()).toHaveLength(size),
@@ -117,7 +115,7 @@ const perTask: Readonly<Record<string, Work>> = {
 };
 
 const alike: Readonly<Record<string, Work>> = {
-  "a task's report": onSwarm((harness) => report(harness, "RUNNING")),
+  "a task's status report": onSwarm((harness) => report(harness, "RUNNING")),
   "a service that is removed": onSwarm((harness) => {
     harness.remove("service", "service-2");
     harness.advance(minute);
@@ -130,7 +128,7 @@ const alike: Readonly<Record<string, Work>> = {
   "counts of one service": onSwarm(({ view }) =>
     listServiceStatuses({ services: ["service-2"] }, view),
   ),
-  "a watch that hears of a task": onSwarm((harness) => {
+  "a task event for a watch": onSwarm((harness) => {
     const filter = compileFilter([{ kind: "task", action: 7, filters: [] }]);
     if (!filter.ok) throw new Error(filter.message);
     const watch = new WatchQueue({ filter: filter.value, includeOldObject: true });
@@ -139,7 +137,7 @@ const alike: Readonly<Record<string, Work>> = {
     for (const commit of harness.commits.slice(heard)) watch.add(commit);
     expect(watch.take()?.events).toHaveLength(1);
   }),
-  "a node that comes back and gets its tasks": (size) => {
+  "the assignments of a node that reconnects": (size) => {
     const world = new DispatcherWorld();
     fill(world.harness, size);
     world.harness.start();
@@ -154,14 +152,14 @@ const alike: Readonly<Record<string, Work>> = {
   },
 };
 
-describe("costs so much for each task", () => {
+describe("takes linear time", () => {
   test.each(Object.entries(perTask))("%s", (_, work) => {
     const [small, large, largest] = measure(work);
     expect(largest - large).toBeLessThanOrEqual(linearMax * Math.max(large - small, 100));
   });
 });
 
-describe("costs as much in a large swarm as in a small one", () => {
+describe("takes constant time", () => {
   test.each(Object.entries(alike))("%s", (_, work) => {
     const [small, , largest] = measure(work);
     expect(largest / small).toBeLessThanOrEqual(constantMax);
