@@ -8,7 +8,7 @@ import { describeError, runOrThrow, say } from "./lib/base/run.ts";
 import { unpackNewestEngine } from "./lib/debian/debian-engine.ts";
 import { cacheDirectory } from "./lib/debian/debian-packages.ts";
 import { selectAffectedJobs } from "./test/affected-jobs.ts";
-import { hashWorkingTree, listChangedFiles, readModificationTimes } from "./test/changed-files.ts";
+import { hashWorkingTree, listChangedFiles, readChangeTimes } from "./test/changed-files.ts";
 import { readDurations, recordDurations, splitIntoShards } from "./test/durations.ts";
 import { canStartEngines } from "./test/engine-setup.ts";
 import { describeSuite, runWithRerun } from "./test/full-suite.ts";
@@ -54,8 +54,8 @@ async function main(): Promise<boolean> {
     return true;
   }
   const tree = await hashWorkingTree();
-  const times = await readModificationTimes();
-  const isTreeIntact = async (): Promise<boolean> => (await readModificationTimes()) === times;
+  const times = await readChangeTimes();
+  const isTreeIntact = async (): Promise<boolean> => (await readChangeTimes()) === times;
   const store = new ResultStore(join(cacheDirectory(), "test-results", tree));
   const all = listFullJobs((await runOrThrow("git", ["rev-parse", "HEAD"])).stdout);
   if (values.verify) return verify(all, store);
@@ -77,8 +77,10 @@ async function main(): Promise<boolean> {
   if (results.length > 0) say(summarize(results));
   if (!isValid) say("Files changed during the run. The results since then were not stored.");
   const passed = isValid && results.every(({ hasPassed }) => hasPassed);
-  say(`${passed ? "Passed" : "FAILED"} after ${Math.round(process.uptime())} s.`);
-  return passed;
+  const isComplete = results.every(({ skips }) => skips.every(({ isOptional }) => isOptional));
+  const verdict = isComplete ? "Passed" : "INCOMPLETE";
+  say(`${passed ? verdict : "FAILED"} after ${Math.round(process.uptime())} s.`);
+  return passed && isComplete;
 }
 
 function verify(jobs: readonly Job[], store: ResultStore): boolean {

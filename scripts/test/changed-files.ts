@@ -48,12 +48,12 @@ export async function hashWorkingTree(): Promise<string> {
   return (await runOrThrow("git", ["write-tree"], { environment })).stdout.trim();
 }
 
-/** A value that changes with every edit, even one that is undone. */
-export async function readModificationTimes(): Promise<string> {
+/** A value that changes with every edit, even one that is undone with its modification time. */
+export async function readChangeTimes(): Promise<string> {
   const words = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
   const paths = (await runOrThrow("git", words)).stdout.split("\0").sort();
   return paths
-    .map((path) => `${path} ${statSync(path, { throwIfNoEntry: false })?.mtimeMs}`)
+    .map((path) => `${path} ${statSync(path, { throwIfNoEntry: false })?.ctimeMs}`)
     .join();
 }
 
