@@ -211,6 +211,7 @@ describe.runIf(isPossible)("the same swarm, with small services,", () => {
     await lab.hosts.runOn("host-1", "nft", counters);
     expect(await ctl("task exec store wget -qO- http://app/")).toBe(`${newImage}\n`);
     const counted = await lab.hosts.runOn("host-1", "nft", "list table inet observed");
+    expect(counted).toMatch(/tunneled \{\s+packets [1-9]/);
     expect(counted).toMatch(/wireguard \{\s+packets [1-9]/);
     expect(counted).toMatch(/plain \{\s+packets 0/);
   });
@@ -256,13 +257,16 @@ describe.runIf(isPossible)("the manager of that swarm", () => {
   });
 });
 
+// Encrypted networks use port 789. Port 4789 is not counted: the unencrypted networks probe their paths periodically.
 const counters = `table inet observed {
+  counter tunneled {}
   counter wireguard {}
   counter plain {}
   chain sent {
     type filter hook postrouting priority 300
     oifname eth0 udp dport 51821 counter name wireguard
-    oifname eth0 udp dport { 789, 4789 } counter name plain
+    oifname "sk-wg" udp dport 789 counter name tunneled
+    oifname eth0 udp dport 789 counter name plain
   }
 }`;
 
