@@ -135,6 +135,8 @@ describe.runIf(isPossible)("an archive", () => {
   test.each([
     ["is truncated", "head -c 3000000 data.tar > bad.tar"],
     ["lacks its end marker", "echo a > a; tar -cf - a | head -c 1024 > bad.tar"],
+    ["has truncated gzip data", "head -c 60 data.tar.gz > bad.tar"],
+    ["lacks its gzip checksum", "head -c -8 data.tar.gz > bad.tar"],
     ["is empty", ": > bad.tar"],
     ["is not an archive", "seq 10000 > bad.tar"],
   ])("that %s changes nothing", async (_, make) => {
@@ -172,6 +174,20 @@ describe.runIf(isPossible)("an archive", () => {
     expect(readlinkSync(file("back/link"))).toBe("./a.txt");
     expect(await shell(file("back"), "ls -A; cat b.txt")).toBe("a.txt\nb.txt\nlink\nhello");
     expect((await ctl("task", "cp", "db:/missing", file("back"))).status).toBe(3);
+    await mustCtl("task", "cp", "db:/data/renamed/.", file("contents"));
+    expect(await shell(file("contents"), "ls -A")).toBe("a.txt\nlink\n");
+  });
+
+  test("replaces no device or FIFO on either side", async () => {
+    await shell(hosts.local.directory, "mknod device c 1 3");
+    const runs = [
+      await ctl("task", "cp", "db:/data/a.txt", file("device")),
+      await ctl("volume", "export", "copy", "-o", file("device"), "--force"),
+      await ctl("task", "cp", file("notes/a.txt"), "db:/data/tree/pipe"),
+    ];
+    for (const run of runs)
+      expect(run).toMatchObject({ status: 1, stderr: expect.stringContaining("it is a device") });
+    await shell(pathOf("two"), `test -p tree/pipe; test -c ${file("device")}`);
   });
 });
 

@@ -1,3 +1,5 @@
+import { CliError } from "./errors.ts";
+
 /** Messages for common filesystem error codes. */
 const reasons: Readonly<Record<string, string>> = {
   EACCES: "permission denied",
@@ -12,4 +14,11 @@ const reasons: Readonly<Record<string, string>> = {
 export function describeFileTrouble(error: unknown): string {
   const { code = "", message } = error as NodeJS.ErrnoException;
   return reasons[code] ?? message;
+}
+
+/** Converts a failed file operation to a CliError. A CliError is returned unchanged. */
+export function fileError(what: string, cause: unknown): CliError {
+  if (cause instanceof CliError) return cause;
+  const parts = { what, why: describeFileTrouble(cause), remedy: "check the path and the file" };
+  return new CliError("failed", parts, { cause });
 }

@@ -24,6 +24,8 @@ export interface EngineCall {
 export interface EngineReply {
   /** The HTTP status, 101 for an upgraded connection. */
   readonly status: number;
+  /** The response headers that the node passes on, with lowercase names. */
+  readonly headers: Readonly<Record<string, string>>;
   /** The response body. Throws like a call if the stream is interrupted. */
   readonly body: AsyncIterable<Uint8Array>;
 }
@@ -66,5 +68,5 @@ export async function readEngineReply(
   async function* body(): AsyncGenerator<Uint8Array, void, undefined> {
     for await (const { data } of answers) if (data !== undefined) yield data;
   }
-  return { status: head.status, body: body() };
+  return { status: head.status, headers: head.headers, body: body() };
 }

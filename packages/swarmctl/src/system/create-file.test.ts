@@ -1,7 +1,20 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { once } from "node:events";
+import {
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 import { createFile } from "./create-file.ts";
 
 let directory: string;
@@ -60,4 +73,36 @@ test("a place where nothing can be written is named", async () => {
     kind: "failed",
     message: expect.stringContaining(nowhere),
   });
+});
+
+async function listen(): Promise<void> {
+  const server = createServer().listen(path);
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+}
+
+test.each<[string, () => unknown]>([
+  ["a FIFO", () => execFileSync("mkfifo", [path])],
+  ["a socket", listen],
+  ["a FIFO", () => execFileSync("sh", ["-c", "mkfifo pipe; ln -s pipe file"], { cwd: directory })],
+  ["a directory", () => mkdirSync(path)],
+  ["a file descriptor", () => symlinkSync("/proc/self/fd/999", path)],
+])("%s is never replaced, and the error does not suggest --force", async (kind, create) => {
+  const started = await createFile(path, { replaces: true });
+  await create();
+  const [{ ino }, names] = [lstatSync(path), readdirSync(directory).filter((it) => it[0] !== ".")];
+  const message = `cannot write ${path}: it is ${kind}; specify the path of a regular file`;
+  await expect(started.commit()).rejects.toMatchObject({ message });
+  await started.discard();
+  for (const replaces of [false, true]) {
+    await expect(createFile(path, { replaces })).rejects.toMatchObject({ message });
+  }
+  expect([readdirSync(directory), lstatSync(path).ino]).toEqual([names, ino]);
+});
+
+test("a link is replaced only on request, and its target is never written", async () => {
+  symlinkSync("target", path);
+  await expect(createFile(path, { replaces: false })).rejects.toMatchObject({ kind: "conflict" });
+  await (await createFile(path, { replaces: true })).commit();
+  expect([readdirSync(directory), lstatSync(path).isFile()]).toEqual([["file"], true]);
 });

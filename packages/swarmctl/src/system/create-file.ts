@@ -1,18 +1,18 @@
 import { randomBytes } from "node:crypto";
-import { existsSync } from "node:fs";
-import { link, open, rename, unlink } from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
+import { link, lstat, open, rename, unlink } from "node:fs/promises";
+import { basename, dirname } from "node:path";
 import { CliError } from "../base/errors.ts";
 import { describeFileTrouble } from "../base/file-trouble.ts";
+import { describeIrreplaceable } from "./check-destination.ts";
 import { alreadyThere, type CreateFile, type NewFile } from "./new-file.ts";
 
 const ownerOnly = 0o600;
 
 /** Creates a file atomically: writes a temporary file in the same directory, syncs it and moves it into place. */
 export const createFile: CreateFile = async (path, { replaces }) => {
-  if (!replaces && existsSync(path)) throw alreadyThere(path);
+  await checkPath(path, replaces);
   const suffix = randomBytes(6).toString("hex");
-  const temporary = join(dirname(path), `.${basename(path)}.${suffix}.tmp`);
+  const temporary = `${dirname(path)}/.${basename(path)}.${suffix}.tmp`;
   const handle = await guard(path, () => open(temporary, "wx", ownerOnly));
   let isOver = false;
   const file: NewFile = {
@@ -22,6 +22,7 @@ export const createFile: CreateFile = async (path, { replaces }) => {
         await handle.sync();
         await handle.close();
         isOver = true;
+        await checkPath(path, replaces);
         await (replaces ? rename(temporary, path) : linkOnly(temporary, path));
         await syncDirectory(dirname(path));
       }),
@@ -37,15 +38,27 @@ export const createFile: CreateFile = async (path, { replaces }) => {
   return file;
 };
 
+/** Only a regular file, or a link that leads to one or nowhere, is ever replaced. */
+async function checkPath(path: string, replaces: boolean): Promise<void> {
+  const obstacle = await describeIrreplaceable(path);
+  if (obstacle !== undefined) {
+    throw new CliError(replaces ? "failed" : "conflict", {
+      what: `cannot write ${path}`,
+      why: `it is ${obstacle}`,
+      remedy: "specify the path of a regular file",
+    });
+  }
+  if (!replaces && (await lstat(path).catch(() => undefined))) throw alreadyThere(path);
+}
+
 /** Moves the file into place, failing if the target was created in the meantime. */
 async function linkOnly(temporary: string, path: string): Promise<void> {
   try {
     await link(temporary, path);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    // Some filesystems do not support hard links. Fall back to a non-atomic existence check.
+    // Some filesystems do not support hard links. The caller has just checked that the path is free.
     if (!["EPERM", "ENOTSUP", "EOPNOTSUPP", "ENOSYS"].includes(code ?? "")) throw error;
-    if (existsSync(path)) throw alreadyThere(path);
     return await rename(temporary, path);
   }
   await unlink(temporary);

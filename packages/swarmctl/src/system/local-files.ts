@@ -3,16 +3,28 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createReadStream } from "node:fs";
-import { lstat, mkdtemp, readdir, rename, rm, stat } from "node:fs/promises";
-import { basename, dirname, join, resolve } from "node:path";
-import { Readable } from "node:stream";
+import { lstat, mkdir, mkdtemp, stat } from "node:fs/promises";
+import { basename, dirname } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
 import { CliError } from "../base/errors.ts";
-import { describeFileTrouble } from "../base/file-trouble.ts";
+import { fileError } from "../base/file-trouble.ts";
+import { describeIrreplaceable } from "./check-destination.ts";
+import {
+  below,
+  checkReadable,
+  conflict,
+  guard,
+  mergeTree,
+  openDirectory,
+  removeTree,
+} from "./file-tree.ts";
 import { listTree, type Tree } from "./list-tree.ts";
 
 type Bytes = AsyncIterable<Uint8Array>;
+
+/** Whether an archive has one top entry, or the contents of a directory, as for `DIRECTORY/.`. */
+export type ArchiveLayout = "entry" | "contents";
 
 /** All methods throw CliError. */
 export interface LocalFiles {
@@ -20,100 +32,132 @@ export interface LocalFiles {
   readArchive(path: string): Promise<Bytes>;
   /** Returns a tar stream whose top entry is the file or directory under the given name. */
   pack(path: string, name: string): Promise<Bytes>;
-  /** Extracts a tar stream with one top entry, following the rules of `cp -a`. */
-  unpack(archive: Bytes, destination: string): Promise<void>;
+  /**
+   * Extracts a tar stream, following the rules of `docker cp`. The only link that is followed is a destination that
+   * links to a directory. A damaged archive or a conflict of file types changes nothing.
+   */
+  unpack(archive: Bytes, destination: string, layout: ArchiveLayout): Promise<void>;
   listTree(root: string, filesMax: number): Promise<Tree>;
 }
 
 export const localFiles: LocalFiles = { readArchive, pack, unpack, listTree };
 
+const gzipMagic = Buffer.of(0x1f, 0x8b);
+
 async function readArchive(path: string): Promise<Bytes> {
   const stream = path === "-" ? process.stdin : createReadStream(path);
-  const name = path === "-" ? "standard input" : path;
-  const chunks = explained(stream, name);
-  const first = await chunks.next();
+  const what = `cannot read ${path === "-" ? "standard input" : path}`;
+  const chunks = explained(stream, what);
+  let start = Buffer.alloc(0);
+  // A pipe may deliver a single byte first.
+  while (start.length < gzipMagic.length) {
+    const next = await chunks.next();
+    if (next.done) break;
+    start = Buffer.concat([start, next.value]);
+  }
   const whole = (async function* (): Bytes {
-    if (!first.done) yield first.value;
+    yield start;
     yield* chunks;
   })();
-  const isGzip = !first.done && first.value[0] === 0x1f && first.value[1] === 0x8b;
-  return isGzip ? explained(Readable.from(whole).compose(createGunzip()), name) : whole;
+  return start.subarray(0, gzipMagic.length).equals(gzipMagic) ? gunzip(whole, what) : whole;
 }
 
-async function* explained(stream: Bytes, name: string): AsyncGenerator<Uint8Array> {
+async function* explained(stream: Bytes, what: string): AsyncGenerator<Uint8Array> {
   try {
     yield* stream;
   } catch (error) {
-    throw error instanceof CliError ? error : fileError(`cannot read ${name}`, error);
+    throw fileError(what, error);
+  }
+}
+
+async function* gunzip(compressed: Bytes, what: string): Bytes {
+  const stream = createGunzip();
+  // A failure destroys the stream, so the loop below reports it.
+  pipeline(compressed, stream).catch(() => undefined);
+  try {
+    yield* stream;
+  } catch (cause) {
+    if (cause instanceof CliError) throw cause;
+    const why = `its gzip data is truncated or damaged (${(cause as Error).message})`;
+    throw new CliError("failed", { what, why, remedy: "use an intact archive" }, { cause });
   }
 }
 
 async function pack(path: string, name: string): Promise<Bytes> {
-  const info = await lstat(path).catch((error: unknown) => {
-    throw fileError(`cannot read ${path}`, error);
-  });
+  // tar would skip an unreadable file, and fail only after the receiver had extracted the others.
+  const info = await checkReadable(Buffer.from(path));
   const [directory, entry, pattern] = info.isDirectory()
     ? [path, ".", "^\\."]
     : [dirname(path), `./${basename(path)}`, ".*"];
   // The S flag leaves the targets of symbolic links unchanged.
   const rule = `,${pattern},${name.replace(/[\\&,~]/g, "\\$&")},S`;
   // macOS and the BSDs have bsdtar.
-  const renaming = process.platform === "linux" ? ["--transform", `s${rule}`] : ["-s", rule];
-  const tar = startTar([
-    "--numeric-owner",
-    "--xattrs",
-    ...renaming,
-    "-C",
-    directory,
-    "-cf-",
-    entry,
-  ]);
-  tar.input.end();
+  const naming =
+    process.platform === "linux" ? ["--no-unquote", "--transform", `s${rule}`] : ["-s", rule];
+  // tar starts with the first read, because Node discards the unread output of a process that has exited.
   return (async function* (): Bytes {
+    const tar = startTar([...naming, "-C", directory, "-cf-", entry]);
+    tar.input.end();
     yield* tar.output;
     await tar.finished;
   })();
 }
 
 /** Extracts into a new, empty directory first. There, tar cannot be led elsewhere by an existing link. */
-async function unpack(archive: Bytes, destination: string): Promise<void> {
+async function unpack(archive: Bytes, destination: string, layout: ArchiveLayout): Promise<void> {
   const isInto = (await stat(destination).catch(() => undefined))?.isDirectory() === true;
-  const parent = isInto ? destination : dirname(resolve(destination));
-  const scratch = await mkdtemp(
-    join(destination.endsWith("/") ? destination : parent, ".swarmctl-cp-"),
-  ).catch((error: unknown) => {
-    throw fileError(`cannot write to ${destination}`, error);
-  });
+  const obstacle = isInto ? undefined : await describeIrreplaceable(destination);
+  if (obstacle !== undefined) throw conflict(destination, `it is ${obstacle}`);
+  const parent = Buffer.from(isInto ? destination : dirname(destination));
+  const what = `cannot write to ${destination}`;
+  const scratch = await guard(what, () => mkdtemp(`${parent}/.swarmctl-cp-`));
   try {
-    const tar = startTar(["--numeric-owner", "--xattrs", "-C", scratch, "-xpf-"]);
-    const [sent, extracted] = await Promise.allSettled([
-      pipeline(archive, tar.input),
-      tar.finished,
-    ]);
-    // tar may exit at the end marker, before it has read the padding.
-    const isCutOff = sent.status === "rejected" && sent.reason?.code === undefined;
-    if (isCutOff) throw sent.reason;
-    if (extracted.status === "rejected") throw extracted.reason;
-    for (const name of await readdir(scratch)) {
-      await place(join(scratch, name), isInto ? join(destination, name) : destination);
+    // The archive can set the mode of this directory, but the one around it stays private.
+    const root = Buffer.from(`${scratch}/root`);
+    await guard(what, () => mkdir(root));
+    await extract(archive, root.toString());
+    const name = layout === "entry" ? await findTopEntry(root) : undefined;
+    const from = name === undefined ? root : below(root, name);
+    if (!isInto && destination.endsWith("/") && !(await lstat(from)).isDirectory()) {
+      throw fileError(what, new Error("no such directory"));
     }
+    const target = isInto ? (name ?? Buffer.from(".")) : Buffer.from(basename(destination));
+    await mergeTree(from, below(parent, target));
   } finally {
-    await rm(scratch, { recursive: true, force: true });
+    await guard(`cannot remove ${scratch}`, () => removeTree(Buffer.from(scratch)));
   }
 }
 
-async function place(from: string, to: string): Promise<void> {
-  const isMerge = (await lstat(to).catch(() => undefined))?.isDirectory() === true;
+async function extract(archive: Bytes, directory: string): Promise<void> {
+  const tar = startTar(["-C", directory, "-xpf-"]);
   try {
-    if (!isMerge) await rename(from, to);
-    else for (const name of await readdir(from)) await place(join(from, name), join(to, name));
-  } catch (error) {
-    throw error instanceof CliError ? error : fileError(`cannot write ${to}`, error);
+    // tar may exit at the end marker, before it has read the padding. Only its exit status counts.
+    for await (const chunk of archive) {
+      const error = await new Promise((resolve) => tar.input.write(chunk, resolve));
+      if (error) break;
+    }
+  } finally {
+    tar.input.end();
+    await tar.finished.catch(() => undefined);
   }
+  await tar.finished;
+}
+
+async function findTopEntry(root: Buffer): Promise<Buffer> {
+  const names = await openDirectory(root, await lstat(root));
+  if (names[0] !== undefined && names.length === 1) return names[0];
+  throw new CliError("failed", {
+    what: "cannot extract the archive",
+    why: `it has ${names.length} top-level entries instead of one`,
+    remedy: "nothing was copied; to copy the contents of a directory, end its path with /.",
+  });
 }
 
 function startTar(words: readonly string[]) {
-  const child = spawn("tar", words);
+  // The user's default options could make tar follow links or accept absolute names.
+  const child = spawn("tar", ["--numeric-owner", "--xattrs", ...words], {
+    env: { ...process.env, TAR_OPTIONS: "" },
+  });
   let errors = "";
   child.stderr.setEncoding("utf8").on("data", (text: string) => {
     errors ||= text;
@@ -133,9 +177,4 @@ function startTar(words: readonly string[]) {
   );
   finished.catch(() => undefined);
   return { input: child.stdin, output: child.stdout, finished };
-}
-
-function fileError(what: string, cause: unknown): CliError {
-  const parts = { what, why: describeFileTrouble(cause), remedy: "check the path and the file" };
-  return new CliError("failed", parts, { cause });
 }

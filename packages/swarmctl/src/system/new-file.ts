@@ -10,8 +10,8 @@ export interface NewFile {
 }
 
 /**
- * Starts a file that only its owner can read. Throws CliError if the file cannot be created, or if it exists and
- * `replaces` is false. The file's methods also throw CliError.
+ * Starts a file that only its owner can read. Throws CliError if the file cannot be created, if it exists and
+ * `replaces` is false, or if the path leads to anything but a regular file. The file's methods also throw CliError.
  */
 export type CreateFile = (
   path: string,

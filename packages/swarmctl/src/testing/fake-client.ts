@@ -39,6 +39,7 @@ export type ControlHandlers = {
 /** An object body is sent as JSON. */
 export interface FakeEngineReply {
   readonly status?: number;
+  readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string | Uint8Array | object;
 }
 
@@ -179,12 +180,12 @@ async function answerAsEngine(
 ): Promise<EngineReply> {
   const input: Uint8Array[] = [];
   for await (const bytes of call.input ?? []) input.push(bytes);
-  const { status = 200, body = "" } = answer(call, Buffer.concat(input).toString());
+  const { status = 200, headers = {}, body = "" } = answer(call, Buffer.concat(input).toString());
   const isPlain = typeof body === "string" || body instanceof Uint8Array;
   async function* read(): AsyncGenerator<Uint8Array, void, undefined> {
     yield Buffer.from(isPlain ? body : JSON.stringify(body));
   }
-  return { status, body: read() };
+  return { status, headers, body: read() };
 }
 
 function transfer(codec: Codec<unknown>, parts: object): object {

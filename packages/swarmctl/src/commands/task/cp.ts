@@ -17,6 +17,9 @@ type ArchiveCall = (
   upload?: AsyncIterable<Uint8Array>,
 ) => Promise<EngineReply>;
 
+/** The bits for a device, a named pipe and a socket in the engine's file mode, which is Go's `fs.FileMode`. */
+const specialFileBits = (1 << 26) | (1 << 25) | (1 << 24);
+
 export const taskCp: AnyCommand = defineCommand<object>({
   summary: "Copy files between a task (TASK:PATH) and this machine (a path, or - for a tar stream)",
   argument: { name: "source" },
@@ -65,7 +68,9 @@ async function copyFromTask(
     throw usageError("cannot write the archive", "standard output is a terminal", remedy);
   }
   const { body } = await succeeded(call("GET", path));
-  if (destination !== "-") await (await context.openLocalFiles()).unpack(body, destination);
+  const isContents = posix.basename(path) === "." || posix.resolve("/", path) === "/";
+  const layout = isContents ? "contents" : "entry";
+  if (destination !== "-") await (await context.openLocalFiles()).unpack(body, destination, layout);
   else for await (const chunk of body) await context.outputs.stdout.write(chunk);
 }
 
@@ -87,10 +92,31 @@ async function copyToTask(
       remedy: "create it first",
     });
   }
-  const name = posix.basename(isInto ? source : path);
+  const name = isInto ? nameSource(context, source) : posix.basename(path);
+  if (source !== "-") await refuseSpecialFile(call, isInto ? posix.join(path, name) : path);
   const upload = await (source === "-" ? files.readArchive(source) : files.pack(source, name));
   const { body } = await succeeded(call("PUT", isInto ? path : posix.dirname(path), upload));
   for await (const _ of body);
+}
+
+/** The name `..` would put the copy outside the destination. */
+function nameSource({ folder }: CommandContext, source: string): string {
+  const name = posix.basename(source);
+  return name === ".." ? posix.basename(posix.resolve(folder, source)) : name;
+}
+
+/** The engine would replace it with a regular file. */
+async function refuseSpecialFile(call: ArchiveCall, path: string): Promise<void> {
+  const { body, headers } = await call("HEAD", path);
+  for await (const _ of body);
+  const stat = Buffer.from(headers["x-docker-container-path-stat"] ?? "", "base64").toString();
+  const { mode = 0 } = JSON.parse(stat || "{}") as { readonly mode?: number };
+  if ((mode & specialFileBits) === 0) return;
+  throw new CliError("failed", {
+    what: `cannot overwrite ${path}`,
+    why: "it is a device, a FIFO or a socket in the task's container",
+    remedy: "nothing was copied; choose another destination",
+  });
 }
 
 async function succeeded(replying: Promise<EngineReply>): Promise<EngineReply> {
