@@ -1,6 +1,6 @@
 // Writes scheduled backups to a directory, and deletes the oldest ones.
-import { mkdir, open, readdir, rename, rm } from "node:fs/promises";
-import { join } from "node:path";
+import { mkdir, open, readdir, realpath, rename, rm, writeFile } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
 import type { SnapshotChunk } from "@swarmkit/proto/types";
 import type { Millis } from "../../../core/lib/time.ts";
 import { syncDirectory } from "../../base/atomic-file.ts";
@@ -10,6 +10,9 @@ export interface BackupPlace {
   /** Part of the file names, so that swarms can share a directory without deleting each other's backups. */
   readonly clusterId: string;
 }
+
+/** A file with this suffix exempts the backup beside it from retention, whichever manager is the leader. */
+const keepSuffix = ".keep";
 
 /** Returns the file's path. The file appears only when it is complete. */
 export async function saveBackup(
@@ -34,16 +37,33 @@ export async function saveBackup(
   return path;
 }
 
-/** Keeps the newest backups and `latest`, whose name may sort earlier if the clock was set back. */
+/** Exempts a backup from retention. Does nothing unless the file has the name of a scheduled backup. */
+export async function exemptBackup(file: string, clusterId: string): Promise<void> {
+  const path = await realpath(file);
+  if (!isScheduled(basename(path), clusterId)) return;
+  await writeFile(`${path}${keepSuffix}`, "", { flag: "a", mode: 0o600 });
+  await syncDirectory(dirname(path));
+}
+
+/**
+ * Keeps the newest backups and `latest`, whose name may sort earlier if the clock was set back. Exempt backups are kept
+ * in addition.
+ */
 export async function pruneBackups(
   { directory, clusterId }: BackupPlace,
   keptCount: number,
   latest: string,
 ): Promise<void> {
-  const pattern = new RegExp(`^swarm-${clusterId}-\\d{8}T\\d{6}Z\\.backup(\\.partial)?$`);
-  const names = (await readdir(directory)).filter((name) => pattern.test(name));
+  const all = new Set(await readdir(directory));
+  const names = [...all].filter(
+    (name) => isScheduled(name, clusterId) && !all.has(`${name}${keepSuffix}`),
+  );
   const others = names.map((name) => join(directory, name)).filter((path) => path !== latest);
   const complete = others.filter((path) => path.endsWith(".backup")).sort();
   const kept = complete.reverse().slice(0, keptCount - 1);
   for (const path of others) if (!kept.includes(path)) await rm(path, { force: true });
+}
+
+function isScheduled(name: string, clusterId: string): boolean {
+  return new RegExp(`^swarm-${clusterId}-\\d{8}T\\d{6}Z\\.backup(\\.partial)?$`).test(name);
 }

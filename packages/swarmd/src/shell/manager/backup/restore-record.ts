@@ -8,6 +8,8 @@ export interface RestoreRecord {
   readonly state: "under-way" | "done";
   /** The hex SHA-256 of the backup file. */
   readonly digest: string;
+  /** The absolute path of the backup file. Absent from the records of older releases. */
+  readonly file?: string;
   /** Start time, in milliseconds since the Unix epoch. */
   readonly atMs: number;
 }
@@ -21,10 +23,10 @@ export async function readRestoreRecord(paths: StatePaths): Promise<RestoreRecor
   if (bytes === undefined) return undefined;
   try {
     const record = JSON.parse(Buffer.from(bytes).toString()) as Partial<RestoreRecord>;
-    const { atMs, digest, state } = record;
+    const { atMs, digest, file, state } = record;
     const isKnown = state === "under-way" || state === "done";
     if (isKnown && typeof digest === "string" && Number.isFinite(atMs)) {
-      return { state, digest, atMs: atMs as number };
+      return { state, digest, atMs: atMs as number, ...(typeof file === "string" && { file }) };
     }
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;

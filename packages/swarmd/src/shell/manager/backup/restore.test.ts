@@ -1,5 +1,14 @@
 import { randomBytes, X509Certificate } from "node:crypto";
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { type Cluster, getCodec, type StoreSnapshot } from "@swarmkit/proto";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -15,6 +24,7 @@ import { openRaftLog, type RaftLog } from "../raft/raft-log.ts";
 import { readStoredState } from "../raft/stored-state.ts";
 import { makeTempDir } from "../raft/testing/temp-dir.ts";
 import { systemWalFiles } from "../raft/wal/wal-files.ts";
+import { pruneBackups } from "./backup-files.ts";
 import { writeBackup } from "./backup-writer.ts";
 import { prepareRestore, type RestoreOptions } from "./restore.ts";
 import { refuseHalfRestore } from "./restore-record.ts";
@@ -208,6 +218,46 @@ test("the same backup again is no second restore, another one is refused", async
   await writeFile(options.file, storeOf([cluster]));
   await expect(prepareRestore(options)).rejects.toMatchObject({ code: "restore-refused" });
 });
+
+test.each(["its path", "a link"])(
+  "retention neither deletes nor counts a backup that was restored through %s",
+  async (way) => {
+    const place = { directory: directory.path, clusterId: cluster.id };
+    const [source = "", ...later] = [1, 2, 3, 4].map((day) =>
+      join(directory.path, `swarm-${cluster.id}-2026010${day}T000000Z.backup`),
+    );
+    await writeFile(source, storeOf([cluster]));
+    symlinkSync(source, options.file);
+    await prepareRestore({ ...options, file: way === "a link" ? options.file : source });
+    for (const latest of later) {
+      writeFileSync(latest, "");
+      await pruneBackups(place, 2, latest);
+    }
+    expect([source, ...later].map(existsSync)).toEqual([true, false, true, true]);
+  },
+);
+
+test("the same setting is ignored after its file is gone, but another missing file is refused", async () => {
+  await writeFile(options.file, storeOf([cluster]));
+  await prepareRestore(options);
+  expect(readdirSync(directory.path).sort()).toEqual(["backup", "state"]);
+  rmSync(options.file);
+  expect(await prepareRestore(options)).toBe("restored-before");
+  const other = { ...options, file: `${options.file}-2` };
+  await expect(prepareRestore(other)).rejects.toThrow("cannot read the backup");
+});
+
+test.each([
+  ["done", "restored-before"],
+  ["under-way", "disk-failed"],
+])(
+  "with a record that has no path and is %s, a missing file gives %s",
+  async (progress, result) => {
+    const record = { state: progress, digest: "00", atMs: nowMs };
+    writeFileSync(join(state.paths.root, "restore.json"), JSON.stringify(record));
+    expect(await prepareRestore(options).catch(({ code }) => code)).toBe(result);
+  },
+);
 
 test("a record that makes no sense is not passed over", async () => {
   await writeFile(options.file, storeOf([cluster]));

@@ -8,13 +8,14 @@
  */
 import { createPublicKey } from "node:crypto";
 import { mkdir, readdir, rm } from "node:fs/promises";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import type { Cluster } from "@swarmkit/proto/types";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import { unlockKeyOf } from "../../../core/model/unlock-key.ts";
 import { toDiskError } from "../../base/disk-error.ts";
 import { SwarmdError } from "../../base/errors.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import type { DataKeys } from "../../identity/keys/data-keys.ts";
 import {
   createNodeCredentials,
@@ -29,9 +30,10 @@ import { drawRaftId } from "../raft/raft-id.ts";
 import { createRestoredLog } from "../raft/restored-log.ts";
 import { segmentBytesDefault } from "../raft/wal/wal.ts";
 import { systemWalFiles } from "../raft/wal/wal-files.ts";
+import { exemptBackup } from "./backup-files.ts";
 import { type Backup, findFileDigest, readBackup } from "./backup-reader.ts";
 import { issueOwnCertificate } from "./own-authority.ts";
-import { readRestoreRecord, writeRestoreRecord } from "./restore-record.ts";
+import { type RestoreRecord, readRestoreRecord, writeRestoreRecord } from "./restore-record.ts";
 
 /**
  * Number of log indexes skipped before the first new entry. The lost swarm may have continued after the backup and
@@ -68,27 +70,41 @@ export type RestoreOutcome =
  */
 export async function prepareRestore(options: RestoreOptions): Promise<RestoreOutcome> {
   const { file, log, nowMs, paths } = options;
-  const digest = await findFileDigest(file);
   const record = await readRestoreRecord(paths);
-  if (record?.state === "done" && record.digest === digest) {
+  if (record?.state === "done" && (await isRestoredFrom(record, file))) {
     const message = "this state directory was already restored from that backup; remove --restore";
     log.warn(message, { file, restoredAt: new Date(record.atMs).toISOString() });
     return "restored-before";
   }
+  const source = { digest: await findFileDigest(file), file: resolve(file), atMs: nowMs };
   if (record?.state !== "under-way") await refuseUsed(paths);
   const backup = await readBackup(file, options.unlockKey);
   const cluster = findCluster(backup, file);
   const identity = makeIdentity(options, cluster);
-  await writeRestoreRecord(paths, { state: "under-way", digest, atMs: nowMs });
+  // The restored leader saves a backup at once, and retention would then delete this one. It may be on read-only media.
+  await exemptBackup(file, cluster.id).catch((error: unknown) =>
+    log.warn("cannot exempt the backup from retention; keep a copy of it in another directory", {
+      file,
+      error: messageOf(error),
+    }),
+  );
+  await writeRestoreRecord(paths, { state: "under-way", ...source });
   await clear(paths);
   const { keys } = await createNodeCredentials(paths, identity, unlockKeyOf(cluster));
   const dataKeys = await keys.loadDataKeys({ create: true });
   await writeLog(options, backup, { keys: dataKeys, nodeId: identity.nodeId });
-  await writeRestoreRecord(paths, { state: "done", digest, atMs: nowMs });
+  await writeRestoreRecord(paths, { state: "done", ...source });
   const { clusterId, createdAtMs, index } = backup.header;
   const createdAt = new Date(createdAtMs).toISOString();
   log.info("restored a backup", { file, cluster: clusterId, entry: index, createdAt });
   return "restored";
+}
+
+/** After a restore the file is no longer needed, so one that cannot be read is recognized by its path. */
+async function isRestoredFrom(record: RestoreRecord, file: string): Promise<boolean> {
+  const digest = await findFileDigest(file).catch(() => undefined);
+  if (digest !== undefined) return digest === record.digest;
+  return record.file === undefined || record.file === resolve(file);
 }
 
 /** Only an unused directory may be overwritten. */
