@@ -252,6 +252,17 @@ describe.runIf(isPossible)("placement", () => {
     expect(await sh(`${mount} ${image} ls /data`)).toBe("mark");
   });
 
+  test("gives a node the definition of a volume that it lacks, and refuses a plain one", async () => {
+    const options = "--opt type=tmpfs --opt device=tmpfs --opt o=size=1m --label tier=back";
+    await sh(`docker volume create ${options} share; docker volume rm two/share three/share`);
+    const run = (node: string) =>
+      sh(`docker run --rm ${on(node)} -v share:/d ${image} grep ' /d ' /proc/mounts`);
+    expect(await run("two")).toMatch(/^tmpfs .*size=1024k/);
+    expect(await sh("docker volume inspect --format '{{.Labels.tier}}' two/share")).toBe("back");
+    await hosts.engine("three").docker("volume", "create", "share");
+    await expect(run("three")).rejects.toThrow("is a plain local volume on node three");
+  });
+
   test("ignores the memory of containers that --rm has removed", async () => {
     const bytes = await sh(
       "docker node inspect --format '{{.Description.Resources.MemoryBytes}}' two",

@@ -7,6 +7,7 @@ import { findImageHolders, pullImage } from "../images.ts";
 import { connectOnEngine, ensureAttachments, inspectFully } from "./container-networks.ts";
 import { confirmRecord, removeRecord, removeStaleRecords } from "./container-records.ts";
 import { type NewContainer, type Placement, placeContainer } from "./place-container.ts";
+import { provideVolumes } from "./provide-volumes.ts";
 import { recordVolumes } from "./volume-locations.ts";
 
 export interface CreatedContainer {
@@ -67,6 +68,7 @@ async function createOnNode(
   const node = await engines.node(record.nodeId);
   let containerId = "";
   try {
+    await provideVolumes(engines, node, container.body.HostConfig ?? {});
     const created = await sendCreate(engines, node, container);
     containerId = created.Id;
     await confirmRecord(swarm, record, containerId);
