@@ -7,6 +7,7 @@ import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
 
 const what = "local volumes";
 const isPossible =
@@ -221,5 +222,51 @@ describe.runIf(isPossible)("maintenance", () => {
     );
     await hosts.runOn("three", "umount", data);
     await hosts.local.untilOutput(["node", "ls"], /^(?!.*disk)/is);
+  });
+});
+
+describe.runIf(isPossible)("an image's volume inside a named volume", () => {
+  const nested = "swarmkit-test:nested-volume";
+  const ends = (status: number, text: string) => ({
+    status,
+    stderr: expect.stringContaining(text),
+  });
+
+  test("is reported by a deployment, and does not prevent a move while it is empty", async () => {
+    for (const host of ["one", "two"])
+      await ensureTestImage(hosts.engine(host).socketPath, nested, ["VOLUME /srv/db/data"]);
+    const deploy = { update_config: { monitor: "1s" } };
+    const services = { db: { image: nested, init: true, volumes: ["db:/srv/db"], deploy } };
+    const file = join(hosts.local.directory, "stack.json");
+    writeFileSync(file, JSON.stringify({ services, volumes: { db: {} } }));
+    await mustCtl("node", "pause", "two", "three");
+    expect(await ctl("stack", "deploy", "-c", file, "app")).toMatchObject(
+      ends(0, "the data in /srv/db/data is not in volume app_db"),
+    );
+    await mustCtl("node", "activate", "two");
+    expect(await ctl("service", "move", "app_db.1", "two")).toMatchObject(
+      ends(0, "moves without the data in the anonymous volume at /srv/db/data"),
+    );
+  });
+
+  test("prevents a move and a drain once it has data", async () => {
+    const write = "echo rows > /srv/db/data/f; head -c 20000000 /dev/zero > /srv/db/data/large";
+    await mustCtl("task", "exec", "app_db.1", "sh", "-c", write);
+    const refusal = ends(1, "cannot move app_db.1: the data in /srv/db/data");
+    expect(await ctl("service", "move", "app_db.1", "one")).toMatchObject(refusal);
+    expect(await ctl("node", "drain", "two", "--move-volumes")).toMatchObject(refusal);
+    expect(await mustCtl("node", "ls")).not.toMatch(/drain/i);
+  });
+
+  test("moves with its data after the advice has been followed", async () => {
+    const archive = join(hosts.local.directory, "data.tar");
+    await mustCtl("task", "exec", "app_db.1", "rm", "/srv/db/data/large");
+    writeFileSync(archive, await mustCtl("task", "cp", "app_db.1:/srv/db/data/.", "-"));
+    await mustCtl("volume", "import", "rows", archive, "--node", "two");
+    const mount = "type=volume,source=rows,target=/srv/db/data";
+    await mustCtl("service", "update", "app_db", "--mount-add", mount);
+    const { status, stderr } = await ctl("service", "move", "app_db.1", "one");
+    expect([status, stderr]).toEqual([0, expect.not.stringContaining("anonymous")]);
+    expect(await mustCtl("task", "exec", "app_db.1", "cat", "/srv/db/data/f")).toBe("rows\n");
   });
 });

@@ -15,8 +15,9 @@ const kinds: Readonly<Record<number, ErrorKind>> = { 404: "not-found", 409: "con
 export async function askEngine(
   { client }: Pick<CommandContext, "client">,
   call: EngineCall,
+  cancel?: AbortSignal,
 ): Promise<unknown> {
-  const reply = await client.callEngine(call);
+  const reply = await client.callEngine(call, cancel);
   if (reply.status >= 400) throw await toRefusal(reply);
   const text = await readText(reply);
   return text === "" ? undefined : JSON.parse(text);

@@ -44,9 +44,10 @@ export const nodeDrain: AnyCommand = defineCommand<Flags>({
     if (isPlain && !isPlan && nodes.every(({ spec }) => spec.availability === "DRAIN")) {
       throw noChange(`node ${names.join(", ")} is already drained`);
     }
-    if (settings[moveVolumesPolicy.flag] === true && !isPlan) await prepareMoves(context, nodes);
+    // This can refuse the drain, so it comes before any change.
     for (const node of nodes)
       await warnOfLocalData(context, node, readPolicy(moveVolumesPolicy, change(node.spec)));
+    if (settings[moveVolumesPolicy.flag] === true && !isPlan) await prepareMoves(context, nodes);
     // Close the other nodes before the first one is drained, so that no task moves to one of them.
     const closing = nodes.slice(1).filter(({ spec }) => spec.availability === "ACTIVE");
     if (isPlan) {

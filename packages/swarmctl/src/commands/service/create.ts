@@ -6,6 +6,7 @@ import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../fla
 import { type WaitFlags, waitAsFlagged, waitFlags } from "../../flags/wait-flags.ts";
 import { type AnyCommand, defineCommand, flagName } from "../../framework/define-command.ts";
 import { checkPolicies } from "../../operations/service/check-policies.ts";
+import { warnOfNestedVolumes } from "../../operations/task/check-image-volumes.ts";
 import type { Values } from "../../service-settings/setting.ts";
 import { findChange, flagsOf } from "../../service-settings/table.ts";
 import { makeServiceName } from "./make-service-name.ts";
@@ -34,6 +35,7 @@ export const serviceCreate: AnyCommand = defineCommand<DryRunFlags & WaitFlags>(
     context.write(`${service?.id ?? ""}\n`);
     if (flags.quiet !== true) await tellUnprotected(context, spec, undefined);
     await waitAsFlagged(context, flags, { service });
+    if (flags.detach !== true) await warnOfNestedVolumes(context, [spec]);
   },
 });
 

@@ -22,6 +22,7 @@ import { changeNewest } from "../../operations/change-newest.ts";
 import { findNode, findService } from "../../operations/find-object.ts";
 import { toNodeNames } from "../../operations/load-names.ts";
 import { poll } from "../../operations/poll.ts";
+import { checkImageVolumes } from "../../operations/task/check-image-volumes.ts";
 
 interface Flags extends WaitFlags {
   readonly noCopy: boolean;
@@ -58,6 +59,7 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
         remedy: "upgrade or demote them",
       });
     }
+    await checkImageVolumes(context, [task], { skipsCopy: flags.noCopy === true });
     await clearEarlierMove(client, key);
     const skipsCopy = flags.noCopy === true;
     if (!skipsCopy) await warnOfLeftData(context, task, target.id);

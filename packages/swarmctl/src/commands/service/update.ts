@@ -14,6 +14,7 @@ import {
 import { findService } from "../../operations/find-object.ts";
 import { changeService } from "../../operations/service/change-service.ts";
 import { checkPolicies } from "../../operations/service/check-policies.ts";
+import { warnOfNestedVolumes } from "../../operations/task/check-image-volumes.ts";
 import { toUpdate } from "../../operations/task-plan.ts";
 import { findChange, flagsOf } from "../../service-settings/table.ts";
 import { rollBack } from "./roll-back.ts";
@@ -63,6 +64,7 @@ export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & DryRunFlags & 
     context.write(`${response.service?.id ?? service.id}\n`);
     if (flags.quiet !== true) await tellUnprotected(context, change(service.spec), service.spec);
     await waitAsFlagged(context, flags, response);
+    if (flags.detach !== true) await warnOfNestedVolumes(context, [change(service.spec)]);
   },
 });
 

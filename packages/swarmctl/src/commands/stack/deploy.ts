@@ -9,6 +9,7 @@ import {
   type FlagRecords,
 } from "../../framework/define-command.ts";
 import { pushImage } from "../../images/push-image.ts";
+import { warnOfNestedVolumes } from "../../operations/task/check-image-volumes.ts";
 import { applyPlan } from "../../stack/apply.ts";
 import { formatPlan } from "../../stack/format-plan.ts";
 import { specsOf } from "../../stack/judge-revisions.ts";
@@ -52,6 +53,7 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
         isDetached: options.isDetached,
       };
       await withRevision(context, change, () => applyPlan(context, prepared, options));
+      if (!options.isDetached) await warnOfNestedVolumes(context, change.specs);
     });
   },
 });

@@ -7,6 +7,7 @@ import { warnOfDrain } from "../../format/drain.ts";
 import { nodeName } from "../../format/names.ts";
 import { warnOfUncopied } from "../../format/uncopied-mounts.ts";
 import type { CommandContext } from "../../framework/context.ts";
+import { checkImageVolumes } from "../task/check-image-volumes.ts";
 
 export async function warnOfLocalData(
   context: CommandContext,
@@ -14,6 +15,7 @@ export async function warnOfLocalData(
   movesVolumes: boolean,
 ): Promise<void> {
   const { tasks } = await context.client.call("ListTasks", { filters: { nodeIds: [node.id] } });
+  if (movesVolumes) await checkImageVolumes(context, tasks);
   const wanted = tasks.filter((task) => isWanted(task) && task.spec.container?.mounts.length);
   const warnings = await (movesVolumes ? findUnmoved : findSeparated)(context, node, wanted);
   for (const warning of warnings) context.tell(`Warning: ${warning}\n`);

@@ -1,0 +1,97 @@
+// Tells the user about data in an image's own volumes before a move or an update discards it.
+import type { ServiceSpec, Task } from "@swarmkit/proto/types";
+import { isWanted } from "@swarmkit/spec";
+import { localVolumesOf } from "@swarmkit/spec/stateful";
+import { CliError } from "../../base/errors.ts";
+import { nameSome } from "../../format/names.ts";
+import { toPrintable } from "../../format/printable.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { describeTask, toRunning } from "./find-running.ts";
+import { findImageVolumes, type ImageVolume, isEmptyVolume } from "./image-volumes.ts";
+
+/**
+ * Warns about each image volume of the replicas that are about to leave one node. Unless `skipsCopy`, throws CliError if
+ * one lies inside a named volume and has data.
+ */
+export async function checkImageVolumes(
+  context: CommandContext,
+  tasks: readonly Task[],
+  { skipsCopy = false }: { readonly skipsCopy?: boolean } = {},
+): Promise<void> {
+  const replicas = tasks.filter((task) => isWanted(task) && task.slot > 0);
+  const volumes = await findImageVolumes(context, replicas).catch((error: unknown) => {
+    if (context.signal.aborted) throw error;
+    const names = replicas.filter(({ spec }) => localVolumesOf(spec).length > 0).map(describeTask);
+    if (!skipsCopy && names.length > 0) {
+      const risk = "a move does not copy the volumes that an image declares";
+      warn(context, `cannot list the anonymous volumes of ${nameSome(names)}; ${risk}`);
+    }
+    return [];
+  });
+  for (const volume of skipsCopy ? [] : volumes) {
+    if (volume.outerVolume === undefined) continue;
+    if (await isEmptyVolume(context, volume).catch(() => false)) continue;
+    const what = `cannot move ${describeTask(volume.task)}`;
+    throw new CliError("failed", { what, why: explain(volume), remedy: advise(volume) });
+  }
+  for (const { task, path } of volumes)
+    warn(
+      context,
+      `${describeTask(task)} moves without the data in the anonymous volume at ${path}`,
+    );
+}
+
+/** Warns about image volumes inside the named local volumes of running services. Never fails. */
+export async function warnOfNestedVolumes(
+  context: CommandContext,
+  specs: readonly ServiceSpec[],
+): Promise<void> {
+  const names = specs
+    .filter(({ task }) => localVolumesOf(task).length > 0)
+    .map(({ annotations }) => annotations.name);
+  if (names.length === 0) return;
+  const tasks = await findOneTaskEach(context, names).catch(() => []);
+  const found = await Promise.all(
+    [...new Set(tasks.map(({ nodeId }) => nodeId))].map((id) => {
+      const onNode = tasks.filter(({ nodeId }) => nodeId === id);
+      return findImageVolumes(context, onNode).catch(() => []);
+    }),
+  );
+  for (const volume of found.flat()) {
+    if (volume.outerVolume === undefined) continue;
+    warn(context, `${describeTask(volume.task)}: ${explain(volume)}; ${advise(volume)}`);
+  }
+}
+
+/** The tasks of a service have the same image and mounts. */
+async function findOneTaskEach(
+  { client }: CommandContext,
+  names: readonly string[],
+): Promise<readonly Task[]> {
+  const { services } = await client.call("ListServices", { filters: { names } });
+  const serviceIds = services.map(({ id }) => id);
+  if (serviceIds.length === 0) return [];
+  const { tasks } = await client.call("ListTasks", { filters: { serviceIds } });
+  const running = tasks.filter((task) => isWanted(task) && toRunning(task) !== undefined);
+  return serviceIds.flatMap((id) => running.find(({ serviceId }) => serviceId === id) ?? []);
+}
+
+function explain({ path, outerVolume }: ImageVolume): string {
+  return (
+    `the data in ${path} is not in volume ${outerVolume}, but in an anonymous volume that the image declares, ` +
+    "which is lost when the task is moved, updated or restarted"
+  );
+}
+
+function advise({ task, nodeId, path }: ImageVolume): string {
+  const save = `swarmctl task cp ${describeTask(task)}:${path}/. - | swarmctl volume import NAME --node ${nodeId}`;
+  const mount = `swarmctl service update ${task.serviceAnnotations.name} --mount-add type=volume,source=NAME,target=${path}`;
+  return (
+    `to keep it, pause the application's writes and save each replica's data to a new volume, as with '${save}', ` +
+    `then mount that volume at exactly this path with '${mount}' or in the Compose file`
+  );
+}
+
+function warn({ tell }: CommandContext, text: string): void {
+  tell(`Warning: ${toPrintable(text)}\n`);
+}

@@ -1,0 +1,100 @@
+// Finds the anonymous volumes that an image's `VOLUME` instructions give a task. The spec does not show them, a move
+// does not copy them, and they are deleted with the task.
+import { posix } from "node:path";
+import type { Task } from "@swarmkit/proto/types";
+import { localVolumesOf } from "@swarmkit/spec/stateful";
+import type { CommandContext } from "../../framework/context.ts";
+import { askEngine } from "../ask-engine.ts";
+import { type RunningContainer, toRunning } from "./find-running.ts";
+
+/** These requests only inform other commands, which must not wait long for a lost node. */
+const answerMsMax = 10_000;
+const blockBytes = 512;
+/** Larger than the archive of an empty directory with its extended attributes. */
+const emptyArchiveBytesMax = 16 * 1024;
+
+export interface ImageVolume extends RunningContainer {
+  readonly path: string;
+  /** The named local volume whose mount contains the path, and which therefore seems to hold the data. */
+  readonly outerVolume: string | undefined;
+}
+
+interface ListedContainer {
+  readonly Id: string;
+  readonly Mounts: readonly { readonly Name?: string; readonly Destination: string }[] | null;
+}
+
+/** The tasks must be on one node. Makes at most one request, and throws if the engine cannot be asked. */
+export async function findImageVolumes(
+  context: CommandContext,
+  tasks: readonly Task[],
+): Promise<readonly ImageVolume[]> {
+  const running = tasks.flatMap((task) => toRunning(task) ?? []);
+  if (running[0] === undefined) return [];
+  const call = { nodeId: running[0].nodeId, method: "GET", path: "/containers/json" } as const;
+  const listed = await askEngine(context, call, AbortSignal.timeout(answerMsMax));
+  return running.flatMap((container) => {
+    const { task, containerId } = container;
+    const mounts = (listed as readonly ListedContainer[]).find(
+      ({ Id }) => Id === containerId,
+    )?.Mounts;
+    const paths = (mounts ?? [])
+      .filter(({ Name = "" }) => isAnonymous(task, Name))
+      .map(({ Destination }) => normalize(Destination));
+    // An anonymous volume in the spec is the user's own choice.
+    return paths
+      .filter(
+        (path) => !task.spec.container?.mounts.some(({ target }) => normalize(target) === path),
+      )
+      .sort()
+      .map((path) => ({ ...container, path, outerVolume: findOuterVolume(task, path) }));
+  });
+}
+
+/** swarmd names these volumes after their task. Under Docker's agent, the engine gives them random names. */
+function isAnonymous({ id, nodeId }: Task, name: string): boolean {
+  return name.startsWith(`swarmkit.${nodeId}.${id}.`) || /^[0-9a-f]{64}$/.test(name);
+}
+
+function findOuterVolume({ spec }: Task, path: string): string | undefined {
+  const [nearest] = (spec.container?.mounts ?? [])
+    .filter(({ target }) => path.startsWith(`${normalize(target)}/`))
+    .sort((left, right) => normalize(right.target).length - normalize(left.target).length);
+  return localVolumesOf(spec).find((name) => name === nearest?.source);
+}
+
+function normalize(path: string): string {
+  return posix.resolve("/", path);
+}
+
+/** Reads only the start of the volume's archive. Throws if the engine cannot be asked. */
+export async function isEmptyVolume(
+  { client }: CommandContext,
+  { nodeId, containerId, path }: ImageVolume,
+): Promise<boolean> {
+  const { status, body } = await client.callEngine(
+    {
+      nodeId,
+      method: "GET",
+      path: `/containers/${containerId}/archive?path=${encodeURIComponent(path)}`,
+    },
+    AbortSignal.timeout(answerMsMax),
+  );
+  let archive = Buffer.alloc(0);
+  for await (const chunk of body) {
+    archive = Buffer.concat([archive, chunk]);
+    if (archive.length > emptyArchiveBytesMax) return false;
+  }
+  return status === 200 && countEntries(archive) === 1;
+}
+
+function countEntries(archive: Buffer): number {
+  let count = 0;
+  for (let at = 0; archive[at]; ) {
+    const size = Number.parseInt(archive.toString("latin1", at + 124, at + 136), 8);
+    // A PAX header belongs to the entry that follows it.
+    if (archive.toString("latin1", at + 156, at + 157) !== "x") count += 1;
+    at += blockBytes * (1 + Math.ceil(size / blockBytes));
+  }
+  return count;
+}
