@@ -9,7 +9,7 @@ export const ioTests: readonly string[] = [
   "packages/swarmctl/src/main.test.ts",
   "packages/swarmctl/src/hosts/{facts-script,shell-host}.test.ts",
   "packages/swarmctl/src/web/server/web-server.test.ts",
-  "test/{releases,runner}/**/*.test.ts",
+  "test/{releases,runner,volumes}/**/*.test.ts",
 ];
 
 export const seedsTest = "test/sim/seeds.test.ts";

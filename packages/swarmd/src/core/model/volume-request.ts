@@ -15,6 +15,10 @@ const audited = {
   receive: false,
   progress: false,
   digest: false,
+  hash: false,
+  verify: false,
+  manifest: false,
+  repair: false,
   activate: true,
 } as const;
 
@@ -31,13 +35,19 @@ export interface VolumeSize {
   readonly bytes: number;
   readonly apparentBytes: number;
   readonly idShift: string;
+  /** Whether the node serves `hash`, `verify`, `manifest` and `repair`. Version 0.3.0 does not. */
+  readonly verifiesContents?: boolean;
 }
 
 export interface StagedVolume {
   readonly staging: string;
   readonly freeBytes: number;
   readonly idShift: string;
+  readonly verifiesContents?: boolean;
 }
+
+/** Part of the error of a `send` or `receive` that failed for a reason that another pass can resolve. */
+export const partialTransfer = "some files were not copied";
 
 export interface VolumeCheckpoint {
   /** Unix time by the node's own clock. */

@@ -18,6 +18,7 @@ const answers: Readonly<Record<string, (volume: string) => object>> = {
   stage: (volume) => ({ staging: `${volume}.new`, freeBytes: 20 * mebibyte, idShift: "0.0" }),
   checkpoint: () => ({ seconds: 1 }),
   digest: () => ({ digest: "same" }),
+  verify: () => ({ digest: "same" }),
 };
 
 /** `fields` override those of a successful response. `hang` blocks until the request is canceled. */
@@ -118,6 +119,29 @@ test.each(
     expect(clock.nextTimer()).toBeUndefined();
   },
 );
+
+/** Moves between nodes that compare contents. */
+async function prepareVerified() {
+  const world = await prepare();
+  const fields = { verifiesContents: true };
+  world.faults.set("source measure", { fields }).set("target stage", { fields });
+  return world;
+}
+
+test.each([
+  ["copying", "source hash"],
+  ["copying", "target hash"],
+  ["syncing", "source send"],
+  ["syncing", "source verify"],
+  ["syncing", "source manifest"],
+  ["syncing", "target repair"],
+] as const)("a failed step of a verified copy activates nothing: %s, %s", async (phase, step) => {
+  const { faults, run, sent } = await prepareVerified();
+  if (phase === "syncing") await run("copying");
+  faults.set("target verify", { fields: { digest: "different" } }).set(step, "refuse");
+  expect(await run(phase)).toMatchObject({ phase, error: `${step.split(" ")[0]}: refused` });
+  expect(sent("activate")).toEqual([]);
+});
 
 test.each([
   ["has 10 MiB of free disk space and needs 12 MiB", { freeBytes: 10 * mebibyte }],

@@ -1,12 +1,27 @@
 // Copies one volume from a move's source to its target. The data streams through the leader with backpressure.
+import { randomBytes } from "node:crypto";
 import { PassThrough } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import type {
-  StagedVolume,
-  VolumeCheckpoint,
-  VolumeSize,
+import type { Millis } from "../../../core/lib/time.ts";
+import {
+  partialTransfer,
+  type StagedVolume,
+  type VolumeCheckpoint,
+  type VolumeOperation,
+  type VolumeSize,
 } from "../../../core/model/volume-request.ts";
-import type { NodeVolumes } from "./node-volumes.ts";
+import { messageOf } from "../../base/message-of.ts";
+import type { NodeVolumes, VolumeCall } from "./node-volumes.ts";
+
+/** A write sets the ctime before it stores its data, and the kernel can throttle it in between. */
+const sourceSettleMs: Millis = 2000;
+/** Nothing writes to a staging volume between passes, so this only has to cover a tick of the kernel's coarse clock. */
+const targetSettleMs: Millis = 20;
+/**
+ * For each attempt at a pass, how long rsync may be idle after it has omitted a file. Comparing a large file looks like a
+ * deadlock too, so the limit grows.
+ */
+const idleLimitsMs = [1000, 10_000, 60_000] as const;
 
 export interface TransferEnd {
   readonly node: NodeVolumes;
@@ -18,6 +33,8 @@ export interface TransferOptions {
   readonly source: TransferEnd;
   readonly target: TransferEnd;
   readonly signal: AbortSignal;
+  /** How long a file on the source must have been unchanged before its hash is cached. */
+  readonly settleMs?: Millis;
 }
 
 export class VolumeTransfer {
@@ -27,7 +44,10 @@ export class VolumeTransfer {
   sentBytes = 0;
   readonly #options: TransferOptions;
   #staging = "";
-  /** Every file that has not changed since then is identical on both ends. */
+  /** The key of the content hashes. Undefined if one of the nodes can compare only metadata. */
+  #key: string | undefined;
+  #hasCopied = false;
+  /** Without a key, the next pass compares the contents of the files that have changed since then. */
   #checkpoint: VolumeCheckpoint | undefined;
 
   constructor(options: TransferOptions) {
@@ -41,6 +61,8 @@ export class VolumeTransfer {
     const staged = await target.node.ask<StagedVolume>({ ...target, operation: "stage" }, signal);
     this.#staging = staged.staging;
     this.totalBytes = size.apparentBytes;
+    if (size.verifiesContents && staged.verifiesContents)
+      this.#key = randomBytes(16).toString("hex");
     if (size.idShift !== staged.idShift) {
       throw new Error(
         `${source.hostname} and ${target.hostname} differ in their userns-remap setting`,
@@ -60,7 +82,7 @@ export class VolumeTransfer {
 
   /** Returns how much of the first pass is done. */
   async findCopiedBytes(): Promise<number> {
-    if (this.#checkpoint !== undefined) return this.totalBytes;
+    if (this.#hasCopied) return this.totalBytes;
     if (this.#staging === "") return 0;
     const { target, signal } = this.#options;
     const call = { volume: this.#staging, operation: "progress" } as const;
@@ -69,26 +91,27 @@ export class VolumeTransfer {
 
   /** Copies what has changed since the last pass, while the task keeps running. */
   async copy(): Promise<void> {
-    const { source, signal } = this.#options;
-    const call = { ...source, operation: "checkpoint" } as const;
-    const next = await source.node.ask<VolumeCheckpoint>(call, signal);
-    await this.#invalidate();
-    await this.#rsync("");
-    this.#checkpoint = next;
+    if (this.#key === undefined) return await this.#copyByCheckpoint();
+    // If every attempt is disturbed, a later pass copies the rest.
+    for (const idleMs of idleLimitsMs) if (await this.#tryRsync("", idleMs)) break;
+    this.#hasCopied = true;
+    // The nodes cache the hashes, so that `finish` reads only the files that change from now on.
+    await this.#askBoth("hash");
   }
 
   /** Copies the last changes, which requires that no container writes to the volume, and compares both ends. */
   async finish(): Promise<void> {
-    const { source, target, signal } = this.#options;
-    await this.#invalidate();
-    await this.#rsync("final");
-    const [original, copy] = await Promise.all([
-      source.node.ask<{ digest: string }>({ ...source, operation: "digest" }, signal),
-      target.node.ask<{ digest: string }>({ volume: this.#staging, operation: "digest" }, signal),
-    ]);
-    if (original.digest !== copy.digest) {
-      throw new Error(`the copy of volume ${source.volume} differs from the original`);
+    if (this.#key === undefined) {
+      await this.#invalidate();
+    } else {
+      if ((await this.#tryRsync("final", idleLimitsMs[0])) && (await this.#isEqual("verify")))
+        return;
+      // rsync skips a file with the right size and mtime, and it never breaks a hard link.
+      await this.#forward(this.#toSource("manifest"), this.#toTarget("repair"));
     }
+    await this.#rsync("final");
+    if (await this.#isEqual(this.#key === undefined ? "digest" : "verify")) return;
+    throw new Error(`the copy of volume ${this.#options.source.volume} differs from the original`);
   }
 
   /** Returns the name under which the target's previous data was kept, if it had any. */
@@ -98,20 +121,69 @@ export class VolumeTransfer {
     return (await target.node.ask<{ keptAs?: string }>(call, signal)).keptAs;
   }
 
+  async #copyByCheckpoint(): Promise<void> {
+    const { source, signal } = this.#options;
+    const call = { ...source, operation: "checkpoint" } as const;
+    const next = await source.node.ask<VolumeCheckpoint>(call, signal);
+    await this.#invalidate();
+    await this.#rsync("");
+    this.#checkpoint = next;
+    this.#hasCopied = true;
+  }
+
   async #invalidate(): Promise<void> {
     if (this.#checkpoint === undefined) return;
-    const { source, target, signal } = this.#options;
     const query = `since=${this.#checkpoint.seconds}`;
-    const body = new PassThrough();
-    const changes = source.node.stream({ ...source, operation: "changes", query }, signal);
-    await Promise.all([
-      pipeline(changes, body),
-      target.node.ask({ volume: this.#staging, operation: "invalidate", body }, signal),
+    await this.#forward({ ...this.#toSource("changes"), query }, this.#toTarget("invalidate"));
+  }
+
+  async #isEqual(operation: "digest" | "verify"): Promise<boolean> {
+    const [original, copy] = await this.#askBoth<{ digest: string }>(operation);
+    return original.digest === copy.digest;
+  }
+
+  async #askBoth<T>(operation: VolumeOperation): Promise<readonly [T, T]> {
+    const { source, target, signal } = this.#options;
+    return await Promise.all([
+      source.node.ask<T>(this.#toSource(operation), signal),
+      target.node.ask<T>(this.#toTarget(operation), signal),
     ]);
   }
 
+  /** Streams the source's response to the target. */
+  async #forward(from: VolumeCall, to: VolumeCall): Promise<void> {
+    const { source, target, signal } = this.#options;
+    const body = new PassThrough();
+    await Promise.all([
+      pipeline(source.node.stream(from, signal), body),
+      target.node.ask({ ...to, body }, signal),
+    ]);
+  }
+
+  #toSource(operation: VolumeOperation): VolumeCall {
+    const { source, settleMs = sourceSettleMs } = this.#options;
+    const query = this.#key ? `key=${this.#key}&settle=${settleMs}&original` : "";
+    return { volume: source.volume, operation, query };
+  }
+
+  #toTarget(operation: VolumeOperation): VolumeCall {
+    const query = this.#key ? `key=${this.#key}&settle=${targetSettleMs}` : "";
+    return { volume: this.#staging, operation, query };
+  }
+
+  /** Returns false if the pass has to be repeated. The target syncs the files later, while it hashes them. */
+  async #tryRsync(query: string, idleMs: Millis): Promise<boolean> {
+    try {
+      await this.#rsync(query, `nosync&idle=${idleMs}`);
+      return true;
+    } catch (error) {
+      if (isPartial(error)) return false;
+      throw error;
+    }
+  }
+
   /** The receiver decides the outcome: it fails if the sender stops early, and it checks every file's checksum. */
-  async #rsync(query: string): Promise<void> {
+  async #rsync(query: string, targetQuery = ""): Promise<void> {
     const { source, target } = this.#options;
     const sent = (bytes: number): void => {
       this.sentBytes += bytes;
@@ -132,12 +204,21 @@ export class VolumeTransfer {
       }
     }
     try {
-      const call = { volume: this.#staging, operation: "receive", body: data() } as const;
+      const call = {
+        volume: this.#staging,
+        operation: "receive",
+        query: targetQuery,
+        body: data(),
+      } as const;
       await pipeline(target.node.stream(call, signal), replies, { end: false });
     } catch (error) {
-      throw sourceError ?? error;
+      throw sourceError === undefined || isPartial(sourceError) ? error : sourceError;
     } finally {
       over.abort();
     }
   }
+}
+
+function isPartial(error: unknown): boolean {
+  return messageOf(error).includes(partialTransfer);
 }

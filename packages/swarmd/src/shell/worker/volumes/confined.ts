@@ -46,17 +46,42 @@ export interface Confined {
   readonly output: Readable;
   /** The same as `output`, unless the script uses a socket. */
   readonly stdout: Readable;
-  /** Rejects with a VolumeError that has the script's error output. */
+  /** Returns the beginning of the error output so far. */
+  readonly errors: () => string;
+  /** Rejects with a ProgramError if the script fails. */
   readonly finished: Promise<void>;
 }
 
+export class ProgramError extends VolumeError {
+  readonly exitStatus: number | null;
+  /** The beginning of the program's error output. */
+  readonly errors: string;
+
+  constructor(exitStatus: number | null, errors: string) {
+    super(500, explain(errors, exitStatus));
+    this.exitStatus = exitStatus;
+    this.errors = errors;
+  }
+}
+
+interface ProgramOptions extends Pick<ConfinedOptions, "usesSocket" | "signal"> {
+  /** Sent when `signal` is aborted or swarmd exits. */
+  readonly stopSignal: "KILL" | "TERM";
+}
+
 export function startConfined(options: ConfinedOptions): Confined {
-  const { directory, access, script, words = [], usesSocket = false, signal } = options;
+  const { directory, access, script, words = [] } = options;
   const namespaces = ["--mount", "--pid", "--fork", "--kill-child"];
   const command = ["unshare", ...namespaces, "sh", "-c", enterVolume, "sh", directory, access];
+  return startProgram([...command, script, ...words], { ...options, stopSignal: "KILL" });
+}
+
+/** Starts a program without confinement, so it must not open any file of a volume. */
+export function startProgram(command: readonly string[], options: ProgramOptions): Confined {
+  const { usesSocket = false, stopSignal, signal } = options;
   const child = startAsUsual(() =>
     // No transfer may outlive swarmd, because the next swarmd would not know about it.
-    spawn("setpriv", ["--pdeathsig", "KILL", ...command, script, ...words], {
+    spawn("setpriv", ["--pdeathsig", stopSignal, ...command], {
       env: { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C" },
       stdio: ["pipe", "pipe", "pipe", usesSocket ? "pipe" : "ignore"],
     }),
@@ -69,7 +94,7 @@ export function startConfined(options: ConfinedOptions): Confined {
   const { stdin, stdout, stderr } = child as ChildProcessWithoutNullStreams;
   const socket = child.stdio[3] as Duplex | null;
   const [input, output] = socket ? [socket, socket] : [stdin, stdout];
-  const kill = (): void => void child.kill("SIGKILL");
+  const kill = (): void => void child.kill(`SIG${stopSignal}`);
   signal.addEventListener("abort", kill, { once: true });
   if (signal.aborted) kill();
   let errors = "";
@@ -81,11 +106,11 @@ export function startConfined(options: ConfinedOptions): Confined {
   const finished = Promise.all([once(child, "exit"), once(stderr, "close")])
     .then(([[status]]) => {
       signal.throwIfAborted();
-      if (status !== 0) throw new VolumeError(500, explain(errors, status));
+      if (status !== 0) throw new ProgramError(status, errors);
     })
     .finally(() => signal.removeEventListener("abort", kill));
   finished.catch(() => undefined);
-  return { input, output, stdout, finished };
+  return { input, output, stdout, errors: () => errors, finished };
 }
 
 /** Runs a script that needs no input, and returns its short output. */

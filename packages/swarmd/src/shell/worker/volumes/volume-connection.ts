@@ -3,6 +3,7 @@ import { PassThrough, Readable } from "node:stream";
 import type { VolumeOperation } from "../../../core/model/volume-request.ts";
 import { drained } from "../../grpc/drained.ts";
 import { exportVolume, importVolume } from "./volume-archives.ts";
+import * as checks from "./volume-checks.ts";
 import { VolumeError } from "./volume-error.ts";
 import { jsonReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 import * as sync from "./volume-sync.ts";
@@ -22,6 +23,10 @@ const handlers: Readonly<
   receive: sync.receive,
   progress: sync.progress,
   digest: sync.digest,
+  hash: checks.hash,
+  verify: checks.verify,
+  manifest: checks.listManifest,
+  repair: checks.repair,
   activate: sync.activate,
 };
 

@@ -1,5 +1,6 @@
 // The steps of copying a volume to another node with rsync. The leader connects the two nodes' streams, and
-// docs/inside/stateful.md explains how the steps fit together.
+// docs/inside/stateful.md explains how the steps fit together. `checkpoint`, `listChanges`, `invalidate` and `digest`
+// serve only moves in which the leader or the other node cannot verify contents.
 import { createHash } from "node:crypto";
 import { statfs } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
@@ -9,6 +10,7 @@ import type {
   VolumeSize,
 } from "../../../core/model/volume-request.ts";
 import { runConfined, startConfined } from "./confined.ts";
+import { markPartial, watchForDeadlock } from "./rsync-failures.ts";
 import { VolumeError } from "./volume-error.ts";
 import { jsonReply, streamReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 
@@ -35,8 +37,10 @@ const connectScript = "exec 4<&0; cat <&4 >&3 & cat <&3; kill $! 2> /dev/null";
 const receiveScript = `
 RSYNC_CONNECT_PROG='${connectScript}' rsync --archive --hard-links --acls --xattrs --sparse \\
   --numeric-ids --delete --inplace --modify-window=-1 --compress --compress-level=1 \\
-  --timeout=${stallSecondsMax} --info=progress2 --no-human-readable source::volume/ . || [ $? = 24 ] || exit
-sync -f .
+  --timeout=${stallSecondsMax} --info=progress2 --no-human-readable source::volume/ .
+status=$?
+[ $status = 0 ] || [ $status = 24 ] || exit $status
+[ "$1" = nosync ] || sync -f .
 `;
 
 /** How many bytes each running `receive` has written, by staging volume. */
@@ -48,7 +52,8 @@ export async function measure({ volumes, name, signal }: VolumeRequest): Promise
   const script = "rsync --version > /dev/null && { du -s -B1 .; du -s -b .; true; } 2> /dev/null";
   const output = await runConfined({ directory, access: "ro", script, signal });
   const [bytes = 0, apparentBytes = 0] = (output.match(/^\d+/gm) ?? []).map(Number);
-  const size: VolumeSize = { bytes, apparentBytes, idShift: await volumes.idShift() };
+  const idShift = await volumes.idShift();
+  const size: VolumeSize = { bytes, apparentBytes, idShift, verifiesContents: true };
   return jsonReply(size);
 }
 
@@ -58,7 +63,8 @@ export async function stage({ volumes, name, signal }: VolumeRequest): Promise<V
   volumes.sweepAfterMove(staging);
   const { bavail, bsize } = await statfs(await volumes.locateStaging(staging, signal));
   const idShift = await volumes.idShift();
-  const staged: StagedVolume = { staging, freeBytes: bavail * bsize, idShift };
+  const freeBytes = bavail * bsize;
+  const staged: StagedVolume = { staging, freeBytes, idShift, verifiesContents: true };
   return jsonReply(staged);
 }
 
@@ -111,14 +117,26 @@ export async function send(request: VolumeRequest): Promise<VolumeReply> {
     usesSocket: true,
     signal,
   } as const;
-  return streamReply(startConfined(options), body);
+  return markPartial(streamReply(startConfined(options), body));
 }
 
+/** `idle` enables the detection of deadlocks. With `nosync`, a later request must write the files to disk. */
 export async function receive(request: VolumeRequest): Promise<VolumeReply> {
-  const { volumes, name, body, signal } = request;
+  const { volumes, name, query, body } = request;
+  const deadlock = new AbortController();
+  const signal = AbortSignal.any([request.signal, deadlock.signal]);
   const directory = await volumes.locateStaging(name, signal);
   const script = receiveScript;
-  const confined = startConfined({ directory, access: "rw", script, usesSocket: true, signal });
+  const words = query.has("nosync") ? ["nosync"] : [];
+  const confined = startConfined({
+    directory,
+    access: "rw",
+    script,
+    words,
+    usesSocket: true,
+    signal,
+  });
+  if (query.has("idle")) watchForDeadlock(confined, Number(query.get("idle")), deadlock);
   confined.stdout
     .setEncoding("utf8")
     .on("data", (text: string) => {
@@ -126,7 +144,7 @@ export async function receive(request: VolumeRequest): Promise<VolumeReply> {
       if (bytes !== undefined) received.set(name, Number(bytes));
     })
     .on("close", () => received.delete(name));
-  return streamReply(confined, body);
+  return markPartial(streamReply(confined, body));
 }
 
 export async function progress({ name }: VolumeRequest): Promise<VolumeReply> {

@@ -1,0 +1,82 @@
+import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { makeTempDir } from "../shell/manager/raft/testing/temp-dir.ts";
+import type { VolumeEngine } from "../shell/worker/executor/volume-engine.ts";
+
+type Reply<Method extends keyof VolumeEngine> = Promise<Awaited<ReturnType<VolumeEngine[Method]>>>;
+
+/** Keeps its volumes in a directory, with the same layout as Docker. */
+export class DirectoryEngine implements VolumeEngine {
+  readonly root: ReturnType<typeof makeTempDir>;
+  readonly #labels = new Map<string, Record<string, string>>();
+  /** Volumes that have driver options. */
+  readonly remote: Set<string> = new Set();
+  /** Volumes that a running container has mounted, and whether it can write to them. */
+  readonly mounted: Map<string, boolean> = new Map();
+  /** How many more requests are served before one is refused. */
+  requestsLeft: number = Number.POSITIVE_INFINITY;
+
+  constructor(parent?: string) {
+    this.root = makeTempDir(parent);
+  }
+
+  pathOf(name: string): string {
+    return join(this.root.path, name, "_data");
+  }
+
+  /** Lists the files of every volume. */
+  contents(): Record<string, string[]> {
+    const list = (path: string): string[] => (existsSync(path) ? readdirSync(path) : []);
+    const names = [...this.#labels.keys()];
+    return Object.fromEntries(names.map((name) => [name, list(this.pathOf(name))]));
+  }
+
+  async findVolume(name: string): Reply<"findVolume"> {
+    this.#admit();
+    const Labels = this.#labels.get(name);
+    const Options = this.remote.has(name) ? { type: "nfs" } : null;
+    return Labels && { Driver: "local", Mountpoint: this.pathOf(name), Labels, Options };
+  }
+
+  async listVolumes(prefix: string): Reply<"listVolumes"> {
+    this.#admit();
+    return [...this.#labels.keys()].filter((name) => name.startsWith(prefix));
+  }
+
+  async createVolume({
+    Name,
+    Labels = {},
+  }: Parameters<VolumeEngine["createVolume"]>[0]): Promise<void> {
+    this.#admit();
+    this.#labels.set(Name, Labels);
+    mkdirSync(this.pathOf(Name), { recursive: true });
+  }
+
+  async removeVolume(name: string): Promise<void> {
+    this.#admit();
+    this.#labels.delete(name);
+    rmSync(join(this.root.path, name), { recursive: true });
+  }
+
+  async listContainers(): Reply<"listContainers"> {
+    this.#admit();
+    return [...this.mounted].map(([Name, RW]) => ({
+      Id: "1",
+      Names: ["/db"],
+      Mounts: [{ Name, RW }],
+    }));
+  }
+
+  async findContainer(): Reply<"findContainer"> {
+    return { State: { Running: true } };
+  }
+
+  async setup(): Reply<"setup"> {
+    return { DockerRootDir: this.root.path };
+  }
+
+  #admit(): void {
+    this.requestsLeft -= 1;
+    if (this.requestsLeft === -1) throw new Error("the engine refused");
+  }
+}

@@ -1,0 +1,267 @@
+// Copies volumes on a real file system, through the leader's VolumeTransfer and the handlers of two nodes.
+import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { hash } from "node:crypto";
+import { once } from "node:events";
+import * as fs from "node:fs";
+import { dirname, join } from "node:path";
+import { json } from "node:stream/consumers";
+import { setTimeout as pause } from "node:timers/promises";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { createPrng } from "../../packages/swarmd/src/core/lib/prng.ts";
+import { readVolumeRequest } from "../../packages/swarmd/src/core/model/volume-request.ts";
+import {
+  type CallNode,
+  NodeVolumes,
+} from "../../packages/swarmd/src/shell/manager/volumes/node-volumes.ts";
+import { VolumeTransfer } from "../../packages/swarmd/src/shell/manager/volumes/volume-transfer.ts";
+import { LocalVolumes } from "../../packages/swarmd/src/shell/worker/volumes/local-volumes.ts";
+import { VolumeConnection } from "../../packages/swarmd/src/shell/worker/volumes/volume-connection.ts";
+import { DirectoryEngine } from "../../packages/swarmd/src/testing/directory-engine.ts";
+import { skip } from "../../scripts/lib/base/skip.ts";
+import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
+import { RandomWriter } from "./random-writer.ts";
+
+const what = "copying volumes";
+const isPossible =
+  (spawnSync("unshare", ["--mount", "--pid", "--fork", "true"]).status === 0 ||
+    skip(what, "requires root")) &&
+  hasProgramsFor(what, ["rsync", "setfacl", "setfattr"]);
+
+const [firstSeed = 0, seedCount = 0] = (process.env.SWARMKIT_TEST_COPIER_SEEDS ?? "1+4")
+  .split("+")
+  .map(Number);
+const seeds = Array.from({ length: seedCount }, (_, index) => firstSeed + index);
+
+/** Much shorter than in production, so that the nodes cache hashes within a test. */
+const settleMs = 20;
+const operationsSince030 = ["hash", "verify", "manifest", "repair"];
+
+/** The nodes in `oldNodes` behave like version 0.3.0. */
+async function prepare(oldNodes: readonly string[] = []) {
+  // /tmp can be a tmpfs, for which the source caches nothing.
+  const engines = {
+    source: new DirectoryEngine("/var/tmp"),
+    target: new DirectoryEngine("/var/tmp"),
+  };
+  const abort = new AbortController();
+  onTestFinished(() => {
+    abort.abort();
+    for (const { root } of Object.values(engines)) root.remove();
+  });
+  await engines.source.createVolume({ Name: "data" });
+  const hooks = { onData: (_chunk: Buffer) => {}, afterResponse: (_operation: string) => {} };
+  const callNode: CallNode = async (nodeId, call, signal) => {
+    const [path = "", search] = call.path.split("?");
+    const { operation, volume: name } = readVolumeRequest("POST", path) ?? expect.unreachable();
+    const isOld = oldNodes.includes(nodeId);
+    if (isOld && operationsSince030.includes(operation)) throw new Error("unknown operation");
+    const volumes = new LocalVolumes(engines[nodeId as keyof typeof engines], () => undefined);
+    const query = new URLSearchParams(search);
+    const connection = new VolumeConnection(operation, { volumes, name, query, signal });
+    async function feed() {
+      for await (const chunk of call.body ?? []) await connection.write(chunk);
+      await connection.end();
+    }
+    feed().catch(() => undefined);
+    const { status, output } = await connection.response;
+    async function* respond() {
+      if (isOld && ["measure", "stage"].includes(operation)) {
+        const reply = { ...((await json(output)) as object), verifiesContents: undefined };
+        return yield Buffer.from(JSON.stringify(reply));
+      }
+      for await (const chunk of output) {
+        hooks.onData(chunk);
+        yield chunk;
+      }
+      hooks.afterResponse(operation);
+    }
+    return { status, headers: {}, body: respond() };
+  };
+  const toEnd = (nodeId: string) => {
+    const node = new NodeVolumes(callNode, { nodeId, hostname: nodeId, volumes: ["data"] });
+    return { node, hostname: nodeId, volume: "data" };
+  };
+  const { signal } = abort;
+  const transfer = new VolumeTransfer({
+    source: toEnd("source"),
+    target: toEnd("target"),
+    signal,
+    settleMs,
+  });
+  const source = engines.source.pathOf("data");
+  const staging = () => engines.target.pathOf(Object.keys(engines.target.contents())[0] ?? "");
+  /** Makes the first pass, and one in which every file is old enough for the cache. */
+  const copyLive = async () => {
+    await transfer.prepare(0);
+    await transfer.copy();
+    await pause(2 * settleMs);
+    await transfer.copy();
+  };
+  const expectExactCopy = async () => {
+    const original = describeTree(source);
+    await transfer.finish();
+    await transfer.activate();
+    expect(describeTree(engines.target.pathOf("data"))).toEqual(original);
+  };
+  return { copyLive, expectExactCopy, hooks, source, staging, transfer };
+}
+
+function shell(cwd: string, script: string) {
+  return execFileSync("sh", ["-ec", script], { cwd, encoding: "latin1" });
+}
+
+/** Describes everything that a move must preserve, without any code of the copier. */
+function describeTree(root: string) {
+  const entries: Record<string, object> = {};
+  const links = new Map<bigint, string[]>();
+  const visit = (path: string) => {
+    const file = Buffer.from(join(root, path), "latin1");
+    const stats = fs.lstatSync(file, { bigint: true });
+    const { mode, uid, gid, ino, mtimeNs } = stats;
+    const paths = links.get(ino) ?? [];
+    links.set(ino, paths);
+    paths.push(path);
+    const data = stats.isFile() && [hash("sha256", fs.readFileSync(file)), mtimeNs];
+    const link = stats.isSymbolicLink() && fs.readlinkSync(file);
+    entries[path] = { mode, uid, gid, paths, data, link };
+    if (!stats.isDirectory()) return;
+    for (const name of fs.readdirSync(file, "latin1").sort()) visit(join(path, name));
+  };
+  visit(".");
+  // ACLs are extended attributes too.
+  const attributes = shell(root, "getfattr -RPh -d -m - -e hex .").split("\n\n");
+  return { entries, attributes: attributes.map((text) => text.split("\n").sort().join()).sort() };
+}
+
+/** The bytes that this process and its finished children have read. */
+function countReadBytes() {
+  return Number(/rchar: (\d+)/.exec(fs.readFileSync("/proc/self/io", "utf8"))?.[1]);
+}
+
+describe.runIf(isPossible)("a copy is exact", () => {
+  test.each(seeds)("after random changes between and during its passes: seed %d", async (seed) => {
+    const { expectExactCopy, hooks, source, transfer } = await prepare();
+    const random = createPrng(seed);
+    const writer = new RandomWriter(source, random);
+    const changeSome = () => {
+      for (let count = random() * 8; count >= 1; count -= 1) writer.change();
+    };
+    await transfer.prepare(0);
+    for (let passes = 1 + Math.floor(random() * 3); passes > 0; passes -= 1) {
+      const activity = random() ** 2;
+      const mayChange = () => void (random() < activity && writer.change());
+      hooks.onData = mayChange;
+      const timer = setInterval(mayChange, 2);
+      await transfer.copy().finally(() => clearInterval(timer));
+      changeSome();
+    }
+    hooks.onData = () => {};
+    await expectExactCopy();
+  });
+
+  test("after directories are swapped and hard links are broken as the task stops", async () => {
+    const { copyLive, expectExactCopy, source } = await prepare();
+    shell(
+      source,
+      `mkdir live next; echo AAA > live/f; echo BBB > next/f; touch -r live/f next/f
+      for name in a b c "$(printf '\\377')"; do echo version-1 > $name; ln $name $name.snap; done`,
+    );
+    await copyLive();
+    shell(
+      source,
+      `mv live old; mv next live
+      echo version-2 > tmp; mv tmp a
+      for name in b "$(printf '\\377')"; do echo version-2 > tmp; touch -r $name tmp; mv tmp $name; done
+      cp -p c tmp; mv tmp c`,
+    );
+    await expectExactCopy();
+  });
+
+  test("after writes to a mapped page", async () => {
+    const { expectExactCopy, source, transfer } = await prepare();
+    fs.writeFileSync(join(source, "mapped"), "0");
+    // Node cannot map a file. Each byte of input is read into the mapping, and acknowledged.
+    const [mmap, read] = process.arch === "arm64" ? [222, 63] : [9, 0];
+    const script = `open F, "+<mapped"; $page = syscall ${mmap}, 0, 1, 3, 1, fileno F, 0;
+      syswrite STDOUT, "." while syscall(${read}, 0, $page, 1) == 1`;
+    const perl = spawn("perl", ["-e", script], { cwd: source });
+    onTestFinished(() => void perl.kill());
+    const write = async (byte: string) => {
+      perl.stdin.write(byte);
+      await once(perl.stdout, "data");
+    };
+    await transfer.prepare(0);
+    await write("1");
+    await pause(2 * settleMs);
+    await transfer.copy();
+    await write("2");
+    expect(fs.readFileSync(join(source, "mapped"), "utf8")).toBe("2");
+    await expectExactCopy();
+  });
+});
+
+describe.runIf(isPossible)("a copy succeeds", () => {
+  test.each([
+    ["removed", "rm listed"],
+    ["replaced with a symbolic link", "ln -sf missing listed"],
+  ])("if a hard link is %s after rsync has listed it", async (_, change) => {
+    const { expectExactCopy, hooks, source, staging, transfer } = await prepare();
+    shell(source, "echo 1 > listed; mkdir later; ln listed later/link");
+    hooks.onData = (chunk) => {
+      if (!chunk.includes("listed")) return;
+      hooks.onData = () => {};
+      shell(source, change);
+    };
+    await transfer.prepare(0);
+    await transfer.copy();
+    expect(describeTree(staging())).toEqual(describeTree(source));
+    await expectExactCopy();
+  });
+
+  test("if the nodes cannot store their caches", async () => {
+    const { copyLive, expectExactCopy, source } = await prepare();
+    fs.mkdirSync(join(dirname(source), "swarmkit-hashes"));
+    shell(source, "echo 1 > file; touch -d @5 file");
+    await copyLive();
+    shell(source, "echo 2 > file; touch -d @5 file");
+    await expectExactCopy();
+  });
+
+  test.each(["source", "target"])("after a rewrite, if the %s runs version 0.3.0", async (node) => {
+    const { copyLive, expectExactCopy, source } = await prepare([node]);
+    shell(source, "echo 1 > file; touch -d @5 file");
+    await copyLive();
+    shell(source, "echo 2 > file; touch -d @5 file");
+    await expectExactCopy();
+  });
+});
+
+describe.runIf(isPossible)("the final pass", () => {
+  test.each([
+    ["a byte differs", "printf x | dd of=a conv=notrunc status=none; touch -d @5 a"],
+    ["two files are swapped", "mv a tmp; mv b a; mv tmp b"],
+    ["a hard link is missing", "cp -p c tmp; mv tmp c"],
+    ["two equal files are linked", "ln -f b twin"],
+  ])("fails if, in the staging volume, %s", async (_, corrupt) => {
+    const { copyLive, hooks, source, staging, transfer } = await prepare();
+    shell(source, "echo a > a; echo b > b; echo b > twin; echo c > c; ln c link; touch -d @5 *");
+    await copyLive();
+    hooks.afterResponse = (operation) =>
+      void (operation === "receive" && shell(staging(), corrupt));
+    await expect(transfer.finish()).rejects.toThrow(
+      "the copy of volume data differs from the original",
+    );
+  });
+
+  test("reads no unchanged file, even if it has to repair another", async () => {
+    const { copyLive, source, staging, transfer } = await prepare();
+    const largeBytes = 32 * 2 ** 20;
+    shell(source, `truncate -s ${largeBytes} large; echo 1 > small; touch -d @5 small`);
+    await copyLive();
+    shell(source, "echo 2 > small; touch -d @5 small");
+    const before = countReadBytes();
+    await transfer.finish();
+    expect(countReadBytes() - before).toBeLessThan(largeBytes / 2);
+    expect(fs.readFileSync(join(staging(), "small"), "utf8")).toBe("2\n");
+  });
+});
