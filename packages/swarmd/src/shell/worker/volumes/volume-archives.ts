@@ -1,10 +1,17 @@
 // Exports and imports volumes as tar streams, with GNU tar. Node has no access to extended attributes or holes.
+import { stat } from "node:fs/promises";
+import { basename, join } from "node:path";
+import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { startConfined } from "./confined.ts";
 import { VolumeError } from "./volume-error.ts";
 import { jsonReply, streamReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 
 const tar = "tar --numeric-owner --xattrs --xattrs-include='*' --acls --warning=no-timestamp";
+
+const blockBytes = 512;
+/** This many blocks of zeros end an archive. */
+const endMarkerBlocks = 2;
 
 export async function exportVolume({ volumes, name, signal }: VolumeRequest): Promise<VolumeReply> {
   const directory = await volumes.locate(name, signal);
@@ -14,41 +21,51 @@ export async function exportVolume({ volumes, name, signal }: VolumeRequest): Pr
 }
 
 export async function importVolume(request: VolumeRequest): Promise<VolumeReply> {
-  const { volumes, name, query, body, signal } = request;
+  const { volumes, name, query, signal } = request;
   await volumes.checkUnused(name, "any", signal);
-  if (!query.has("replace") && (await volumes.hasData(name, signal))) {
-    throw new VolumeError(409, `volume ${name} is not empty`);
-  }
+  const hasData = await volumes.hasData(name, signal);
+  if (hasData && !query.has("replace")) throw new VolumeError(409, `volume ${name} is not empty`);
   const staging = await volumes.stage(name, signal);
+  let isInPlace = async (): Promise<boolean> => false;
   try {
     const directory = await volumes.locateStaging(staging, signal);
-    // tar stops reading at the end marker, and the sender must still be able to finish.
-    const script = `${tar} --same-owner --same-permissions -xf - && cat > /dev/null && sync -f .`;
-    const { input, output, finished } = startConfined({ directory, access: "rw", script, signal });
-    output.resume();
-    const sent = pipeline(checkComplete(body), input).catch((error: unknown) => error);
-    await finished;
-    const problem = await sent;
-    if (problem !== undefined) throw problem;
+    await extract(directory, request);
+    const { ino } = await stat(directory);
+    // The engine may be what fails, so it cannot be asked for the volume's directory.
+    const destination = join(directory, "../..", name, basename(directory));
+    isInPlace = async () => (await stat(destination).catch(() => undefined))?.ino === ino;
     return jsonReply({ keptAs: await volumes.activate(name, staging, signal) });
   } catch (error) {
-    await volumes.unstage(name);
-    throw error;
+    const isImported = await isInPlace();
+    // The next transfer of this volume, or the next start of swarmd, removes what is left.
+    await volumes.unstage(name).catch(() => undefined);
+    if (!isImported) throw error;
+    const keptAs = staging.replace(/\.incoming-(?=\w+$)/, ".replaced-");
+    return jsonReply(hasData ? { keptAs } : {});
   }
 }
 
-/** Two blocks of zeros end an archive. */
-const endMarkerBytes = 1024;
-
-/** tar accepts an archive that is cut off between two entries, and even an empty input. */
-async function* checkComplete(body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  let trailingZeros = 0;
-  for await (const chunk of body) {
-    const last = chunk.findLastIndex((byte) => byte !== 0);
-    trailingZeros = last < 0 ? trailingZeros + chunk.length : chunk.length - 1 - last;
-    yield chunk;
+/**
+ * tar accepts an archive that is cut off between two entries. Only tar can tell the end marker from a file's zeros, and
+ * `--block-number` makes it report where the marker begins.
+ */
+async function extract(directory: string, { body, signal }: VolumeRequest): Promise<void> {
+  // tar stops reading at the end marker, and the sender must still be able to finish.
+  const script = `${tar} --same-owner --same-permissions --block-number -xf - && cat > /dev/null && sync -f .`;
+  const { input, output, finished } = startConfined({ directory, access: "rw", script, signal });
+  let bytes = 0;
+  async function* count(): AsyncGenerator<Uint8Array> {
+    for await (const chunk of body) {
+      bytes += chunk.length;
+      yield chunk;
+    }
   }
-  if (trailingZeros < endMarkerBytes) {
+  const sent = pipeline(count(), input).catch((error: unknown) => error);
+  const [report] = await Promise.all([text(output), finished]);
+  const problem = await sent;
+  if (problem !== undefined) throw problem;
+  const [, marker] = /^block (\d+): \*\* Block of NULs \*\*$/m.exec(report) ?? [];
+  if (marker === undefined || bytes < (Number(marker) + endMarkerBlocks) * blockBytes) {
     throw new VolumeError(400, "the input is not a complete tar archive");
   }
 }

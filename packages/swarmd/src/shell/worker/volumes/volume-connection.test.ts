@@ -1,85 +1,17 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { VolumeOperation } from "../../../core/model/volume-request.ts";
-import { makeTempDir } from "../../manager/raft/testing/temp-dir.ts";
-import type { VolumeEngine } from "../executor/volume-engine.ts";
+import { DirectoryEngine } from "../../../testing/directory-engine.ts";
 import { LocalVolumes } from "./local-volumes.ts";
 import { VolumeConnection } from "./volume-connection.ts";
 
-/** Keeps its volumes in a directory, with the same layout as Docker. */
-class DirectoryEngine implements VolumeEngine {
-  readonly root = makeTempDir();
-  readonly #labels = new Map<string, Record<string, string>>();
-  /** Volumes that have driver options. */
-  readonly remote = new Set<string>();
-  /** Volumes that a running container has mounted, and whether it can write to them. */
-  readonly mounted = new Map<string, boolean>();
-  /** How many more requests are served before one is refused. */
-  requestsLeft = Number.POSITIVE_INFINITY;
-
-  pathOf(name: string) {
-    return join(this.root.path, name, "_data");
-  }
-
-  /** Lists the files of every volume. */
-  contents() {
-    const list = (path: string) => (existsSync(path) ? readdirSync(path) : []);
-    const names = [...this.#labels.keys()];
-    return Object.fromEntries(names.map((name) => [name, list(this.pathOf(name))]));
-  }
-
-  async findVolume(name: string) {
-    this.#admit();
-    const Labels = this.#labels.get(name);
-    const Options = this.remote.has(name) ? { type: "nfs" } : null;
-    return Labels && { Driver: "local", Mountpoint: this.pathOf(name), Labels, Options };
-  }
-
-  async listVolumes(prefix: string) {
-    this.#admit();
-    return [...this.#labels.keys()].filter((name) => name.startsWith(prefix));
-  }
-
-  async createVolume({ Name, Labels = {} }: Parameters<VolumeEngine["createVolume"]>[0]) {
-    this.#admit();
-    this.#labels.set(Name, Labels);
-    mkdirSync(this.pathOf(Name), { recursive: true });
-  }
-
-  async removeVolume(name: string) {
-    this.#admit();
-    this.#labels.delete(name);
-    rmSync(join(this.root.path, name), { recursive: true });
-  }
-
-  async listContainers() {
-    this.#admit();
-    return [...this.mounted].map(([Name, RW]) => ({
-      Id: "1",
-      Names: ["/db"],
-      Mounts: [{ Name, RW }],
-    }));
-  }
-
-  async findContainer() {
-    return { State: { Running: true } };
-  }
-
-  async setup() {
-    return { DockerRootDir: this.root.path };
-  }
-
-  #admit() {
-    this.requestsLeft -= 1;
-    if (this.requestsLeft === -1) throw new Error("the engine refused");
-  }
-}
-
 /** Without this privilege, every program of a transfer fails to start, which must be just as harmless. */
 const canConfine = spawnSync("unshare", ["--mount", "--pid", "--fork", "true"]).status === 0;
+
+const scanQuery = `key=${"0".repeat(32)}&settle=0`;
 
 let engine: DirectoryEngine;
 let canceling: AbortController;
@@ -132,18 +64,21 @@ async function stage(name: string): Promise<string> {
   return staging;
 }
 
-/** An archive of the files `a` and `b`. Each takes 1,024 bytes. */
+/** An archive of the files `a`, which looks like an end marker, and `b`. Its 3,584 bytes include no padding. */
 function makeArchive(): Buffer {
   const directory = engine.root.path;
-  for (const name of ["a", "b"]) writeFileSync(join(directory, name), "x".repeat(512));
-  return execFileSync("tar", ["--format=ustar", "-C", directory, "-cf", "-", "a", "b"]);
+  writeFileSync(join(directory, "a"), Buffer.alloc(1024));
+  writeFileSync(join(directory, "b"), "x".repeat(512));
+  return execFileSync("tar", ["--format=ustar", "-b1", "-C", directory, "-cf", "-", "a", "b"]);
 }
 
 test.each<[VolumeOperation, string, string, number]>([
   ["export", "missing", "", 404],
   ["export", "remote", "", 400],
   ["changes", "data", "since=yesterday", 400],
+  ["verify", "data", "key=short&settle=0", 400],
   ["receive", "data", "", 404],
+  ["repair", "data", scanQuery, 404],
   ["invalidate", "data", "", 404],
   ["activate", "data", "staging=read", 404],
   ["import", "data", "", 409],
@@ -197,8 +132,8 @@ test("a new copy removes the partial copies of its own volume only", async () =>
 
 test.each([
   ["empty", 0, /tar/],
-  ["cut off inside a file", 1800, /Unexpected EOF/],
-  ["cut off between two files", 1024, /not a complete tar archive/],
+  ["cut off inside a file", 2300, /Unexpected EOF/],
+  ["cut off between two files", 1536, /not a complete tar archive/],
 ])("importing an archive that is %s fails and changes nothing", async (_, length, reason) => {
   const { body, status } = await request(
     "import",
@@ -209,6 +144,34 @@ test.each([
   expect(status).toBeGreaterThanOrEqual(400);
   expect(body).toMatch(canConfine ? reason : /unshare/);
   expect(engine.contents()).toEqual({ data: ["old"] });
+});
+
+test("an import fails wherever its archive is cut off", async () => {
+  const archive = makeArchive();
+  // tar reads whole blocks of 512 bytes, so these stand for all lengths.
+  const lengths = [...archive.keys()].filter((length) => [0, 1, 511].includes(length % 512));
+  for (const length of lengths) {
+    const { status } = await request("import", "data", "replace", archive.subarray(0, length));
+    expect([length, status >= 400, engine.contents()]).toEqual([length, true, { data: ["old"] }]);
+  }
+  await request("import", "data", "replace", archive);
+  expect(engine.contents().data).toEqual(canConfine ? ["a", "b"] : ["old"]);
+});
+
+test("an import succeeds exactly if it has replaced the data, whichever engine request fails", async () => {
+  const archive = makeArchive();
+  for (let served = 0, wasRefused = true; wasRefused; served += 1) {
+    const name = `volume-${served}`;
+    await create(name, name);
+    engine.requestsLeft = served;
+    const { body, status } = await request("import", name, "replace", archive);
+    wasRefused = engine.requestsLeft < 0;
+    engine.requestsLeft = Number.POSITIVE_INFINITY;
+    const contents = engine.contents();
+    expect([contents[name], contents[JSON.parse(body).keptAs]]).toEqual(
+      status === 200 ? [["a", "b"], [name]] : [[name], undefined],
+    );
+  }
 });
 
 test("an import whose client disconnects changes nothing, even if all data has arrived", async () => {
@@ -224,13 +187,20 @@ test("an import whose client disconnects changes nothing, even if all data has a
   expect(engine.contents()).toEqual({ data: ["old"] });
 });
 
-test.each<VolumeOperation>(["export", "measure", "checkpoint", "changes", "send", "digest"])(
-  "a canceled %s does not look like a success",
-  async (operation) => {
-    canceling.abort();
-    expect((await request(operation, "data", "since=0")).status).toBeOneOf([0, 500]);
-  },
-);
+test.each<VolumeOperation>([
+  "export",
+  "measure",
+  "checkpoint",
+  "changes",
+  "send",
+  "digest",
+  "hash",
+  "verify",
+  "manifest",
+])("a canceled %s does not look like a success", async (operation) => {
+  canceling.abort();
+  expect((await request(operation, "data", `since=0&${scanQuery}`)).status).toBeOneOf([0, 500]);
+});
 
 test("a transfer fails if its sender hangs up", async () => {
   expect(await request("receive", await stage("data"))).toMatchObject({ status: 0 });
