@@ -89,7 +89,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   "event-history": measureEventHistory,
   scheduling: measureScheduling,
   "top-keys": measureTopKeys,
-  "volume-move": measureVolumeMove,
+  "volume-move": paired(measureVolumeMove),
   "web-page": measureWebPage,
 };
 
@@ -97,7 +97,13 @@ const partNames: readonly string[] = [...Object.keys(shared), ...Object.keys(alo
 /** Excluded by default because it runs for as long as --minutes specifies. */
 const onlyWhenNamed = "churn";
 /** The benchmarks that support --baseline. */
-const pairedNames: readonly string[] = ["failover", "networks", "replicated-writes", "scale"];
+const pairedNames: readonly string[] = [
+  "failover",
+  "networks",
+  "replicated-writes",
+  "scale",
+  "volume-move",
+];
 
 const usage = `usage: pnpm bench [--only NAME ...] [--rounds N] [--nodes N] [--tasks N] [--directory PATH] [--install]
 
@@ -126,7 +132,7 @@ interface Options {
   readonly install: boolean;
 }
 
-/** Adds support for --baseline to a benchmark that starts its swarm with `withManagers`. */
+/** Adds support for --baseline to a benchmark that runs the `swarmd` of its place. */
 function paired(measure: Measure<LonePlace>): Measure<LonePlace> {
   return (place, rounds) =>
     place.baseline === undefined

@@ -34,7 +34,7 @@ interface Round {
 }
 
 export async function measureVolumeMove(
-  { signal }: Place,
+  { signal, swarmd }: Place,
   rounds: number,
 ): Promise<readonly Figure[]> {
   const isPossible =
@@ -43,6 +43,7 @@ export async function measureVolumeMove(
   const hosts = await ContainerHosts.start("bvm", ["relay", "left", "right"], {
     ...productionHeartbeat,
     managers: 3,
+    swarmd,
   });
   try {
     await deploy(hosts);
