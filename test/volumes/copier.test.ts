@@ -27,7 +27,7 @@ const isPossible =
     skip(what, "requires root")) &&
   hasProgramsFor(what, ["rsync", "setfacl", "setfattr"]);
 
-const [firstSeed = 0, seedCount = 0] = (process.env.SWARMKIT_TEST_COPIER_SEEDS ?? "1+4")
+const [firstSeed = 0, seedCount = 0] = (process.env["SWARMKIT_TEST_COPIER_SEEDS"] ?? "1+4")
   .split("+")
   .map(Number);
 const seeds = Array.from({ length: seedCount }, (_, index) => firstSeed + index);
@@ -37,11 +37,11 @@ const settleMs = 20;
 const operationsSince030 = ["hash", "verify", "manifest", "repair"];
 
 /** The nodes in `oldNodes` behave like version 0.3.0. */
-async function prepare(oldNodes: readonly string[] = []) {
+async function prepare(oldNodes: readonly string[] = [], targetParent = "/var/tmp") {
   // /tmp can be a tmpfs, for which the source caches nothing.
   const engines = {
     source: new DirectoryEngine("/var/tmp"),
-    target: new DirectoryEngine("/var/tmp"),
+    target: new DirectoryEngine(targetParent),
   };
   const abort = new AbortController();
   onTestFinished(() => {
@@ -49,7 +49,10 @@ async function prepare(oldNodes: readonly string[] = []) {
     for (const { root } of Object.values(engines)) root.remove();
   });
   await engines.source.createVolume({ Name: "data" });
-  const hooks = { onData: (_chunk: Buffer) => {}, afterResponse: (_operation: string) => {} };
+  const hooks = {
+    onData: (_chunk: Buffer, _operation: string): unknown => undefined,
+    afterResponse: (_operation: string) => {},
+  };
   const callNode: CallNode = async (nodeId, call, signal) => {
     const [path = "", search] = call.path.split("?");
     const { operation, volume: name } = readVolumeRequest("POST", path) ?? expect.unreachable();
@@ -64,13 +67,13 @@ async function prepare(oldNodes: readonly string[] = []) {
     }
     feed().catch(() => undefined);
     const { status, output } = await connection.response;
-    async function* respond() {
+    async function* respond(): AsyncGenerator<Uint8Array, void, undefined> {
       if (isOld && ["measure", "stage"].includes(operation)) {
         const reply = { ...((await json(output)) as object), verifiesContents: undefined };
         return yield Buffer.from(JSON.stringify(reply));
       }
       for await (const chunk of output) {
-        hooks.onData(chunk);
+        await hooks.onData(chunk, operation);
         yield chunk;
       }
       hooks.afterResponse(operation);
@@ -178,7 +181,8 @@ describe.runIf(isPossible)("a copy is exact", () => {
   });
 
   test("after writes to a mapped page", async () => {
-    const { expectExactCopy, source, transfer } = await prepare();
+    // On a shared file system, the target's sync would hide a missing one on the source.
+    const { expectExactCopy, source, transfer } = await prepare([], "/dev/shm");
     fs.writeFileSync(join(source, "mapped"), "0");
     // Node cannot map a file. Each byte of input is read into the mapping, and acknowledged.
     const [mmap, read] = process.arch === "arm64" ? [222, 63] : [9, 0];
@@ -202,11 +206,11 @@ describe.runIf(isPossible)("a copy is exact", () => {
 
 describe.runIf(isPossible)("a copy succeeds", () => {
   test.each([
-    ["removed", "rm listed"],
-    ["replaced with a symbolic link", "ln -sf missing listed"],
+    ["removed", "rm listed sub/copy"],
+    ["replaced with a symbolic link", "ln -sf missing listed; ln -sf missing sub/copy"],
   ])("if a hard link is %s after rsync has listed it", async (_, change) => {
     const { expectExactCopy, hooks, source, staging, transfer } = await prepare();
-    shell(source, "echo 1 > listed; mkdir later; ln listed later/link");
+    shell(source, "echo 1 > listed; mkdir sub; ln listed sub/copy");
     hooks.onData = (chunk) => {
       if (!chunk.includes("listed")) return;
       hooks.onData = () => {};
@@ -216,6 +220,26 @@ describe.runIf(isPossible)("a copy succeeds", () => {
     await transfer.copy();
     expect(describeTree(staging())).toEqual(describeTree(source));
     await expectExactCopy();
+  });
+
+  test("if rsync hangs after a file has vanished", async () => {
+    const { hooks, source, staging, transfer } = await prepare();
+    shell(source, "echo 1 > listed");
+    let hasVanished = false;
+    hooks.onData = (chunk, operation) => {
+      if (operation !== "send") return;
+      if (hasVanished) {
+        hooks.onData = () => {};
+        // rsync's own deadlock depends on timing, so the sender is silenced instead.
+        return new Promise(() => {});
+      }
+      if (chunk.includes("listed")) shell(source, "rm -f listed; echo 2 > other");
+      hasVanished = chunk.includes("vanished");
+      return;
+    };
+    await transfer.prepare(0);
+    await transfer.copy();
+    expect([hasVanished, fs.readdirSync(staging())]).toEqual([true, ["other"]]);
   });
 
   test("if the nodes cannot store their caches", async () => {
@@ -256,7 +280,10 @@ describe.runIf(isPossible)("the final pass", () => {
   test("reads no unchanged file, even if it has to repair another", async () => {
     const { copyLive, source, staging, transfer } = await prepare();
     const largeBytes = 32 * 2 ** 20;
-    shell(source, `truncate -s ${largeBytes} large; echo 1 > small; touch -d @5 small`);
+    shell(
+      source,
+      `truncate -s ${largeBytes} large; ln large link; setfacl -m u:70:r large; echo 1 > small; touch -d @5 small`,
+    );
     await copyLive();
     shell(source, "echo 2 > small; touch -d @5 small");
     const before = countReadBytes();

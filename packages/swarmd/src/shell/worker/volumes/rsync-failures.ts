@@ -26,8 +26,8 @@ export async function* markPartial(reply: AsyncIterable<Uint8Array>): AsyncGener
 }
 
 /**
- * If rsync has to omit a file, it waits forever to create the other hard links to that file, and its keepalives defeat its
- * own timeout. So once it has reported a problem, it is aborted when it stays idle for `idleMs`.
+ * If rsync has to omit a file, it can wait forever for the hard links that depend on it, and it sends keepalives while
+ * it waits. So once it has reported a problem, it is aborted when it stays idle for `idleMs`.
  */
 export function watchForDeadlock(receiver: Confined, idleMs: Millis, abort: AbortController): void {
   const measureActivity = (): number => {

@@ -155,7 +155,7 @@ test("an import fails wherever its archive is cut off", async () => {
     expect([length, status >= 400, engine.contents()]).toEqual([length, true, { data: ["old"] }]);
   }
   await request("import", "data", "replace", archive);
-  expect(engine.contents().data).toEqual(canConfine ? ["a", "b"] : ["old"]);
+  expect(engine.contents()["data"]).toEqual(canConfine ? ["a", "b"] : ["old"]);
 });
 
 test("an import succeeds exactly if it has replaced the data, whichever engine request fails", async () => {
