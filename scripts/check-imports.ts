@@ -18,7 +18,7 @@ const spec = "@swarmkit/spec";
 const wireTypes = ["@swarmkit/proto/types"];
 
 /** Lower layers that every core component may import. Components do not import their siblings by default. */
-const below = [`${core}/lib`, `${core}/model`, `${core}/store`, spec];
+const below = [`${core}/lib`, `${core}/model`, `${core}/store`, `${core}/records`, spec];
 
 function component(name: string, ...more: readonly string[]): Layer {
   return {
@@ -73,6 +73,11 @@ export const layers: readonly Layer[] = [
   {
     path: `${core}/store`,
     mayImport: [`${core}/lib`, `${core}/model`, spec, "sorted-btree"],
+    mayImportTypes: wireTypes,
+  },
+  {
+    path: `${core}/records`,
+    mayImport: [`${core}/lib`, `${core}/model`, `${core}/store`, spec],
     mayImportTypes: wireTypes,
   },
   {
@@ -209,6 +214,7 @@ export const layers: readonly Layer[] = [
       `${core}/lib`,
       `${core}/model`,
       `${core}/usage`,
+      `${core}/volume-copy`,
       `${shell}/base`,
       `${shell}/gossip`,
       `${shell}/grpc`,

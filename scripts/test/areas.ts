@@ -72,10 +72,12 @@ export const areas: Readonly<Record<string, Area>> = {
   ),
   volumes: area(
     "*volumes move-faults shop* stateful-mixed",
-    core("csi orchestrator/mover orchestrator/slot-recorder volume-copy"),
+    core(
+      "csi orchestrator/mover orchestrator/slot-recorder orchestrator/volume-copies records volume-copy",
+    ),
     shell("manager/volumes plugins worker/volumes"),
-    spec("stateful"),
-    swarmctl("commands/volume"),
+    spec("local-data records stateful"),
+    swarmctl("commands/volume operations/volume"),
   ),
   images: area(
     "images-docker pushed-images shop signed-images",

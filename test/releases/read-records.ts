@@ -6,6 +6,7 @@ import * as gateway from "../../packages/spec/src/gateway/index.ts";
 import { imageRecords, parseBlobs, tagRecords } from "../../packages/spec/src/images/index.ts";
 import { resourceKinds } from "../../packages/spec/src/labels.ts";
 import { rebalanceRecords } from "../../packages/spec/src/placement/index.ts";
+import { copyRecords } from "../../packages/spec/src/records/index.ts";
 import * as releases from "../../packages/spec/src/releases/index.ts";
 import * as stateful from "../../packages/spec/src/stateful/index.ts";
 import { listRecords } from "../../packages/swarmctl/src/client/records.ts";
@@ -65,6 +66,7 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     run: await read(releases.runRecords),
     slot: await read(stateful.slotRecords),
     stackRevision: (await loadStackHistory(client, "shop")).map(({ resource, ...rest }) => rest),
+    volumeCopy: await read(copyRecords),
     volumeLocation: await Promise.all(
       (await volumes.findDataNodes(engines, "Data")).map(async ({ id }) => ({
         id,

@@ -15,6 +15,8 @@ import {
   tagRecords,
 } from "../../packages/spec/src/images/index.ts";
 import { resourceKinds } from "../../packages/spec/src/labels.ts";
+import { planCopyRecord } from "../../packages/spec/src/local-data/index.ts";
+import { copyKey, copyRecords } from "../../packages/spec/src/records/index.ts";
 import * as stateful from "../../packages/spec/src/stateful/index.ts";
 import { createRecord } from "../../packages/swarmctl/src/client/records.ts";
 import { DeploymentRecord } from "../../packages/swarmctl/src/stack/deployment-record.ts";
@@ -139,6 +141,9 @@ async function writeDirectly({ control }: RunningRelease): Promise<void> {
     phase: "done",
     copiedBytes: 5_000_000_000,
   });
+  const place = { name: "Data", nodeId, hostname: "test-host" };
+  const copy = planCopyRecord([], place, "chosen", { dataId: "test-data", replaces: "a,b" });
+  await createRecord(client, copyRecords, copyKey(copy), copy);
   // `stack deploy` stored one too, but a deployment record can be read only by comparing it with its intent.
   await new DeploymentRecord({ client } as never, "claimed", "intent").claim();
 

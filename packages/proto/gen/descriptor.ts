@@ -546,6 +546,20 @@ export const messages: Readonly<Record<string, string>> = {
 1 container_id string
 2 pid int32
 3 exit_code int32`,
+  CopyMarker: `swarmkit.extension.v1.CopyMarker
+1 data_id string
+2 generation uint32
+3 state string
+4 move_id string
+5 successor string
+6 replaces string
+7 diverged_from string
+8 divergence uint32
+9 is_per_node bool
+10 writer string
+11 service_id string
+12 used_by string
+13 used_at double`,
   CountTasksRequest: `swarmkit.extension.v1.CountTasksRequest`,
   CountTasksResponse: `swarmkit.extension.v1.CountTasksResponse
 1 counts ServiceTaskCounts repeated`,
@@ -1178,6 +1192,10 @@ export const messages: Readonly<Record<string, string>> = {
 2 addr string
 3 leader bool
 4 reachability RaftMemberStatusReachability`,
+  MarkerChange: `swarmkit.extension.v1.MarkerChange
+1 name string
+2 marker CopyMarker
+3 based_on string`,
   MaybeEncryptedRecord: `docker.swarmkit.v1.MaybeEncryptedRecord
 1 algorithm MaybeEncryptedRecordAlgorithm
 2 data bytes
@@ -1547,6 +1565,12 @@ export const messages: Readonly<Record<string, string>> = {
 1 task_id string
 2 names string repeated`,
   ReportContainerNamesResponse: `swarmkit.extension.v1.ReportContainerNamesResponse`,
+  ReportCopiesRequest: `swarmkit.extension.v1.ReportCopiesRequest
+1 hostname string
+2 copies VolumeCopy repeated`,
+  ReportCopiesResponse: `swarmkit.extension.v1.ReportCopiesResponse
+1 changes MarkerChange repeated
+2 is_incomplete bool`,
   ReportDrainedRequest: `swarmkit.extension.v1.ReportDrainedRequest
 1 task_ids string repeated`,
   ReportDrainedResponse: `swarmkit.extension.v1.ReportDrainedResponse`,
@@ -1965,6 +1989,9 @@ export const messages: Readonly<Record<string, string>> = {
   VolumeCapabilityMountVolume: `docker.swarmkit.v1.VolumeCapability.MountVolume
 1 fs_type string
 2 mount_flags string repeated`,
+  VolumeCopy: `swarmkit.extension.v1.VolumeCopy
+1 name string
+2 marker CopyMarker`,
   VolumeInfo: `docker.swarmkit.v1.VolumeInfo
 1 capacity_bytes int64
 2 volume_context string map

@@ -450,6 +450,14 @@ export interface Services {
      */
     readonly GetUsage: Method<"GetUsageRequest", "GetUsageResponse">;
   };
+  /** Lets a node report its local volumes. */
+  readonly VolumeCopies: {
+    /**
+     * Replaces what the managers know about the calling node's volumes. A node that has volumes calls this before it
+     * opens a session, and after every change. Returns INVALID_ARGUMENT for more than 5,000 volumes.
+     */
+    readonly ReportCopies: Method<"ReportCopiesRequest", "ReportCopiesResponse">;
+  };
   /** Streams changes to the store. */
   readonly Watch: {
     /**
@@ -1784,6 +1792,20 @@ export const services: Services = {
       isDeprecated: false,
       authorization: {
         roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+  },
+  VolumeCopies: {
+    ReportCopies: {
+      path: "/swarmkit.extension.v1.VolumeCopies/ReportCopies",
+      request: "ReportCopiesRequest",
+      response: "ReportCopiesResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-worker","swarm-manager"],
         insecure: false,
       },
     },

@@ -875,6 +875,23 @@ export interface ContainerStatus extends Message {
   readonly exitCode: number;
 }
 
+/** The identity of a copy. The type of the same name in the spec package describes the fields. */
+export interface CopyMarker extends Message {
+  readonly dataId: string;
+  readonly generation: number;
+  readonly state: string;
+  readonly moveId: string;
+  readonly successor: string;
+  readonly replaces: string;
+  readonly divergedFrom: string;
+  readonly divergence: number;
+  readonly isPerNode: boolean;
+  readonly writer: string;
+  readonly serviceId: string;
+  readonly usedBy: string;
+  readonly usedAt: number;
+}
+
 /** Empty, because all services are counted. */
 export interface CountTasksRequest extends Message {}
 
@@ -2263,6 +2280,14 @@ export interface ManagerStatus extends Message {
   readonly reachability: RaftMemberStatusReachability;
 }
 
+/** A marker that the node must write, unless the copy's marker has changed since the report. */
+export interface MarkerChange extends Message {
+  readonly name: string;
+  readonly marker?: CopyMarker | undefined;
+  /** The version of the reported marker. */
+  readonly basedOn: string;
+}
+
 /** The on-disk format of log entries and snapshots. */
 export interface MaybeEncryptedRecord extends Message {
   readonly algorithm: MaybeEncryptedRecordAlgorithm;
@@ -3081,6 +3106,20 @@ export interface ReportContainerNamesRequest extends Message {
 
 /** Confirms that the names are stored. */
 export interface ReportContainerNamesResponse extends Message {}
+
+/** All named volumes of the calling node. */
+export interface ReportCopiesRequest extends Message {
+  /** The node may not have described itself yet. */
+  readonly hostname: string;
+  readonly copies: readonly VolumeCopy[];
+}
+
+/** The node must report again if there are changes, or if the response is incomplete. */
+export interface ReportCopiesResponse extends Message {
+  readonly changes: readonly MarkerChange[];
+  /** True if only part of the report fitted into one transaction. */
+  readonly isIncomplete: boolean;
+}
 
 /** Identifies draining tasks. */
 export interface ReportDrainedRequest extends Message {
@@ -3966,6 +4005,12 @@ export interface VolumeCapabilityMountVolume extends Message {
   readonly mountFlags: readonly string[];
 }
 
+/** A named volume on the calling node. */
+export interface VolumeCopy extends Message {
+  readonly name: string;
+  readonly marker?: CopyMarker | undefined;
+}
+
 /** Information that the CSI plugin reports about a volume after creating it. */
 export interface VolumeInfo extends Message {
   readonly capacityBytes: number;
@@ -4107,6 +4152,7 @@ export interface MessageTypes {
   readonly ContainerSpecPullOptions: ContainerSpecPullOptions;
   readonly ContainerSpecUlimit: ContainerSpecUlimit;
   readonly ContainerStatus: ContainerStatus;
+  readonly CopyMarker: CopyMarker;
   readonly CountTasksRequest: CountTasksRequest;
   readonly CountTasksResponse: CountTasksResponse;
   readonly CreateConfigRequest: CreateConfigRequest;
@@ -4309,6 +4355,7 @@ export interface MessageTypes {
   readonly LogSelector: LogSelector;
   readonly LogSubscriptionOptions: LogSubscriptionOptions;
   readonly ManagerStatus: ManagerStatus;
+  readonly MarkerChange: MarkerChange;
   readonly MaybeEncryptedRecord: MaybeEncryptedRecord;
   readonly Meta: Meta;
   readonly Mount: Mount;
@@ -4409,6 +4456,8 @@ export interface MessageTypes {
   readonly ReplicatedService: ReplicatedService;
   readonly ReportContainerNamesRequest: ReportContainerNamesRequest;
   readonly ReportContainerNamesResponse: ReportContainerNamesResponse;
+  readonly ReportCopiesRequest: ReportCopiesRequest;
+  readonly ReportCopiesResponse: ReportCopiesResponse;
   readonly ReportDrainedRequest: ReportDrainedRequest;
   readonly ReportDrainedResponse: ReportDrainedResponse;
   readonly ResolveAddressRequest: ResolveAddressRequest;
@@ -4504,6 +4553,7 @@ export interface MessageTypes {
   readonly VolumeCapabilityAccessMode: VolumeCapabilityAccessMode;
   readonly VolumeCapabilityBlockVolume: VolumeCapabilityBlockVolume;
   readonly VolumeCapabilityMountVolume: VolumeCapabilityMountVolume;
+  readonly VolumeCopy: VolumeCopy;
   readonly VolumeInfo: VolumeInfo;
   readonly VolumePublishStatus: VolumePublishStatus;
   readonly VolumeSecret: VolumeSecret;

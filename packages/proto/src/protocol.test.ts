@@ -73,7 +73,7 @@ test("a service of our own bears its package's name, and is for managers unless 
     for (const { authorization, path } of Object.values(methods)) {
       const isDoor = name === "Admission";
       const nodes =
-        /\.(ContainerNames|Drains|Endpoints|EngineExchanges|GatewayNodes|Leftovers)\/|FetchBlob/.test(
+        /\.(ContainerNames|Drains|Endpoints|EngineExchanges|GatewayNodes|Leftovers|VolumeCopies)\/|FetchBlob/.test(
           path,
         )
           ? ["swarm-worker"]

@@ -56,6 +56,7 @@ export const taskMarkers = {
   moveTarget: "swarmkit.ts.move-target",
   awaitsVolumes: "swarmkit.ts.awaits-volumes",
   dataLeftOn: "swarmkit.ts.data-left-on",
+  volumeClaims: "swarmkit.ts.volume-claims",
   crashes: "swarmkit.ts.crashes",
   backOff: "swarmkit.ts.back-off-ms",
 } as const;
@@ -77,6 +78,7 @@ export const resourceKinds = {
   deployment: "swarmkit.ts.deployment",
   container: "swarmkit.ts.container",
   volumeLocation: "swarmkit.ts.volume-location",
+  volumeCopy: "swarmkit.ts.volume-copy",
   slot: "swarmkit.ts.slot",
   move: "swarmkit.ts.move",
   drain: "swarmkit.ts.drain",

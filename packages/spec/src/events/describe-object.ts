@@ -41,7 +41,8 @@ export function describeObject(
 export function describeLeftData(task: Task, nodeNames: EventNames): string | undefined {
   const nodeId = dataLeftOn(task);
   if (nodeId === undefined) return undefined;
-  return `without the current data in ${nameVolumes({ task: task.spec })}, which is on ${nodeNames.get(nodeId) ?? nodeId}`;
+  const where = nodeId === task.nodeId ? "has been removed from" : "is on";
+  return `without the current data in ${nameVolumes({ task: task.spec })}, which ${where} ${nodeNames.get(nodeId) ?? nodeId}`;
 }
 
 function describeTask(task: Task, nodeNames: EventNames): ObjectDescription {

@@ -98,10 +98,21 @@ export const unsignedPushesPolicy: Policy<boolean> = definePolicy({
   default: false,
 });
 
+export const defaultStickyVolumesPolicy: Policy<boolean> = definePolicy({
+  name: "sticky-volumes",
+  title: "Sticky Volumes",
+  summary: "apply --sticky-volumes to the services with local volumes that do not set it",
+  type: booleanType,
+  default: false,
+  protectsData: true,
+  needsVolumeIndex: true,
+});
+
 export const clusterPolicies: readonly Policy[] = [
   backupDirectoryPolicy,
   backupIntervalPolicy,
   backupKeepPolicy,
+  defaultStickyVolumesPolicy,
   defaultStrategyPolicy,
   expiryGracePolicy,
   mixedManagersPolicy,

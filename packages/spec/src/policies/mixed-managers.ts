@@ -12,6 +12,7 @@ export const imagesFeature = "images";
 const releasesFeature = "releases";
 const placementFeature = "placement";
 const autoscaleFeature = "autoscale";
+export const volumeIndexFeature = "volume-index";
 
 export const leaderFeatures: readonly string[] = [
   statefulFeature,
@@ -19,6 +20,7 @@ export const leaderFeatures: readonly string[] = [
   releasesFeature,
   placementFeature,
   autoscaleFeature,
+  volumeIndexFeature,
 ];
 
 /** Whether the node can enforce the policies as a leader, and copy volumes as an agent. */
@@ -34,6 +36,11 @@ export function storesImages(node: Node): boolean {
 /** Whether the node, as a leader, keeps a task that is pulling its image from starting beside its predecessor. */
 export function pullsFirst(node: Node): boolean {
   return listFeatures(node).includes(imagesFeature);
+}
+
+/** Whether the node, as a leader, keeps the index of volume copies up to date. */
+export function indexesVolumes(node: Node): boolean {
+  return listFeatures(node).includes(volumeIndexFeature);
 }
 
 function listFeatures({ description }: Node): readonly string[] {
@@ -55,9 +62,11 @@ export function findUnawareManagers(
 export function requiredFeature({
   controlsReleases,
   controlsReplicas,
+  needsVolumeIndex,
   protectsData,
   restrictsPlacement,
 }: Policy): string | undefined {
+  if (needsVolumeIndex === true) return volumeIndexFeature;
   if (controlsReplicas === true) return autoscaleFeature;
   if (restrictsPlacement === true) return placementFeature;
   if (controlsReleases === true) return releasesFeature;

@@ -20,7 +20,8 @@ export type Permission = (typeof permissions)[number];
 /** Every swarmd of this release has these, provided that it runs containers. */
 export const builtInFeatures = ["container-options", "gateway", "pushed-images"] as const;
 
-export type NodeFeature = Permission | (typeof builtInFeatures)[number];
+/** A node has `volume-markers` if it can write to its engine's data directory. */
+export type NodeFeature = Permission | (typeof builtInFeatures)[number] | "volume-markers";
 
 export function featureLabel(feature: NodeFeature): string {
   return reportedLabels.feature + feature;

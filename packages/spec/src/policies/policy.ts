@@ -33,10 +33,14 @@ interface PolicyRecord<T> {
   readonly summary: string;
   readonly type: PolicyType<T>;
   readonly default: T;
+  /** True if even the default is stored as a label, because the swarm can have another default. */
+  readonly overridesSwarm?: boolean;
   /** The service modes that support the policy. All of them by default. */
   readonly modes?: readonly ServiceMode[];
   /** True if a leader that ignores the policy could lose or corrupt data. */
   readonly protectsData?: boolean;
+  /** True if only a leader that keeps the index of volume copies knows the policy. */
+  readonly needsVolumeIndex?: boolean;
   /** True if a leader that ignores the policy would release an unproven version, or skip scheduled runs. */
   readonly controlsReleases?: boolean;
   /** True if a leader that ignores the policy would put tasks where they must not run. */
@@ -69,10 +73,13 @@ export function readPolicy<T>(policy: Policy<T>, { annotations }: Labeled): T {
   return parsed?.ok ? parsed.value : policy.default;
 }
 
-/** Sets a policy. The default is stored as no label, so that setting it undoes an earlier value completely. */
+/** Sets a policy. The default is normally stored as no label, so that setting it undoes an earlier value completely. */
 export function withPolicy<T, Spec extends Labeled>(spec: Spec, policy: Policy<T>, value: T): Spec {
   const { [policy.label]: _, ...others } = spec.annotations.labels;
-  const labels = { ...others, ...toPolicyLabel(policy, value) };
+  const own = policy.overridesSwarm
+    ? { [policy.label]: policy.type.format(value) }
+    : toPolicyLabel(policy, value);
+  const labels = { ...others, ...own };
   return { ...spec, annotations: { ...spec.annotations, labels } };
 }
 

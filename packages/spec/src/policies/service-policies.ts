@@ -51,6 +51,7 @@ export const stickyVolumesPolicy: Policy<boolean> = definePolicy({
   summary: "bind each replica to the node that has its local volumes, and wait for that node",
   type: booleanType,
   default: false,
+  overridesSwarm: true,
   modes: ["replicated"],
   protectsData: true,
 });

@@ -2,6 +2,7 @@
 export {
   hasStickyVolumes,
   isLocalVolume,
+  isOnDisk,
   isStateful,
   isTemplated,
   isWritableBind,
@@ -20,6 +21,7 @@ export {
   drainRecords,
   isMoveOver,
   leaderChangedError,
+  listMoveTaskIds,
   type MovePhase,
   type MoveRecord,
   moveRecords,
@@ -28,10 +30,13 @@ export {
   type SlotRecord,
   slotKey,
   slotRecords,
+  splitList,
 } from "./records.ts";
 export {
   dataLeftOn,
   formatAwaitedNode,
+  formatDoubt,
+  isAwaitingData,
   isAwaitingLostNode,
   isAwaitingNode,
   isHeld,
@@ -39,4 +44,7 @@ export {
   lostNodeObstacles,
   type MoveMarker,
   moveMarkerOf,
+  movingObstacle,
+  readAwaitedVolume,
+  splitDataDoubt,
 } from "./task-moves.ts";

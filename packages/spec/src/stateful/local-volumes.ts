@@ -1,5 +1,7 @@
 // Decides which of a task's mounts hold data that stays on one node.
-import type { Mount, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
+import type { ClusterSpec, Mount, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
+import { readLabel } from "../labels.ts";
+import { defaultStickyVolumesPolicy } from "../policies/cluster-policies.ts";
 import { readPolicy } from "../policies/policy.ts";
 import { replaceAfterPolicy, stickyVolumesPolicy } from "../policies/service-policies.ts";
 import { nameSome } from "../words/name-some.ts";
@@ -13,8 +15,12 @@ const perTaskTemplate = /\.Task\.(ID|Name)\b/;
 
 export function isLocalVolume({ source, type, volumeOptions }: Mount): boolean {
   const { name = "", options = {} } = volumeOptions?.driverConfig ?? {};
-  const isLocal = ["", "local"].includes(name) && !notOnDisk.test(options["type"] ?? "");
-  return type === "VOLUME" && source !== "" && isLocal;
+  return type === "VOLUME" && source !== "" && isOnDisk(name, options);
+}
+
+/** Whether a volume with this driver and these options keeps its data on its node. */
+export function isOnDisk(driver: string, options: Readonly<Record<string, string>>): boolean {
+  return ["", "local"].includes(driver) && !notOnDisk.test(options["type"] ?? "");
 }
 
 export function isWritableBind({ readonly: isReadOnly, source, type }: Mount): boolean {
@@ -42,8 +48,12 @@ export function isTemplated(name: string): boolean {
   return name.includes("{{");
 }
 
-export function hasStickyVolumes(spec: ServiceSpec): boolean {
-  return spec.replicated !== undefined && readPolicy(stickyVolumesPolicy, spec);
+/** The swarm's default applies to the services that write to local volumes and do not set the policy. */
+export function hasStickyVolumes(spec: ServiceSpec, cluster?: ClusterSpec): boolean {
+  if (spec.replicated === undefined) return false;
+  if (cluster === undefined || readLabel(spec.annotations.labels, stickyVolumesPolicy.label))
+    return readPolicy(stickyVolumesPolicy, spec);
+  return localVolumesOf(spec.task).length > 0 && readPolicy(defaultStickyVolumesPolicy, cluster);
 }
 
 /** Whether the leader tracks the node of each slot. */
@@ -53,13 +63,16 @@ export function isStateful(spec: ServiceSpec): boolean {
 }
 
 /** How long a task keeps its slot after its node has gone down. Infinity if only removing the node frees the slot. */
-export function replaceAfterMs(spec: ServiceSpec): number {
+export function replaceAfterMs(spec: ServiceSpec, cluster?: ClusterSpec): number {
   if (spec.replicated === undefined) return 0;
-  return hasStickyVolumes(spec) ? Number.POSITIVE_INFINITY : readPolicy(replaceAfterPolicy, spec);
+  return hasStickyVolumes(spec, cluster)
+    ? Number.POSITIVE_INFINITY
+    : readPolicy(replaceAfterPolicy, spec);
 }
 
 /** Returns `volume a` or `volumes a, b`. */
 export function nameVolumes({ task }: { readonly task: TaskSpec }): string {
-  const names = localVolumesOf(task);
+  const written = localVolumesOf(task);
+  const names = written.length > 0 ? written : readOnlyVolumesOf(task);
   return `${names.length === 1 ? "volume" : "volumes"} ${nameSome(names)}`;
 }

@@ -7,19 +7,21 @@ export function slotKey(serviceName: string, slot: number): string {
   return `${serviceName}.${slot}`;
 }
 
-/** Where a slot's local data is. Old tasks are deleted, so the task history cannot tell. */
+/** Where a slot has last run with local data. Old tasks are deleted, so the task history cannot tell. */
 export interface SlotRecord {
   readonly serviceId: string;
   readonly slot: number;
   readonly nodeId: string;
   /** Comma-separated volume names, with their templates unexpanded. */
   readonly volumes: string;
+  /** False if the leader that wrote the record kept no index of volume copies. */
+  readonly isIndexed: boolean;
 }
 
 export const slotRecords: RecordKind<SlotRecord> = defineRecordKind<SlotRecord>(
   resourceKinds.slot,
   "The node that has the local volumes of each replica",
-  { serviceId: "", slot: 0, nodeId: "", volumes: "" },
+  { serviceId: "", slot: 0, nodeId: "", volumes: "", isIndexed: false },
 );
 
 /** docs/inside/stateful.md describes the phases and who advances them. */
@@ -48,6 +50,13 @@ export interface MoveRecord {
   readonly phase: MovePhase;
   /** The task on the target. Its ID also identifies this attempt. */
   readonly taskId: string;
+  /** Comma-separated volumes that the move copies. Only the names that depend on the node are still templates. */
+  readonly volumes: string;
+  /** Comma-separated keys of the other slots that use those volumes, and the IDs of their tasks on the target. */
+  readonly companions: string;
+  readonly companionTaskIds: string;
+  /** Set while the slot moves back, because its task did not start on the target. Becomes the move's error. */
+  readonly returnReason: string;
   /** Why the move failed. Setting it before the `starting` phase aborts the move. */
   readonly error: string;
   readonly copiedBytes: number;
@@ -56,6 +65,8 @@ export interface MoveRecord {
   readonly copied: string;
   /** Comma-separated volumes on the target that keep the data that the copies replaced. */
   readonly keptAs: string;
+  /** Those of them whose data is in no other copy. */
+  readonly keptOnlyAs: string;
 }
 
 export const newMove: MoveRecord = {
@@ -67,11 +78,16 @@ export const newMove: MoveRecord = {
   isDrain: false,
   phase: "requested",
   taskId: "",
+  volumes: "",
+  companions: "",
+  companionTaskIds: "",
+  returnReason: "",
   error: "",
   copiedBytes: 0,
   totalBytes: 0,
   copied: "",
   keptAs: "",
+  keptOnlyAs: "",
 };
 
 export const moveRecords: RecordKind<MoveRecord> = defineRecordKind(
@@ -83,19 +99,32 @@ export const moveRecords: RecordKind<MoveRecord> = defineRecordKind(
 /** The error of a move that a new leader has aborted. It can simply be requested again. */
 export const leaderChangedError = "the swarm's leader changed";
 
+/** The IDs of all of a move's tasks on the target, its own first. */
+export function listMoveTaskIds({ taskId, companionTaskIds }: MoveRecord): readonly string[] {
+  return [taskId, ...splitList(companionTaskIds)];
+}
+
+/** Reads a field that holds a comma-separated list. */
+export function splitList(field: string): readonly string[] {
+  return field === "" ? [] : field.split(",");
+}
+
 export function isMoveOver({ phase }: MoveRecord): boolean {
   return phase === "done" || phase === "failed";
 }
 
-/** Keyed by node ID. Exists while a drained node has tasks, so that a leader change does not extend the deadline. */
+/** Keyed by node ID. Exists while a drained node has tasks or moves its volumes, so that a leader change does not extend the deadline. */
 export interface DrainRecord {
   readonly startedAt: number;
+  /** Whether the leader has looked for volumes to move, and the comma-separated keys of some slots that still have them. */
+  readonly movesVolumes: boolean;
+  readonly unmoved: string;
 }
 
 export const drainRecords: RecordKind<DrainRecord> = defineRecordKind<DrainRecord>(
   resourceKinds.drain,
   "Drains in progress",
-  { startedAt: 0 },
+  { startedAt: 0, movesVolumes: false, unmoved: "" },
 );
 
 /** The latest scheduled backup. */

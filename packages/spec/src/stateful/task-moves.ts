@@ -39,9 +39,30 @@ export function formatAwaitedNode(name: string, hasData: boolean, obstacle: stri
   return `${awaitedNodePrefix}${name}${hasData ? ", which has its data" : ""}: ${obstacle}`;
 }
 
+const awaitedVolumePrefix = "waits for volume ";
+
+/** Formats a status such as `waits for volume data: it has different data on host-1, host-2`. */
+export function formatDoubt(volume: string, doubt: string): string {
+  return `${awaitedVolumePrefix}${volume}: ${doubt}`;
+}
+
+export const splitDataDoubt = "but the task's other data is on";
+export const movingObstacle = "the data is being moved";
+
+/** Returns the volume that keeps a task from being scheduled on any node. */
+export function readAwaitedVolume({ status }: Task): string | undefined {
+  if (status.state !== "PENDING" || !status.err.startsWith(awaitedVolumePrefix)) return undefined;
+  return status.err.slice(awaitedVolumePrefix.length, status.err.indexOf(":"));
+}
+
 /** Whether the task can run on only one node, and is waiting for it. */
 export function isAwaitingNode({ status }: Task): boolean {
   return status.state === "PENDING" && status.err.startsWith(awaitedNodePrefix);
+}
+
+/** Whether the task waits for one node or one volume, as opposed to any suitable node. */
+export function isAwaitingData(task: Task): boolean {
+  return isAwaitingNode(task) || readAwaitedVolume(task) !== undefined;
 }
 
 /** The obstacles after which the node's data cannot be copied. */

@@ -229,6 +229,7 @@ export const nouns: readonly Noun[] = [
     aliases: [],
     summary: "Manage volumes",
     verbs: [
+      verb("choose", async () => (await import("./volume/choose.ts")).volumeChoose),
       verb("create", async () => (await import("./volume/create.ts")).volumeCreate),
       verb("export", async () => (await import("./volume/export.ts")).volumeExport),
       verb("import", async () => (await import("./volume/import.ts")).volumeImport),

@@ -6,34 +6,58 @@ import {
   dataLeftOn,
   hasStickyVolumes,
   isAwaitingLostNode,
+  isStateful,
+  lostNodeObstacles,
   type MoveRecord,
   moveMarkerOf,
+  movingObstacle,
   replaceAfterMs,
+  splitDataDoubt,
 } from "@swarmkit/spec/stateful";
 import type { Reason } from "./explain-placement.ts";
 import { nodeName } from "./names.ts";
 import { placeName } from "./task-event.ts";
 
 export function explainAwaitedNode(task: Task): Reason {
-  const why = `it ${task.status.err}`;
+  const { err } = task.status;
+  const why = `it ${err}`;
   if (moveMarkerOf(task) === "planned") return { why, remedy: "move the task to another node" };
-  return {
-    why,
-    remedy: `make that node available again, or ${adviseOnMove(task, isAwaitingLostNode(task))}`,
-  };
+  if (err.endsWith(movingObstacle)) return { why, remedy: "wait for the move to finish" };
+  const first = err.endsWith(lostNodeObstacles.removed)
+    ? "join that host to the swarm again, and the task finds its data"
+    : "make that node available again";
+  return { why, remedy: `${first}, or ${adviseOnMove(task, isAwaitingLostNode(task))}` };
+}
+
+export function explainAwaitedVolume(task: Task, volume: string): Reason {
+  const why = `it ${task.status.err}`;
+  if (task.status.err.includes(splitDataDoubt)) {
+    const move = `swarmctl service move ${placeName(task, false)} NODE`;
+    const how = task.jobIteration === undefined ? `'${move}'` : "'swarmctl service move'";
+    return { why, remedy: `bring its volumes together on one of those nodes with ${how}` };
+  }
+  const choose = `swarmctl volume choose ${volume} --node NODE`;
+  const remedy = `if the host with the data is missing from the swarm, join it again; otherwise find the right copy with 'swarmctl volume ls --local', or import a backup, and run '${choose}'`;
+  return { why, remedy };
 }
 
 export function explainLeftData(task: Task, nodes: readonly Node[]): readonly Reason[] {
   const names = new Map(nodes.map((node) => [node.id, nodeName(node)]));
   const left = describeLeftData(task, names);
   if (left === undefined) return [];
-  const node = names.get(dataLeftOn(task) ?? "");
+  const node = dataLeftOn(task) === task.nodeId ? undefined : names.get(dataLeftOn(task) ?? "");
   const back = `to return to that data, run 'swarmctl service move ${placeName(task, false)} ${node} --no-copy' when the node is available`;
+  const lost = "join its host again if that still has the data, or restore a backup";
+  const keep = `'swarmctl service move ${placeName(task, false)} ${names.get(task.nodeId)} --no-copy'`;
   const bind = `'swarmctl service update ${task.serviceAnnotations.name} --sticky-volumes'`;
+  const remedy =
+    task.jobIteration === undefined
+      ? `${node === undefined ? lost : back}; to keep the new data instead, run ${keep}; to prevent this, run ${bind}`
+      : "keep one of the copies with 'swarmctl volume choose VOLUME --node NODE'";
   return [
     {
       why: `it was scheduled ${left}, so it started with an empty volume or an outdated copy`,
-      remedy: `${node === undefined ? "restore the data from a backup" : back}; to prevent this, run ${bind}`,
+      remedy,
     },
   ];
 }
@@ -52,9 +76,12 @@ export function explainKeptTask(
   service: Service | undefined,
   node: Node,
 ): readonly Reason[] {
-  if (service === undefined || node.status.state !== "DOWN" || replaceAfterMs(service.spec) === 0)
-    return [];
-  const flag = hasStickyVolumes(service.spec) ? "--sticky-volumes" : "--replace-after";
+  if (service === undefined || node.status.state !== "DOWN") return [];
+  // Without a policy of its own, only the swarm's default can have kept the task.
+  const isDelayed = replaceAfterMs(service.spec) > 0;
+  if (!isDelayed && !isStateful(service.spec)) return [];
+  const flag =
+    isDelayed && !hasStickyVolumes(service.spec) ? "--replace-after" : "--sticky-volumes";
   return [
     {
       why: `it waits for ${nodeName(node)} because the service has ${flag}`,
@@ -64,6 +91,11 @@ export function explainKeptTask(
 }
 
 function adviseOnMove(task: Task, isDataLost: boolean): string {
+  if (task.jobIteration !== undefined) {
+    return isDataLost
+      ? "run 'swarmctl volume choose VOLUME --node NODE --force' to continue without its data"
+      : "move its data with 'swarmctl node drain --move-volumes'";
+  }
   const move = `swarmctl service move ${placeName(task, false)} NODE`;
   return isDataLost
     ? `run '${move} --no-copy' to start it elsewhere without its data`

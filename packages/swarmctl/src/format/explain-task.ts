@@ -4,12 +4,18 @@ import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { engineShutdownMessage, isTerminal, isWanted } from "@swarmkit/spec";
 import { fullNetworksIn } from "@swarmkit/spec/placement";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
-import { isAwaitingNode, isHeld, type MoveRecord } from "@swarmkit/spec/stateful";
+import {
+  isAwaitingNode,
+  isHeld,
+  type MoveRecord,
+  readAwaitedVolume,
+} from "@swarmkit/spec/stateful";
 import { formatShellLine } from "@swarmkit/spec/words";
 import { formatDetails, reasonDetails } from "./details.ts";
 import { explainAwaited } from "./explain-awaited.ts";
 import {
   explainAwaitedNode,
+  explainAwaitedVolume,
   explainFailedMove,
   explainKeptTask,
   explainLeftData,
@@ -76,6 +82,9 @@ export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
   if (awaitedServicesOf(task).length > 0) {
     return explain("is waiting for other services", [...explainAwaited(task), ...past]);
   }
+  const volume = readAwaitedVolume(task);
+  if (volume !== undefined)
+    return explain("is waiting for its data", [explainAwaitedVolume(task, volume), ...past]);
   if (isAwaitingNode(task))
     return explain("is waiting for its node", [explainAwaitedNode(task), ...past]);
   if (status.state === "PENDING" && status.err !== "") {

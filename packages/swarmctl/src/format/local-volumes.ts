@@ -1,8 +1,10 @@
 // The local volumes of nodes, as reported by their engines.
 import { compareText } from "@swarmkit/spec";
+import type { CopyStatus, VolumeIndex } from "@swarmkit/spec/local-data";
 import { formatBytes } from "./quantity.ts";
 import type { Rows } from "./rows/row.ts";
 import type { Table } from "./table.ts";
+import { formatRelative } from "./time.ts";
 
 export interface EngineVolume {
   readonly Name: string;
@@ -26,12 +28,18 @@ export interface LocalVolume {
   /** The running tasks and containers that mount it. */
   readonly users: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
+  /** Empty if the volume has no data, or the swarm does not track it. */
+  readonly state: CopyStatus | "";
+  /** The last task or container that has started on it, and when. Empty and 0 if none is known. */
+  readonly usedBy: string;
+  readonly usedAt: number;
 }
 
 export function toLocalVolumes(
   node: Pick<LocalVolume, "node" | "nodeId">,
   volumes: readonly EngineVolume[],
   running: readonly EngineContainer[],
+  index: VolumeIndex,
 ): readonly LocalVolume[] {
   return volumes
     .toSorted((left, right) => compareText(left.Name, right.Name))
@@ -44,7 +52,29 @@ export function toLocalVolumes(
         .map(toUser)
         .sort(compareText),
       labels: Labels ?? {},
+      ...describeCopy(index, name, node.nodeId),
     }));
+}
+
+function describeCopy(
+  index: VolumeIndex,
+  name: string,
+  nodeId: string,
+): Pick<LocalVolume, "state" | "usedBy" | "usedAt"> {
+  const copy = index.find(name, nodeId);
+  if (copy === undefined || copy.presence === "missing")
+    return { state: "", usedBy: "", usedAt: 0 };
+  const { usedAt, usedBy, writer } = copy;
+  return { state: index.statusOf(copy), usedBy: usedBy || writer, usedAt };
+}
+
+/** Returns a text such as `2 hours ago by db.1`. */
+export function describeLastUse(
+  { usedAt, usedBy }: Pick<LocalVolume, "usedAt" | "usedBy">,
+  nowMs: number,
+): string {
+  const when = usedAt === 0 ? "" : formatRelative(usedAt, nowMs);
+  return [when, usedBy && `by ${usedBy}`].filter(Boolean).join(" ");
 }
 
 /** A task's container is named `SERVICE.SLOT.TASK`. */
@@ -53,32 +83,40 @@ function toUser({ Names, Labels }: EngineContainer): string {
   return Labels?.["com.docker.swarm.task.id"] ? name.replace(/\.[^.]+$/, "") : name;
 }
 
-function toValues({
-  name,
-  node,
-  bytes,
-  users,
-}: LocalVolume): Readonly<Record<keyof typeof headings, string>> {
+function toValues(
+  volume: LocalVolume,
+  nowMs: number,
+): Readonly<Record<keyof typeof headings, string>> {
+  const { name, node, bytes, users, state } = volume;
   return {
     Name: name,
     Node: node,
     Size: bytes === undefined ? "" : formatBytes(bytes),
     Users: users.join(", "),
+    State: state,
+    LastUsed: describeLastUse(volume, nowMs),
   };
 }
 
-const headings = { Name: "NAME", Node: "NODE", Size: "SIZE", Users: "USERS" } as const;
+const headings = {
+  Name: "NAME",
+  Node: "NODE",
+  Size: "SIZE",
+  Users: "USERS",
+  State: "STATE",
+  LastUsed: "LAST USED",
+} as const;
 
-export function toLocalVolumeTable(volumes: readonly LocalVolume[]): Table {
+export function toLocalVolumeTable(volumes: readonly LocalVolume[], nowMs: number): Table {
   return {
     columns: Object.keys(headings),
-    rows: volumes.map((volume) => Object.values(toValues(volume))),
+    rows: volumes.map((volume) => Object.values(toValues(volume, nowMs))),
   };
 }
 
-export function toLocalVolumeRows(volumes: readonly LocalVolume[]): Rows {
+export function toLocalVolumeRows(volumes: readonly LocalVolume[], nowMs: number): Rows {
   return {
     headings,
-    rows: volumes.map((volume) => ({ values: toValues(volume), labels: volume.labels })),
+    rows: volumes.map((volume) => ({ values: toValues(volume, nowMs), labels: volume.labels })),
   };
 }

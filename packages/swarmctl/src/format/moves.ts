@@ -1,13 +1,13 @@
 // Describes the progress and outcome of a move.
-import { isMoveOver, type MovePhase, type MoveRecord } from "@swarmkit/spec/stateful";
-import type { NamesById } from "./names.ts";
+import { isMoveOver, type MovePhase, type MoveRecord, splitList } from "@swarmkit/spec/stateful";
+import { type NamesById, nameSome } from "./names.ts";
 import { formatBytes } from "./quantity.ts";
 
 const activities: Readonly<Record<Exclude<MovePhase, "done" | "failed">, string>> = {
   requested: "preparing the new task",
   placing: "preparing the new task",
   copying: "copying its volumes while it runs",
-  copied: "waiting until the service can spare the task",
+  copied: "waiting until the service can spare the task, and no job uses its volumes",
   stopping: "stopping the task",
   syncing: "copying the last changes and verifying the copy",
   synced: "copying the last changes and verifying the copy",
@@ -15,15 +15,18 @@ const activities: Readonly<Record<Exclude<MovePhase, "done" | "failed">, string>
 };
 
 export function describeMove(
-  name: string,
+  key: string,
   move: MoveRecord,
   nodeNames: NamesById,
 ): { readonly text: string; readonly detail?: string } {
   const { phase, copiedBytes, totalBytes, targetId } = move;
   const target = targetId === "" ? "another node" : (nodeNames.get(targetId) ?? targetId);
-  if (phase === "done") return { text: `${name} moved to ${target}` };
+  // A job's volumes move without a task.
+  const name = move.slot === 0 ? `the data of ${key.replace(/\.0$/, "")}` : key;
+  const along = move.companions === "" ? "" : ` with ${nameSome(splitList(move.companions))}`;
+  if (phase === "done") return { text: `${name} moved to ${target}${along}` };
   if (phase === "failed") return { text: `${name} was not moved: ${move.error}` };
-  const text = `${name} is moving to ${target}: ${activities[phase]}`;
+  const text = `${name} is moving ${move.returnReason === "" ? "to" : "back to"} ${target}${along}: ${activities[phase]}`;
   if (phase !== "copying" || totalBytes === 0) return { text };
   const copied = formatBytes(Math.min(copiedBytes, totalBytes));
   return { text, detail: `${copied} of ${formatBytes(totalBytes)}` };
@@ -32,19 +35,27 @@ export function describeMove(
 /** Tells which old copies a finished move has left, and how to remove them. */
 export function describeOldCopies(move: MoveRecord, nodeNames: NamesById): readonly string[] {
   if (!isMoveOver(move)) return [];
+  const unique = splitList(move.keptOnlyAs);
+  const redundant = splitList(move.keptAs).filter((name) => !unique.includes(name));
   const places = [
     {
       nodeId: move.sourceId,
       volumes: move.phase === "done" ? move.copied : "",
       what: "The original data",
     },
-    { nodeId: move.targetId, volumes: move.keptAs, what: "The data that the copy replaced" },
+    { nodeId: move.targetId, volumes: redundant.join(), what: "The data that the copy replaced" },
   ];
+  const target = nodeNames.get(move.targetId) ?? move.targetId;
+  const notes = unique.map(
+    (name) =>
+      `The data that the copy replaced is in no other copy, and is kept on ${target} in volume ${name}`,
+  );
   return places
     .filter(({ volumes }) => volumes !== "")
     .map(({ nodeId, volumes, what }) => {
       const node = nodeNames.get(nodeId) ?? nodeId;
       const command = `swarmctl volume rm --node ${node} ${volumes.replaceAll(",", " ")}`;
       return `${what} is kept on ${node}; to remove it, run '${command}'`;
-    });
+    })
+    .concat(notes);
 }

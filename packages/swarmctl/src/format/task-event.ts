@@ -2,7 +2,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { describeLeftData } from "@swarmkit/spec/events";
 import { hasDiagnosis, parseReasons } from "@swarmkit/spec/placement";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
-import { isAwaitingNode } from "@swarmkit/spec/stateful";
+import { isAwaitingData } from "@swarmkit/spec/stateful";
 import type { NamesById } from "./names.ts";
 import { findPredecessor, wasAlive } from "./predecessor.ts";
 import { toPrintable } from "./printable.ts";
@@ -68,7 +68,7 @@ export function describeTaskEvent(task: Task, facts: TaskEventFacts): TaskEvent 
 }
 
 function describeWait(task: Task, err: string, node: string): string {
-  if (awaitedServicesOf(task).length > 0 || isAwaitingNode(task)) return err;
+  if (awaitedServicesOf(task).length > 0 || isAwaitingData(task)) return err;
   return `${node === "" ? "is waiting for a node" : `is waiting on ${node}`}: ${err}`;
 }
 
@@ -78,7 +78,7 @@ function describeWait(task: Task, err: string, node: string): string {
  */
 export function describeTaskProblem(task: Task, places: readonly Task[]): string {
   const { state, err } = task.status;
-  if (state !== "PENDING" || err === "" || isAwaitingNode(task)) return err;
+  if (state !== "PENDING" || err === "" || isAwaitingData(task)) return err;
   const reasons = parseReasons(err);
   const [predecessor] = reasons.flatMap(
     (reason) => findPredecessor(task, places, reason, wasAlive) ?? [],

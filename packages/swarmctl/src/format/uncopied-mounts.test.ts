@@ -29,12 +29,12 @@ test.each([
   expect(warnOfUncopied(taskWith("db", mount), ["provided"])).toBeUndefined();
 });
 
-test("a move warns of a task that keeps reading the original", () => {
-  const [writer, reader] = [
-    taskWith("app", { source: "site" }),
-    taskWith("proxy", { source: "site", readonly: true }),
-  ];
+test("a move warns of a global task that keeps reading the original", () => {
+  const writer = taskWith("app", { source: "site" });
+  const replica = taskWith("proxy", { source: "site", readonly: true });
+  const reader = { ...replica, slot: 0 };
+  expect(warnOfReaders(writer, [writer, replica])).toEqual([]);
   expect(warnOfReaders(writer, [writer, reader])).toEqual([
-    expect.stringContaining("proxy.1 keeps reading the old copy of volume site"),
+    expect.stringContaining("global service proxy keeps reading the old copy of volume site"),
   ]);
 });

@@ -1,5 +1,6 @@
 // Warns about the mounts whose data a move does not take along.
 import type { Mount, Task } from "@swarmkit/proto/types";
+import { listVolumeMounts, type VolumeIndex } from "@swarmkit/spec/local-data";
 import {
   isLocalVolume,
   isWritableBind,
@@ -8,6 +9,13 @@ import {
 } from "@swarmkit/spec/stateful";
 import { nameSome } from "./names.ts";
 import { placeName } from "./task-event.ts";
+
+/** Returns the volumes of a task that have one current copy, which a move takes along even if the task only reads it. */
+export function listSharedSources(task: Task, index: VolumeIndex): readonly string[] {
+  return listVolumeMounts(task)
+    .filter(({ name }) => index.meantBy(name).some(({ record }) => !record.isPerNode))
+    .map(({ source }) => source);
+}
 
 /** `provided` are volumes that reach the target in another way. Returns undefined if everything is copied. */
 export function warnOfUncopied(task: Task, provided: readonly string[] = []): string | undefined {
@@ -19,14 +27,14 @@ export function warnOfUncopied(task: Task, provided: readonly string[] = []): st
   return `${placeName(task, false)} moves without the data in ${nameSome(left)}`;
 }
 
-/** `neighbors` are the other tasks on the node that the writer leaves. */
+/** `neighbors` are the other tasks on the node that the writer leaves. All but the global ones move with it. */
 export function warnOfReaders(writer: Task, neighbors: readonly Task[]): readonly string[] {
   const written = localVolumesOf(writer.spec);
   return neighbors.flatMap((reader) => {
     const volume = readOnlyVolumesOf(reader.spec).find((name) => written.includes(name));
-    if (volume === undefined) return [];
-    const name = placeName(reader, false);
-    return [`${name} keeps reading the old copy of volume ${volume}; move it to the same node`];
+    if (volume === undefined || reader.slot > 0 || reader.jobIteration !== undefined) return [];
+    const { name } = reader.serviceAnnotations;
+    return [`global service ${name} keeps reading the old copy of volume ${volume} on that node`];
   });
 }
 

@@ -1,19 +1,22 @@
 // Warns about local volumes that a task would leave behind if it were replaced on another node.
-import type { Node, ServiceSpec } from "@swarmkit/proto/types";
+import type { ClusterSpec, Node, ServiceSpec } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import { hasStickyVolumes, localVolumesOf } from "@swarmkit/spec/stateful";
 import { isPending } from "./membership.ts";
 
-/** Cheap, so that most commands need not list the nodes. */
-export function hasUnboundVolumes(spec: ServiceSpec): boolean {
+export function hasUnboundVolumes(spec: ServiceSpec, cluster?: ClusterSpec): boolean {
   const hasVolumes = spec.replicated !== undefined && localVolumesOf(spec.task).length > 0;
-  return hasVolumes && !hasStickyVolumes(spec);
+  return hasVolumes && !hasStickyVolumes(spec, cluster);
 }
 
 /** A service that can run on only one node is safe without the policy. */
-export function isUnprotected(spec: ServiceSpec, nodes: readonly Node[]): boolean {
+export function isUnprotected(
+  spec: ServiceSpec,
+  nodes: readonly Node[],
+  cluster: ClusterSpec | undefined,
+): boolean {
   const isEligible = (node: Node): boolean => !isPending(node) && meetsConstraints(spec.task, node);
-  return hasUnboundVolumes(spec) && nodes.filter(isEligible).length > 1;
+  return hasUnboundVolumes(spec, cluster) && nodes.filter(isEligible).length > 1;
 }
 
 export const unprotectedRisk =

@@ -2,6 +2,7 @@
 
 import type { CertificateStatus, Cluster, Node, Service } from "@swarmkit/proto/types";
 import { readLabel } from "@swarmkit/spec/labels";
+import type { VolumeIndex } from "@swarmkit/spec/local-data";
 import {
   backupIntervalPolicy,
   findNewPolicies,
@@ -16,6 +17,7 @@ import { type BackupRecord, pressuresOf } from "@swarmkit/spec/stateful";
 import { describeProblems } from "../format/gateway.ts";
 import { nameSome, nodeName, serviceName } from "../format/names.ts";
 import { formatSpan } from "../format/time.ts";
+import { checkLocalData } from "./check-local-data.ts";
 import type { Finding } from "./finding.ts";
 
 export interface ResilienceFacts {
@@ -23,6 +25,7 @@ export interface ResilienceFacts {
   readonly services: readonly Service[];
   readonly cluster?: Cluster | undefined;
   readonly backup?: BackupRecord | undefined;
+  readonly volumes?: VolumeIndex;
   readonly certificates?: readonly CertificateStatus[];
 }
 
@@ -33,6 +36,7 @@ export function checkResilience(facts: ResilienceFacts, nowMs: number): readonly
   return [
     ...checkBackups(facts, nowMs),
     ...checkCertificates(facts, nowMs),
+    ...checkLocalData(facts),
     ...checkZones(facts),
     ...checkPolicies(facts),
     ...checkNewerPolicies(facts),

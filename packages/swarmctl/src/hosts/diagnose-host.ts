@@ -7,6 +7,7 @@ import { listRecords } from "../client/records.ts";
 import { RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "../framework/context.ts";
 import type { ManagerProbe } from "../framework/world.ts";
+import { loadVolumeIndex } from "../operations/volume/volume-index.ts";
 import { checkHost } from "./check-host.ts";
 import { checkNode, type SwarmSnapshot } from "./check-node.ts";
 import { hasJustFailed } from "./check-swarmd.ts";
@@ -108,9 +109,8 @@ async function querySwarm({ client, pause }: DiagnosisContext): Promise<SwarmSna
 }
 
 async function readSwarm(client: DiagnosisContext["client"]): Promise<SwarmSnapshot> {
-  const [{ nodes }, { services }, { clusters }, [backup]] = await Promise.all([
-    client.call("ListNodes", {}),
-    client.call("ListServices", {}),
+  const { index, nodes, services } = await loadVolumeIndex(client);
+  const [{ clusters }, [backup]] = await Promise.all([
     client.call("ListClusters", {}),
     listRecords(client, backupRecords, backupKey),
   ]);
@@ -124,5 +124,6 @@ async function readSwarm(client: DiagnosisContext["client"]): Promise<SwarmSnaps
     cluster: clusters[0],
     backup: backup?.record,
     certificates,
+    volumes: index,
   };
 }

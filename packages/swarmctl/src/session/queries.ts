@@ -6,6 +6,7 @@ import { listRecords } from "../client/records.ts";
 import { isUnknownCall } from "../client/rpc-error.ts";
 import { describeTrouble } from "../client/trouble.ts";
 import { describeProblems, stateOf } from "../format/gateway.ts";
+import { describeLastUse } from "../format/local-volumes.ts";
 import { formatRelative, toMs } from "../format/time.ts";
 import { describeState } from "../format/volumes.ts";
 import type { CommandContext } from "../framework/context.ts";
@@ -153,8 +154,11 @@ async function listVolumes(context: CommandContext): Promise<QueryResult<"volume
     status: describeState(volume),
     bytes: volume.volumeInfo?.capacityBytes || undefined,
     users: [],
+    copy: "",
+    lastUse: "",
   }));
-  for (const { bytes, name, nodeId, users } of local) {
+  for (const volume of local) {
+    const { bytes, name, nodeId, state, users } = volume;
     const status = users.length > 0 ? "in use" : "free";
     rows.push({
       id: `${nodeId}/${name}`,
@@ -165,6 +169,8 @@ async function listVolumes(context: CommandContext): Promise<QueryResult<"volume
       status,
       bytes,
       users,
+      copy: state,
+      lastUse: describeLastUse(volume, context.nowMs),
     });
   }
   return { rows, notes };

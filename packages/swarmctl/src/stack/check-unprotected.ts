@@ -8,11 +8,11 @@ import type { Present } from "./present.ts";
 
 export function checkUnprotected(
   { services }: StackPlan,
-  { nodes }: Present,
+  { nodes, cluster }: Present,
   problems: Pick<Problems, "warn">,
 ): void {
   for (const step of services) {
-    if (step.kind === "keep" || !isUnprotected(step.spec, nodes)) continue;
+    if (step.kind === "keep" || !isUnprotected(step.spec, nodes, cluster)) continue;
     const { key, keyPlaces, place } = step.wanted;
     problems.warn(keyPlaces.get("volumes") ?? place, {
       what: `services.${key} stores data in local ${nameVolumes(step.spec)}`,

@@ -5,6 +5,7 @@ import type { CommandContext } from "../framework/context.ts";
 import { checkOwners } from "./check-owners.ts";
 import { checkPlacement } from "./check-placement.ts";
 import { checkAliases, checkBinds, checkPlan, checkPorts } from "./check-plan.ts";
+import { checkSharedVolumes } from "./check-shared-volumes.ts";
 import { checkUnprotected } from "./check-unprotected.ts";
 import { checkVolumes } from "./check-volumes.ts";
 import { type Changes, listChanges } from "./list-changes.ts";
@@ -66,6 +67,7 @@ async function findProblems(
   if (problems.count("error") > 0) return;
   checkPlan(plan, stack, present, problems);
   checkVolumes(plan, stack, present, problems);
+  checkSharedVolumes(plan, present, problems);
   checkPorts(input, problems);
   checkAliases(stack, present, problems);
   await checkBinds(context, stack, present, problems);

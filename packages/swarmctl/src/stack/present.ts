@@ -1,6 +1,15 @@
 // The current state of the swarm, as needed for planning stacks.
 
-import type { Config, Network, Node, Secret, Service, Task, Volume } from "@swarmkit/proto/types";
+import type {
+  ClusterSpec,
+  Config,
+  Network,
+  Node,
+  Secret,
+  Service,
+  Task,
+  Volume,
+} from "@swarmkit/proto/types";
 import { stackOf } from "@swarmkit/spec/stack";
 import { ignoring } from "../client/rpc-error.ts";
 import type { CommandContext } from "../framework/context.ts";
@@ -8,6 +17,7 @@ import type { CommandContext } from "../framework/context.ts";
 export interface Present {
   /** Keys the digests that identify secret data without revealing it. */
   readonly clusterId: string;
+  readonly cluster?: ClusterSpec | undefined;
   readonly nodes: readonly Node[];
   readonly services: readonly Service[];
   /** Only the tasks of the requested stack. */
@@ -37,7 +47,17 @@ export async function loadPresent(context: CommandContext, stack?: string): Prom
     serviceIds.length === 0
       ? { tasks: [] }
       : await client.call("ListTasks", { filters: { serviceIds } });
-  return { clusterId, nodes, services, tasks, networks, secrets, configs, volumes };
+  return {
+    clusterId,
+    cluster: clusters[0]?.spec,
+    nodes,
+    services,
+    tasks,
+    networks,
+    secrets,
+    configs,
+    volumes,
+  };
 }
 
 /** Docker managers before version 23 do not support cluster volumes. */

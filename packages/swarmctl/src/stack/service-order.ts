@@ -16,7 +16,24 @@ export function orderServices(
     (present.get(name)?.endpoint?.ports ?? []).some(
       ({ publishedPort }) => (publishers.get(publishedPort) ?? name) !== name,
     );
-  return sortByDependencies([...services.filter(handsOver), ...services]);
+  return sortByDependencies([...services.filter(handsOver), ...putPlacersFirst(services)]);
+}
+
+/** The first task to mount a shared volume decides where it is, so that should be the most constrained writer's. */
+function putPlacersFirst(services: readonly StackService[]): readonly StackService[] {
+  const mountsOf = ({ spec }: StackService) =>
+    (spec.task?.container?.mounts ?? []).filter(({ source, type }) => type === "VOLUME" && source);
+  const uses = services.flatMap((service) =>
+    mountsOf(service).map((mount) => ({ service, mount })),
+  );
+  const byVolume = Map.groupBy(uses, ({ mount }) => mount.source);
+  const rank = ({ service, mount }: (typeof uses)[number]): number =>
+    2 * (service.spec.task?.placement?.constraints?.length ?? 0) + Number(!mount.readonly);
+  for (const users of byVolume.values()) users.sort((left, right) => rank(right) - rank(left));
+  return services.flatMap((service) => [
+    ...mountsOf(service).flatMap(({ source }) => byVolume.get(source)?.[0]?.service ?? []),
+    service,
+  ]);
 }
 
 interface Dependent {

@@ -70,6 +70,7 @@ export const commandArguments: Readonly<Record<string, string>> = {
   "task stats": "--no-stream",
   "task why": "f6op",
   up: "host-1",
+  "volume choose": "db --node manager-1",
   "volume create": "logs --driver disks",
   "volume export": "db --node manager-1",
   "volume import": "db db.tar --node manager-1",

@@ -85,6 +85,8 @@ function aSession(): FakeSession {
       status: "in use",
       bytes: 4096,
       users: ["db.1"],
+      copy: "current",
+      lastUse: "1m ago by db.1",
     }),
     events: listing({
       at: earlier,

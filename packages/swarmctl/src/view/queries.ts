@@ -66,6 +66,10 @@ export interface VolumeSummary {
   readonly bytes: number | undefined;
   /** The tasks and containers that mount a local volume. */
   readonly users: readonly string[];
+  /** Whether a local volume is the current copy of its data. Empty if it has none. */
+  readonly copy: string;
+  /** When and by whom a local volume was last used. */
+  readonly lastUse: string;
 }
 
 export interface Listing<Row> {

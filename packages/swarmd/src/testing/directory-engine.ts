@@ -1,7 +1,7 @@
-import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { makeTempDir } from "../shell/manager/raft/testing/temp-dir.ts";
-import type { VolumeEngine } from "../shell/worker/executor/volume-engine.ts";
+import type { EngineVolume, VolumeEngine } from "../shell/worker/executor/volume-engine.ts";
 
 type Reply<Method extends keyof VolumeEngine> = Promise<Awaited<ReturnType<VolumeEngine[Method]>>>;
 
@@ -18,10 +18,12 @@ export class DirectoryEngine implements VolumeEngine {
 
   constructor(parent?: string) {
     this.root = makeTempDir(parent);
+    mkdirSync(join(this.root.path, "volumes"));
+    writeFileSync(join(this.root.path, "volumes", "metadata.db"), "");
   }
 
   pathOf(name: string): string {
-    return join(this.root.path, name, "_data");
+    return join(this.root.path, "volumes", name, "_data");
   }
 
   /** Lists the files of every volume. */
@@ -33,9 +35,11 @@ export class DirectoryEngine implements VolumeEngine {
 
   async findVolume(name: string): Reply<"findVolume"> {
     this.#admit();
-    const Labels = this.#labels.get(name);
-    const Options = this.remote.has(name) ? { type: "nfs" } : null;
-    return Labels && { Driver: "local", Mountpoint: this.pathOf(name), Labels, Options };
+    return this.#labels.has(name) ? this.#describe(name) : undefined;
+  }
+
+  async inspectVolumes(): Reply<"inspectVolumes"> {
+    return [...this.#labels.keys()].map((name) => this.#describe(name));
   }
 
   async listVolumes(prefix: string): Reply<"listVolumes"> {
@@ -55,7 +59,7 @@ export class DirectoryEngine implements VolumeEngine {
   async removeVolume(name: string): Promise<void> {
     this.#admit();
     this.#labels.delete(name);
-    rmSync(join(this.root.path, name), { recursive: true });
+    rmSync(join(this.root.path, "volumes", name), { recursive: true });
   }
 
   async listContainers(): Reply<"listContainers"> {
@@ -73,6 +77,14 @@ export class DirectoryEngine implements VolumeEngine {
 
   async setup(): Reply<"setup"> {
     return { DockerRootDir: this.root.path };
+  }
+
+  #describe(Name: string): EngineVolume {
+    const [Labels = {}, Options] = [
+      this.#labels.get(Name),
+      this.remote.has(Name) ? { type: "nfs" } : null,
+    ];
+    return { Name, Driver: "local", Mountpoint: this.pathOf(Name), Labels, Options };
   }
 
   #admit(): void {

@@ -9,6 +9,7 @@ import type {
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
 import type { Prng } from "../core/lib/prng.ts";
 import { type Millis, toTimestamp } from "../core/lib/time.ts";
+import { startingMessage } from "../core/model/start-failure.ts";
 
 /** Controls how a node's containers behave. */
 export interface AgentConduct {
@@ -23,6 +24,7 @@ export interface AgentConduct {
 interface HeldTask {
   task: Task;
   state: TaskState;
+  err?: string;
   /** Whether the leader has acknowledged this state. */
   isReported: boolean;
 }
@@ -32,6 +34,10 @@ const path: readonly TaskState[] = ["ASSIGNED", "ACCEPTED", "PREPARING", "READY"
 export class FakeAgent {
   /** Whether a job's task fails instead of completing. */
   isJobBroken: (task: Task) => boolean = () => false;
+  /** Called before a task enters a state. Returning an error makes the task fail instead. */
+  enter: (task: Task, state: TaskState) => string | undefined = () => undefined;
+  /** Called before each attempt to register. */
+  beforeSession: () => void = () => undefined;
   readonly nodeId: string;
   readonly conduct: AgentConduct = {
     failureShare: 0,
@@ -110,9 +116,15 @@ export class FakeAgent {
   reports(now: Millis): readonly UpdateTaskStatusRequestTaskStatusUpdate[] {
     return [...this.#tasks]
       .filter(([, held]) => !held.isReported)
-      .map(([taskId, { state }]) => ({
+      .map(([taskId, { state, err = "" }]) => ({
         taskId,
-        status: { state, timestamp: toTimestamp(now), message: "", err: "", appliedBy: "" },
+        status: {
+          state,
+          timestamp: toTimestamp(now),
+          message: err === "" ? "" : startingMessage,
+          err,
+          appliedBy: "",
+        },
       }));
   }
 
@@ -128,14 +140,19 @@ export class FakeAgent {
   #put(task: Task): void {
     const held = this.#tasks.get(task.id);
     if (held === undefined) {
-      this.#tasks.set(task.id, { task, state: task.status.state, isReported: true });
+      // A restored store can have a task whose container was removed long ago.
+      const isGone = ["READY", "STARTING", "RUNNING"].includes(task.status.state);
+      const state = isGone ? "FAILED" : task.status.state;
+      this.#tasks.set(task.id, { task, state, isReported: !isGone });
     } else held.task = task;
   }
 
   #move(held: HeldTask, chance: number): void {
     const next = this.#nextState(held, chance);
     if (next === undefined) return;
-    held.state = next;
+    const err = this.enter(held.task, next);
+    const failure = next === "RUNNING" ? "FAILED" : "REJECTED";
+    Object.assign(held, err === undefined ? { state: next } : { state: failure, err });
     held.isReported = false;
   }
 

@@ -185,6 +185,10 @@ class FakeConnection implements DispatcherConnection {
 
   async updateVolumeStatus(): Promise<void> {}
 
+  async reportCopies(): ReturnType<DispatcherConnection["reportCopies"]> {
+    return { changes: [], isIncomplete: false };
+  }
+
   async judgeLeftovers(): ReturnType<DispatcherConnection["judgeLeftovers"]> {
     return { endedTaskIds: [], unknownNodeIds: [] };
   }

@@ -3,7 +3,7 @@
 // state, as it does with a real log. The test can also change the leader.
 
 import { getCodec } from "@swarmkit/proto";
-import type { PlanChangesResponse, PlannedChange } from "@swarmkit/proto/types";
+import type { PlanChangesResponse, PlannedChange, StoreSnapshot } from "@swarmkit/proto/types";
 import { Autoscaler } from "../core/autoscale/autoscaler.ts";
 import type { ControlContext } from "../core/control/context.ts";
 import { controlHandlers } from "../core/control/handlers.ts";
@@ -120,6 +120,17 @@ export class SwarmWorld {
       this.batch((store) => component.start(store, this.now));
       this.#checkDeadline(component.name, component.nextDeadline());
     }
+  }
+
+  save(): StoreSnapshot {
+    return this.#store.save();
+  }
+
+  /** Simulates a restore from a backup, on which a new leader then starts. */
+  restore(snapshot: StoreSnapshot): void {
+    this.settle();
+    this.#store.restore(snapshot, this.#nextIndex++);
+    this.changeLeader();
   }
 
   /** Runs a user's transaction and proposes it if it succeeds. */
@@ -293,6 +304,7 @@ export class SwarmWorld {
 
   /** Opens a session stream, resuming the agent's session if it has one. */
   openSession(agent: FakeAgent): void {
+    agent.beforeSession();
     const { nodeId, sessionId } = agent;
     const streamId = this.#nextStreamId++;
     agent.sessionStream = streamId;

@@ -11,7 +11,7 @@ import type { Values } from "../../service-settings/setting.ts";
 import { findChange, flagsOf } from "../../service-settings/table.ts";
 import { makeServiceName } from "./make-service-name.ts";
 import { tellUnpacked } from "./tell-unpacked.ts";
-import { tellUnprotected } from "./tell-unprotected.ts";
+import { warnOfVolumes } from "./warn-of-volumes.ts";
 
 export const serviceCreate: AnyCommand = defineCommand<DryRunFlags & WaitFlags>({
   summary: "Create a service",
@@ -33,7 +33,7 @@ export const serviceCreate: AnyCommand = defineCommand<DryRunFlags & WaitFlags>(
     if (isDryRun(flags)) return await showTaskPlan(context, flags, [{ createService: { spec } }]);
     const { service } = await context.client.call("CreateService", { spec });
     context.write(`${service?.id ?? ""}\n`);
-    if (flags.quiet !== true) await tellUnprotected(context, spec, undefined);
+    if (flags.quiet !== true) await warnOfVolumes(context, spec, undefined);
     await waitAsFlagged(context, flags, { service });
     if (flags.detach !== true) await warnOfNestedVolumes(context, [spec]);
   },

@@ -99,7 +99,8 @@ describe("service move", () => {
   });
 
   test.each([
-    ["syncing", "the move was canceled", "it was canceled"],
+    ["copying", "the move was canceled", "it was canceled"],
+    ["syncing", "too far along to be canceled", ""],
     ["starting", "too far along to be canceled", ""],
   ] as const)("interrupted while %s, says that %s", async (phase, message, error) => {
     expect(await move("db b", [{ phase, interrupt: true }])).toMatchObject({

@@ -1,13 +1,14 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
+import { listVolumeMounts } from "@swarmkit/spec/local-data";
 import { findUnawareManagers } from "@swarmkit/spec/policies";
 import {
   isMoveOver,
-  localVolumesOf,
   type MoveRecord,
   moveRecords,
   newMove,
   slotKey,
+  splitList,
 } from "@swarmkit/spec/stateful";
 import { CliError, usageError } from "../../base/errors.ts";
 import type { ControlClient } from "../../client/control-client.ts";
@@ -15,7 +16,7 @@ import { createRecord, listRecords, removeRecord } from "../../client/records.ts
 import { type WaitFlags, waitFlags } from "../../flags/wait-flags.ts";
 import { describeMove, describeOldCopies } from "../../format/moves.ts";
 import { type NamesById, nameSome } from "../../format/names.ts";
-import { warnOfReaders, warnOfUncopied } from "../../format/uncopied-mounts.ts";
+import { listSharedSources, warnOfReaders, warnOfUncopied } from "../../format/uncopied-mounts.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { changeNewest } from "../../operations/change-newest.ts";
@@ -23,6 +24,7 @@ import { findNode, findService } from "../../operations/find-object.ts";
 import { toNodeNames } from "../../operations/load-names.ts";
 import { poll } from "../../operations/poll.ts";
 import { checkImageVolumes } from "../../operations/task/check-image-volumes.ts";
+import { inspectCopy, loadVolumeIndex } from "../../operations/volume/volume-index.ts";
 
 interface Flags extends WaitFlags {
   readonly noCopy: boolean;
@@ -62,7 +64,7 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
     await checkImageVolumes(context, [task], { skipsCopy: flags.noCopy === true });
     await clearEarlierMove(client, key);
     const skipsCopy = flags.noCopy === true;
-    if (!skipsCopy) await warnOfLeftData(context, task, target.id);
+    if (!skipsCopy) await warnOfLeftData(context, task);
     await createRecord(client, moveRecords, key, {
       ...newMove,
       serviceId: task.serviceId,
@@ -76,6 +78,11 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
       nodeNames: toNodeNames(context, nodes),
       isQuiet: flags.quiet === true,
     });
+    const source = nodes.find(({ id, status }) => id === task.nodeId && status.state === "READY");
+    const [mount] = listVolumeMounts(task);
+    // The source marks its copy as discarded when it next reports, which this request brings forward.
+    if (skipsCopy && source && mount)
+      await inspectCopy(client, source, mount.name).catch(() => undefined);
   },
 });
 
@@ -108,21 +115,15 @@ async function findSlot(
   });
 }
 
-async function warnOfLeftData(
-  { client, tell }: CommandContext,
-  task: Task,
-  targetId: string,
-): Promise<void> {
+async function warnOfLeftData({ client, tell }: CommandContext, task: Task): Promise<void> {
   if (!task.spec.container?.mounts.length) return;
-  const { tasks } = await client.call("ListTasks", {
-    filters: { nodeIds: [task.nodeId, targetId] },
-  });
-  const tasksOn = (id: string): readonly Task[] =>
-    tasks.filter((other) => isWanted(other) && other.nodeId === id);
-  const provided = tasksOn(targetId).flatMap(({ spec }) => localVolumesOf(spec));
+  const [{ tasks }, { index }] = await Promise.all([
+    client.call("ListTasks", { filters: { nodeIds: [task.nodeId] } }),
+    loadVolumeIndex(client),
+  ]);
   const warnings = [
-    warnOfUncopied(task, provided) ?? [],
-    warnOfReaders(task, tasksOn(task.nodeId)),
+    warnOfUncopied(task, listSharedSources(task, index)) ?? [],
+    warnOfReaders(task, tasks.filter(isWanted)),
   ].flat();
   for (const warning of warnings) tell(`Warning: ${warning}\n`);
 }
@@ -161,12 +162,32 @@ async function awaitMove(context: CommandContext, awaited: Awaited): Promise<voi
       [...lines, ...describeOldCopies(move, nodeNames)].map((line) => `${line}\n`).join(""),
     );
   if (move.phase === "failed") {
-    const remedy = "the task keeps its node and its data";
+    const remedy = await locateData(context, move, nodeNames);
     throw new CliError("failed", { what: `cannot move ${key}`, why: move.error, remedy });
   }
   if (move.error === "") return;
   const remedy = `run 'swarmctl task why ${key}' for details`;
   throw new CliError("not-converged", { what: `${key} is not running`, why: move.error, remedy });
+}
+
+/** A move can fail after its volumes have reached the target, and so can the attempt to bring them back. */
+async function locateData(
+  { client }: Pick<CommandContext, "client">,
+  move: MoveRecord,
+  nodeNames: NamesById,
+): Promise<string> {
+  const kept = "the task keeps its node and its data";
+  const isReturn = move.returnReason !== "";
+  const away = isReturn ? move.sourceId : move.targetId;
+  const names = splitList(move.volumes);
+  if (names.length === 0 && !isReturn) return kept;
+  const { index } = await loadVolumeIndex(client);
+  const hasMoved = names
+    .flatMap((name) => index.currentOf(name))
+    .some(({ record }) => (record.moveId === move.taskId) !== isReturn);
+  const node = nodeNames.get(away) ?? away;
+  if (hasMoved || names.length === 0) return `its data is on ${node} now, and the task runs there`;
+  return isReturn ? `the task is back on its node, with everything that it wrote on ${node}` : kept;
 }
 
 /** The record's version decides the race with the leader, so the message is always true. */
@@ -178,7 +199,9 @@ async function cancel({ connectAgain }: CommandContext, key: string): Promise<Cl
       look,
       write: async (stored) => {
         if (stored === undefined || stored.record.phase === "failed") return true;
-        if (["starting", "done"].includes(stored.record.phase)) return false;
+        // The source can hand its volumes over at any moment of the last copy.
+        const isLate = ["syncing", "synced", "starting", "done"].includes(stored.record.phase);
+        if (isLate || stored.record.returnReason !== "") return false;
         await client.call("UpdateResource", {
           resourceId: stored.resource.id,
           resourceVersion: stored.resource.meta.version,
@@ -192,7 +215,7 @@ async function cancel({ connectAgain }: CommandContext, key: string): Promise<Cl
       why: isCanceled ? "the move was canceled" : "the move was too far along to be canceled",
       remedy: isCanceled
         ? "the task keeps its node and its data"
-        : "the task is starting on the new node",
+        : `it continues in the background; see 'swarmctl task why ${key}'`,
     });
   } finally {
     client.close();

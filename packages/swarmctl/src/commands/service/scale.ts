@@ -8,6 +8,7 @@ import { findService } from "../../operations/find-object.ts";
 import { changeService } from "../../operations/service/change-service.ts";
 import { isChange, type Resizing, resize } from "../../operations/service/scale.ts";
 import { toUpdate } from "../../operations/task-plan.ts";
+import { warnOfVolumes } from "./warn-of-volumes.ts";
 
 export const serviceScale: AnyCommand = defineCommand<DryRunFlags & WaitFlags>({
   summary: "Set the number of replicas of services",
@@ -35,6 +36,8 @@ export const serviceScale: AnyCommand = defineCommand<DryRunFlags & WaitFlags>({
         context.write(`${service.id}\n`);
         continue;
       }
+      if (flags.quiet !== true)
+        await warnOfVolumes(context, resize(service.spec, replicas), service.spec);
       const response = await changeService(context, service, (spec) => resize(spec, replicas));
       changed.push(response.service);
       context.write(`${service.id}\n`);

@@ -19,7 +19,7 @@ import { toUpdate } from "../../operations/task-plan.ts";
 import { findChange, flagsOf } from "../../service-settings/table.ts";
 import { rollBack } from "./roll-back.ts";
 import { tellUnpacked } from "./tell-unpacked.ts";
-import { tellUnprotected } from "./tell-unprotected.ts";
+import { warnOfVolumes } from "./warn-of-volumes.ts";
 
 interface OwnFlags {
   readonly rollback: boolean;
@@ -62,7 +62,7 @@ export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & DryRunFlags & 
       return await showTaskPlan(context, flags, [toUpdate(service, change(service.spec))]);
     const response = await changeService(context, service, change);
     context.write(`${response.service?.id ?? service.id}\n`);
-    if (flags.quiet !== true) await tellUnprotected(context, change(service.spec), service.spec);
+    if (flags.quiet !== true) await warnOfVolumes(context, change(service.spec), service.spec);
     await waitAsFlagged(context, flags, response);
     if (flags.detach !== true) await warnOfNestedVolumes(context, [change(service.spec)]);
   },

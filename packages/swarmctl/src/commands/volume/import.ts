@@ -1,6 +1,7 @@
 import { json } from "node:stream/consumers";
 import { nodeName } from "../../format/names.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { recordImport } from "../../operations/volume/volume-index.ts";
 import { callVolume, findVolumeNode, nodeFlag, noteOtherCopy } from "./local-volume.ts";
 
 interface Flags {
@@ -32,6 +33,8 @@ export const volumeImport: AnyCommand = defineCommand<Flags>({
       upload,
     });
     const { keptAs } = (await json(body)) as { readonly keptAs?: string };
+    // The data is in place, so the command has succeeded even if this fails.
+    await recordImport(context.client, node, volume).catch(() => undefined);
     context.write(`${volume}\n`);
     if (keptAs === undefined) return;
     context.tell(`The previous data is kept in volume ${keptAs} on ${nodeName(node)}\n`);

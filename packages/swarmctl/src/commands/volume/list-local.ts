@@ -30,7 +30,7 @@ export async function listLocalVolumes(
   const volumes = filterObjects(commonKeys, flags.filter, described).map(({ volume }) => volume);
   await writeList(context, flags, {
     objects: volumes,
-    makeTable: () => toLocalVolumeTable(volumes),
-    makeRows: async () => toLocalVolumeRows(volumes),
+    makeTable: () => toLocalVolumeTable(volumes, context.nowMs),
+    makeRows: async () => toLocalVolumeRows(volumes, context.nowMs),
   });
 }

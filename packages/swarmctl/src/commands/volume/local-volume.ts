@@ -1,6 +1,7 @@
 // Finds the node of a local volume, and sends volume requests to its swarmd.
 import type { Node } from "@swarmkit/proto/types";
-import { supportsStateful } from "@swarmkit/spec/policies";
+import { isHeldBy, isSuperseded, withRivals } from "@swarmkit/spec/local-data";
+import { hasFeature, supportsStateful } from "@swarmkit/spec/policies";
 import { volumeRequestPrefix } from "@swarmkit/spec/stateful";
 import { parseName } from "../../args/text.ts";
 import { CliError, usageError } from "../../base/errors.ts";
@@ -11,13 +12,14 @@ import type { ValueFlag } from "../../framework/define-command.ts";
 import { askEngine, toRefusal } from "../../operations/ask-engine.ts";
 import { findNode } from "../../operations/find-object.ts";
 import { askNodes, findAbsentNodes } from "../../operations/node/engine-nodes.ts";
+import { loadVolumeIndex, type SwarmVolumes } from "../../operations/volume/volume-index.ts";
 import { findVolumeOwners } from "./volume-owners.ts";
 
 export function nodeFlag(summary: string): ValueFlag<string> {
   return { kind: "value", placeholder: "node", summary, completes: "node", parse: parseName };
 }
 
-/** Without a node's name, a service's current data takes precedence. Otherwise exactly one node must have the volume. */
+/** Without a node's name, returns the node with the current copy, and refuses to guess. */
 export async function findVolumeNode(
   context: CommandContext,
   volume: string,
@@ -28,15 +30,38 @@ export async function findVolumeNode(
     throw usageError(`invalid volume name ${volume}`, "Docker does not allow it", remedy);
   }
   if (wanted !== undefined) return await findNode(context, wanted);
-  const [owners, { nodes }] = await Promise.all([
-    findVolumeOwners(context.client, volume),
-    context.client.call("ListNodes", {}),
-  ]);
+  const swarm = await loadVolumeIndex(context.client);
+  const { nodes } = swarm;
+  const indexed = findIndexedNode(swarm, volume);
+  if (indexed !== undefined) return indexed;
+  const owners = await findVolumeOwners(context.client, volume);
   const current = nodes.filter(({ id }) => owners.some(({ record }) => record.nodeId === id));
   const [only, ...others] = current.length > 0 ? current : await findCopies(context, volume, nodes);
   if (only !== undefined && others.length === 0) return only;
   if (only === undefined) throw cannotChoose("not-found", volume, "no node has it");
   throw cannotChoose("failed", volume, `it exists on ${nameSome([only, ...others].map(nodeName))}`);
+}
+
+/** Returns undefined if the index does not know enough, as with nodes that keep no markers. */
+function findIndexedNode({ index, nodes }: SwarmVolumes, volume: string): Node | undefined {
+  const meant = index.meantBy(volume).flatMap(withRivals);
+  const [current] = meant;
+  if (current === undefined) return undefined;
+  const { record, holders, rivals } = current;
+  if (meant.length > 1) {
+    const hosts = nameSome(meant.map((one) => one.record.hostname).sort());
+    const why = rivals.length > 0 ? `it has diverged on ${hosts}` : `it exists on ${hosts}`;
+    throw cannotChoose("failed", volume, why);
+  }
+  const isEveryNodeKnown = nodes.every(
+    (node) => node.status.state === "READY" && hasFeature(node, "volume-markers"),
+  );
+  if (record.generation === 0 && !isEveryNodeKnown) return undefined;
+  const holding = nodes.filter(({ id }) => [record, ...holders].some((it) => it.nodeId === id));
+  const [node] = [...holding.filter(({ status }) => status.state === "READY"), ...holding];
+  if (node !== undefined && !isSuperseded(record)) return node;
+  const host = record.successor || record.hostname || record.nodeId;
+  throw cannotChoose("failed", volume, `its current copy was on ${host}, and no node reports it`);
 }
 
 /** Asks every node, since the one that cannot answer may have the current data. */
@@ -62,7 +87,7 @@ function cannotChoose(kind: "failed" | "not-found", volume: string, why: string)
     what: `cannot tell which node's volume ${volume} to use`,
     why,
     remedy:
-      "choose a node with --node; 'swarmctl volume ls --local' shows the volumes and their users",
+      "choose a node with --node; 'swarmctl volume ls --local' shows the copies and their users",
   });
 }
 
@@ -72,10 +97,20 @@ export async function noteOtherCopy(
   volume: string,
   node: Node,
 ): Promise<void> {
-  const owners = await findVolumeOwners(client, volume);
-  const [owner] = owners;
-  if (owner === undefined || owners.some(({ record }) => record.nodeId === node.id)) return;
-  tell(`Note: the current data of ${owner.key} is not on ${nodeName(node)}\n`);
+  const { index } = await loadVolumeIndex(client);
+  const meant = index.meantBy(volume);
+  const slots = meant.length > 0 ? [] : await findVolumeOwners(client, volume);
+  const isHere =
+    meant.some((current) => isHeldBy(current, node.id) && current.rivals.length === 0) ||
+    slots.some(({ record }) => record.nodeId === node.id);
+  if (isHere || meant.length + slots.length === 0) return;
+  const owner = meant[0]?.record.writer || slots[0]?.key || `volume ${volume}`;
+  const isDiverged = meant.flatMap(withRivals).some((current) => isHeldBy(current, node.id));
+  tell(
+    isDiverged
+      ? `Note: volume ${volume} has diverged, and ${nodeName(node)} has only one of its versions\n`
+      : `Note: the current data of ${owner} is not on ${nodeName(node)}\n`,
+  );
 }
 
 interface VolumeCall {

@@ -1,18 +1,29 @@
 // `volume rm --node`, which removes a volume from one node's engine.
+import type { Node } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
+import { isHeldBy, withRivals } from "@swarmkit/spec/local-data";
+import type { CopyRecord } from "@swarmkit/spec/records";
+import type { SlotRecord } from "@swarmkit/spec/stateful";
 import { CliError } from "../../base/errors.ts";
-import { removeRecord } from "../../client/records.ts";
+import type { ControlClient } from "../../client/control-client.ts";
+import { removeRecord, type Stored } from "../../client/records.ts";
 import type { EngineContainer } from "../../format/local-volumes.ts";
 import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { askEngine } from "../../operations/ask-engine.ts";
+import {
+  changeCopy,
+  inspectCopy,
+  loadVolumeIndex,
+  type SwarmVolumes,
+} from "../../operations/volume/volume-index.ts";
 import { findVolumeNode } from "./local-volume.ts";
 import { findVolumeOwners } from "./volume-owners.ts";
 
 interface Removal {
   readonly volume: string;
   readonly node: string;
-  /** Also removes the volume if it holds the current data of a service's task. */
+  /** Also removes the volume if its data is in no other copy. */
   readonly force: boolean;
 }
 
@@ -26,11 +37,10 @@ export async function removeLocalVolume(context: CommandContext, removal: Remova
   const slots = (await findVolumeOwners(client, volume)).filter(
     ({ record }) => record.nodeId === node.id,
   );
-  const { services } = await client.call("ListServices", {});
-  const owner = slots.find(({ record }) => services.some(({ id }) => id === record.serviceId));
-  if (owner !== undefined && !force) {
-    const why = `it holds the current data of ${owner.key}`;
-    throw new CliError("failed", { what, why, remedy: "remove the service first, or use --force" });
+  const loss = force ? undefined : await findLoss(context, node, volume, slots);
+  if (loss !== undefined) {
+    const remedy = `save it with 'swarmctl volume export ${volume} --node ${nodeName(node)}' if you need it, and then use --force`;
+    throw new CliError("failed", { what, why: loss, remedy });
   }
   const filters = encodeURIComponent(JSON.stringify({ volume: [volume] }));
   const users = (await ask(
@@ -51,9 +61,66 @@ export async function removeLocalVolume(context: CommandContext, removal: Remova
   // The task history keeps the containers of old tasks, and each of them pins the volume.
   for (const { Id } of users) await ask("DELETE", `/containers/${Id}`).catch(unlessGone);
   await ask("DELETE", `/volumes/${volume}`);
+  // No service waits for data that the user has removed.
+  await changeCopy(
+    client,
+    { name: volume, nodeId: node.id },
+    (old) => old && { ...old, presence: "missing", serviceId: "" },
+  );
   // A service that is created again need not return to this node.
   for (const { record, resource } of slots)
     if (record.volumes === volume) await removeRecord(client, resource);
+}
+
+/** Returns why removing the volume would lose data. */
+async function findLoss(
+  { client }: CommandContext,
+  node: Node,
+  volume: string,
+  slots: readonly Stored<SlotRecord>[],
+): Promise<string | undefined> {
+  const inspection = await inspectCopy(client, node, volume);
+  const swarm = await loadVolumeIndex(client);
+  const { index, isIndexed, services } = swarm;
+  const copy = index.find(volume, node.id);
+  const status = copy && index.statusOf(copy);
+  if (copy !== undefined && (status === "outdated" || status === "incoming")) {
+    if (inspection?.isModified) return "it has been written to since its data was moved";
+    return (await confirmSuccessor(client, swarm, copy))
+      ? undefined
+      : "no node that is up has the current copy of its data";
+  }
+  if (status === "missing" || status === "remote") return undefined;
+  const hasService = (id: string): boolean => services.some((service) => service.id === id);
+  const slot = slots.find(({ record }) => hasService(record.serviceId))?.key;
+  const owner = copy && hasService(copy.serviceId) && status !== "discarded" ? copy.writer : "";
+  if (owner || (slot && status !== "discarded"))
+    return `it holds the current data of ${owner || slot}`;
+  const hasData = isIndexed && (inspection?.hasFiles ?? copy !== undefined);
+  return hasData && !/\.incoming-\w+$/.test(volume)
+    ? "it holds the only copy of its data"
+    : undefined;
+}
+
+/**
+ * Until the new copy's marker says that it is current, only the original's marker proves that the move took effect. The
+ * request to the new node brings its marker up to date.
+ */
+async function confirmSuccessor(
+  client: ControlClient,
+  { index, nodes }: SwarmVolumes,
+  { dataId }: CopyRecord,
+): Promise<boolean> {
+  // A move keeps the data that it replaces under another name.
+  for (const { name, nodeId } of index.all.filter((other) => other.dataId === dataId)) {
+    const node = nodes.find(({ id, status }) => id === nodeId && status.state !== "DOWN");
+    const versions = index.currentOf(name).flatMap(withRivals);
+    if (!node || !versions.some((it) => isHeldBy(it, nodeId) && it.record.dataId === dataId))
+      continue;
+    const [answer] = await Promise.allSettled([inspectCopy(client, node, name)]);
+    if (answer.status === "fulfilled") return true;
+  }
+  return false;
 }
 
 function unlessGone(error: unknown): void {

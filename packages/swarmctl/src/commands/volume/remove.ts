@@ -18,7 +18,7 @@ export const volumeRemove: AnyCommand = defineCommand<Flags>({
       kind: "switch",
       short: "f",
       summary:
-        "remove the volume from the swarm even if it is in use; the plugin does not delete its data",
+        "remove a cluster volume that is in use, without deleting its data, or the only copy of a local volume's data",
     },
     node: nodeFlag("remove local volumes from this node instead of cluster volumes"),
   },

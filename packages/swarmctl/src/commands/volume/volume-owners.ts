@@ -1,4 +1,4 @@
-// Finds the slots whose current data is in a local volume. Other nodes can have outdated copies of the same name.
+// Finds the slots whose current data is in a local volume. For the volumes that the index of copies lacks.
 import { type SlotRecord, slotRecords } from "@swarmkit/spec/stateful";
 import type { ControlClient } from "../../client/control-client.ts";
 import { listRecords, type Stored } from "../../client/records.ts";

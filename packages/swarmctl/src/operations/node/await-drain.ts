@@ -5,12 +5,14 @@ import { isWanted } from "@swarmkit/spec";
 import { isGatewayTask } from "@swarmkit/spec/gateway";
 import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import {
+  drainRecords,
   isMoveOver,
   isStateful,
   type MoveRecord,
   moveRecords,
   readOnlyVolumesOf,
   slotRecords,
+  splitList,
 } from "@swarmkit/spec/stateful";
 import { CliError } from "../../base/errors.ts";
 import { listRecords, type Stored } from "../../client/records.ts";
@@ -21,6 +23,7 @@ import type { CommandContext } from "../../framework/context.ts";
 import { toNodeNames } from "../load-names.ts";
 import { type PollResult, poll } from "../poll.ts";
 import type { ProgressLine } from "../progress-output.ts";
+import { hasVolumeIndex } from "../volume/volume-index.ts";
 
 interface Outcome {
   readonly lines: readonly string[];
@@ -58,19 +61,23 @@ async function check(
   const up = nodes.filter(({ status }) => status.state !== "DOWN");
   const moving = up.filter(({ spec }) => readPolicy(moveVolumesPolicy, spec));
   // The leader updates a slot's record before it finishes the move, so this order misses no move.
-  const unmoved = moving.length === 0 ? [] : await findUnmoved(context, moving);
+  const unmoved = moving.length === 0 ? [] : await findUnmoved(context, moving, all);
   const moves = (moving.length === 0 ? [] : await listRecords(client, moveRecords)).filter(
     ({ record }) => nodeIds.includes(record.sourceId),
   );
   const active = moves.filter(({ record }) => !isMoveOver(record));
-  const failed = moves.filter(({ record }) => record.phase === "failed" && record.isDrain);
+  const failed = moves.filter(
+    ({ record }) => record.isDrain && record.error !== "" && isMoveOver(record),
+  );
   const isAccountedFor = (key: string): boolean =>
-    [...active, ...failed].some((move) => move.key === key);
+    [...active, ...failed].some(
+      (move) => move.key === key || splitList(move.record.companions).includes(key),
+    );
   const lines: ProgressLine[] = [
     ...active.map(({ key, record }) => describeMove(key, record, nodeNames)),
     ...unmoved
       .filter((key) => !isAccountedFor(key))
-      .map((key) => ({ text: `${key} waits for its volumes to be moved` })),
+      .map((key) => ({ text: `${key.replace(/\.0$/, "")} waits for its volumes to be moved` })),
     ...(await describeTasks(context, up, { isAccountedFor, hasFailed: failed.length > 0 })),
   ];
   if (lines.length > 0) return { lines };
@@ -92,11 +99,28 @@ async function check(
 }
 
 function describeFailure([first]: readonly Stored<MoveRecord>[]): string | undefined {
-  return first && `${first.key} could not be moved: ${first.record.error}`;
+  return (
+    first &&
+    `${first.key} ${first.record.phase === "done" ? "has moved, but is not running" : "could not be moved"}: ${first.record.error}`
+  );
 }
 
 /** Returns the slots whose data is still on the nodes, and that the leader will move. */
 async function findUnmoved(
+  context: CommandContext,
+  nodes: readonly Node[],
+  all: readonly Node[],
+): Promise<readonly string[]> {
+  if (!hasVolumeIndex(all)) return await findRecordedSlots(context, nodes);
+  const drains = await listRecords(context.client, drainRecords);
+  return nodes.flatMap((node) => {
+    const record = drains.find(({ key }) => key === node.id)?.record;
+    return record?.movesVolumes ? splitList(record.unmoved) : [nodeName(node)];
+  });
+}
+
+/** An older leader does not list the slots. */
+async function findRecordedSlots(
   { client }: CommandContext,
   nodes: readonly Node[],
 ): Promise<readonly string[]> {

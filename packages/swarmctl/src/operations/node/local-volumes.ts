@@ -1,4 +1,6 @@
 import type { Node } from "@swarmkit/proto/types";
+import { type VolumeIndex, withRivals } from "@swarmkit/spec/local-data";
+import type { CopyRecord } from "@swarmkit/spec/records";
 import {
   type EngineContainer,
   type EngineVolume,
@@ -8,6 +10,7 @@ import {
 import { nameSome, nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { askEngine } from "../ask-engine.ts";
+import { loadVolumeIndex } from "../volume/volume-index.ts";
 import { askDiskUsage, askNodes, findAbsentNodes } from "./engine-nodes.ts";
 
 /** Asks one node, or all of them. */
@@ -16,23 +19,36 @@ export async function loadLocalVolumes(
   wanted?: string,
 ): Promise<readonly LocalVolume[]> {
   const names = wanted === undefined ? [] : [wanted];
-  const all = (await askNodes(context, names, (node) => readVolumes(context, node))).flat();
-  if (wanted === undefined) {
-    const absent = findAbsentNodes((await context.client.call("ListNodes", {})).nodes).map(
-      nodeName,
+  const { index, nodes } = await loadVolumeIndex(context.client);
+  const all = (await askNodes(context, names, (node) => readVolumes(context, node, index))).flat();
+  if (wanted !== undefined) return all;
+  const absent = findAbsentNodes(nodes).map(nodeName);
+  if (absent.length > 0)
+    context.tell(`Note: the list omits ${nameSome(absent)}, which cannot be asked\n`);
+  const isListed = ({ name, nodeId }: CopyRecord): boolean =>
+    all.some((volume) => volume.name === name && volume.nodeId === nodeId);
+  const unlisted = [...new Set(index.all.map(({ name }) => name))]
+    .flatMap((name) => index.currentOf(name).flatMap(withRivals))
+    .filter(({ record, holders }) => record.generation > 0 && !holders.some(isListed))
+    .filter(({ record }) => record.presence !== "reserved" && record.presence !== "chosen")
+    .map(({ record }) => `${record.name} (${record.successor || record.hostname})`);
+  if (unlisted.length > 0)
+    context.tell(
+      `Note: these volumes have current data that is not listed: ${nameSome(unlisted)}\n`,
     );
-    if (absent.length > 0)
-      context.tell(`Note: the list omits ${nameSome(absent)}, which cannot be asked\n`);
-  }
   return all;
 }
 
-async function readVolumes(context: CommandContext, node: Node): Promise<readonly LocalVolume[]> {
+async function readVolumes(
+  context: CommandContext,
+  node: Node,
+  index: VolumeIndex,
+): Promise<readonly LocalVolume[]> {
   const [usage, running] = await Promise.all([
     askDiskUsage(context, node.id, "?type=volume"),
     askEngine(context, { nodeId: node.id, method: "GET", path: "/containers/json" }),
   ]);
   const { Volumes } = usage as { readonly Volumes?: readonly EngineVolume[] | null };
   const place = { nodeId: node.id, node: context.resolvesNames ? nodeName(node) : node.id };
-  return toLocalVolumes(place, Volumes ?? [], running as readonly EngineContainer[]);
+  return toLocalVolumes(place, Volumes ?? [], running as readonly EngineContainer[], index);
 }

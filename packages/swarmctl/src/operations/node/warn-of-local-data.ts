@@ -1,13 +1,16 @@
 // Warns about the local data that a drain leaves on a node.
 import type { Node, Task } from "@swarmkit/proto/types";
-import { isWanted } from "@swarmkit/spec";
+import { isGlobal, isJob, isWanted } from "@swarmkit/spec";
+import { listVolumeMounts, slotOfService } from "@swarmkit/spec/local-data";
+import { isCronJob } from "@swarmkit/spec/releases";
 import { localVolumesOf, slotRecords } from "@swarmkit/spec/stateful";
 import { listRecords } from "../../client/records.ts";
 import { warnOfDrain } from "../../format/drain.ts";
 import { nodeName } from "../../format/names.ts";
-import { warnOfUncopied } from "../../format/uncopied-mounts.ts";
+import { listSharedSources, warnOfUncopied } from "../../format/uncopied-mounts.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { checkImageVolumes } from "../task/check-image-volumes.ts";
+import { loadVolumeIndex, type SwarmVolumes } from "../volume/volume-index.ts";
 
 export async function warnOfLocalData(
   context: CommandContext,
@@ -28,10 +31,13 @@ async function findSeparated(
 ): Promise<readonly string[]> {
   if (tasks.length === 0) return [];
   const idPrefixes = [...new Set(tasks.map(({ serviceId }) => serviceId))];
-  const { services } = await client.call("ListServices", { filters: { idPrefixes } });
+  const [{ services }, { clusters }] = await Promise.all([
+    client.call("ListServices", { filters: { idPrefixes } }),
+    client.call("ListClusters", {}),
+  ]);
   return tasks.flatMap((task) => {
     const service = services.find(({ id }) => id === task.serviceId);
-    return (service && warnOfDrain(task, service, node)) ?? [];
+    return (service && warnOfDrain(task, service, node, clusters[0]?.spec)) ?? [];
   });
 }
 
@@ -45,7 +51,7 @@ async function findUnmoved(
   const slots = (await listRecords(client, slotRecords)).filter(
     ({ record }) => record.nodeId === node.id,
   );
-  const { services } = await client.call("ListServices", {});
+  const { index, services } = await loadVolumeIndex(client);
   const idle = slots.filter(({ record: { serviceId, slot } }) => {
     const count = services.find(({ id }) => id === serviceId)?.spec.replicated?.replicas;
     return (
@@ -55,9 +61,43 @@ async function findUnmoved(
     );
   });
   return [
-    ...replicas.flatMap((task) => warnOfUncopied(task, moved) ?? []),
+    ...replicas.flatMap(
+      (task) => warnOfUncopied(task, [...moved, ...listSharedSources(task, index)]) ?? [],
+    ),
     ...idle.map(
       ({ key }) => `${key} has been scaled down, so its volumes stay on ${nodeName(node)}`,
     ),
+    ...findUnclaimed(
+      node,
+      { index, services, tasks },
+      idle.map(({ key }) => key),
+    ),
   ];
+}
+
+/** Warns about the data that no replica and no job takes along. `reported` are the slots that have their own warning. */
+function findUnclaimed(
+  node: Node,
+  { index, services, tasks }: Pick<SwarmVolumes, "index" | "services"> & { tasks: readonly Task[] },
+  reported: readonly string[],
+): readonly string[] {
+  const movable = services.filter(({ spec }) => !isGlobal(spec));
+  const users = [
+    ...tasks.filter(({ slot }) => slot > 0),
+    ...movable
+      .filter(({ spec }) => isCronJob(spec) || isJob(spec) || spec.replicated?.replicas === 1)
+      .map((service) => slotOfService(service, 1)),
+  ];
+  const moved = new Set(users.flatMap(listVolumeMounts).map(({ name }) => name));
+  const names = index.all
+    .filter(
+      (copy) => copy.nodeId === node.id && !moved.has(copy.name) && !reported.includes(copy.writer),
+    )
+    .filter((copy) => !["outdated", "incoming", "missing", "remote"].includes(index.statusOf(copy)))
+    .map(({ name }) => name);
+  const global = tasks.filter(({ slot }) => slot === 0).flatMap(({ spec }) => localVolumesOf(spec));
+  return [...new Set([...names, ...global.filter((name) => !moved.has(name))])].map(
+    (name) =>
+      `the data in volume ${name} stays on ${nodeName(node)}, because no replica or job takes it along`,
+  );
 }

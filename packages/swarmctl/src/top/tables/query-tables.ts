@@ -66,6 +66,7 @@ const volumes: Table<VolumeSummary> = {
   columns: [
     nameColumn,
     { title: "STATUS", key: "S", text: ({ status }) => status },
+    { title: "COPY", text: ({ copy }) => copy, hideOrder: 4 },
     { title: "SCOPE", text: ({ scope }) => scope, hideOrder: 2 },
     { title: "DRIVER", text: ({ driver }) => driver, hideOrder: 3 },
     {

@@ -1,9 +1,11 @@
 // Validates the policy labels of a request, including whether every manager would enforce them.
-import type { NodeSpec, ServiceSpec } from "@swarmkit/proto/types";
+import type { ClusterSpec, NodeSpec, ServiceSpec } from "@swarmkit/proto/types";
 import {
+  checkClusterPolicies,
   checkManagersSupport,
   checkNodePolicies,
   checkServicePolicies,
+  clusterPolicies,
   findNewPolicies,
   nodePolicies,
   type Policy,
@@ -33,6 +35,17 @@ export function checkNodeLabels(
   return (
     checkNodePolicies(spec, before) ??
     checkManagers(findNewPolicies(nodePolicies, spec, before), view)
+  );
+}
+
+export function checkClusterLabels(
+  spec: ClusterSpec,
+  before: ClusterSpec,
+  view: ReadView,
+): Refusal | undefined {
+  return (
+    checkClusterPolicies(spec, before) ??
+    checkManagers(findNewPolicies(clusterPolicies, spec, before), view)
   );
 }
 

@@ -6,10 +6,10 @@ import type {
   UpdateClusterResponse,
 } from "@swarmkit/proto/types";
 import { checkClusterSpec } from "@swarmkit/spec";
-import { checkClusterPolicies } from "@swarmkit/spec/policies";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { pruneBlacklist } from "./blacklist.ts";
+import { checkClusterLabels } from "./check-policies.ts";
 import { redactCluster } from "./clusters.ts";
 import type { ControlContext } from "./context.ts";
 import { nextJoinTokens } from "./join-tokens.ts";
@@ -31,7 +31,7 @@ export function updateCluster(
   if (refusal !== undefined) return refusal;
   const cluster = tx.get("cluster", clusterId);
   if (cluster === undefined) return notFound("cluster", clusterId);
-  const mislabeled = checkClusterPolicies(spec, cluster.spec);
+  const mislabeled = checkClusterLabels(spec, cluster.spec, tx);
   if (mislabeled !== undefined) return mislabeled;
   const rootCa = decideRoot(cluster, spec, context);
   if (!rootCa.ok) return rootCa;

@@ -1,18 +1,14 @@
 // Finds the nodes that the `remove-down-nodes-after` policy removes.
-import type { Node } from "@swarmkit/proto/types";
+import type { Node, Service } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
 import { readPolicy, removeDownNodesPolicy } from "@swarmkit/spec/policies";
-import {
-  hasStickyVolumes,
-  moveMarkerOf,
-  replaceAfterMs,
-  slotRecords,
-} from "@swarmkit/spec/stateful";
+import { copyRecords } from "@swarmkit/spec/records";
+import { moveMarkerOf, slotRecords } from "@swarmkit/spec/stateful";
 import type { Millis } from "../lib/time.ts";
 import { downSince } from "../model/down-since.ts";
+import { listRecordsOn } from "../records/volume-copies.ts";
 import { findCluster } from "../store/find-cluster.ts";
-import { listRecords } from "../store/records.ts";
-import { findDataNode } from "../store/slot-data.ts";
+import { findDataNode, findReplaceAfterMs, isSticky } from "../store/slot-data.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** A removed node can never rejoin with its identity, so a node that anything still depends on is kept. */
@@ -29,17 +25,25 @@ function isAwaited(view: ReadView, { id: nodeId }: Node): boolean {
   const hasTask = view.find("task", { by: "node", nodeId }).some((task) => {
     const service = view.get("service", task.serviceId);
     if (service === undefined || isTerminal(task.status.state)) return false;
-    const afterMs = replaceAfterMs(service.spec);
+    const afterMs = findReplaceAfterMs(view, service);
     return isWanted(task)
       ? afterMs > 0
       : !Number.isFinite(afterMs) && moveMarkerOf(task) !== "abandoned";
   });
   return (
     hasTask ||
-    [...listRecords(view, slotRecords).values()].some(({ serviceId, slot }) => {
-      const service = view.get("service", serviceId);
-      const isBound = service !== undefined && hasStickyVolumes(service.spec);
-      return isBound && findDataNode(view, service, slot) === nodeId;
-    })
+    listRecordsOn(view, slotRecords, nodeId).some(({ serviceId, slot }) => {
+      const service = findSticky(view, serviceId);
+      return service !== undefined && findDataNode(view, service, slot) === nodeId;
+    }) ||
+    listRecordsOn(view, copyRecords, nodeId).some(
+      ({ state, presence, serviceId }) =>
+        state === "current" && presence !== "missing" && findSticky(view, serviceId) !== undefined,
+    )
   );
+}
+
+function findSticky(view: ReadView, serviceId: string): Service | undefined {
+  const service = view.get("service", serviceId);
+  return service !== undefined && isSticky(view, service) ? service : undefined;
 }

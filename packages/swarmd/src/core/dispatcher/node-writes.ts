@@ -2,9 +2,9 @@
 // Task.Status.
 import type { Node, NodeDescription, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
-import { replaceAfterMs } from "@swarmkit/spec/stateful";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
+import { findReplaceAfterMs } from "../store/slot-data.ts";
 import type { Batch } from "../store/types.ts";
 import { orphanAfterMs } from "./limits.ts";
 
@@ -63,7 +63,7 @@ export function orphanTasks(
   for (const task of store.find("task", { by: "node", nodeId })) {
     const service = store.get("service", task.serviceId);
     // An orphaned task is replaced, which its service may not allow yet.
-    const isAwaited = service !== undefined && replaceAfterMs(service.spec) > orphanAfterMs;
+    const isAwaited = service !== undefined && findReplaceAfterMs(store, service) > orphanAfterMs;
     if (!mayRun(task) || isAwaited) continue;
     store.update((transaction) => {
       const current = transaction.get("task", task.id);

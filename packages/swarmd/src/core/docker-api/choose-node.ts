@@ -12,6 +12,8 @@ export interface Located {
   readonly nodeIds: readonly string[];
   /** True if each node has different data, and the first that meets the constraints must be used. */
   readonly isRanked?: true;
+  /** True if each node has different data, and only a constraint can tell which is meant. */
+  readonly isAmbiguous?: boolean;
 }
 
 export interface ContainerNeeds {
@@ -52,6 +54,11 @@ export function chooseNode(
   // An explicit constraint overrides the location of a volume.
   const isExcluded = (volume: Located): boolean => !matching.some((node) => has(node, volume));
   const volumes = needs.volumes.filter((it) => !isExcluded(it)).map((it) => narrow(it, matching));
+  const doubtful = volumes.find(({ isAmbiguous, nodeIds }) => isAmbiguous && nodeIds.length > 1);
+  if (doubtful !== undefined) {
+    const remedy = `add a constraint, or run 'swarmctl volume choose ${doubtful.name} --node NODE'`;
+    return refuse("unknown", `volume ${locate(doubtful, nodes)}, with different data: ${remedy}`);
+  }
   const required = [
     ...needs.containers.map((it) => ({ ...it, name: `container ${it.name}` })),
     ...volumes.map((it) => ({ ...it, name: `volume ${it.name}` })),
@@ -91,7 +98,8 @@ export function chooseNode(
 
 function narrow(volume: Located, matching: readonly Node[]): Located {
   const nodeIds = volume.nodeIds.filter((id) => matching.some((node) => node.id === id));
-  return volume.isRanked ? { ...volume, nodeIds: nodeIds.slice(0, 1) } : volume;
+  if (volume.isRanked) return { ...volume, nodeIds: nodeIds.slice(0, 1) };
+  return volume.isAmbiguous ? { ...volume, nodeIds } : volume;
 }
 
 function has({ id }: Node, { nodeIds }: Located): boolean {

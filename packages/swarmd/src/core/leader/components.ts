@@ -12,6 +12,7 @@ import {
 import { RunReaper } from "../orchestrator/run-reaper/run-reaper.ts";
 import { SlotRecorder } from "../orchestrator/slot-recorder/slot-recorder.ts";
 import { TaskReaper } from "../orchestrator/task-reaper/task-reaper.ts";
+import { CopyTracker } from "../orchestrator/volume-copies/copy-tracker.ts";
 import { VolumeEnforcer } from "../orchestrator/volume-enforcer/volume-enforcer.ts";
 import type { RebalancerOptions } from "../scheduler/rebalance/rebalancer.ts";
 import { Scheduler } from "../scheduler/scheduler.ts";
@@ -46,6 +47,8 @@ export function createTaskComponents(
   const allocator = new Allocator(options);
   return [
     allocator,
+    // Adopts the slot records of an older leader before they are rewritten.
+    new CopyTracker(),
     // Records where a failed task has left its data before its replacement exists.
     new SlotRecorder(),
     new Orchestrator({

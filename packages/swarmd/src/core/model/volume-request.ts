@@ -20,6 +20,9 @@ const audited = {
   manifest: false,
   repair: false,
   activate: true,
+  inspect: false,
+  freeze: false,
+  handover: true,
 } as const;
 
 export type VolumeOperation = keyof typeof audited;
@@ -55,7 +58,13 @@ export interface VolumeCheckpoint {
 }
 
 /** The engine's rule for the names of local volumes. */
-const pathPattern = new RegExp(`^${volumeRequestPrefix}([a-zA-Z0-9][\\w.-]+)/([a-z]+)$`);
+const namePattern = "[a-zA-Z0-9][\\w.-]+";
+const pathPattern = new RegExp(`^${volumeRequestPrefix}(${namePattern})/([a-z]+)$`);
+const wholeNamePattern = new RegExp(`^${namePattern}$`);
+
+export function isVolumeName(name: string): boolean {
+  return wholeNamePattern.test(name);
+}
 
 /** `path` is decoded and has no query. Returns undefined if it is not a valid volume request. */
 export function readVolumeRequest(method: string, path: string): VolumeAction | undefined {

@@ -2,8 +2,9 @@
 
 import type { Node, Task, TaskState } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
-import { moveMarkerOf, replaceAfterMs } from "@swarmkit/spec/stateful";
+import { moveMarkerOf } from "@swarmkit/spec/stateful";
 import { availabilityFor } from "../model/availability.ts";
+import { findReplaceAfterMs } from "../store/slot-data.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** Whether the task is a job task that has completed. */
@@ -52,7 +53,7 @@ export function isWrittenOff(view: ReadView, task: Task): boolean {
 
 function replaceAfterMsOf(view: ReadView, { serviceId }: Task): number {
   const service = view.get("service", serviceId);
-  return service === undefined ? 0 : replaceAfterMs(service.spec);
+  return service === undefined ? 0 : findReplaceAfterMs(view, service);
 }
 
 /** Whether the task has been told to stop but may still be running. */

@@ -2,13 +2,13 @@
 // changed.
 import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { taskMarkers } from "@swarmkit/spec/labels";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { emptyList } from "../model/empty.ts";
 import { withTaskLabels } from "../model/task-markers.ts";
+import type { Claims } from "../records/claim-volumes.ts";
+import { putCopy } from "../records/volume-copies.ts";
 import type { Batch } from "../store/types.ts";
 import { toGenericRequest } from "./generic-resources.ts";
-import { findLeftData } from "./home-node.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { publishVolume } from "./volume-writes.ts";
 
@@ -16,16 +16,17 @@ import { publishVolume } from "./volume-writes.ts";
 const assignedMessage = "scheduler assigned task to node";
 const confirmedMessage = "scheduler confirmed task can run on preassigned node";
 
-/** The node chosen for a task, and the cluster volumes that the task uses there. */
+/** The node chosen for a task, and the cluster volumes and local volumes that the task uses there. */
 export interface Place {
   readonly node: NodeInfo;
   readonly volumes: Task["volumes"];
+  readonly claims: Claims | undefined;
 }
 
 /** Assigns a pending task. Returns the stored task, or undefined if it could not be assigned. */
 export function assignTask(
   task: Task,
-  { node, volumes }: Place,
+  { node, volumes, claims }: Place,
   store: Batch,
   now: Millis,
 ): Task | undefined {
@@ -34,10 +35,9 @@ export function assignTask(
   store.update((transaction) => {
     const current = transaction.get("task", task.id);
     if (current?.status.state !== "PENDING" || !isWanted(current)) return;
-    const dataNodeId = findLeftData(current, transaction) ?? node.id;
-    const labels = { [taskMarkers.dataLeftOn]: dataNodeId };
+    for (const record of claims?.records ?? []) putCopy(transaction, record);
     transaction.update("task", {
-      ...(dataNodeId === node.id ? current : withTaskLabels(current, labels)),
+      ...(claims === undefined ? current : withTaskLabels(current, claims.labels)),
       nodeId: node.id,
       assignedGenericResources: generic,
       volumes: volumes.length === 0 ? emptyList : volumes,

@@ -1,19 +1,27 @@
 // Decides whether a task must run on, or should prefer, one particular node: the target of its move, or the node that
-// has its slot's local volumes.
+// has its local data.
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
-import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
+import { isPerNodeWriter, listVolumeMounts } from "@swarmkit/spec/local-data";
+import { hasFeature, moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import {
   formatAwaitedNode,
-  hasStickyVolumes,
+  isMoveOver,
   isStateful,
   lostNodeObstacles,
   moveMarkerOf,
+  moveRecords,
+  movingObstacle,
+  slotKey,
+  splitList,
 } from "@swarmkit/spec/stateful";
 import { hostOf } from "../model/engine-support.ts";
-import { findDataNode, hasEarlierWriter } from "../store/slot-data.ts";
+import { type DataHome, findDataHome, hasEarlierWriter } from "../records/data-home.ts";
+import type { VolumeLocator } from "../records/volume-locator.ts";
+import { listRecords } from "../store/records.ts";
+import { isSticky } from "../store/slot-data.ts";
 import type { ReadView } from "../store/types.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
@@ -26,11 +34,12 @@ export type HomeDecision =
   | { readonly kind: "wait"; readonly reason: string }
   | { readonly kind: "anywhere" };
 
-interface Home {
-  readonly nodeId: string;
+interface Home extends DataHome {
   readonly hasData: boolean;
-  readonly isRequired: boolean;
 }
+
+const anywhere: HomeDecision = { kind: "anywhere" };
+const reconnecting = "it is reconnecting";
 
 /** Whether `chooseHome` could ever return anything but `anywhere` for the task, given the service's current spec. */
 export function mayHaveHome(task: Task, view: ReadView): boolean {
@@ -38,6 +47,7 @@ export function mayHaveHome(task: Task, view: ReadView): boolean {
   if (service === undefined) return false;
   return (
     isStateful(service.spec) ||
+    listVolumeMounts(task).length > 0 ||
     moveMarkerOf(task) === "planned" ||
     findSharedNode(task, view) !== undefined
   );
@@ -45,28 +55,29 @@ export function mayHaveHome(task: Task, view: ReadView): boolean {
 
 export function chooseHome(
   task: Task,
-  view: ReadView,
+  locator: VolumeLocator,
   nodes: Pick<NodeSet, "get">,
   filters: readonly Filter[],
 ): HomeDecision {
+  const { view } = locator;
   const service = view.get("service", task.serviceId);
-  const home = service && findHome(task, service, view);
-  if (home === undefined) return { kind: "anywhere" };
-  const node = nodes.get(home.nodeId);
+  if (service === undefined) return anywhere;
+  const home = findHome(task, service, locator);
+  if (home?.doubt !== undefined && home.isRequired) return { kind: "wait", reason: home.doubt };
+  const node = home && nodes.get(home.nodeId);
+  const isUnknown = home === undefined || node === undefined || home.doubt !== undefined;
+  const silent = isUnknown && !home?.isRequired ? findSilentNode(task, service, view) : undefined;
+  if (silent !== undefined)
+    return { kind: "wait", reason: formatAwaitedNode(hostOf(silent), false, reconnecting) };
+  if (home === undefined) return anywhere;
   const wait = (obstacle: string): HomeDecision => {
-    const name = node === undefined ? home.nodeId : hostOf(node.node);
+    const name = node === undefined ? home.hostname : hostOf(node.node);
     return { kind: "wait", reason: formatAwaitedNode(name, home.hasData, obstacle) };
   };
-  if (node === undefined)
-    return home.isRequired ? wait(lostNodeObstacles.removed) : { kind: "anywhere" };
+  if (node === undefined) return home.isRequired ? wait(lostNodeObstacles.removed) : anywhere;
+  const user = home.hasData ? describeOtherUser(task, node.id, view) : undefined;
   const verdict = judge(filters, node);
-  if (verdict === undefined) {
-    const isInUse =
-      service !== undefined && home.hasData && hasEarlierWriter(view, service, task.slot);
-    return isInUse
-      ? wait("a task of a removed service is still stopping")
-      : { kind: "assign", node };
-  }
+  if (verdict === undefined) return user === undefined ? { kind: "assign", node } : wait(user);
   const obstacle = describeUnavailable(node.node) ?? explainFailures(filters, [verdict]);
   // The predecessor may hold the ports or resources that this task needs.
   const isFull = filters[verdict.position]?.isStatic === false;
@@ -74,29 +85,46 @@ export function chooseHome(
   if (predecessor?.nodeId === node.id) {
     return isWanted(predecessor) ? wait(obstacle) : { kind: "wait", reason: "" };
   }
-  return home.isRequired || mayReturn(node.node) ? wait(obstacle) : { kind: "anywhere" };
+  const isPassing =
+    mayReturn(node.node) || (user !== undefined && node.node.status.state !== "DOWN");
+  return home.isRequired || isPassing ? wait(obstacle) : anywhere;
 }
 
-/** Returns the node that has the task's data, unless a move brings the data along. */
-export function findLeftData(task: Task, view: ReadView): string | undefined {
-  const service = view.get("service", task.serviceId);
-  if (service === undefined || moveMarkerOf(task) === "planned") return undefined;
-  return findDataNode(view, service, task.slot);
-}
-
-function findHome(task: Task, service: Service, view: ReadView): Home | undefined {
-  if (moveMarkerOf(task) === "planned") {
-    const nodeId = readLabel(task.annotations.labels, taskMarkers.moveTarget);
-    return nodeId === undefined ? undefined : { nodeId, hasData: false, isRequired: true };
-  }
-  if (!isStateful(service.spec)) {
-    const nodeId = findSharedNode(task, view);
-    return nodeId === undefined ? undefined : { nodeId, hasData: false, isRequired: false };
-  }
+function findHome(task: Task, service: Service, locator: VolumeLocator): Home | undefined {
+  const { view } = locator;
+  const at = (nodeId: string | undefined, hasData: boolean, isRequired: boolean) =>
+    nodeId === undefined ? undefined : { nodeId, hostname: nodeId, hasData, isRequired };
+  if (moveMarkerOf(task) === "planned")
+    return at(readLabel(task.annotations.labels, taskMarkers.moveTarget), false, true);
+  const home = findDataHome(locator, task);
+  if (home !== undefined) return { ...home, hasData: true };
+  if (!isStateful(service.spec)) return at(findSharedNode(task, view), false, false);
   // A first task may have started and written data without having reported that yet.
-  const nodeId = findDataNode(view, service, task.slot) ?? findPredecessor(task, view)?.nodeId;
-  if (nodeId === undefined) return undefined;
-  return { nodeId, hasData: true, isRequired: hasStickyVolumes(service.spec) };
+  return at(findPredecessor(task, view)?.nodeId, true, isSticky(view, service));
+}
+
+/** Nodes report their volumes before they register, so a node that is about to may have the data. */
+function findSilentNode(task: Task, { spec }: Service, view: ReadView): Node | undefined {
+  if (listVolumeMounts(task).every((mount) => isPerNodeWriter(spec, mount))) return undefined;
+  return view
+    .find("node", { by: "all" })
+    .find((node) => isReconnecting(node) && hasFeature(node, "volume-markers"));
+}
+
+/** Returns why the task must not use the data on the node yet. */
+function describeOtherUser(task: Task, nodeId: string, view: ReadView): string | undefined {
+  if (hasEarlierWriter(view, task, nodeId)) return "a task of a removed service is still stopping";
+  const names = listVolumeMounts(task).map(({ name }) => name);
+  if (names.length === 0) return undefined;
+  const own = slotKey(task.serviceAnnotations.name, task.slot);
+  const isMoving = [...listRecords(view, moveRecords)].some(
+    ([key, move]) =>
+      move.sourceId === nodeId &&
+      !isMoveOver(move) &&
+      splitList(move.volumes).some((name) => names.includes(name)) &&
+      ![key, ...splitList(move.companions)].includes(own),
+  );
+  return isMoving ? movingObstacle : undefined;
 }
 
 /** Returns another task of the slot that is on a node and has not terminated. */
@@ -114,15 +142,18 @@ function findPredecessor({ id, serviceId, slot }: Task, view: ReadView): Task | 
  * Whether it is worth waiting for the node's data. After a leader change every node is briefly UNKNOWN, and a drain
  * that moves volumes brings the data to the task.
  */
-function mayReturn({ spec, status }: Node): boolean {
+function mayReturn(node: Node): boolean {
+  const { spec, status } = node;
   if (status.state === "DOWN") return false;
-  if (spec.availability === "DRAIN") return readPolicy(moveVolumesPolicy, spec);
-  return status.state !== "READY";
+  return spec.availability === "DRAIN" ? readPolicy(moveVolumesPolicy, spec) : isReconnecting(node);
+}
+
+function isReconnecting({ status }: Node): boolean {
+  return status.state !== "READY" && status.state !== "DOWN";
 }
 
 function describeUnavailable({ spec, status }: Node): string | undefined {
   if (status.state === "DOWN") return lostNodeObstacles.down;
-  if (spec.availability === "ACTIVE")
-    return status.state === "READY" ? undefined : "it is reconnecting";
+  if (spec.availability === "ACTIVE") return status.state === "READY" ? undefined : reconnecting;
   return spec.availability === "DRAIN" ? "it is drained" : "it is paused";
 }

@@ -1,5 +1,6 @@
-// Assigns as many of a group's tasks as fit. Nodes are compared in this order: without pressure, not faulty, soft
-// affinities as listed, zones, strategy. There are no scores, so a lesser criterion never outvotes a greater one.
+// Assigns as many of a group's tasks as fit. Nodes are compared in this order: suitable for the other users of its
+// volumes, without pressure, not faulty, soft affinities as listed, zones, strategy.
+// There are no scores, so a lesser criterion never outvotes a greater one.
 import type { Task } from "@swarmkit/proto/types";
 import { pressuresOf } from "@swarmkit/spec/stateful";
 import type { Millis } from "../lib/time.ts";
@@ -17,6 +18,8 @@ export interface GroupPlacement {
   readonly nodes: readonly NodeInfo[];
   /** By node ID, the service's tasks that are about to be replaced. */
   readonly replaced: ReadonlyMap<string, number>;
+  /** These outrank all other preferences. */
+  readonly wishes: readonly Filter[];
   /** Takes the task out of the group. Returns false if it could not be assigned. `task` is undefined if it is gone. */
   assign(taskId: string, task: Task | undefined, node: NodeInfo): boolean;
 }
@@ -31,7 +34,8 @@ export function placeGroup(group: TaskGroup, placement: GroupPlacement): readonl
   }
 }
 
-function listWishes(group: TaskGroup, { nodes, now, view }: GroupPlacement): readonly Filter[] {
+function listWishes(group: TaskGroup, placement: GroupPlacement): readonly Filter[] {
+  const { nodes, now, view, wishes } = placement;
   const { sample, softFilters: soft } = group;
   const key = groupKey(sample);
   const hasPressure = nodes.some(({ node }) => pressuresOf(node).length > 0);
@@ -43,6 +47,7 @@ function listWishes(group: TaskGroup, { nodes, now, view }: GroupPlacement): rea
     passes: (node) => !node.isFaulty(key, now),
   };
   return [
+    ...wishes,
     ...(hasPressure ? [pressureFilter] : []),
     ...(avoidsFaulty ? [soundFilter] : []),
     ...soft,

@@ -1,7 +1,7 @@
 // Assigns pending tasks to nodes. Keeps per-node totals and groups of pending tasks, both updated from commits. Each
 // changed object is read from the latest state, so uncommitted proposals are included and a stale commit is harmless.
 //
-// Reads nodes, services, tasks, volumes and slot records. Writes Task.Annotations, Task.NodeID,
+// Reads nodes, services, tasks, volumes and the records of local data. Writes copy records, Task.Annotations, Task.NodeID,
 // Task.Status (PENDING to ASSIGNED or SHUTDOWN),
 // Task.AssignedGenericResources, Task.Volumes and the volumes' publish statuses. A rebalance also writes move records.
 
@@ -10,6 +10,8 @@ import { compareTaskStates, isGlobal, isTerminal, isWanted } from "@swarmkit/spe
 import { isStateful, moveMarkerOf } from "@swarmkit/spec/stateful";
 import { earliest, type Millis } from "../lib/time.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
+import { claimVolumes } from "../records/claim-volumes.ts";
+import { VolumeLocator } from "../records/volume-locator.ts";
 import type { Component } from "../store/component.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";
 import { isMereProgress } from "../store/task-progress.ts";
@@ -19,7 +21,7 @@ import { assignTask, describeFailure, shutDownTask } from "./decisions.ts";
 import { DependencyGate } from "./dependency-gate.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
 import { filtersFor } from "./filters.ts";
-import { chooseHome, mayHaveHome } from "./home-node.ts";
+import { chooseHome, type HomeDecision, mayHaveHome } from "./home-node.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { NodeSet } from "./node-set.ts";
 import { placeGroup } from "./place-group.ts";
@@ -29,6 +31,7 @@ import { findLeavingNodes, PlacementRules, selectFilters } from "./rules/placeme
 import { findSharedNode } from "./shared-place.ts";
 import { groupKey, TaskGroup, uniqueKey } from "./task-group.ts";
 import { VolumeSet } from "./volume-set.ts";
+import { listVolumeWishes } from "./volume-wishes.ts";
 import { withdrawVolume } from "./volume-writes.ts";
 import { compareWaiting } from "./waiting-tasks.ts";
 
@@ -55,6 +58,8 @@ export class Scheduler implements Component {
   /** Pending tasks that may belong on one node. A task is also in a group while it may go elsewhere. */
   readonly #homed = new Set<string>();
   #isHomeDue = false;
+  /** Valid for one pass. */
+  #locator: VolumeLocator | undefined;
   readonly #replaced = new ReplacedTasks();
   readonly #rules = new PlacementRules();
   /** The services whose tasks have been placed or stopped since the last pass. Empty in a swarm without rules. */
@@ -145,7 +150,7 @@ export class Scheduler implements Component {
       const hasBecomeStateful = isStateful(event.object.spec) && !isStateful(event.old.spec);
       if (hasBecomeStateful) this.#homeTasksOf(id, store);
     }
-    if (event.table === "service" || event.table === "resource")
+    if (event.table === "service" || event.table === "resource" || event.table === "cluster")
       this.#isHomeDue ||= this.#homed.size > 0;
   }
 
@@ -293,6 +298,7 @@ export class Scheduler implements Component {
   /** Tries new tasks on all nodes, and blocked tasks on the nodes that have changed. */
   #pass(store: Batch, now: Millis): void {
     this.#passAt = undefined;
+    this.#locator = undefined;
     const isWaitedFor = this.#groups.size + this.#preassigned.size + this.#homed.size > 0;
     // Refresh first. A node whose removal is in flight has already had its tasks orphaned, so a new task there would
     // hang.
@@ -357,8 +363,7 @@ export class Scheduler implements Component {
     for (const taskId of [...this.#homed]) {
       const task = store.get("task", taskId);
       if (task === undefined) continue;
-      const filters = this.#filtersForOne(task, store);
-      const decision = chooseHome(task, store, this.#nodes, filters);
+      const decision = this.#chooseHome(task, store);
       if (decision.kind === "anywhere") {
         if (!this.#groupOf.has(taskId)) this.#joinGroup(task, store);
         continue;
@@ -367,6 +372,15 @@ export class Scheduler implements Component {
       if (decision.kind === "wait") describeFailure(taskId, decision.reason, store, now);
       else this.#assign(task, decision.node, store, now);
     }
+  }
+
+  #chooseHome(task: Task, store: Batch): HomeDecision {
+    return chooseHome(task, this.#locate(store), this.#nodes, this.#filtersForOne(task, store));
+  }
+
+  #locate(store: Batch): VolumeLocator {
+    this.#locator ??= new VolumeLocator(store);
+    return this.#locator;
   }
 
   #retryGroup(group: TaskGroup, changed: ReadonlySet<string>, store: Batch, now: Millis): void {
@@ -391,7 +405,14 @@ export class Scheduler implements Component {
       now,
       nodes: [...this.#nodes.values()],
       replaced: this.#replaced.countByNode(sample.serviceId, store),
+      wishes: listVolumeWishes(sample, this.#locate(store)),
       assign: (taskId, task, node) => {
+        // An earlier assignment of this pass may have put the task's volumes on a node.
+        if (task && this.#homed.has(taskId) && this.#chooseHome(task, store).kind !== "anywhere") {
+          this.#leaveGroup(taskId);
+          this.#isHomeDue = true;
+          return false;
+        }
         const isAssigned = task !== undefined && this.#assign(task, node, store, now);
         if (!isAssigned) this.#dropWaiting(taskId);
         return isAssigned;
@@ -405,8 +426,11 @@ export class Scheduler implements Component {
   /** Writes the assignment and updates the totals immediately. Returns false if the write was not applied. */
   #assign(task: Task, node: NodeInfo, store: Batch, now: Millis): boolean {
     const choice = this.#volumes.choose(clusterMounts(task), node);
+    // A move claims the volumes of its tasks when they have arrived.
+    const mayHaveData = this.#homed.has(task.id) && moveMarkerOf(task) !== "planned";
+    const claims = mayHaveData ? claimVolumes(this.#locate(store), task, node.node) : undefined;
     const assigned =
-      choice.ok && assignTask(task, { node, volumes: choice.attachments }, store, now);
+      choice.ok && assignTask(task, { node, volumes: choice.attachments, claims }, store, now);
     if (!assigned) return false;
     this.#dropWaiting(task.id);
     this.#countTask(assigned);

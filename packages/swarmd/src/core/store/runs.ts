@@ -1,5 +1,6 @@
 // Creates and finds the runs of cron jobs and pre-deploy hooks.
 import type { Service } from "@swarmkit/proto/types";
+import { listVolumeMounts, slotOfService } from "@swarmkit/spec/local-data";
 import {
   formatRunTime,
   newRun,
@@ -39,9 +40,11 @@ export function listRuns(view: ReadView, ownerId: string): readonly RunRecord[] 
 export function startRun(tx: WriteTransaction, owner: Service, request: RunRequest): void {
   const { id, now, plannedAt, trigger } = request;
   const name = chooseName(tx, owner, request);
+  // The scheduler finds the volumes that have markers, wherever they are by then.
+  const hasMarkers = listVolumeMounts(slotOfService(owner, 1)).length > 0;
   const spec =
     trigger === "hook"
-      ? toHookSpec(owner, name, findDataNode(tx, owner, 1))
+      ? toHookSpec(owner, name, hasMarkers ? undefined : findDataNode(tx, owner, 1))
       : toCronSpec(owner, name);
   const jobStatus = { jobIteration: { index: 0 }, lastExecution: toTimestamp(now) };
   const job = {

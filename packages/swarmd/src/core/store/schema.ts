@@ -1,6 +1,7 @@
 // Defines each table's names and indexes (swarmkit manager/state/store).
 import type { Message, StoreSnapshot } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
+import { readLabel } from "@swarmkit/spec/labels";
 import type { Query, TableName, Tables } from "./types.ts";
 
 /** A snapshot field that holds a table. */
@@ -82,7 +83,7 @@ export const schemas: { readonly [T in TableName]: TableSchema<T> } = {
     snapshotField: "resources",
     name: (resource) => resource.annotations.name,
     isNameUnique: true,
-    indexes: {},
+    indexes: { node: (resource) => readLabel(resource.annotations.labels, "nodeId") ?? "" },
   },
   extension: {
     snapshotField: "extensions",

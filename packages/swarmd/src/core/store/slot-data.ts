@@ -1,17 +1,19 @@
-// Finds and records the node that has the local data of a replicated service's slot.
+// Finds and records the node on which a replicated service's slot has last run with local data.
 
 import type { Service } from "@swarmkit/proto/types";
-import { isTerminal } from "@swarmkit/spec";
+import { readLabel } from "@swarmkit/spec/labels";
+import { replaceAfterPolicy, stickyVolumesPolicy } from "@swarmkit/spec/policies";
 import {
   hasStickyVolumes,
   isStateful,
   localVolumesOf,
-  moveMarkerOf,
+  replaceAfterMs,
   slotKey,
   slotRecords,
 } from "@swarmkit/spec/stateful";
+import { findCluster } from "./find-cluster.ts";
 import { findRecord, putRecord } from "./records.ts";
-import type { ReadView, WriteTransaction } from "./types.ts";
+import type { ReadView, StoreEvent, WriteTransaction } from "./types.ts";
 
 export function keyOfSlot({ spec }: Service, slot: number): string {
   return slotKey(spec.annotations.name, slot);
@@ -22,24 +24,29 @@ export function findDataNode(view: ReadView, service: Service, slot: number): st
   if (!isStateful(service.spec)) return undefined;
   const record = findRecord(view, slotRecords, keyOfSlot(service, slot));
   if (record === undefined) return undefined;
-  if (record.serviceId === service.id && hasStickyVolumes(service.spec)) return record.nodeId;
+  if (record.serviceId === service.id && isSticky(view, service)) return record.nodeId;
   const recorded = record.volumes.split(",");
   const isUsed = localVolumesOf(service.spec.task).some((name) => recorded.includes(name));
   return isUsed ? record.nodeId : undefined;
 }
 
-/** Whether a removed service of the same name still has a task that may be writing to the slot's volumes. */
-export function hasEarlierWriter(view: ReadView, service: Service, slot: number): boolean {
-  const record = findRecord(view, slotRecords, keyOfSlot(service, slot));
-  if (record === undefined || record.serviceId === service.id) return false;
-  return view
-    .find("task", { by: "slot", serviceId: record.serviceId, slot })
-    .some(
-      (task) =>
-        task.nodeId === record.nodeId &&
-        !isTerminal(task.status.state) &&
-        moveMarkerOf(task) !== "abandoned",
-    );
+/** Whether the service has sticky volumes, by its own policy or by the swarm's default. */
+export function isSticky(view: ReadView, { spec }: Service): boolean {
+  return isStateful(spec) && hasStickyVolumes(spec, findCluster(view)?.spec);
+}
+
+export function findReplaceAfterMs(view: ReadView, service: Service): number {
+  return isSticky(view, service) ? Number.POSITIVE_INFINITY : replaceAfterMs(service.spec);
+}
+
+/** Whether the event can change the result of `findReplaceAfterMs`, for its service or for all. */
+export function changesReplaceAfter(event: StoreEvent): boolean {
+  if (event.kind !== "update") return false;
+  if (event.table !== "service" && event.table !== "cluster") return false;
+  const [before, after] = [event.old.spec.annotations, event.object.spec.annotations];
+  return [stickyVolumesPolicy, replaceAfterPolicy].some(
+    ({ label }) => readLabel(before.labels, label) !== readLabel(after.labels, label),
+  );
 }
 
 export function recordDataNode(
@@ -50,6 +57,6 @@ export function recordDataNode(
 ): void {
   if (!isStateful(service.spec)) return;
   const volumes = localVolumesOf(service.spec.task).join(",");
-  const record = { serviceId: service.id, slot, nodeId, volumes };
+  const record = { serviceId: service.id, slot, nodeId, volumes, isIndexed: true };
   putRecord(transaction, slotRecords, keyOfSlot(service, slot), record);
 }

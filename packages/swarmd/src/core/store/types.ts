@@ -55,7 +55,8 @@ export type NodeQuery =
 export type Query<T extends TableName> =
   | CommonQuery
   | (T extends "task" ? TaskQuery : never)
-  | (T extends "node" ? NodeQuery : never);
+  | (T extends "node" ? NodeQuery : never)
+  | (T extends "resource" ? Extract<TaskQuery, { by: "node" }> : never);
 
 /** An immutable view of the state. */
 export interface ReadView {

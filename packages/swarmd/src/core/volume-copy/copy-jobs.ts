@@ -1,8 +1,18 @@
 // The leader's side of the two phases of a move that transfer data. The shell and the simulator perform the jobs.
 import type { Node, Task } from "@swarmkit/proto/types";
-import { localVolumesOf, type MoveRecord, moveRecords } from "@swarmkit/spec/stateful";
+import { hasFeature } from "@swarmkit/spec/policies";
+import { toMarker } from "@swarmkit/spec/records";
+import {
+  isTemplated,
+  listMoveTaskIds,
+  type MoveRecord,
+  moveRecords,
+  splitList,
+} from "@swarmkit/spec/stateful";
 import { expandContainer } from "../container/expand-container.ts";
 import { hostOf } from "../model/engine-support.ts";
+import { toClaim, type VolumeClaim } from "../model/volume-claims.ts";
+import { listCopies } from "../records/volume-copies.ts";
 import { findRecord, putRecord } from "../store/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 
@@ -11,6 +21,7 @@ export interface CopyEnd {
   readonly hostname: string;
   /** The same volumes in the same order on both ends. Templates can make their names differ. */
   readonly volumes: readonly string[];
+  readonly keepsMarkers: boolean;
 }
 
 export interface CopyPlan {
@@ -34,11 +45,22 @@ export function findCopyJob(
   return isDue ? { key, taskId, phase } : undefined;
 }
 
-/** Returns undefined if the task or one of the nodes is gone. The mover then aborts the move. */
+/** Returns undefined if one of the nodes is gone. The mover then aborts the move. */
 export function planCopy(view: ReadView, move: MoveRecord): CopyPlan | undefined {
-  const task = view.get("task", move.taskId);
-  const [source, target] = [move.sourceId, move.targetId].map((id) => view.get("node", id));
-  return task && source && target && { source: toEnd(task, source), target: toEnd(task, target) };
+  const tasks = listMoveTaskIds(move).flatMap((id) => view.get("task", id) ?? []);
+  const [source, target] = [move.sourceId, move.targetId].map((id) => {
+    const node = view.get("node", id);
+    return node && toEnd(splitList(move.volumes), tasks, node);
+  });
+  return source && target && { source, target };
+}
+
+/** Returns what the index knows about each of one end's volumes. */
+export function findMarkers(view: ReadView, end: CopyEnd): readonly (VolumeClaim | undefined)[] {
+  return end.volumes.map((name) => {
+    const record = listCopies(view, name).find(({ nodeId }) => nodeId === end.nodeId);
+    return record && { ...toMarker(record), basedOn: toClaim(record).basedOn };
+  });
 }
 
 /** `error` is undefined if the job succeeded. */
@@ -58,15 +80,20 @@ export function reportCopy(
   putRecord(transaction, moveRecords, job.key, { ...move, ...changes });
 }
 
-function toEnd(task: Task, node: Node): CopyEnd {
-  const { container } = task.spec;
-  const names = localVolumesOf(task.spec);
-  const mounts = container?.mounts ?? [];
-  const scope = node.description ?? { hostname: "" };
-  const expanded = container && expandContainer({ ...task, nodeId: node.id }, container, scope);
-  const actual = expanded?.ok ? expanded.value.mounts : mounts;
-  const volumes = names.map(
-    (name) => actual[mounts.findIndex(({ source }) => source === name)]?.source ?? name,
+function toEnd(names: readonly string[], tasks: readonly Task[], node: Node): CopyEnd {
+  const volumes = names.flatMap((name) =>
+    isTemplated(name) ? tasks.flatMap((task) => expandName(name, task, node)) : name,
   );
-  return { nodeId: node.id, hostname: hostOf(node), volumes };
+  const keepsMarkers = hasFeature(node, "volume-markers");
+  return { nodeId: node.id, hostname: hostOf(node), volumes: [...new Set(volumes)], keepsMarkers };
+}
+
+/** Returns nothing if the task does not mount the volume. */
+function expandName(name: string, task: Task, node: Node): readonly string[] {
+  const { container } = task.spec;
+  const index = container?.mounts.findIndex(({ source }) => source === name) ?? -1;
+  if (container === undefined || index < 0) return [];
+  const scope = node.description ?? { hostname: "" };
+  const expanded = expandContainer({ ...task, nodeId: node.id }, container, scope);
+  return [(expanded.ok ? expanded.value.mounts[index]?.source : undefined) ?? name];
 }

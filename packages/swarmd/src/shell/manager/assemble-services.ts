@@ -14,6 +14,7 @@ import { ManagerApi } from "./api/manager-api.ts";
 import { MembershipApi } from "./api/membership-api.ts";
 import { PlanApi } from "./api/plan-api.ts";
 import { PushedImageApi } from "./api/pushed-image-api.ts";
+import { VolumeCopiesApi } from "./api/volume-copies-api.ts";
 import { type ManagerParts, trustOf } from "./assemble-manager.ts";
 import { GatewayApi } from "./gateway/gateway-api.ts";
 import type { ManagerOptions } from "./manager-options.ts";
@@ -52,6 +53,7 @@ export function assembleServices(
     images,
     leaderServices,
     leftovers: new LeftoversApi(store),
+    volumeCopies: new VolumeCopiesApi(store),
     lists: new ListApi(store, counter),
     members: new MembershipApi({
       control: membership,

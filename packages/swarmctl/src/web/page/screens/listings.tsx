@@ -92,6 +92,8 @@ const volumeColumns: readonly Column<VolumeSummary>[] = [
       </span>
     ),
   },
+  { title: "Copy", sortBy: ({ copy }) => copy, cell: ({ copy }) => copy },
+  { title: "Last used", from: "medium", cell: ({ lastUse }) => lastUse },
   {
     title: "Status",
     from: "medium",

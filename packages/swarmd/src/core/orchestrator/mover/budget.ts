@@ -9,7 +9,7 @@ import type { ReadView } from "../../store/types.ts";
 import { groupTasks } from "../instance.ts";
 import { isServing } from "../task-health.ts";
 import { isPlaced, sharesVolume } from "../update/task-places.ts";
-import { planUpdate } from "../update/update-plan.ts";
+import { planUpdate, stopsFirst } from "../update/update-plan.ts";
 
 export interface Headroom {
   /** How many running tasks may be stopped before their replacements run. */
@@ -29,7 +29,7 @@ export function budgetOf(service: Service): number {
 
 /** A task that holds a single-writer cluster volume must stop before its replacement can be scheduled. */
 export function startsFirst(view: ReadView, service: Service, task: Task): boolean {
-  return planUpdate(service).order === "START_FIRST" && !sharesVolume(view, task, task);
+  return !stopsFirst(view, service, planUpdate(service)) && !sharesVolume(view, task, task);
 }
 
 /** Runs in time linear in the number of the service's tasks. */

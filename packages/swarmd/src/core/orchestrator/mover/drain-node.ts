@@ -14,7 +14,8 @@ import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { isNodeLost, isServing } from "../task-health.ts";
 import { findHeadroom, startsFirst } from "./budget.ts";
 import { moveNextVolumes } from "./drain-volumes.ts";
-import { findWriterNode } from "./shared-volumes.ts";
+
+const listedSlotsMax = 1000;
 
 export interface DrainPass {
   readonly store: Batch;
@@ -34,24 +35,26 @@ export function drainNode(pass: DrainPass): DrainWait {
   const movesVolumes = readPolicy(moveVolumesPolicy, node.spec);
   // The tasks of a node that is down are handled as lost, whatever its availability.
   const isUp = !isNodeLost(node);
-  const movedIds = isUp && movesVolumes ? moveNextVolumes(store, node) : [];
+  const data = isUp && movesVolumes ? moveNextVolumes(store, node) : undefined;
+  const moved = data?.slots ?? [];
+  const movedIds = moved.map(({ service }) => service.id);
   const live = isUp ? findLiveTasks(pass) : [];
-  if (!live.some(isWanted)) {
+  if (data === undefined && !live.some(isWanted)) {
     store.update((transaction) => removeRecord(transaction, drainRecords, node.id));
-    return { serviceIds: movedIds, until: undefined };
+    return { serviceIds: [], until: undefined };
   }
-  const deadline = findStart(pass) + readPolicy(drainDeadlinePolicy, node.spec);
+  const startedAt = recordDrain(pass, data?.keys);
+  if (!live.some(isWanted)) return { serviceIds: movedIds, until: undefined };
+  const deadline = startedAt + readPolicy(drainDeadlinePolicy, node.spec);
   const isOverdue = deadline <= now;
   const byService = groupTasks(live, ({ serviceId }) => serviceId);
   const services = [...byService.keys()].flatMap((id) => store.get("service", id) ?? []);
   const hasOnlyGlobal = services.every(({ spec }) => isGlobal(spec) && !isJob(spec));
   const times = services.map((service) => {
-    const followsWriter = (task: Task): boolean =>
-      movesVolumes &&
-      service.spec.replicated !== undefined &&
-      findWriterNode(store, task) !== undefined;
+    const awaitsMove = (task: Task): boolean =>
+      moved.some((it) => it.service.id === service.id && it.slot === task.slot);
     const tasks = (byService.get(service.id) ?? []).filter(
-      (task) => isWanted(task) && !followsWriter(task),
+      (task) => isWanted(task) && !awaitsMove(task),
     );
     if (movesVolumes && isStateful(service.spec)) return undefined;
     if (isOverdue || hasOnlyGlobal) for (const task of tasks) stopFirst(pass, service, task);
@@ -71,12 +74,20 @@ function findLiveTasks({ store, node }: DrainPass): readonly Task[] {
     .filter(({ serviceAnnotations }) => availabilityFor(node, serviceAnnotations) === "DRAIN");
 }
 
-function findStart({ store, node, now }: DrainPass): Millis {
-  const record = findRecord(store, drainRecords, node.id);
+/** Returns when the drain began. `unmoved` is undefined unless it moves volumes. */
+function recordDrain(
+  { store, node, now }: DrainPass,
+  unmoved: readonly string[] | undefined,
+): Millis {
   // The previous leader's clock may have been ahead.
-  if (record !== undefined && record.startedAt <= now) return record.startedAt;
-  store.update((transaction) => putRecord(transaction, drainRecords, node.id, { startedAt: now }));
-  return now;
+  const startedAt = Math.min(findRecord(store, drainRecords, node.id)?.startedAt ?? now, now);
+  const record = {
+    startedAt,
+    movesVolumes: unmoved !== undefined,
+    unmoved: unmoved?.slice(0, listedSlotsMax).join() ?? "",
+  };
+  store.update((transaction) => putRecord(transaction, drainRecords, node.id, record));
+  return startedAt;
 }
 
 /** Returns when the budget may allow more. */

@@ -1,55 +1,118 @@
 // Requests the moves of a drain that takes local volumes along. They run one after the other, because they share the
 // node's disk and link. A failed move is not repeated until the user removes its record.
-import type { Node, Service } from "@swarmkit/proto/types";
-import { isWanted } from "@swarmkit/spec";
-import { isMoveOver, moveRecords, newMove, slotRecords } from "@swarmkit/spec/stateful";
-import { findRecord, listRecords, putRecord } from "../../store/records.ts";
-import { findDataNode, keyOfSlot } from "../../store/slot-data.ts";
-import type { Batch } from "../../store/types.ts";
+import type { Node, Service, Task } from "@swarmkit/proto/types";
+import { isGlobal, isJob, isWanted } from "@swarmkit/spec";
+import { isHeldBy, slotOfService } from "@swarmkit/spec/local-data";
+import { copyRecords } from "@swarmkit/spec/records";
+import { isCronJob } from "@swarmkit/spec/releases";
+import {
+  isHeld,
+  isMoveOver,
+  localVolumesOf,
+  moveRecords,
+  newMove,
+  slotRecords,
+  splitList,
+} from "@swarmkit/spec/stateful";
+import { findDataHome } from "../../records/data-home.ts";
+import { findMoveGroup, type MoveGroup } from "../../records/move-group.ts";
+import { listRecordsOn } from "../../records/volume-copies.ts";
+import { VolumeLocator } from "../../records/volume-locator.ts";
+import { listRecords, putRecord } from "../../store/records.ts";
+import { keyOfSlot } from "../../store/slot-data.ts";
+import type { Batch, ReadView } from "../../store/types.ts";
 import { awaitsUpdate } from "../held-versions.ts";
-import { findWriterNode } from "./shared-volumes.ts";
 
-interface Slot {
+/** Slot 0 stands for a job, whose volumes move without a task. */
+export interface DataSlot {
   readonly service: Service;
   readonly slot: number;
 }
 
-/** Returns the services that still have data on the node. */
-export function moveNextVolumes(store: Batch, node: Node): readonly string[] {
-  const moves = [...listRecords(store, moveRecords).values()];
-  let isBusy = moves.some((move) => move.sourceId === node.id && !isMoveOver(move));
-  const slots = [...findSlotsWithData(store, node), ...findReaders(store, node)];
-  for (const { service, slot } of slots) {
-    const key = keyOfSlot(service, slot);
-    const earlier = findRecord(store, moveRecords, key);
-    const isFailedDrain = earlier?.isDrain === true && earlier.phase === "failed";
-    if (isBusy || isFailedDrain || (earlier !== undefined && !isMoveOver(earlier))) continue;
-    const serviceId = service.id;
-    const wanted = store.find("task", { by: "slot", serviceId, slot }).filter(isWanted);
-    const [task] = wanted;
-    if (task === undefined || wanted.length > 1 || awaitsUpdate(store, service, task)) continue;
-    // A reader waits for its writer, and then follows it.
-    const targetId = findWriterNode(store, { ...task, nodeId: node.id }) ?? "";
-    if (targetId === node.id) continue;
-    const move = { ...newMove, serviceId, slot, sourceId: node.id, targetId, isDrain: true };
-    store.update((transaction) => putRecord(transaction, moveRecords, key, move));
-    isBusy = true;
+export interface DrainedData {
+  /** The slots that still have data on the node. */
+  readonly slots: readonly DataSlot[];
+  /** The keys of those that have, or will get, a move record. The others share the volumes of a failed move. */
+  readonly keys: readonly string[];
+}
+
+export function moveNextVolumes(store: Batch, node: Node): DrainedData {
+  const locator = new VolumeLocator(store);
+  const slots = findSlotsWithData(locator, node);
+  const moves = listRecords(store, moveRecords);
+  const own = [...moves.values()].filter(({ sourceId }) => sourceId === node.id);
+  const failed = own.filter(({ isDrain, phase }) => isDrain && phase === "failed");
+  const failedVolumes = failed.flatMap(({ volumes }) => splitList(volumes));
+  const keyOf = ({ service, slot }: DataSlot): string => keyOfSlot(service, slot);
+  const hasFailed = (it: DataSlot): boolean => failed.some((move) => move === moves.get(keyOf(it)));
+  const groupOf = ({ service, slot }: DataSlot): MoveGroup =>
+    findMoveGroup(locator, slotOfService(service, slot), node.id);
+  const awaited = slots.filter(
+    (it) =>
+      failed.length === 0 ||
+      hasFailed(it) ||
+      !groupOf(it).volumes.some((name) => failedVolumes.includes(name)),
+  );
+  const isReady = (it: DataSlot): boolean => {
+    const earlier = moves.get(keyOf(it));
+    if (hasFailed(it) || (earlier !== undefined && !isMoveOver(earlier))) return false;
+    const { companions } = groupOf(it);
+    return [it, ...slots.filter((other) => companions.includes(keyOf(other)))].every((member) =>
+      isSteady(store, member),
+    );
+  };
+  const next = own.every(isMoveOver) ? awaited.find(isReady) : undefined;
+  if (next !== undefined) {
+    const { service, slot } = next;
+    const move = { ...newMove, serviceId: service.id, slot, sourceId: node.id, isDrain: true };
+    store.update((transaction) => putRecord(transaction, moveRecords, keyOf(next), move));
   }
-  return slots.map(({ service }) => service.id);
+  return { slots, keys: awaited.map(keyOf) };
 }
 
-/** Follows the slot records rather than the tasks, so that it also finds a task that waits for this node. */
-function findSlotsWithData(store: Batch, node: Node): readonly Slot[] {
-  return [...listRecords(store, slotRecords).values()].flatMap(({ nodeId, serviceId, slot }) => {
-    const service = nodeId === node.id ? store.get("service", serviceId) : undefined;
-    return service && findDataNode(store, service, slot) === nodeId ? [{ service, slot }] : [];
-  });
+/** Includes the tasks that wait for the node. Jobs come last, because their volumes may move with a replica's. */
+function findSlotsWithData(locator: VolumeLocator, { id: nodeId }: Node): readonly DataSlot[] {
+  const { view } = locator;
+  const copies = listRecordsOn(view, copyRecords, nodeId);
+  const sharers = copies.flatMap(({ name }) => locator.sharersOf(name)).map((it) => it.service);
+  const recorded = [...listRecordsOn(view, slotRecords, nodeId), ...copies].flatMap(
+    ({ serviceId }) => view.get("service", serviceId) ?? [],
+  );
+  const services = [...new Set([...recorded, ...sharers])].filter(({ spec }) => !isGlobal(spec));
+  const isJobOwner = ({ spec }: Service): boolean => isCronJob(spec) || isJob(spec);
+  const countWritten = ({ spec }: Service): number => localVolumesOf(spec.task).length;
+  const hasDataHere = (task: Task): boolean =>
+    isWanted(task) &&
+    !isHeld(task) &&
+    [nodeId, ""].includes(task.nodeId) &&
+    (findDataHome(locator, task)?.nodeId === nodeId ||
+      locator.locateAll(task).some(({ node }) => node?.id === nodeId));
+  const replicas = services
+    .filter((service) => !isJobOwner(service))
+    // A move is named after its first slot, and users know a shared volume by its writer.
+    .sort((left, right) => countWritten(right) - countWritten(left))
+    .flatMap((service) =>
+      view
+        .find("task", { by: "service", serviceId: service.id })
+        .filter(hasDataHere)
+        .map(({ slot }) => ({ service, slot })),
+    );
+  const jobs = sharers.filter(
+    (service) =>
+      isJobOwner(service) &&
+      !isGlobal(service.spec) &&
+      locator
+        .locateAll(slotOfService(service, 0))
+        .some(
+          ({ current, alternatives }) =>
+            alternatives.length === 0 && !current.record.isPerNode && isHeldBy(current, nodeId),
+        ),
+  );
+  return [...replicas, ...[...new Set(jobs)].map((service) => ({ service, slot: 0 }))];
 }
 
-function findReaders(store: Batch, node: Node): readonly Slot[] {
-  return store.find("task", { by: "node", nodeId: node.id }).flatMap((task) => {
-    const isReader = isWanted(task) && findWriterNode(store, task) !== undefined;
-    const service = isReader ? store.get("service", task.serviceId) : undefined;
-    return service?.spec.replicated === undefined ? [] : [{ service, slot: task.slot }];
-  });
+/** A move would fail while the slot's task is being replaced. */
+function isSteady(view: ReadView, { service, slot }: DataSlot): boolean {
+  const wanted = view.find("task", { by: "slot", serviceId: service.id, slot }).filter(isWanted);
+  return wanted.length < 2 && !wanted.some((task) => awaitsUpdate(view, service, task));
 }

@@ -1,5 +1,6 @@
 // Follows the drained nodes, and runs a pass over each one whenever something may let its drain continue.
 import { isWanted } from "@swarmkit/spec";
+import { copyRecords } from "@swarmkit/spec/records";
 import { drainRecords, isIncoming, moveMarkerOf, moveRecords } from "@swarmkit/spec/stateful";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import type { Millis } from "../../lib/time.ts";
@@ -63,7 +64,8 @@ export class Drains {
 
 function concerns(event: StoreEvent, nodeId: string, serviceIds: ReadonlySet<string>): boolean {
   if (event.table === "service") return serviceIds.has(event.object.id);
-  if (event.table !== "task") return changedKey(event, moveRecords) !== undefined;
+  if (event.table !== "task")
+    return (changedKey(event, moveRecords) ?? changedKey(event, copyRecords)) !== undefined;
   return event.object.nodeId === nodeId || serviceIds.has(event.object.serviceId);
 }
 

@@ -2,10 +2,10 @@
 // such a period are replaced immediately, by the ordinary restart path.
 import type { Node } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { replaceAfterMs } from "@swarmkit/spec/stateful";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import type { Millis } from "../../lib/time.ts";
 import { downSince } from "../../model/down-since.ts";
+import { changesReplaceAfter, findReplaceAfterMs } from "../../store/slot-data.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 
@@ -27,10 +27,7 @@ export class LostNodes {
   observe(event: StoreEvent, view: ReadView, now: Millis): void {
     if (event.table === "node" && event.object.status.state === "DOWN") {
       this.#deadlines.set(event.object.id, now);
-    } else if (event.table === "service" && event.kind === "update") {
-      const isChanged = replaceAfterMs(event.old.spec) !== replaceAfterMs(event.object.spec);
-      if (isChanged) this.start(view, now);
-    }
+    } else if (changesReplaceAfter(event)) this.start(view, now);
   }
 
   run(store: Batch, now: Millis): void {
@@ -49,7 +46,7 @@ export class LostNodes {
     for (const task of store.find("task", { by: "node", nodeId: node.id }).filter(isWanted)) {
       const service = store.get("service", task.serviceId);
       if (service?.spec.replicated === undefined) continue;
-      const dueAt = Math.min(now, downSince(node)) + replaceAfterMs(service.spec);
+      const dueAt = Math.min(now, downSince(node)) + findReplaceAfterMs(store, service);
       if (dueAt > now) nextAt = Math.min(nextAt, dueAt);
       else store.update((transaction) => this.#restarts.restart(transaction, task, service, now));
     }

@@ -55,6 +55,10 @@ test("a task that does not start on the target returns to the source", () => {
   world.requestMove("node-2");
   world.finishCopy();
   world.finishCopy();
+  // It may have written on the target, so its volumes are copied back.
+  expect(world.move()).toMatchObject({ sourceId: "node-2", targetId: "node-1" });
+  world.finishCopy();
+  world.finishCopy();
   expect([world.move()?.phase, world.live()]).toEqual(["failed", onSource]);
 });
 

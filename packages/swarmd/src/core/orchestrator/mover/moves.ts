@@ -3,11 +3,13 @@ import {
   isHeld,
   isMoveOver,
   leaderChangedError,
+  listMoveTaskIds,
   type MoveRecord,
   moveRecords,
 } from "@swarmkit/spec/stateful";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
+import { VolumeLocator } from "../../records/volume-locator.ts";
 import {
   changedKey,
   findRecord,
@@ -26,8 +28,8 @@ const keptMs: Millis = 60 * 60_000;
 
 export class Moves {
   readonly #restarts: RestartSupervisor;
-  /** The service ID of each unfinished move, by key. */
-  readonly #active = new Map<string, string>();
+  /** The IDs of the services and the source of each unfinished move, by key. */
+  readonly #active = new Map<string, readonly string[]>();
   /** Tasks that may be held for a move whose record is gone. */
   readonly #orphans = new Set<string>();
   readonly #deadlines = new DeadlineQueue();
@@ -60,12 +62,15 @@ export class Moves {
     if (key !== undefined && event.table === "resource") {
       this.#deadlines.set(key, now);
       const before = event.kind === "update" ? event.old : event.object;
-      this.#orphans.add(moveRecords.read(before).taskId);
+      for (const taskId of listMoveTaskIds(moveRecords.read(before))) this.#orphans.add(taskId);
       return;
     }
-    for (const [active, serviceId] of this.#active) {
-      const subject = event.table === "task" ? event.object.serviceId : event.object.id;
-      if (event.table === "node" || subject === serviceId) this.#deadlines.set(active, now);
+    if (this.#active.size === 0) return;
+    const { table, object } = event;
+    const subjects = table === "task" ? [object.serviceId, object.nodeId] : [object.id];
+    for (const [active, ids] of this.#active) {
+      if (table === "node" || ids.some((id) => subjects.includes(id)))
+        this.#deadlines.set(active, now);
     }
   }
 
@@ -88,8 +93,8 @@ export class Moves {
     const task = transaction.get("task", taskId);
     const service = task && transaction.get("service", task.serviceId);
     if (task === undefined || service === undefined || !isHeld(task)) return;
-    const move = findRecord(transaction, moveRecords, keyOfSlot(service, task.slot));
-    if (move?.taskId === taskId && !isMoveOver(move)) return;
+    const moves = [...listRecords(transaction, moveRecords).values()];
+    if (moves.some((move) => !isMoveOver(move) && listMoveTaskIds(move).includes(taskId))) return;
     withdraw({ transaction, restarts: this.#restarts, service, now }, task);
   }
 
@@ -101,13 +106,17 @@ export class Moves {
       this.#expire(transaction, key, move, now);
       return;
     }
-    this.#active.set(key, move.serviceId);
+    const tasks = listMoveTaskIds(move).flatMap((id) => transaction.get("task", id) ?? []);
+    this.#active.set(key, [move.serviceId, move.sourceId, ...tasks.map((it) => it.serviceId)]);
     const service = transaction.get("service", move.serviceId);
     const isValid = service && keyOfSlot(service, move.slot).toLowerCase() === key.toLowerCase();
+    const locator = new VolumeLocator(transaction);
+    const phase = move.phase === "starting" ? "done" : "failed";
     const step: MoveStep = isValid
-      ? stepMove({ transaction, restarts: this.#restarts, service, now }, move)
-      : { changes: { phase: "failed", error: "the service was removed" } };
-    if ("changes" in step) putRecord(transaction, moveRecords, key, { ...move, ...step.changes });
+      ? stepMove({ transaction, locator, restarts: this.#restarts, service, now }, move)
+      : { changes: { phase, error: "the service was removed" } };
+    if ("changes" in step)
+      putRecord(transaction, moveRecords, key, endReturn({ ...move, ...step.changes }));
     else if (step.waitsUntil !== undefined) this.#deadlines.set(key, step.waitsUntil);
   }
 
@@ -117,9 +126,17 @@ export class Moves {
     const expiresAt = (updatedAt === undefined ? 0 : fromTimestamp(updatedAt)) + keptMs;
     const isDraining = transaction.get("node", move.sourceId)?.spec.availability === "DRAIN";
     if (move.isDrain && move.phase === "failed") {
-      if (isDraining) this.#active.set(key, "");
+      if (isDraining) this.#active.set(key, []);
       else removeRecord(transaction, moveRecords, key);
     } else if (expiresAt <= now) removeRecord(transaction, moveRecords, key);
     else this.#deadlines.set(key, expiresAt);
   }
+}
+
+/** To the user, a move that has turned back has failed, however its return ends. */
+function endReturn(move: MoveRecord): MoveRecord {
+  const { phase, error, returnReason } = move;
+  if (returnReason === "" || !isMoveOver(move)) return move;
+  const more = phase === "failed" ? `; moving it back failed too: ${error}` : "";
+  return { ...move, phase: "failed", error: returnReason + more };
 }

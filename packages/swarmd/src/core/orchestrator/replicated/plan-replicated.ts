@@ -1,9 +1,9 @@
 import type { Service } from "@swarmkit/proto/types";
 import { replicasOf } from "@swarmkit/spec";
-import { hasStickyVolumes } from "@swarmkit/spec/stateful";
 import type { Millis } from "../../lib/time.ts";
 import { listZones } from "../../model/spread-labels.ts";
 import { findHold } from "../../store/holds.ts";
+import { isSticky } from "../../store/slot-data.ts";
 import type { ReadView } from "../../store/types.ts";
 import { isPinned } from "../held-versions.ts";
 import { groupTasks } from "../instance.ts";
@@ -38,7 +38,7 @@ export function planReplicated(
   const isSlotRecovering = (slot: Slot): boolean =>
     isRecovering(slots.get(slotNumber(slot)) ?? [], now);
   // A slot that is bound to its data has an identity, so the highest slots go first.
-  const mayChoose = live.size > replicas && !hasStickyVolumes(service.spec);
+  const mayChoose = live.size > replicas && !isSticky(view, service);
   const ranked = mayChoose
     ? orderByWorth([...live.values()], isSlotRecovering, toZoneReaders(view, service))
     : inOrder(live);

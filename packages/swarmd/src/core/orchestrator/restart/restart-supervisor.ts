@@ -13,13 +13,7 @@ import {
   restartDelay,
 } from "@swarmkit/spec";
 import { backOffOf, withBackOff } from "@swarmkit/spec/releases";
-import {
-  isHeld,
-  isIncoming,
-  type MoveMarker,
-  moveMarkerOf,
-  replaceAfterMs,
-} from "@swarmkit/spec/stateful";
+import { isHeld, isIncoming, type MoveMarker, moveMarkerOf } from "@swarmkit/spec/stateful";
 import type { IdSource } from "../../lib/ids.ts";
 import type { Millis } from "../../lib/time.ts";
 import { availabilityFor } from "../../model/availability.ts";
@@ -27,6 +21,7 @@ import { newTask } from "../../model/new-task.ts";
 import { withMoveMarker } from "../../model/task-markers.ts";
 import { compareByCreation, creationTime } from "../../model/task-time.ts";
 import { findCluster } from "../../store/find-cluster.ts";
+import { changesReplaceAfter } from "../../store/slot-data.ts";
 import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/types.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";
 import { findVersionFor } from "../held-versions.ts";
@@ -41,13 +36,13 @@ import { RestartHistory } from "./restart-history.ts";
 import { WaitingDependents } from "./waiting-dependents.ts";
 
 export class RestartSupervisor {
-  readonly #newTaskId: IdSource;
+  readonly newTaskId: IdSource;
   readonly #history = new RestartHistory();
   readonly #starts = new DelayedStarts();
   readonly #dependents = new WaitingDependents();
 
   constructor(options: { readonly newTaskId: IdSource }) {
-    this.#newTaskId = options.newTaskId;
+    this.newTaskId = options.newTaskId;
   }
 
   /**
@@ -95,7 +90,7 @@ export class RestartSupervisor {
 
   /** Returns a task, not stored yet, that will be scheduled and prepared but not started. */
   newReadyTask(view: ReadView, instance: Instance, service: Service, now: Millis): Task {
-    const id = this.#newTaskId();
+    const id = this.newTaskId();
     const version = findVersionFor(view, service, instance);
     const task = newTask({ ...instance, id, service: version, cluster: findCluster(view), now });
     return { ...task, desiredState: "READY" };
@@ -172,10 +167,10 @@ export class RestartSupervisor {
       if (event.kind !== "remove") return;
       this.#starts.cancel(event.object.id);
       this.#dependents.delete(event.object.id);
-    } else if (event.table === "service" && event.kind === "update") {
+    } else if (changesReplaceAfter(event)) {
       // The service may no longer require its tasks to confirm that they have stopped.
-      if (replaceAfterMs(event.old.spec) === replaceAfterMs(event.object.spec)) return;
-      for (const task of store.find("task", { by: "service", serviceId: event.object.id })) {
+      const own = { by: "service", serviceId: event.object.id } as const;
+      for (const task of store.find("task", event.table === "service" ? own : { by: "all" })) {
         this.#observeTask(task, store, now);
       }
     } else if (event.table === "node" && isNodeInvalid(store.get("node", event.object.id))) {

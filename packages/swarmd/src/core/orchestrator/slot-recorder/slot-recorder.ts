@@ -9,6 +9,7 @@ import {
   slotKey,
   slotRecords,
 } from "@swarmkit/spec/stateful";
+import { hasStarted } from "../../model/start-failure.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import type { Component } from "../../store/component.ts";
 import { findRecord, listRecords, putRecord, removeRecord } from "../../store/records.ts";
@@ -84,15 +85,8 @@ function recordLeftover(store: Batch, task: Task): void {
   const key = slotKey(serviceAnnotations.name, slot);
   if (!mayHaveData || findRecord(store, slotRecords, key) !== undefined) return;
   store.update((transaction) =>
-    putRecord(transaction, slotRecords, key, { serviceId, slot, nodeId, volumes }),
+    putRecord(transaction, slotRecords, key, { serviceId, slot, nodeId, volumes, isIndexed: true }),
   );
-}
-
-/** A report can skip states, so a task that has exited may never have been seen starting. */
-function hasStarted(task: Task): boolean {
-  const { state } = task.status;
-  const isStarted = ["STARTING", "RUNNING", "COMPLETE", "FAILED"].includes(state);
-  return isStarted && moveMarkerOf(task) !== "abandoned";
 }
 
 function mayFreeRecords(event: StoreEvent): boolean {

@@ -4,8 +4,9 @@ import type {
   UpdateConfigUpdateOrder,
 } from "@swarmkit/proto/types";
 import { defaultUpdateConfig, fromDuration } from "@swarmkit/spec";
-import { hasStickyVolumes } from "@swarmkit/spec/stateful";
 import type { Millis } from "../../lib/time.ts";
+import { isSticky } from "../../store/slot-data.ts";
+import type { ReadView } from "../../store/types.ts";
 
 /** If the delay is at least the monitor period, monitoring lasts for the delay plus this margin, as in SwarmKit. */
 const monitorMarginMs = 1_000;
@@ -17,6 +18,7 @@ export interface UpdatePlan {
   readonly parallelism: number;
   /** The delay after updating one slot before the next one starts. */
   readonly delayMs: Millis;
+  /** As configured. `stopsFirst` gives the effective order. */
   readonly order: UpdateConfigUpdateOrder;
   readonly failureAction: UpdateConfigFailureAction;
   /** A task that terminates within this time after starting counts as an update failure. */
@@ -39,10 +41,14 @@ export function planUpdate(service: Service): UpdatePlan {
     isRollback,
     parallelism: config.parallelism === 0 ? Number.POSITIVE_INFINITY : config.parallelism,
     delayMs,
-    // Both tasks would write to the same volumes.
-    order: hasStickyVolumes(service.spec) ? "STOP_FIRST" : config.order,
+    order: config.order,
     failureAction: config.failureAction,
     monitorMs: delayMs >= monitorMs ? delayMs + monitorMarginMs : monitorMs,
     maxFailureRatio: config.maxFailureRatio,
   };
+}
+
+/** With sticky volumes, the old and the new task must not write to the same volumes at once. */
+export function stopsFirst(view: ReadView, service: Service, { order }: UpdatePlan): boolean {
+  return order === "STOP_FIRST" || isSticky(view, service);
 }

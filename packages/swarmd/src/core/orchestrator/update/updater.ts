@@ -28,7 +28,7 @@ import { SlotPlaces } from "./slot-places.ts";
 import { findReusable, shutDownOthers } from "./slot-tasks.ts";
 import { explainTimeout, StartTimeout } from "./start-timeout.ts";
 import { isPlaced } from "./task-places.ts";
-import { planUpdate, type UpdatePlan } from "./update-plan.ts";
+import { planUpdate, stopsFirst, type UpdatePlan } from "./update-plan.ts";
 import { type Slot, UpdateSlots } from "./update-slots.ts";
 import {
   type UpdateFailure,
@@ -221,7 +221,7 @@ export class Updater {
       this.#slots.finish(slot);
       return;
     }
-    const isStopFirst = this.#plan.order === "STOP_FIRST" || !standing.some(isPlaced);
+    const isStopFirst = stopsFirst(store, service, this.#plan) || !standing.some(isPlaced);
     const reused = findReusable(store, service, standing);
     const plain = reused ?? this.#restarts.newReadyTask(store, instance, service, now);
     const isMarked =
@@ -304,7 +304,7 @@ export class Updater {
 
   /** Stops the old task if the new one needs its capacity. Returns when to check again. */
   #makeRoom({ store, service, now }: World, slot: Slot, task: Task): Millis {
-    if (this.#plan.order === "STOP_FIRST" || isPlaced(task)) return Number.POSITIVE_INFINITY;
+    if (stopsFirst(store, service, this.#plan) || isPlaced(task)) return Number.POSITIVE_INFINITY;
     const room = makeRoom(store, service, task, now);
     if (room?.kind === "made") this.#places.give(slot);
     return room?.kind === "later" ? room.at : Number.POSITIVE_INFINITY;

@@ -1,5 +1,6 @@
 // `docker volume prune` on one engine. Since API 1.42, named volumes are kept unless `all` is set. Older engines would
-// delete them with their data, so this module emulates the newer behavior.
+// delete them with their data, so this module emulates the newer behavior. It also keeps the data of services, which an
+// engine regards as unused while they have no task.
 
 import type { Node } from "@swarmkit/proto/types";
 import { type Filters, readFilters } from "../../../core/docker-api/filters.ts";
@@ -7,33 +8,43 @@ import { take } from "../http/api-problem.ts";
 import { readPruneRule } from "../swarm/prune-rule.ts";
 import type { Engines } from "./engines.ts";
 import type { PruneReport } from "./prune-report.ts";
-import { anonymousVolumeName } from "./standalone/volume-locations.ts";
+import { anonymousVolumeName, findServiceData } from "./standalone/volume-copies.ts";
 
 const namesStaySince = 42;
 
 interface UnusedVolume {
   readonly Name: string;
+  readonly Driver: string;
+  readonly Options?: object | null;
   readonly Labels?: Readonly<Record<string, string>> | null;
 }
 
 export async function pruneVolumes(engines: Engines, node: Node): Promise<PruneReport> {
   const { query, version } = engines.call;
   const isOld = (await engines.versionOf(node)) < namesStaySince;
-  if (version < namesStaySince || !isOld) {
+  const claimed = (await findServiceData(engines)).filter(({ nodeId }) => nodeId === node.id);
+  if ((version < namesStaySince || !isOld) && claimed.length === 0) {
     return await engines.command(node, "POST", `/volumes/prune?${query}`);
   }
   const filters = take(readFilters(query.get("filters"), ["all", "label", "label!"]));
   const others = new Map([...filters].filter(([key]) => key !== "all"));
-  const isAll = filters.get("all")?.some((word) => /^(1|t|true)$/i.test(word)) === true;
-  return isAll
-    ? await engines.command(node, "POST", `/volumes/prune?${toQuery(others)}`)
-    : { VolumesDeleted: await removeUnnamed(engines, node, others), SpaceReclaimed: 0 };
+  const isAll =
+    version < namesStaySince || filters.get("all")?.some((word) => /^(1|t|true)$/i.test(word));
+  if (isAll && claimed.length === 0)
+    return await engines.command(node, "POST", `/volumes/prune?${toQuery(others)}`);
+  const isPrunable = (name: string): boolean =>
+    isAll ? !claimed.some((copy) => copy.name === name) : anonymousVolumeName.test(name);
+  return {
+    VolumesDeleted: await removeUnused(engines, node, others, isPrunable),
+    SpaceReclaimed: 0,
+  };
 }
 
-async function removeUnnamed(
+async function removeUnused(
   engines: Engines,
   node: Node,
   filters: Filters,
+  isPrunable: (name: string) => boolean,
 ): Promise<readonly string[]> {
   const isUnwanted = take(readPruneRule(filters, 0));
   const path = `/volumes?${toQuery(new Map([["dangling", ["true"]]]))}`;
@@ -41,8 +52,11 @@ async function removeUnnamed(
     node,
     path,
   );
-  const names = (Volumes ?? []).flatMap(({ Labels, Name }) =>
-    anonymousVolumeName.test(Name) && isUnwanted({ labels: Labels ?? {}, createdAt: undefined })
+  const names = (Volumes ?? []).flatMap(({ Driver, Labels, Name, Options }) =>
+    Driver === "local" &&
+    Object.keys(Options ?? {}).length === 0 &&
+    isPrunable(Name) &&
+    isUnwanted({ labels: Labels ?? {}, createdAt: undefined })
       ? [Name]
       : [],
   );

@@ -15,6 +15,7 @@ import { convertSpec, readSpec } from "../swarm/read-spec.ts";
 import type { Engines, NodeAnswer } from "./engines.ts";
 import { withoutOptions } from "./for-readers.ts";
 import { askable, sum } from "./images.ts";
+import { findServiceData, forgetCopies } from "./standalone/volume-copies.ts";
 import { findDataNodes, findVolumeUsers, forgetVolume } from "./standalone/volume-locations.ts";
 
 /** The API version that introduced cluster volumes. */
@@ -181,6 +182,7 @@ async function removeVolume(engines: Engines): Promise<Answer> {
   const { node, volume } = await splitName(engines, name);
   const path = `/volumes/${encodeURIComponent(volume)}?${call.query}`;
   if (node === undefined) await checkRemovable(engines, volume);
+  if (!isAsked(call, "force")) await checkUnclaimed(engines, volume, node);
   const problems: ApiProblem[] = [];
   const removedIds: string[] = [];
   for (const each of node === undefined ? await askable(engines) : [node]) {
@@ -193,6 +195,7 @@ async function removeVolume(engines: Engines): Promise<Answer> {
     }
   }
   await forgetVolume(swarm, volume, removedIds);
+  await forgetCopies(engines, volume, removedIds);
   const problem = problems.find(({ status }) => status !== 404);
   if (problem !== undefined) throw problem;
   if (removedIds.length > 0) return answerEmpty(204);
@@ -203,6 +206,19 @@ async function removeVolume(engines: Engines): Promise<Answer> {
     if (!force || toProblem(error).status !== 404) throw error;
   }
   return answerEmpty(204);
+}
+
+/** The engine regards the volume of a service that is scaled down as unused. */
+async function checkUnclaimed(
+  engines: Engines,
+  name: string,
+  node: Node | undefined,
+): Promise<void> {
+  const copies = await findServiceData(engines, name);
+  const copy = copies.find(({ nodeId }) => node === undefined || nodeId === node.id);
+  if (copy === undefined) return;
+  const data = `it holds the data of ${copy.writer || copy.usedBy} on ${copy.hostname}`;
+  throw new ApiProblem(409, `remove ${name}: volume is in use - ${data}; use --force to remove it`);
 }
 
 /** A volume is removed from all nodes or from none. */

@@ -19,6 +19,7 @@ import type { ListApi } from "../api/list-api.ts";
 import type { MembershipApi } from "../api/membership-api.ts";
 import type { PlanApi } from "../api/plan-api.ts";
 import type { PushedImageApi } from "../api/pushed-image-api.ts";
+import type { VolumeCopiesApi } from "../api/volume-copies-api.ts";
 import type { WatchApi } from "../api/watch-api.ts";
 import type { GatewayApi } from "../gateway/gateway-api.ts";
 import type { GatewayStreams } from "../gateway/gateway-streams.ts";
@@ -46,6 +47,7 @@ import { addBlobService, addPushedImageService } from "./pushed-image-service.ts
 import { addRaftMembershipService } from "./raft-membership-service.ts";
 import { addReleaseService } from "./release-service.ts";
 import { addUsageService } from "./usage-service.ts";
+import { addVolumeCopiesService } from "./volume-copies-service.ts";
 import { addWatchService } from "./watch-service.ts";
 
 export interface ManagerServices {
@@ -68,6 +70,7 @@ export interface ManagerServices {
   >;
   readonly leftovers: LeftoversApi;
   readonly lists: ListApi;
+  readonly volumeCopies: VolumeCopiesApi;
   readonly members: MembershipApi;
   readonly watches: WatchApi;
   readonly endpoints: EndpointApi;
@@ -105,6 +108,7 @@ export function addServices(
   addBackupService(server, services.backups, proxied);
   addAttachmentService(server, services.attachments, proxied);
   addLeftoversService(server, services.leftovers, proxied);
+  addVolumeCopiesService(server, services.volumeCopies, proxied);
   addDryRunService(server, services.control, proxied);
   addReleaseService(server, services.control, proxied);
   addPlacementService(server, services, proxied);

@@ -173,6 +173,7 @@ function attacks(ownSessionId: string): readonly Attack[] {
     attack(Drains.ReportDrained, { taskIds: [taskId] }),
     attack(Drains.AwaitDrained, { taskId }),
     attack(Leftovers.JudgeLeftovers, { tasks: [{ taskId, nodeId }] }),
+    attack(services.VolumeCopies.ReportCopies, { copies: [] }),
     attack(Admission.Apply, { csr, nodeId }),
     attack(Admission.RenewExpired, { csr, certificate: Buffer.from(certificatePem) }),
     // Last, as it ends his own session.

@@ -1,11 +1,14 @@
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { setImmediate } from "node:timers/promises";
+import { planCopyRecord } from "@swarmkit/spec/local-data";
+import { featureLabel } from "@swarmkit/spec/policies";
 import { type MoveRecord, moveRecords, newMove } from "@swarmkit/spec/stateful";
 import { expect, onTestFinished, test } from "vitest";
 import { readVolumeRequest } from "../../../core/model/volume-request.ts";
+import { putCopy } from "../../../core/records/volume-copies.ts";
 import { findRecord, putRecord } from "../../../core/store/records.ts";
-import { aNode, aTask } from "../../../testing/builders.ts";
+import { aNode } from "../../../testing/builders.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
 import { SoloLeader } from "../../../testing/solo-leader.ts";
 import { silentLogger } from "../../base/log.ts";
@@ -25,7 +28,7 @@ const answers: Readonly<Record<string, (volume: string) => object>> = {
 type Fault = "refuse" | "disconnect" | "hang" | { readonly fields: object };
 
 /** Moves the volumes `data` and `logs`. A request is named `NODE OPERATION VOLUME`, and `faults` has prefixes of names. */
-async function prepare() {
+async function prepare(keepsMarkers = false) {
   const clock = new ManualClock();
   const leader = new SoloLeader(clock);
   const faults = new Map<string, Fault>();
@@ -62,13 +65,15 @@ async function prepare() {
   const service = new CopyService({ store: leader.store, callNode, clock, log: silentLogger });
   leader.subscribe(service);
   onTestFinished(() => service.stop());
-  const mounts = ["data", "logs"].map(
-    (source) => ({ type: "VOLUME", source, target: `/${source}` }) as const,
-  );
+  const labels = { [featureLabel("volume-markers")]: String(keepsMarkers) };
   await leader.change((tx) => {
-    for (const id of ["source", "target"]) tx.create("node", aNode({ id }));
-    tx.create("task", aTask({ spec: { container: { image: "db", mounts } } }));
-    const ends = { sourceId: "source", targetId: "target", taskId: "task-1" };
+    for (const id of ["source", "target"])
+      tx.create("node", aNode({ id, description: { hostname: id, engine: { labels } } }));
+    for (const name of ["data", "logs"]) {
+      const place = { name, nodeId: "source", hostname: "source" };
+      putCopy(tx, planCopyRecord([], place, "reported", { dataId: name }));
+    }
+    const ends = { sourceId: "source", targetId: "target", taskId: "task-1", volumes: "data,logs" };
     putRecord(tx, moveRecords, "db.1", { ...newMove, ...ends, phase: "placing" });
   });
   const move = () => findRecord(leader.store.view(), moveRecords, "db.1") ?? newMove;
@@ -80,7 +85,18 @@ async function prepare() {
     return move();
   };
   const sent = (operation: string) => requests.filter((name) => name.includes(` ${operation} `));
-  return { clock, enter, faults, hanging: hanging.promise, move, open, run, sent, service };
+  return {
+    clock,
+    enter,
+    faults,
+    hanging: hanging.promise,
+    move,
+    open,
+    requests,
+    run,
+    sent,
+    service,
+  };
 }
 
 test("a move without faults activates every volume, and reports replaced data", async () => {
@@ -90,6 +106,22 @@ test("a move without faults activates every volume, and reports replaced data", 
   expect(sent("activate")).toEqual([]);
   expect(await run("syncing")).toMatchObject({ phase: "synced", error: "", keptAs: "logs.old" });
   expect(sent("activate")).toEqual(["target activate data", "target activate logs"]);
+});
+
+test("the originals are marked as outdated last, and only if every copy has been activated", async () => {
+  const { requests, run } = await prepare(true);
+  await run("copying");
+  requests.length = 0;
+  await run("syncing");
+  const operations = requests.map((name) => name.split(" ")[1]);
+  expect(operations.slice(0, 2)).toEqual(["freeze", "freeze"]);
+  expect(operations.slice(-4)).toEqual(["activate", "activate", "handover", "handover"]);
+
+  const failing = await prepare(true);
+  await failing.run("copying");
+  failing.faults.set("target activate logs", "refuse");
+  await failing.run("syncing");
+  expect(failing.sent("handover")).toEqual([]);
 });
 
 const transfer = ["source changes", "target invalidate", "source send", "target receive"];

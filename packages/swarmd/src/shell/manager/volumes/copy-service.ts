@@ -94,17 +94,15 @@ export class CopyService {
 
   async #perform(attempt: Attempt): Promise<void> {
     const { copy, job } = attempt;
-    const { log } = this.#options;
+    const { log, store } = this.#options;
     const finished = new AbortController();
     void this.#reportProgress(attempt, finished.signal);
     try {
-      const keptAs = job.phase === "copying" ? await copy.copy() : await copy.sync();
+      const kept =
+        job.phase === "copying" ? await copy.copy() : await copy.sync(store.view(), job.taskId);
       log.info(`move: ${job.phase} finished`, { task: job.key });
       this.#write(attempt, (transaction) => {
-        reportCopy(transaction, job, {
-          copied: copy.volumes.join(","),
-          keptAs: keptAs?.join(",") ?? "",
-        });
+        reportCopy(transaction, job, { copied: copy.volumes.join(","), ...kept });
         finishCopy(transaction, job);
       });
     } catch (error) {

@@ -1,5 +1,9 @@
 // Copies all volumes of one move.
-import type { CopyEnd, CopyPlan } from "../../../core/volume-copy/copy-jobs.ts";
+import type { MoveRecord } from "@swarmkit/spec/stateful";
+import type { VolumeClaim } from "../../../core/model/volume-claims.ts";
+import type { ReadView } from "../../../core/store/types.ts";
+import { type CopyEnd, type CopyPlan, findMarkers } from "../../../core/volume-copy/copy-jobs.ts";
+import { toIncoming } from "../../../core/volume-copy/markers.ts";
 import { type CallNode, NodeVolumes } from "./node-volumes.ts";
 import { type TransferEnd, VolumeTransfer } from "./volume-transfer.ts";
 
@@ -14,6 +18,8 @@ export class MoveCopy {
   readonly volumes: readonly string[];
   readonly #abort = new AbortController();
   readonly #transfers: readonly VolumeTransfer[];
+  readonly #plan: CopyPlan;
+  readonly #source: NodeVolumes;
 
   constructor(call: CallNode, { source, target }: CopyPlan) {
     const toEnd = (end: CopyEnd, index: number): TransferEnd => ({
@@ -22,6 +28,8 @@ export class MoveCopy {
       volume: end.volumes[index] ?? "",
     });
     this.volumes = source.volumes;
+    this.#plan = { source, target };
+    this.#source = new NodeVolumes(call, source);
     this.#transfers = source.volumes.map(
       (_, index) =>
         new VolumeTransfer({
@@ -32,7 +40,7 @@ export class MoveCopy {
     );
   }
 
-  async copy(): Promise<void> {
+  async copy(): Promise<undefined> {
     let reservedBytes = 0;
     for (const transfer of this.#transfers) reservedBytes += await transfer.prepare(reservedBytes);
     const countSent = (): number => sum(this.#transfers.map(({ sentBytes }) => sentBytes));
@@ -50,11 +58,46 @@ export class MoveCopy {
     return { copiedBytes: sum(copied), totalBytes: sum(totals) };
   }
 
-  /** Activates the volumes only after all of them have been verified. Returns the volumes that keep replaced data. */
-  async sync(): Promise<readonly string[]> {
+  /**
+   * Activates the volumes only after all of them have been verified, and marks the originals as outdated only after
+   * that. Returns the volumes that keep replaced data.
+   */
+  async sync(view: ReadView, moveId: string): Promise<Pick<MoveRecord, "keptAs" | "keptOnlyAs">> {
+    const { source, target } = this.#plan;
+    const [originals, replaced] = [findMarkers(view, source), findMarkers(view, target)];
+    await this.#askSource("freeze", originals, () => ({ move: moveId }));
     await Promise.all(this.#transfers.map((transfer) => transfer.finish()));
-    const kept = await Promise.all(this.#transfers.map((transfer) => transfer.activate()));
-    return kept.filter((name) => name !== undefined);
+    const kept = await Promise.all(
+      this.#transfers.map((transfer, index) => {
+        const original = originals[index];
+        return transfer.activate(original && toIncoming(original, moveId));
+      }),
+    );
+    await this.#askSource("handover", originals, ({ basedOn, ...marker }) => ({
+      move: moveId,
+      successor: target.hostname,
+      marker: JSON.stringify(marker),
+      ...(basedOn !== undefined && { basedOn }),
+    }));
+    const unique = kept.filter((name, index) => name && replaced[index]?.state !== "outdated");
+    return { keptAs: kept.filter(Boolean).join(), keptOnlyAs: unique.join() };
+  }
+
+  /** If either node keeps no markers, the move takes effect only when the mover records it. */
+  async #askSource(
+    operation: "freeze" | "handover",
+    originals: readonly (VolumeClaim | undefined)[],
+    toQuery: (original: VolumeClaim) => Record<string, string>,
+  ): Promise<void> {
+    const { source, target } = this.#plan;
+    if (!source.keepsMarkers || !target.keepsMarkers) return;
+    const calls = source.volumes.map(async (volume, index) => {
+      const original = originals[index];
+      if (original === undefined) return;
+      const query = String(new URLSearchParams(toQuery(original)));
+      await this.#source.ask({ volume, operation, query }, this.#abort.signal);
+    });
+    await Promise.all(calls);
   }
 
   cancel(): void {

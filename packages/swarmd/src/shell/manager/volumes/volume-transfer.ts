@@ -2,6 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { PassThrough } from "node:stream";
 import { pipeline } from "node:stream/promises";
+import type { CopyMarker } from "@swarmkit/spec/records";
 import type { Millis } from "../../../core/lib/time.ts";
 import {
   partialTransfer,
@@ -115,9 +116,11 @@ export class VolumeTransfer {
   }
 
   /** Returns the name under which the target's previous data was kept, if it had any. */
-  async activate(): Promise<string | undefined> {
+  async activate(marker: CopyMarker | undefined): Promise<string | undefined> {
     const { target, signal } = this.#options;
-    const call = { ...target, operation: "activate", query: `staging=${this.#staging}` } as const;
+    const fields = { staging: this.#staging, marker: JSON.stringify(marker ?? {}) };
+    const query = String(new URLSearchParams(fields));
+    const call = { ...target, operation: "activate", query } as const;
     return (await target.node.ask<{ keptAs?: string }>(call, signal)).keptAs;
   }
 

@@ -1,7 +1,6 @@
 // The agent's shell. It connects the agent's core to the clock, the executor, the journal and a manager, and performs
 // the core's effects.
 import type { Node, NodeDescription, SessionMessage, Task } from "@swarmkit/proto/types";
-import { isHeld } from "@swarmkit/spec/stateful";
 import { AgentCore, type AgentEffect, type AgentInput } from "../../../core/agent/agent-core.ts";
 import type { ManagerFailure } from "../../../core/agent/manager-failure.ts";
 import type { ResourceCall, ResourceOutcome } from "../../../core/agent/node-resource.ts";
@@ -13,8 +12,7 @@ import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import type { NodeVolumeRequest } from "../../plugins/csi/node-plugins.ts";
 import type { Executor } from "../executor/port.ts";
-import { LocalVolumes } from "../volumes/local-volumes.ts";
-import { sweepAfterMove } from "../volumes/staging-sweeper.ts";
+import { createNodeVolumes, type NodeVolumes } from "../volumes/node-volumes.ts";
 import { ControllerRunner } from "./controller-runner.ts";
 import type { ConnectDispatcher } from "./dispatcher-connection.ts";
 import { EngineExchanges, type ExchangeTargets } from "./engine-exchanges.ts";
@@ -58,11 +56,13 @@ export class Agent {
   readonly #logs: LogSender;
   readonly #exchanges: EngineExchanges;
   readonly #sweeper: LeftoverSweeper;
+  readonly #local: NodeVolumes | undefined;
   readonly #timer: DeadlineTimer;
   readonly #stopping = new AbortController();
   readonly #left = Promise.withResolvers<void>();
   /** The reason for the last session failure since the node registered. */
   #lastFailure = "";
+  #hostname = "";
 
   constructor(options: AgentOptions) {
     const { executor, describe, log, connect, prng, clock } = options;
@@ -70,7 +70,9 @@ export class Agent {
     const core = new AgentCore({ prng });
     this.#core = core;
     this.#sweeper = new LeftoverSweeper({ host: executor.shared, clock, log });
+    this.#local = this.#createVolumes();
     this.#calls = new ControllerRunner({
+      volumes: this.#local?.guard,
       executor,
       describe,
       log,
@@ -78,12 +80,16 @@ export class Agent {
       finished: (taskId, call, outcome) =>
         this.#step({ type: "call-finished", taskId, call, outcome }),
     });
-    this.#connections = new SessionRunner({ connect, feed: (input) => this.#step(input) });
+    this.#connections = new SessionRunner({
+      connect,
+      beforeSession: (connection) => this.#local?.reporter.connected(connection),
+      feed: (input) => this.#step(input),
+    });
     this.#logs = new LogSender({ executor, clock, log, tasks: () => core.tasks() });
     this.#exchanges = new EngineExchanges({
       targets: options.exchangeTargets,
       socketPath: executor.engineSocket,
-      volumes: this.#createVolumes(),
+      volumes: this.#local?.volumes,
       clock,
       log,
     });
@@ -97,6 +103,7 @@ export class Agent {
   async start(): Promise<void> {
     const { executor } = this.#options;
     executor.watch?.(() => this.#step({ type: "strays-possible" }));
+    executor.watchVolumes?.((name) => this.#local?.changed(name));
     executor.networks?.watch(() => this.describeAgain());
     const tasks = await this.#options.journal.load();
     if (tasks.length > 0) this.#options.log.info("resuming tasks", { tasks: tasks.length });
@@ -132,13 +139,11 @@ export class Agent {
     await this.stop();
   }
 
-  #createVolumes(): LocalVolumes | undefined {
+  #createVolumes(): NodeVolumes | undefined {
     const { executor, clock, log } = this.#options;
-    const engine = executor.volumeEngine;
-    if (engine === undefined) return undefined;
-    const hasHeldTask = (): boolean => this.tasks().some(isHeld);
-    const options = { engine, hasHeldTask, clock, log, signal: this.#stopping.signal };
-    return new LocalVolumes(engine, (staging) => void sweepAfterMove(staging, options));
+    const [engine, signal] = [executor.volumeEngine, this.#stopping.signal];
+    const [tasks, hostname] = [() => this.tasks(), () => this.#hostname];
+    return engine && createNodeVolumes({ engine, tasks, hostname, clock, log, signal });
   }
 
   #step(input: AgentInput): void {
@@ -204,6 +209,7 @@ export class Agent {
         this.#logs.sessionLost();
         this.#exchanges.sessionLost();
         this.#sweeper.sessionLost();
+        this.#local?.reporter.disconnected();
         this.#options.executor.networks?.sourceLost();
         break;
       case "session-failed":
@@ -226,6 +232,7 @@ export class Agent {
       const what = "another machine has the same node ID and runs this node's tasks";
       const remedy = "if this state directory is a copy, empty it and join the swarm again";
       log.warn(`${what}: ${remedy}`);
+      this.#local?.reporter.disconnected();
       return;
     }
     // A node has one log stream and one engine proxy stream. With a duplicate node ID, the other machine keeps them.
@@ -259,7 +266,10 @@ export class Agent {
 
   #describe(): void {
     this.#options.describe().then(
-      (description) => this.#step({ type: "described", description }),
+      (description) => {
+        this.#hostname = description.hostname;
+        this.#step({ type: "described", description });
+      },
       (error: unknown) => this.#step({ type: "describe-failed", message: messageOf(error) }),
     );
   }

@@ -15,12 +15,20 @@ import {
 } from "../executor/port.ts";
 import { type DescribeNode, expandTask, makeFiles, mountVolumes } from "./task-inputs.ts";
 
+/** Each method throws an `ExecutorError` if the task would not run on the right copies of its local volumes. */
+export interface VolumeGuard {
+  prepare(task: Task, signal: AbortSignal, create: () => Promise<void>): Promise<void>;
+  start(task: Task, signal: AbortSignal): Promise<void>;
+}
+
 export interface ControllerRunnerOptions {
   readonly executor: Executor;
   readonly describe: DescribeNode;
   readonly log: Logger;
   /** Awaited before a task starts. Never rejects. */
   readonly beforeStart?: () => Promise<void>;
+  /** Undefined if tasks have no local volumes. */
+  readonly volumes?: VolumeGuard | undefined;
   /** Called once for each `run`, always asynchronously. */
   readonly finished: (taskId: string, call: ControllerCall, outcome: CallOutcome) => void;
 }
@@ -99,9 +107,9 @@ export class ControllerRunner {
     { task, call, dependencies }: TaskCall,
     signal: AbortSignal,
   ): Promise<TaskExit | undefined> {
-    const { describe } = this.#options;
+    const { describe, volumes } = this.#options;
+    const parsed = specCalls.has(call) ? await expandTask(task, describe) : task;
     if (specCalls.has(call)) {
-      const parsed = await expandTask(task, describe);
       const expanded = dependencies ? mountVolumes(task, parsed, dependencies) : parsed;
       if (call === "update" || expanded !== task) await controller.update(expanded);
     }
@@ -109,10 +117,13 @@ export class ControllerRunner {
     if (call === "wait") return await controller.wait(signal);
     if (call === "start") {
       await this.#options.beforeStart?.();
+      await volumes?.start(parsed, signal);
       signal.throwIfAborted();
     }
     if (call === "prepare" && dependencies !== undefined) {
-      await controller.prepare(signal, await makeFiles(task, dependencies, describe));
+      const files = await makeFiles(task, dependencies, describe);
+      const create = (): Promise<void> => controller.prepare(signal, files);
+      await (volumes?.prepare(parsed, signal, create) ?? create());
     } else {
       await controller[call](signal);
     }

@@ -48,6 +48,8 @@ export function dialDispatcher(
     },
     judgeLeftovers: (request) =>
       client.call(Leftovers.JudgeLeftovers, request, { timeoutMs: judgeTimeoutMs }).catch(rethrow),
+    reportCopies: (request) =>
+      client.call(services.VolumeCopies.ReportCopies, request, options).catch(rethrow),
     followEndpoints: (request, signal) =>
       translated(client.stream(Endpoints.FollowEndpoints, request, signal)),
     followGateway: (request, signal) =>

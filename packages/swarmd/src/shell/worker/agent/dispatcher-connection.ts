@@ -14,6 +14,8 @@ import type {
   JudgeLeftoversRequest,
   JudgeLeftoversResponse,
   ReportContainerNamesRequest,
+  ReportCopiesRequest,
+  ReportCopiesResponse,
   ReportDrainedRequest,
   SessionMessage,
   SessionRequest,
@@ -40,6 +42,8 @@ export interface DispatcherConnection {
   updateVolumeStatus(request: UpdateVolumeStatusRequest): Promise<void>;
   /** Asks which tasks of other nodes should be removed. Managers without this RPC return `unimplemented`. */
   judgeLeftovers(request: JudgeLeftoversRequest): Promise<JudgeLeftoversResponse>;
+  /** Reports all local volumes of this node. Managers without this RPC return `unimplemented`. */
+  reportCopies(request: ReportCopiesRequest): Promise<ReportCopiesResponse>;
   /** Streams the endpoints of the node's overlay networks. Managers without this RPC return `unimplemented`. */
   followEndpoints(
     request: FollowEndpointsRequest,

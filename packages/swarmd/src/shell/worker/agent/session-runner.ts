@@ -15,6 +15,8 @@ type Effect<Type extends ConnectionEffect["type"]> = Extract<ConnectionEffect, {
 
 export interface SessionRunnerOptions {
   readonly connect: ConnectDispatcher;
+  /** Awaited before the node registers on a connection. Never rejects. */
+  readonly beforeSession?: (connection: DispatcherConnection) => Promise<void> | undefined;
   readonly feed: (input: AgentInput) => void;
 }
 
@@ -79,6 +81,7 @@ export class SessionRunner {
     }
     this.#connection = connection;
     await connection.reached;
+    if (!signal.aborted) await this.#options.beforeSession?.(connection);
     this.#options.feed({ type: "connected", epoch });
   }
 

@@ -17,7 +17,7 @@ import type {
   TaskReadings,
   TaskTrace,
 } from "../executor/port.ts";
-import type { VolumeEngine } from "../executor/volume-engine.ts";
+import { keepsMarkers, type VolumeEngine } from "../executor/volume-engine.ts";
 import type { NetworkedEngine } from "../network/networked-engine.ts";
 import type { OverlayNetworks } from "../network/overlay-networks.ts";
 import { AttachmentController } from "./attachment-controller.ts";
@@ -29,7 +29,12 @@ import { isRunning } from "./container-state.ts";
 import { ContainerUsage } from "./container-usage.ts";
 import { DockerController } from "./docker-controller.ts";
 import { Engine } from "./engine.ts";
-import { containerNameEvents, EngineEvents } from "./engine-events.ts";
+import {
+  containerNameEvents,
+  EngineEvents,
+  type EngineEventsOptions,
+  volumeEvents,
+} from "./engine-events.ts";
 import type { DockerInfo } from "./engine-info.ts";
 import { readHostAddresses } from "./host-addresses.ts";
 import { removeHostsFile, taskIdOfDirectory } from "./hosts-file.ts";
@@ -67,6 +72,7 @@ export class DockerExecutor implements Executor {
   readonly #events: EngineEvents;
   /** Connects to the engine only when the first container is watched. */
   readonly #standaloneEvents: EngineEvents;
+  readonly #volumeEvents: EngineEvents;
   readonly #log: Logger;
   readonly #images: ImagePuller;
   readonly #localNetworks: LocalNetworks;
@@ -91,13 +97,13 @@ export class DockerExecutor implements Executor {
     this.#engine = new Engine(socketPath);
     this.volumeEngine = this.#engine;
     this.#events = new EngineEvents({ engine: this.#engine, clock, log });
-    this.#standaloneEvents = new EngineEvents({
-      subject: containerNameEvents,
-      // The stream of task events already resets the connection.
-      engine: { events: (...request) => this.#engine.events(...request), connectionLost() {} },
-      clock,
-      log,
-    });
+    // The stream of task events already resets the connection.
+    const engine: EngineEventsOptions["engine"] = {
+      events: (...request) => this.#engine.events(...request),
+      connectionLost() {},
+    };
+    this.#standaloneEvents = new EngineEvents({ subject: containerNameEvents, engine, clock, log });
+    this.#volumeEvents = new EngineEvents({ subject: volumeEvents, engine, clock, log });
     this.#log = log;
     this.#usage = new ContainerUsage(socketPath, clock);
     this.#images = new ImagePuller(this.#engine);
@@ -127,7 +133,9 @@ export class DockerExecutor implements Executor {
       takenPorts: this.networks?.takenPorts,
       problems: this.networks?.problems.all,
     });
-    const description = withFeatures(plain, this.#allowed, await this.#findCdiDevices(info));
+    const markers = (await keepsMarkers(this.#engine)) ? (["volume-markers"] as const) : [];
+    const features = [...this.#allowed, ...markers];
+    const description = withFeatures(plain, features, await this.#findCdiDevices(info));
     return this.networks?.preservesSourceIps ? withMeshCallers(description) : description;
   }
 
@@ -192,6 +200,10 @@ export class DockerExecutor implements Executor {
     this.#events.watchStarts(listener);
   }
 
+  watchVolumes(listener: (name: string | undefined) => void): void {
+    this.#volumeEvents.watchAll(listener);
+  }
+
   socketCreated(path: string): void {
     this.#socketMounts.refresh(path);
   }
@@ -227,7 +239,8 @@ export class DockerExecutor implements Executor {
   async close(): Promise<void> {
     this.#socketMounts.close();
     await this.networks?.close();
-    await Promise.all([this.#events.close(), this.#standaloneEvents.close()]);
+    const streams = [this.#events, this.#standaloneEvents, this.#volumeEvents];
+    await Promise.all(streams.map((stream) => stream.close()));
     this.#engine.close();
   }
 }

@@ -38,6 +38,12 @@ export const containerNameEvents: EventSubject = {
   keyOf: ({ Actor, Type }) => (Type === "network" ? Actor?.Attributes?.["container"] : Actor?.ID),
 };
 
+/** Volumes, by name. */
+export const volumeEvents: EventSubject = {
+  filters: { type: ["volume"] },
+  keyOf: ({ Actor }) => Actor?.ID,
+};
+
 export interface EngineEventsOptions {
   /** Task containers by default. */
   readonly subject?: EventSubject;
@@ -52,6 +58,7 @@ export class EngineEvents {
   readonly #abort: AbortController = new AbortController();
   #following: Promise<void> | undefined;
   #startListener: (() => void) | undefined;
+  #anyListener: ((key: string | undefined) => void) | undefined;
   #cancelLook: CancelTimer | undefined;
   #delayMs = reconnectDelayMsMin;
   /** True once the outage has been logged. */
@@ -78,6 +85,12 @@ export class EngineEvents {
   /** Calls the listener when a container that is not being watched may have started. */
   watchStarts(listener: () => void): void {
     this.#startListener = listener;
+    this.#begin();
+  }
+
+  /** Calls the listener for every event, and without a key when events may have been missed. */
+  watchAll(listener: (key: string | undefined) => void): void {
+    this.#anyListener = listener;
     this.#begin();
   }
 
@@ -108,6 +121,7 @@ export class EngineEvents {
   #hintAll(): void {
     for (const watches of this.#watches.values()) for (const watch of watches) watch.hint();
     this.#startListener?.();
+    this.#anyListener?.(undefined);
   }
 
   async #follow(): Promise<void> {
@@ -143,6 +157,7 @@ export class EngineEvents {
     for await (const line of createInterface({ input: stream })) {
       const event = parseEvent(line, this.#subject);
       if (event === undefined) continue;
+      this.#anyListener?.(event.key);
       const watches = this.#watches.get(event.key);
       for (const watch of watches ?? []) watch.hint(event);
       if (watches === undefined && event.isStart) this.#startListener?.();

@@ -190,6 +190,13 @@ export class Engine {
     );
   }
 
+  async inspectVolumes(signal: AbortSignal): Promise<readonly Docker.VolumeInspectInfo[]> {
+    const { Volumes } = await this.#api.call({ signal }, (abortSignal) =>
+      this.#api.short.listVolumes({ abortSignal }),
+    );
+    return Volumes ?? [];
+  }
+
   /** Returns the names of all volumes with this prefix. */
   async listVolumes(prefix: string, signal?: AbortSignal): Promise<readonly string[]> {
     // The engine's filter matches substrings.

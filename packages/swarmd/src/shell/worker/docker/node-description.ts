@@ -10,7 +10,7 @@ import {
   withTakenPorts,
   withTunnelKey,
 } from "@swarmkit/spec/overlay";
-import { builtInFeatures, featureLabel, type Permission } from "@swarmkit/spec/policies";
+import { builtInFeatures, featureLabel, type NodeFeature } from "@swarmkit/spec/policies";
 import type { PluginInfo } from "dockerode";
 import type { ExecutorDescription } from "../executor/port.ts";
 import type { DockerGenericResource, DockerInfo } from "./engine-info.ts";
@@ -63,11 +63,14 @@ export function toDescription(
 
 export function withFeatures(
   description: ExecutorDescription,
-  allowed: readonly Permission[],
+  features: readonly NodeFeature[],
   devices: readonly GenericResource[],
 ): ExecutorDescription {
   const { engine, resources } = description;
-  const labels = [...builtInFeatures, ...allowed].map((feature) => [featureLabel(feature), "true"]);
+  const labels = [...builtInFeatures, ...features].map((feature) => [
+    featureLabel(feature),
+    "true",
+  ]);
   return {
     ...description,
     engine: engine && { ...engine, labels: { ...engine.labels, ...Object.fromEntries(labels) } },

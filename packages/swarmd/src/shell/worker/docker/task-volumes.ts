@@ -7,7 +7,7 @@ import { randomBytes } from "node:crypto";
 import { posix } from "node:path";
 import type { Mount, Task } from "@swarmkit/proto/types";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
-import { localVolumesOf } from "@swarmkit/spec/stateful";
+import { isLocalVolume } from "@swarmkit/spec/stateful";
 import type { Engine } from "./engine.ts";
 
 /** Random bytes that distinguish creation attempts, so that no attempt reuses another's partially populated volume. */
@@ -71,9 +71,8 @@ export function leaveMovedVolumesEmpty(task: Task): Task {
   const { container } = task.spec;
   const awaitsVolumes = readLabel(task.annotations.labels, taskMarkers.awaitsVolumes) !== undefined;
   if (container === undefined || !awaitsVolumes) return task;
-  const moved = localVolumesOf(task.spec);
   const mounts = container.mounts.map((mount) => {
-    if (mount.type !== "VOLUME" || !moved.includes(mount.source)) return mount;
+    if (!isLocalVolume(mount)) return mount;
     const volumeOptions = { labels: {}, subpath: "", ...mount.volumeOptions, nocopy: true };
     return { ...mount, volumeOptions };
   });

@@ -158,6 +158,8 @@ export interface Executor {
    * should then call `list`. Executors whose tasks cannot be started externally omit this method.
    */
   watch?(listener: () => void): void;
+  /** Calls `listener` when a volume is created, mounted, unmounted or removed, and without a name if events were lost. */
+  watchVolumes?(listener: (name: string | undefined) => void): void;
   /** Called after swarmd has created the unix socket at `path`, so that containers that mount the old file get the new one. */
   socketCreated?(path: string): void;
   /** Removes an orphaned task, which the agent does not know. */

@@ -1,6 +1,10 @@
+import { access, constants } from "node:fs/promises";
+import { join } from "node:path";
+
 /** The engine operations that volume transfers need. */
 export interface VolumeEngine {
   findVolume(name: string, signal?: AbortSignal): Promise<EngineVolume | undefined>;
+  inspectVolumes(signal: AbortSignal): Promise<readonly EngineVolume[]>;
   /** Returns the names that start with the prefix. */
   listVolumes(prefix: string, signal?: AbortSignal): Promise<readonly string[]>;
   createVolume(
@@ -16,7 +20,8 @@ export interface VolumeEngine {
   setup(): Promise<{ readonly DockerRootDir: string }>;
 }
 
-interface EngineVolume {
+export interface EngineVolume {
+  readonly Name: string;
   readonly Driver: string;
   readonly Mountpoint: string;
   readonly Labels: Readonly<Record<string, string>> | null;
@@ -27,4 +32,13 @@ interface VolumeUser {
   readonly Id: string;
   readonly Names: readonly string[];
   readonly Mounts: readonly { readonly Name?: string | undefined; readonly RW: boolean }[];
+}
+
+/** Whether swarmd can write to the engine's volumes. An empty directory at their path does not count. */
+export async function keepsMarkers(engine: Pick<VolumeEngine, "setup">): Promise<boolean> {
+  const path = join((await engine.setup()).DockerRootDir, "volumes", "metadata.db");
+  return await access(path, constants.W_OK).then(
+    () => true,
+    () => false,
+  );
 }

@@ -1,20 +1,42 @@
 // The volumes of this node's engine, as directories. Data always arrives in a staging volume, which then takes the
 // place of the real one, so an interrupted transfer never leaves a partial volume.
 import { randomBytes } from "node:crypto";
-import { mkdir, opendir, rename, stat } from "node:fs/promises";
+import { mkdir, rename, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { otherMarkers, readLabel } from "@swarmkit/spec/labels";
+import { isSuperseded } from "@swarmkit/spec/local-data";
+import type { CopyMarker } from "@swarmkit/spec/records";
+import { toImported } from "../../../core/volume-copy/markers.ts";
 import { syncDirectory } from "../../base/atomic-file.ts";
 import type { VolumeEngine } from "../executor/volume-engine.ts";
+import { hasFiles, markerPath, readMarker, writeMarker } from "./marker-file.ts";
 import { VolumeError } from "./volume-error.ts";
+import { VolumeMarkers } from "./volume-markers.ts";
+
+/** Tells the managers about the markers, at once or soon. */
+export interface VolumeReports {
+  report(): Promise<void>;
+  changed(): void;
+}
+
+const noReports: VolumeReports = { report: () => Promise.resolve(), changed: () => undefined };
 
 export class LocalVolumes {
   readonly #engine: VolumeEngine;
   /** Removes a move's staging volume in the background, once the move is over. */
   readonly sweepAfterMove: (staging: string) => void;
 
-  constructor(engine: VolumeEngine, sweepAfterMove: (staging: string) => void) {
+  readonly markers: VolumeMarkers;
+  readonly reports: VolumeReports;
+
+  constructor(
+    engine: VolumeEngine,
+    sweepAfterMove: (staging: string) => void,
+    reports: VolumeReports = noReports,
+  ) {
     this.sweepAfterMove = sweepAfterMove;
+    this.markers = new VolumeMarkers(engine);
+    this.reports = reports;
     this.#engine = engine;
   }
 
@@ -68,11 +90,7 @@ export class LocalVolumes {
   /** Whether the volume exists and has any files. */
   async hasData(name: string, signal: AbortSignal): Promise<boolean> {
     if ((await this.#engine.findVolume(name, signal)) === undefined) return false;
-    const directory = await opendir(await this.locate(name, signal));
-    return await directory
-      .read()
-      .then(Boolean)
-      .finally(() => directory.close());
+    return await hasFiles(await this.locate(name, signal));
   }
 
   /** Throws if a running container has the volume mounted. */
@@ -89,30 +107,60 @@ export class LocalVolumes {
 
   /**
    * Gives the volume the staged data, creating it if necessary. Data that it already has is kept in a new volume, whose
-   * name is returned.
+   * name is returned. `incoming` is a move's marker, which is blank if the leader keeps no index.
    */
-  async activate(name: string, staging: string, signal: AbortSignal): Promise<string | undefined> {
+  async activate(
+    name: string,
+    staging: string,
+    signal: AbortSignal,
+    incoming?: CopyMarker,
+  ): Promise<string | undefined> {
     const staged = await this.locateStaging(staging, signal);
-    if ((await this.#engine.findVolume(name, signal)) === undefined) {
-      await this.#engine.createVolume({ Name: name }, signal);
-    }
-    const directory = await this.locate(name, signal);
-    await this.checkUnused(name, "any", signal);
-    const kept = (await this.hasData(name, signal))
-      ? staging.replace(/\.incoming-(?=\w+$)/, ".replaced-")
-      : undefined;
-    if (kept !== undefined) {
-      await this.#engine.createVolume({ Name: kept }, signal);
-      const keptDirectory = await this.locate(kept, signal);
-      await rename(directory, keptDirectory);
-      await syncDirectory(dirname(keptDirectory));
-    }
-    // Renaming replaces an empty directory atomically.
-    await rename(staged, directory);
-    await syncDirectory(dirname(directory));
-    await mkdir(staged);
-    await this.#engine.removeVolume(staging);
+    const kept = await this.markers.exclusively(async () => {
+      if ((await this.#engine.findVolume(name, signal)) === undefined) {
+        await this.#engine.createVolume({ Name: name }, signal);
+      }
+      const directory = await this.locate(name, signal);
+      await this.checkUnused(name, "any", signal);
+      const old = await readMarker(directory);
+      const keptAs = staging.replace(/\.incoming-(?=\w+$)/, ".replaced-");
+      const isKept = await this.#keep(directory, old, keptAs, signal);
+      const marker = incoming ?? toImported(old, randomBytes(12).toString("hex"), Date.now());
+      // A crash must not leave an empty volume that counts as current, nor a move's copy that does.
+      if (incoming?.dataId) await writeMarker(directory, incoming);
+      else await rm(markerPath(directory), { force: true });
+      // Renaming replaces an empty directory atomically.
+      await rename(staged, directory);
+      await syncDirectory(dirname(directory));
+      // Without a marker, the data is still found as that of a volume that no task has used.
+      if (incoming === undefined) await writeMarker(directory, marker).catch(() => undefined);
+      return isKept ? keptAs : undefined;
+    });
+    this.reports.changed();
+    // The data is in place, so nothing below may fail the request. The next transfer removes what remains.
+    await mkdir(staged)
+      .then(() => this.#engine.removeVolume(staging))
+      .catch(() => undefined);
     return kept;
+  }
+
+  /** Moves the volume's files to a new volume. Returns false if it has none. */
+  async #keep(
+    directory: string,
+    marker: CopyMarker,
+    name: string,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    if (!(await hasFiles(directory))) return false;
+    await this.#engine.createVolume({ Name: name }, signal);
+    const kept = await this.locate(name, signal);
+    await rename(directory, kept);
+    // The marker's modification time tells whether the copy has been written to since.
+    await (isSuperseded(marker)
+      ? rename(markerPath(directory), markerPath(kept))
+      : rm(markerPath(directory), { force: true }));
+    await syncDirectory(dirname(kept));
+    return true;
   }
 
   /** The offset of container user IDs on this host, which two nodes must share to exchange files. */

@@ -1,6 +1,4 @@
 // Exports and imports volumes as tar streams, with GNU tar. Node has no access to extended attributes or holes.
-import { stat } from "node:fs/promises";
-import { basename, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { startConfined } from "./confined.ts";
@@ -26,22 +24,13 @@ export async function importVolume(request: VolumeRequest): Promise<VolumeReply>
   const hasData = await volumes.hasData(name, signal);
   if (hasData && !query.has("replace")) throw new VolumeError(409, `volume ${name} is not empty`);
   const staging = await volumes.stage(name, signal);
-  let isInPlace = async (): Promise<boolean> => false;
   try {
-    const directory = await volumes.locateStaging(staging, signal);
-    await extract(directory, request);
-    const { ino } = await stat(directory);
-    // The engine may be what fails, so it cannot be asked for the volume's directory.
-    const destination = join(directory, "../..", name, basename(directory));
-    isInPlace = async () => (await stat(destination).catch(() => undefined))?.ino === ino;
+    await extract(await volumes.locateStaging(staging, signal), request);
     return jsonReply({ keptAs: await volumes.activate(name, staging, signal) });
   } catch (error) {
-    const isImported = await isInPlace();
     // The next transfer of this volume, or the next start of swarmd, removes what is left.
     await volumes.unstage(name).catch(() => undefined);
-    if (!isImported) throw error;
-    const keptAs = staging.replace(/\.incoming-(?=\w+$)/, ".replaced-");
-    return jsonReply(hasData ? { keptAs } : {});
+    throw error;
   }
 }
 

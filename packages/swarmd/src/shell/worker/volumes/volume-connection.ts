@@ -2,6 +2,7 @@
 import { PassThrough, Readable } from "node:stream";
 import type { VolumeOperation } from "../../../core/model/volume-request.ts";
 import { drained } from "../../grpc/drained.ts";
+import { freeze, handover, inspect } from "./marker-requests.ts";
 import { exportVolume, importVolume } from "./volume-archives.ts";
 import * as checks from "./volume-checks.ts";
 import { VolumeError } from "./volume-error.ts";
@@ -28,6 +29,9 @@ const handlers: Readonly<
   manifest: checks.listManifest,
   repair: checks.repair,
   activate: sync.activate,
+  inspect,
+  freeze,
+  handover,
 };
 
 interface VolumeResponse {

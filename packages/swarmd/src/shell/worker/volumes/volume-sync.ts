@@ -4,6 +4,7 @@
 import { createHash } from "node:crypto";
 import { statfs } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
+import { toMarker } from "@swarmkit/spec/records";
 import type {
   StagedVolume,
   VolumeCheckpoint,
@@ -173,5 +174,7 @@ export async function digest({ volumes, name, signal }: VolumeRequest): Promise<
 
 export async function activate(request: VolumeRequest): Promise<VolumeReply> {
   const { volumes, name, query, signal } = request;
-  return jsonReply({ keptAs: await volumes.activate(name, query.get("staging") ?? "", signal) });
+  const marker = toMarker(JSON.parse(query.get("marker") ?? "{}"));
+  const keptAs = await volumes.activate(name, query.get("staging") ?? "", signal, marker);
+  return jsonReply({ keptAs });
 }

@@ -130,7 +130,7 @@ function findRelated(
 
 /** A container that was placed a moment ago determines where a new volume's data will be. */
 function withUsers(volume: Located, others: readonly ContainerRecord[]): Located {
-  if (volume.isRanked) return volume;
+  if (volume.isRanked || volume.isAmbiguous) return volume;
   const users = others.filter((it) => isRecent(it) && it.volumes.includes(volume.name));
   const nodeIds = users.map(({ nodeId }) => nodeId);
   const isConsistent =

@@ -9,8 +9,11 @@ type Labels = Readonly<Record<string, string>>;
 export class ResourceTable {
   readonly #kind: string;
   readonly #description: string;
+  readonly #isEscaped: boolean;
 
-  constructor(kind: string, description: string) {
+  /** With `isEscaped`, the keys already differ in more than case. */
+  constructor(kind: string, description: string, options?: { readonly isEscaped: boolean }) {
+    this.#isEscaped = options?.isEscaped ?? false;
     this.#kind = kind;
     this.#description = description;
   }
@@ -55,7 +58,7 @@ export class ResourceTable {
 
   /** Resource names ignore case and are unique across kinds, whereas Docker's names are case-sensitive. */
   #nameOf(key: string): string {
-    return `${this.#kind}/${key.replaceAll(/[A-Z^]/g, "^$&")}`;
+    return `${this.#kind}/${this.#isEscaped ? key : key.replaceAll(/[A-Z^]/g, "^$&")}`;
   }
 }
 

@@ -1,18 +1,25 @@
 // Finds the nodes that hold the data of local volumes. `docker volume create` creates a volume on every node, so the
-// store records on which nodes containers have used it. That record outlives the containers.
+// store records on which nodes containers have used it. That record outlives the containers, and the index of copies
+// tells where its data is now.
 
 import type { Node } from "@swarmkit/proto/types";
 import { resourceKinds } from "@swarmkit/spec/labels";
+import {
+  type CurrentCopy,
+  followData,
+  type VolumeIndex,
+  withRivals,
+} from "@swarmkit/spec/local-data";
+import { hasFeature } from "@swarmkit/spec/policies";
 import type { Located } from "../../../../core/docker-api/choose-node.ts";
 import { isNodeLocal, type VolumeSource } from "../../../../core/docker-api/host-dependencies.ts";
+import { hasEngine } from "../../../../core/model/engine-support.ts";
 import { ApiProblem } from "../../http/api-problem.ts";
 import type { SwarmClient } from "../../swarm/swarm-client.ts";
 import type { Engines } from "../engines.ts";
 import type { ContainerFacts } from "./container-records.ts";
 import { listLabel, ResourceTable } from "./resources.ts";
-
-/** An anonymous volume exists on one node only, so it needs no record. */
-export const anonymousVolumeName: RegExp = /^[0-9a-f]{64}$/;
+import { anonymousVolumeName, loadIndex } from "./volume-copies.ts";
 
 const table = new ResourceTable(resourceKinds.volumeLocation, "Nodes that have a volume's data");
 
@@ -26,8 +33,14 @@ export async function locateVolumes(
 }
 
 async function locateVolume(engines: Engines, name: string): Promise<Located | undefined> {
-  const recorded = await findDataNodes(engines, name);
-  if (recorded.length > 0) return { name, nodeIds: recorded.map(({ id }) => id), isRanked: true };
+  const [recorded, index] = await Promise.all([
+    findDataNodes(engines, name),
+    loadIndex(engines, name),
+  ]);
+  const recordedIds = recorded.map(({ id }) => id);
+  const indexed = locateCopies(index, name, recordedIds, await engines.nodes());
+  if (indexed !== undefined) return indexed;
+  if (recorded.length > 0) return { name, nodeIds: recordedIds, isRanked: true };
   const path = `/volumes/${encodeURIComponent(name)}`;
   const { answers, problems } = await engines.askAll<VolumeSource>(path);
   // The node that did not answer may be the one with the data.
@@ -38,6 +51,43 @@ async function locateVolume(engines: Engines, name: string): Promise<Located | u
   if (answers.some(({ value }) => !isNodeLocal(value))) return undefined;
   const users = answers.length > 1 ? await findVolumeUsers(engines, name) : [];
   return { name, nodeIds: (users.length > 0 ? users : answers).map(({ node }) => node.id) };
+}
+
+/** A service's data comes first, then that of containers, wherever it has moved. Undefined if the index cannot tell. */
+function locateCopies(
+  index: VolumeIndex,
+  name: string,
+  recordedIds: readonly string[],
+  nodes: readonly Node[],
+): Located | undefined {
+  const [copies, all] = [index.copiesOf(name), index.currentOf(name)];
+  const followed = recordedIds.flatMap((nodeId) => {
+    const copy = index.find(name, nodeId);
+    return (copy && followData(copies, all, copy)) ?? [];
+  });
+  const ofServices = index.meantBy(name).filter(({ record }) => record.serviceId !== "");
+  const first = [ofServices, followed.slice(0, 1), recordedIds.length > 0 ? [] : all].find(
+    (candidates) => candidates.length > 0,
+  );
+  if (first === undefined || copies.some(({ state }) => state === "remote")) return undefined;
+  const isGuess = first.every(({ record }) => record.generation === 0);
+  if (isGuess && nodes.some((node) => hasEngine(node) && !hasFeature(node, "volume-markers")))
+    return undefined;
+  const idsOf = ({ holders }: CurrentCopy): readonly string[] =>
+    holders.map(({ nodeId }) => nodeId).filter((id) => nodes.some((node) => node.id === id));
+  const versions = first.flatMap(withRivals);
+  const nodeIds = versions.flatMap(idsOf);
+  if (nodeIds.length === 0) {
+    const { hostname = "", successor = "" } = versions[0]?.record ?? {};
+    const remedy = `join that host again, or run 'swarmctl volume choose ${name} --node NODE'`;
+    throw new ApiProblem(
+      503,
+      `volume ${name} was on ${successor || hostname}, and no node reports it: ${remedy}`,
+    );
+  }
+  if (versions.length === 1)
+    return { name, nodeIds: [...new Set([...nodeIds, ...recordedIds])], isRanked: true };
+  return { name, nodeIds, isAmbiguous: !versions.every(({ record }) => record.isPerNode) };
 }
 
 /** Returns the nodes on which containers have used the volume, in the order of first use. */

@@ -1,0 +1,105 @@
+// Decides which copies of a volume are current. Every function takes the records of one volume name.
+import type { CopyRecord } from "../records/volume-copies.ts";
+import { splitList } from "../stateful/records.ts";
+import { isSuperseded } from "./copy-changes.ts";
+
+/** The newest known state of one data ID. */
+export interface CurrentCopy {
+  /** Missing or superseded if the copy that holds the data is not known. */
+  readonly record: CopyRecord;
+  /** Several if a host has rejoined or nodes share an engine. Empty if no node is known to have the data. */
+  readonly holders: readonly CopyRecord[];
+  /** The copies from which this one has diverged, the most recently used first. */
+  readonly rivals: readonly CurrentCopy[];
+}
+
+/**
+ * Returns one entry for each separate data. A copy that has disappeared counts for as long as the service that wrote it
+ * exists, so that the service does not start on an empty volume.
+ */
+export function findCurrentCopies(
+  copies: readonly CopyRecord[],
+  hasService: (id: string) => boolean,
+): readonly CurrentCopy[] {
+  const givenUp = listGivenUp(copies);
+  const candidates = copies.filter(
+    (copy) =>
+      copy.state !== "remote" &&
+      (copy.state !== "incoming" || isMoveCommitted(copies, copy)) &&
+      !givenUp.has(copy.dataId),
+  );
+  const newest = groupBy(candidates, ({ dataId }) => dataId).flatMap(
+    (versions) => findNewest(versions, hasService) ?? [],
+  );
+  return groupBy(newest, ({ record }) => originOf(record)).flatMap((diverged) => {
+    const [used, ...rivals] = diverged.toSorted(
+      (left, right) => right.record.divergence - left.record.divergence,
+    );
+    return used === undefined ? [] : { ...used, rivals };
+  });
+}
+
+/** Returns the copy that a user of this data should use now. */
+export function followData(
+  copies: readonly CopyRecord[],
+  current: readonly CurrentCopy[],
+  data: CopyRecord,
+): CurrentCopy | undefined {
+  let last = data;
+  // Markers come from the nodes, and could form a cycle.
+  for (const seen = new Set<CopyRecord>(); !seen.has(last); ) {
+    seen.add(last);
+    last = findChooser(copies, last.dataId) ?? last;
+  }
+  const { dataId } = last;
+  return (
+    current.find((one) => withRivals(one).some(({ record }) => record.dataId === dataId)) ??
+    current.find(({ record }) => originOf(record) === originOf(last))
+  );
+}
+
+/** Returns the IDs of the data that the user has given up. */
+export function listGivenUp(copies: readonly CopyRecord[]): ReadonlySet<string> {
+  return new Set(copies.flatMap(({ replaces }) => splitList(replaces)));
+}
+
+/** Returns the copy that the user has chosen instead of this data. */
+export function findChooser(copies: readonly CopyRecord[], dataId: string): CopyRecord | undefined {
+  return copies.find(({ replaces }) => splitList(replaces).includes(dataId));
+}
+
+/** A move takes effect when its source marks the original as outdated. */
+export function isMoveCommitted(copies: readonly CopyRecord[], { moveId }: CopyRecord): boolean {
+  return copies.some((copy) => copy.state === "outdated" && copy.moveId === moveId);
+}
+
+export function isHeldBy({ holders }: CurrentCopy, nodeId: string): boolean {
+  return holders.some((holder) => holder.nodeId === nodeId);
+}
+
+export function withRivals(current: CurrentCopy): readonly CurrentCopy[] {
+  return [current, ...current.rivals];
+}
+
+function findNewest(
+  versions: readonly CopyRecord[],
+  hasService: (id: string) => boolean,
+): CurrentCopy | undefined {
+  const generation = Math.max(...versions.map((copy) => copy.generation));
+  const newest = versions.filter((copy) => copy.generation === generation);
+  const isAwaited = ({ presence, serviceId }: CopyRecord): boolean =>
+    presence !== "missing" || hasService(serviceId);
+  const superseded = newest.find((copy) => isSuperseded(copy) && isAwaited(copy));
+  if (superseded !== undefined) return { record: superseded, holders: [], rivals: [] };
+  const holders = newest.filter(({ presence }) => presence !== "missing");
+  const [record] = holders.length > 0 || !newest.every(isAwaited) ? holders : newest;
+  return record && { record, holders, rivals: [] };
+}
+
+function originOf({ dataId, divergedFrom }: CopyRecord): string {
+  return divergedFrom || dataId;
+}
+
+function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): readonly (readonly T[])[] {
+  return [...Map.groupBy(items, keyOf).values()];
+}

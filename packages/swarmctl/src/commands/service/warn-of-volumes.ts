@@ -1,0 +1,38 @@
+import type { ServiceSpec } from "@swarmkit/proto/types";
+import { nameVolumes } from "@swarmkit/spec/stateful";
+import { findSharingProblem, listSharedVolumes, mountsOf } from "../../format/shared-volumes.ts";
+import {
+  hasUnboundVolumes,
+  isUnprotected,
+  unprotectedRisk,
+} from "../../format/unprotected-volumes.ts";
+import type { CommandContext } from "../../framework/context.ts";
+
+/** Warns about the risks to a service's local data that a request introduces. `before` is undefined for a new service. */
+export async function warnOfVolumes(
+  { client, tell }: CommandContext,
+  spec: ServiceSpec,
+  before: ServiceSpec | undefined,
+): Promise<void> {
+  if (mountsOf(spec).length === 0 && !hasUnboundVolumes(spec)) return;
+  const [{ nodes }, { services }, { clusters }] = await Promise.all([
+    client.call("ListNodes", {}),
+    client.call("ListServices", {}),
+    client.call("ListClusters", {}),
+  ]);
+  const cluster = clusters[0]?.spec;
+  const { name } = spec.annotations;
+  if (isUnprotected(spec, nodes, cluster) && !(before && hasUnboundVolumes(before, cluster))) {
+    tell(
+      `Warning: service ${name} stores data in local ${nameVolumes(spec)}: ${unprotectedRisk}; ` +
+        `to prevent that, run 'swarmctl service update ${name} --sticky-volumes'\n`,
+    );
+  }
+  const all = services.map((service) => service.spec);
+  const listProblems = (own: ServiceSpec): readonly string[] =>
+    listSharedVolumes(own, all)
+      .flatMap((shared) => findSharingProblem(own, shared, nodes) ?? [])
+      .map(({ what, why, remedy }) => `Warning: ${what}: ${why}; ${remedy}\n`);
+  const known = before === undefined ? [] : listProblems(before);
+  for (const warning of listProblems(spec)) if (!known.includes(warning)) tell(warning);
+}

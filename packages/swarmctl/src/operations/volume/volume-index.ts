@@ -1,0 +1,93 @@
+// Reads and corrects the managers' index of the copies of local volumes.
+import { randomUUID } from "node:crypto";
+import { json } from "node:stream/consumers";
+import type { Node, Service } from "@swarmkit/proto/types";
+import { planCopyRecord, VolumeIndex, type VolumeInspection } from "@swarmkit/spec/local-data";
+import { hasFeature, indexesVolumes } from "@swarmkit/spec/policies";
+import { type CopyRecord, copyKey, copyRecords } from "@swarmkit/spec/records";
+import { volumeRequestPrefix } from "@swarmkit/spec/stateful";
+import type { ControlClient } from "../../client/control-client.ts";
+import { createRecord, listRecords } from "../../client/records.ts";
+import { ignoring } from "../../client/rpc-error.ts";
+import { toRefusal } from "../ask-engine.ts";
+import { changeNewest } from "../change-newest.ts";
+
+export interface SwarmVolumes {
+  /** Empty if the leader keeps no index. */
+  readonly index: VolumeIndex;
+  readonly isIndexed: boolean;
+  readonly nodes: readonly Node[];
+  readonly services: readonly Service[];
+}
+
+/** An older leader ignores the nodes' reports, so any records are outdated. */
+export function hasVolumeIndex(nodes: readonly Node[]): boolean {
+  return nodes.some((node) => node.managerStatus?.leader && indexesVolumes(node));
+}
+
+export async function loadVolumeIndex(client: ControlClient): Promise<SwarmVolumes> {
+  const [{ nodes }, { services }] = await Promise.all([
+    client.call("ListNodes", {}),
+    client.call("ListServices", {}),
+  ]);
+  const isIndexed = hasVolumeIndex(nodes);
+  const stored = isIndexed ? await listRecords(client, copyRecords) : [];
+  const copies = stored.map(({ record }) => record);
+  return { index: new VolumeIndex(copies, services), isIndexed, nodes, services };
+}
+
+/** Also makes the node report its volumes. Returns undefined if it keeps no markers. */
+export async function inspectCopy(
+  client: ControlClient,
+  node: Node,
+  volume: string,
+): Promise<VolumeInspection | undefined> {
+  if (!hasFeature(node, "volume-markers")) return undefined;
+  const path = `${volumeRequestPrefix}${volume}/inspect`;
+  const reply = await client.callEngine({
+    nodeId: node.id,
+    method: "POST",
+    path,
+    isTransfer: true,
+  });
+  if (reply.status !== 200) throw await toRefusal(reply);
+  return (await json(reply.body)) as VolumeInspection;
+}
+
+/** Lets the next command find the volume. A node that keeps markers also reports it by itself, but later. */
+export async function recordImport(client: ControlClient, node: Node, name: string): Promise<void> {
+  if ((await inspectCopy(client, node, name)) !== undefined) return;
+  if (!hasVolumeIndex((await client.call("ListNodes", {})).nodes)) return;
+  const place = { name, nodeId: node.id, hostname: node.description?.hostname ?? "" };
+  const marker = { dataId: randomUUID(), usedBy: "volume import" };
+  await changeCopy(client, place, (old) =>
+    old?.state === "current" && old.presence !== "missing"
+      ? undefined
+      : planCopyRecord([], place, "assumed", marker),
+  );
+}
+
+/** `change` gets the newest record, and returns undefined to leave it alone. */
+export async function changeCopy(
+  client: ControlClient,
+  place: Pick<CopyRecord, "name" | "nodeId">,
+  change: (old: CopyRecord | undefined) => CopyRecord | undefined,
+): Promise<void> {
+  const key = copyKey(place);
+  const look = async () => (await listRecords(client, copyRecords, key))[0];
+  await changeNewest(await look(), {
+    look,
+    write: async (stored) => {
+      const record = change(stored?.record);
+      if (record === undefined) return;
+      if (stored === undefined) return await createRecord(client, copyRecords, key, record);
+      await client
+        .call("UpdateResource", {
+          resourceId: stored.resource.id,
+          resourceVersion: stored.resource.meta.version,
+          annotations: copyRecords.write(key, record),
+        })
+        .catch(record.presence === "missing" ? ignoring("NOT_FOUND") : undefined);
+    },
+  });
+}

@@ -1,0 +1,134 @@
+// Reads and updates the index of volume copies for standalone containers, which the scheduler and the agent never see.
+import { randomUUID } from "node:crypto";
+import type { Node, Resource } from "@swarmkit/proto/types";
+import { isHeldBy, planCopyRecord, VolumeIndex, withRivals } from "@swarmkit/spec/local-data";
+import { indexesVolumes } from "@swarmkit/spec/policies";
+import {
+  type CopyRecord,
+  copyKey,
+  copyKeyPrefix,
+  copyRecords,
+  toMarker,
+} from "@swarmkit/spec/records";
+import { fromTimestamp } from "../../../../core/lib/time.ts";
+import { hostOf } from "../../../../core/model/engine-support.ts";
+import { RefusalError } from "../../../base/refusal-error.ts";
+import { ApiProblem } from "../../http/api-problem.ts";
+import type { Engines } from "../engines.ts";
+import { ResourceTable } from "./resources.ts";
+
+export interface ContainerMounts {
+  readonly Name: string;
+  readonly Created: string;
+  readonly Mounts?: readonly { Name?: string; Driver?: string; RW?: boolean }[] | null;
+}
+
+/** An anonymous volume exists on one node only, so it needs no record. */
+export const anonymousVolumeName: RegExp = /^[0-9a-f]{64}$/;
+
+const table = new ResourceTable(copyRecords.kind, copyRecords.description, { isEscaped: true });
+
+/** Loads the records of one volume, or of all. Empty under an older leader, whose records would be outdated. */
+export async function loadIndex(engines: Engines, name?: string): Promise<VolumeIndex> {
+  const { swarm } = engines;
+  const prefix = copyRecords.namePrefix + (name === undefined ? "" : copyKeyPrefix(name));
+  const { resources } = await swarm.call("ListResources", { filters: { namePrefixes: [prefix] } });
+  if (resources.length === 0 || !(await isIndexed(engines))) return new VolumeIndex([], []);
+  return new VolumeIndex(
+    resources.map(copyRecords.read),
+    (await swarm.call("ListServices")).services,
+  );
+}
+
+/** Returns the copies that hold data of existing services, for one volume or for all. */
+export async function findServiceData(
+  engines: Engines,
+  name?: string,
+): Promise<readonly CopyRecord[]> {
+  const index = await loadIndex(engines, name);
+  return index.all.filter(
+    (copy) =>
+      index.hasService(copy.serviceId) &&
+      index
+        .currentOf(copy.name)
+        .flatMap(withRivals)
+        .some((current) => isHeldBy(current, copy.nodeId)),
+  );
+}
+
+/** Throws if a volume's data has left the node since the container was created, and otherwise records the use. */
+export async function claimCopies(
+  engines: Engines,
+  node: Node,
+  info: ContainerMounts,
+): Promise<void> {
+  const mounts = (info.Mounts ?? []).filter(
+    ({ Name, Driver }) => Driver === "local" && Name && !anonymousVolumeName.test(Name),
+  );
+  if (mounts.length === 0 || !(await isIndexed(engines))) return;
+  for (const { Name: name = "", RW: isWritable } of mounts) {
+    const place = { name, nodeId: node.id, hostname: hostOf(node) };
+    const resource = await table.find(engines.swarm, copyKey(place));
+    const index = await loadIndex(engines, name);
+    const old = index.find(name, node.id);
+    const status = old && index.statusOf(old);
+    const changedAt = resource?.meta.updatedAt && fromTimestamp(resource.meta.updatedAt);
+    const isStale = status === "outdated" || status === "discarded";
+    // A later container is here because of a constraint, and its creation has warned about that.
+    if (isStale && Date.parse(info.Created) < (changedAt ?? 0)) {
+      const what = `volume ${name} on ${place.hostname} is ${status}, and its current copy is elsewhere`;
+      throw new ApiProblem(409, `${what}: remove the container and create it again`);
+    }
+    const isCurrent = old?.state === "current" && old.presence !== "missing" && !isStale;
+    if (status === "remote" || status === "incoming" || !(isCurrent || isWritable)) continue;
+    const record = planCopyRecord(index.copiesOf(name), place, "assumed", {
+      ...(isCurrent
+        ? { ...toMarker(old), generation: old.generation + 1 }
+        : { dataId: randomUUID() }),
+      usedBy: info.Name.replace(/^\//, ""),
+      usedAt: Date.now(),
+    });
+    await store(engines, record, resource);
+  }
+}
+
+/** Called after the volume was removed from these nodes, so that no service waits for it. */
+export async function forgetCopies(
+  engines: Engines,
+  name: string,
+  nodeIds: readonly string[],
+): Promise<void> {
+  for (const nodeId of anonymousVolumeName.test(name) ? [] : nodeIds) {
+    // The node's own report of the removal can come first, but changes the record only once.
+    for (const _ of [1, 2]) {
+      const resource = await table.find(engines.swarm, copyKey({ name, nodeId }));
+      const removed =
+        resource &&
+        ({ ...copyRecords.read(resource), presence: "missing", serviceId: "" } as const);
+      if (removed === undefined || (await store(engines, removed, resource))) break;
+    }
+  }
+}
+
+/** Returns false if the record has changed since it was read. */
+async function store(
+  { swarm }: Engines,
+  record: CopyRecord,
+  resource: Resource | undefined,
+): Promise<boolean> {
+  const { labels } = copyRecords.write(copyKey(record), record);
+  if (resource === undefined)
+    return (await table.create(swarm, copyKey(record), labels)) !== undefined;
+  try {
+    await table.update(swarm, resource, labels);
+    return true;
+  } catch (error) {
+    if (error instanceof RefusalError && ["invalid-argument", "not-found"].includes(error.code))
+      return false;
+    throw error;
+  }
+}
+
+async function isIndexed(engines: Engines): Promise<boolean> {
+  return (await engines.nodes()).some((node) => node.managerStatus?.leader && indexesVolumes(node));
+}

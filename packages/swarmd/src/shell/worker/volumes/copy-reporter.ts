@@ -1,0 +1,123 @@
+// Reports this node's volumes to the managers, and applies the changes to their markers that the managers ask for.
+import type { ReportCopiesRequest, ReportCopiesResponse } from "@swarmkit/proto/types";
+import type { Millis } from "../../../core/lib/time.ts";
+import { reportedCopiesMax } from "../../../core/volume-copy/copy-reports.ts";
+import type { CancelTimer, Clock } from "../../base/clock.ts";
+import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
+import { pause } from "../../base/pause.ts";
+import type { VolumeMarkers } from "./volume-markers.ts";
+
+/** Starting a task changes its volumes several times, and one report covers them all. */
+const reportDelayMs: Millis = 100;
+const retryDelayMs: Millis = 2000;
+/** A volume plugin that does not answer blocks the engine's list of volumes, and must not keep the node down. */
+const registrationDelayMsMax: Millis = 2000;
+/** Enough for the largest report, of which one round stores only a part. */
+const roundsMax = 200;
+
+export interface CopyIndex {
+  reportCopies(request: ReportCopiesRequest): Promise<ReportCopiesResponse>;
+}
+
+export interface CopyReporterOptions {
+  readonly markers: Pick<VolumeMarkers, "list" | "apply">;
+  readonly hostname: () => string;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly signal: AbortSignal;
+}
+
+export class CopyReporter {
+  readonly #options: CopyReporterOptions;
+  /** A report must not overtake an earlier one. */
+  #previous: Promise<void> = Promise.resolve();
+  /** The report that has not begun yet, which serves every caller until it does. */
+  #queued: Promise<void> | undefined;
+  #isRegistering = false;
+  #index: CopyIndex | undefined;
+  /** The number of volumes that the current manager knows of. Undefined until it has received a report. */
+  #reportedCount: number | undefined;
+  #cancelTimer: CancelTimer | undefined;
+
+  constructor(options: CopyReporterOptions) {
+    this.#options = options;
+  }
+
+  /** Resolves when the node may register, so that the scheduler knows its data when it becomes ready. */
+  async connected(index: CopyIndex): Promise<void> {
+    this.#index = index;
+    this.#reportedCount = undefined;
+    this.#isRegistering = true;
+    const over = new AbortController();
+    const late = pause(this.#options.clock, registrationDelayMsMax, over.signal);
+    await Promise.race([this.#reportOrRetry(), late]);
+    over.abort();
+    this.#isRegistering = false;
+  }
+
+  /** Reports soon. */
+  changed(delayMs: Millis = reportDelayMs): void {
+    const { clock } = this.#options;
+    if (this.#index === undefined) return;
+    this.#cancelTimer ??= clock.setTimer(clock.now() + delayMs, () => {
+      this.#cancelTimer = undefined;
+      void this.#reportOrRetry();
+    });
+  }
+
+  disconnected(): void {
+    this.#index = undefined;
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
+  }
+
+  /** Resolves when the index shows this node's markers as they are now. */
+  report(): Promise<void> {
+    this.#queued ??= this.#previous.then(() => {
+      this.#queued = undefined;
+      return this.#report();
+    });
+    this.#previous = this.#queued.catch(() => undefined);
+    return this.#queued;
+  }
+
+  async #reportOrRetry(): Promise<void> {
+    try {
+      await this.report();
+    } catch (error) {
+      this.#options.log.info("cannot report the local volumes; retrying", {
+        reason: messageOf(error),
+      });
+      this.changed(retryDelayMs);
+    }
+  }
+
+  async #report(): Promise<void> {
+    const { markers, hostname, signal } = this.#options;
+    for (let round = 0; round < roundsMax; round += 1) {
+      const index = this.#index;
+      const all = await markers.list(signal);
+      if (all === undefined || (all.length === 0 && this.#reportedCount === 0)) return;
+      // Most nodes have no volumes, and must not slow down the registrations after a failover.
+      if (all.length === 0 && this.#isRegistering) return this.changed(retryDelayMs);
+      if (index === undefined) throw new Error("the node is not connected to a manager");
+      const copies = all
+        .toSorted((left, right) => (right.marker?.usedAt ?? 0) - (left.marker?.usedAt ?? 0))
+        .slice(0, reportedCopiesMax);
+      const response = await index.reportCopies({ hostname: hostname(), copies }).catch(unlessOld);
+      if (response === undefined) return;
+      for (const change of response.changes) await markers.apply(change, signal);
+      if (response.changes.length > 0 || response.isIncomplete) continue;
+      this.#reportedCount = copies.length;
+      return;
+    }
+    throw new Error("the managers keep asking for changes");
+  }
+}
+
+/** Docker Engine managers and older managers keep no index. */
+function unlessOld(error: unknown): undefined {
+  if (error instanceof Error && "code" in error && error.code === "unimplemented") return undefined;
+  throw error;
+}

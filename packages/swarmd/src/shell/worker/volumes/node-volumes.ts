@@ -1,0 +1,59 @@
+// Connects this node's local volumes to the agent's tasks and to its manager.
+import type { Task } from "@swarmkit/proto/types";
+import { isHeld } from "@swarmkit/spec/stateful";
+import type { Millis } from "../../../core/lib/time.ts";
+import type { Clock } from "../../base/clock.ts";
+import type { Logger } from "../../base/log.ts";
+import type { VolumeGuard } from "../agent/controller-runner.ts";
+import type { VolumeEngine } from "../executor/volume-engine.ts";
+import { CopyReporter } from "./copy-reporter.ts";
+import { LocalVolumes } from "./local-volumes.ts";
+import { sweepAfterMove } from "./staging-sweeper.ts";
+import { isTrackedVolume } from "./volume-markers.ts";
+
+/** A job's volumes move without a held task, so nothing tells this node that such a move has failed. */
+const tasklessMoveMsMax: Millis = 24 * 3_600_000;
+
+export interface NodeVolumesOptions {
+  readonly engine: VolumeEngine;
+  readonly tasks: () => readonly Task[];
+  readonly hostname: () => string;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly signal: AbortSignal;
+}
+
+export interface NodeVolumes {
+  readonly volumes: LocalVolumes;
+  readonly reporter: CopyReporter;
+  readonly guard: VolumeGuard;
+  /** Called when a volume may have changed, or without a name when any may have. */
+  changed(name: string | undefined): void;
+}
+
+export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
+  const { engine, tasks, hostname, clock, log, signal } = options;
+  const sweep = (staging: string): void => {
+    const keptUntil = tasks().some(isHeld) ? 0 : clock.now() + tasklessMoveMsMax;
+    const hasHeldTask = (): boolean => clock.now() < keptUntil || tasks().some(isHeld);
+    void sweepAfterMove(staging, { engine, hasHeldTask, clock, log, signal });
+  };
+  const volumes: LocalVolumes = new LocalVolumes(engine, sweep, {
+    report: () => reporter.report(),
+    changed: () => reporter.changed(),
+  });
+  const { markers } = volumes;
+  const reporter = new CopyReporter({ markers, hostname, clock, log, signal });
+  return {
+    volumes,
+    reporter,
+    guard: {
+      prepare: (...call) => markers.prepare(...call),
+      // The engine's mount event then triggers the report.
+      start: (task, callSignal) => markers.start(task, clock.now(), callSignal),
+    },
+    changed: (name) => {
+      if (name === undefined || isTrackedVolume(name)) reporter.changed();
+    },
+  };
+}

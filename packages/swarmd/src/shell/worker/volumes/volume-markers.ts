@@ -1,0 +1,133 @@
+// Reads and changes the markers of this node's volumes. Changes are serialized, so that either a task starts on a copy
+// or a move takes the copy away, but never both.
+import type { MarkerChange, Task, VolumeCopy } from "@swarmkit/proto/types";
+import { listVolumeMounts, type VolumeMount, versionOf } from "@swarmkit/spec/local-data";
+import { blankMarker, type CopyMarker, toMarker } from "@swarmkit/spec/records";
+import { isOnDisk } from "@swarmkit/spec/stateful";
+import { isEqual } from "../../../core/lib/equal.ts";
+import type { Millis } from "../../../core/lib/time.ts";
+import { admitTask } from "../../../core/volume-copy/markers.ts";
+import { Semaphore } from "../../base/semaphore.ts";
+import { ExecutorError } from "../executor/port.ts";
+import { type EngineVolume, keepsMarkers, type VolumeEngine } from "../executor/volume-engine.ts";
+import { hasFiles, readMarker, writeMarker } from "./marker-file.ts";
+
+/** Anonymous volumes, those of one task, and the staging volumes of transfers. */
+const temporaryName = /^[0-9a-f]{64}$|^swarmkit\.|\.incoming-[0-9a-f]{8}$/;
+
+export function isTrackedVolume(name: string): boolean {
+  return !temporaryName.test(name);
+}
+
+export class VolumeMarkers {
+  readonly #engine: VolumeEngine;
+  readonly #lock = new Semaphore(1);
+  /** By volume, the move that has begun its last copy. The start of a task cancels it. */
+  readonly #frozenFor = new Map<string, string>();
+
+  constructor(engine: VolumeEngine) {
+    this.#engine = engine;
+  }
+
+  /** Returns undefined if this node keeps no markers. */
+  async list(signal: AbortSignal): Promise<readonly VolumeCopy[] | undefined> {
+    if (!(await keepsMarkers(this.#engine))) return undefined;
+    // This waits for every volume plugin, so it must not hold up the starts of tasks.
+    const volumes = await this.#engine.inspectVolumes(signal);
+    return await this.exclusively(async () => {
+      const copies: VolumeCopy[] = [];
+      for (const volume of volumes) {
+        const marker = isTrackedVolume(volume.Name) ? await read(volume) : blankMarker;
+        if (marker.dataId !== "") copies.push({ name: volume.Name, marker });
+      }
+      return copies;
+    });
+  }
+
+  /** Checks the task's volumes before `create` lets the engine create the missing ones and fill them from the image. */
+  async prepare(task: Task, signal: AbortSignal, create: () => Promise<void>): Promise<void> {
+    const blank: string[] = [];
+    for (const mount of await this.#listMounts(task)) {
+      const marker = await read(await this.#engine.findVolume(mount.name, signal));
+      admit(marker, task, mount, 0);
+      if (marker.state === "blank") blank.push(mount.name);
+    }
+    await create();
+    for (const name of blank) {
+      // The image's files are not data.
+      await this.change(name, signal, async (marker, directory) =>
+        marker.generation === 0 && (await hasFiles(directory))
+          ? { ...marker, generation: 1, state: "blank" }
+          : marker,
+      );
+    }
+  }
+
+  /** Throws an `ExecutorError` if the task must not start. */
+  async start(task: Task, now: Millis, signal: AbortSignal): Promise<void> {
+    for (const mount of await this.#listMounts(task)) {
+      await this.change(mount.name, signal, (marker) => {
+        if (mount.isWritable) this.#frozenFor.delete(mount.name);
+        return admit(marker, task, mount, now);
+      });
+    }
+  }
+
+  async apply({ name, marker, basedOn }: MarkerChange, signal: AbortSignal): Promise<void> {
+    await this.change(name, signal, (old) =>
+      versionOf(old) === basedOn && marker !== undefined ? toMarker(marker) : old,
+    );
+  }
+
+  freeze(name: string, moveId: string): void {
+    this.#frozenFor.set(name, moveId);
+  }
+
+  /** Returns whether no task has started on the volume since `freeze`. */
+  thaw(name: string, moveId: string): boolean {
+    return this.#frozenFor.get(name) === moveId && this.#frozenFor.delete(name);
+  }
+
+  /** Stores and returns what `decide` makes of the marker. A volume that does not exist has a blank one. */
+  change(
+    name: string,
+    signal: AbortSignal,
+    decide: (marker: CopyMarker, directory: string) => CopyMarker | Promise<CopyMarker>,
+  ): Promise<CopyMarker> {
+    return this.exclusively(async () => {
+      const volume = await this.#engine.findVolume(name, signal);
+      const old = await read(volume);
+      const marker = await decide(old, volume?.Mountpoint ?? "");
+      if (volume !== undefined && old.state !== "remote" && !isEqual(marker, old))
+        await writeMarker(volume.Mountpoint, marker);
+      return marker;
+    });
+  }
+
+  exclusively<T>(work: () => Promise<T>): Promise<T> {
+    return this.#lock.run(work);
+  }
+
+  async #listMounts(task: Task): Promise<readonly VolumeMount[]> {
+    const mounts = listVolumeMounts(task).filter(({ name }) => isTrackedVolume(name));
+    return mounts.length > 0 && (await keepsMarkers(this.#engine)) ? mounts : [];
+  }
+}
+
+function admit(marker: CopyMarker, task: Task, mount: VolumeMount, now: Millis): CopyMarker {
+  const admitted = admitTask(marker, task, mount, now);
+  if (!admitted.ok) throw new ExecutorError("rejected", admitted.message);
+  return admitted.value;
+}
+
+async function read(volume: EngineVolume | undefined): Promise<CopyMarker> {
+  if (volume === undefined) return blankMarker;
+  const { Driver, Mountpoint, Options } = volume;
+  if (!isOnDisk(Driver, Options ?? {}))
+    return { ...blankMarker, dataId: "remote", state: "remote" };
+  return await readMarker(Mountpoint).catch((error: NodeJS.ErrnoException) => {
+    // The engine has just removed the volume.
+    if (error.code === "ENOENT") return blankMarker;
+    throw error;
+  });
+}
