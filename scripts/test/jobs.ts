@@ -9,6 +9,7 @@ import {
   newestEngineTests,
   seedsTest,
   slowSimTests,
+  volumeSequencesTest,
 } from "./test-groups.ts";
 
 /**
@@ -34,6 +35,7 @@ export interface Job {
 
 const seedJobCount = 4;
 const seedsPerJob = 250;
+const volumeSequenceCount = 500;
 
 export function describeJob({ name, variant }: Job): string {
   return variant === undefined ? name : `${name} (${variant})`;
@@ -46,12 +48,13 @@ export function listGateJobs(): readonly Job[] {
 /** Each commit has its own simulator seeds, so that the project keeps exploring new runs. */
 export function listFullJobs(commit: string): readonly Job[] {
   const firstSeed = Number.parseInt(commit.slice(0, 7), 16);
-  const seeds = Array.from({ length: seedJobCount }, (_, index): Job => {
+  const seeds = Array.from({ length: seedJobCount }, (_, index) => {
     const range = `${firstSeed + index * seedsPerJob}+${seedsPerJob}`;
-    const name = `seeds ${index + 1}/${seedJobCount}`;
-    const environment = { SWARMKIT_TEST_SEEDS: range };
-    return { ...toFileJob(seedsTest), name, variant: range, environment };
+    return toSeedsJob(`seeds ${index + 1}/${seedJobCount}`, seedsTest, range);
   });
+  seeds.push(
+    toSeedsJob("volume sequences", volumeSequencesTest, `${firstSeed}+${volumeSequenceCount}`),
+  );
   const swarms = listSwarmTests().map(
     (file): Job => ({ ...toSwarmJob(file), needsNewestEngine: newestEngineTests.includes(file) }),
   );
@@ -86,6 +89,10 @@ function listQuickJobs(): readonly Job[] {
 
 function toFileJob(file: string): Job {
   return { name: file, file, stage: "quick", command: vitest(file) };
+}
+
+function toSeedsJob(name: string, file: string, range: string): Job {
+  return { ...toFileJob(file), name, variant: range, environment: { SWARMKIT_TEST_SEEDS: range } };
 }
 
 function vitest(...selection: readonly string[]): readonly string[] {

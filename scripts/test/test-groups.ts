@@ -13,6 +13,7 @@ export const ioTests: readonly string[] = [
 ];
 
 export const seedsTest = "test/sim/seeds.test.ts";
+export const volumeSequencesTest = "test/sim/volumes/sequences.test.ts";
 
 /** The simulator tests that are too slow for the gate. */
 export const slowSimTests: readonly string[] = [

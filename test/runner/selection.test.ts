@@ -16,7 +16,9 @@ test("the full suite contains the gate", () => {
 
 test("a commit has 1,000 consecutive seeds of its own", () => {
   const listSeeds = (commit) =>
-    listFullJobs(commit).flatMap(({ environment }) => environment?.SWARMKIT_TEST_SEEDS ?? []);
+    listFullJobs(commit)
+      .filter(({ name }) => name.startsWith("seeds"))
+      .map(({ environment }) => environment.SWARMKIT_TEST_SEEDS);
   expect(listSeeds("00003e8f")).toEqual(["1000+250", "1250+250", "1500+250", "1750+250"]);
   expect(listSeeds("5312ac13")).not.toEqual(listSeeds("a776f054"));
 });

@@ -171,6 +171,10 @@ export class DeployWorld {
     return processes.flatMap(({ result }) => result ?? []);
   }
 
+  protected extendHandlers(handlers: Handlers): Handlers {
+    return handlers;
+  }
+
   #passTime(processes: readonly Process[]): void {
     this.advance(stepMs);
     for (const { timers } of processes) {
@@ -186,7 +190,7 @@ export class DeployWorld {
       const { stdout, stderr, exitCode } = run;
       process.result = { stdout, stderr, exitCode, writes, elapsedMs: this.swarm.now - startMs };
     };
-    const direct = fakeClient(this.#toHandlers(command, writes));
+    const direct = fakeClient(this.extendHandlers(this.#toHandlers(command, writes)));
     let count = 0;
     const call: ControlClient["call"] = async (name, request) => {
       await new Promise<void>((resolve) => {

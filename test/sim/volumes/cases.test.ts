@@ -1,0 +1,173 @@
+// Sequences that once lost data. The oracle judges each of them, and the test adds where the tasks must end up.
+import { expect, test } from "vitest";
+import { create, runSequence } from "./sequences.ts";
+
+const sticky = (name, volume, more = "") =>
+  `${create} ${name} --sticky-volumes --volume ${volume}:/d ${more} box`;
+const db = [sticky("db", "data"), "wait 5"];
+const backup =
+  "service create -d --name backup --cron @yearly --volume data:/d:ro --volume logs:/l box";
+
+async function run(...steps) {
+  const world = await runSequence({ seed: 1, steps: steps.flat() });
+  const tasks = world.view
+    .find("task", { by: "all" })
+    .filter((it) => it.desiredState === "RUNNING");
+  const places = tasks.map(
+    ({ serviceAnnotations, slot, nodeId, status }) =>
+      `${serviceAnnotations.name}.${slot} ${status.err || world.hostOf(nodeId)?.name}`,
+  );
+  return { world, places: places.sort(), output: world.log.join("\n") };
+}
+
+test.each([
+  ["the source reconnects first", ["power-off h2", "restore", "wait 60"]],
+  ["the original was removed", ["volume rm --node h1 data", "restore", "wait 60"]],
+  ["every host rejoins", ["restore", "leave h2", "rejoin h1", "wait 30", "rejoin h2"]],
+])("a restore from before a move ends on the current copy if %s", async (_, steps) => {
+  const { places } = await run(db, "save", "service move db.1 h2", "wait 5", steps);
+  expect(places).toEqual(["db.1 h2"]);
+});
+
+test.each([
+  [
+    "a renamed service",
+    [db, "service move db.1 h2", "service rm db", sticky("pg", "data")],
+    ["pg.1 h2"],
+  ],
+  ["a service on imported data", ["volume import data /shop/a.tar --node h3", db], ["db.1 h3"]],
+  ["a second service", [db, sticky("web", "data")], ["db.1 h1", "web.1 h1"]],
+  ["a cron job", [db, backup, "service move db.1 h3", "job run backup"], ["db.1 h3"]],
+  ["a hook", [db, "service move db.1 h3", "service update db --pre-deploy x --force"], ["db.1 h3"]],
+  ["a service after a rejoin", [db, "service rm db", "rejoin h1", "wait 1", db], ["db.1 h1"]],
+])("%s finds the volume", async (_, steps, expected) => {
+  expect((await run(...steps)).places).toEqual(expected);
+});
+
+test("a move does not replace the data of a replica that is scaled down", async () => {
+  const shards = sticky("shards", "shard", "--replicas 2 --replicas-max-per-node 1");
+  const steps = ["service scale shards=1", "service move shards.1 h2", "service scale -d shards=2"];
+  const { places, output } = await run(shards, "wait 5", steps, "wait 5");
+  expect(output).toContain("volume shard on h2 has the only copy of other data, from shards.2");
+  expect(places).toEqual(["shards.1 h1", "shards.2 h2"]);
+});
+
+test.each([
+  ["service move db.1 h2", []],
+  ["service move db.1 h2", ["service scale worker=0"]],
+  ["node drain h1 --move-volumes --wait", []],
+])("%s takes along the volume's other users after %j", async (command, before) => {
+  const worker = sticky("worker", "data", "--volume part-1:/q");
+  const steps = [
+    backup,
+    "job run backup",
+    ...before,
+    command,
+    "service scale worker=1",
+    "job run backup",
+  ];
+  const { places, world } = await run(db, worker, "wait 5", steps);
+  expect(places).toEqual(["db.1 h2", "worker.1 h2"]);
+  expect(world.log.filter((line) => /exit [^0]$/.test(line))).toEqual([]);
+});
+
+test("a drain moves a volume that only a cron job uses", async () => {
+  const job = "service create -d --name dump --cron @yearly --sticky-volumes --volume logs:/l box";
+  const { output } = await run(
+    job,
+    "job run dump",
+    "node drain h1 --move-volumes --wait",
+    "job run dump",
+  );
+  expect(output).toMatch(/the data of dump moved to h2\n.*h1 is drained/s);
+  expect(output).not.toMatch(/exit [^0]/);
+});
+
+test("a moved volume is found after a restore even if its original was removed at once", async () => {
+  const { world } = await run("save", db, backup, "job run backup");
+  // The target's own report of the move is late.
+  Object.defineProperty(world.hosts[2].markers, "isChanged", { get: () => false, set() {} });
+  for (const step of [
+    "service move db.1 h3",
+    "volume rm --node h1 data logs",
+    "restore",
+    "wait 60",
+  ])
+    await world.do(step);
+  expect(await world.do("volume ls --local")).toMatch(/logs +h3 .* current/);
+});
+
+test("a rollback returns to the node of the earlier volume", async () => {
+  const update = "service update db --volume logs:/d";
+  const { places } = await run(db, update, "service move db.1 h2", "service rollback db");
+  expect(places).toEqual(["db.1 h1"]);
+});
+
+test("a rejoined host's data is protected, and its task returns", async () => {
+  const { places, output } = await run(
+    db,
+    "rejoin h1",
+    "wait 1",
+    "service scale db=0",
+    "volume rm --node h1 data",
+    "service scale db=1",
+  );
+  expect(output).toContain("it holds the current data of db.1");
+  expect(places).toEqual(["db.1 h1"]);
+});
+
+test.each([
+  ["h1", "db.1 h1"],
+  ["h2", "db.1 h2"],
+])("data that a task has left is reported until the user chooses %s", async (host, place) => {
+  const left = [
+    `${create} db --volume data:/d box`,
+    "wait 5",
+    "node drain h1 --wait",
+    "node activate h1",
+  ];
+  const { world } = await run(left, "service update db --force", "service update db --force");
+  expect(await world.do("task why db.1")).toContain(
+    "without the current data in volume data, which is on h1",
+  );
+  expect(await world.do("volume export data")).toContain("it has diverged on h1, h2");
+  expect(await world.do("volume rm --node h1 data")).toContain("use --force");
+  await world.do(`volume choose data --node ${host}`);
+  await world.do("wait 20");
+  expect(await world.do("task why db.1")).toMatch(
+    new RegExp(`is running on ${place.slice(5)}(?!.*without)`, "s"),
+  );
+  expect(await world.do("volume ls --local")).toMatch(
+    new RegExp(`data +${host} .* current .* by db.1`),
+  );
+});
+
+test("a task that fails on the target returns with what it wrote there", async () => {
+  const { places, output } = await run(db, "break h2", "service move db.1 h2");
+  expect(output).toContain("the task is back on its node, with everything that it wrote on h2");
+  expect(places).toEqual(["db.1 h1"]);
+});
+
+test("a sticky task waits for a volume that was deleted on its node", async () => {
+  const { world } = await run(db, "service scale db=0");
+  world.hosts[0].remove("data", true);
+  await world.do("service scale -d db=1");
+  await world.do("wait 20");
+  expect(await world.do("task why db.1")).toContain("it has been removed from h1");
+  await world.do("volume choose data --node h3 --force");
+  await world.do("wait 20");
+  expect(await world.do("task why db.1")).toContain("is running on h3");
+});
+
+test.each([
+  ["", "db.1 waits for node h1, which has its data: it is drained"],
+  ["--sticky-volumes=false", "db.1 h2"],
+])("with the swarm's default, a service with '%s' that is drained: %s", async (flag, place) => {
+  const { world } = await run(
+    `${create} db ${flag} --volume data:/d box`,
+    "cluster update --sticky-volumes",
+  );
+  await world.do("node drain h1 --wait");
+  const task = world.view.find("task", { by: "all" }).find((it) => it.desiredState === "RUNNING");
+  expect(`db.1 ${task.status.err || world.hostOf(task.nodeId).name}`).toBe(place);
+});

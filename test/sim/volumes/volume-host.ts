@@ -1,0 +1,181 @@
+// A simulated host with local volumes: its disk, its containers, and the requests that its engine and swarmd answer.
+import type { Task } from "../../../packages/proto/gen/types.ts";
+import type { EngineCall } from "../../../packages/swarmctl/src/client/engine-call.ts";
+import type { FakeEngineReply } from "../../../packages/swarmctl/src/testing/fake-client.ts";
+import type { FakeAgent } from "../../../packages/swarmd/src/testing/fake-agent.ts";
+import type { SwarmWorld } from "../../../packages/swarmd/src/testing/swarm-world.ts";
+import type { Access, Contents, DataOracle, OracleHost } from "./data-oracle.ts";
+import { HostMarkers } from "./host-markers.ts";
+
+/** Each replica has its own data in the volume of this name. All other volumes have one history. */
+export const perNodeVolume = "shard";
+
+export interface HostWorld {
+  readonly swarm: SwarmWorld;
+  readonly oracle: DataOracle;
+  /** The command that is running. */
+  readonly line: string;
+  isSticky(task: Task): boolean;
+  noteAvailability(): void;
+}
+
+export interface TaskMount extends Pick<Access, "volume" | "stream"> {
+  readonly isWritable: boolean;
+}
+
+export function mountsOf({ spec, slot }: Pick<Task, "spec" | "slot">): readonly TaskMount[] {
+  return (spec.container?.mounts ?? []).map(({ source, readonly }) => {
+    const volume = source.replace("{{.Task.Slot}}", String(slot));
+    const stream = volume === perNodeVolume ? `${volume}.${slot}` : volume;
+    return { volume, stream, isWritable: !readonly };
+  });
+}
+
+export class VolumeHost implements OracleHost {
+  readonly name: string;
+  readonly volumes = new Map<string, Contents>();
+  /** Undefined if the host runs a release that keeps none. */
+  readonly markers: HostMarkers | undefined;
+  agent!: FakeAgent;
+  unavailableAt = Number.NEGATIVE_INFINITY;
+  isKnown = true;
+  /** While true, tasks write to their volumes and then fail their health check. */
+  isUnhealthy = false;
+  readonly #world: HostWorld;
+  /** The writable mounts of each container, by task ID. */
+  readonly #writers = new Map<string, readonly Access[]>();
+
+  constructor(world: HostWorld, name: string, keepsMarkers: boolean) {
+    this.#world = world;
+    this.name = name;
+    this.markers = keepsMarkers ? new HostMarkers(name, this.volumes) : undefined;
+  }
+
+  get isConnected(): boolean {
+    return !this.agent.isCutOff && this.agent.sessionId !== "";
+  }
+
+  run(agent: FakeAgent): void {
+    this.agent = agent;
+    agent.beforeSession = () => {
+      this.isKnown ||= this.#world.swarm.view.get("node", agent.nodeId) !== undefined;
+      this.report();
+    };
+    agent.enter = (task, state) => {
+      if (state !== "READY" && state !== "RUNNING") return undefined;
+      const refusal = this.markers?.admit(task, state === "RUNNING", this.#world.swarm.now);
+      if (refusal !== undefined) return refusal;
+      for (const { volume } of mountsOf(task))
+        this.volumes.set(volume, this.volumes.get(volume) ?? []);
+      if (state === "READY") return undefined;
+      this.#start(task);
+      return this.isUnhealthy ? "unhealthy container" : undefined;
+    };
+  }
+
+  report(): void {
+    this.markers?.report(this.#world.swarm, this.agent.nodeId);
+  }
+
+  /** Lets every running task write. */
+  work(): void {
+    for (const { id } of this.#listRunning())
+      for (const access of this.#writers.get(id) ?? []) this.#world.oracle.write(access);
+  }
+
+  findUsers(volume: string, access: "write" | "any"): readonly Task[] {
+    return this.#listRunning().filter((task) =>
+      mountsOf(task).some((it) => it.volume === volume && (it.isWritable || access === "any")),
+    );
+  }
+
+  /** Returns the volume that keeps the old contents, if there were any. */
+  replace(
+    volume: string,
+    contents: Contents,
+    move?: Parameters<HostMarkers["replace"]>[3],
+  ): string | undefined {
+    const old = this.volumes.get(volume) ?? [];
+    const keptAs = `${volume}.replaced-${this.#world.swarm.now}`;
+    this.markers?.replace(volume, keptAs, this.#world.swarm.now, move);
+    if (old.length > 0) this.volumes.set(keptAs, old);
+    this.volumes.set(volume, contents);
+    return old.length > 0 ? keptAs : undefined;
+  }
+
+  remove(volume: string, isForced: boolean): void {
+    const contents = this.volumes.get(volume) ?? [];
+    this.volumes.delete(volume);
+    this.markers?.remove(volume);
+    this.#world.oracle.removed(contents, isForced);
+  }
+
+  answer({ method, path }: EngineCall): FakeEngineReply {
+    const [route = "", query = ""] = decodeURIComponent(path).split("?");
+    const [, volume = "", operation] = /\/volumes\/([^/]+)\/?(.*)/.exec(route) ?? [];
+    const Volumes = [...this.volumes.keys()].map((Name) => ({ Name, Labels: null }));
+    if (route === "/version") return { body: { ApiVersion: "1.41" } };
+    if (route === "/volumes" || route === "/system/df") return { body: { Volumes } };
+    if (route === "/containers/json") {
+      const users = this.findUsers(/"volume":\["(.+?)"/.exec(query)?.[1] ?? "", "any");
+      return {
+        body: users.map(({ id }) => ({
+          Id: id,
+          Names: [`/${id}`],
+          State: "running",
+          Labels: null,
+        })),
+      };
+    }
+    if (operation === "inspect") {
+      this.report();
+      this.#world.swarm.settle();
+      return {
+        body: {
+          hasFiles: this.volumes.get(volume)?.length !== 0 && this.volumes.has(volume),
+          isModified: false,
+        },
+      };
+    }
+    if (operation === "import") return this.#import(volume, query === "replace");
+    if (!this.volumes.has(volume)) return { status: 404, body: { message: "no such volume" } };
+    if (method === "DELETE") this.remove(volume, this.#world.line.includes("--force"));
+    // Naming the node is a choice.
+    else if (!this.#world.line.includes("--node"))
+      this.#world.oracle.open({
+        who: "an export",
+        host: this,
+        volume,
+        stream: volume,
+        isSticky: true,
+      });
+    return { body: {} };
+  }
+
+  #import(volume: string, replaces: boolean): FakeEngineReply {
+    const old = this.volumes.get(volume);
+    const refuse = (message: string) => ({ status: 409, body: { message } });
+    if (this.findUsers(volume, "any").length > 0) return refuse(`volume ${volume} is in use`);
+    if (old?.length && !replaces) return refuse(`volume ${volume} is not empty`);
+    return { body: { keptAs: this.replace(volume, this.#world.oracle.import(volume, old)) } };
+  }
+
+  #start(task: Task): void {
+    const { oracle } = this.#world;
+    this.#world.noteAvailability();
+    const who = `${task.serviceAnnotations.name}.${task.slot}`;
+    const writers = mountsOf(task).flatMap(({ volume, stream, isWritable }) => {
+      const access = { who, host: this, volume, stream, isSticky: this.#world.isSticky(task) };
+      oracle.open(access);
+      if (isWritable) oracle.write(access);
+      return isWritable ? [access] : [];
+    });
+    this.#writers.set(task.id, writers);
+  }
+
+  #listRunning(): readonly Task[] {
+    return [...this.agent.tasks.values()].flatMap(({ task, state }) =>
+      state === "RUNNING" ? [task] : [],
+    );
+  }
+}
