@@ -82,6 +82,7 @@ export class ShopLab {
       await lab.importImage(await buildPostgresImage(), [databaseHost]);
       await lab.importImage(await buildRedisImage());
       await lab.#prepareDeployment();
+      if (options.swarmd === undefined) await lab.keepServicesWithData();
       return lab;
     } catch (error) {
       await lab.destroy();
@@ -98,6 +99,11 @@ export class ShopLab {
 
   async importImage(image: ImportOptions, names: readonly string[] = hostNames): Promise<void> {
     await Promise.all(names.map((name) => importImage(this.hosts.engine(name).socketPath, image)));
+  }
+
+  /** The previous release does not have this step of the tutorial. */
+  async keepServicesWithData(): Promise<void> {
+    await this.runStep(readTutorialStep("Keep services with their data"));
   }
 
   /** Joins a worker that has the images of the services without constraints. */
