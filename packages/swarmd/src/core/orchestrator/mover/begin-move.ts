@@ -17,7 +17,9 @@ export function beginMove(world: MoveWorld, request: MoveRecord): Partial<MoveRe
   const { transaction, locator, restarts, service } = world;
   const [{ nodeId: runsOn = "" } = {}] =
     listMembers(transaction, service, request)[0]?.wanted ?? [];
-  const { sourceId = runsOn, doubt } = findSource(world, request);
+  const { sourceId: dataNodeId = runsOn, doubt } = findSource(world, request);
+  // A drain finds its failed moves by their source, and would otherwise request this one forever.
+  const sourceId = request.isDrain ? request.sourceId : dataNodeId;
   const refusal = request.skipsCopy ? checkChoice(world, request) : undefined;
   if (refusal !== undefined) return { phase: "failed", sourceId, error: refusal };
   if (request.skipsCopy && runsOn === request.targetId && runsOn !== "") {
