@@ -97,6 +97,28 @@ test("a moved volume is found after a restore even if its original was removed a
   expect(await world.do("volume ls --local")).toMatch(/logs +h3 .* current/);
 });
 
+test("a drain gives up on a slot whose volumes are on two nodes", async () => {
+  const { world } = await run(
+    sticky("web", "logs"),
+    "service rm web",
+    "node drain h1 --move-volumes",
+    `${create} db --volume part-1:/d box`,
+    "wait 20",
+    sticky("web", "logs", "--volume part-1:/e"),
+    "service move db.1 h2 -d",
+  );
+  expect(world.hosts[0].volumes.has("logs")).toBe(true);
+});
+
+test("a volume cannot be imported while it is being moved", async () => {
+  const { output } = await run(
+    db,
+    "service move db.1 h2 -d",
+    "volume import data /shop/a.tar --replace",
+  );
+  expect(output).toContain("cannot import volume data: it is being moved");
+});
+
 test("a rollback returns to the node of the earlier volume", async () => {
   const update = "service update db --volume logs:/d";
   const { places } = await run(db, update, "service move db.1 h2", "service rollback db");

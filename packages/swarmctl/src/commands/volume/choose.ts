@@ -2,15 +2,14 @@ import { randomUUID } from "node:crypto";
 import type { Node } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import { type CurrentCopy, chooseCopy, isHeldBy, withRivals } from "@swarmkit/spec/local-data";
-import { isMoveOver, moveRecords, splitList } from "@swarmkit/spec/stateful";
 import { CliError, usageError } from "../../base/errors.ts";
-import { listRecords } from "../../client/records.ts";
 import { nameSome, nodeName, serviceName } from "../../format/names.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import {
   changeCopy,
   inspectCopy,
+  isBeingMoved,
   loadVolumeIndex,
   type SwarmVolumes,
 } from "../../operations/volume/volume-index.ts";
@@ -98,8 +97,7 @@ async function checkChoice({ client }: CommandContext, choice: Choice): Promise<
     throw refuse("the swarm knows no copy of that volume", "check the name");
   if (isEmpty)
     throw refuse("the node has no data in it", "check the node, or add --force to start empty");
-  const moves = await listRecords(client, moveRecords);
-  if (moves.some(({ record }) => !isMoveOver(record) && splitList(record.volumes).includes(volume)))
+  if (await isBeingMoved(client, volume))
     throw refuse("it is being moved", "wait for the move to finish");
   const excluded = swarm.services.find(
     ({ id, spec }) =>

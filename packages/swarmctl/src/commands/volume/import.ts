@@ -1,7 +1,8 @@
 import { json } from "node:stream/consumers";
+import { CliError } from "../../base/errors.ts";
 import { nodeName } from "../../format/names.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { recordImport } from "../../operations/volume/volume-index.ts";
+import { isBeingMoved, recordImport } from "../../operations/volume/volume-index.ts";
 import { callVolume, findVolumeNode, nodeFlag, noteOtherCopy } from "./local-volume.ts";
 
 interface Flags {
@@ -21,6 +22,11 @@ export const volumeImport: AnyCommand = defineCommand<Flags>({
     },
   },
   async run(context, { names: [volume], more: [path = "-"], flags }) {
+    // The task would continue on the move's copy, without the imported data.
+    if (await isBeingMoved(context.client, volume)) {
+      const [what, why] = [`cannot import volume ${volume}`, "it is being moved"];
+      throw new CliError("failed", { what, why, remedy: "wait for the move to finish" });
+    }
     const node = await findVolumeNode(context, volume, flags.node);
     await noteOtherCopy(context, volume, node);
     const upload = await (await context.openLocalFiles()).readArchive(path);

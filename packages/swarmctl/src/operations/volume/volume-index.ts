@@ -5,7 +5,7 @@ import type { Node, Service } from "@swarmkit/proto/types";
 import { planCopyRecord, VolumeIndex, type VolumeInspection } from "@swarmkit/spec/local-data";
 import { hasFeature, indexesVolumes } from "@swarmkit/spec/policies";
 import { type CopyRecord, copyKey, copyRecords } from "@swarmkit/spec/records";
-import { volumeRequestPrefix } from "@swarmkit/spec/stateful";
+import { isMoveOver, moveRecords, splitList, volumeRequestPrefix } from "@swarmkit/spec/stateful";
 import type { ControlClient } from "../../client/control-client.ts";
 import { createRecord, listRecords } from "../../client/records.ts";
 import { ignoring } from "../../client/rpc-error.ts";
@@ -34,6 +34,13 @@ export async function loadVolumeIndex(client: ControlClient): Promise<SwarmVolum
   const stored = isIndexed ? await listRecords(client, copyRecords) : [];
   const copies = stored.map(({ record }) => record);
   return { index: new VolumeIndex(copies, services), isIndexed, nodes, services };
+}
+
+export async function isBeingMoved(client: ControlClient, volume: string): Promise<boolean> {
+  const moves = await listRecords(client, moveRecords);
+  return moves.some(
+    ({ record }) => !isMoveOver(record) && splitList(record.volumes).includes(volume),
+  );
 }
 
 /** Also makes the node report its volumes. Returns undefined if it keeps no markers. */
