@@ -24,6 +24,7 @@ export const slowSimTests: readonly string[] = [
   "test/sim/simulation.test.ts",
   "test/sim/stacks/large-stack.test.ts",
   "test/sim/stacks/plans.property.test.ts",
+  "test/sim/stacks/stack-model.test.ts",
 ];
 
 /** The tests of the built programs, of real engines, and of anything else that is too slow for the quick projects. */
