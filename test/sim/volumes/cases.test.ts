@@ -164,6 +164,19 @@ test.each([
   );
 });
 
+test("a sticky reader waits for the user's choice after the writer has left the data", async () => {
+  const { world, places } = await run(
+    `${create} web --volume data:/d box`,
+    `${create} app --sticky-volumes --volume data:/d:ro box`,
+    "wait 5",
+    "node drain h1 --wait",
+  );
+  expect(places[0]).toMatch(/^app.1 .*it has different data on h2, h1/);
+  await world.do("volume choose data --node h1");
+  await world.do("wait 20");
+  expect(await world.do("task why app.1")).toContain("is running on h1");
+});
+
 test("a task that fails on the target returns with what it wrote there", async () => {
   const { places, output } = await run(db, "break h2", "service move db.1 h2");
   expect(output).toContain("the task is back on its node, with everything that it wrote on h2");

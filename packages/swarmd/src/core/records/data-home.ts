@@ -61,15 +61,19 @@ export function describeDoubt({ mount, current, alternatives }: Location): strin
 }
 
 function toHome(locator: VolumeLocator, user: VolumeUser, location: Location): DataHome {
-  const { current, node } = location;
+  const { mount, current, node } = location;
   const { nodeId, hostname } = current.record;
   const isRequired = mustWait(locator, user, location);
   const isChoice = location.alternatives.length > 0 && !isRequired;
+  // A writer that has started without the data does not decide for a sticky reader.
+  const owner = locator.ownerOf(user);
+  const isStickyReader = !mount.isWritable && owner !== undefined && isSticky(locator.view, owner);
+  const alternatives = [...location.alternatives, ...(isStickyReader ? current.rivals : [])];
   return {
     nodeId: node?.id ?? nodeId,
     hostname: node === undefined ? hostname || nodeId : hostOf(node),
     isRequired,
-    doubt: isChoice ? undefined : describeDoubt(location),
+    doubt: isChoice ? undefined : describeDoubt({ ...location, alternatives }),
   };
 }
 
