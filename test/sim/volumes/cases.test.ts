@@ -110,13 +110,43 @@ test("a drain gives up on a slot whose volumes are on two nodes", async () => {
   expect(world.hosts[0].volumes.has("logs")).toBe(true);
 });
 
-test("a volume cannot be imported while it is being moved", async () => {
-  const { output } = await run(
-    db,
-    "service move db.1 h2 -d",
-    "volume import data /shop/a.tar --replace",
+test.each(["import data /shop/a.tar --replace", "rm --node h2 data --force"])(
+  "volume %s is refused during a move",
+  async (command) => {
+    const { output } = await run(db, "service move db.1 h2 -d", `volume ${command}`);
+    expect(output).toMatch(/cannot \w+ volume data.*: it is being moved/);
+  },
+);
+
+test("sticky replicas that a restore has forgotten find their copies", async () => {
+  const shards = sticky("shards", "shard", "--replicas 2 --replicas-max-per-node 1");
+  const { places } = await run("save", db, shards, "wait 5", "restore", shards);
+  expect(places).toEqual(["shards.1 h2", "shards.2 h3"]);
+});
+
+const removedShards = [
+  sticky("shards", "shard", "--replicas-max-per-node 1"),
+  ...["wait 5", "service scale shards=3", "service rm shards", "wait 5"],
+];
+
+test("a service that succeeds several replicas gets the first replica's copy", async () => {
+  expect((await run(removedShards, sticky("pg", "shard"))).places).toEqual(["pg.1 h1"]);
+});
+
+test("the user can choose among the copies of a removed service's replicas", async () => {
+  const { world } = await run(removedShards, "volume choose shard --node h3");
+  expect(await world.do("volume ls --local --format '{{.State}}'")).toBe(
+    "discarded\ndiscarded\nper-node\n",
   );
-  expect(output).toContain("cannot import volume data: it is being moved");
+});
+
+test("a reader that has started first follows the writer", async () => {
+  const { places } = await run(
+    `${create} web --volume data:/d:ro --constraint node.hostname==h2 box`,
+    "service update web --constraint-rm node.hostname==h2",
+    sticky("db", "data", "--constraint node.hostname==h3"),
+  );
+  expect(places).toEqual(["db.1 h3", "web.1 h3"]);
 });
 
 test("a rollback returns to the node of the earlier volume", async () => {

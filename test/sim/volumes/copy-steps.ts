@@ -32,7 +32,9 @@ export function* performCopy(world: CopyWorld, job: CopyJob): Generator<void> {
     source.markers || target.markers ? HostMarkers.findOriginals(swarm, plan.source) : [];
   const handsOver = source.markers !== undefined && target.markers !== undefined;
   const staged = new Map<string, Contents>();
+  const replaced = HostMarkers.findOriginals(swarm, plan.target);
   const keptAs: string[] = [];
+  const keptOnlyAs: string[] = [];
   const read = (name: string) => {
     const contents = source.volumes.get(name);
     if (contents === undefined) return `volume ${name} does not exist`;
@@ -47,7 +49,8 @@ export function* performCopy(world: CopyWorld, job: CopyJob): Generator<void> {
       original: originals[index],
       id: job.taskId,
     });
-    keptAs.push(...(kept === undefined ? [] : [kept]));
+    if (kept !== undefined) keptAs.push(kept);
+    if (kept !== undefined && replaced[index]?.state !== "outdated") keptOnlyAs.push(kept);
     return undefined;
   };
   const handOver = (name: string, index: number) => {
@@ -68,7 +71,7 @@ export function* performCopy(world: CopyWorld, job: CopyJob): Generator<void> {
     if (error !== undefined) return finish(error);
   }
   yield;
-  const copied = { copied: volumes.join(), keptAs: keptAs.join() };
+  const copied = { copied: volumes.join(), keptAs: keptAs.join(), keptOnlyAs: keptOnlyAs.join() };
   swarm.batch((store) => store.update((tx) => reportCopy(tx, job, copied)));
   finish();
 }

@@ -13,6 +13,8 @@ export interface Write {
   isGivenUp: boolean;
   /** When it was written or chosen. Older snapshots do not know that. */
   changedAt: number;
+  /** The tasks that were already on their nodes when this was imported, so that their start counts as earlier. */
+  readonly concurrentIds: readonly string[];
 }
 
 export interface OracleHost {
@@ -30,6 +32,7 @@ export interface Access {
   readonly volume: string;
   readonly stream: string;
   readonly isSticky: boolean;
+  readonly taskId?: string;
 }
 
 export class DataViolation extends Error {
@@ -66,12 +69,12 @@ export class DataOracle {
 
   /** Rule 1: a task or an export sees the last write. */
   open(access: Access): void {
-    const { who, host, volume, stream, isSticky } = access;
+    const { who, host, volume, stream, isSticky, taskId = "" } = access;
     this.accessCount += 1;
     if (this.#permits.delete(`${host.name}/${stream}`)) this.choose(host, volume, stream);
     this.#writers.add(access);
     const contents = host.volumes.get(volume) ?? [];
-    const latest = this.latestOf(stream);
+    const latest = this.latestOf(stream).filter((it) => !it.concurrentIds.includes(taskId));
     const seen = lastOf(contents, stream);
     if (latest.length === 0 || seen?.isLatest) return;
     const holdersOf = (write: Write) =>
@@ -98,11 +101,11 @@ export class DataOracle {
   }
 
   /** Returns the contents of an archive that replaces `old`. */
-  import(stream: string, old: Contents = []): Contents {
+  import(stream: string, concurrentIds: readonly string[], old: Contents = []): Contents {
     const replaced = lastOf(old, stream);
     if (replaced !== undefined) replaced.isLatest = false;
     const contents: Contents = [];
-    this.#append(contents, stream, true);
+    this.#append(contents, stream, true, concurrentIds);
     return contents;
   }
 
@@ -154,7 +157,12 @@ export class DataOracle {
     );
   }
 
-  #append(contents: Contents, stream: string, isLatest: boolean): void {
+  #append(
+    contents: Contents,
+    stream: string,
+    isLatest: boolean,
+    concurrentIds: readonly string[] = [],
+  ): void {
     const previous = lastOf(contents, stream);
     if (previous !== undefined) previous.isLatest = false;
     const write = {
@@ -163,6 +171,7 @@ export class DataOracle {
       isLatest,
       isGivenUp: !isLatest,
       changedAt: this.#now(),
+      concurrentIds,
     };
     contents.push(write);
     this.#protected.add(write);

@@ -157,7 +157,12 @@ export class VolumeHost implements OracleHost {
     const refuse = (message: string) => ({ status: 409, body: { message } });
     if (this.findUsers(volume, "any").length > 0) return refuse(`volume ${volume} is in use`);
     if (old?.length && !replaces) return refuse(`volume ${volume} is not empty`);
-    return { body: { keptAs: this.replace(volume, this.#world.oracle.import(volume, old)) } };
+    const { oracle, swarm } = this.#world;
+    const placed = swarm.view.find("task", { by: "all" }).filter(({ nodeId }) => nodeId !== "");
+    // The scheduler cannot know of a volume's first data before it exists.
+    const isFirst = oracle.latestOf(volume).length === 0;
+    const contents = oracle.import(volume, isFirst ? placed.map(({ id }) => id) : [], old);
+    return { body: { keptAs: this.replace(volume, contents) } };
   }
 
   #start(task: Task): void {
@@ -165,7 +170,8 @@ export class VolumeHost implements OracleHost {
     this.#world.noteAvailability();
     const who = `${task.serviceAnnotations.name}.${task.slot}`;
     const writers = mountsOf(task).flatMap(({ volume, stream, isWritable }) => {
-      const access = { who, host: this, volume, stream, isSticky: this.#world.isSticky(task) };
+      const isSticky = this.#world.isSticky(task);
+      const access = { who, host: this, volume, stream, isSticky, taskId: task.id };
       oracle.open(access);
       if (isWritable) oracle.write(access);
       return isWritable ? [access] : [];

@@ -1,7 +1,13 @@
 import { randomUUID } from "node:crypto";
 import type { Node } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
-import { type CurrentCopy, chooseCopy, isHeldBy, withRivals } from "@swarmkit/spec/local-data";
+import {
+  type CurrentCopy,
+  chooseCopy,
+  isHeldBy,
+  type VolumeIndex,
+  withRivals,
+} from "@swarmkit/spec/local-data";
 import { CliError, usageError } from "../../base/errors.ts";
 import { nameSome, nodeName, serviceName } from "../../format/names.ts";
 import type { CommandContext } from "../../framework/context.ts";
@@ -41,7 +47,7 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
     const inspection = await inspectCopy(client, node, volume);
     const swarm = await loadVolumeIndex(client);
     const copies = swarm.index.copiesOf(volume);
-    const { kept, givenUp } = divide(swarm.index.currentOf(volume), node);
+    const { kept, givenUp } = divide(swarm.index, volume, node);
     const own = swarm.index.find(volume, node.id);
     const hasData = inspection?.hasFiles ?? (own !== undefined && own.presence !== "missing");
     await checkChoice(context, { swarm, volume, node, givenUp, isEmpty: !hasData && !flags.force });
@@ -61,14 +67,18 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
   },
 });
 
-/** A choice leaves the copies of other replicas alone. */
+/** A choice leaves the copies of an existing service's other replicas alone. */
 function divide(
-  current: readonly CurrentCopy[],
+  index: VolumeIndex,
+  volume: string,
   node: Node,
 ): { readonly kept: CurrentCopy | undefined; readonly givenUp: readonly CurrentCopy[] } {
+  const current = index.currentOf(volume);
   const isHere = (one: CurrentCopy): boolean =>
     isHeldBy(one, node.id) || one.record.nodeId === node.id;
-  const hasReplicas = current.length > 1 && current.some(({ record }) => record.isPerNode);
+  const hasReplicas =
+    current.length > 1 &&
+    current.some(({ record }) => record.isPerNode && index.hasService(record.serviceId));
   const concerned = current.filter((one) => !hasReplicas || withRivals(one).some(isHere));
   const all = concerned.flatMap(withRivals);
   const kept = all.find((one) => isHeldBy(one, node.id));

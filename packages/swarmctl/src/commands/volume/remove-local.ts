@@ -14,6 +14,7 @@ import { askEngine } from "../../operations/ask-engine.ts";
 import {
   changeCopy,
   inspectCopy,
+  isBeingMoved,
   loadVolumeIndex,
   type SwarmVolumes,
 } from "../../operations/volume/volume-index.ts";
@@ -34,6 +35,11 @@ export async function removeLocalVolume(context: CommandContext, removal: Remova
   const what = `cannot remove volume ${volume} from ${nodeName(node)}`;
   const ask = (method: "GET" | "DELETE", path: string): Promise<unknown> =>
     askEngine(context, { nodeId: node.id, method, path });
+  // The move would start the task on an empty volume.
+  if (await isBeingMoved(client, volume)) {
+    const why = "it is being moved";
+    throw new CliError("failed", { what, why, remedy: "wait for the move to finish" });
+  }
   const slots = (await findVolumeOwners(client, volume)).filter(
     ({ record }) => record.nodeId === node.id,
   );

@@ -125,7 +125,10 @@ export class VolumeLocator {
       ({ record }) => record.serviceId === owner.id,
       ({ record }) => this.view.get("service", record.serviceId) !== undefined,
       (current) => this.#nodesOf(current).some((node) => meetsConstraints(user.spec, node)),
-      ({ record }) => record.isPerNode && record.writer.endsWith(".1"),
+      // The first replica's copy may date from before its service had others.
+      ({ record }) =>
+        record.writer.endsWith(".1") &&
+        candidates.some((it) => it.record.isPerNode && it.record.serviceId === record.serviceId),
     ];
     for (const isPreferred of preferences) {
       if (candidates.length > 1 && candidates.some(isPreferred))

@@ -4,7 +4,7 @@
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
-import { isPerNodeWriter, listVolumeMounts } from "@swarmkit/spec/local-data";
+import { isPerNodeWriter, listVolumeMounts, type VolumeMount } from "@swarmkit/spec/local-data";
 import { hasFeature, moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import {
   formatAwaitedNode,
@@ -21,7 +21,7 @@ import { hostOf } from "../model/engine-support.ts";
 import { type DataHome, findDataHome, hasEarlierWriter } from "../records/data-home.ts";
 import type { VolumeLocator } from "../records/volume-locator.ts";
 import { listRecords } from "../store/records.ts";
-import { isSticky } from "../store/slot-data.ts";
+import { findDataNode, isSticky } from "../store/slot-data.ts";
 import type { ReadView } from "../store/types.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
@@ -66,7 +66,13 @@ export function chooseHome(
   if (home?.doubt !== undefined && home.isRequired) return { kind: "wait", reason: home.doubt };
   const node = home && nodes.get(home.nodeId);
   const isUnknown = home === undefined || node === undefined || home.doubt !== undefined;
-  const silent = isUnknown && !home?.isRequired ? findSilentNode(task, service, view) : undefined;
+  // The copy that has been reported first need not be the one for a slot that has never run.
+  const isFirst =
+    home?.hasData === true &&
+    isStateful(service.spec) &&
+    findDataNode(view, service, task.slot) === undefined;
+  const isOpen = isFirst || (isUnknown && !home?.isRequired);
+  const silent = isOpen ? findSilentNode(task, service, view) : undefined;
   if (silent !== undefined)
     return { kind: "wait", reason: formatAwaitedNode(hostOf(silent), false, reconnecting) };
   if (home === undefined) return anywhere;
@@ -104,8 +110,10 @@ function findHome(task: Task, service: Service, locator: VolumeLocator): Home | 
 }
 
 /** Nodes report their volumes before they register, so a node that is about to may have the data. */
-function findSilentNode(task: Task, { spec }: Service, view: ReadView): Node | undefined {
-  if (listVolumeMounts(task).every((mount) => isPerNodeWriter(spec, mount))) return undefined;
+function findSilentNode(task: Task, service: Service, view: ReadView): Node | undefined {
+  const mayBeAnywhere = (mount: VolumeMount): boolean =>
+    isPerNodeWriter(service.spec, mount) && !isSticky(view, service);
+  if (listVolumeMounts(task).every(mayBeAnywhere)) return undefined;
   return view
     .find("node", { by: "all" })
     .find((node) => isReconnecting(node) && hasFeature(node, "volume-markers"));

@@ -68,7 +68,9 @@ function readsWithoutData(locator: VolumeLocator, task: Task, name: string): boo
   const { current, node } = locator.locate(task, mount) ?? {};
   if (current === undefined || node === undefined || isHeldBy(current, task.nodeId)) return false;
   const { generation, isPerNode } = current.record;
-  return generation > 0 && !isPerNode && !isNodeInvalid(node) && meetsConstraints(task.spec, node);
+  // A task keeps its old constraints if an update has changed nothing else.
+  const spec = locator.view.get("service", task.serviceId)?.spec.task ?? task.spec;
+  return generation > 0 && !isPerNode && !isNodeInvalid(node) && meetsConstraints(spec, node);
 }
 
 function isSettled(view: ReadView, task: Task): boolean {
