@@ -263,6 +263,27 @@ describe.runIf(isPossible)("placement", () => {
     await expect(run("three")).rejects.toThrow("is a plain local volume on node three");
   });
 
+  test("keeps containers off the original of a moved volume, and protects the copy", async () => {
+    const flags = ["--init", "--no-resolve-image", "--sticky-volumes", "--volume", "moved:/d"];
+    const command = [image, "sh", "-c", "touch /d/mark; sleep 999"];
+    await hosts.local.mustCtl("service", "create", "--name", "db", ...flags, ...command);
+    await sh(`docker run -d --init --name reader -v moved:/d:ro ${image} sleep 999`);
+    const source = await sh("docker inspect --format '{{.Node.Name}}' reader");
+    const move = await hosts.local.ctl(
+      "service",
+      "move",
+      "db.1",
+      source === "two" ? "three" : "two",
+    );
+    expect(move.stderr).toContain("container reader does not move");
+    await sh("docker stop reader; docker cp reader:/etc/hostname - >/dev/null");
+    await expect(sh("docker cp reader:/d/mark -")).rejects.toThrow("is outdated");
+    await hosts.local.mustCtl("service", "rm", "db");
+    await hosts.until("the task to go", () => hosts.countContainers("db"), /^0$/);
+    await sh("docker rm reader");
+    await expect(sh("docker volume rm moved")).rejects.toThrow("use --force");
+  });
+
   test("ignores the memory of containers that --rm has removed", async () => {
     const bytes = await sh(
       "docker node inspect --format '{{.Description.Resources.MemoryBytes}}' two",

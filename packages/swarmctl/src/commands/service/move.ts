@@ -24,6 +24,7 @@ import { findNode, findService } from "../../operations/find-object.ts";
 import { toNodeNames } from "../../operations/load-names.ts";
 import { poll } from "../../operations/poll.ts";
 import { checkImageVolumes } from "../../operations/task/check-image-volumes.ts";
+import { warnOfContainers } from "../../operations/task/warn-of-containers.ts";
 import { inspectCopy, loadVolumeIndex } from "../../operations/volume/volume-index.ts";
 
 interface Flags extends WaitFlags {
@@ -65,6 +66,7 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
     await clearEarlierMove(client, key);
     const skipsCopy = flags.noCopy === true;
     if (!skipsCopy) await warnOfLeftData(context, task);
+    await warnOfContainers(context, [task]);
     await createRecord(client, moveRecords, key, {
       ...newMove,
       serviceId: task.serviceId,

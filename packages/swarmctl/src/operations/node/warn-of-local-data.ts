@@ -10,6 +10,7 @@ import { nodeName } from "../../format/names.ts";
 import { listSharedSources, warnOfUncopied } from "../../format/uncopied-mounts.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { checkImageVolumes } from "../task/check-image-volumes.ts";
+import { warnOfContainers } from "../task/warn-of-containers.ts";
 import { loadVolumeIndex, type SwarmVolumes } from "../volume/volume-index.ts";
 
 export async function warnOfLocalData(
@@ -18,7 +19,10 @@ export async function warnOfLocalData(
   movesVolumes: boolean,
 ): Promise<void> {
   const { tasks } = await context.client.call("ListTasks", { filters: { nodeIds: [node.id] } });
-  if (movesVolumes) await checkImageVolumes(context, tasks);
+  if (movesVolumes) {
+    await checkImageVolumes(context, tasks);
+    await warnOfContainers(context, tasks);
+  }
   const wanted = tasks.filter((task) => isWanted(task) && task.spec.container?.mounts.length);
   const warnings = await (movesVolumes ? findUnmoved : findSeparated)(context, node, wanted);
   for (const warning of warnings) context.tell(`Warning: ${warning}\n`);

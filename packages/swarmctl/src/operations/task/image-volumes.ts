@@ -19,8 +19,10 @@ export interface ImageVolume extends RunningContainer {
   readonly outerVolume: string | undefined;
 }
 
-interface ListedContainer {
+export interface ListedContainer {
   readonly Id: string;
+  readonly Names: readonly string[];
+  readonly Labels: Readonly<Record<string, string>> | null;
   readonly Mounts: readonly { readonly Name?: string; readonly Destination: string }[] | null;
 }
 
@@ -31,13 +33,10 @@ export async function findImageVolumes(
 ): Promise<readonly ImageVolume[]> {
   const running = tasks.flatMap((task) => toRunning(task) ?? []);
   if (running[0] === undefined) return [];
-  const call = { nodeId: running[0].nodeId, method: "GET", path: "/containers/json" } as const;
-  const listed = await askEngine(context, call, AbortSignal.timeout(answerMsMax));
+  const listed = await listRunningContainers(context, running[0].nodeId);
   return running.flatMap((container) => {
     const { task, containerId } = container;
-    const mounts = (listed as readonly ListedContainer[]).find(
-      ({ Id }) => Id === containerId,
-    )?.Mounts;
+    const mounts = listed.find(({ Id }) => Id === containerId)?.Mounts;
     const paths = (mounts ?? [])
       .filter(({ Name = "" }) => isAnonymous(task, Name))
       .map(({ Destination }) => normalize(Destination));
@@ -49,6 +48,14 @@ export async function findImageVolumes(
       .sort()
       .map((path) => ({ ...container, path, outerVolume: findOuterVolume(task, path) }));
   });
+}
+
+export async function listRunningContainers(
+  context: CommandContext,
+  nodeId: string,
+): Promise<readonly ListedContainer[]> {
+  const call = { nodeId, method: "GET", path: "/containers/json" } as const;
+  return (await askEngine(context, call, AbortSignal.timeout(answerMsMax))) as ListedContainer[];
 }
 
 /** swarmd names these volumes after their task. Under Docker's agent, the engine gives them random names. */

@@ -31,6 +31,7 @@ import {
   renameContainer,
   startContainer,
 } from "./standalone/standalone-lifecycle.ts";
+import { checkCopies } from "./standalone/volume-copies.ts";
 import { findNetworksOf, withSwarmNetworks } from "./swarm-networks.ts";
 
 interface Action {
@@ -52,9 +53,9 @@ const actions: readonly Action[] = [
   { method: "GET", name: "stats" },
   { method: "GET", name: "changes", onEngine: listChanges },
   { method: "GET", name: "export", isSensitive: true },
-  { method: "GET", name: "archive", isSensitive: true },
+  { method: "GET", name: "archive", onEngine: copyFiles, isSensitive: true },
   { method: "HEAD", name: "archive", isSensitive: true },
-  { method: "PUT", name: "archive" },
+  { method: "PUT", name: "archive", onEngine: copyFiles },
   {
     method: "POST",
     name: "start",
@@ -107,6 +108,14 @@ async function perform(
   if ("run" in located && onRun !== undefined) return await onRun(engines, located.run);
   const place = "run" in located ? await placeOfRun(engines, located.run) : located;
   return await (onEngine ? onEngine(engines, place) : forwardTo(engines, place, name));
+}
+
+/** The files of a running container are what it sees, even if its volume has moved. */
+async function copyFiles(engines: Engines, place: ContainerPlace): Promise<Answer> {
+  const info = await inspectContainer(engines, place);
+  if (!info.State.Running)
+    await checkCopies(engines, place.node, info, engines.call.query.get("path") ?? "/");
+  return await forwardTo(engines, place, "archive");
 }
 
 /** A link is named `CONTAINER/ALIAS`. */

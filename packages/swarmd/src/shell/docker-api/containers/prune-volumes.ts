@@ -22,7 +22,9 @@ interface UnusedVolume {
 export async function pruneVolumes(engines: Engines, node: Node): Promise<PruneReport> {
   const { query, version } = engines.call;
   const isOld = (await engines.versionOf(node)) < namesStaySince;
-  const claimed = (await findServiceData(engines)).filter(({ nodeId }) => nodeId === node.id);
+  const claimed = (await findServiceData(engines, "existing")).filter(
+    ({ nodeId }) => nodeId === node.id,
+  );
   if ((version < namesStaySince || !isOld) && claimed.length === 0) {
     return await engines.command(node, "POST", `/volumes/prune?${query}`);
   }

@@ -208,13 +208,13 @@ async function removeVolume(engines: Engines): Promise<Answer> {
   return answerEmpty(204);
 }
 
-/** The engine regards the volume of a service that is scaled down as unused. */
+/** The engine regards the volume of a service that is scaled down or removed as unused. */
 async function checkUnclaimed(
   engines: Engines,
   name: string,
   node: Node | undefined,
 ): Promise<void> {
-  const copies = await findServiceData(engines, name);
+  const copies = await findServiceData(engines, "any", name);
   const copy = copies.find(({ nodeId }) => node === undefined || nodeId === node.id);
   if (copy === undefined) return;
   const data = `it holds the data of ${copy.writer || copy.usedBy} on ${copy.hostname}`;

@@ -1,5 +1,6 @@
 // Reads and updates the index of volume copies for standalone containers, which the scheduler and the agent never see.
 import { randomUUID } from "node:crypto";
+import { posix } from "node:path";
 import type { Node, Resource } from "@swarmkit/proto/types";
 import { isHeldBy, planCopyRecord, VolumeIndex, withRivals } from "@swarmkit/spec/local-data";
 import { indexesVolumes } from "@swarmkit/spec/policies";
@@ -20,7 +21,14 @@ import { ResourceTable } from "./resources.ts";
 export interface ContainerMounts {
   readonly Name: string;
   readonly Created: string;
-  readonly Mounts?: readonly { Name?: string; Driver?: string; RW?: boolean }[] | null;
+  readonly Mounts?: readonly ContainerMount[] | null;
+}
+
+interface ContainerMount {
+  readonly Name?: string;
+  readonly Driver?: string;
+  readonly Destination?: string;
+  readonly RW?: boolean;
 }
 
 /** An anonymous volume exists on one node only, so it needs no record. */
@@ -40,15 +48,16 @@ export async function loadIndex(engines: Engines, name?: string): Promise<Volume
   );
 }
 
-/** Returns the copies that hold data of existing services, for one volume or for all. */
+/** Returns the copies that hold data of services, for one volume or for all. */
 export async function findServiceData(
   engines: Engines,
+  services: "existing" | "any",
   name?: string,
 ): Promise<readonly CopyRecord[]> {
   const index = await loadIndex(engines, name);
   return index.all.filter(
     (copy) =>
-      index.hasService(copy.serviceId) &&
+      (services === "any" ? copy.serviceId !== "" : index.hasService(copy.serviceId)) &&
       index
         .currentOf(copy.name)
         .flatMap(withRivals)
@@ -56,29 +65,47 @@ export async function findServiceData(
   );
 }
 
-/** Throws if a volume's data has left the node since the container was created, and otherwise records the use. */
+/** Throws if the data of a volume at, above or below the path has left the node since the container was created. */
+export async function checkCopies(
+  engines: Engines,
+  node: Node,
+  info: ContainerMounts,
+  path = "/",
+): Promise<void> {
+  const toPrefix = (text: string): string => posix.join("/", text, "/");
+  const wanted = toPrefix(path);
+  for (const { Name: name = "", Destination = "/" } of listTracked(info)) {
+    const target = toPrefix(Destination);
+    if (!target.startsWith(wanted) && !wanted.startsWith(target)) continue;
+    const index = await loadIndex(engines, name);
+    const copy = index.find(name, node.id);
+    const status = copy && index.statusOf(copy);
+    if (status !== "outdated" && status !== "discarded") continue;
+    const resource = await table.find(engines.swarm, copyKey({ name, nodeId: node.id }));
+    const changedAt = resource?.meta.updatedAt && fromTimestamp(resource.meta.updatedAt);
+    // A later container is here because of a constraint, and its creation has warned about that.
+    if (Date.parse(info.Created) >= (changedAt ?? 0)) continue;
+    const what = `volume ${name} on ${hostOf(node)} is ${status}, and its current copy is elsewhere`;
+    throw new ApiProblem(409, `${what}: remove the container and create it again`);
+  }
+}
+
+/** Records that the container is about to use its node's copies. Throws as `checkCopies` does. */
 export async function claimCopies(
   engines: Engines,
   node: Node,
   info: ContainerMounts,
 ): Promise<void> {
-  const mounts = (info.Mounts ?? []).filter(
-    ({ Name, Driver }) => Driver === "local" && Name && !anonymousVolumeName.test(Name),
-  );
+  const mounts = listTracked(info);
   if (mounts.length === 0 || !(await isIndexed(engines))) return;
+  await checkCopies(engines, node, info);
   for (const { Name: name = "", RW: isWritable } of mounts) {
     const place = { name, nodeId: node.id, hostname: hostOf(node) };
     const resource = await table.find(engines.swarm, copyKey(place));
     const index = await loadIndex(engines, name);
     const old = index.find(name, node.id);
     const status = old && index.statusOf(old);
-    const changedAt = resource?.meta.updatedAt && fromTimestamp(resource.meta.updatedAt);
     const isStale = status === "outdated" || status === "discarded";
-    // A later container is here because of a constraint, and its creation has warned about that.
-    if (isStale && Date.parse(info.Created) < (changedAt ?? 0)) {
-      const what = `volume ${name} on ${place.hostname} is ${status}, and its current copy is elsewhere`;
-      throw new ApiProblem(409, `${what}: remove the container and create it again`);
-    }
     const isCurrent = old?.state === "current" && old.presence !== "missing" && !isStale;
     if (status === "remote" || status === "incoming" || !(isCurrent || isWritable)) continue;
     const record = planCopyRecord(index.copiesOf(name), place, "assumed", {
@@ -90,6 +117,12 @@ export async function claimCopies(
     });
     await store(engines, record, resource);
   }
+}
+
+function listTracked({ Mounts }: ContainerMounts): readonly ContainerMount[] {
+  return (Mounts ?? []).filter(
+    ({ Name, Driver }) => Driver === "local" && Name && !anonymousVolumeName.test(Name),
+  );
 }
 
 /** Called after the volume was removed from these nodes, so that no service waits for it. */
