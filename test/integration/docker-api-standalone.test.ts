@@ -278,6 +278,9 @@ describe.runIf(isPossible)("placement", () => {
     expect(move.stderr).toContain("container reader does not move");
     await sh("docker stop reader; docker cp reader:/etc/hostname - >/dev/null");
     await expect(sh("docker cp reader:/d/mark -")).rejects.toThrow("is outdated");
+    await expect(sh(`docker run --volumes-from reader ${image} true`)).rejects.toThrow(
+      "is outdated",
+    );
     await hosts.local.mustCtl("service", "rm", "db");
     await hosts.until("the task to go", () => hosts.countContainers("db"), /^0$/);
     await sh("docker rm reader");

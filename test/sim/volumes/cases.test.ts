@@ -207,6 +207,32 @@ test("a sticky reader waits for the user's choice after the writer has left the 
   expect(await world.do("task why app.1")).toContain("is running on h1");
 });
 
+test("a new sticky writer waits for the user's choice between diverged copies", async () => {
+  const web = [`${create} web --volume data:/d box`, "wait 5"];
+  const { places } = await run(web, "node drain h1 --wait", db);
+  expect(places[0]).toMatch(/^db.1 .*it has different data on h2, h1/);
+});
+
+test("a service that changes its volume goes to the copy in use, not to its old node", async () => {
+  const app = [`${create} app --volume logs:/d box`, "wait 5"];
+  const other = "volume import data /shop/a.tar --node h2";
+  const { places } = await run(db, app, other, "service update app --volume data:/d");
+  expect(places).toEqual(["app.1 h1", "db.1 h1"]);
+});
+
+test("a move warns about what its companions leave behind, and a move back leaves no false alarm", async () => {
+  const worker = sticky("worker", "data", "--volume /scratch");
+  const { output } = await run(
+    db,
+    worker,
+    "wait 5",
+    "service move db.1 h2",
+    "service move db.1 h1",
+  );
+  expect(output).toContain("worker.1 moves without the data in the anonymous volume at /scratch");
+  expect(output).not.toContain("not listed");
+});
+
 test("a task that fails on the target returns with what it wrote there", async () => {
   const { places, output } = await run(db, "break h2", "service move db.1 h2");
   expect(output).toContain("the task is back on its node, with everything that it wrote on h2");
@@ -219,6 +245,7 @@ test("a sticky task waits for a volume that was deleted on its node", async () =
   await world.do("service scale -d db=1");
   await world.do("wait 20");
   expect(await world.do("task why db.1")).toContain("it has been removed from h1");
+  expect(await world.do("volume export data")).toContain("its data has been removed from h1");
   await world.do("volume choose data --node h3 --force");
   await world.do("wait 20");
   expect(await world.do("task why db.1")).toContain("is running on h3");

@@ -24,7 +24,8 @@ export interface TaskMount extends Pick<Access, "volume" | "stream"> {
 }
 
 export function mountsOf({ spec, slot }: Pick<Task, "spec" | "slot">): readonly TaskMount[] {
-  return (spec.container?.mounts ?? []).map(({ source, readonly }) => {
+  const named = (spec.container?.mounts ?? []).filter(({ source }) => source !== "");
+  return named.map(({ source, readonly }) => {
     const volume = source.replace("{{.Task.Slot}}", String(slot));
     const stream = volume === perNodeVolume ? `${volume}.${slot}` : volume;
     return { volume, stream, isWritable: !readonly };

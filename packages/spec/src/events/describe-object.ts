@@ -41,8 +41,9 @@ export function describeObject(
 export function describeLeftData(task: Task, nodeNames: EventNames): string | undefined {
   const nodeId = dataLeftOn(task);
   if (nodeId === undefined) return undefined;
-  const where = nodeId === task.nodeId ? "has been removed from" : "is on";
-  return `without the current data in ${nameVolumes({ task: task.spec })}, which ${where} ${nodeNames.get(nodeId) ?? nodeId}`;
+  const node = nodeNames.get(nodeId) ?? nodeId;
+  const where = nodeId === task.nodeId ? `${node} no longer has` : `is on ${node}`;
+  return `without the current data in ${nameVolumes({ task: task.spec })}, which ${where}`;
 }
 
 function describeTask(task: Task, nodeNames: EventNames): ObjectDescription {

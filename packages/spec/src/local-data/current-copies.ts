@@ -7,7 +7,7 @@ import { isSuperseded } from "./copy-changes.ts";
 export interface CurrentCopy {
   /** Missing or superseded if the copy that holds the data is not known. */
   readonly record: CopyRecord;
-  /** Several if a host has rejoined or nodes share an engine. Empty if no node is known to have the data. */
+  /** Several, the last used first, if a host has rejoined, was cloned, or shares its engine. Empty if no node is known to have the data. */
   readonly holders: readonly CopyRecord[];
   /** The copies from which this one has diverged, the most recently used first. */
   readonly rivals: readonly CurrentCopy[];
@@ -91,7 +91,9 @@ function findNewest(
     presence !== "missing" || hasService(serviceId);
   const superseded = newest.find((copy) => isSuperseded(copy) && isAwaited(copy));
   if (superseded !== undefined) return { record: superseded, holders: [], rivals: [] };
-  const holders = newest.filter(({ presence }) => presence !== "missing");
+  const holders = newest
+    .filter(({ presence }) => presence !== "missing")
+    .sort((left, right) => right.usedAt - left.usedAt);
   const [record] = holders.length > 0 || !newest.every(isAwaited) ? holders : newest;
   return record && { record, holders, rivals: [] };
 }

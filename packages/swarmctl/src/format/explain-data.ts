@@ -2,6 +2,7 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { describeLeftData } from "@swarmkit/spec/events";
+import { listVolumeMounts } from "@swarmkit/spec/local-data";
 import {
   dataLeftOn,
   hasStickyVolumes,
@@ -23,9 +24,16 @@ export function explainAwaitedNode(task: Task): Reason {
   const why = `it ${err}`;
   if (moveMarkerOf(task) === "planned") return { why, remedy: "move the task to another node" };
   if (err.endsWith(movingObstacle)) return { why, remedy: "wait for the move to finish" };
+  // Nothing identifies bind mounts and the volumes that are named after a node.
+  const rejoin =
+    listVolumeMounts(task).length > 0
+      ? "and the task finds its data"
+      : `and run 'swarmctl service move ${placeName(task, false)} HOST --no-copy'`;
   const first = err.endsWith(lostNodeObstacles.removed)
-    ? "join that host to the swarm again, and the task finds its data"
-    : "make that node available again";
+    ? `join that host to the swarm again, ${rejoin}`
+    : err.includes("constraints not satisfied")
+      ? "change the service's constraints or that node's labels"
+      : "make that node available again";
   return { why, remedy: `${first}, or ${adviseOnMove(task, isAwaitingLostNode(task))}` };
 }
 
@@ -47,7 +55,8 @@ export function explainLeftData(task: Task, nodes: readonly Node[]): readonly Re
   if (left === undefined) return [];
   const node = dataLeftOn(task) === task.nodeId ? undefined : names.get(dataLeftOn(task) ?? "");
   const back = `to return to that data, run 'swarmctl service move ${placeName(task, false)} ${node} --no-copy' when the node is available`;
-  const lost = "join its host again if that still has the data, or restore a backup";
+  const lost =
+    "to return to that data, bring back the host that has it, find it with 'swarmctl volume ls --local', and run 'swarmctl volume choose VOLUME --node NODE'; if no host has it, restore a backup";
   const keep = `'swarmctl service move ${placeName(task, false)} ${names.get(task.nodeId)} --no-copy'`;
   const bind = `'swarmctl service update ${task.serviceAnnotations.name} --sticky-volumes'`;
   const remedy =

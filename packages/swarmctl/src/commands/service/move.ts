@@ -62,11 +62,13 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
         remedy: "upgrade or demote them",
       });
     }
-    await checkImageVolumes(context, [task], { skipsCopy: flags.noCopy === true });
-    await clearEarlierMove(client, key);
     const skipsCopy = flags.noCopy === true;
-    if (!skipsCopy) await warnOfLeftData(context, task);
-    await warnOfContainers(context, [task]);
+    const neighbors = await findNeighbors(client, task);
+    const moving = skipsCopy ? [task] : findCompanions(task, neighbors);
+    await checkImageVolumes(context, moving, { skipsCopy });
+    await clearEarlierMove(client, key);
+    if (!skipsCopy) await warnOfLeftData(context, moving, neighbors);
+    await warnOfContainers(context, moving);
     await createRecord(client, moveRecords, key, {
       ...newMove,
       serviceId: task.serviceId,
@@ -117,17 +119,38 @@ async function findSlot(
   });
 }
 
-async function warnOfLeftData({ client, tell }: CommandContext, task: Task): Promise<void> {
-  if (!task.spec.container?.mounts.length) return;
-  const [{ tasks }, { index }] = await Promise.all([
-    client.call("ListTasks", { filters: { nodeIds: [task.nodeId] } }),
-    loadVolumeIndex(client),
-  ]);
-  const warnings = [
-    warnOfUncopied(task, listSharedSources(task, index)) ?? [],
-    warnOfReaders(task, tasks.filter(isWanted)),
-  ].flat();
-  for (const warning of warnings) tell(`Warning: ${warning}\n`);
+async function findNeighbors(client: ControlClient, task: Task): Promise<readonly Task[]> {
+  if (!task.spec.container?.mounts.length) return [];
+  const { tasks } = await client.call("ListTasks", { filters: { nodeIds: [task.nodeId] } });
+  return tasks.filter((other) => isWanted(other) && other.id !== task.id);
+}
+
+/** Returns the task and the replicas that move with it, because they share volumes directly or through each other. */
+function findCompanions(task: Task, neighbors: readonly Task[]): readonly Task[] {
+  const namesOf = (one: Task): readonly string[] => listVolumeMounts(one).map(({ name }) => name);
+  const replicas = neighbors.filter((it) => it.slot > 0 && it.jobIteration === undefined);
+  const moving = new Set([task]);
+  for (const one of moving) {
+    for (const other of replicas)
+      if (namesOf(other).some((name) => namesOf(one).includes(name))) moving.add(other);
+  }
+  return [...moving];
+}
+
+async function warnOfLeftData(
+  { client, tell }: CommandContext,
+  moving: readonly Task[],
+  neighbors: readonly Task[],
+): Promise<void> {
+  if (!moving.some(({ spec }) => spec.container?.mounts.length)) return;
+  const { index } = await loadVolumeIndex(client);
+  const warnings = moving.flatMap((task) =>
+    [
+      warnOfUncopied(task, listSharedSources(task, index)) ?? [],
+      warnOfReaders(task, neighbors),
+    ].flat(),
+  );
+  for (const warning of new Set(warnings)) tell(`Warning: ${warning}\n`);
 }
 
 async function clearEarlierMove(client: ControlClient, key: string): Promise<void> {

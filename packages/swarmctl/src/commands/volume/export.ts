@@ -30,7 +30,7 @@ export const volumeExport: AnyCommand = defineCommand<Flags>({
       const remedy = "use --output, or redirect the output";
       throw usageError("cannot write the archive", "standard output is a terminal", remedy);
     }
-    const node = await findVolumeNode(context, volume, flags.node);
+    const node = await findVolumeNode(context, volume, flags.node, { needsData: true });
     await noteOtherCopy(context, volume, node);
     const file = path && (await context.createFile(path, { replaces: flags.force === true }));
     try {

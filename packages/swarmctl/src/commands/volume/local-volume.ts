@@ -24,6 +24,7 @@ export async function findVolumeNode(
   context: CommandContext,
   volume: string,
   wanted: string | undefined,
+  { needsData = false } = {},
 ): Promise<Node> {
   if (!/^[a-zA-Z0-9][\w.-]+$/.test(volume)) {
     const remedy = "use at least two letters, digits, dots, dashes or underscores";
@@ -33,6 +34,8 @@ export async function findVolumeNode(
   const swarm = await loadVolumeIndex(context.client);
   const { nodes } = swarm;
   const indexed = findIndexedNode(swarm, volume);
+  if (indexed !== undefined && needsData && swarm.index.meantBy(volume)[0]?.holders.length === 0)
+    throw cannotChoose("failed", volume, `its data has been removed from ${nodeName(indexed)}`);
   if (indexed !== undefined) return indexed;
   const owners = await findVolumeOwners(context.client, volume);
   const current = nodes.filter(({ id }) => owners.some(({ record }) => record.nodeId === id));
@@ -57,7 +60,7 @@ function findIndexedNode({ index, nodes }: SwarmVolumes, volume: string): Node |
     (node) => node.status.state === "READY" && hasFeature(node, "volume-markers"),
   );
   if (record.generation === 0 && !isEveryNodeKnown) return undefined;
-  const holding = nodes.filter(({ id }) => [record, ...holders].some((it) => it.nodeId === id));
+  const holding = [record, ...holders].flatMap((it) => nodes.filter(({ id }) => id === it.nodeId));
   const [node] = [...holding.filter(({ status }) => status.state === "READY"), ...holding];
   if (node !== undefined && !isSuperseded(record)) return node;
   const host = record.successor || record.hostname || record.nodeId;

@@ -91,6 +91,8 @@ async function findLoss(
   const copy = index.find(volume, node.id);
   const status = copy && index.statusOf(copy);
   if (copy !== undefined && (status === "outdated" || status === "incoming")) {
+    // No move has ended its use, as with a volume that was copied to another host by hand.
+    if (copy.state === "current") return "it may have writes that the current copy lacks";
     if (inspection?.isModified) return "it has been written to since its data was moved";
     return (await confirmSuccessor(client, swarm, copy))
       ? undefined

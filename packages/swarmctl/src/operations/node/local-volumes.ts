@@ -28,6 +28,8 @@ export async function loadLocalVolumes(
   const isListed = ({ name, nodeId }: CopyRecord): boolean =>
     all.some((volume) => volume.name === name && volume.nodeId === nodeId);
   const unlisted = [...new Set(index.all.map(({ name }) => name))]
+    // What a move has replaced keeps its marker, whose successor has the original name.
+    .filter((name) => !name.includes(".replaced-"))
     .flatMap((name) => index.currentOf(name).flatMap(withRivals))
     .filter(({ record, holders }) => record.generation > 0 && !holders.some(isListed))
     .filter(({ record }) => record.presence !== "reserved" && record.presence !== "chosen")
@@ -44,11 +46,16 @@ async function readVolumes(
   node: Node,
   index: VolumeIndex,
 ): Promise<readonly LocalVolume[]> {
-  const [usage, running] = await Promise.all([
+  const [listed, usage, running] = await Promise.all([
+    askEngine(context, { nodeId: node.id, method: "GET", path: "/volumes" }),
     askDiskUsage(context, node.id, "?type=volume"),
     askEngine(context, { nodeId: node.id, method: "GET", path: "/containers/json" }),
   ]);
-  const { Volumes } = usage as { readonly Volumes?: readonly EngineVolume[] | null };
+  // Older engines omit the volumes with driver options from the disk usage.
+  const volumes = [listed, usage].flatMap(
+    (reply) => (reply as { readonly Volumes?: readonly EngineVolume[] | null }).Volumes ?? [],
+  );
+  const unique = new Map(volumes.map((volume) => [volume.Name, volume]));
   const place = { nodeId: node.id, node: context.resolvesNames ? nodeName(node) : node.id };
-  return toLocalVolumes(place, Volumes ?? [], running as readonly EngineContainer[], index);
+  return toLocalVolumes(place, [...unique.values()], running as readonly EngineContainer[], index);
 }

@@ -65,10 +65,11 @@ function toHome(locator: VolumeLocator, user: VolumeUser, location: Location): D
   const { nodeId, hostname } = current.record;
   const isRequired = mustWait(locator, user, location);
   const isChoice = location.alternatives.length > 0 && !isRequired;
-  // A writer that has started without the data does not decide for a sticky reader.
+  // A writer that has started without the data does not decide for a sticky reader or newcomer.
   const owner = locator.ownerOf(user);
-  const isStickyReader = !mount.isWritable && owner !== undefined && isSticky(locator.view, owner);
-  const alternatives = [...location.alternatives, ...(isStickyReader ? current.rivals : [])];
+  const isWriter = mount.isWritable && (location.isOwn || current.record.serviceId === owner?.id);
+  const awaitsChoice = !isWriter && owner !== undefined && isSticky(locator.view, owner);
+  const alternatives = [...location.alternatives, ...(awaitsChoice ? current.rivals : [])];
   return {
     nodeId: node?.id ?? nodeId,
     hostname: node === undefined ? hostname || nodeId : hostOf(node),

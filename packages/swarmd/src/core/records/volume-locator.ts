@@ -32,6 +32,8 @@ export interface Location {
   readonly node: Node | undefined;
   /** Copies with other data that have as good a claim. */
   readonly alternatives: readonly CurrentCopy[];
+  /** Whether the slot has used this data before. */
+  readonly isOwn: boolean;
 }
 
 interface Request {
@@ -92,7 +94,8 @@ export class VolumeLocator {
     const own = last && followData(copies, all, last);
     const [current, ...alternatives] = own ? [own] : this.#findCandidates(request, all);
     if (current === undefined) return undefined;
-    return { mount, current, alternatives, node: this.#findHolder(request, current, last) };
+    const node = this.#findHolder(request, current, last);
+    return { mount, current, alternatives, node, isOwn: own !== undefined };
   }
 
   /** Returns the copy that the slot has last written to. A hook uses the data of its owner's first slot. */

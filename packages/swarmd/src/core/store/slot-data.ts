@@ -1,6 +1,6 @@
 // Finds and records the node on which a replicated service's slot has last run with local data.
 
-import type { Service } from "@swarmkit/proto/types";
+import type { Service, TaskSpec } from "@swarmkit/proto/types";
 import { readLabel } from "@swarmkit/spec/labels";
 import { replaceAfterPolicy, stickyVolumesPolicy } from "@swarmkit/spec/policies";
 import {
@@ -54,9 +54,10 @@ export function recordDataNode(
   service: Service,
   slot: number,
   nodeId: string,
+  spec: TaskSpec = service.spec.task,
 ): void {
   if (!isStateful(service.spec)) return;
-  const volumes = localVolumesOf(service.spec.task).join(",");
+  const volumes = localVolumesOf(spec).join(",");
   const record = { serviceId: service.id, slot, nodeId, volumes, isIndexed: true };
   putRecord(transaction, slotRecords, keyOfSlot(service, slot), record);
 }

@@ -66,7 +66,7 @@ function recordTask(store: Batch, service: Service, task: Task): void {
     .filter((other) => hasStarted(other) && (isWanted(other) || !isWanted(task)))
     .some((other) => compareByCreation(other, task) > 0);
   if (!isOutdated)
-    store.update((transaction) => recordDataNode(transaction, service, slot, nodeId));
+    store.update((transaction) => recordDataNode(transaction, service, slot, nodeId, task.spec));
 }
 
 /** A service can be removed while a slot's first task is starting, and be created again before that is reported. */

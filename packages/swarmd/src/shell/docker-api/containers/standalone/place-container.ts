@@ -18,8 +18,10 @@ import { measureNodes } from "../../../../core/docker-api/store-usage.ts";
 import { take, toProblem } from "../../http/api-problem.ts";
 import type { Engines } from "../engines.ts";
 import { type EngineContainer, findContainer } from "../find-container.ts";
+import { inspectContainer } from "../inspected-container.ts";
 import { listNetworkAttachments } from "./attachments.ts";
 import { type ContainerRecord, createRecord, isRecent, listRecords } from "./container-records.ts";
+import { checkCopies } from "./volume-copies.ts";
 import { locateProject, locateVolumes } from "./volume-locations.ts";
 
 export interface NewContainer {
@@ -56,6 +58,7 @@ export async function placeContainer(
     locateContainers(engines, sharedContainers(host)),
     locateContainers(engines, linkedContainers(body), { isOptional: true }),
   ]);
+  await checkInheritedVolumes(engines, host.VolumesFrom ?? []);
   const bridges = networks.filter(isBridge);
   const members = await Promise.all(bridges.map((it) => listNetworkAttachments(engines.swarm, it)));
   const facts = {
@@ -156,6 +159,14 @@ function warnOfDistance(
         ]
       : []),
   ];
+}
+
+/** The new container must run beside the one whose volumes it takes, even if their data has moved away. */
+async function checkInheritedVolumes(engines: Engines, sources: readonly string[]): Promise<void> {
+  for (const source of sources) {
+    const place = await findContainer(engines, source.split(":")[0] ?? "");
+    await checkCopies(engines, place.node, await inspectContainer(engines, place));
+  }
 }
 
 /** A link on a user-defined network may name a container that does not exist yet. */

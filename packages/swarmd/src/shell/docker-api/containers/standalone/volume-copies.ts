@@ -86,7 +86,10 @@ export async function checkCopies(
     // A later container is here because of a constraint, and its creation has warned about that.
     if (Date.parse(info.Created) >= (changedAt ?? 0)) continue;
     const what = `volume ${name} on ${hostOf(node)} is ${status}, and its current copy is elsewhere`;
-    throw new ApiProblem(409, `${what}: remove the container and create it again`);
+    throw new ApiProblem(
+      409,
+      `${what}: remove container ${info.Name.slice(1)} and create it again`,
+    );
   }
 }
 
