@@ -124,6 +124,13 @@ test("sticky replicas that a restore has forgotten find their copies", async () 
   expect(places).toEqual(["shards.1 h2", "shards.2 h3"]);
 });
 
+test("the first replica does not take another's copy while its own host is missing", async () => {
+  const shards = sticky("shards", "shard", "--replicas 2 --replicas-max-per-node 1");
+  const lost = ["wait 5", "rejoin h2", "restore", "wait 60"];
+  const { places } = await run(db, "save", shards, lost, shards);
+  expect(places).toContain("shards.2 h3");
+});
+
 const removedShards = [
   sticky("shards", "shard", "--replicas-max-per-node 1"),
   ...["wait 5", "service scale shards=3", "service rm shards", "wait 5"],

@@ -120,10 +120,15 @@ async function heal(world: VolumeWorld): Promise<void> {
   for (const host of world.hosts) {
     const node = world.view.get("node", host.agent.nodeId);
     await world.do(`${node === undefined ? "rejoin" : "power-on"} ${host.name}`);
-    if (node?.spec.availability === "DRAIN") await world.do(`node activate ${host.name}`);
     host.isUnhealthy = false;
   }
-  await world.do("wait 100");
+  // A node that is reconnecting changes, which makes an update of it fail.
+  await world.do("wait 20");
+  for (const { agent, name } of world.hosts) {
+    if (world.view.get("node", agent.nodeId)?.spec.availability === "DRAIN")
+      await world.do(`node activate ${name}`);
+  }
+  await world.do("wait 80");
 }
 
 /** Data that has diverged is reported, and a task waits only if there is something for the user to decide. */

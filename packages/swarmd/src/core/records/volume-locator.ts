@@ -146,7 +146,7 @@ export class VolumeLocator {
     return areEqual ? candidates.slice(0, 1) : candidates;
   }
 
-  /** A new slot of several takes over from the same slot of a removed service. The first also takes a sole copy. */
+  /** A new slot of several takes over from the same slot of a removed service. The first also takes a sole copy that is no other slot's. */
   #findInherited(
     { user, service }: Request,
     candidates: readonly CurrentCopy[],
@@ -157,8 +157,9 @@ export class VolumeLocator {
         this.view.get("service", record.serviceId) === undefined,
     );
     if (inherited !== undefined) return [inherited];
-    const isSole = candidates.length === 1 && candidates[0]?.record.serviceId !== service.id;
-    return user.slot === 1 && isSole ? candidates : [];
+    const isFree = ({ record }: CurrentCopy): boolean =>
+      record.serviceId !== service.id && !(record.isPerNode && record.writer !== "");
+    return user.slot === 1 && candidates.length === 1 ? candidates.filter(isFree) : [];
   }
 
   /** Two services whose constraints keep them apart cannot be meant to share their data. */
