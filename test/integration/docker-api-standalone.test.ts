@@ -285,6 +285,21 @@ describe.runIf(isPossible)("placement", () => {
     await hosts.until("the task to go", () => hosts.countContainers("db"), /^0$/);
     await sh("docker rm reader");
     await expect(sh("docker volume rm moved")).rejects.toThrow("use --force");
+    await sh(`docker run --rm -v seed:/d ${image} touch /d/mark`);
+    await hosts.local.mustCtl(
+      "service",
+      "create",
+      "--replicas",
+      "0",
+      "--no-resolve-image",
+      "--volume",
+      "seed:/d",
+      "--name",
+      "idle",
+      image,
+    );
+    await expect(sh("docker volume rm seed")).rejects.toThrow("use --force");
+    await hosts.local.mustCtl("service", "rm", "idle");
   });
 
   test("ignores the memory of containers that --rm has removed", async () => {

@@ -24,6 +24,8 @@ export interface OracleHost {
   unavailableAt: number;
   /** False from a restore until the host has connected to the restored swarm. */
   isKnown: boolean;
+  /** The tasks that were already on their nodes at that moment. */
+  earlierIds: readonly string[];
 }
 
 export interface Access {
@@ -83,7 +85,8 @@ export class DataOracle {
     if (!isSticky && latest.some((write) => holdersOf(write).some(isAway))) return;
     // Nothing can tell a restored swarm about data on a host that it has never heard from, except the origin of a move.
     const isHidden = (write: Write) =>
-      write.changedAt >= this.#restoredTo && holdersOf(write).some(({ isKnown }) => !isKnown);
+      write.changedAt >= this.#restoredTo &&
+      holdersOf(write).some((it) => !it.isKnown || it.earlierIds.includes(taskId));
     if (latest.some(isHidden) && !this.#movedAway.has(contents)) {
       if (seen?.isGivenUp) this.#writers.delete(access);
       return;

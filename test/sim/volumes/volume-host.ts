@@ -40,6 +40,7 @@ export class VolumeHost implements OracleHost {
   agent!: FakeAgent;
   unavailableAt = Number.NEGATIVE_INFINITY;
   isKnown = true;
+  earlierIds: readonly string[] = [];
   /** While true, tasks write to their volumes and then fail their health check. */
   isUnhealthy = false;
   readonly #world: HostWorld;
@@ -59,6 +60,7 @@ export class VolumeHost implements OracleHost {
   run(agent: FakeAgent): void {
     this.agent = agent;
     agent.beforeSession = () => {
+      if (!this.isKnown) this.earlierIds = this.#listPlacedIds();
       this.isKnown ||= this.#world.swarm.view.get("node", agent.nodeId) !== undefined;
       this.report();
     };
@@ -158,11 +160,10 @@ export class VolumeHost implements OracleHost {
     const refuse = (message: string) => ({ status: 409, body: { message } });
     if (this.findUsers(volume, "any").length > 0) return refuse(`volume ${volume} is in use`);
     if (old?.length && !replaces) return refuse(`volume ${volume} is not empty`);
-    const { oracle, swarm } = this.#world;
-    const placed = swarm.view.find("task", { by: "all" }).filter(({ nodeId }) => nodeId !== "");
+    const { oracle } = this.#world;
     // The scheduler cannot know of a volume's first data before it exists.
     const isFirst = oracle.latestOf(volume).length === 0;
-    const contents = oracle.import(volume, isFirst ? placed.map(({ id }) => id) : [], old);
+    const contents = oracle.import(volume, isFirst ? this.#listPlacedIds() : [], old);
     return { body: { keptAs: this.replace(volume, contents) } };
   }
 
@@ -178,6 +179,11 @@ export class VolumeHost implements OracleHost {
       return isWritable ? [access] : [];
     });
     this.#writers.set(task.id, writers);
+  }
+
+  #listPlacedIds(): readonly string[] {
+    const tasks = this.#world.swarm.view.find("task", { by: "all" });
+    return tasks.filter(({ nodeId }) => nodeId !== "").map(({ id }) => id);
   }
 
   #listRunning(): readonly Task[] {

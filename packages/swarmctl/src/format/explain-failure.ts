@@ -165,6 +165,8 @@ export function adviseAfter(task: Task): string {
   const { id, serviceAnnotations, status } = task;
   const words = lastWords(task);
   const known = remedies.find(([pattern]) => pattern.test(words))?.[1];
+  if (words.startsWith("the current copy of volume"))
+    return "nothing; its replacement goes to that node";
   // A task that never ran has no logs.
   const usual =
     status.state === "REJECTED" || status.message === startingMessage

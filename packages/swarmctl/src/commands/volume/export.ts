@@ -1,6 +1,7 @@
 import { parseName } from "../../args/text.ts";
 import { usageError } from "../../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { warnOfOmittedVolumes } from "../../operations/task/check-image-volumes.ts";
 import { callVolume, findVolumeNode, nodeFlag, noteOtherCopy } from "./local-volume.ts";
 
 interface Flags {
@@ -32,6 +33,7 @@ export const volumeExport: AnyCommand = defineCommand<Flags>({
     }
     const node = await findVolumeNode(context, volume, flags.node, { needsData: true });
     await noteOtherCopy(context, volume, node);
+    await warnOfOmittedVolumes(context, volume, node);
     const file = path && (await context.createFile(path, { replaces: flags.force === true }));
     try {
       const { body } = await callVolume(context, { node, volume, operation: "export" });

@@ -1,5 +1,5 @@
 // Tells the user about data in an image's own volumes before a move or an update discards it.
-import type { ServiceSpec, Task } from "@swarmkit/proto/types";
+import type { Node, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { localVolumesOf } from "@swarmkit/spec/stateful";
 import { CliError } from "../../base/errors.ts";
@@ -60,6 +60,20 @@ export async function warnOfNestedVolumes(
   for (const volume of found.flat()) {
     if (volume.outerVolume === undefined) continue;
     warn(context, `${describeTask(volume.task)}: ${explain(volume)}; ${advise(volume)}`);
+  }
+}
+
+/** Warns about the image volumes that lie inside a volume, and so are missing from its archive. */
+export async function warnOfOmittedVolumes(
+  context: CommandContext,
+  name: string,
+  { id }: Node,
+): Promise<void> {
+  const { tasks } = await context.client.call("ListTasks", { filters: { nodeIds: [id] } });
+  const users = tasks.filter(({ spec }) => localVolumesOf(spec).includes(name));
+  for (const volume of await findImageVolumes(context, users).catch(() => [])) {
+    if (volume.outerVolume === name)
+      warn(context, `the archive is incomplete: ${explain(volume)}; ${advise(volume)}`);
   }
 }
 

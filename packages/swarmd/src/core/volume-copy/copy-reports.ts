@@ -4,7 +4,7 @@ import type {
   ReportCopiesRequest,
   ReportCopiesResponse,
 } from "@swarmkit/proto/types";
-import { isTerminal } from "@swarmkit/spec";
+import { isTerminal, isWanted } from "@swarmkit/spec";
 import { findChooser, isMoveCommitted, versionOf } from "@swarmkit/spec/local-data";
 import {
   blankMarker,
@@ -87,7 +87,10 @@ function correct(
 function hasLiveUser(view: ReadView, { name, nodeId }: CopyRecord): boolean {
   return view
     .find("task", { by: "node", nodeId })
-    .some((task) => !isTerminal(task.status.state) && findMount(task, name) !== undefined);
+    .some(
+      (task) =>
+        isWanted(task) && !isTerminal(task.status.state) && findMount(task, name) !== undefined,
+    );
 }
 
 function findWantedMarker(view: ReadView, record: CopyRecord): CopyMarker | undefined {

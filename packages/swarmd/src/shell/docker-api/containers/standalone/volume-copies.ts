@@ -2,7 +2,14 @@
 import { randomUUID } from "node:crypto";
 import { posix } from "node:path";
 import type { Node, Resource } from "@swarmkit/proto/types";
-import { isHeldBy, planCopyRecord, VolumeIndex, withRivals } from "@swarmkit/spec/local-data";
+import {
+  isHeldBy,
+  listVolumeMounts,
+  planCopyRecord,
+  slotOfService,
+  VolumeIndex,
+  withRivals,
+} from "@swarmkit/spec/local-data";
 import { indexesVolumes } from "@swarmkit/spec/policies";
 import {
   type CopyRecord,
@@ -55,9 +62,19 @@ export async function findServiceData(
   name?: string,
 ): Promise<readonly CopyRecord[]> {
   const index = await loadIndex(engines, name);
+  if (index.all.length === 0) return [];
+  // A service that has not written to a volume yet may be waiting to use imported data.
+  const mounted = (await engines.swarm.call("ListServices")).services
+    .flatMap((service) => listVolumeMounts(slotOfService(service, 1)))
+    .map((mount) => mount.name);
+  const isClaimed = ({ name: volume, serviceId, usedBy }: CopyRecord): boolean =>
+    index.hasService(serviceId) ||
+    mounted.includes(volume) ||
+    volume.includes(".replaced-") ||
+    (services === "any" && (serviceId !== "" || usedBy === "volume import"));
   return index.all.filter(
     (copy) =>
-      (services === "any" ? copy.serviceId !== "" : index.hasService(copy.serviceId)) &&
+      isClaimed(copy) &&
       index
         .currentOf(copy.name)
         .flatMap(withRivals)
