@@ -24,7 +24,7 @@ export async function findVolumeNode(
   context: CommandContext,
   volume: string,
   wanted: string | undefined,
-  { needsData = false } = {},
+  { needsData = false }: { readonly needsData?: boolean } = {},
 ): Promise<Node> {
   if (!/^[a-zA-Z0-9][\w.-]+$/.test(volume)) {
     const remedy = "use at least two letters, digits, dots, dashes or underscores";
