@@ -131,6 +131,12 @@ test("the first replica does not take another's copy while its own host is missi
   expect(places).toContain("shards.2 h3");
 });
 
+test("a task that never started on its node follows data that is imported elsewhere", async () => {
+  const drained = [sticky("db", "data"), "node drain h1", "wait 20"];
+  const { places } = await run(drained, "volume import data /shop/a.tar --node h2");
+  expect(places).toEqual(["db.1 h2"]);
+});
+
 const removedShards = [
   sticky("shards", "shard", "--replicas-max-per-node 1"),
   ...["wait 5", "service scale shards=3", "service rm shards", "wait 5"],

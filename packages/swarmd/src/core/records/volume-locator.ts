@@ -89,13 +89,24 @@ export class VolumeLocator {
     const copies = listCopies(this.view, mount.name);
     if (copies.length === 0 || copies.some(({ state }) => state === "remote")) return undefined;
     const request = { user, mount, service, owner };
-    const all = findCurrent(this.view, copies);
+    const all = this.#withoutIdleReservations(findCurrent(this.view, copies));
     const last = this.#findLastCopy(request, copies);
     const own = last && followData(copies, all, last);
     const [current, ...alternatives] = own ? [own] : this.#findCandidates(request, all);
     if (current === undefined) return undefined;
     const node = this.#findHolder(request, current, last);
     return { mount, current, alternatives, node, isOwn: own !== undefined };
+  }
+
+  /** A volume that was reserved for a task that never started yields to data that has arrived since. */
+  #withoutIdleReservations(all: readonly CurrentCopy[]): readonly CurrentCopy[] {
+    const isIdle = ({ record, rivals }: CurrentCopy): boolean =>
+      record.presence === "reserved" &&
+      record.generation === 1 &&
+      !record.isPerNode &&
+      rivals.length === 0 &&
+      this.usersOn(record.nodeId, record.name).length === 0;
+    return all.length < 2 || all.every(isIdle) ? all : all.filter((current) => !isIdle(current));
   }
 
   /** Returns the copy that the slot has last written to. A hook uses the data of its owner's first slot. */
