@@ -285,6 +285,8 @@ describe.runIf(isPossible)("placement", () => {
     await hosts.until("the task to go", () => hosts.countContainers("db"), /^0$/);
     await sh("docker rm reader");
     await expect(sh("docker volume rm moved")).rejects.toThrow("use --force");
+    await sh(`docker volume rm --force ${source === "two" ? "three" : "two"}/moved`);
+    await expect(sh(`docker volume rm ${source}/moved`)).rejects.toThrow("use --force");
     await sh(`docker run --rm -v seed:/d ${image} touch /d/mark`);
     await hosts.local.mustCtl(
       "service",

@@ -2,7 +2,7 @@
 // does not copy them, and they are deleted with the task.
 import { posix } from "node:path";
 import type { Task } from "@swarmkit/proto/types";
-import { localVolumesOf } from "@swarmkit/spec/stateful";
+import { localVolumesOf, readOnlyVolumesOf } from "@swarmkit/spec/stateful";
 import type { CommandContext } from "../../framework/context.ts";
 import { askEngine } from "../ask-engine.ts";
 import { type RunningContainer, toRunning } from "./find-running.ts";
@@ -67,7 +67,9 @@ function findOuterVolume({ spec }: Task, path: string): string | undefined {
   const [nearest] = (spec.container?.mounts ?? [])
     .filter(({ target }) => path.startsWith(`${normalize(target)}/`))
     .sort((left, right) => normalize(right.target).length - normalize(left.target).length);
-  return localVolumesOf(spec).find((name) => name === nearest?.source);
+  return [...localVolumesOf(spec), ...readOnlyVolumesOf(spec)].find(
+    (name) => name === nearest?.source,
+  );
 }
 
 function normalize(path: string): string {

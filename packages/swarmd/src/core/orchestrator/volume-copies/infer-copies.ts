@@ -9,6 +9,7 @@ import {
   toVolumeMount,
   type VolumeMount,
 } from "@swarmkit/spec/local-data";
+import { hasFeature } from "@swarmkit/spec/policies";
 import type { CopyMarker, CopyRecord } from "@swarmkit/spec/records";
 import { type SlotRecord, slotRecords, splitList } from "@swarmkit/spec/stateful";
 import { emptyAnnotations } from "../../model/empty.ts";
@@ -66,6 +67,9 @@ function findUsedCopy(
     return isWriting ? assumeCopy(view, mount, task, {}) : undefined;
   }
   if (old?.dataId !== claim.dataId || old.state !== "current") return undefined;
+  // A task can still be shut down before its container starts, and its node's report will tell.
+  const node = task.status.state === "STARTING" ? view.get("node", task.nodeId) : undefined;
+  if (node !== undefined && hasFeature(node, "volume-markers")) return undefined;
   if (old.presence === "reserved" || old.presence === "chosen")
     return { ...old, presence: "assumed" };
   const isLater = task.status.state === "RUNNING" && statusTime(task) > old.usedAt;

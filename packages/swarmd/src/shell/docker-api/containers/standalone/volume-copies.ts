@@ -3,7 +3,6 @@ import { randomUUID } from "node:crypto";
 import { posix } from "node:path";
 import type { Node, Resource } from "@swarmkit/proto/types";
 import {
-  isHeldBy,
   listVolumeMounts,
   planCopyRecord,
   slotOfService,
@@ -19,7 +18,7 @@ import {
   toMarker,
 } from "@swarmkit/spec/records";
 import { fromTimestamp } from "../../../../core/lib/time.ts";
-import { hostOf } from "../../../../core/model/engine-support.ts";
+import { hasEngine, hostOf } from "../../../../core/model/engine-support.ts";
 import { RefusalError } from "../../../base/refusal-error.ts";
 import { ApiProblem } from "../../http/api-problem.ts";
 import type { Engines } from "../engines.ts";
@@ -55,14 +54,15 @@ export async function loadIndex(engines: Engines, name?: string): Promise<Volume
   );
 }
 
-/** Returns the copies that hold data of services, for one volume or for all. */
+/** Returns the copies that may be the only ones with some data of a service, for one volume or for all. */
 export async function findServiceData(
   engines: Engines,
   services: "existing" | "any",
   name?: string,
 ): Promise<readonly CopyRecord[]> {
-  const index = await loadIndex(engines, name);
-  if (index.all.length === 0) return [];
+  const index = await loadIndex(engines);
+  const copies = name === undefined ? index.all : index.copiesOf(name);
+  if (copies.length === 0) return [];
   // A service that has not written to a volume yet may be waiting to use imported data.
   const mounted = (await engines.swarm.call("ListServices")).services
     .flatMap((service) => listVolumeMounts(slotOfService(service, 1)))
@@ -72,13 +72,21 @@ export async function findServiceData(
     mounted.includes(volume) ||
     volume.includes(".replaced-") ||
     (services === "any" && (serviceId !== "" || usedBy === "volume import"));
-  return index.all.filter(
+  const upIds = (await engines.nodes()).filter(hasEngine).map(({ id }) => id);
+  // Only a move proves that another copy has everything that this one has.
+  const isRedundant = (copy: CopyRecord): boolean =>
+    ["outdated", "incoming"].includes(copy.state) &&
+    index.statusOf(copy) === copy.state &&
+    index
+      .currentOf(copy.name.replace(/\.replaced-\w+$/, ""))
+      .flatMap(withRivals)
+      .flatMap(({ holders }) => holders)
+      .some(({ dataId, nodeId }) => dataId === copy.dataId && upIds.includes(nodeId));
+  return copies.filter(
     (copy) =>
+      !["missing", "remote"].includes(index.statusOf(copy)) &&
       isClaimed(copy) &&
-      index
-        .currentOf(copy.name)
-        .flatMap(withRivals)
-        .some((current) => isHeldBy(current, copy.nodeId)),
+      !isRedundant(copy),
   );
 }
 
