@@ -87,7 +87,7 @@ export class DataOracle {
     const isHidden = (write: Write) =>
       write.changedAt >= this.#restoredTo &&
       holdersOf(write).some((it) => !it.isKnown || it.earlierIds.includes(taskId));
-    if (latest.some(isHidden) && !this.#movedAway.has(contents)) {
+    if (latest.some(isHidden) && !(seen && this.#movedAway.has(contents))) {
       if (seen?.isGivenUp) this.#writers.delete(access);
       return;
     }
