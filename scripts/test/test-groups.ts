@@ -22,6 +22,7 @@ export const slowSimTests: readonly string[] = [
   "test/sim/parallel-seeds.test.ts",
   "test/sim/planted-bugs.test.ts",
   "test/sim/simulation.test.ts",
+  "test/sim/stacks/in-force.test.ts",
   "test/sim/stacks/large-stack.test.ts",
   "test/sim/stacks/plans.property.test.ts",
   "test/sim/stacks/stack-model.test.ts",
@@ -58,6 +59,7 @@ export const exclusiveTests: readonly string[] = [
   "test/integration/engine-overlays.test.ts",
   "test/integration/shop.test.ts",
   "test/integration/shop-maintenance.test.ts",
+  "test/integration/stack-release.test.ts",
   "test/integration/steady-calls.test.ts",
   "test/integration/up-upgrade.test.ts",
 ];

@@ -409,7 +409,8 @@ export const messages: Readonly<Record<string, string>> = {
 11 tunnel_key string
 12 mac string
 13 aliases string repeated
-14 by_gossip bool`,
+14 by_gossip bool
+15 target_ports uint32 map`,
   CarriedNetwork: `swarmkit.extension.v1.CarriedNetwork
 1 id string
 2 name string
@@ -1413,7 +1414,8 @@ export const messages: Readonly<Record<string, string>> = {
   ProcessRaftMessageResponse: `docker.swarmkit.v1.ProcessRaftMessageResponse`,
   PromoteUpdateRequest: `swarmkit.extension.v1.PromoteUpdateRequest
 1 service_id string
-2 force bool`,
+2 force bool
+3 other_service_ids string repeated`,
   ProxySettings: `swarmkit.extension.v1.ProxySettings
 1 image string
 2 constraints string repeated
@@ -1747,6 +1749,10 @@ export const messages: Readonly<Record<string, string>> = {
 1 spread_descriptor string`,
   StackSnapshot: `swarmkit.extension.v1.StackSnapshot
 1 services ServiceSpec repeated`,
+  StageServiceRequest: `swarmkit.extension.v1.StageServiceRequest
+1 service_id string
+2 service_version Version
+3 spec ServiceSpec`,
   StoreAction: `docker.swarmkit.v1.StoreAction
 1 action StoreActionKind
 2 node Node oneof=target

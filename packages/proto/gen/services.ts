@@ -423,12 +423,17 @@ export interface Services {
   readonly Releases: {
     /** Stops replacing tasks. Until the update is resumed, new tasks use the previous spec. */
     readonly PauseUpdate: Method<"PauseUpdateRequest", "ReleaseResponse">;
-    /** Continues an update that the user or a failed task has paused. It does not promote canaries. */
+    /** Continues an update that the user or a failed task has paused, or that StageService holds. It does not promote canaries. */
     readonly ResumeUpdate: Method<"ResumeUpdateRequest", "ReleaseResponse">;
     /** Lets an update continue beyond its canaries. */
     readonly PromoteUpdate: Method<"PromoteUpdateRequest", "ReleaseResponse">;
     /** Like UpdateService or CreateService, but skips the pre-deploy hook and the canaries, and does not run a job again. */
     readonly RestoreService: Method<"RestoreServiceRequest", "ReleaseResponse">;
+    /**
+     * Like UpdateService or CreateService, but an update that has a pre-deploy hook stays held after the hook has succeeded,
+     * until ResumeUpdate. A stack's services go on together in this way, or not at all.
+     */
+    readonly StageService: Method<"StageServiceRequest", "ReleaseResponse">;
     /** Starts a run of a cron job now, and returns the run. */
     readonly RunJob: Method<"RunJobRequest", "ReleaseResponse">;
   };
@@ -1734,6 +1739,18 @@ export const services: Services = {
     RestoreService: {
       path: "/swarmkit.extension.v1.Releases/RestoreService",
       request: "RestoreServiceRequest",
+      response: "ReleaseResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    StageService: {
+      path: "/swarmkit.extension.v1.Releases/StageService",
+      request: "StageServiceRequest",
       response: "ReleaseResponse",
       clientStreaming: false,
       serverStreaming: false,

@@ -608,6 +608,11 @@ export interface CarriedEndpoint extends Message {
   readonly aliases: readonly string[];
   /** Whether the endpoint is on a Docker Engine node, which advertises how to reach it by gossip. */
   readonly byGossip: boolean;
+  /**
+   * Set while the task's version differs from its service in a published port (`TCP/8080`) or a route (`example.com/api`).
+   * The value is the container port, or 0 if this version does not serve it.
+   */
+  readonly targetPorts: Readonly<Record<string, number>>;
 }
 
 /** A network that the node is attached to. */
@@ -2739,6 +2744,8 @@ export interface PromoteUpdateRequest extends Message {
   readonly serviceId: string;
   /** Promotes canaries that have failed or are not running, or continues after a failed pre-deploy hook. */
   readonly force: boolean;
+  /** Promotes these services too, or none if any is rejected. Release 0.3.0 ignores them. */
+  readonly otherServiceIds: readonly string[];
 }
 
 /** What `gateway enable` sets on the gateway's service. */
@@ -3510,6 +3517,14 @@ export interface SpreadOver extends Message {
 /** The services of a stack after a deployment. Clients keep it, compressed with gzip, in the stack's history. */
 export interface StackSnapshot extends Message {
   readonly services: readonly ServiceSpec[];
+}
+
+/** A new spec of a service. */
+export interface StageServiceRequest extends Message {
+  /** Empty to create the service. */
+  readonly serviceId: string;
+  readonly serviceVersion?: Version | undefined;
+  readonly spec?: ServiceSpec | undefined;
 }
 
 /** One change to the store. It carries the complete object, although a removal requires only the ID. */
@@ -4497,6 +4512,7 @@ export interface MessageTypes {
   readonly SnapshotInfo: SnapshotInfo;
   readonly SpreadOver: SpreadOver;
   readonly StackSnapshot: StackSnapshot;
+  readonly StageServiceRequest: StageServiceRequest;
   readonly StoreAction: StoreAction;
   readonly StoreSnapshot: StoreSnapshot;
   readonly StoredEventHistory: StoredEventHistory;

@@ -22,6 +22,7 @@ import {
   restoreService,
   resumeUpdate,
   runJob,
+  stageService,
 } from "../../../packages/swarmd/src/core/control/releases.ts";
 import { type Outcome, succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { createPrng, type Prng } from "../../../packages/swarmd/src/core/lib/prng.ts";
@@ -79,6 +80,7 @@ const releaseHandlers = {
   Rebalance: { kind: "write", run: rebalance },
   RestoreService: { kind: "write", run: restoreService },
   ResumeUpdate: { kind: "write", run: resumeUpdate },
+  StageService: { kind: "write", run: stageService },
   RunJob: { kind: "write", run: runJob },
 };
 const stepMs = 1000;

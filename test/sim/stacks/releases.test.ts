@@ -244,7 +244,7 @@ describe("a stack with a failed release", () => {
     await swarm.ctl("stack deploy", withCanary(1));
     const untouched = swarm.tasksOf("shop_web")[1];
     await swarm.ctl("stack deploy", withCanary(2));
-    expect(await swarm.ctl("stack deploy", withCanary(2))).toContain("service promote shop_web");
+    expect(await swarm.ctl("stack deploy", withCanary(2))).toContain("stack promote shop");
     for (let attempt = 0; attempt < 2; attempt += 1)
       await swarm.ctl("stack deploy", withCanary(3, `, command: '${crashingCommand}'`), 7);
     await swarm.ctl("stack rollback shop");

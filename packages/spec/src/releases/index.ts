@@ -23,10 +23,12 @@ export {
 } from "../policies/release-policies.ts";
 export { type BackOff, backOffOf, withBackOff } from "./back-off.ts";
 export {
+  awaitsHook,
   describeHold,
   findHoldReason,
   type HoldReason,
   type HoldRecord,
+  hasCanaries,
   holdRecords,
   newHold,
 } from "./holds.ts";
@@ -57,3 +59,4 @@ export {
   runKey,
   runRecords,
 } from "./runs.ts";
+export { isSameVersion, readSpecPayload, toSettingsPayload } from "./versions.ts";

@@ -1,12 +1,12 @@
 // A service's history. A revision is stored when it is replaced, so a record never changes and a service that was
 // never updated has none. The current revision is the service itself.
 
-import { getCodec } from "@swarmkit/proto";
 import type { Any, Resource, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { resourceKinds, serviceMarkers } from "../labels.ts";
 import { canaryWeightPolicy } from "../policies/release-policies.ts";
 import { defineRecordKind, type RecordKind } from "../stateful/record-kind.ts";
 import { findHoldReason } from "./holds.ts";
+import { readSpecPayload, toSpecPayload } from "./versions.ts";
 
 /** Per service, including the current one. */
 export const revisionsMax = 10;
@@ -71,7 +71,7 @@ export function describeCurrent(service: Service, last: RevisionRecord | undefin
 
 function findOutcome(service: Service): RevisionOutcome {
   const reason = findHoldReason(service);
-  if (reason === "hook" || reason === "promotion") return "held";
+  if (reason === "hook" || reason === "staged" || reason === "promotion") return "held";
   if (reason === "paused") return "paused";
   const state = service.updateStatus?.state;
   if (state === "PAUSED" || state === "ROLLBACK_PAUSED") return "failed";
@@ -115,14 +115,12 @@ function sortKeys(this: Record<string, unknown>, key: string, converted: unknown
   return Object.fromEntries(entries.sort(([left], [right]) => (left < right ? -1 : 1)));
 }
 
-const specType = "docker.swarmkit.v1.ServiceSpec";
-
 /** Returns undefined if the spec is too large. */
 export function toRevisionPayload(spec: ServiceSpec): Any | undefined {
-  const value = getCodec("ServiceSpec").encode(withoutCredentials(spec));
-  return value.length > revisionBytesMax ? undefined : { typeUrl: specType, value };
+  const payload = toSpecPayload(withoutCredentials(spec));
+  return payload.value.length > revisionBytesMax ? undefined : payload;
 }
 
 export function readRevisionSpec({ payload }: Resource): ServiceSpec | undefined {
-  return payload?.typeUrl === specType ? getCodec("ServiceSpec").decode(payload.value) : undefined;
+  return readSpecPayload(payload);
 }

@@ -203,6 +203,7 @@ export const nouns: readonly Noun[] = [
       verb("history", async () => (await import("./stack/history.ts")).stackHistory),
       verb("logs", async () => (await import("./stack/logs.ts")).stackLogs, "log"),
       verb("ls", async () => (await import("./stack/ls.ts")).stackLs, "list"),
+      verb("promote", async () => (await import("./stack/promote.ts")).stackPromote),
       verb("ps", async () => (await import("./stack/ps.ts")).stackPs),
       verb("remove", async () => (await import("./stack/remove.ts")).stackRemove, "rm", "down"),
       verb("rollback", async () => (await import("./stack/rollback.ts")).stackRollback),

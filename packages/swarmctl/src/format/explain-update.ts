@@ -1,7 +1,8 @@
 // Explains a service update that was paused or rolled back.
 
 import type { Service, Task } from "@swarmkit/proto/types";
-import { findHoldReason, type HoldReason } from "@swarmkit/spec/releases";
+import { findHoldReason } from "@swarmkit/spec/releases";
+import { stackOf } from "@swarmkit/spec/stack";
 import { adviseAfter, describeEnd } from "./explain-failure.ts";
 import type { Reason } from "./explain-placement.ts";
 import { formatPast, toMs } from "./time.ts";
@@ -18,9 +19,11 @@ export function explainUpdate(
   const { completedAt, message = "", state } = service.updateStatus ?? {};
   const { name } = service.spec.annotations;
   if (state === "PAUSED" || state === "ROLLBACK_PAUSED") {
-    const hold = findHoldReason(service);
-    const why = hold === "promotion" ? "update paused until the canaries are promoted" : message;
-    return [{ why: why || "update paused", remedy: adviseOnPause(hold, name) }];
+    const why =
+      findHoldReason(service) === "promotion"
+        ? "update paused until the canaries are promoted"
+        : message;
+    return [{ why: why || "update paused", remedy: adviseOnPause(service) }];
   }
   if (state !== "ROLLBACK_STARTED" && state !== "ROLLBACK_COMPLETED") return [];
   const rollback =
@@ -37,10 +40,14 @@ export function explainUpdate(
   return [{ why, remedy: `run 'swarmctl service ps ${name}' to see the tasks of both versions` }];
 }
 
-export function adviseOnPause(hold: HoldReason | undefined, name: string): string {
-  const run = (verb: string): string => `'swarmctl ${verb} ${name}'`;
+export function adviseOnPause(service: Service): string {
+  const [hold, stack] = [findHoldReason(service), stackOf(service)];
+  const run = (verb: string): string => `'swarmctl ${verb} ${service.spec.annotations.name}'`;
+  const stackBack = `'swarmctl stack rollback ${stack}'`;
   if (hold === "hook" || hold === "hook-failed")
     return `run ${run("job logs")} to see the hook's output`;
+  if (hold === "staged")
+    return `unless a deployment is running, run 'swarmctl stack deploy' again, or ${stackBack}`;
   const fix = `apply a fix with ${run("service update")}`;
   const next =
     hold === "promotion"
@@ -48,7 +55,8 @@ export function adviseOnPause(hold: HoldReason | undefined, name: string): strin
       : hold === "paused"
         ? `run ${run("service resume")}`
         : fix;
-  return `${next}, or run ${run("service rollback")}`;
+  const whole = stack === undefined ? "" : `; to undo a deployment of the stack, run ${stackBack}`;
+  return `${next}, or run ${run("service rollback")}${whole}`;
 }
 
 function findFailedInUpdate(

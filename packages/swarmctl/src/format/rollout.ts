@@ -24,13 +24,16 @@ export function formatCounts(service: Service, counts: Counts): string {
   return `${toPrintable(spec.annotations.name)}: ${ready}/${wanted} tasks ${verb}`;
 }
 
-/** Says what a held update is waiting for. Undefined if it is not waiting. */
-export function describeWaiting(service: Service): string | undefined {
+/** Says what a held update is waiting for. Undefined if it is not waiting. `stack` is set during its deployment. */
+export function describeWaiting(service: Service, stack?: string): string | undefined {
   const name = toPrintable(service.spec.annotations.name);
   const reason = findHoldReason(service);
   if (reason === "hook") return `${name}: waiting for the pre-deploy hook`;
+  if (reason === "staged")
+    return `${name}: the pre-deploy hook has succeeded, and the update waits for the stack's deployment`;
   if (reason !== "promotion") return undefined;
-  const commands = `'swarmctl service promote ${name}' or 'swarmctl service rollback ${name}'`;
+  const [noun, subject] = stack === undefined ? ["service", name] : ["stack", toPrintable(stack)];
+  const commands = `'swarmctl ${noun} promote ${subject}' or 'swarmctl ${noun} rollback ${subject}'`;
   if (!Number.isFinite(readPolicy(promoteAfterPolicy, service.spec))) {
     return `${name}: the update is held at its canaries; run ${commands}`;
   }

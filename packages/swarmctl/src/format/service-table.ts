@@ -1,5 +1,6 @@
 import type { Service } from "@swarmkit/proto/types";
 import { compareText, shortenImageName, type TaskCounts } from "@swarmkit/spec";
+import { findHoldReason } from "@swarmkit/spec/releases";
 import type { Table } from "./table.ts";
 
 const columns = ["ID", "Name", "Image", "Replicas"];
@@ -40,9 +41,13 @@ export function withCounts(
  * Formats running and desired tasks as `3/5`, or `global (3/5)` for a global service. As in Docker, jobs also show
  * their completions.
  */
-export function formatReplicas({ spec }: Service, counts: TaskCounts | undefined): string {
+export function formatReplicas(service: Service, counts: TaskCounts | undefined): string {
+  const { spec } = service;
+  // Only the manager knows the count that is in force during a hold.
+  const isHeld = findHoldReason(service) !== undefined && counts !== undefined;
   const { running = 0, wanted = 0, completed = 0 } = counts ?? {};
-  if (spec.replicated !== undefined) return `${running}/${spec.replicated.replicas}`;
+  if (spec.replicated !== undefined)
+    return `${running}/${isHeld ? wanted : spec.replicated.replicas}`;
   if (spec.global !== undefined) return `global (${running}/${wanted})`;
   if (spec.globalJob !== undefined) return `global (${completed} completed)`;
   if (spec.replicatedJob === undefined) return "";

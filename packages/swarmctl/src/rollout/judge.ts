@@ -11,7 +11,7 @@ import type { ServiceView } from "./service-view.ts";
 export type Verdict =
   /** `checkAtMs` is when the service may be done without any further event. */
   | { readonly kind: "under-way"; readonly checkAtMs?: number }
-  /** Also when the canaries are running and only the user can promote them. */
+  /** Also when the canaries are running and only the user can promote them, or only the stack's deployment can go on. */
   | { readonly kind: "done" }
   | { readonly kind: "removed" }
   | {
@@ -51,6 +51,7 @@ export function judge(situation: Situation): Verdict {
   const { state, message = "" } = service.updateStatus ?? {};
   const hold = findHoldReason(service);
   if (hold === "hook") return { kind: "under-way" };
+  if (hold === "staged") return { kind: "done" };
   if (hold === "promotion") return { kind: awaitsUser(view, service) ? "done" : "under-way" };
   if (state === "PAUSED" || state === "ROLLBACK_PAUSED") {
     const why = explain(view, message);

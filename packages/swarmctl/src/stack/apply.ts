@@ -1,6 +1,7 @@
 // Applies a plan. After each stage and each conflict, it reads the swarm and plans again, so it finishes only when the
 // swarm matches the files. The next deployment resumes an interrupted one in the same way.
 
+import type { DependencyCondition } from "@swarmkit/spec/stack";
 import { CliError } from "../base/errors.ts";
 import { RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "../framework/context.ts";
@@ -8,7 +9,8 @@ import { RetryBudget } from "../operations/retry-budget.ts";
 import { DeploymentRecord, toIntent } from "./deployment-record.ts";
 import type { Changes, ObjectChange, ServiceChange } from "./list-changes.ts";
 import { type Prepared, planAndCheck } from "./plan-and-check.ts";
-import { loadPresent, nameOf } from "./present.ts";
+import { type EarlyRole, findEarlyRoles, toEarlyChange } from "./plan-hooks.ts";
+import { loadPresent, nameOf, ofStack } from "./present.ts";
 import { removeParts } from "./remove-parts.ts";
 import { StackWait } from "./stack-wait.ts";
 import { isConflict, type WriteOptions, writeObject, writeService } from "./write-changes.ts";
@@ -38,6 +40,12 @@ function withOneDeadline(context: CommandContext): CommandContext {
   };
 }
 
+interface Ordering {
+  /** By default, all services. */
+  readonly names?: ReadonlySet<string>;
+  readonly isAwaited: (dependency: string, condition: DependencyCondition) => boolean;
+}
+
 class Deployment {
   readonly #context: CommandContext;
   readonly #options: WriteOptions;
@@ -49,6 +57,8 @@ class Deployment {
   readonly #awaited = new Set<string>();
   #prepared: Prepared;
   #hasClaimed = false;
+  /** The services that go before the hooks have passed. Empty after that. */
+  #early: ReadonlyMap<string, EarlyRole>;
 
   constructor(given: CommandContext, prepared: Prepared, options: WriteOptions) {
     const context = withOneDeadline(given);
@@ -56,12 +66,20 @@ class Deployment {
     this.#options = options;
     this.#prepared = prepared;
     this.#record = new DeploymentRecord(context, prepared.plan.stack, toIntent(prepared.input));
-    this.#wait = new StackWait(context, options.isQuiet, given.timeoutMs);
+    const { stack, services } = prepared.plan;
+    const hasWayBack = ofStack(prepared.input.present.services, stack).length > 0;
+    this.#wait = new StackWait(
+      context,
+      options.isQuiet,
+      given.timeoutMs,
+      hasWayBack ? stack : undefined,
+    );
+    this.#early = findEarlyRoles(services, prepared.input.present);
   }
 
   async run(): Promise<void> {
     const { changes, plan } = this.#prepared;
-    if (count(changes) + plan.removals.length > 0) {
+    if (count(changes) + plan.removals.length + this.#early.size > 0) {
       await this.#record.claim();
       this.#hasClaimed = true;
       await this.#converge();
@@ -78,7 +96,7 @@ class Deployment {
   async #converge(): Promise<void> {
     const retries = new RetryBudget(this.#context);
     let [fewest, stalls] = [Infinity, 0];
-    for (let left = this.#pending(); count(left) > 0; left = this.#pending()) {
+    for (let left = this.#pending(); count(left) + this.#early.size > 0; left = this.#pending()) {
       stalls = count(left) < fewest ? 0 : stalls + 1;
       fewest = Math.min(fewest, count(left));
       if (stalls > stallsMax) throw this.#changedByOthers(left);
@@ -109,23 +127,71 @@ class Deployment {
     const stage = objects.length > 0 ? objects : volumes;
     for (const change of stage) await this.#writeObject(change);
     if (stage.length > 0) return;
+    if (this.#early.size > 0) return await this.#runHooks(services);
+    const waits = !this.#options.isDetached;
+    await this.#writeInOrder(services, (changes) => this.#writeServices(changes), {
+      // Managers hold tasks back until their dependencies have started.
+      isAwaited: (_, condition) => waits && condition !== "started",
+    });
+  }
+
+  /** Deploys what the hooks need, and runs the hooks. Nothing else changes until all of them have passed. */
+  async #runHooks(services: readonly ServiceChange[]): Promise<void> {
+    const early = this.#early;
+    const { input, plan } = this.#prepared;
+    const hooks = new Set([...early].flatMap(([name, role]) => (role === "hook" ? [name] : [])));
+    const first = services.flatMap((change) => toEarlyChange(change, early, input.present) ?? []);
+    const isMoreToCome =
+      hooks.size > 1 ||
+      services.some((change) => !first.includes(change)) ||
+      plan.removals.some(({ isOldVersion }) => isOldVersion !== true);
+    const waits = isMoreToCome || !this.#options.isDetached;
+    if (waits && this.#options.isDetached && !this.#options.isQuiet)
+      this.#context.tell("Waiting for the pre-deploy hooks before the other services change\n");
+    const changed = new Set([
+      ...first.map(({ wanted }) => wanted.name),
+      ...this.#written,
+      ...hooks,
+    ]);
+    const write = async (changes: readonly ServiceChange[], name: string): Promise<void> => {
+      const isStaged = isMoreToCome && hooks.has(name);
+      await this.#writeServices(changes, isStaged);
+      if (isStaged || changes.some((change) => !services.includes(change)))
+        this.#written.delete(name);
+    };
+    await this.#writeInOrder(first, write, {
+      names: new Set(early.keys()),
+      isAwaited: (name, condition) =>
+        waits && early.has(name) && (condition !== "started" || changed.has(name)),
+    });
+    if (waits) await this.#await(hooks, () => false);
+    this.#early = new Map();
+  }
+
+  /** Writes each service's changes once its dependencies are ready. */
+  async #writeInOrder(
+    services: readonly ServiceChange[],
+    write: (changes: readonly ServiceChange[], name: string) => Promise<void>,
+    { isAwaited, names }: Ordering,
+  ): Promise<void> {
     const byService = Map.groupBy(services, ({ wanted }) => wanted.name);
     const due = new Set<string>();
     const isOptional = new Map<string, boolean>();
     for (const { wanted } of this.#prepared.plan.services) {
+      if (names?.has(wanted.name) === false) continue;
       for (const [name, { condition, isRequired }] of wanted.dependencies) {
-        // Managers hold tasks back until their dependencies have started.
-        if (condition === "started") continue;
+        if (!isAwaited(name, condition)) continue;
         const wasOptional = isOptional.get(name);
         if (!this.#awaited.has(name) || (isRequired && wasOptional === true)) due.add(name);
-        isOptional.set(name, wasOptional !== false && !isRequired);
+        // A failed hook stops the release, even if its service is optional.
+        const isOptionalNow = !isRequired && this.#early.get(name) !== "hook";
+        isOptional.set(name, wasOptional !== false && isOptionalNow);
       }
       const changes = byService.get(wanted.name);
       if (changes === undefined) continue;
-      if (!this.#options.isDetached)
-        await this.#await(due, (name) => isOptional.get(name) === true);
+      await this.#await(due, (name) => isOptional.get(name) === true);
       due.clear();
-      await this.#writeServices(changes);
+      await write(changes, wanted.name);
     }
   }
 
@@ -144,13 +210,14 @@ class Deployment {
     }
   }
 
-  async #writeServices(changes: readonly ServiceChange[]): Promise<void> {
+  async #writeServices(changes: readonly ServiceChange[], isStaged = false): Promise<void> {
     for (const change of changes) {
       await this.#record.check();
-      const service = await writeService(this.#context, change, this.#options);
+      const service = await writeService(this.#context, change, this.#options, isStaged);
       // After a port release, the service's own update hits a version conflict and is planned again.
       if (service === undefined || change.kind === "release") continue;
       this.#written.add(nameOf(service));
+      this.#awaited.delete(nameOf(service));
       this.#wait.addWritten(service);
     }
   }

@@ -5,6 +5,7 @@ import { publishedPortKey, wantedNetworks } from "@swarmkit/spec";
 import type { StackService } from "@swarmkit/spec/compose";
 import { routeKey, routesOf, routesPolicy } from "@swarmkit/spec/gateway";
 import { withPolicy } from "@swarmkit/spec/policies";
+import { findHoldReason } from "@swarmkit/spec/releases";
 import { type DataStep, toDataSpec } from "./data-plan.ts";
 import type { NetworkStep } from "./network-plan.ts";
 import { placeholderId, type StackPlan } from "./plan.ts";
@@ -27,6 +28,8 @@ export type ServiceChange = { readonly wanted: StackService } & (
   | { readonly kind: "remove"; readonly service: Service }
   /** Releases the ports and routes of a service that is updated later. */
   | { readonly kind: "release"; readonly service: Service; readonly spec: ServiceSpec }
+  /** Lets an update go on that has passed its hook and waits for the rest of the stack. */
+  | { readonly kind: "resume"; readonly service: Service }
 );
 
 export interface Changes {
@@ -92,11 +95,14 @@ function changeServices({ services, removals }: StackPlan, present: Present): Se
   const prunedIds = new Set(removals.map(({ id }) => id));
   const pruned = new Set(present.services.filter(({ id }) => prunedIds.has(id)));
   const hostId = present.networks.find((network) => nameOf(network) === "host")?.id;
-  const steps = services.filter((step) => step.kind !== "keep");
-  const leaving = findReleases(steps);
+  const leaving = findReleases(services);
   const changes: ServiceChange[] = [];
   const done = new Set<string>();
-  for (const step of steps) {
+  for (const step of services) {
+    if (step.kind === "keep") {
+      if (findHoldReason(step.service) === "staged") changes.push({ ...step, kind: "resume" });
+      continue;
+    }
     const { wanted, spec } = step;
     done.add(wanted.name);
     for (const service of pruned) {
@@ -126,18 +132,29 @@ function findReleases(steps: readonly ServiceStep[]): ReadonlyMap<string, Releas
     if (step.kind !== "update" && step.kind !== "replace") continue;
     const { service } = step;
     const kept = new Set(claimKeys(step.spec));
-    const release = { service, spec: keepClaims(service.spec, kept) };
+    const release = { service, spec: keepClaims(service.spec, (key) => kept.has(key)) };
     for (const key of heldKeys(service)) if (!kept.has(key)) leaving.set(key, release);
   }
   return leaving;
 }
 
-function keepClaims(spec: ServiceSpec, kept: ReadonlySet<string>): ServiceSpec {
-  const routes = routesOf(spec).filter((route) => kept.has(routeKey(route)));
+/** Leaves out the ports and routes that other services still have. Returns the same object if there are none. */
+export function withoutContested(spec: ServiceSpec, { services }: Present): ServiceSpec {
+  const others = services.filter((service) => nameOf(service) !== spec.annotations.name);
+  const held = new Set(others.flatMap(heldKeys));
+  // Services on different nodes can publish the same port in host mode.
+  const own = services.find((service) => nameOf(service) === spec.annotations.name);
+  for (const key of own === undefined ? [] : heldKeys(own)) held.delete(key);
+  if (!claimKeys(spec).some((key) => held.has(key))) return spec;
+  return keepClaims(spec, (key) => !held.has(key));
+}
+
+function keepClaims(spec: ServiceSpec, isKept: (key: string) => boolean): ServiceSpec {
+  const routes = routesOf(spec).filter((route) => isKept(routeKey(route)));
   const routed = withPolicy(spec, routesPolicy, routes);
   const { endpoint } = spec;
   if (endpoint === undefined) return routed;
-  const ports = endpoint.ports.filter((port) => kept.has(publishedPortKey(port)));
+  const ports = endpoint.ports.filter((port) => isKept(publishedPortKey(port)));
   return { ...routed, endpoint: { ...endpoint, ports } };
 }
 
@@ -196,6 +213,9 @@ export function toRequests(change: ServiceChange): readonly DeepPartial<PlannedC
         { removeService: { serviceId: change.service.id } },
         { createdId, createService: { spec: change.spec } },
       ];
+    case "resume":
+      // A dry run takes the hook of an updated service as passed, and frees the ports that it gives up.
+      return [{ updateService: { serviceId: change.service.id, spec: change.service.spec } }];
     case "update":
     case "release":
       return [{ updateService: { serviceId: change.service.id, spec: change.spec } }];

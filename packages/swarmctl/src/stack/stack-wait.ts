@@ -17,9 +17,17 @@ export class StackWait {
   readonly #timeoutMs: number | undefined;
   /** By name, the services that were written or must be waited for. */
   readonly #added = new Map<string, Parameters<ServicesWatch["add"]>[0]>();
+  /** Set if a rollback of this stack would undo the changes. */
+  readonly #stack: string | undefined;
   #watch: ServicesWatch | undefined;
 
-  constructor(context: CommandContext, isQuiet: boolean, timeoutMs: number | undefined) {
+  constructor(
+    context: CommandContext,
+    isQuiet: boolean,
+    timeoutMs: number | undefined,
+    stack?: string,
+  ) {
+    this.#stack = stack;
     this.#context = context;
     this.#isQuiet = isQuiet;
     this.#timeoutMs = timeoutMs;
@@ -59,7 +67,10 @@ export class StackWait {
       const failure = await this.#findFailure(names);
       if (failure === undefined) return;
       const { name, lastCrash } = failure.watched;
-      const error = endOf(failure.verdict, name, this.#timeoutMs, "'swarmctl stack deploy'");
+      const error = endOf(failure.verdict, name, this.#timeoutMs, {
+        update: "'swarmctl stack deploy'",
+        stack: this.#stack,
+      });
       if (!isTolerated(name) || error.kind !== "not-converged") {
         if (hasHookFailed(failure.verdict)) await showHookLog(this.#context, failure.watched.id);
         else if (lastCrash !== undefined) await showLastLines(this.#context, lastCrash);
@@ -73,7 +84,7 @@ export class StackWait {
   async #findFailure(names: ReadonlySet<string>): Promise<WatchFailure | undefined> {
     if (this.#added.size === 0) return undefined;
     try {
-      const options = { isQuiet: this.#isQuiet, detectsCrashLoops: true };
+      const options = { isQuiet: this.#isQuiet, detectsCrashLoops: true, stack: this.#stack };
       this.#watch ??= await ServicesWatch.open(this.#context, options);
       for (const added of this.#added.values()) this.#watch.add(added);
       return await this.#watch.until(names);

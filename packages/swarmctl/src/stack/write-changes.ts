@@ -1,9 +1,17 @@
 // Applies one change of a deployment.
 
-import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import type {
+  DeepPartial,
+  ReleaseResponse,
+  Service,
+  ServiceSpec,
+  StageServiceRequest,
+} from "@swarmkit/proto/types";
 import { routesOf } from "@swarmkit/spec/gateway";
+import { findHoldReason } from "@swarmkit/spec/releases";
 import { CliError } from "../base/errors.ts";
-import { isOutOfSequence, RpcError } from "../client/rpc-error.ts";
+import type { ControlClient } from "../client/control-client.ts";
+import { ignoring, isOutOfSequence, RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "../framework/context.ts";
 import { changeNewest } from "../operations/change-newest.ts";
 import { awaitGone } from "./await-gone.ts";
@@ -30,25 +38,28 @@ export async function writeObject(
   if (request.updateVolume) await client.call("UpdateVolume", request.updateVolume);
 }
 
-/** Returns the service as stored by the manager, or undefined after a removal. */
+/** Returns the service as stored, or undefined after a removal. A staged update stays held after its hook. */
 export async function writeService(
   context: CommandContext,
   change: ServiceChange,
   { isDetached, isQuiet }: WriteOptions,
+  isStaged = false,
 ): Promise<Service | undefined> {
   const say = (line: string): void => context.write(isQuiet ? "" : `${line}\n`);
   const { name } = change.wanted;
   switch (change.kind) {
     case "create": {
-      const created = await create(context, change.spec);
+      const created = await create(context, change.spec, isStaged);
       say(`Creating service ${name}`);
       return created;
     }
     case "update": {
-      const updated = await update(context, change.service, change.spec);
+      const updated = await update(context, change.service, change.spec, isStaged);
       say(`Updating service ${name} (id: ${change.service.id})`);
-      return updated;
+      return isStaged || updated === undefined ? updated : await resume(context, updated);
     }
+    case "resume":
+      return await resume(context, change.service);
     case "release": {
       const updated = await update(context, change.service, change.spec);
       const hasRoutes = routesOf(change.spec).length < routesOf(change.service.spec).length;
@@ -69,8 +80,31 @@ export async function writeService(
   }
 }
 
-async function create({ client }: CommandContext, spec: ServiceSpec): Promise<Service | undefined> {
-  return (await client.call("CreateService", { spec })).service;
+async function create(
+  { client }: CommandContext,
+  spec: ServiceSpec,
+  isStaged = false,
+): Promise<Service | undefined> {
+  const staged = isStaged ? await stage(client, { spec }) : undefined;
+  return (staged ?? (await client.call("CreateService", { spec }))).service;
+}
+
+/** Returns undefined if the manager is too old. The service then goes on after its own hook. */
+async function stage(
+  client: ControlClient,
+  request: DeepPartial<StageServiceRequest>,
+): Promise<ReleaseResponse | undefined> {
+  return await client.call("StageService", request).catch(ignoring("UNIMPLEMENTED"));
+}
+
+async function resume({ client }: CommandContext, service: Service): Promise<Service | undefined> {
+  if (findHoldReason(service) !== "staged") return service;
+  const serviceId = service.id;
+  const resumed = await client
+    .call("ResumeUpdate", { serviceId })
+    .catch(ignoring("FAILED_PRECONDITION"));
+  // A concurrent deployment of the same files may have been first.
+  return (resumed ?? (await client.call("GetService", { serviceId }))).service;
 }
 
 /**
@@ -81,6 +115,7 @@ async function update(
   { client }: CommandContext,
   planned: Service,
   spec: ServiceSpec,
+  isStaged = false,
 ): Promise<Service | undefined> {
   const { id: serviceId, specVersion } = planned;
   const { service } = await changeNewest(planned, {
@@ -89,8 +124,11 @@ async function update(
       if (newest !== undefined && newest.specVersion?.index === specVersion?.index) return newest;
       throw new RpcError("ABORTED", `service ${nameOf(planned)} was changed by another client`);
     },
-    write: ({ meta }) =>
-      client.call("UpdateService", { serviceId, serviceVersion: meta.version, spec }),
+    write: async ({ meta }) => {
+      const request = { serviceId, serviceVersion: meta.version, spec };
+      const staged = isStaged ? await stage(client, request) : undefined;
+      return staged ?? (await client.call("UpdateService", request));
+    },
   });
   return service;
 }

@@ -44,7 +44,9 @@ export class ReleaseWorld extends StatefulWorld {
 
   /** Throws the message of a refusal. */
   request(action: "pause" | "promote" | "resume" | "run", force = false): void {
-    this.call((tx, context) => handlers[action]({ serviceId: "service-1", force }, tx, context));
+    this.call((tx, context) =>
+      handlers[action]({ serviceId: "service-1", force, otherServiceIds: [] }, tx, context),
+    );
   }
 
   call(run: (tx: WriteTransaction, context: ControlContext) => Outcome<unknown>): void {

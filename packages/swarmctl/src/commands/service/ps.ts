@@ -34,9 +34,7 @@ function tellHold({ tell }: CommandContext, service: Service): void {
   const hold = findHoldReason(service);
   if (hold === undefined) return;
   const { name } = service.spec.annotations;
-  tell(
-    `${toPrintable(`${name}: ${service.updateStatus?.message}; ${adviseOnPause(hold, name)}`)}\n`,
-  );
+  tell(`${toPrintable(`${name}: ${service.updateStatus?.message}; ${adviseOnPause(service)}`)}\n`);
 }
 
 async function tellAutoscaling(context: CommandContext, service: Service): Promise<void> {

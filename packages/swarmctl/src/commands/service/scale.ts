@@ -6,7 +6,7 @@ import { type WaitFlags, waitAsFlagged, waitFlags } from "../../flags/wait-flags
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
 import { changeService } from "../../operations/service/change-service.ts";
-import { isChange, type Resizing, resize } from "../../operations/service/scale.ts";
+import { alignHeldCount, isChange, type Resizing, resize } from "../../operations/service/scale.ts";
 import { toUpdate } from "../../operations/task-plan.ts";
 import { warnOfVolumes } from "./warn-of-volumes.ts";
 
@@ -30,7 +30,8 @@ export const serviceScale: AnyCommand = defineCommand<DryRunFlags & WaitFlags>({
       return await showTaskPlan(context, flags, updates);
     }
     const changed: (Service | undefined)[] = [];
-    for (const { service, replicas } of found) {
+    for (const { service: given, replicas } of found) {
+      const service = await alignHeldCount(context, given, replicas);
       if (!isChange({ service, replicas })) {
         changed.push(service);
         context.write(`${service.id}\n`);

@@ -41,10 +41,9 @@ function noTasks(name: string, service: Service | undefined, nodes: readonly Nod
     const remedy = `run 'swarmctl job ls ${name}' to see its runs`;
     return new CliError("not-found", { what, why: "it is a cron job", remedy });
   }
-  const hold = service && findHoldReason(service);
-  if (hold !== undefined) {
-    const why = service?.updateStatus?.message ?? "";
-    return new CliError("not-found", { what, why, remedy: adviseOnPause(hold, name) });
+  if (service !== undefined && findHoldReason(service) !== undefined) {
+    const why = service.updateStatus?.message ?? "";
+    return new CliError("not-found", { what, why, remedy: adviseOnPause(service) });
   }
   const isEmpty = service?.spec.replicated?.replicas === 0;
   if (isEmpty) {

@@ -6,13 +6,25 @@ import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
 import { formatPinnedImage } from "../../format/images.ts";
 import type { Verdict } from "../../rollout/judge.ts";
 
-/** Builds the error for a failed wait. `update` describes how the user can change the service. */
+interface Advice {
+  /** How the user can change the service. */
+  readonly update?: string;
+  /** Set if the service is part of a stack's release, which only a rollback of the stack undoes completely. */
+  readonly stack?: string | undefined;
+}
+
+/** Builds the error for a failed wait. */
 export function endOf(
   verdict: Exclude<Verdict, { kind: "done" }>,
   name: string,
   timeoutMs: number | undefined,
-  update = `'swarmctl service update ${name}'`,
+  { update = `'swarmctl service update ${name}'`, stack }: Advice = {},
 ): CliError {
+  const stackWays =
+    stack === undefined
+      ? []
+      : [`run 'swarmctl stack rollback ${stack}' to return to the last good deployment`];
+  const orBack = (remedy: string): string => [remedy, ...stackWays].join(", or ");
   const see = `run 'swarmctl service ps ${name}' to see its tasks`;
   switch (verdict.kind) {
     case "under-way": {
@@ -33,23 +45,27 @@ export function endOf(
       return new CliError("conflict", parts);
     }
     case "paused": {
-      const ways = [describeWayOn(verdict, name, update), ...describeWayBack(verdict, name)];
-      const remedy = ways.join(", or ");
+      const ways = [
+        describeWayOn(verdict, name, update),
+        ...(stack ? [] : describeWayBack(verdict, name)),
+      ];
+      const remedy = orBack(ways.join(", or "));
       const parts = { what: `the update of service ${name} is paused`, why: verdict.why, remedy };
       return new CliError("not-converged", parts);
     }
     case "failed": {
-      const parts = { what: `service ${name} failed`, why: verdict.why, remedy: see };
+      const parts = { what: `service ${name} failed`, why: verdict.why, remedy: orBack(see) };
       return new CliError("not-converged", parts);
     }
     case "crash-loop": {
-      const remedy = `fix the cause and deploy again; run 'swarmctl service logs ${name}' for details`;
+      const remedy = `${orBack("fix the cause and deploy again")}; run 'swarmctl service logs ${name}' for details`;
       const parts = { what: `service ${name} keeps crashing`, why: verdict.why, remedy };
       return new CliError("not-converged", parts);
     }
     case "rolled-back": {
-      const remedy =
-        "it is running its previous configuration; fix the cause, then repeat the update";
+      const remedy = orBack(
+        "it is running its previous configuration; fix the cause, then repeat the update",
+      );
       const parts = { what: `service ${name} was rolled back`, why: verdict.why, remedy };
       return new CliError("rolled-back", parts);
     }

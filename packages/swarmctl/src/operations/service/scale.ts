@@ -1,8 +1,11 @@
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isUpdatePaused } from "@swarmkit/spec";
 import { findManualScaling } from "@swarmkit/spec/autoscale";
+import { findHoldReason, hasCanaries } from "@swarmkit/spec/releases";
 import { usageError } from "../../base/errors.ts";
 import { RpcError } from "../../client/rpc-error.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { changeService } from "./change-service.ts";
 
 export interface Resizing {
   readonly service: Service;
@@ -12,6 +15,25 @@ export interface Resizing {
 /** Sending the same spec again would resume a paused update. */
 export function isChange({ service, replicas }: Resizing): boolean {
   return !isUpdatePaused(service) || service.spec.replicated?.replicas !== replicas;
+}
+
+/**
+ * A held version can have the wanted count already, while another is in force. The manager applies only a count that
+ * changes, so this first sets the one in force.
+ */
+export async function alignHeldCount(
+  context: CommandContext,
+  service: Service,
+  replicas: number,
+): Promise<Service> {
+  const isHeld = findHoldReason(service) !== undefined || hasCanaries(service);
+  if (!isHeld || service.spec.replicated?.replicas !== replicas) return service;
+  const { statuses } = await context.client.call("ListServiceStatuses", { services: [service.id] });
+  const current = statuses[0]?.desiredTasks ?? replicas;
+  if (current === replicas) return service;
+  return (
+    (await changeService(context, service, (spec) => resize(spec, current))).service ?? service
+  );
 }
 
 /** Throws for a global or autoscaled service. For a job, the count is the total number of completions. */

@@ -1,6 +1,7 @@
 // Watches services on a single stream until they converge or one fails, and reports progress on stderr.
 
 import type { Service } from "@swarmkit/proto/types";
+import { findHoldReason } from "@swarmkit/spec/releases";
 import type { NamesById } from "../../format/names.ts";
 import { describeWaiting } from "../../format/rollout.ts";
 import type { CommandContext } from "../../framework/context.ts";
@@ -15,6 +16,8 @@ import { RolloutOutput } from "./rollout-output.ts";
 export interface WatchOptions {
   readonly isQuiet: boolean;
   readonly detectsCrashLoops: boolean;
+  /** Set if the services are promoted and rolled back together. */
+  readonly stack?: string | undefined;
 }
 
 export interface AddedService {
@@ -134,10 +137,11 @@ export class ServicesWatch {
       const isLast = progress.verdict.kind !== "under-way";
       for (const line of this.#ports.take(service, isLast || isOutOfTime)) this.#output.say(line);
       this.#output.report(progress);
-      const waiting = service && describeWaiting(service);
+      const waiting = service && describeWaiting(service, this.#options.stack);
       if (waiting !== undefined && waiting !== watched.waiting) this.#output.say(waiting);
       watched.waiting = waiting;
-      if (isLast && !watched.isConcluded) this.#output.conclude(service, progress);
+      const isStaged = service !== undefined && findHoldReason(service) === "staged";
+      if (isLast && !isStaged && !watched.isConcluded) this.#output.conclude(service, progress);
       watched.isConcluded = isLast;
     }
   }

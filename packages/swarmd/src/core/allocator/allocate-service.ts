@@ -6,6 +6,7 @@ import type {
   Service,
 } from "@swarmkit/proto/types";
 import { isLocal, needsIngress, wantedNetworks } from "@swarmkit/spec";
+import { isSamePort } from "../model/merge-specs.ts";
 import type { ReadView } from "../store/types.ts";
 import { pickAddress } from "./addresses.ts";
 import { type Allocation, allocated, waitFor } from "./allocation.ts";
@@ -87,16 +88,6 @@ function allocatePorts(
     ports.push({ ...port, publishedPort });
   }
   return allocated(ports);
-}
-
-/** Whether a previously allocated port corresponds to the same entry in the spec. */
-function isSamePort(before: PortConfig, port: PortConfig): boolean {
-  return (
-    before.publishMode === port.publishMode &&
-    before.protocol === port.protocol &&
-    before.targetPort === port.targetPort &&
-    before.name === port.name
-  );
 }
 
 function findPublisher(view: ReadView, wanted: PortConfig, ownId: string): string {

@@ -1,6 +1,7 @@
 import type { Endpoint, NetworkAttachment, Service, Task } from "@swarmkit/proto/types";
 import { isLocal, needsIngress, wantedNetworks } from "@swarmkit/spec";
 import { isEqual } from "../lib/equal.ts";
+import { resolvePorts } from "../model/merge-specs.ts";
 import { pickAddress, placeAt } from "./addresses.ts";
 import { findAllocated, noIngress, type ServiceFacts } from "./allocate-service.ts";
 import { type Allocation, allocated } from "./allocation.ts";
@@ -52,6 +53,9 @@ function endpointOf({ endpoint }: Task, shared: Endpoint | undefined): Endpoint 
     return endpoint;
   }
   if (shared !== undefined && isEqual(shared.spec, endpoint.spec)) return shared;
-  const { spec } = endpoint;
-  return { ...endpoint, ports: spec?.ports ?? [], virtualIps: shared?.virtualIps ?? [] };
+  return {
+    ...endpoint,
+    ports: resolvePorts(endpoint.spec, shared),
+    virtualIps: shared?.virtualIps ?? [],
+  };
 }

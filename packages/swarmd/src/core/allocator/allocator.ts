@@ -22,6 +22,7 @@ import { carriedNetworkIds } from "../model/carried-networks.ts";
 import { isPendingNode } from "../model/pending-node.ts";
 import type { Component } from "../store/component.ts";
 import { findCluster } from "../store/find-cluster.ts";
+import { inForce } from "../store/in-force.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";
 import { isMereProgress } from "../store/task-progress.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
@@ -221,7 +222,7 @@ export class Allocator implements Component {
       return;
     }
     this.#inUse.settleService(service, store);
-    const endpoint = allocateService(service, this.#facts(store));
+    const endpoint = allocateService(inForce(store, service), this.#facts(store));
     if (!endpoint.ok) {
       this.#inUse.settleService(service, store);
       this.#hold(key, endpoint);

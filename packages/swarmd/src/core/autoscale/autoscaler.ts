@@ -2,8 +2,10 @@
 // Reads services, tasks and holds. Writes `spec.replicated`, which the Control API then leaves alone, and the
 // autoscale records.
 
+import type { Service } from "@swarmkit/proto/types";
 import { autoscaleOf, autoscaleRecords } from "@swarmkit/spec/autoscale";
 import type { Millis } from "../lib/time.ts";
+import { inForce } from "../store/in-force.ts";
 import { listRecords, removeRecord } from "../store/records.ts";
 import type { Batch, Commit, ReadView } from "../store/types.ts";
 import { evaluate, type Trackers } from "./evaluate.ts";
@@ -39,8 +41,8 @@ export class Autoscaler {
   start(now: Millis): void {
     this.#isLeading = true;
     const view = this.#store.view();
-    for (const { id, spec } of view.find("service", { by: "all" })) {
-      if (autoscaleOf(spec) !== undefined) this.#track(id, now);
+    for (const service of view.find("service", { by: "all" })) {
+      if (this.#isAutoscaled(service)) this.#track(service.id, now);
     }
     for (const id of listRecords(view, autoscaleRecords).keys()) {
       if (!this.#trackers.has(id)) this.#forget(id);
@@ -57,7 +59,7 @@ export class Autoscaler {
     if (!this.#isLeading) return;
     for (const { kind, object, table } of events) {
       if (table !== "service") continue;
-      if (kind !== "remove" && autoscaleOf(object.spec) !== undefined) this.#track(object.id, now);
+      if (kind !== "remove" && this.#isAutoscaled(object)) this.#track(object.id, now);
       else if (this.#trackers.has(object.id)) this.#forget(object.id);
     }
   }
@@ -87,6 +89,10 @@ export class Autoscaler {
           batch.update((tx) => evaluate(tx, id, { ...trackers, usage, now }));
       }
     });
+  }
+
+  #isAutoscaled(service: Service): boolean {
+    return autoscaleOf(inForce(this.#store.view(), service).spec) !== undefined;
   }
 
   #track(id: string, now: Millis): void {

@@ -1,6 +1,6 @@
 // Evaluates one service, and writes its replica count and its record in one transaction.
 
-import type { Service } from "@swarmkit/proto/types";
+import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isUpdatePaused, isUpdateUnderWay, replicasOf } from "@swarmkit/spec";
 import {
   type Autoscale,
@@ -12,7 +12,8 @@ import {
 } from "@swarmkit/spec/autoscale";
 import { assert } from "../lib/assert.ts";
 import type { Millis } from "../lib/time.ts";
-import { findHold } from "../store/holds.ts";
+import { applyHold, findBaseSettings, findHold } from "../store/holds.ts";
+import { inForce } from "../store/in-force.ts";
 import { findRecord, putRecord } from "../store/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { observe, type Usage } from "./observe.ts";
@@ -32,9 +33,10 @@ interface Input extends Trackers {
 }
 
 export function evaluate(tx: WriteTransaction, serviceId: string, input: Input): void {
-  const service = tx.get("service", serviceId);
+  const stored = tx.get("service", serviceId);
+  const service = stored && inForce(tx, stored);
   const autoscale = service && autoscaleOf(service.spec);
-  if (service === undefined || autoscale === undefined) return;
+  if (stored === undefined || service === undefined || autoscale === undefined) return;
   const { reason, replicas: to, status } = decide(tx, service, autoscale, input);
   const from = replicasOf(service);
   putRecord(tx, autoscaleRecords, serviceId, {
@@ -43,9 +45,16 @@ export function evaluate(tx: WriteTransaction, serviceId: string, input: Input):
     ...(to !== from && { scaledAt: Math.floor(input.now), from, to, reason }),
     serviceName: service.spec.annotations.name,
   });
-  if (to === from) return;
-  // The spec version, the previous spec and the update status stay, so a step is no update and no rollback target.
-  const spec = { ...service.spec, replicated: { ...service.spec.replicated, replicas: to } };
+  if (to !== from) scale(tx, stored, to, input.now);
+}
+
+/** The spec version, the previous spec and the update status stay, so a step is no update and no rollback target. */
+function scale(tx: WriteTransaction, service: Service, replicas: number, now: Millis): void {
+  const [hold, base] = [findHold(tx, service), findBaseSettings(tx, service)];
+  const scaled = (spec: ServiceSpec): ServiceSpec => ({ ...spec, replicated: { replicas } });
+  if (hold !== undefined && base !== undefined) applyHold(tx, service, hold, now, scaled(base));
+  // A held version may have a fixed count.
+  const spec = autoscaleOf(service.spec) === undefined ? service.spec : scaled(service.spec);
   assert(tx.update("service", { ...service, spec }).ok, "a stale service was scaled");
 }
 

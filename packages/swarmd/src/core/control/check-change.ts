@@ -10,6 +10,9 @@ import type {
 } from "@swarmkit/proto/types";
 import { findRefusedField } from "@swarmkit/spec/stack";
 import { type Outcome, refuse } from "../lib/outcome.ts";
+import { resolvePorts } from "../model/merge-specs.ts";
+import { findHold, findHoldAfterHook, writeHold } from "../store/holds.ts";
+import { inForce } from "../store/in-force.ts";
 import { transactionBytesMax } from "../store/limits.ts";
 import type { ReadView, TableName, WriteResult, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
@@ -135,12 +138,13 @@ function updateAndReleasePorts(
 ): Outcome<object> {
   const serviceVersion = versionOf(tx, "service", request.serviceId);
   const outcome = updateService({ ...request, serviceVersion }, tx, context);
-  const service = outcome.ok ? outcome.value.service : undefined;
-  if (service?.endpoint === undefined) return outcome;
-  const dynamic = service.spec.endpoint?.ports.filter((port) => port.publishedPort === 0) ?? [];
-  const ports = service.endpoint.ports.filter(({ protocol, targetPort }) =>
-    dynamic.some((port) => port.protocol === protocol && port.targetPort === targetPort),
-  );
+  const updated = outcome.ok ? outcome.value.service : undefined;
+  // A deployment goes on only after the hook has succeeded.
+  if (updated !== undefined && findHold(tx, updated)?.stage === "hook")
+    writeHold(tx, updated, findHoldAfterHook(updated, context.now), context.now);
+  const service = tx.get("service", request.serviceId);
+  if (!outcome.ok || service?.endpoint === undefined) return outcome;
+  const ports = resolvePorts(inForce(tx, service).spec.endpoint, service.endpoint);
   tx.update("service", { ...service, endpoint: { ...service.endpoint, ports } });
   return outcome;
 }

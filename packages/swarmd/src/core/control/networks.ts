@@ -10,6 +10,7 @@ import type {
   Network,
   RemoveNetworkRequest,
   RemoveNetworkResponse,
+  Service,
   Task,
 } from "@swarmkit/proto/types";
 import {
@@ -25,6 +26,7 @@ import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { emptyMeta } from "../model/empty.ts";
 import { shortIdLength } from "../model/task-dns-names.ts";
 import { findIngress } from "../store/find-ingress.ts";
+import { inForce } from "../store/in-force.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
 import { getById, mapValue, traitsOf } from "./find-objects.ts";
@@ -94,8 +96,13 @@ function findNetwork(view: ReadView, id: string, name: string): Outcome<Network>
   return network === undefined ? notFound("network", name) : succeed(network);
 }
 
+/** Returns each service with its newest spec, and with the one in force. */
+function listUsers(view: ReadView): readonly Service[] {
+  return view.find("service", { by: "all" }).flatMap((it) => [it, inForce(view, it)]);
+}
+
 function checkMeshUnused(view: ReadView): Refusal | undefined {
-  const user = view.find("service", { by: "all" }).find(({ spec }) => needsIngress(spec.endpoint));
+  const user = listUsers(view).find(({ spec }) => needsIngress(spec.endpoint));
   if (user === undefined) return undefined;
   const { name } = user.spec.annotations;
   const why = `service ${name} publishes ports through it`;
@@ -104,11 +111,9 @@ function checkMeshUnused(view: ReadView): Refusal | undefined {
 
 function checkUnused(network: Network, view: ReadView): Refusal | undefined {
   const { name } = network.spec.annotations;
-  const service = view
-    .find("service", { by: "all" })
-    .find(({ spec }) =>
-      wantedNetworks(spec.task, spec).some(({ target }) => target === network.id),
-    );
+  const service = listUsers(view).find(({ spec }) =>
+    wantedNetworks(spec.task, spec).some(({ target }) => target === network.id),
+  );
   if (service !== undefined) {
     const user = service.spec.annotations.name;
     return refuse("failed-precondition", `network ${name} is in use by service ${user}`);

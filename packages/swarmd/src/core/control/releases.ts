@@ -7,6 +7,7 @@ import type {
   ResumeUpdateRequest,
   RunJobRequest,
   Service,
+  StageServiceRequest,
   UpdateStatus,
 } from "@swarmkit/proto/types";
 import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
@@ -65,6 +66,11 @@ function resumeHold(
 ): Refusal | undefined {
   const { failure, isPaused, stage } = hold;
   if (stage === "hook" && failure !== "") return refuseFailedHook(service);
+  // Ending the user's pause does not release the service before the rest of its stack.
+  if (hold.hasHookPassed && !(isPaused && hold.isStaged)) {
+    writeHold(tx, service, findHoldAfterHook(service, now), now);
+    return undefined;
+  }
   if (stage === "promotion" && failure === "" && !isPaused) {
     return refuseFor(
       service,
@@ -84,28 +90,41 @@ function resumeHold(
 }
 
 export function promoteUpdate(
-  { force, serviceId }: PromoteUpdateRequest,
+  { force, serviceId, otherServiceIds }: PromoteUpdateRequest,
   tx: WriteTransaction,
   { now }: ControlContext,
 ): Outcome<ReleaseResponse> {
-  return changeUpdate(tx, serviceId, (service, hold) => {
-    if (hold === undefined || hold.stage === "rollout") {
-      const remedy = isUpdatePaused(service)
-        ? ": run 'swarmctl service resume' to continue its update"
-        : "";
-      return refuseFor(service, `has no canaries to promote${remedy}`);
-    }
-    if (hold.stage === "hook") {
-      if (hold.failure === "") return refuseFor(service, "is waiting for its pre-deploy hook");
-      if (!force) return refuseFailedHook(service);
-      writeHold(tx, service, findHoldAfterHook(service, false, now), now);
-      return undefined;
-    }
-    const doubt = force ? undefined : findDoubt(tx, service, hold);
-    if (doubt !== undefined) return refuseFor(service, `${doubt}: use --force to promote anyway`);
-    writeHold(tx, service, undefined, now);
-    return undefined;
-  });
+  const services: Service[] = [];
+  for (const id of new Set([serviceId, ...otherServiceIds])) {
+    const found = getById(tx, "service", id);
+    if (!found.ok) return found;
+    const refusal = checkPromotion(tx, found.value, force);
+    if (refusal !== undefined) return refusal;
+    services.push(found.value);
+  }
+  for (const service of services) {
+    const waivesHook = findHold(tx, service)?.stage === "hook";
+    writeHold(tx, service, waivesHook ? findHoldAfterHook(service, now) : undefined, now);
+  }
+  return succeed({ service: tx.get("service", serviceId) });
+}
+
+function checkPromotion(view: ReadView, service: Service, force: boolean): Refusal | undefined {
+  const hold = findHold(view, service);
+  if (hold === undefined || hold.stage === "rollout" || hold.hasHookPassed) {
+    const remedy = isUpdatePaused(service)
+      ? ": run 'swarmctl service resume' to continue its update"
+      : "";
+    return refuseFor(service, `has no canaries to promote${remedy}`);
+  }
+  if (hold.stage === "hook") {
+    if (hold.failure === "") return refuseFor(service, "is waiting for its pre-deploy hook");
+    return force ? undefined : refuseFailedHook(service);
+  }
+  const doubt = force ? undefined : findDoubt(view, service, hold);
+  return doubt === undefined
+    ? undefined
+    : refuseFor(service, `${doubt}: use --force to promote anyway`);
 }
 
 function findDoubt(view: ReadView, service: Service, hold: HoldRecord): string | undefined {
@@ -131,6 +150,22 @@ export function restoreService(
   if (serviceId === "") return createService({ spec }, tx, context, { cause });
   return updateService({ serviceId, serviceVersion, spec, rollback: "NONE" }, tx, context, {
     cause,
+  });
+}
+
+export function stageService(
+  { serviceId, serviceVersion, spec }: StageServiceRequest,
+  tx: WriteTransaction,
+  context: ControlContext,
+): Outcome<ReleaseResponse> {
+  const written =
+    serviceId === ""
+      ? createService({ spec }, tx, context)
+      : updateService({ serviceId, serviceVersion, spec, rollback: "NONE" }, tx, context);
+  if (!written.ok) return written;
+  return changeUpdate(tx, written.value.service?.id ?? "", (service, hold) => {
+    if (hold?.stage === "hook") writeHold(tx, service, { ...hold, isStaged: true }, context.now);
+    return undefined;
   });
 }
 

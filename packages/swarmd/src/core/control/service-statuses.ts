@@ -7,6 +7,7 @@ import type {
 } from "@swarmkit/proto/types";
 import { isGlobal, isOfThisRun } from "@swarmkit/spec";
 import { type Outcome, succeed } from "../lib/outcome.ts";
+import { inForce } from "../store/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** Counts the tasks of each service. For a removed service, remaining tasks are counted and the desired count is 0. */
@@ -25,7 +26,7 @@ function countTasks(serviceId: string, view: ReadView): ListServiceStatusesRespo
   for (const { status } of tasks) if (status.state === "RUNNING") runningTasks += 1;
   return {
     serviceId,
-    desiredTasks: service === undefined ? 0 : countDesired(service, tasks),
+    desiredTasks: service === undefined ? 0 : countDesired(inForce(view, service), tasks),
     runningTasks,
     completedTasks: service?.jobStatus === undefined ? 0 : countCompleted(service, tasks),
   };

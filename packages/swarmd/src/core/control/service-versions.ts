@@ -12,8 +12,9 @@ import {
   isUpdatePaused,
 } from "@swarmkit/spec";
 import { findManualScaling, withLiveReplicas } from "@swarmkit/spec/autoscale";
+import { affinityPolicy, zoneMaxPolicy } from "@swarmkit/spec/placement";
 import { isCronJob } from "@swarmkit/spec/releases";
-import { stackLabel } from "@swarmkit/spec/stack";
+import { dependenciesLabel, stackLabel } from "@swarmkit/spec/stack";
 import { isEqual } from "../lib/equal.ts";
 import { type Refusal, refuse } from "../lib/outcome.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
@@ -22,6 +23,8 @@ import { findRollbackSpec } from "../store/holds.ts";
 import type { ReadView } from "../store/types.ts";
 
 type Versions = Pick<Service, "previousSpec" | "previousSpecVersion">;
+
+const placementLabels = [affinityPolicy.label, zoneMaxPolicy.label, dependenciesLabel];
 
 interface Moment {
   readonly view: ReadView;
@@ -34,8 +37,8 @@ export function replaceSpec(
   next: { readonly spec: ServiceSpec; readonly specVersion: Version },
   moment: Moment,
 ): Service {
-  // Scaling during an incident must not resume a paused update and start more tasks of the failing version.
-  const staysPaused = isUpdatePaused(service) && isScaled(service.spec, next.spec);
+  // Scaling or labeling during an incident must not resume a paused update and start more tasks of the failing version.
+  const staysPaused = isUpdatePaused(service) && isUnrelatedChange(service.spec, next.spec);
   const updateStatus = staysPaused ? service.updateStatus : undefined;
   const spec = withLiveReplicas(next.spec, service.spec);
   return { ...service, ...next, spec, ...versionsToKeep(service, moment), updateStatus };
@@ -106,6 +109,18 @@ function provesSpec(task: Task, service: Service, { view, now }: Moment): boolea
   const monitorMs = monitor === undefined ? defaultUpdateMonitorMs : fromDuration(monitor);
   if (state !== "RUNNING" || now - statusTime(task) < monitorMs) return false;
   return !isTaskDirty(service, task, view.get("node", task.nodeId));
+}
+
+/** Whether the specs differ, but in nothing that could let a failed task start. */
+function isUnrelatedChange(old: ServiceSpec, next: ServiceSpec): boolean {
+  const essenceOf = (spec: ServiceSpec): object => ({
+    ...spec,
+    replicated: undefined,
+    annotations: placementLabels.map((label) => spec.annotations.labels[label]),
+  });
+  const hasChanged =
+    !isEqual(old.replicated, next.replicated) || !isEqual(old.annotations, next.annotations);
+  return hasChanged && isEqual(essenceOf(old), essenceOf(next));
 }
 
 /** Whether the two specs differ only in their replica count. */

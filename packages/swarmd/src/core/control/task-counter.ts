@@ -1,5 +1,6 @@
 import type { CountTasksResponse, Service } from "@swarmkit/proto/types";
 import { countOwn, type TaskCounts } from "@swarmkit/spec";
+import { inForce } from "../store/in-force.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
 
 /** Caches task counts per service. A service is recounted only after a change that affects it. */
@@ -33,7 +34,7 @@ export class TaskCounter {
     const known = this.#counts.get(service.id);
     if (known !== undefined) return known;
     const tasks = view.find("task", { by: "service", serviceId: service.id });
-    const counts = countOwn(service, tasks, (nodeId) => view.get("node", nodeId));
+    const counts = countOwn(inForce(view, service), tasks, (nodeId) => view.get("node", nodeId));
     this.#counts.set(service.id, counts);
     return counts;
   }

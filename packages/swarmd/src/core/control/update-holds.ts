@@ -1,18 +1,19 @@
 // Decides whether a new spec must pass a pre-deploy hook or canaries, in the transaction that stores it.
-import type { Service, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
+import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isJob } from "@swarmkit/spec";
 import { readPolicy } from "@swarmkit/spec/policies";
 import {
   type HoldRecord,
   holdRecords,
   isCronJob,
+  isSameVersion,
   newHold,
   preDeployPolicy,
-  withoutCredentials,
 } from "@swarmkit/spec/releases";
-import { isEqual } from "../lib/equal.ts";
-import type { Millis } from "../lib/time.ts";
-import { applyHold, findHold, findHoldAfterHook } from "../store/holds.ts";
+import { type Millis, toTimestamp } from "../lib/time.ts";
+import { addNetworks, networksOf, repeatChanges, withoutExposure } from "../model/merge-specs.ts";
+import { applyHold, findBaseSettings, findHold, findHoldAfterHook } from "../store/holds.ts";
+import { inForce } from "../store/in-force.ts";
 import { removeRecord } from "../store/records.ts";
 import type { WriteTransaction } from "../store/types.ts";
 
@@ -30,14 +31,36 @@ export function holdUpdate(
   const service = hasNeverRun
     ? { ...given, previousSpec: undefined, previousSpecVersion: undefined }
     : given;
-  const isSame = before !== undefined && isSameVersion(before.spec, service.spec);
+  const isSame = before !== undefined && isSameVersion(before.spec.task, service.spec.task);
   const isNewHook =
     old?.stage === "hook" && before !== undefined && hookOf(before) !== hookOf(service);
   const hold = isSame && !isNewHook ? old : findFirstHold(service, now);
-  if (hold === undefined)
-    return skipHold(tx, old === undefined ? service : { ...service, updateStatus: undefined });
+  if (hold === undefined) {
+    const unheld = old === undefined ? service : { ...service, updateStatus: undefined };
+    return skipHold(tx, keepNetworks(unheld, now));
+  }
   const updateStatus = hold === old ? before?.updateStatus : undefined;
-  return applyHold(tx, { ...service, updateStatus }, hold, now);
+  const base = before === undefined ? withoutExposure(service.spec) : findBase(tx, before, service);
+  return applyHold(tx, { ...service, updateStatus }, hold, now, base);
+}
+
+/** A new version starts from whatever is in force. Any other change needs no new task, and applies at once. */
+function findBase(tx: WriteTransaction, before: Service, { spec }: Service): ServiceSpec {
+  const current = inForce(tx, before).spec;
+  if (!isSameVersion(before.spec.task, spec.task)) return current;
+  return repeatChanges(findBaseSettings(tx, before) ?? current, before.spec, spec);
+}
+
+/** The updater would set the status too late, after the allocator has released the old networks' virtual IPs. */
+function keepNetworks(service: Service, now: Millis): Service {
+  const { previousSpec, spec, updateStatus } = service;
+  if (updateStatus !== undefined || previousSpec === undefined) return service;
+  if (addNetworks(spec, networksOf(previousSpec)) === spec) return service;
+  const startedAt = toTimestamp(now);
+  return {
+    ...service,
+    updateStatus: { state: "UPDATING", message: "update in progress", startedAt },
+  };
 }
 
 export function skipHold(tx: WriteTransaction, service: Service): Service {
@@ -48,20 +71,11 @@ export function skipHold(tx: WriteTransaction, service: Service): Service {
 function findFirstHold(service: Service, now: Millis): HoldRecord | undefined {
   const { previousSpec, spec } = service;
   // Deploying the proven version again is a rollback.
-  if (previousSpec !== undefined && isSameVersion(previousSpec, spec)) return undefined;
-  if (hookOf(service) === "") return findHoldAfterHook(service, false, now);
+  if (previousSpec !== undefined && isSameVersion(previousSpec.task, spec.task)) return undefined;
+  if (hookOf(service) === "") return findHoldAfterHook(service, now);
   return { ...newHold, stage: "hook", since: now };
 }
 
 function hookOf({ spec }: Service): string {
   return readPolicy(preDeployPolicy, spec);
-}
-
-/** Whether the tasks of both specs run the same software with the same settings, wherever they run. */
-function isSameVersion(left: ServiceSpec, right: ServiceSpec): boolean {
-  const versionOf = (spec: ServiceSpec): TaskSpec => ({
-    ...withoutCredentials(spec).task,
-    placement: undefined,
-  });
-  return isEqual(versionOf(left), versionOf(right));
 }

@@ -1,6 +1,6 @@
 // An index of the swarm's overlay networks and their endpoints, built from one manager's copy of the store. Nodes look
 // up endpoints by network, and the store has no such index.
-import type { CarriedEndpoint, CarriedNetwork, CarriedService } from "@swarmkit/proto/types";
+import type { CarriedEndpoint, CarriedNetwork, CarriedService, Task } from "@swarmkit/proto/types";
 import { carriesByGossip } from "@swarmkit/spec/swarmd-version";
 import { isEqual } from "../lib/equal.ts";
 import {
@@ -11,7 +11,9 @@ import {
   toCarriedNetwork,
   toCarriedService,
 } from "../model/carried-records.ts";
+import { inForce } from "../store/in-force.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
+import { findTargetPorts, isExposed } from "./target-ports.ts";
 
 /** A change that may have to be sent to a follower. */
 export interface IndexChange {
@@ -113,13 +115,17 @@ export class EndpointIndex {
       }
       case "service": {
         const { id } = event.object;
-        this.#setService(id, isGone ? undefined : toCarriedService(event.object));
+        // A hold's record belongs to the service as the view has it.
+        const service = isGone ? undefined : view.get("service", id);
+        this.#setService(id, service && toCarriedService(inForce(view, service)));
+        if (event.kind !== "update" || service === undefined || !isExposed(view, service)) return;
+        for (const task of view.find("task", { by: "service", serviceId: id }))
+          if (this.#byOwner.has(task.id)) this.#setTask(task, view);
         return;
       }
       case "task": {
-        const { id, nodeId } = event.object;
-        const node = this.#nodes.get(nodeId) ?? unknownNode;
-        this.#setEndpoints(id, isGone ? [] : placesOfTask(event.object, node));
+        if (isGone) this.#setEndpoints(event.object.id, []);
+        else this.#setTask(event.object, view);
         return;
       }
       case "node": {
@@ -157,6 +163,14 @@ export class EndpointIndex {
     }
   }
 
+  #setTask(task: Task, view: ReadView): void {
+    const node = this.#nodes.get(task.nodeId) ?? unknownNode;
+    this.#setEndpoints(
+      task.id,
+      placesOfTask(task, node, () => findTargetPorts(view, task)),
+    );
+  }
+
   /** Replaces the endpoints of a task or node. */
   #setEndpoints(ownerId: string, records: readonly CarriedEndpoint[]): void {
     const before = this.#byOwner.get(ownerId) ?? [];
@@ -182,9 +196,7 @@ export class EndpointIndex {
     if (isEqual(this.#nodes.get(id), facts)) return;
     if (facts === undefined) this.#nodes.delete(id);
     else this.#nodes.set(id, facts);
-    for (const task of view.find("task", { by: "node", nodeId: id })) {
-      this.#setEndpoints(task.id, placesOfTask(task, facts ?? unknownNode));
-    }
+    for (const task of view.find("task", { by: "node", nodeId: id })) this.#setTask(task, view);
   }
 
   #membersOf(networkId: string): Members {

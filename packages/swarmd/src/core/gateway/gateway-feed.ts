@@ -8,12 +8,13 @@ import type {
 import { isTerminal } from "@swarmkit/spec";
 import { certificateKey, isGateway, isGatewayTask, routesOf } from "@swarmkit/spec/gateway";
 import { readPolicy } from "@swarmkit/spec/policies";
-import { canaryWeightPolicy } from "@swarmkit/spec/releases";
+import { canaryWeightPolicy, holdRecords } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";
 import type { Millis } from "../lib/time.ts";
 import { findCanaryTasks } from "../store/canaries.ts";
 import { findGatewayNetwork, findRouteOwners } from "../store/gateway.ts";
 import { findHold } from "../store/holds.ts";
+import { changedKey } from "../store/records.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
 import { findAcme, isCertificateEvent, readKeyPair } from "./certificate-store.ts";
 import { CertificateChooser } from "./choose-certificate.ts";
@@ -73,6 +74,7 @@ export function concernsGateway(event: StoreEvent): boolean {
       event.kind === "create" && canaryWeightPolicy.label in event.object.serviceAnnotations.labels;
     return mayBeCanary || isGatewayTask(event.object);
   }
+  if (changedKey(event, holdRecords) !== undefined) return true;
   if (event.table !== "service") return isCertificateEvent(event);
   const specs = event.kind === "update" ? [event.old.spec, event.object.spec] : [event.object.spec];
   return specs.some((spec) => routesOf(spec).length > 0 || isGateway(spec.annotations));

@@ -15,8 +15,8 @@ export const responderPort = 8089;
 
 export interface ProxyState {
   readonly routes: readonly GatewayRoute[];
-  /** Returns a service's healthy tasks. */
-  readonly backendsOf: (serviceId: string) => readonly Backend[];
+  /** Returns the healthy tasks that serve a route. */
+  readonly backendsOf: (route: GatewayRoute) => readonly Backend[];
   readonly certificates: readonly KeyPair[];
   /** Served for unknown hosts. Without it, Traefik generates an RSA key on every reload. */
   readonly fallback: KeyPair;
@@ -56,7 +56,7 @@ export function toProxyConfig(state: ProxyState): object {
     const servers = responders.map((address) => ({ url: `http://${address}:${responderPort}` }));
     services["challenge"] = { loadBalancer: { servers } };
   }
-  for (const group of groupRoutes(state.routes)) addGroup(group, state, routers, services);
+  for (const group of groupRoutes(state)) addGroup(group, routers, services);
   const middlewares = {
     redirect: { redirectScheme: { scheme: "https", port: String(httpsPort), permanent: true } },
     revision: { headers: { customResponseHeaders: { [revisionHeader]: revision } } },
@@ -74,29 +74,42 @@ export function toProxyConfig(state: ProxyState): object {
   };
 }
 
-interface RouteGroup extends Omit<GatewayRoute, "host"> {
+interface RouteGroup {
+  /** The name of Traefik's service. */
+  readonly name: string;
+  readonly path: string;
   readonly hosts: string[];
+  readonly backends: readonly Backend[];
 }
 
 /** Traefik's reload time grows with the number of routers, so hosts with the same target share one. */
-function groupRoutes(routes: readonly GatewayRoute[]): Iterable<RouteGroup> {
+function groupRoutes({ routes, backendsOf }: ProxyState): Iterable<RouteGroup> {
   const groups = new Map<string, RouteGroup>();
+  // During an update, the routes to one port can have different tasks.
+  const variants = new Map<string, string[]>();
   for (const { serviceId, ...text } of routes) {
     // Checked again, because the manager may be of another release.
     const route = parseRoute(formatRoute(text));
     if (!route.ok) continue;
     const { host, path, port } = route.value;
-    const key = `${serviceId} ${port} ${path}`;
-    const group = groups.get(key) ?? { serviceId, path, port, hosts: [] };
+    const backends = backendsOf({ ...route.value, serviceId });
+    const [target, variant] = [
+      `${serviceId.replace(/\W/g, "_")}-${port}`,
+      JSON.stringify(backends),
+    ];
+    const known = variants.get(target) ?? [];
+    if (!known.includes(variant)) variants.set(target, [...known, variant]);
+    const number = variants.get(target)?.indexOf(variant);
+    const name = number === 0 ? target : `${target}-${number}`;
+    const group = groups.get(`${name} ${path}`) ?? { name, path, hosts: [], backends };
     group.hosts.push(host);
-    groups.set(key, group);
+    groups.set(`${name} ${path}`, group);
   }
   return groups.values();
 }
 
 function addGroup(
-  { hosts, path, port, serviceId }: RouteGroup,
-  { backendsOf }: ProxyState,
+  { name, hosts, path, backends }: RouteGroup,
   routers: Section,
   services: Section,
 ): void {
@@ -112,8 +125,8 @@ function addGroup(
   // Traefik gives `@` and `.` in names a meaning.
   const pathName = path.replace(/[^a-z0-9]/g, (character) => `_${character.charCodeAt(0)}_`);
   for (const { scheme, ...match } of variants) {
-    const service = `${serviceId.replace(/\W/g, "_")}-${port}-${scheme}`;
-    const servers = backendsOf(serviceId).map(({ address, weight }) => ({
+    const service = `${name}-${scheme}`;
+    const servers = backends.map(({ address, port, weight }) => ({
       url: `${scheme}://${address}:${port}`,
       ...(weight !== undefined && { weight }),
     }));

@@ -72,11 +72,16 @@ export function toCarriedNetwork(network: Network): CarriedNetwork | undefined {
 }
 
 /** Returns a task's endpoints. They exist from when the task is scheduled until it terminates. */
-export function placesOfTask(task: Task, node: NodeFacts): readonly CarriedEndpoint[] {
+export function placesOfTask(
+  task: Task,
+  node: NodeFacts,
+  findTargetPorts: () => CarriedEndpoint["targetPorts"] = () => ({}),
+): readonly CarriedEndpoint[] {
   const { id: taskId, nodeId, serviceId, status } = task;
   if (nodeId === "" || isTerminal(status.state) || task.networks.length === 0) return [];
   const [taskName = "", ...aliases] = dnsNamesOf(task, node.description);
   const state = stateOf(task, node);
+  const targetPorts = findTargetPorts();
   return task.networks.flatMap((attachment) =>
     toPlace(attachment, { owner: taskId, nodeId, nodeAddress: node.address }).map((place) => ({
       ...place,
@@ -86,6 +91,7 @@ export function placesOfTask(task: Task, node: NodeFacts): readonly CarriedEndpo
       taskName,
       aliases,
       state,
+      targetPorts,
     })),
   );
 }
@@ -132,6 +138,7 @@ function toPlace(
     mac: "",
     aliases: [],
     byGossip: false,
+    targetPorts: {},
   };
   const id = placeId(owner, network.id);
   const state = "REACHABLE";

@@ -8,6 +8,7 @@ import type {
   GossipEndpointRecord,
   GossipPeerRecord,
 } from "@swarmkit/proto/types";
+import { publishedPortKey } from "@swarmkit/spec";
 import type { NetworkDb } from "../gossip/network-db.ts";
 import {
   balancerName,
@@ -19,6 +20,7 @@ import {
 } from "../gossip/records.ts";
 import { isEqual } from "../lib/equal.ts";
 import type { Millis } from "../lib/time.ts";
+import { findTargetPort } from "../model/task-targets.ts";
 import { bare, macOf } from "./addresses.ts";
 import type { EndpointMap } from "./endpoint-map.ts";
 import { gossipProtocols } from "./engine-endpoints.ts";
@@ -115,14 +117,19 @@ function nameBalancer(
 
 function nameTask(
   map: EndpointMap,
-  { address, aliases, networkId, serviceId, state, taskId, taskName }: CarriedEndpoint,
+  endpoint: CarriedEndpoint,
   isWithdrawn: boolean,
 ): GossipEndpointRecord | undefined {
+  const { address, aliases, networkId, serviceId, state, taskId, taskName } = endpoint;
   if (state === "REACHABLE") return undefined;
   const service = map.services.get(serviceId);
   const attachment = service?.places.find((each) => each.networkId === networkId);
   const isOfMesh = map.networks.get(networkId)?.ingress === true;
-  const ports = isOfMesh ? (service?.ports ?? []) : [];
+  const ports = (isOfMesh ? (service?.ports ?? []) : []).map((port) => ({
+    ...port,
+    targetPort:
+      findTargetPort(endpoint, publishedPortKey(port), port.targetPort) || port.targetPort,
+  }));
   return getCodec("GossipEndpointRecord").create({
     name: `${taskName}.${taskId}`,
     ip: bare(address),

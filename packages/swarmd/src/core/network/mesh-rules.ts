@@ -214,7 +214,8 @@ const separateChainsMax = 100;
 function groupPorts(ports: readonly MeshPort[]): readonly PortGroup[] {
   const alike = Map.groupBy(
     ports,
-    ({ isSticky, protocol, tasks }) => `${protocol} ${isSticky} ${tasks}`,
+    ({ isSticky, protocol, published, targets, tasks }) =>
+      `${protocol} ${isSticky} ${tasks} ${targets && published}`,
   );
   const groups = [...alike.values()].flatMap((same): readonly PortGroup[] => {
     const [first, ...others] = same;
@@ -239,7 +240,7 @@ function chainOf({ protocol, published }: MeshPort): string {
 
 /** A port without tasks is not translated, so its connections are refused. */
 function choose(group: PortGroup): string {
-  const [{ isSticky, protocol, published, target, tasks }] = group;
+  const [{ isSticky, protocol, published, target, targets, tasks }] = group;
   if (tasks.length === 0)
     return group.length > 1 ? "accept" : `${protocol} dport ${published} accept`;
   const by = isSticky ? "jhash ip saddr" : "numgen random";
@@ -249,7 +250,9 @@ function choose(group: PortGroup): string {
     const to = `${by} mod ${tasks.length} map { ${addresses} } : ${protocol} dport map { ${targets} }`;
     return `meta l4proto ${protocol} dnat to ${to}`;
   }
-  const choices = tasks.map((task, position) => `${position} : ${task} . ${target}`).join(", ");
+  const choices = tasks
+    .map((task, position) => `${position} : ${task} . ${targets?.[position] ?? target}`)
+    .join(", ");
   const chosen = `${by} mod ${tasks.length} map { ${choices} }`;
   return `${protocol} dport ${published} dnat ip addr . port to ${chosen}`;
 }

@@ -1,5 +1,7 @@
 // The routing mesh: every node accepts connections on a published port and routes them to a task on any node.
 import type { PortConfigProtocol } from "@swarmkit/proto/types";
+import { compareText, publishedPortKey } from "@swarmkit/spec";
+import { findTargetPort, findTargets } from "../model/task-targets.ts";
 import { bare } from "./addresses.ts";
 import type { EndpointMap } from "./endpoint-map.ts";
 import { type OwnTasks, planSourceIp, type SourceIpPlan } from "./mesh-source-ip.ts";
@@ -10,6 +12,8 @@ export interface MeshPort {
   readonly target: number;
   /** The ingress network addresses of the tasks that accept connections. */
   readonly tasks: readonly string[];
+  /** The container port of each task, while they differ from `target`. */
+  readonly targets?: readonly number[];
   /** Session affinity by source IP. */
   readonly isSticky: boolean;
 }
@@ -59,21 +63,25 @@ const protocols: Readonly<Record<PortConfigProtocol, MeshPort["protocol"]>> = {
 export function planMesh(map: EndpointMap, node: MeshNode): MeshPlan | undefined {
   const network = [...map.networks.values()].find(({ ingress }) => ingress);
   if (network === undefined) return undefined;
-  const tasksOf = (serviceId: string): readonly string[] =>
-    map
-      .tasksOfService(network.id, serviceId)
+  const ports = [...map.services.values()].flatMap(({ id, ports: published, sticky: isSticky }) => {
+    if (published.length === 0) return [];
+    const active = map
+      .tasksOfService(network.id, id)
       .filter(({ state }) => state === "ACTIVE")
-      .map(({ address }) => bare(address))
-      .sort();
-  const ports = [...map.services.values()].flatMap(({ id, ports: published, sticky: isSticky }) =>
-    published.map((port) => ({
-      protocol: protocols[port.protocol],
-      published: port.publishedPort,
-      target: port.targetPort,
-      tasks: tasksOf(id),
-      isSticky,
-    })),
-  );
+      .sort((left, right) => compareText(bare(left.address), bare(right.address)));
+    return published.map((port): MeshPort => {
+      const found = findTargets(active, publishedPortKey(port), port.targetPort);
+      const targets = found.map((target) => target.port);
+      return {
+        protocol: protocols[port.protocol],
+        published: port.publishedPort,
+        target: port.targetPort,
+        tasks: found.map(({ endpoint }) => bare(endpoint.address)),
+        ...(targets.some((target) => target !== port.targetPort) && { targets }),
+        isSticky,
+      };
+    });
+  });
   const order = ({ protocol, published }: MeshPort): string => `${protocol} ${published}`;
   return {
     networkId: network.id,
@@ -95,12 +103,12 @@ function planEngineTraffic(
   if (sources.length === 0) return undefined;
   const ports = [...map.services.values()].flatMap(({ id, ports: published }) => {
     const own = map.tasksOfService(networkId, id).filter((task) => task.nodeId === nodeId);
-    return published.flatMap(({ protocol, publishedPort, targetPort: target }) =>
-      own.map(({ address }) => ({
-        protocol: protocols[protocol],
-        address: bare(address),
-        published: publishedPort,
-        target,
+    return published.flatMap((port) =>
+      own.map((task) => ({
+        protocol: protocols[port.protocol],
+        address: bare(task.address),
+        published: port.publishedPort,
+        target: findTargetPort(task, publishedPortKey(port), port.targetPort) || port.targetPort,
       })),
     );
   });

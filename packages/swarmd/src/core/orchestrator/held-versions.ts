@@ -1,25 +1,10 @@
 // While an update is held, only its canaries get the new version. Every other instance is pinned: the update leaves
 // its task alone, and any new task that it needs has the previous spec.
 import type { Service, Task } from "@swarmkit/proto/types";
-import { canaryKey, canaryKeys } from "../store/canaries.ts";
 import { findHold } from "../store/holds.ts";
+import { isPinned } from "../store/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 import { isTaskDirtyIn } from "./dirty-slots.ts";
-
-type Place = Pick<Task, "nodeId" | "slot">;
-
-export function isPinned(view: ReadView, service: Service, place: Place): boolean {
-  const hold = findHold(view, service);
-  return hold !== undefined && !canaryKeys(hold).has(canaryKey(service, place));
-}
-
-/** Returns the service from which the instance's next task is created. */
-export function findVersionFor(view: ReadView, service: Service, place: Place): Service {
-  const { previousSpec: spec, previousSpecVersion: specVersion } = service;
-  return spec !== undefined && isPinned(view, service, place)
-    ? { ...service, spec, specVersion }
-    : service;
-}
 
 /** Whether the service has no version that may run yet, because its first one is held. */
 export function lacksVersion(view: ReadView, service: Service): boolean {
@@ -32,11 +17,8 @@ export function omitPinned<Slot extends readonly Task[]>(
   service: Service,
   slots: readonly Slot[],
 ): readonly Slot[] {
-  const hold = findHold(view, service);
-  if (hold === undefined) return slots;
-  return slots.filter(
-    ([task]) => task !== undefined && canaryKeys(hold).has(canaryKey(service, task)),
-  );
+  if (findHold(view, service) === undefined) return slots;
+  return slots.filter(([task]) => task !== undefined && !isPinned(view, service, task));
 }
 
 /** Whether the task is out of date and an update may replace it. */

@@ -5,6 +5,7 @@ import { meetsConstraints } from "@swarmkit/spec";
 import { isEqual } from "../lib/equal.ts";
 import { availabilityFor } from "../model/availability.ts";
 import { isPendingNode } from "../model/pending-node.ts";
+import { findVersionFor } from "../store/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 import type { Instance } from "./instance.ts";
 import { isNodeLost } from "./task-health.ts";
@@ -20,8 +21,10 @@ export function judgeNode(service: Service, node: Node | undefined): NodeFitness
 }
 
 /** Whether the instance can get a new task. An ineligible node gets its task once it becomes eligible again. */
-export function isOpen(view: ReadView, service: Service, { nodeId }: Instance): boolean {
-  return nodeId === "" || judgeNode(service, view.get("node", nodeId)) === "fit";
+export function isOpen(view: ReadView, service: Service, instance: Instance): boolean {
+  if (instance.nodeId === "") return true;
+  const node = view.get("node", instance.nodeId);
+  return judgeNode(findVersionFor(view, service, instance), node) === "fit";
 }
 
 /** Whether a node update may affect task placement. Most node updates concern only the session. */

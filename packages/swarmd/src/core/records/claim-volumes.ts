@@ -14,6 +14,7 @@ import {
 import { type CopyMarker, type CopyRecord, toMarker } from "@swarmkit/spec/records";
 import { toClaimsLabel } from "../model/volume-claims.ts";
 import { withUse } from "../model/volume-use.ts";
+import { findServiceOf } from "../store/in-force.ts";
 import { findDataNode } from "../store/slot-data.ts";
 import { findCurrent, listCopies, placeOn } from "./volume-copies.ts";
 import type { Location, VolumeLocator } from "./volume-locator.ts";
@@ -32,7 +33,7 @@ interface Assignment {
 }
 
 export function claimVolumes(locator: VolumeLocator, task: Task, node: Node): Claims {
-  const service = locator.view.get("service", task.serviceId);
+  const service = findServiceOf(locator.view, task);
   if (service === undefined || isGlobal(service.spec)) return { labels: {}, records: [] };
   const assignment = { locator, task, service, node };
   const located = locator.locateAll(task);

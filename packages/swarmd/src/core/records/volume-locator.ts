@@ -14,6 +14,7 @@ import {
 import type { CopyRecord } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { isHeld, isTemplated, slotRecords, splitList } from "@swarmkit/spec/stateful";
+import { findServiceOf, inForce, listVersions } from "../store/in-force.ts";
 import { findRecord } from "../store/records.ts";
 import { keyOfSlot } from "../store/slot-data.ts";
 import type { ReadView } from "../store/types.ts";
@@ -58,9 +59,7 @@ export class VolumeLocator {
       this.view
         .find("service", { by: "all" })
         .filter(({ spec }) => ownerIdOf(spec) === undefined)
-        .flatMap((service) =>
-          listVolumeMounts(slotOfService(service, 1)).map((mount) => ({ service, mount })),
-        ),
+        .flatMap((service) => listSharers(this.view, service)),
       ({ mount }) => mount.name,
     );
     return this.#sharers.get(name) ?? [];
@@ -75,7 +74,8 @@ export class VolumeLocator {
 
   ownerOf({ serviceAnnotations: annotations, serviceId }: VolumeUser): Service | undefined {
     const owner = this.view.get("service", ownerIdOf({ annotations }) ?? "");
-    return owner ?? this.view.get("service", serviceId);
+    const service = owner ?? this.view.get("service", serviceId);
+    return service && inForce(this.view, service);
   }
 
   /** Omits the volumes that have no data yet, and those for which any node will do. */
@@ -84,7 +84,7 @@ export class VolumeLocator {
   }
 
   locate(user: VolumeUser, mount: VolumeMount): Location | undefined {
-    const [service, owner] = [this.view.get("service", user.serviceId), this.ownerOf(user)];
+    const [service, owner] = [findServiceOf(this.view, user), this.ownerOf(user)];
     if (service === undefined || owner === undefined || isGlobal(service.spec)) return undefined;
     const copies = listCopies(this.view, mount.name);
     if (copies.length === 0 || copies.some(({ state }) => state === "remote")) return undefined;
@@ -115,7 +115,7 @@ export class VolumeLocator {
     copies: readonly CopyRecord[],
   ): CopyRecord | undefined {
     if (owner.spec.replicated === undefined) return undefined;
-    const key = keyOfSlot(owner, owner === service ? user.slot : 1);
+    const key = keyOfSlot(owner, owner.id === service.id ? user.slot : 1);
     const { nodeId = "", volumes = "" } = findRecord(this.view, slotRecords, key) ?? {};
     const hasUsed = splitList(volumes).some((name) => name === mount.source || isTemplated(name));
     const recorded = hasUsed ? copies.find((copy) => copy.nodeId === nodeId) : undefined;
@@ -215,6 +215,16 @@ export class VolumeLocator {
   #hasWriter(nodeId: string, name: string): boolean {
     return this.usersOn(nodeId, name).some((task) => findMount(task, name)?.isWritable);
   }
+}
+
+/** Includes the volumes of a held version, which its hook uses. */
+function listSharers(view: ReadView, newest: Service): readonly Sharer[] {
+  const sharers = new Map<string, Sharer>();
+  for (const service of new Set([...listVersions(view, newest), newest])) {
+    for (const mount of listVolumeMounts(slotOfService(service, 1)))
+      if (!sharers.has(mount.name)) sharers.set(mount.name, { service, mount });
+  }
+  return [...sharers.values()];
 }
 
 export function findMount(user: VolumeUser, name: string): VolumeMount | undefined {

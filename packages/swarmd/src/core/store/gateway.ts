@@ -12,6 +12,7 @@ import {
   routesOf,
 } from "@swarmkit/spec/gateway";
 import { compareTimestamps } from "../lib/time.ts";
+import { inForce } from "./in-force.ts";
 import { findRecord, putRecord } from "./records.ts";
 import type { ReadView, WriteTransaction } from "./types.ts";
 
@@ -43,10 +44,11 @@ export function keepGatewaySettings(tx: WriteTransaction, { spec }: Service): vo
   putRecord(tx, acmeRecords, acmeKey, { ...acme, lastSettings: JSON.stringify(settings) });
 }
 
-/** Returns the routes of all services, including those that another service owns. Older services come first. */
+/** Returns the routes in force of all services, including those that another service owns. Older services come first. */
 export function listRoutes(view: ReadView): readonly OwnedRoute[] {
   return view
     .find("service", { by: "all" })
+    .map((service) => inForce(view, service))
     .filter(({ spec }) => routesOf(spec).length > 0)
     .sort(byAge)
     .flatMap((service) => routesOf(service.spec).map((route) => ({ ...route, service })));
@@ -72,11 +74,20 @@ export function findRouteConflict(
 ): OwnedRoute | undefined {
   const added = new Set(routesOf(spec).map(routeKey));
   const current = view.get("service", serviceId);
-  for (const route of current === undefined ? [] : routesOf(current.spec)) {
+  for (const route of current === undefined ? [] : listClaims(view, current))
     added.delete(routeKey(route));
-  }
   if (added.size === 0) return undefined;
-  return listRoutes(view).find((route) => added.has(routeKey(route)));
+  return view
+    .find("service", { by: "all" })
+    .flatMap((service) => listClaims(view, service))
+    .find((route) => added.has(routeKey(route)));
+}
+
+/** A held version's routes are not served yet, but they are reserved for it. */
+function listClaims(view: ReadView, service: Service): readonly OwnedRoute[] {
+  return [...new Set([service, inForce(view, service)])]
+    .flatMap(({ spec }) => routesOf(spec))
+    .map((route) => ({ ...route, service }));
 }
 
 function byAge(left: Service, right: Service): number {

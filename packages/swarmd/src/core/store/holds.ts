@@ -11,31 +11,41 @@ import {
   holdRecords,
   newHold,
   promoteAfterPolicy,
+  readSpecPayload,
+  toSettingsPayload,
 } from "@swarmkit/spec/releases";
 import { assert } from "../lib/assert.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
-import { findRecord, putRecord, removeRecord } from "./records.ts";
+import { findInForce } from "./in-force.ts";
+import { findResource, putRecord, removeRecord } from "./records.ts";
 import type { ReadView, WriteTransaction } from "./types.ts";
 
 const canaryLabels = new Set(
   [canaryPolicy, canaryWeightPolicy, promoteAfterPolicy].map(({ label }) => label),
 );
 
-/** Ignores the record if a leader without holds has updated the service since, because that update was not held. */
 export function findHold(view: ReadView, service: Service): HoldRecord | undefined {
-  const { id, specVersion, updateStatus } = service;
-  if (updateStatus?.state !== "PAUSED" && updateStatus?.state !== "UPDATING") return undefined;
-  const hold = findRecord(view, holdRecords, id);
-  return hold?.specIndex === (specVersion?.index ?? 0) ? hold : undefined;
+  return findInForce(view, service).hold;
+}
+
+/** Returns the settings from before the held update, without those that a canary adds. */
+export function findBaseSettings(view: ReadView, service: Service): ServiceSpec | undefined {
+  if ((findHold(view, service)?.stage ?? "rollout") === "rollout") return undefined;
+  return readSpecPayload(findResource(view, holdRecords, service.id)?.payload);
 }
 
 /**
  * Returns the spec that a rollback restores. A held update may have brought its canary settings with it. They stay,
- * because the next attempt would otherwise replace every task at once.
+ * because the next attempt would otherwise replace every task at once. Scaling during the hold stays too.
  */
 export function findRollbackSpec(view: ReadView, service: Service): ServiceSpec | undefined {
   const { spec } = service;
-  const previousSpec = service.previousSpec && withLiveReplicas(service.previousSpec, spec);
+  const base = findBaseSettings(view, service);
+  const previousSpec =
+    service.previousSpec &&
+    (base === undefined
+      ? withLiveReplicas(service.previousSpec, spec)
+      : { ...service.previousSpec, replicated: base.replicated });
   if (previousSpec === undefined || findHold(view, service) === undefined) return previousSpec;
   if (readPolicy(canaryPolicy, previousSpec).amount > 0) return previousSpec;
   const kept = Object.entries(spec.annotations.labels).filter(([label]) => canaryLabels.has(label));
@@ -43,14 +53,16 @@ export function findRollbackSpec(view: ReadView, service: Service): ServiceSpec 
   return { ...previousSpec, annotations: { ...previousSpec.annotations, labels } };
 }
 
-/** Writes the record, and returns the service with the matching status, for the caller to write. */
+/** Writes the record, and returns the service with the matching status, for the caller to write. `base` replaces the stored settings. */
 export function applyHold(
   tx: WriteTransaction,
   service: Service,
   hold: HoldRecord,
   now: Millis,
+  base?: ServiceSpec,
 ): Service {
-  putRecord(tx, holdRecords, service.id, { ...hold, specIndex: service.specVersion?.index ?? 0 });
+  const record = { ...hold, specIndex: service.specVersion?.index ?? 0 };
+  putRecord(tx, holdRecords, service.id, record, base && toSettingsPayload(base));
   const startedAt = service.updateStatus?.startedAt ?? toTimestamp(now);
   return { ...service, updateStatus: { ...describeHold(hold), startedAt } };
 }
@@ -68,17 +80,11 @@ export function writeHold(
 }
 
 /** Returns what still holds the update once its hook has succeeded or been waived. */
-export function findHoldAfterHook(
-  service: Service,
-  isPaused: boolean,
-  now: Millis,
-): HoldRecord | undefined {
+export function findHoldAfterHook(service: Service, now: Millis): HoldRecord | undefined {
   const hasCanaries = readPolicy(canaryPolicy, service.spec).amount > 0;
   // A first deployment has no other version to compare the canaries with.
-  if (hasCanaries && service.previousSpec !== undefined) {
-    return { ...newHold, stage: "canary", since: now, isPaused };
-  }
-  return isPaused ? { ...newHold, since: now, isPaused } : undefined;
+  if (!hasCanaries || service.previousSpec === undefined) return undefined;
+  return { ...newHold, stage: "canary", since: now };
 }
 
 function release(tx: WriteTransaction, service: Service, now: Millis): Service {

@@ -36,7 +36,7 @@ export function changedKey<T>(event: StoreEvent, kind: RecordKind<T>): string | 
   return isOfKind ? keyOf(kind, event.object) : undefined;
 }
 
-/** Creates or replaces a record, and registers its kind on first use. Writes nothing if the record is unchanged. */
+/** Creates or replaces a record, and registers its kind on first use. Without `payload`, the record keeps the one that it has. */
 export function putRecord<T>(
   transaction: WriteTransaction,
   kind: RecordKind<T>,
@@ -46,12 +46,18 @@ export function putRecord<T>(
 ): void {
   const annotations = kind.write(key, record);
   const old = findResource(transaction, kind, key);
-  if (isEqual(old?.annotations.labels, annotations.labels)) return;
+  const isSamePayload = payload === undefined || isEqual(old?.payload, payload);
+  if (isSamePayload && isEqual(old?.annotations.labels, annotations.labels)) return;
   registerKind(transaction, kind);
   // The name is unique, and no random ID has this form.
   const fresh = { id: annotations.name, meta: emptyMeta, annotations, kind: kind.kind, payload };
   const written = old
-    ? transaction.update("resource", { ...old, annotations, kind: kind.kind })
+    ? transaction.update("resource", {
+        ...old,
+        annotations,
+        kind: kind.kind,
+        payload: payload ?? old.payload,
+      })
     : transaction.create("resource", fresh);
   assert(written.ok, `cannot write ${annotations.name}`);
 }

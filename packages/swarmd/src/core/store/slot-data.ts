@@ -2,7 +2,7 @@
 
 import type { Service, TaskSpec } from "@swarmkit/proto/types";
 import { readLabel } from "@swarmkit/spec/labels";
-import { replaceAfterPolicy, stickyVolumesPolicy } from "@swarmkit/spec/policies";
+import { type Labeled, replaceAfterPolicy, stickyVolumesPolicy } from "@swarmkit/spec/policies";
 import {
   hasStickyVolumes,
   isStateful,
@@ -12,6 +12,7 @@ import {
   slotRecords,
 } from "@swarmkit/spec/stateful";
 import { findCluster } from "./find-cluster.ts";
+import { findVersionFor, inForce, listVersions } from "./in-force.ts";
 import { findRecord, putRecord } from "./records.ts";
 import type { ReadView, StoreEvent, WriteTransaction } from "./types.ts";
 
@@ -21,29 +22,45 @@ export function keyOfSlot({ spec }: Service, slot: number): string {
 
 /** Returns undefined if the slot has no data yet, or its record concerns volumes that the service no longer uses. */
 export function findDataNode(view: ReadView, service: Service, slot: number): string | undefined {
-  if (!isStateful(service.spec)) return undefined;
+  const { spec } = findVersionFor(view, service, { slot, nodeId: "" });
+  if (!isStateful(spec)) return undefined;
   const record = findRecord(view, slotRecords, keyOfSlot(service, slot));
   if (record === undefined) return undefined;
   if (record.serviceId === service.id && isSticky(view, service)) return record.nodeId;
   const recorded = record.volumes.split(",");
-  const isUsed = localVolumesOf(service.spec.task).some((name) => recorded.includes(name));
+  const isUsed = localVolumesOf(spec.task).some((name) => recorded.includes(name));
   return isUsed ? record.nodeId : undefined;
 }
 
-/** Whether the service has sticky volumes, by its own policy or by the swarm's default. */
-export function isSticky(view: ReadView, { spec }: Service): boolean {
-  return isStateful(spec) && hasStickyVolumes(spec, findCluster(view)?.spec);
+/** Whether a version that may run has sticky volumes, by its own policy or by the swarm's default. */
+export function isSticky(view: ReadView, service: Service): boolean {
+  return listVersions(view, service).some(
+    ({ spec }) => isStateful(spec) && hasStickyVolumes(spec, findCluster(view)?.spec),
+  );
 }
 
 export function findReplaceAfterMs(view: ReadView, service: Service): number {
-  return isSticky(view, service) ? Number.POSITIVE_INFINITY : replaceAfterMs(service.spec);
+  return isSticky(view, service)
+    ? Number.POSITIVE_INFINITY
+    : replaceAfterMs(inForce(view, service).spec);
 }
 
 /** Whether the event can change the result of `findReplaceAfterMs`, for its service or for all. */
 export function changesReplaceAfter(event: StoreEvent): boolean {
   if (event.kind !== "update") return false;
   if (event.table !== "service" && event.table !== "cluster") return false;
-  const [before, after] = [event.old.spec.annotations, event.object.spec.annotations];
+  // A hold may have begun or ended.
+  if (
+    event.table === "service" &&
+    event.old.updateStatus?.state !== event.object.updateStatus?.state
+  ) {
+    const { previousSpec, spec } = event.object;
+    if (previousSpec !== undefined && differ(previousSpec, spec)) return true;
+  }
+  return differ(event.old.spec, event.object.spec);
+}
+
+function differ({ annotations: before }: Labeled, { annotations: after }: Labeled): boolean {
   return [stickyVolumesPolicy, replaceAfterPolicy].some(
     ({ label }) => readLabel(before.labels, label) !== readLabel(after.labels, label),
   );
@@ -54,10 +71,11 @@ export function recordDataNode(
   service: Service,
   slot: number,
   nodeId: string,
-  spec: TaskSpec = service.spec.task,
+  ran?: TaskSpec,
 ): void {
-  if (!isStateful(service.spec)) return;
-  const volumes = localVolumesOf(spec).join(",");
+  const { spec } = findVersionFor(transaction, service, { slot, nodeId });
+  if (!isStateful(spec)) return;
+  const volumes = localVolumesOf(ran ?? spec.task).join(",");
   const record = { serviceId: service.id, slot, nodeId, volumes, isIndexed: true };
   putRecord(transaction, slotRecords, keyOfSlot(service, slot), record);
 }

@@ -7,8 +7,8 @@ import { compareTaskStates, isTerminal, meetsConstraints } from "@swarmkit/spec"
 import { type Millis, toTimestamp } from "../../lib/time.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import type { Component } from "../../store/component.ts";
+import { findServiceOf } from "../../store/in-force.ts";
 import type { Batch, Commit, ReadView } from "../../store/types.ts";
-import { findVersionFor } from "../held-versions.ts";
 import { isRelevantChange } from "../node-fitness.ts";
 import { mustWrite } from "../writes.ts";
 import { NodeAllowance } from "./node-allowance.ts";
@@ -82,7 +82,5 @@ function isEnforceable({ desiredState, status }: Task): boolean {
  * nodes satisfy them, and those tasks retain their old spec.
  */
 function isWellPlaced(view: ReadView, node: Node, task: Task): boolean {
-  const service = view.get("service", task.serviceId);
-  const spec = service === undefined ? task.spec : findVersionFor(view, service, task).spec.task;
-  return meetsConstraints(spec, node);
+  return meetsConstraints(findServiceOf(view, task)?.spec.task ?? task.spec, node);
 }

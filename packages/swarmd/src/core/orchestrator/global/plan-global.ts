@@ -2,6 +2,7 @@
 // cover all nodes or a single changed node.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isJob, isOfThisRun, isWanted } from "@swarmkit/spec";
+import { findVersionFor } from "../../store/in-force.ts";
 import type { ReadView } from "../../store/types.ts";
 import { findInstanceTasks, groupTasks } from "../instance.ts";
 import { planSuperseded } from "../jobs/plan-superseded.ts";
@@ -55,7 +56,7 @@ export function planGlobal(
   for (const { nodeId, node, tasks: all } of places) {
     const tasks = all.filter((task) => isOfThisRun(task, service));
     ended.push(...planSuperseded(all, service));
-    const fitness = judgeNode(service, node);
+    const fitness = judgeNode(findVersionFor(view, service, { nodeId, slot: 0 }), node);
     // A job that completed on a node is not run again, whatever happens to the node.
     if (tasks.some(isDone)) continue;
     if (fitness === "unfit") {

@@ -5,6 +5,7 @@ import { maxUnavailablePolicy, readPolicy } from "@swarmkit/spec/policies";
 import { isHeld, isIncoming, moveMarkerOf } from "@swarmkit/spec/stateful";
 import { earliest, type Millis } from "../../lib/time.ts";
 import { statusTime } from "../../model/task-time.ts";
+import { inForce } from "../../store/in-force.ts";
 import type { ReadView } from "../../store/types.ts";
 import { groupTasks } from "../instance.ts";
 import { isServing } from "../task-health.ts";
@@ -29,14 +30,18 @@ export function budgetOf(service: Service): number {
 
 /** A task that holds a single-writer cluster volume must stop before its replacement can be scheduled. */
 export function startsFirst(view: ReadView, service: Service, task: Task): boolean {
-  return !stopsFirst(view, service, planUpdate(service)) && !sharesVolume(view, task, task);
+  return (
+    !stopsFirst(view, service, planUpdate(inForce(view, service))) &&
+    !sharesVolume(view, task, task)
+  );
 }
 
 /** Runs in time linear in the number of the service's tasks. */
 export function findHeadroom(view: ReadView, service: Service, now: Millis): Headroom {
   // The update has a budget of its own, and replaces the tasks anyway.
   if (isUpdateUnderWay(service)) return { stops: 0, starts: 0, changesAt: undefined };
-  const { monitorMs } = planUpdate(service);
+  const whole = inForce(view, service);
+  const { monitorMs } = planUpdate(whole);
   const all = view.find("task", { by: "service", serviceId: service.id });
   const provenAts: Millis[] = [];
   let [moving, unavailable] = [0, 0];
@@ -51,7 +56,7 @@ export function findHeadroom(view: ReadView, service: Service, now: Millis): Hea
     // A slot that has never had a node has lost nothing.
     else if (wanted.length > 0 && serving.length === 0 && tasks.some(isPlaced)) unavailable += 1;
   }
-  const starts = budgetOf(service) - moving;
+  const starts = budgetOf(whole) - moving;
   return { stops: starts - unavailable, starts, changesAt: earliest(provenAts) };
 }
 

@@ -7,6 +7,7 @@ import { drainDeadlinePolicy, moveVolumesPolicy, readPolicy } from "@swarmkit/sp
 import { drainRecords, isStateful } from "@swarmkit/spec/stateful";
 import { earliest, type Millis } from "../../lib/time.ts";
 import { availabilityFor } from "../../model/availability.ts";
+import { listVersions } from "../../store/in-force.ts";
 import { findRecord, putRecord, removeRecord } from "../../store/records.ts";
 import type { Batch } from "../../store/types.ts";
 import { findInstanceTasks, groupTasks, instanceOf } from "../instance.ts";
@@ -56,7 +57,8 @@ export function drainNode(pass: DrainPass): DrainWait {
     const tasks = (byService.get(service.id) ?? []).filter(
       (task) => isWanted(task) && !awaitsMove(task),
     );
-    if (movesVolumes && isStateful(service.spec)) return undefined;
+    if (movesVolumes && listVersions(store, service).some(({ spec }) => isStateful(spec)))
+      return undefined;
     if (isOverdue || hasOnlyGlobal) for (const task of tasks) stopFirst(pass, service, task);
     else if (service.spec.replicated !== undefined) return moveWithinBudget(pass, service, tasks);
     return undefined;

@@ -37,6 +37,7 @@ function tendHook(
   hold: HoldRecord,
   { ids, now }: Omit<HoldMoment, "store">,
 ): void {
+  if (hold.hasHookPassed) return;
   const runs = listRuns(tx, service.id);
   if (hold.hookId === "") {
     // Two migrations must not run at once, so an earlier version's hook finishes first.
@@ -47,9 +48,16 @@ function tendHook(
     return;
   }
   const run = runs.find(({ serviceId }) => serviceId === hold.hookId);
-  if (run?.result === "succeeded")
-    writeHold(tx, service, findHoldAfterHook(service, hold.isPaused, now), now);
-  else if (run === undefined || tx.get("service", hold.hookId) === undefined) {
+  if (run?.result === "succeeded") {
+    // An update that must wait stays in this stage, so that nothing of it applies yet.
+    const waits = hold.isPaused || hold.isStaged;
+    writeHold(
+      tx,
+      service,
+      waits ? { ...hold, hasHookPassed: true } : findHoldAfterHook(service, now),
+      now,
+    );
+  } else if (run === undefined || tx.get("service", hold.hookId) === undefined) {
     writeHold(tx, service, { ...hold, failure: "its job was removed" }, now);
   } else if (run.result !== "running")
     writeHold(tx, service, { ...hold, failure: run.error || run.result }, now);

@@ -3,9 +3,9 @@ import { replicasOf } from "@swarmkit/spec";
 import type { Millis } from "../../lib/time.ts";
 import { listZones } from "../../model/spread-labels.ts";
 import { findHold } from "../../store/holds.ts";
+import { inForce, isPinned } from "../../store/in-force.ts";
 import { isSticky } from "../../store/slot-data.ts";
 import type { ReadView } from "../../store/types.ts";
-import { isPinned } from "../held-versions.ts";
 import { groupTasks } from "../instance.ts";
 import {
   type Addition,
@@ -25,7 +25,8 @@ export function planReplicated(
   findStanding: FindStanding,
   now: Millis,
 ): ServicePlan {
-  const replicas = replicasOf(service);
+  const whole = inForce(view, service);
+  const replicas = replicasOf(whole);
   const slots = groupTasks(
     view.find("task", { by: "service", serviceId: service.id }),
     ({ slot }) => slot,
@@ -40,7 +41,7 @@ export function planReplicated(
   // A slot that is bound to its data has an identity, so the highest slots go first.
   const mayChoose = live.size > replicas && !isSticky(view, service);
   const ranked = mayChoose
-    ? orderByWorth([...live.values()], isSlotRecovering, toZoneReaders(view, service))
+    ? orderByWorth([...live.values()], isSlotRecovering, toZoneReaders(view, whole))
     : inOrder(live);
   const kept = (mayChoose ? withProvenFirst(view, service, ranked) : ranked).slice(0, replicas);
   const keptSlots = new Set(kept.map(slotNumber));

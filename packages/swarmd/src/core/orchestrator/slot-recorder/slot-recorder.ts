@@ -12,6 +12,7 @@ import {
 import { hasStarted } from "../../model/start-failure.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import type { Component } from "../../store/component.ts";
+import { findVersionFor, listVersions } from "../../store/in-force.ts";
 import { findRecord, listRecords, putRecord, removeRecord } from "../../store/records.ts";
 import { findDataNode, recordDataNode } from "../../store/slot-data.ts";
 import type { Batch, Commit, StoreEvent } from "../../store/types.ts";
@@ -49,14 +50,14 @@ export class SlotRecorder implements Component {
 }
 
 function recordService(store: Batch, service: Service): void {
-  if (!isStateful(service.spec)) return;
+  if (!listVersions(store, service).some(({ spec }) => isStateful(spec))) return;
   for (const task of store.find("task", { by: "service", serviceId: service.id })) {
     if (hasStarted(task)) recordTask(store, service, task);
   }
 }
 
 function recordTask(store: Batch, service: Service, task: Task): void {
-  if (!isStateful(service.spec)) return;
+  if (!isStateful(findVersionFor(store, service, task).spec)) return;
   const { nodeId, serviceId, slot } = task;
   const known = findDataNode(store, service, slot);
   const mayOverrule = isWanted(task) && moveMarkerOf(task) !== "planned";

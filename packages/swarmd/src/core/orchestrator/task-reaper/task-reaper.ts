@@ -9,6 +9,7 @@ import type { Millis } from "../../lib/time.ts";
 import { compareByStatusTime } from "../../model/task-time.ts";
 import type { Component } from "../../store/component.ts";
 import { findCluster } from "../../store/find-cluster.ts";
+import { findServiceOf } from "../../store/in-force.ts";
 import type { Batch, Commit, ReadView } from "../../store/types.ts";
 import { findInstanceTasks, type Instance, instanceKey, instanceOf } from "../instance.ts";
 import { isDone } from "../task-health.ts";
@@ -110,7 +111,7 @@ function findSurplus(
   instance: Instance,
   cluster: Cluster | undefined,
 ): readonly Task[] {
-  const service = view.get("service", instance.serviceId);
+  const service = findServiceOf(view, instance);
   if (service === undefined) return [];
   const retention = retentionOf(service, cluster);
   if (retention < 0) return [];

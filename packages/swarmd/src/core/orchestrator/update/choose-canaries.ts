@@ -1,4 +1,5 @@
 import type { Service, Task } from "@swarmkit/proto/types";
+import { isGlobal } from "@swarmkit/spec";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { canaryPolicy } from "@swarmkit/spec/releases";
 import type { Millis } from "../../lib/time.ts";
@@ -6,6 +7,7 @@ import { canaryKey } from "../../store/canaries.ts";
 import { findHold, writeHold } from "../../store/holds.ts";
 import type { Batch } from "../../store/types.ts";
 import { isSlotDirty, isTaskDirtyIn } from "../dirty-slots.ts";
+import { judgeNode } from "../node-fitness.ts";
 
 /**
  * Chooses the canaries of an update that has none yet. They are never chosen again, so nothing can make the new version
@@ -18,7 +20,7 @@ export function chooseCanaries(
   now: Millis,
 ): void {
   const hold = findHold(store, service);
-  if (hold?.stage !== "canary" || hold.canaries !== "") return;
+  if (hold?.stage !== "canary" || hold.canaries !== "" || hold.failure !== "") return;
   const { amount, isPercent } = readPolicy(canaryPolicy, service.spec);
   const count = Math.max(1, isPercent ? Math.ceil((slots.length * amount) / 100) : amount);
   const proven = {
@@ -32,14 +34,29 @@ export function chooseCanaries(
     if (tasks.some((task) => isTaskDirtyIn(store, proven, task))) return 0;
     return tasks.some(({ status }) => status.state === "RUNNING") ? 1 : 2;
   };
-  const canaries = slots
+  // A global service's canary needs a node that the new version can run on.
+  const hasRoom = (nodeId: string): boolean =>
+    judgeNode(service, store.get("node", nodeId)) === "fit";
+  const candidates = isGlobal(service.spec)
+    ? slots.filter(([task]) => hasRoom(task?.nodeId ?? ""))
+    : slots;
+  const chosen = candidates
     .map((tasks) => ({ tasks, rank: rank(tasks) }))
     .sort((left, right) => left.rank - right.rank)
     .slice(0, count)
-    .flatMap(({ tasks: [task] }) => (task === undefined ? [] : [canaryKey(service, task)]))
-    .join(",");
+    .flatMap(({ tasks: [task] }) => (task === undefined ? [] : [canaryKey(service, task)]));
+  const newNodes =
+    isGlobal(service.spec) && chosen.length === 0 ? store.find("node", { by: "all" }) : [];
+  const canaries = [
+    ...chosen,
+    ...newNodes
+      .map(({ id }) => id)
+      .filter(hasRoom)
+      .slice(0, count),
+  ].join(",");
+  const failure = canaries === "" ? "no available node meets the new version's constraints" : "";
   const isNeeded = slots.some((tasks) => isSlotDirty(store, service, tasks));
   store.update((transaction) =>
-    writeHold(transaction, service, isNeeded ? { ...hold, canaries } : undefined, now),
+    writeHold(transaction, service, isNeeded ? { ...hold, canaries, failure } : undefined, now),
   );
 }

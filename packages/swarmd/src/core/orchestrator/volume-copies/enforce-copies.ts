@@ -8,6 +8,7 @@ import { dataLeftOn, isHeld } from "@swarmkit/spec/stateful";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
 import { findCurrent, listCopies } from "../../records/volume-copies.ts";
 import { findMount, type VolumeLocator } from "../../records/volume-locator.ts";
+import { findServiceOf } from "../../store/in-force.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
 import { isNodeInvalid } from "../task-health.ts";
 import { isPlaced } from "../update/task-places.ts";
@@ -69,7 +70,7 @@ function readsWithoutData(locator: VolumeLocator, task: Task, name: string): boo
   if (current === undefined || node === undefined || isHeldBy(current, task.nodeId)) return false;
   const { generation, isPerNode } = current.record;
   // A task keeps its old constraints if an update has changed nothing else.
-  const spec = locator.view.get("service", task.serviceId)?.spec.task ?? task.spec;
+  const spec = findServiceOf(locator.view, task)?.spec.task ?? task.spec;
   return generation > 0 && !isPerNode && !isNodeInvalid(node) && meetsConstraints(spec, node);
 }
 

@@ -6,6 +6,7 @@ import { autoscaleRecords, isAutoscaleProblem } from "@swarmkit/spec/autoscale";
 import { serviceMarkers } from "@swarmkit/spec/labels";
 import { describeCurrent, isCronJob } from "@swarmkit/spec/releases";
 import { Counter, Gauge, type Registry } from "prom-client";
+import { inForce } from "../../../core/store/in-force.ts";
 import { findRecord } from "../../../core/store/records.ts";
 import type { Commit, ReadView } from "../../../core/store/types.ts";
 
@@ -84,7 +85,7 @@ export class ServiceMetrics {
     const { autoscale, desired, running, updateFailed } = this.#gauges;
     const labels = { service: service.spec.annotations.name };
     const tasks = view.find("task", { by: "service", serviceId: service.id });
-    const counts = countOwn(service, tasks, (nodeId) => view.get("node", nodeId));
+    const counts = countOwn(inForce(view, service), tasks, (nodeId) => view.get("node", nodeId));
     desired.set(labels, counts.wanted);
     running.set(labels, counts.running);
     updateFailed.set(labels, Number(describeCurrent(service, undefined).outcome === "failed"));

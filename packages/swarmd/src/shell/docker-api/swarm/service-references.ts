@@ -1,6 +1,8 @@
 // Completes a service spec as Docker Engine does: resolves network IDs and registry credentials and, for old clients,
 // the image digest.
+import { isDeepStrictEqual } from "node:util";
 import type { Network, NetworkAttachmentConfig, Service, ServiceSpec } from "@swarmkit/proto/types";
+import { parseImageName } from "@swarmkit/spec";
 import { messageOf } from "../../base/message-of.ts";
 import { ApiProblem } from "../http/api-problem.ts";
 import type { ApiCall } from "../http/route.ts";
@@ -71,8 +73,14 @@ async function resolveImage(
   registryAuth: string,
   { call, stored, swarm }: Facts,
 ): Promise<{ readonly image: string; readonly warnings: readonly string[] }> {
-  const isKnown = image === stored?.spec.task.container?.image;
-  if (call.version >= resolvingSince || isKnown) return { image, warnings: [] };
+  // Docker's client rewrites the name in every update, and the manager would take the new spelling for a new version.
+  const known = stored?.spec.task.container?.image;
+  if (
+    known !== undefined &&
+    isDeepStrictEqual(parseImageName(known) ?? known, parseImageName(image) ?? image)
+  )
+    return { image: known, warnings: [] };
+  if (call.version >= resolvingSince) return { image, warnings: [] };
   try {
     return { image: (await swarm.resolveImage({ image, registryAuth })).image, warnings: [] };
   } catch (error) {

@@ -6,6 +6,7 @@ import type {
   RestoreServiceRequest,
   ResumeUpdateRequest,
   RunJobRequest,
+  StageServiceRequest,
 } from "@swarmkit/proto/types";
 import {
   pauseUpdate,
@@ -13,6 +14,7 @@ import {
   restoreService,
   resumeUpdate,
   runJob,
+  stageService,
 } from "../../../core/control/releases.ts";
 import type { Logger } from "../../base/log.ts";
 import { unwrap } from "../../base/refusal-error.ts";
@@ -33,13 +35,18 @@ export function addReleaseService(
       control.write(resumeUpdate, request).then(unwrap),
     PromoteUpdate: (request: PromoteUpdateRequest) =>
       control.write(promoteUpdate, request).then(unwrap),
-    RestoreService: (request: RestoreServiceRequest) => {
-      const { serviceId, spec } = request;
-      return control
-        .write(restoreService, request, spec && { kind: "signatures", spec, serviceId })
-        .then(unwrap);
-    },
+    RestoreService: (request: RestoreServiceRequest) =>
+      control.write(restoreService, request, toSignatureNeed(request)).then(unwrap),
+    StageService: (request: StageServiceRequest) =>
+      control.write(stageService, request, toSignatureNeed(request)).then(unwrap),
     RunJob: (request: RunJobRequest) => control.write(runJob, request).then(unwrap),
   };
   addService(server, "Releases", handlers, options);
+}
+
+function toSignatureNeed({
+  serviceId,
+  spec,
+}: StageServiceRequest): Parameters<ControlApi["write"]>[2] {
+  return spec && { kind: "signatures", spec, serviceId };
 }

@@ -2,13 +2,14 @@
 // node without a gateway task.
 
 import { createHash } from "node:crypto";
-import type { GatewayMessage, Task } from "@swarmkit/proto/types";
+import type { GatewayMessage, GatewayRoute, Task } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
-import { gatewayName, gatewayPortsOf, isGatewayTask } from "@swarmkit/spec/gateway";
+import { gatewayName, gatewayPortsOf, isGatewayTask, routeKey } from "@swarmkit/spec/gateway";
 import { type Backend, weighBackends } from "../../../../core/gateway/backends.ts";
 import type { KeyPair } from "../../../../core/gateway/certificate-store.ts";
 import { toProxyConfig } from "../../../../core/gateway/proxy-config.ts";
 import type { Millis } from "../../../../core/lib/time.ts";
+import { findTargets } from "../../../../core/model/task-targets.ts";
 import { bare } from "../../../../core/network/addresses.ts";
 import { chooseResponders } from "../../../../core/network/challenge-responders.ts";
 import type { EndpointMap } from "../../../../core/network/endpoint-map.ts";
@@ -174,14 +175,18 @@ export class NodeGateway {
     task: Task,
   ): { readonly revision: string; readonly text: string } {
     this.#fallback ??= createFallback();
-    const backendsOf = (serviceId: string): readonly Backend[] =>
-      weighBackends(
-        this.#options.map
-          .tasksOfService(networkId, serviceId)
-          .filter(({ state }) => state === "ACTIVE")
-          .map(({ address, taskId }) => ({ address: bare(address), taskId })),
+    const backendsOf = ({ serviceId, ...route }: GatewayRoute): readonly Backend[] => {
+      const tasks = this.#options.map.tasksOfService(networkId, serviceId);
+      const active = tasks.filter(({ state }) => state === "ACTIVE");
+      return weighBackends(
+        findTargets(active, routeKey(route), route.port).map(({ endpoint, port }) => ({
+          address: bare(endpoint.address),
+          port,
+          taskId: endpoint.taskId,
+        })),
         canaries.find((canary) => canary.serviceId === serviceId),
       );
+    };
     // No route can contain this text.
     const placeholder = "<revision>";
     const draft = JSON.stringify(

@@ -1,0 +1,109 @@
+// Says which spec is in force. `service.spec` is only the newest one, which a hook or a canary may still be holding.
+// The services that these functions return are for reading, and must never be stored.
+import type { Resource, Service, ServiceSpec, Task } from "@swarmkit/proto/types";
+import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
+import { type HoldRecord, holdRecords, readSpecPayload } from "@swarmkit/spec/releases";
+import { addNetworks, mergeSpecs, networksOf, withNetworks } from "../model/merge-specs.ts";
+import { canaryKey, canaryKeys } from "./canaries.ts";
+import { findResource } from "./records.ts";
+import type { ReadView } from "./types.ts";
+
+type Place = Pick<Task, "nodeId" | "slot">;
+
+export interface InForce {
+  readonly hold: HoldRecord | undefined;
+  /** For the service as a whole: its networks, ports, routes, replica count and policies. */
+  readonly whole: Service;
+  /** For the instances that the update may replace. */
+  readonly newest: Service;
+  /** For all other instances. Undefined if nothing holds the update. */
+  readonly pinned: Service | undefined;
+}
+
+/** A plan asks once for each of up to 100,000 instances. */
+const cache = new WeakMap<Service, { readonly resource: Resource; readonly inForce: InForce }>();
+
+/**
+ * - Until the hook has succeeded, the service has the settings from before the update.
+ * - During a canary it also has the networks, ports and routes of the new version, and the higher replica count.
+ * - After that it has the new settings, and keeps its old networks until the update is complete.
+ */
+export function findInForce(view: ReadView, service: Service): InForce {
+  if (!isUpdateUnderWay(service) && !isUpdatePaused(service))
+    return { hold: undefined, whole: service, newest: service, pinned: undefined };
+  const resource = findResource(view, holdRecords, service.id);
+  if (resource === undefined) return decide(view, service, undefined);
+  const known = cache.get(service);
+  if (known?.resource === resource) return known.inForce;
+  const inForce = decide(view, service, resource);
+  cache.set(service, { resource, inForce });
+  return inForce;
+}
+
+/** Returns the service with the settings that apply to it as a whole. */
+export function inForce(view: ReadView, service: Service): Service {
+  return findInForce(view, service).whole;
+}
+
+/** Whether a hold keeps the instance on the previous version. */
+export function isPinned(view: ReadView, service: Service, place: Place): boolean {
+  const { hold } = findInForce(view, service);
+  return hold !== undefined && !canaryKeys(hold).has(canaryKey(service, place));
+}
+
+/** Returns the service as it applies to one instance, whose next task is created from it. */
+export function findVersionFor(view: ReadView, service: Service, place: Place): Service {
+  const { newest, pinned } = findInForce(view, service);
+  return pinned !== undefined && isPinned(view, service, place) ? pinned : newest;
+}
+
+/** Returns the service of a task or a slot as it applies to that instance, or undefined if it was removed. */
+export function findServiceOf(
+  view: ReadView,
+  { serviceId, slot, nodeId = "" }: Pick<Task, "serviceId" | "slot"> & Partial<Place>,
+): Service | undefined {
+  const service = view.get("service", serviceId);
+  return service && findVersionFor(view, service, { slot, nodeId });
+}
+
+/** Returns the versions that may have tasks. */
+export function listVersions(view: ReadView, service: Service): readonly Service[] {
+  const { hold, newest, pinned } = findInForce(view, service);
+  if (pinned === undefined) return [newest];
+  return hold?.stage === "hook" ? [pinned] : [pinned, newest];
+}
+
+/** Ignores the record if a leader without holds has updated the service since, because that update was not held. */
+function readHold(service: Service, resource: Resource | undefined): HoldRecord | undefined {
+  const { specVersion, updateStatus } = service;
+  if (updateStatus?.state !== "PAUSED" && updateStatus?.state !== "UPDATING") return undefined;
+  const hold = resource && holdRecords.read(resource);
+  return hold?.specIndex === (specVersion?.index ?? 0) ? hold : undefined;
+}
+
+function decide(view: ReadView, service: Service, resource: Resource | undefined): InForce {
+  const { spec, previousSpec: proven = spec } = service;
+  const hold = readHold(service, resource);
+  const isWaiting = hold !== undefined && hold.stage !== "rollout";
+  // Release 0.3.0 stored no settings, and applied the new ones at once.
+  const stored = isWaiting ? readSpecPayload(resource?.payload) : undefined;
+  const networks = networksOf(stored ?? proven).filter(({ target }) => view.get("network", target));
+  const base = stored && withNetworks({ ...stored, task: proven.task }, networks);
+  const whole =
+    base === undefined
+      ? addNetworks(spec, networks)
+      : hold?.stage === "hook"
+        ? base
+        : mergeSpecs(base, spec);
+  const withSpec = (other: ServiceSpec): Service =>
+    other === spec ? service : { ...service, spec: other };
+  if (hold === undefined)
+    return { hold, whole: withSpec(whole), newest: service, pinned: undefined };
+  const { replicated } = whole;
+  const pinned = {
+    ...service,
+    spec: { ...proven, annotations: (base ?? proven).annotations, replicated },
+    specVersion: service.previousSpecVersion,
+  };
+  return { hold, whole: withSpec(whole), newest: withSpec({ ...spec, replicated }), pinned };
+}

@@ -1,0 +1,5 @@
+FROM debian:bookworm-slim
+ARG VERSION
+ENV VERSION=$VERSION
+COPY app.py /app/
+WORKDIR /app
