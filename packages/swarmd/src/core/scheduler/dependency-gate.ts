@@ -8,6 +8,7 @@ import { earliest, fromTimestamp, type Millis } from "../lib/time.ts";
 import type { Batch, ReadView, StoreEvent } from "../store/types.ts";
 import { describeFailure } from "./decisions.ts";
 import { DependencyGraph } from "./dependency-graph.ts";
+import { Failovers } from "./failovers.ts";
 import { type CountsFrom, judgeStart, type StartContext } from "./start-conditions.ts";
 
 /**
@@ -34,11 +35,13 @@ export class DependencyGate {
   /** For each service, the held services to reevaluate when one of its tasks changes. */
   readonly #followers = new Map<string, Set<string>>();
   readonly #unjudged = new Set<string>();
+  readonly #failovers = new Failovers();
   #begunAt: Millis = Number.NEGATIVE_INFINITY;
 
   /** Called when leadership starts. Earlier status reports are treated as possibly stale. */
-  begin(now: Millis): void {
+  begin(view: ReadView, now: Millis): void {
     this.#begunAt = now;
+    this.#failovers.begin(view, now);
   }
 
   /** Holds a task until `review` releases it. Returns false if its service has no dependencies. */
@@ -72,7 +75,9 @@ export class DependencyGate {
   }
 
   /** Marks the held services that the event may affect. */
-  observe({ table, object }: StoreEvent): void {
+  observe(event: StoreEvent, view: ReadView, now: Millis): void {
+    const { table, object } = event;
+    if (table === "node") this.#failovers.observe(event, view, this.#countsFrom(view, now), now);
     if (this.#held.size === 0) return;
     if (table === "task") {
       for (const id of this.#followers.get(object.serviceId) ?? []) this.#unjudged.add(id);
@@ -97,7 +102,7 @@ export class DependencyGate {
     return released;
   }
 
-  /** When a reconnected node's task statuses become trusted, if a held service is waiting for that. */
+  /** When a reconnected node's task statuses become trusted, or a failover stops waiting for a late node. */
   nextDeadline(): Millis | undefined {
     if (this.#held.size === 0) return undefined;
     const times = [...this.#held.values()].map(({ opensAt }) => opensAt);
@@ -113,13 +118,20 @@ export class DependencyGate {
     const service = store.get("service", serviceId);
     const { now } = context;
     const verdict = service && judgeStart(service, context);
+    let opensAt = verdict?.opensAt ?? now;
+    // One failover releases all of the service's tasks, as it would once it is running.
+    for (const taskId of held.taskIds) {
+      if (opensAt <= now) break;
+      const task = store.get("task", taskId);
+      if (task !== undefined) opensAt = Math.min(opensAt, this.#failovers.opensAt(task, store));
+    }
     // Release the tasks of a removed service, which are about to be deleted.
-    if (verdict === undefined || verdict.opensAt <= now) {
+    if (verdict === undefined || opensAt <= now) {
       this.#forget(serviceId, held);
       for (const taskId of held.taskIds) this.#serviceOf.delete(taskId);
       return [...held.taskIds];
     }
-    held.opensAt = verdict.opensAt;
+    held.opensAt = opensAt;
     this.#follow(serviceId, held, verdict.followedIds);
     const reason = formatAwaited(verdict.awaited);
     const untold = reason === held.reason ? held.newcomers : held.taskIds;

@@ -82,7 +82,7 @@ export class Scheduler implements Component {
   }
 
   start(store: Batch, now: Millis): void {
-    this.#gate.begin(now);
+    this.#gate.begin(store, now);
     for (const node of store.find("node", { by: "all" })) this.#nodes.put(node);
     this.#volumes.refresh(store.find("volume", { by: "all" }));
     for (const service of store.find("service", { by: "all" }))
@@ -131,7 +131,7 @@ export class Scheduler implements Component {
 
   #learn(event: StoreEvent, store: Batch, now: Millis): void {
     const { id } = event.object;
-    this.#gate.observe(event);
+    this.#gate.observe(event, store, now);
     this.#rebalancer.observe(event, now);
     this.#learnRules(event, store);
     if (event.table === "node") {
