@@ -79,14 +79,18 @@ export function hasHookFailed(verdict: Verdict): boolean {
 }
 
 /** Whether the held service has all its tasks, of either version, and no timer will promote it. */
-function awaitsUser({ tasks }: ServiceView, { spec }: Service): boolean {
+function awaitsUser(view: ServiceView, { spec }: Service): boolean {
+  const { tasks } = view;
+  // The hold keeps the update from doing anything for an old replica that has no node.
+  const isLeftWaiting = (task: Task): boolean =>
+    task.status.state === "PENDING" && task.status.err !== "" && !view.isUpToDate(task);
   const slots = new Set(
     tasks.filter(({ desiredState }) => desiredState !== "REMOVE").map(({ slot }) => slot),
   );
   return (
     !Number.isFinite(readPolicy(promoteAfterPolicy, spec)) &&
     slots.size >= (spec.replicated?.replicas ?? 0) &&
-    tasks.filter(isWanted).every(({ status }) => status.state === "RUNNING")
+    tasks.filter(isWanted).every((task) => task.status.state === "RUNNING" || isLeftWaiting(task))
   );
 }
 

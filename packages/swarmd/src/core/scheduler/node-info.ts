@@ -117,6 +117,18 @@ export class NodeInfo {
     return old?.isActive === true;
   }
 
+  /** Counts a task as active, even if it has stopped, until the returned function is called. */
+  keep(task: Task): () => void {
+    const known = this.#shares.get(task.id);
+    const kept = { ...toShare(task), isActive: true };
+    if (known !== undefined) this.#count(known, -1);
+    this.#count(kept, 1);
+    return () => {
+      this.#count(kept, -1);
+      if (known !== undefined) this.#count(known, 1);
+    };
+  }
+
   /** Removes a task from the totals. Returns true if it was present. */
   delete(taskId: string): boolean {
     const share = this.#shares.get(taskId);

@@ -17,6 +17,7 @@ import type { NodeAddresses } from "../store/node-addresses.ts";
 import { isMereProgress } from "../store/task-progress.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
 import { unlimitedAddresses } from "./address-filter.ts";
+import { CanaryRooms, type Turn } from "./canary-rooms.ts";
 import { assignTask, describeFailure, shutDownTask } from "./decisions.ts";
 import { DependencyGate } from "./dependency-gate.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
@@ -61,6 +62,7 @@ export class Scheduler implements Component {
   /** Valid for one pass. */
   #locator: VolumeLocator | undefined;
   readonly #replaced = new ReplacedTasks();
+  readonly #rooms = new CanaryRooms();
   readonly #rules = new PlacementRules();
   /** The services whose tasks have been placed or stopped since the last pass. Empty in a swarm without rules. */
   readonly #shiftedIds = new Set<string>();
@@ -98,6 +100,7 @@ export class Scheduler implements Component {
     for (const event of commit.events) this.#learn(event, store, now);
     if (this.#addresses.takeFreed()) this.#nodes.markAllChanged();
     this.#letIn(store, now);
+    this.#rooms.review(store, this.#nodes);
     if (!this.#hasWork) return;
     if (this.#groupOf.size - waitingBefore < massTasksMin) this.#pass(store, now);
     else this.#passAt ??= now + massWaitMs;
@@ -204,6 +207,7 @@ export class Scheduler implements Component {
   #putTask(task: Task, store: Batch, now: Millis): void {
     const { state } = task.status;
     this.#replaced.note(task, store);
+    this.#rooms.note(task, store);
     if (isTerminal(state)) {
       const node = this.#dropTask(task.id);
       const isFailure = state === "FAILED" || state === "REJECTED";
@@ -310,16 +314,18 @@ export class Scheduler implements Component {
     if (this.#areRulesStale || this.#shiftedIds.size > 0) {
       for (const taskId of this.#preassigned.keys()) this.#untriedPreassigned.add(taskId);
     }
-    this.#tryPreassigned(changed, store, now);
-    this.#tryHomed(store, now);
-    for (const group of [...this.#groups.values()].sort((left, right) =>
-      compareWaiting(left.tasks, right.tasks),
-    )) {
-      const isRetry =
-        group.isBlocked && !(group.needsVolumes && volumes.size > 0) && !this.#hasStaleRules(group);
-      if (isRetry) this.#retryGroup(group, changed, store, now);
-      else this.#placeGroup(group, store, now);
-    }
+    this.#isHomeDue = false;
+    const place = (isDue: Turn): void => {
+      this.#tryPreassigned(isDue, changed, store, now);
+      this.#tryHomed(isDue, store, now);
+      const groups = [...this.#groups.values()].filter(({ sample }) => isDue(sample));
+      for (const group of groups.sort((left, right) => compareWaiting(left.tasks, right.tasks))) {
+        const isStale = (group.needsVolumes && volumes.size > 0) || this.#hasStaleRules(group);
+        if (group.isBlocked && !isStale) this.#retryGroup(group, changed, store, now);
+        else this.#placeGroup(group, store, now);
+      }
+    };
+    this.#rooms.placeInTurns(store, this.#nodes, place);
     this.#untriedGroups.clear();
     // The commits of this pass's assignments mark their services again.
     this.#shiftedIds.clear();
@@ -342,11 +348,12 @@ export class Scheduler implements Component {
     }
   }
 
-  #tryPreassigned(changed: ReadonlySet<string>, store: Batch, now: Millis): void {
+  #tryPreassigned(isDue: Turn, changed: ReadonlySet<string>, store: Batch, now: Millis): void {
     for (const [taskId, nodeId] of [...this.#preassigned]) {
       if (!this.#untriedPreassigned.has(taskId) && !changed.has(nodeId)) continue;
-      this.#untriedPreassigned.delete(taskId);
       const task = store.get("task", taskId);
+      if (task !== undefined && !isDue(task)) continue;
+      this.#untriedPreassigned.delete(taskId);
       const node = this.#nodes.get(nodeId);
       // If the node does not exist, the task waits until the node appears or the orchestrator removes the task.
       if (task === undefined || node === undefined) continue;
@@ -358,11 +365,10 @@ export class Scheduler implements Component {
   }
 
   /** Runs before the groups are placed, so that no task goes elsewhere while its own node can take it. */
-  #tryHomed(store: Batch, now: Millis): void {
-    this.#isHomeDue = false;
+  #tryHomed(isDue: Turn, store: Batch, now: Millis): void {
     for (const taskId of [...this.#homed]) {
       const task = store.get("task", taskId);
-      if (task === undefined) continue;
+      if (task === undefined || !isDue(task)) continue;
       const decision = this.#chooseHome(task, store);
       if (decision.kind === "anywhere") {
         if (!this.#groupOf.has(taskId)) this.#joinGroup(task, store);

@@ -40,8 +40,13 @@ export function chooseCanaries(
   const candidates = isGlobal(service.spec)
     ? slots.filter(([task]) => hasRoom(task?.nodeId ?? ""))
     : slots;
+  // A slot for which the scheduler has found no node frees no room, so its canary would block the promotion.
+  const isStuck = (tasks: readonly Task[]): boolean =>
+    tasks.every(({ status }) => status.state === "PENDING" && status.err !== "");
+  const areAllStuck = candidates.every(isStuck);
   const chosen = candidates
     .map((tasks) => ({ tasks, rank: rank(tasks) }))
+    .filter((slot) => slot.rank === 0 || areAllStuck || !isStuck(slot.tasks))
     .sort((left, right) => left.rank - right.rank)
     .slice(0, count)
     .flatMap(({ tasks: [task] }) => (task === undefined ? [] : [canaryKey(service, task)]));
