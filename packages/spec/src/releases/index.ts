@@ -32,6 +32,7 @@ export {
   holdRecords,
   newHold,
 } from "./holds.ts";
+export { describeHookWait, findHookObstacle } from "./hook-obstacle.ts";
 export {
   describeCurrent,
   digestRevision,

@@ -1,7 +1,8 @@
 // Explains a service update that was paused or rolled back.
 
 import type { Service, Task } from "@swarmkit/proto/types";
-import { findHoldReason } from "@swarmkit/spec/releases";
+import { adviseOnReason, parseReasons } from "@swarmkit/spec/placement";
+import { findHoldReason, findHookObstacle } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
 import { adviseAfter, describeEnd } from "./explain-failure.ts";
 import type { Reason } from "./explain-placement.ts";
@@ -19,10 +20,8 @@ export function explainUpdate(
   const { completedAt, message = "", state } = service.updateStatus ?? {};
   const { name } = service.spec.annotations;
   if (state === "PAUSED" || state === "ROLLBACK_PAUSED") {
-    const why =
-      findHoldReason(service) === "promotion"
-        ? "update paused until the canaries are promoted"
-        : message;
+    const hold = findHoldReason(service);
+    const why = hold === "promotion" ? "update paused until the canaries are promoted" : message;
     return [{ why: why || "update paused", remedy: adviseOnPause(service) }];
   }
   if (state !== "ROLLBACK_STARTED" && state !== "ROLLBACK_COMPLETED") return [];
@@ -41,14 +40,22 @@ export function explainUpdate(
 }
 
 export function adviseOnPause(service: Service): string {
-  const [hold, stack] = [findHoldReason(service), stackOf(service)];
-  const run = (verb: string): string => `'swarmctl ${verb} ${service.spec.annotations.name}'`;
+  const { name } = service.spec.annotations;
+  const hold = findHoldReason(service);
+  const run = (verb: string): string => `'swarmctl ${verb} ${name}'`;
+  const stack = stackOf(service);
   const stackBack = `'swarmctl stack rollback ${stack}'`;
-  if (hold === "hook" || hold === "hook-failed")
-    return `run ${run("job logs")} to see the hook's output`;
   if (hold === "staged")
     return `unless a deployment is running, run 'swarmctl stack deploy' again, or ${stackBack}`;
   const fix = `apply a fix with ${run("service update")}`;
+  if (hold === "hook" || hold === "hook-failed") {
+    const obstacle = findHookObstacle(service.updateStatus?.message ?? "");
+    if (obstacle === undefined) return `run ${run("job logs")} to see the hook's output`;
+    const reason = parseReasons(obstacle).find(({ code }) => code !== undefined);
+    const update = `swarmctl service update ${name}`;
+    const remedy = reason ? adviseOnReason(reason, update) : `resolve that, or ${fix}`;
+    return hold === "hook" ? remedy : `${remedy}; '${update} --force' runs the hook again`;
+  }
   const next =
     hold === "promotion"
       ? `run ${run("service promote")}`

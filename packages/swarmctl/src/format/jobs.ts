@@ -105,6 +105,6 @@ function formatRunSpan({ endedAt, startedAt }: RunRecord, nowMs: number): string
 }
 
 /** A run that no node can take counts as running, and may block later runs. */
-function findPendingError(tasks: readonly Task[]): string {
+export function findPendingError(tasks: readonly Task[]): string {
   return tasks.find((task) => isCurrent(task) && task.status.state === "PENDING")?.status.err ?? "";
 }

@@ -3,7 +3,7 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
 import { readPolicy, showPolicy } from "@swarmkit/spec/policies";
-import { findHoldReason, promoteAfterPolicy } from "@swarmkit/spec/releases";
+import { findHoldReason, findHookObstacle, promoteAfterPolicy } from "@swarmkit/spec/releases";
 import type { NamesById } from "./names.ts";
 import { placeOf, type TasksByPlace } from "./predecessor.ts";
 import { toPrintable } from "./printable.ts";
@@ -28,7 +28,11 @@ export function formatCounts(service: Service, counts: Counts): string {
 export function describeWaiting(service: Service, stack?: string): string | undefined {
   const name = toPrintable(service.spec.annotations.name);
   const reason = findHoldReason(service);
-  if (reason === "hook") return `${name}: waiting for the pre-deploy hook`;
+  if (reason === "hook") {
+    const obstacle = findHookObstacle(service.updateStatus?.message ?? "");
+    const why = obstacle === undefined ? "" : `, which cannot start: ${toPrintable(obstacle)}`;
+    return `${name}: waiting for the pre-deploy hook${why}`;
+  }
   if (reason === "staged")
     return `${name}: the pre-deploy hook has succeeded, and the update waits for the stack's deployment`;
   if (reason !== "promotion") return undefined;

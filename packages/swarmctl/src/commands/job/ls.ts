@@ -2,7 +2,13 @@ import type { Service } from "@swarmkit/proto/types";
 import { cronRecords, type RunRecord } from "@swarmkit/spec/releases";
 import { listRecords } from "../../client/records.ts";
 import { type FilterKeys, filterObjects, prefixKey } from "../../filters/filter-key.ts";
-import { describeSkip, type ListedJob, toJobTable, toRunTable } from "../../format/jobs.ts";
+import {
+  describeSkip,
+  findPendingError,
+  type ListedJob,
+  toJobTable,
+  toRunTable,
+} from "../../format/jobs.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand, type FlagValues } from "../../framework/define-command.ts";
@@ -52,7 +58,8 @@ async function listRuns(
   service: Service,
 ): Promise<void> {
   const { client, nowMs } = context;
-  const runs = filterObjects<RunRecord>(keys, flags.filter, await findRuns(context, service));
+  const found = filterObjects<RunRecord>(keys, flags.filter, await findRuns(context, service));
+  const runs = await Promise.all(found.map((run) => withPendingError(context, run)));
   const objects = runs.map(
     ({ endedAt, error, name, plannedAt, result, serviceId: id, startedAt, trigger }) => ({
       id,
@@ -68,6 +75,12 @@ async function listRuns(
   await writeList(context, flags, { objects, makeTable: () => toRunTable(runs, nowMs) });
   const [cron] = await listRecords(client, cronRecords, service.id);
   tellSkip(context, flags, cron && describeSkip(service.spec.annotations.name, cron.record, nowMs));
+}
+
+async function withPendingError({ client }: CommandContext, run: RunRecord): Promise<RunRecord> {
+  if (run.result !== "running") return run;
+  const { tasks } = await client.call("ListTasks", { filters: { serviceIds: [run.serviceId] } });
+  return { ...run, error: findPendingError(tasks) };
 }
 
 function tellSkip(

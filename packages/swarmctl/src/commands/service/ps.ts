@@ -31,8 +31,7 @@ export const servicePs: AnyCommand = defineCommand<TaskListFlags & UsageFlags>({
 });
 
 function tellHold({ tell }: CommandContext, service: Service): void {
-  const hold = findHoldReason(service);
-  if (hold === undefined) return;
+  if (findHoldReason(service) === undefined) return;
   const { name } = service.spec.annotations;
   tell(`${toPrintable(`${name}: ${service.updateStatus?.message}; ${adviseOnPause(service)}`)}\n`);
 }

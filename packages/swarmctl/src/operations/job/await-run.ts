@@ -1,4 +1,4 @@
-import { type RunRecord, runKey, runRecords } from "@swarmkit/spec/releases";
+import { findHookObstacle, type RunRecord, runKey, runRecords } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
 import { listRecords } from "../../client/records.ts";
 import { describeResult } from "../../format/jobs.ts";
@@ -26,7 +26,10 @@ export async function awaitRun(
   throw new CliError("not-converged", {
     what: `run ${name} did not succeed`,
     why: run.error || run.result,
-    remedy: `run 'swarmctl job logs ${name}' to see its log`,
+    remedy:
+      findHookObstacle(run.error) === undefined
+        ? `run 'swarmctl job logs ${name}' to see its log`
+        : "resolve that, and start it again",
   });
 }
 

@@ -1,5 +1,6 @@
 // Errors for a service that did not converge.
 import { toDuration } from "@swarmkit/spec";
+import { findHookObstacle } from "@swarmkit/spec/releases";
 import { formatDuration } from "@swarmkit/spec/words";
 import { CliError } from "../../base/errors.ts";
 import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
@@ -78,13 +79,14 @@ function formatTimeout(timeoutMs: number): string {
 }
 
 function describeWayOn(
-  { hold }: Extract<Verdict, { kind: "paused" }>,
+  { hold, why }: Extract<Verdict, { kind: "paused" }>,
   name: string,
   update: string,
 ): string {
   if (hold === "paused") return `use 'swarmctl service resume ${name}' to continue`;
   const fix = `use ${update} to apply a fix`;
-  return hold === "hook-failed" ? `check 'swarmctl job logs ${name}' and ${fix}` : fix;
+  const hasLog = hold === "hook-failed" && findHookObstacle(why) === undefined;
+  return hasLog ? `check 'swarmctl job logs ${name}' and ${fix}` : fix;
 }
 
 /** Names the image that a rollback would restore. After several updates, it may not be the most recent one. */

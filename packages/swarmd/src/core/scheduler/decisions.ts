@@ -8,6 +8,7 @@ import { withTaskLabels } from "../model/task-markers.ts";
 import type { Claims } from "../records/claim-volumes.ts";
 import { putCopy } from "../records/volume-copies.ts";
 import type { Batch } from "../store/types.ts";
+import { borrowReservations } from "./borrow-reservations.ts";
 import { toGenericRequest } from "./generic-resources.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { publishVolume } from "./volume-writes.ts";
@@ -30,7 +31,8 @@ export function assignTask(
   store: Batch,
   now: Millis,
 ): Task | undefined {
-  const request = toGenericRequest(task.spec.resources?.reservations?.generic ?? []);
+  const spec = borrowReservations(task, node);
+  const request = toGenericRequest(spec.resources?.reservations?.generic ?? []);
   const generic = request.size === 0 ? task.assignedGenericResources : node.chooseGeneric(request);
   store.update((transaction) => {
     const current = transaction.get("task", task.id);
@@ -38,6 +40,7 @@ export function assignTask(
     for (const record of claims?.records ?? []) putCopy(transaction, record);
     transaction.update("task", {
       ...(claims === undefined ? current : withTaskLabels(current, claims.labels)),
+      spec,
       nodeId: node.id,
       assignedGenericResources: generic,
       volumes: volumes.length === 0 ? emptyList : volumes,

@@ -12,8 +12,10 @@ import { hostPorts } from "../model/host-ports.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";
 import { addressFilter } from "./address-filter.ts";
+import { borrowReservations, lenderIdOf } from "./borrow-reservations.ts";
 import type { Filter } from "./filter.ts";
 import { type GenericRequest, toGenericRequest } from "./generic-resources.ts";
+import type { NodeInfo } from "./node-info.ts";
 import { pluginFilter } from "./plugin-filter.ts";
 import type { VolumeSet } from "./volume-set.ts";
 
@@ -28,7 +30,7 @@ export function filtersFor(
     filter && { ...filter, passes: (node) => node.id === sharedNodeId || filter.passes(node) };
   const filters = [
     isGatewayTask(task) ? upFilter : readyFilter,
-    resourceFilter(task),
+    borrowingFilter(task),
     pluginFilter(task),
     constraintFilter(task),
     platformFilter(task),
@@ -71,8 +73,20 @@ function copyFilter({ annotations }: Task): Filter | undefined {
   };
 }
 
-function resourceFilter(task: Task): Filter | undefined {
-  const reservations = task.spec.resources?.reservations;
+function borrowingFilter(task: Task): Filter | undefined {
+  const filter = resourceFilter(task.spec);
+  if (filter === undefined || lenderIdOf(task) === undefined) return filter;
+  const filterOn = (node: NodeInfo): Filter | undefined =>
+    resourceFilter(borrowReservations(task, node));
+  return {
+    ...filter,
+    passes: (node) => filterOn(node)?.passes(node) ?? true,
+    diagnose: (node) => filterOn(node)?.diagnose?.(node) ?? "",
+  };
+}
+
+export function resourceFilter(spec: Task["spec"]): Filter | undefined {
+  const reservations = spec.resources?.reservations;
   if (reservations === undefined) return undefined;
   const { nanoCpus, memoryBytes } = reservations;
   const generic = toGenericRequest(reservations.generic);

@@ -17,7 +17,7 @@ const failureWindowMs: Millis = 5 * 60 * 1000;
 export const failureKeysMax = 256;
 
 /** The resources that one task uses on its node. */
-interface TaskShare {
+export interface TaskShare {
   readonly serviceId: string;
   /** True if the task is meant to run or complete. Such tasks count toward spreading and the per-node replica limit. */
   readonly isActive: boolean;
@@ -84,6 +84,14 @@ export class NodeInfo {
     return Math.max(
       this.#nanoCpusReserved / (nanoCpus || 1),
       this.#memoryBytesReserved / (memoryBytes || 1),
+    );
+  }
+
+  /** Returns the resources of one of the service's active tasks. */
+  findShareOf(serviceId: string): TaskShare | undefined {
+    if (this.activeCountOf(serviceId) === 0) return undefined;
+    return [...this.#shares.values()].find(
+      (share) => share.isActive && share.serviceId === serviceId,
     );
   }
 

@@ -1,12 +1,13 @@
 // Assigns as many of a group's tasks as fit. Nodes are compared in this order: suitable for the other users of its
-// volumes, without pressure, not faulty, soft affinities as listed, zones, strategy.
+// volumes, without pressure, with room that a hook need not borrow, not faulty, soft affinities as listed, zones, strategy.
 // There are no scores, so a lesser criterion never outvotes a greater one.
 import type { Task } from "@swarmkit/proto/types";
 import { pressuresOf } from "@swarmkit/spec/stateful";
 import type { Millis } from "../lib/time.ts";
 import type { ReadView } from "../store/types.ts";
+import { lenderIdOf } from "./borrow-reservations.ts";
 import type { Filter } from "./filter.ts";
-import { pressureFilter } from "./filters.ts";
+import { pressureFilter, resourceFilter } from "./filters.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { PlacementTree } from "./placement-tree.ts";
 import { findStrategy, seedOf } from "./strategy.ts";
@@ -46,9 +47,11 @@ function listWishes(group: TaskGroup, placement: GroupPlacement): readonly Filte
     isStatic: true,
     passes: (node) => !node.isFaulty(key, now),
   };
+  const roomFilter = lenderIdOf(sample) === undefined ? undefined : resourceFilter(sample.spec);
   return [
     ...wishes,
     ...(hasPressure ? [pressureFilter] : []),
+    ...(roomFilter === undefined ? [] : [roomFilter]),
     ...(avoidsFaulty ? [soundFilter] : []),
     ...soft,
   ];

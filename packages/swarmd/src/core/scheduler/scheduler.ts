@@ -3,7 +3,8 @@
 //
 // Reads nodes, services, tasks, volumes and the records of local data. Writes copy records, Task.Annotations, Task.NodeID,
 // Task.Status (PENDING to ASSIGNED or SHUTDOWN),
-// Task.AssignedGenericResources, Task.Volumes and the volumes' publish statuses. A rebalance also writes move records.
+// Task.AssignedGenericResources, Task.Volumes, a hook's reservations and the volumes' publish statuses. A rebalance also
+// writes move records.
 
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isGlobal, isTerminal, isWanted } from "@swarmkit/spec";

@@ -21,6 +21,7 @@ import type { Batch, Commit, StoreEvent } from "../../store/types.ts";
 import { tendCron } from "./cron.ts";
 import { tendHold } from "./tend-hold.ts";
 import { removeRun, tendRuns } from "./tend-runs.ts";
+import { cancelAbandonedHooks, reportHookObstacle } from "./tend-unstarted-hooks.ts";
 
 /** Many jobs are due at midnight, and evaluating a schedule takes a good part of a millisecond. */
 const servicesPerPassMax = 50;
@@ -134,9 +135,11 @@ export class ReleaseManager implements Component {
     if (service === undefined) forget(store, id);
     else {
       const moment = { ...times, store, ids: this.#options.ids };
+      cancelAbandonedHooks(store, service, times.now);
       const timeoutAt = tendRuns(store, service, times.now);
       const scheduledAt = tendCron(moment, service);
       const deadline = earliest([timeoutAt, tendHold(moment, service)]);
+      reportHookObstacle(store, id);
       if (scheduledAt !== undefined) this.#schedules.set(id, scheduledAt);
       if (deadline !== undefined) this.#deadlines.set(id, deadline);
     }
