@@ -15,6 +15,7 @@ export {
 export { type AffinityRule, formatAffinity, listImageNames } from "./affinity.ts";
 export { type Condition, formatCondition, splitCondition } from "./condition.ts";
 export { adviseOnFullNetwork, formatFullNetworks, fullNetworksIn } from "./full-networks.ts";
+export { findHookOwner, isImageMatched, isMatched } from "./match-service.ts";
 export type { NodeAttribute } from "./node-attributes.ts";
 export {
   adviseOnReason,

@@ -42,6 +42,8 @@ export interface TaskFacts {
   readonly siblings: readonly Task[];
   /** The latest move of the slot. */
   readonly move?: MoveRecord | undefined;
+  /** By task ID, the hard affinity rules that no longer hold. */
+  readonly brokenRules?: ReadonlyMap<string, Reason> | undefined;
   readonly nowMs: number;
 }
 
@@ -96,10 +98,12 @@ export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
     return explain(summary, [explainWaiting(task, facts), ...past]);
   }
   const place = `on ${nodeName(node)}`;
+  const brokenRule = facts.brokenRules?.get(taskId);
   const known = [
     ...explainNode(node),
     ...explainKeptTask(task, facts.service, node),
     ...explainLeftData(task, facts.nodes),
+    ...(brokenRule === undefined ? [] : [brokenRule]),
     ...past,
   ];
   if (status.state === "RUNNING") return explain(`is running ${place}`, known);

@@ -6,6 +6,7 @@ import { describeTakenPort, findPortProblems } from "../../format/taken-ports.ts
 import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
+import { loadBrokenRules } from "../../operations/service/load-broken-rules.ts";
 import { listTasks, type TaskListFlags, taskListFlags } from "../../output/list-tasks.ts";
 import { showsTable, type UsageFlags, usageFlags } from "../../output/output-flags.ts";
 import { loadAutoscaleStatus } from "./autoscale-status.ts";
@@ -20,6 +21,7 @@ export const servicePs: AnyCommand = defineCommand<TaskListFlags & UsageFlags>({
     if (showsTable(flags)) {
       await tellTakenPorts(context, services);
       for (const service of services) tellHold(context, service);
+      for (const service of services) await tellBrokenRules(context, service);
       for (const service of services) await tellAutoscaling(context, service);
     }
     await listTasks(context, flags, {
@@ -34,6 +36,15 @@ function tellHold({ tell }: CommandContext, service: Service): void {
   if (findHoldReason(service) === undefined) return;
   const { name } = service.spec.annotations;
   tell(`${toPrintable(`${name}: ${service.updateStatus?.message}; ${adviseOnPause(service)}`)}\n`);
+}
+
+async function tellBrokenRules(context: CommandContext, service: Service): Promise<void> {
+  const reasons = [...(await loadBrokenRules(context, service)).values()];
+  const [first] = reasons;
+  if (first === undefined) return;
+  const count = reasons.length === 1 ? "1 task is" : `${reasons.length} tasks are`;
+  const line = `${service.spec.annotations.name}: ${count} misplaced: ${first.why}; ${first.remedy}`;
+  context.tell(`${toPrintable(line)}\n`);
 }
 
 async function tellAutoscaling(context: CommandContext, service: Service): Promise<void> {

@@ -4,6 +4,7 @@ import { listRecords } from "../../client/records.ts";
 import { explainTask, type TaskExplanation, type TaskFacts } from "../../format/explain-task.ts";
 import { placeOf } from "../../format/predecessor.ts";
 import type { CommandContext } from "../../framework/context.ts";
+import { loadBrokenRules } from "../service/load-broken-rules.ts";
 
 type ServiceFacts = Omit<TaskFacts, "siblings">;
 
@@ -18,7 +19,8 @@ export async function loadFacts(
     context.client.call("ListTasks", { filters: { serviceIds: [serviceId] } }),
     context.client.call("ListNodes", {}),
   ]);
-  return { service, nodes, tasks, nowMs: context.nowMs };
+  const brokenRules = service && (await loadBrokenRules(context, service));
+  return { service, nodes, tasks, brokenRules, nowMs: context.nowMs };
 }
 
 export async function loadExplanation(

@@ -8,13 +8,8 @@ import type {
   TaskSpec,
 } from "@swarmkit/proto/types";
 import { defaultPlacement, defaultRestartPolicy, wantedNetworks } from "@swarmkit/spec";
-import { type Labels, serviceMarkers } from "@swarmkit/spec/labels";
-import {
-  affinityPolicy,
-  formatAffinity,
-  strategyPolicy,
-  zoneMaxPolicy,
-} from "@swarmkit/spec/placement";
+import { type Labels, readLabel, serviceMarkers } from "@swarmkit/spec/labels";
+import { affinityPolicy, strategyPolicy, zoneMaxPolicy } from "@swarmkit/spec/placement";
 import { containerPolicies, readPolicy } from "@swarmkit/spec/policies";
 import { cronTasksPolicy, preDeployPolicy } from "@swarmkit/spec/releases";
 import { dependenciesLabel } from "@swarmkit/spec/stack";
@@ -63,15 +58,14 @@ export function toHookSpec(
     args: words.ok ? words.value : [],
     healthcheck: noHealthCheck,
   };
-  // The tasks that the service keeps away from may be its own, which are on every node that the hook could use.
-  const rules = readPolicy(affinityPolicy, owner.spec).filter(({ subject }) => subject === "node");
+  const rules = readLabel(owner.spec.annotations.labels, affinityPolicy.label);
   const hook = { ...task, container, restart: noRestart };
   return {
     ...toJobSpec(
       owner,
       name,
       dataNodeId === undefined ? hook : constrain(hook, `node.id==${dataNodeId}`),
-      rules.length === 0 ? {} : { [affinityPolicy.label]: formatAffinity(rules) },
+      rules === undefined ? {} : { [affinityPolicy.label]: rules },
     ),
     replicatedJob: { maxConcurrent: 1, totalCompletions: 1 },
   };

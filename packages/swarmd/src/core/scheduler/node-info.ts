@@ -95,6 +95,10 @@ export class NodeInfo {
     );
   }
 
+  has(taskId: string): boolean {
+    return this.#shares.has(taskId);
+  }
+
   usesPort(key: string): boolean {
     return this.#ports.has(key);
   }

@@ -23,6 +23,7 @@ import { assignTask, describeFailure, shutDownTask } from "./decisions.ts";
 import { DependencyGate } from "./dependency-gate.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
 import { filtersFor } from "./filters.ts";
+import { chooseFollowedNode, type FollowedNode, findFollowedNode } from "./followed-node.ts";
 import { chooseHome, type HomeDecision, mayHaveHome } from "./home-node.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { NodeSet } from "./node-set.ts";
@@ -252,7 +253,7 @@ export class Scheduler implements Component {
     if (task.nodeId !== "") {
       this.#preassigned.set(task.id, task.nodeId);
       this.#untriedPreassigned.add(task.id);
-    } else if (mayHaveHome(task, store)) {
+    } else if (mayHaveHome(task, store) || this.#findFollowed(task, store) !== undefined) {
       this.#homed.add(task.id);
       this.#isHomeDue = true;
     } else this.#joinGroup(task, store);
@@ -370,7 +371,7 @@ export class Scheduler implements Component {
     for (const taskId of [...this.#homed]) {
       const task = store.get("task", taskId);
       if (task === undefined || !isDue(task)) continue;
-      const decision = this.#chooseHome(task, store);
+      const decision = this.#chooseHome(task, store, now);
       if (decision.kind === "anywhere") {
         if (!this.#groupOf.has(taskId)) this.#joinGroup(task, store);
         continue;
@@ -381,8 +382,15 @@ export class Scheduler implements Component {
     }
   }
 
-  #chooseHome(task: Task, store: Batch): HomeDecision {
-    return chooseHome(task, this.#locate(store), this.#nodes, this.#filtersForOne(task, store));
+  #chooseHome(task: Task, store: Batch, now: Millis): HomeDecision {
+    const filters = this.#filtersForOne(task, store);
+    const decision = chooseHome(task, this.#locate(store), this.#nodes, filters);
+    const followed = decision.kind === "anywhere" ? this.#findFollowed(task, store) : undefined;
+    return followed === undefined ? decision : chooseFollowedNode(task, followed, filters, now);
+  }
+
+  #findFollowed(task: Task, view: Batch): FollowedNode | undefined {
+    return findFollowedNode(task, this.#rules, { view, nodes: this.#nodes });
   }
 
   #locate(store: Batch): VolumeLocator {
@@ -415,7 +423,8 @@ export class Scheduler implements Component {
       wishes: listVolumeWishes(sample, this.#locate(store)),
       assign: (taskId, task, node) => {
         // An earlier assignment of this pass may have put the task's volumes on a node.
-        if (task && this.#homed.has(taskId) && this.#chooseHome(task, store).kind !== "anywhere") {
+        const home = task && this.#homed.has(taskId) && this.#chooseHome(task, store, now);
+        if (home && home.kind !== "anywhere") {
           this.#leaveGroup(taskId);
           this.#isHomeDue = true;
           return false;

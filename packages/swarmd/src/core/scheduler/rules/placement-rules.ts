@@ -2,11 +2,16 @@
 // without such services pays one check of an empty map for each group of tasks.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
-import { type AffinityRule, affinityPolicy, zoneMaxPolicy } from "@swarmkit/spec/placement";
+import {
+  type AffinityRule,
+  affinityPolicy,
+  findHookOwner,
+  isMatched,
+  zoneMaxPolicy,
+} from "@swarmkit/spec/placement";
 import { readPolicy } from "@swarmkit/spec/policies";
 import type { ReadView } from "../../store/types.ts";
 import type { Filter } from "../filter.ts";
-import { isMatched } from "./match-service.ts";
 import { countActive, type RuleFilter } from "./rule-filter.ts";
 import {
   type RuleWorld,
@@ -57,13 +62,17 @@ export class PlacementRules {
     if (service === undefined) return noRules;
     this.put(serviceId, service);
     const countedIds = new Set<string>();
+    const hookOwner = findHookOwner(service, world.view);
     const own = (this.#known.get(serviceId)?.rules ?? []).map((rule) => {
       if (rule.subject === "node") return toNodeFilter(rule);
       const matched = world.view
         .find("service", { by: "all" })
-        .filter((other) => isMatched(rule, service, other, world.view));
+        .filter((other) => isMatched(rule, service, other, world.view))
+        // The tasks of a hook's own service may be on every node that it could use.
+        .filter((other) => rule.isEqual || other.id !== hookOwner?.id);
       for (const { id } of matched) countedIds.add(id);
-      return toTaskFilter(rule, service, new Set(matched.map(({ id }) => id)), world);
+      const matchedIds = new Set(matched.map(({ id }) => id));
+      return toTaskFilter(rule, hookOwner ?? service, matchedIds, world);
     });
     const zone = toZoneFilter(service, world);
     if (zone !== undefined) countedIds.add(serviceId);
@@ -86,13 +95,23 @@ export class PlacementRules {
       counts.some(([own, followers]) => own?.at(node) === 1 && (followers?.at(node) ?? 0) > 0);
   }
 
+  /** Whether a task of another service has followed the service to the node, or to the node's zone. */
+  isFollowedAt(service: Service, node: Node, { nodes, view }: RuleWorld): boolean {
+    return this.#findRulesAbout(service, view).some(
+      ({ owner, rule }) =>
+        rule.isEqual &&
+        countActive(nodes.values(), rule.attribute, new Set([owner.id])).at(node) > 0,
+    );
+  }
+
+  /** A hook obeys its service's rules, but neither attracts nor repels other tasks. */
   #findRulesAbout(
     service: Service,
     view: ReadView,
   ): readonly { readonly owner: Service; readonly rule: AffinityRule }[] {
     return [...this.#known].flatMap(([id, { rules }]) => {
       const owner = id === service.id ? undefined : view.get("service", id);
-      if (owner === undefined) return [];
+      if (owner === undefined || findHookOwner(owner, view) !== undefined) return [];
       return rules
         .filter((rule) => isMatched(rule, owner, service, view))
         .map((rule) => ({ owner, rule }));

@@ -1,9 +1,13 @@
 // Creates the filters for affinity rules and zone limits.
 import type { Service } from "@swarmkit/proto/types";
-import { type AffinityRule, findZoneAttribute, findZoneLimit } from "@swarmkit/spec/placement";
+import {
+  type AffinityRule,
+  findZoneAttribute,
+  findZoneLimit,
+  isImageMatched,
+} from "@swarmkit/spec/placement";
 import type { ReadView } from "../../store/types.ts";
 import type { NodeSet } from "../node-set.ts";
-import { isImageMatched } from "./match-service.ts";
 import { countActive, type PlaceCounts, type RuleFilter } from "./rule-filter.ts";
 
 export interface RuleWorld {

@@ -1,8 +1,12 @@
 import type { Service } from "@swarmkit/proto/types";
-import { type AffinityRule, listImageNames } from "@swarmkit/spec/placement";
-import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
-import { stackOf } from "@swarmkit/spec/stack";
-import type { ReadView } from "../../store/types.ts";
+import { isCronJob } from "../policies/cron-policies.ts";
+import { ownerIdOf } from "../releases/runs.ts";
+import { stackOf } from "../stack/labels.ts";
+import { type AffinityRule, listImageNames } from "./affinity.ts";
+
+export interface ServiceLookup {
+  get(table: "service", id: string): Service | undefined;
+}
 
 /**
  * Whether a rule of `owner` is about the tasks of `other`. Within a stack, a service also has its short name. A cron
@@ -12,11 +16,11 @@ export function isMatched(
   rule: AffinityRule,
   owner: Service,
   other: Service,
-  view: ReadView,
+  view: ServiceLookup,
 ): boolean {
-  const named = toOwner(other, view);
-  if (rule.subject === "node" || (named !== other && !isCronJob(named.spec))) return false;
+  if (rule.subject === "node" || findHookOwner(other, view) !== undefined) return false;
   if (rule.subject === "image") return isImageMatched(rule, other.spec.task.container?.image);
+  const named = toOwner(other, view);
   const { name } = named.spec.annotations;
   if (rule.matches(name)) return true;
   const stack = stackOf(named);
@@ -29,7 +33,13 @@ export function isImageMatched({ matches }: AffinityRule, image: string | undefi
   return image !== undefined && listImageNames(image).some(matches);
 }
 
-function toOwner(service: Service, view: ReadView): Service {
+/** Returns undefined unless the service is a pre-deploy hook. */
+export function findHookOwner(service: Service, view: ServiceLookup): Service | undefined {
+  const owner = toOwner(service, view);
+  return owner === service || isCronJob(owner.spec) ? undefined : owner;
+}
+
+function toOwner(service: Service, view: ServiceLookup): Service {
   const ownerId = ownerIdOf(service.spec);
   return ownerId === undefined ? service : (view.get("service", ownerId) ?? service);
 }
