@@ -37,20 +37,32 @@ export async function openLocalImage(
   context: CommandContext,
   wanted: string,
   nodes: readonly Node[],
-  pushedName: string = wanted,
 ): Promise<LocalImage> {
-  const isId = /@|^(?:sha256:)?[0-9a-f]{12,64}$/.test(wanted);
-  const name = isId ? undefined : toPushedName(pushedName);
-  if (name === undefined) {
-    throw usageError(
-      `cannot push ${wanted}`,
-      "it is not a valid image name",
-      "use NAME or NAME:TAG; give an ID or a digest a name with 'docker tag'",
-    );
-  }
+  const name = toSwarmName(wanted, wanted);
   // Without a tag, Docker would save every tag of the repository.
   const tagged = /:[^/]+$/.test(wanted) ? wanted : `${wanted}:latest`;
   const saved = await (await context.openLocalEngine()).save(tagged, context.signal);
+  return await toLocalImage(saved, { wanted, name }, nodes);
+}
+
+/** Throws if the local image `wanted` cannot be pushed as `pushedName`. */
+export function toSwarmName(wanted: string, pushedName: string): string {
+  const isId = /@|^(?:sha256:)?[0-9a-f]{12,64}$/.test(wanted);
+  const name = isId ? undefined : toPushedName(pushedName);
+  if (name !== undefined) return name;
+  throw usageError(
+    `cannot push ${wanted}`,
+    "it is not a valid image name",
+    "use NAME or NAME:TAG; give an ID or a digest a name with 'docker tag'",
+  );
+}
+
+/** Discards the image and throws if no node could run it. */
+export async function toLocalImage(
+  saved: SavedImage,
+  { name, wanted }: { readonly name: string; readonly wanted: string },
+  nodes: readonly Node[],
+): Promise<LocalImage> {
   const problem = findUnrunnable(saved.platform, saved.manifest.layers, nodes);
   if (problem === undefined)
     return { name, reference: toPushedReference(name, saved.manifestBlob.digest), saved };

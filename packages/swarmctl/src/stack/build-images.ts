@@ -8,7 +8,7 @@ import { formatPlatform, toPlacementPlatform } from "@swarmkit/spec/images";
 import { hasFeature } from "@swarmkit/spec/policies";
 import { CliError } from "../base/errors.ts";
 import type { CommandContext } from "../framework/context.ts";
-import { type LocalImage, openLocalImage } from "../images/push-image.ts";
+import { type LocalImage, toLocalImage, toSwarmName } from "../images/push-image.ts";
 
 /** The images of one deployment, by service name. Services can share one. */
 export class BuiltImages {
@@ -38,13 +38,17 @@ export class BuiltImages {
       const platform = choosePlatform(context, service, nodes);
       if (!isQuiet) context.tell(`Building ${build.image} for ${platform}\n`);
       const words = ["--platform", platform, ...build.words];
-      await (await context.openLocalEngine())
-        .build({ ...build, words }, { isQuiet, signal: context.signal })
+      const name = toSwarmName(build.image, build.pushedName);
+      const saved = await (await context.openLocalEngine())
+        .build(
+          { ...build, words, usesLocalImages: build.needs.length > 0 },
+          { isQuiet, signal: context.signal },
+        )
         .catch((error: unknown) => {
           if (!(error instanceof CliError) || error.kind !== "failed") throw error;
           throw new CliError("failed", { ...error.parts, what: `cannot build services.${key}` });
         });
-      const image = await openLocalImage(context, build.image, nodes, build.pushedName);
+      const image = await toLocalImage(saved, { wanted: build.image, name }, nodes);
       byName.set(build.image, image);
       this.#byService.set(service.name, image);
     }

@@ -1,5 +1,6 @@
 // The user's own Docker, through its CLI, which knows their contexts, builders and credentials.
-import { spawn } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -13,15 +14,17 @@ export interface BuildCommand {
   readonly input: string;
   /** Added to the environment, which keeps the values out of the process list. */
   readonly variables: Readonly<Record<string, string>>;
+  /** Whether the build uses the result of an earlier one, which is only in the engine. */
+  readonly usesLocalImages: boolean;
 }
 
 /** All methods throw CliError. */
 export interface LocalEngine {
-  /** Unless `isQuiet` is set, Docker's output goes to stderr. */
+  /** Returns the result of this very build, which the caller must discard. Unless `isQuiet` is set, Docker's output goes to stderr. */
   build(
     command: BuildCommand,
     options: { readonly isQuiet: boolean; readonly signal: AbortSignal },
-  ): Promise<void>;
+  ): Promise<SavedImage>;
   /** Copies an image to temporary files. The caller must discard it. */
   save(name: string, signal: AbortSignal): Promise<SavedImage>;
 }
@@ -29,8 +32,54 @@ export interface LocalEngine {
 export const localEngine: LocalEngine = { build, save };
 
 const outputCharactersMax = 4000;
+const shortCommandMsMax = 60_000;
 
+/**
+ * The image's own tag may still name an earlier build, or already a concurrent one, so the result gets a unique tag too.
+ * `--iidfile` is no substitute: with some versions of Buildx and image stores, it writes a digest that the engine does not know.
+ */
 async function build(
+  command: BuildCommand,
+  options: Parameters<LocalEngine["build"]>[1],
+): Promise<SavedImage> {
+  const tag = `swarmctl-build:${randomUUID()}`;
+  try {
+    await runBuild(
+      {
+        ...command,
+        words: [`--tag=${tag}`, ...(await chooseBuildxFlags(command)), ...command.words],
+      },
+      options,
+    );
+    return await save(tag, options.signal);
+  } catch (error) {
+    if (!(error instanceof CliError) || error.kind !== "not-found") throw error;
+    throw new CliError("failed", {
+      what: "docker build failed",
+      why: "the builder did not load the image into your Docker Engine",
+      remedy: "use another builder; 'docker buildx ls' lists them",
+    });
+  } finally {
+    await askDocker("image", "rm", tag);
+  }
+}
+
+/** Only the engine's own builder shares its images. Other builders need `--load`, which Docker rejects without Buildx. */
+async function chooseBuildxFlags({ usesLocalImages }: BuildCommand): Promise<readonly string[]> {
+  if (!/^\s+--load\b/m.test(await askDocker("build", "--help"))) return [];
+  // Any other builder would look for the earlier result in a registry. The engine's has the name of its context.
+  const builder = usesLocalImages ? (await askDocker("context", "show")).trim() : "";
+  return builder === "" ? ["--load"] : ["--load", `--builder=${builder}`];
+}
+
+/** Returns the output. A failure is ignored, because the build reports any problem with Docker. */
+function askDocker(...words: readonly string[]): Promise<string> {
+  return new Promise((resolve) => {
+    execFile("docker", words, { timeout: shortCommandMsMax }, (_, stdout) => resolve(stdout));
+  });
+}
+
+async function runBuild(
   { input, variables, words }: BuildCommand,
   { isQuiet, signal }: Parameters<LocalEngine["build"]>[1],
 ): Promise<void> {

@@ -13,9 +13,10 @@ export class FakeEngine implements LocalEngine {
   architecture = "amd64";
   buildError: Error | undefined;
 
-  async build(command: BuildCommand): Promise<void> {
+  async build(command: BuildCommand): Promise<SavedImage> {
     this.builds.push(command);
     if (this.buildError !== undefined) throw this.buildError;
+    return await this.save();
   }
 
   async save(): Promise<SavedImage> {
