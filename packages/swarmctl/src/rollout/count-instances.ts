@@ -51,6 +51,7 @@ function judgePlace(
   const wanted = tasks.filter(isWanted);
   const [only] = wanted;
   if (only !== undefined) {
+    if (view.findDownNode(only) !== undefined) return "pending";
     if (!isJob && isBetweenRuns(view, only, tasks)) return "ready";
     const runs = only.status.state === "RUNNING" && only.desiredState === "RUNNING";
     return runs && wanted.length === 1 && view.isUpToDate(only) && !isJob ? "ready" : "pending";

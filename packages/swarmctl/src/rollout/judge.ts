@@ -20,7 +20,7 @@ export type Verdict =
       readonly wayBack: WayBack;
       readonly hold?: HoldReason;
     }
-  | { readonly kind: "rolled-back" | "failed" | "crash-loop"; readonly why: string };
+  | { readonly kind: "rolled-back" | "failed" | "crash-loop" | "stranded"; readonly why: string };
 
 /** What a rollback would restore. */
 export type WayBack =
@@ -84,13 +84,15 @@ function awaitsUser(view: ServiceView, { spec }: Service): boolean {
   // The hold keeps the update from doing anything for an old replica that has no node.
   const isLeftWaiting = (task: Task): boolean =>
     task.status.state === "PENDING" && task.status.err !== "" && !view.isUpToDate(task);
+  const isRunning = (task: Task): boolean =>
+    task.status.state === "RUNNING" && view.findDownNode(task) === undefined;
   const slots = new Set(
     tasks.filter(({ desiredState }) => desiredState !== "REMOVE").map(({ slot }) => slot),
   );
   return (
     !Number.isFinite(readPolicy(promoteAfterPolicy, spec)) &&
     slots.size >= (spec.replicated?.replicas ?? 0) &&
-    tasks.filter(isWanted).every((task) => task.status.state === "RUNNING" || isLeftWaiting(task))
+    tasks.filter(isWanted).every((task) => isRunning(task) || isLeftWaiting(task))
   );
 }
 

@@ -1,13 +1,15 @@
 // Tracks a service's rollout: which task events are new, and whether it has converged. Does no I/O, and the caller
 // supplies the time.
 import type { Task } from "@swarmkit/proto/types";
-import { isGlobal, isWanted } from "@swarmkit/spec";
+import { isCurrent, isGlobal, isWanted } from "@swarmkit/spec";
 import type { NamesById } from "../format/names.ts";
 import { placeOf, type TasksByPlace } from "../format/predecessor.ts";
-import { describeTaskEvent, type TaskEvent } from "../format/task-event.ts";
+import { toPrintable } from "../format/printable.ts";
+import { describeTaskEvent, placeName, type TaskEvent } from "../format/task-event.ts";
 import { countInstances, type Instances } from "./count-instances.ts";
 import { explain, judge, type Verdict } from "./judge.ts";
 import type { ServiceView } from "./service-view.ts";
+import { describeDownNode, StrandedTasks } from "./stranded-tasks.ts";
 
 export interface RolloutOptions {
   /** The service's version after the request. Older changes are not reported. */
@@ -34,6 +36,7 @@ export class Rollout {
   readonly #options: RolloutOptions;
   /** Lines already reported. The replacements of a failed task tend to fail in the same way. */
   readonly #said = new Set<string>();
+  readonly #stranded = new StrandedTasks();
   #running: ReadonlySet<string> = new Set();
   #lastStartMs: number | undefined;
   #rolledBackWhy: string | undefined;
@@ -51,7 +54,7 @@ export class Rollout {
       this.#rolledBackWhy ??= explain(view, message);
     }
     const instances = service && countInstances(view, service);
-    const verdict = judge({
+    const judged = judge({
       view,
       instances,
       nowMs,
@@ -59,6 +62,7 @@ export class Rollout {
       lastStartMs: this.#lastStartMs,
       rolledBackWhy: this.#rolledBackWhy,
     });
+    const verdict = this.#stranded.judge(view, judged, nowMs);
     const places = Map.groupBy(tasks, placeOf);
     return { verdict, instances, places, events: this.#takeEvents(view, places) };
   }
@@ -77,7 +81,13 @@ export class Rollout {
     // Tasks that are being replaced are not reported.
     for (const task of view.tasks.filter((candidate) => view.isUpToDate(candidate))) {
       const places = byPlace.get(placeOf(task)) ?? [];
-      const event = describeTaskEvent(task, { isByNode, nodeNames, places });
+      const downNode = isCurrent(task) ? view.findDownNode(task) : undefined;
+      const event: TaskEvent | undefined = downNode
+        ? {
+            text: toPrintable(`${placeName(task, isByNode)} ${describeDownNode(downNode)}`),
+            isProblem: true,
+          }
+        : describeTaskEvent(task, { isByNode, nodeNames, places });
       if (event === undefined || this.#said.has(event.text)) continue;
       // Report a task that was already stuck, because it still blocks the rollout.
       if (!this.#isNew(task) && !(event.isProblem && isWanted(task))) continue;

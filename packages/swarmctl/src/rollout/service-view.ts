@@ -1,5 +1,5 @@
 // A cache of a service and its tasks during a wait, built from a list and later events.
-import type { Service, Task, WatchMessageEvent } from "@swarmkit/proto/types";
+import type { Node, Service, Task, WatchMessageEvent } from "@swarmkit/proto/types";
 import { ObjectTable } from "../base/object-table.ts";
 
 export interface ListedService {
@@ -7,6 +7,8 @@ export interface ListedService {
   readonly tasks: readonly Task[];
   /** Tasks that the manager considers up to date. */
   readonly upToDateIds: ReadonlySet<string>;
+  /** Returns the current nodes, which all views share. Without it, no node counts as down. */
+  readonly nodes?: () => ObjectTable<Node>;
 }
 
 export class ServiceView {
@@ -15,8 +17,10 @@ export class ServiceView {
   readonly #tasks: ObjectTable<Task>;
   readonly #upToDateIds: ReadonlySet<string>;
   readonly #specIndex: number | undefined;
+  readonly #nodes: ListedService["nodes"];
 
-  constructor({ service, tasks, upToDateIds }: ListedService) {
+  constructor({ service, tasks, upToDateIds, nodes }: ListedService) {
+    this.#nodes = nodes;
     this.#id = service.id;
     this.#services = new ObjectTable([service]);
     this.#specIndex = service.specVersion?.index;
@@ -41,6 +45,16 @@ export class ServiceView {
 
   findTask(id: string): Task | undefined {
     return this.#tasks.find(id);
+  }
+
+  get nodes(): readonly Node[] {
+    return this.#nodes?.().all ?? [];
+  }
+
+  /** Returns the task's node if it is down. The task's status is then only the node's last report. */
+  findDownNode({ nodeId }: Task): Node | undefined {
+    const node = this.#nodes?.().find(nodeId);
+    return node?.status.state === "DOWN" ? node : undefined;
   }
 
   isUpToDate({ id, specVersion }: Task): boolean {

@@ -7,6 +7,7 @@ import { type AnyCommand, defineCommand } from "../../framework/define-command.t
 import { findRevision, revisionFlag } from "../../history/revision-flag.ts";
 import { changeNewest } from "../../operations/change-newest.ts";
 import { findService } from "../../operations/find-object.ts";
+import { awaitUnchanged } from "../../stack/await-unchanged.ts";
 import { DeploymentRecord } from "../../stack/deployment-record.ts";
 import { formatLines } from "../../stack/format-plan.ts";
 import { specsOf } from "../../stack/judge-revisions.ts";
@@ -58,7 +59,10 @@ export const stackRollback: AnyCommand = defineCommand<Flags>({
       context.write(
         `${heading} revision ${revision.number}\n${formatLines(steps.map(describeStep))}`,
       );
-    if (flags.dryRun === true || steps.length === 0) return;
+    if (flags.dryRun === true) return;
+    const awaitRest = (): Promise<void> =>
+      awaitUnchanged(context, { present, stack, steps }, options);
+    if (steps.length === 0) return await awaitRest();
     const lost = steps.flatMap((step) => (step.kind === "remove" ? [nameOf(step.service)] : []));
     if (flags.yes !== true) await confirmRemoval(context, lost, { what: "nothing was changed" });
     const cause = `rollback to ${revision.number}`;
@@ -67,7 +71,7 @@ export const stackRollback: AnyCommand = defineCommand<Flags>({
     await withRevision(
       context,
       { stack, cause, present, history, specs, isDetached: options.isDetached },
-      () => apply(context, { steps, record, cause: `stack ${cause}` }, options),
+      () => apply(context, { steps, record, cause: `stack ${cause}` }, options).then(awaitRest),
     );
   },
 });

@@ -58,6 +58,15 @@ export function endOf(
       const parts = { what: `service ${name} failed`, why: verdict.why, remedy: orBack(see) };
       return new CliError("not-converged", parts);
     }
+    case "stranded": {
+      const remedy = `the task starts when its node is back; run 'swarmctl task why ${name}' for other options`;
+      const parts = {
+        what: `service ${name} has a task that cannot run`,
+        why: verdict.why,
+        remedy,
+      };
+      return new CliError("not-converged", parts);
+    }
     case "crash-loop": {
       const remedy = `${orBack("fix the cause and deploy again")}; run 'swarmctl service logs ${name}' for details`;
       const parts = { what: `service ${name} keeps crashing`, why: verdict.why, remedy };

@@ -1,5 +1,7 @@
 import type { Service } from "@swarmkit/proto/types";
+import { isCronJob } from "@swarmkit/spec/releases";
 import type { NamesById } from "../../format/names.ts";
+import { describeNextRun } from "../../format/next-run.ts";
 import { formatCounts, formatLive } from "../../format/rollout.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import type { Progress } from "../../rollout/rollout.ts";
@@ -57,7 +59,9 @@ export class RolloutOutput {
   /** Prints the final count of a service's tasks. */
   conclude(service: Service | undefined, { instances }: Progress): void {
     if (this.#options.isQuiet || service === undefined || instances === undefined) return;
-    this.#print([formatCounts(service, instances)]);
+    // A cron job has no tasks of its own.
+    const nextRun = isCronJob(service.spec) ? describeNextRun(service, this.#context.now()) : "";
+    this.#print([nextRun.trimEnd() || formatCounts(service, instances)]);
   }
 
   /** On a terminal, draws the tasks that the service is still waiting for. */

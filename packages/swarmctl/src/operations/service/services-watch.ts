@@ -1,6 +1,7 @@
 // Watches services on a single stream until they converge or one fails, and reports progress on stderr.
 
-import type { Service } from "@swarmkit/proto/types";
+import type { Node, Service } from "@swarmkit/proto/types";
+import { ObjectTable } from "../../base/object-table.ts";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import type { NamesById } from "../../format/names.ts";
 import { describeWaiting } from "../../format/rollout.ts";
@@ -47,6 +48,7 @@ export class ServicesWatch {
   readonly #output: RolloutOutput;
   readonly #ports = new PortReporter();
   readonly #services = new Map<string, WatchedService>();
+  #nodes = new ObjectTable<Node>([]);
   /** When a service was last seen starting. Other services may crash until it is up. */
   #startingMs = -Infinity;
 
@@ -96,7 +98,7 @@ export class ServicesWatch {
             { kind: "service", filters: [{ id }] },
             { kind: "task", filters: [{ serviceId: id }] },
           ]);
-    // Nodes report the ports that they cannot open.
+    // Nodes go down, and report the ports that they cannot open.
     return [...entries, { kind: "node" }].map((entry) => ({ ...entry, action: watchActions.all }));
   }
 
@@ -135,7 +137,8 @@ export class ServicesWatch {
       const progress = watched.look(nowMs, this.#startingMs);
       const service = watched.view?.service;
       const isLast = progress.verdict.kind !== "under-way";
-      for (const line of this.#ports.take(service, isLast || isOutOfTime)) this.#output.say(line);
+      for (const line of this.#ports.take(service, this.#nodes, isLast || isOutOfTime))
+        this.#output.say(line);
       this.#output.report(progress);
       const waiting = service && describeWaiting(service, this.#options.stack);
       if (waiting !== undefined && waiting !== watched.waiting) this.#output.say(waiting);
@@ -156,9 +159,9 @@ export class ServicesWatch {
     const wakeMs = all.reduce((soonest, { checkAtMs }) => Math.min(soonest, checkAtMs), latestMs);
     const message = await next(wakeMs);
     if (message === undefined) return;
-    this.#ports.apply(message);
     for (const event of message.events) {
       const { node, service, task } = event.object ?? {};
+      this.#nodes.apply(event.action, node);
       const owner = this.#services.get(service?.id ?? task?.serviceId ?? "");
       owner?.view?.apply(event);
       const affected = node === undefined ? [owner] : all;
@@ -177,14 +180,15 @@ export class ServicesWatch {
       client.call("ListTasks", { filters: { serviceIds } }),
       client.call("ListTasks", { filters: { serviceIds, upToDate: true } }),
     ]);
-    this.#ports.list(nodes);
+    this.#nodes = new ObjectTable(nodes);
     const upToDateIds = new Set(upToDate.tasks.map(({ id }) => id));
     const servicesById = new Map(services.map((service) => [service.id, service]));
     const tasksByService = Map.groupBy(tasks, ({ serviceId }) => serviceId);
     for (const watched of listed) {
       const service = servicesById.get(watched.id);
       const own = tasksByService.get(watched.id) ?? [];
-      watched.view = service && new ServiceView({ service, tasks: own, upToDateIds });
+      watched.view =
+        service && new ServiceView({ service, tasks: own, upToDateIds, nodes: () => this.#nodes });
       watched.hasChanged = true;
     }
   }
