@@ -1,6 +1,6 @@
 import { slotRecords } from "@swarmkit/spec/stateful";
 import { describe, expect, test } from "vitest";
-import { aNode, aService, statefulEngine } from "../../testing/builders.ts";
+import { aNode, aService, aTask, statefulEngine } from "../../testing/builders.ts";
 import type { Handlers } from "../../testing/fake-client.ts";
 import { fakeCluster } from "../../testing/fake-cluster.ts";
 import { runSwarmctl } from "../../testing/run-swarmctl.ts";
@@ -21,11 +21,15 @@ const slot = (volumes: string) => ({
 });
 
 /** Node b is down. */
-async function run(words: string, resources: ReturnType<typeof slot>[]) {
+async function run(
+  words: string,
+  resources: ReturnType<typeof slot>[],
+  tasks: ReturnType<typeof aTask>[] = [],
+) {
   const nodes = [node("a", "READY"), node("b", "DOWN")];
   const asked: string[] = [];
   const handlers: Handlers = {
-    ...fakeCluster({ nodes, services: [aService("db")] }),
+    ...fakeCluster({ nodes, services: [aService("db")], tasks }),
     ListResources: () => ({ resources }),
     callEngine: ({ nodeId }) => {
       asked.push(nodeId);
@@ -41,6 +45,23 @@ describe("volume export", () => {
       "nodebid",
     ]);
   });
+
+  test.each([
+    ["RUNNING", "data", false, true],
+    ["RUNNING", "data", true, false],
+    ["RUNNING", "other", false, false],
+    ["SHUTDOWN", "data", false, false],
+  ] as const)(
+    "with a %s task on volume %s (read-only: %s), warns: %s",
+    async (state, source, readonly, warns) => {
+      const spec = {
+        container: { mounts: [{ type: "VOLUME" as const, source, target: "/data", readonly }] },
+      };
+      const task = aTask("db", 1, { nodeId: "nodeaid", status: { state }, spec });
+      const { exitCode, stderr } = await run("volume export data --node a", [], [task]);
+      expect([exitCode, stderr.includes("volume data is in use by db.1")]).toEqual([0, warns]);
+    },
+  );
 
   test("does not guess while a node is down", async () => {
     expect(await run("volume export data", [])).toMatchObject({
