@@ -4,13 +4,15 @@ import { getCodec } from "@swarmkit/proto";
 import type { Node, PortConfig, Service } from "@swarmkit/proto/types";
 import { isUpdatePaused, meetsConstraints } from "@swarmkit/spec";
 import type { BindSource, Problems, Stack, StackService } from "@swarmkit/spec/compose";
+import { isPushedImage } from "@swarmkit/spec/images";
 import { findHoldReason } from "@swarmkit/spec/releases";
-import { stackOf } from "@swarmkit/spec/stack";
+import { imageLabel, stackOf } from "@swarmkit/spec/stack";
 import { nodeName } from "../format/names.ts";
 import type { CommandContext } from "../framework/context.ts";
 import type { NetworkStep } from "./network-plan.ts";
 import type { PlanInput, StackPlan } from "./plan.ts";
-import { nameOf, type Present } from "./present.ts";
+import { byName, nameOf, ofStack, type Present } from "./present.ts";
+import { wasUploaded } from "./upload-binds.ts";
 
 type Noting = Pick<Problems, "refuse" | "cannot" | "warn">;
 
@@ -21,6 +23,7 @@ export function checkPlan(
   problems: Noting,
 ): void {
   warnOfPausedUpdates(services, problems);
+  checkDroppedBuilds(services, problems);
   for (const step of networks) {
     if (step.kind === "conflict") refuseNetwork(step, stack, problems);
     if (step.kind !== "missing") continue;
@@ -76,6 +79,17 @@ function refuseNetwork(
 /** Without this warning, an empty plan would suggest that the stack is healthy. */
 function warnOfPausedUpdates(services: StackPlan["services"], problems: Noting): void {
   for (const step of services) {
+    if (
+      step.kind === "update" &&
+      step.changes.replacesTasks &&
+      findHoldReason(step.service) === "paused"
+    ) {
+      problems.warn(undefined, {
+        what: `this deployment ends the pause of service ${step.wanted.name}`,
+        why: `it has a newer version (${step.changes.fields.join(", ")})`,
+        remedy: `run 'swarmctl service pause ${step.wanted.name}' to pause that update too`,
+      });
+    }
     if (step.kind !== "keep" || !isUpdatePaused(step.service)) continue;
     const { name } = step.wanted;
     const reason = findHoldReason(step.service);
@@ -85,6 +99,36 @@ function warnOfPausedUpdates(services: StackPlan["services"], problems: Noting):
       why: isHeld ? (step.service.updateStatus?.message ?? "") : "its new tasks have failed",
       remedy: `run 'swarmctl service ps ${name}' to see ${isHeld ? "its tasks" : "them"}`,
     });
+  }
+}
+
+/** Without `--build`, the same files replace a built image with the registry's, which may be older or may not exist. */
+function checkDroppedBuilds(services: StackPlan["services"], problems: Noting): void {
+  for (const step of services) {
+    if (step.kind !== "update" && step.kind !== "replace") continue;
+    const { service, spec, wanted } = step;
+    const [old, image] = [
+      service.spec.task.container?.image ?? "",
+      spec.task.container?.image ?? "",
+    ];
+    const written = spec.annotations.labels[imageLabel];
+    if (
+      !isPushedImage(old) ||
+      isPushedImage(image) ||
+      service.spec.annotations.labels[imageLabel] !== written
+    )
+      continue;
+    const place = wanted.keyPlaces.get("image") ?? wanted.place;
+    const what = `services.${wanted.key} switches from a built image to ${written} from its registry`;
+    const remedy = "use --build or set pull_policy: build to keep building it";
+    if (image.includes("@"))
+      problems.warn(place, { what, why: "this deployment does not build it", remedy });
+    else
+      problems.cannot(place, {
+        what,
+        why: "that image could not be resolved",
+        remedy: `${remedy}, or use --lenient if the nodes can pull it`,
+      });
   }
 }
 
@@ -170,16 +214,27 @@ function isCalled({ spec }: Service, alias: string, networkId: string | undefine
 /** A bind mount path relative to the Compose file may not exist on other hosts. */
 export async function checkBinds(
   context: Pick<CommandContext, "findFile">,
-  { services }: Stack,
+  { name: stack, services }: Stack,
   present: Present,
   problems: Noting,
 ): Promise<void> {
+  const deployed = byName(ofStack(present.services, stack));
   for (const service of services) {
     const local = service.bindSources.filter(({ written }) => !written.startsWith("/"));
     if (local.length === 0) continue;
     const nodes = findNodes(service, present.nodes);
     for (const bind of local) {
       const what = `services.${service.key}.volumes: ${bind.written} resolves to ${bind.path} on each node`;
+      const before = deployed.get(service.name);
+      if (before !== undefined && wasUploaded(stack, service.key, bind, before)) {
+        const upload = `${bind.isReadOnly ? "" : "add :ro and "}use --upload-binds or set x-upload-binds: true`;
+        problems.refuse(bind.place, {
+          what,
+          why: "the running service has uploaded files there, and would lose them",
+          remedy: `${upload}, or write an absolute path to mount the node's files`,
+        });
+        continue;
+      }
       const [only, second] = nodes;
       if (only !== undefined && second === undefined) {
         const why = `the service runs on ${nodeName(only)} and mounts that node's path`;

@@ -119,7 +119,7 @@ async function findImage(
   );
   context.tell(change.warning);
   return (wanted) => {
-    const found = change.apply(withKnown(wanted, known, keeps));
+    const found = withKnownLabel(change.apply(withKnown(wanted, known, keeps)), known);
     // Platforms in the file override those of the image.
     const platforms = wanted.task.placement?.platforms ?? [];
     return platforms.length === 0 ? found : withPlatforms(found, platforms);
@@ -142,6 +142,18 @@ function withKnown(
   };
   const platforms = known?.task.placement?.platforms ?? [];
   return keeps ? withPlatforms({ ...wanted, task }, platforms) : { ...wanted, task };
+}
+
+/** A file from `stack config` names the running image by its digest, which is not a change of the image. */
+function withKnownLabel(spec: ServiceSpec, known: ServiceSpec | undefined): ServiceSpec {
+  const { labels } = spec.annotations;
+  const [written = "", label] = [labels[imageLabel], known?.annotations.labels[imageLabel]];
+  if (label === undefined || !written.includes("@") || written !== known?.task.container?.image)
+    return spec;
+  return {
+    ...spec,
+    annotations: { ...spec.annotations, labels: { ...labels, [imageLabel]: label } },
+  };
 }
 
 function withPlatforms(spec: ServiceSpec, platforms: readonly Platform[]): ServiceSpec {

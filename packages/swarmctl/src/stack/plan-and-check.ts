@@ -56,6 +56,21 @@ export async function planAndCheck(
   });
 }
 
+/** Throws CliError for the errors that need no image to be found, so that they do not follow a long build. */
+export async function checkBeforeBuild(
+  context: CommandContext,
+  compose: Compose,
+  input: Pick<PlanInput, "stack" | "present" | "prunes">,
+  isLenient: boolean,
+): Promise<void> {
+  const problems = new compose.Problems();
+  checkPorts(input, problems);
+  await checkBinds(context, input.stack, input.present, problems);
+  // Warnings alone are left to the check of the plan, which finds them again.
+  if (problems.count("error") + (isLenient ? 0 : problems.count("unsupported")) > 0)
+    reportProblems(context, problems, { isLenient });
+}
+
 async function findProblems(
   context: CommandContext,
   { input, plan, changes }: Prepared,

@@ -7,6 +7,7 @@ import type { CommandContext } from "../framework/context.ts";
 import type { FlagRecords, FlagValues } from "../framework/define-command.ts";
 import type { LocalImage } from "../images/push-image.ts";
 import { BuiltImages } from "./build-images.ts";
+import { describeFiles, describePorts, warnOfInactiveServices } from "./describe-inputs.ts";
 import { type FileFlags, fileFlags } from "./file-flags.ts";
 import { findImages, type ImageLookup } from "./find-images.ts";
 import { findRetries } from "./find-retries.ts";
@@ -14,7 +15,7 @@ import { loadData, loadSeccompProfiles } from "./load-data.ts";
 import { loadStackFiles } from "./load-files.ts";
 import { omitForbidden } from "./omit-forbidden.ts";
 import { type PlanInput, planAllData } from "./plan.ts";
-import { type Prepared, planAndCheck } from "./plan-and-check.ts";
+import { checkBeforeBuild, type Prepared, planAndCheck } from "./plan-and-check.ts";
 import { byName, loadPresent, ofStack } from "./present.ts";
 import { reportProblems } from "./report-problems.ts";
 import { loadStackHistory } from "./stack-history.ts";
@@ -91,22 +92,26 @@ async function prepareStack(
 ): Promise<Prepared> {
   checkName(name);
   const { compose, loaded } = await loadStackFiles(context, flags, name);
+  if (flags.quiet !== true) context.tell(describeFiles(loaded, context.folder));
   const problems = new compose.Problems();
   const isLenient = flags.lenient === true;
   const written = compose.toStack(loaded, problems, { buildsAll: flags.build === true });
   const listNodes = async (): Promise<readonly Node[]> =>
     (await context.client.call("ListNodes", {})).nodes;
   const allowed = isLenient ? omitForbidden(written, await listNodes(), problems) : written;
-  const stack =
-    flags.uploadBinds === true ? await uploadBinds(context, allowed, problems) : allowed;
+  const stack = await uploadBinds(context, allowed, problems, flags.uploadBinds === true);
   const data = await loadData(context, stack, problems);
   const profiles = await loadSeccompProfiles(context, stack.services, problems);
   reportProblems(context, problems, { isLenient });
+  const prunes = flags.prune === true;
   if (stack.services.some(({ build }) => build !== undefined)) {
-    await built.build(context, stack.services, await listNodes(), flags.quiet === true);
+    const before = await loadPresent(context);
+    await checkBeforeBuild(context, compose, { stack, present: before, prunes }, isLenient);
+    await built.build(context, stack.services, before.nodes, flags.quiet === true);
   }
   const present = await loadPresent(context, stack.name);
   const known = byName(ofStack(present.services, stack.name));
+  warnOfInactiveServices(context, loaded, known, prunes);
   const { changes } = built;
   const pulled = stack.services.filter((service) => !changes.has(service.name));
   const images = new Map([
@@ -124,9 +129,11 @@ async function prepareStack(
     comparisons: await compareSecrets(context, dataSteps, present.clusterId),
     images,
     profiles,
-    prunes: flags.prune === true,
+    prunes,
   };
-  return await planAndCheck(context, compose, input, isLenient);
+  const prepared = await planAndCheck(context, compose, input, isLenient);
+  if (flags.quiet !== true) context.tell(describePorts(prepared.plan));
+  return prepared;
 }
 
 /** The stack name is the prefix of service names, so it follows their rules. */

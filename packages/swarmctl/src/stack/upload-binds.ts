@@ -1,8 +1,8 @@
-// `--upload-binds`: turns read-only bind mounts of the project's files into configs, which travel with the stack and get
+// `--upload-binds` and `x-upload-binds` turn read-only bind mounts of the project's files into configs, which travel with the stack and get
 // a new version when they change.
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
-import type { ConfigSpec, DeepPartial, Mount } from "@swarmkit/proto/types";
+import type { ConfigSpec, DeepPartial, Mount, Service } from "@swarmkit/proto/types";
 import type { BindSource, Problems, Stack, StackData, StackService } from "@swarmkit/spec/compose";
 import { stackLabel } from "@swarmkit/spec/stack";
 import type { CommandContext } from "../framework/context.ts";
@@ -12,6 +12,9 @@ import type { TreeFile } from "../system/list-tree.ts";
 const uploadedFilesMax = 100;
 /** Every manager keeps the configs in memory. */
 const uploadedBytesMax = 4 * 1024 * 1024;
+
+/** The mode of the tmpfs that covers an uploaded directory. */
+const coverMode = 0o755;
 
 interface Upload {
   readonly config: StackData<ConfigSpec>;
@@ -23,16 +26,19 @@ interface Upload {
   };
 }
 
+/** With `uploadsAll`, also for the services whose files do not ask for it. */
 export async function uploadBinds(
   context: CommandContext,
   stack: Stack,
   problems: Pick<Problems, "refuse">,
+  uploadsAll: boolean,
 ): Promise<Stack> {
   const configs = new Map<string, StackData<ConfigSpec>>();
   const services: StackService[] = [];
   for (const original of stack.services) {
     let service = original;
-    for (const bind of original.bindSources.filter(isUploadable)) {
+    const binds = uploadsAll || original.uploadsBinds === true ? original.bindSources : [];
+    for (const bind of binds.filter(isUploadable)) {
       const files = await listFiles(context, service, bind, problems);
       const uploads = files
         .map((file) => toUpload(stack.name, service, bind, file))
@@ -43,6 +49,26 @@ export async function uploadBinds(
     services.push(service);
   }
   return { ...stack, services, configs: [...stack.configs, ...configs.values()] };
+}
+
+/** Whether the deployed service has uploaded files where the bind would now mount a path of the node. */
+export function wasUploaded(
+  stack: string,
+  key: string,
+  bind: BindSource,
+  { spec }: Service,
+): boolean {
+  const { configs = [], mounts = [] } = spec.task.container ?? {};
+  const here = mounts.find(({ target }) => target === bind.target);
+  // An uploaded directory has a cover, and an uploaded file has no mount.
+  if (here !== undefined)
+    return here.type === "TMPFS" && here.readonly && here.tmpfsOptions?.mode === coverMode;
+  return configs.some(
+    ({ configName, file }) =>
+      file !== undefined &&
+      file.name === posix.join(bind.target) &&
+      configName.startsWith(toConfigPrefix(stack, key, file.name)),
+  );
 }
 
 /** An absolute path names something on the nodes. */
@@ -87,6 +113,12 @@ async function listFiles(
     : refuse("it is larger than 4 MiB", "copy the files into the image");
 }
 
+/** The hash comes early in a config's name, because the name of a later version is cut short. */
+function toConfigPrefix(stack: string, key: string, target: string): string {
+  const hash = createHash("sha256").update(`${stack}\0${key}\0${target}`).digest("hex").slice(0, 8);
+  return `${stack.slice(0, 30)}_bind-${hash}`;
+}
+
 function toUpload(
   stack: string,
   { key }: StackService,
@@ -94,10 +126,8 @@ function toUpload(
   { isExecutable, path, size }: TreeFile,
 ): Upload {
   const target = posix.join(bind.target, path);
-  const hash = createHash("sha256").update(`${stack}\0${key}\0${target}`).digest("hex").slice(0, 8);
-  // The hash comes early, because the name of a later version is cut short.
   const name =
-    `${stack.slice(0, 30)}_bind-${hash}-${posix.basename(target).replace(/[^a-zA-Z0-9.]+/g, "-")}`
+    `${toConfigPrefix(stack, key, target)}-${posix.basename(target).replace(/[^a-zA-Z0-9.]+/g, "-")}`
       .slice(0, 51)
       .replace(/[-.]+$/, "");
   // A config cannot be empty, but a template's result can.
@@ -129,7 +159,7 @@ function replaceBind(
     type: "TMPFS",
     target: bind.target,
     readonly: true,
-    tmpfsOptions: { mode: 0o755 },
+    tmpfsOptions: { mode: coverMode },
   };
   const container = {
     ...task.container,

@@ -10,6 +10,7 @@ import type {
   UpdateConfig,
 } from "@swarmkit/proto/types";
 import { dependenciesLabel, dependenciesOf } from "../../dependencies.ts";
+import { routesOf } from "../../gateway/routes.ts";
 import { omitDerivedConstraints, omitDerivedLabels } from "../../policies/task-policies.ts";
 import { isJob } from "../../service-mode.ts";
 import { imageLabel, restartsLabel } from "../../stack/labels.ts";
@@ -32,7 +33,11 @@ export function describeService(spec: ServiceSpec, used: UsedParts): ComposeServ
     ? annotations.name.slice(own.length)
     : annotations.name;
   const ports = endpoint?.ports ?? [];
-  const attachments = networks.map(({ target, aliases, addresses, driverAttachmentOpts }) => {
+  // The manager attaches a routed service to the gateway's network. A stack's own attachments have aliases.
+  const declared = networks.filter(
+    ({ aliases }) => aliases.length > 0 || routesOf(spec).length === 0,
+  );
+  const attachments = declared.map(({ target, aliases, addresses, driverAttachmentOpts }) => {
     const others = aliases.filter((alias) => alias !== key);
     const options = Object.entries(driverAttachmentOpts);
     const [address] = addresses;

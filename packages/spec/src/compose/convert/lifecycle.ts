@@ -91,12 +91,6 @@ export function convertRollout(
 /** Returns the labels for `x-pre_deploy`. */
 export function convertPreDeploy(service: ComposeService, report: ServiceReport): Labels {
   const hook = service["x-pre_deploy"];
-  // Other `x-` keys are ignored, so a misspelled one would skip a migration without a word.
-  const misspelled = Object.keys(service).find(
-    (key) => key !== "x-pre_deploy" && /^x-pre[-_]?deploy$/i.test(key),
-  );
-  if (misspelled !== undefined)
-    report.refuse(misspelled, ["it is not a known key", "rename it to x-pre_deploy"]);
   if (hook === undefined) return {};
   const { command, timeout } = hook;
   // A null command clears the hook of an earlier file.

@@ -62,6 +62,7 @@ export function convertService(input: ServiceInput): StackService | undefined {
     refreshAfterMs: findRefreshPeriod(service),
     build: convertBuild(input, report),
     bindSources: binds,
+    uploadsBinds: service["x-upload-binds"] ?? project["x-upload-binds"],
     keyPlaces: new Map([...placesOf(service, ""), ...placesOf(service.deploy ?? {}, "deploy.")]),
   };
 }

@@ -1,6 +1,8 @@
 // Converts a Compose project to the swarm objects that make up its stack.
 import type { ConfigSpec, SecretSpec } from "@swarmkit/proto/types";
-import type { LoadedProject } from "../load/project.ts";
+import type { ComposeProject, LoadedProject } from "../load/project.ts";
+import { findExtensionName } from "../shape/extensions.ts";
+import { placeOf } from "../shape/origin.ts";
 import type { Problems } from "../source/problems.ts";
 import { convertData } from "./data.ts";
 import { convertNetworks } from "./networks.ts";
@@ -29,6 +31,7 @@ export function toStack(
     );
   });
   checkSharedImages(services, problems);
+  warnOfUnusedHook(project, problems);
   return {
     name,
     services,
@@ -53,4 +56,16 @@ function checkSharedImages(services: readonly StackService[], problems: Problems
       remedy: "give the two services different images",
     });
   }
+}
+
+/** At the top level, the key can only hold a YAML anchor for the services. */
+function warnOfUnusedHook(project: ComposeProject, problems: Problems): void {
+  const key = Object.keys(project).find((one) => findExtensionName(one) === "x-pre_deploy");
+  if (key === undefined || [...project.services.values()].some((one) => one["x-pre_deploy"]))
+    return;
+  problems.warn(placeOf(project, key), {
+    what: `${key} is ignored`,
+    why: "a pre-deploy hook belongs to a service, and no service has one",
+    remedy: "move it directly under the service, as x-pre_deploy",
+  });
 }

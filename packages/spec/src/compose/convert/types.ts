@@ -77,6 +77,8 @@ export interface StackService {
   readonly build?: StackBuild | undefined;
   /** The source paths of the service's bind mounts. */
   readonly bindSources: readonly BindSource[];
+  /** Whether the files ask for the read-only bind mounts of relative paths to be uploaded. */
+  readonly uploadsBinds?: boolean | undefined;
   readonly place: Place | undefined;
   /** The position of each key in the file, such as `ports` and `deploy.placement`. */
   readonly keyPlaces: ReadonlyMap<string, Place>;

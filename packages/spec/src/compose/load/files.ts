@@ -54,3 +54,14 @@ export function* readIfThere(path: string, problems: Problems): Loading<string |
   });
   return undefined;
 }
+
+/** Adds the path of each file that `loading` reads to `paths`. */
+export function* recording<T>(loading: Loading<T>, paths: Set<string>): Loading<T> {
+  let step = loading.next();
+  while (step.done !== true) {
+    const answer: FileAnswer = yield step.value;
+    if (answer.ok) paths.add(step.value);
+    step = loading.next(answer);
+  }
+  return step.value;
+}

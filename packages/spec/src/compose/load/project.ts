@@ -1,4 +1,5 @@
 // Loads a project from the user's options and files, ready to be printed or deployed.
+import { toServiceName } from "../convert/names.ts";
 import type { ComposeFile } from "../model/file.ts";
 import type { ComposeNetwork } from "../model/networks.ts";
 import type { ComposeService } from "../model/service.ts";
@@ -10,7 +11,7 @@ import type { Problems } from "../source/problems.ts";
 import { Budget, LimitExceeded } from "../source/size.ts";
 import { checkProject } from "./check-project.ts";
 import { discoverFiles } from "./discover.ts";
-import { type Loading, readingOnce } from "./files.ts";
+import { type Loading, readingOnce, recording } from "./files.ts";
 import { FileLoader } from "./load-files.ts";
 import { normalizeProject } from "./normalize.ts";
 import { selectServices } from "./profiles.ts";
@@ -47,6 +48,19 @@ export interface LoadedProject {
   readonly folder: string;
   /** Looks up a variable at a position, since an included file can have its own variables. */
   readonly lookupAt: (place: Place | undefined, name: string) => string | undefined;
+  readonly sources: ProjectSources;
+  /** By service name, the profiles of each service that is left out because none of them is enabled. */
+  readonly inactive: ReadonlyMap<string, readonly string[]>;
+}
+
+/** The files that make up a project, as absolute paths or `-`. */
+export interface ProjectSources {
+  /** The Compose files, in merge order. */
+  readonly files: readonly string[];
+  /** What selected them. A discovered second file is an override file. */
+  readonly origin: "options" | "COMPOSE_FILE" | "discovery";
+  /** Env files, and the files that the Compose files refer to. */
+  readonly others: readonly string[];
 }
 
 /** Returns undefined if there are no usable files. The reasons are reported to `problems`. */
@@ -70,23 +84,32 @@ function* loadWithin(
 ): Loading<LoadedProject | undefined> {
   const settled = yield* settle(options, problems, budget);
   if (settled === undefined) return undefined;
-  const { files, folder, loader } = settled;
+  const { files, folder, loader, origin, read } = settled;
   const name = yield* findName(options, { ...settled, problems });
   const variables = settled.variables.set("COMPOSE_PROJECT_NAME", name);
-  const model = yield* loader.load(files, { folder, variables });
+  const model = yield* recording(loader.load(files, { folder, variables }), read);
   const profiles = options.profiles ?? [];
   const active = profiles.length > 0 ? profiles : split(variables.lookup("COMPOSE_PROFILES"));
-  const selected = selectServices(normalizeProject({ ...model, name }), active, problems);
-  const project = yield* readServiceFiles(selected, { variables, problems, budget });
+  const whole = normalizeProject({ ...model, name });
+  const selected = selectServices(whole, active, problems);
+  const project = yield* recording(
+    readServiceFiles(selected, { variables, problems, budget }),
+    read,
+  );
   checkProject(project, problems);
   const lookupAt = (place: Place | undefined, wanted: string): string | undefined =>
     (loader.variablesAt(place) ?? variables).lookup(wanted);
-  return { project, folder, lookupAt };
+  const sources = { files, origin, others: [...read].filter((path) => !files.includes(path)) };
+  const left = [...whole.services].filter(([key]) => !selected.services.has(key));
+  const inactive = new Map(
+    left.map(([key, service]) => [toServiceName(name, key), service.profiles ?? []]),
+  );
+  return { project, folder, lookupAt, sources, inactive };
 }
 
-interface Settled {
-  /** Absolute paths. */
-  readonly files: readonly string[];
+interface Settled extends Pick<ProjectSources, "files" | "origin"> {
+  /** The files that have been used so far. */
+  readonly read: Set<string>;
   readonly folder: string;
   readonly variables: Variables;
   readonly loader: FileLoader;
@@ -110,24 +133,28 @@ function* settle(
       : split(environment["COMPOSE_ENV_FILES"]);
   const isNamed = envFiles !== undefined && envFiles.length > 0;
   const isOff = /^(?:1|true)$/i.test(environment["COMPOSE_DISABLE_ENV_FILE"] ?? "");
+  const read = new Set<string>();
   let variables = shell;
   if (isNamed) {
     variables = shell.with(
-      yield* readVariableFiles(envFiles.map(resolve), { variables, problems }),
+      yield* recording(readVariableFiles(envFiles.map(resolve), { variables, problems }), read),
     );
-  } else if (!isOff) variables = shell.with(yield* readDotEnv(start, { variables, problems }));
-  const files = yield* findFiles(options, { variables, resolve, problems });
+  } else if (!isOff)
+    variables = shell.with(yield* recording(readDotEnv(start, { variables, problems }), read));
+  const { files, origin } = yield* findFiles(options, { variables, resolve, problems });
   const first = files.find((file) => file !== "-");
   if (files.length === 0) return undefined;
   const given = options.projectFolder;
   const folder = given === undefined ? folderOf(first ?? `${start}/-`) : resolve(given);
   if (!isNamed && !isOff && folder !== start) {
-    variables = variables.with(yield* readDotEnv(folder, { variables, problems }));
+    variables = variables.with(yield* recording(readDotEnv(folder, { variables, problems }), read));
   }
   const showPath = (path: string): string =>
     path.startsWith(`${start}/`) ? path.slice(start.length + 1) : path;
   return {
     files,
+    origin,
+    read,
     folder,
     variables,
     loader: new FileLoader({ problems, budget, home, showPath, keepsVariables }),
@@ -141,12 +168,12 @@ function* findFiles(
     readonly resolve: (path: string) => string;
     readonly problems: Problems;
   },
-): Loading<readonly string[]> {
+): Loading<Pick<ProjectSources, "files" | "origin">> {
   const { variables, resolve, problems } = how;
-  if (files.length > 0) return files.map(resolve);
+  if (files.length > 0) return { files: files.map(resolve), origin: "options" };
   const separator = variables.lookup("COMPOSE_PATH_SEPARATOR") ?? ":";
   const named = split(variables.lookup("COMPOSE_FILE"), separator);
-  if (named.length > 0) return named.map(resolve);
+  if (named.length > 0) return { files: named.map(resolve), origin: "COMPOSE_FILE" };
   const found = yield* discoverFiles(folder, problems);
   if (found.length === 0) {
     problems.refuse(undefined, {
@@ -155,7 +182,7 @@ function* findFiles(
       remedy: "specify one with -f",
     });
   }
-  return found;
+  return { files: found, origin: "discovery" };
 }
 
 function split(text: string | undefined, separator = ","): readonly string[] {

@@ -3,7 +3,7 @@ import { dictionary } from "../shape/dictionary.ts";
 import { list, textOrTexts } from "../shape/list.ts";
 import { lastOfAnything, type Raw } from "../shape/raw.ts";
 import { record } from "../shape/record.ts";
-import { text } from "../shape/scalars.ts";
+import { text, truth } from "../shape/scalars.ts";
 import { type Shape, takeLater } from "../shape/shape.ts";
 import { type ComposeNetwork, network } from "./networks.ts";
 import { type ComposeService, service } from "./service.ts";
@@ -19,6 +19,7 @@ export interface ComposeFile {
   readonly secrets?: ReadonlyMap<string, ComposeData>;
   readonly configs?: ReadonlyMap<string, ComposeData>;
   readonly models?: ReadonlyMap<string, Raw>;
+  readonly "x-upload-binds"?: boolean;
 }
 
 /** Files that are loaded as a separate project and then merged into this one. Paths are not yet resolved. */
@@ -49,6 +50,7 @@ export const file: Shape<ComposeFile> = record<ComposeFile>(
     secrets: dictionary(secret, { names }),
     configs: dictionary(config, { names }),
     models: dictionary(lastOfAnything, { names }),
+    "x-upload-binds": truth,
   },
   {
     hints: {

@@ -141,6 +141,7 @@ export interface ComposeService {
   readonly working_dir?: string;
   readonly pre_start?: readonly ComposeHook[];
   readonly "x-pre_deploy"?: ComposePreDeploy;
+  readonly "x-upload-binds"?: boolean;
   readonly post_start?: readonly ComposeHook[];
   readonly pre_stop?: readonly ComposeHook[];
 }
@@ -285,6 +286,7 @@ export const service: Shape<ComposeService> = record<ComposeService>(
     post_start: hooks,
     pre_stop: hooks,
     "x-pre_deploy": preDeploy,
+    "x-upload-binds": truth,
   },
   {
     hints: {

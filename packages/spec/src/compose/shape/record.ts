@@ -4,6 +4,7 @@ import { readLabel } from "../../labels.ts";
 import { suggest } from "../../words/index.ts";
 import type { Place } from "../source/place.ts";
 import type { Entry, Mark, Tree } from "../source/tree.ts";
+import { findExtensionProblem } from "./extensions.ts";
 import { joinOrigins, keepOrigin, markOf, withOrigin } from "./origin.ts";
 import { anything } from "./raw.ts";
 import { below, type Reading, refuseKind, type Shape } from "./shape.ts";
@@ -68,6 +69,10 @@ function readFields(
       refuseKey(key, entry.place, { reading, shapes, hint: readLabel(rules.hints, key) });
       continue;
     }
+    const problem = Object.hasOwn(shapes, key)
+      ? undefined
+      : findExtensionProblem(key, reading.path, shapes);
+    if (problem !== undefined) reading.problems.refuse(entry.place, problem);
     if (entry.mark !== undefined) marks.set(key, entry.mark);
     if (entry.mark === "reset") continue;
     if (entry.value.kind === "nothing" && shape.takesNothing !== true) continue;

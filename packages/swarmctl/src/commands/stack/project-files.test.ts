@@ -1,5 +1,6 @@
 // Deployments that build images, upload files, or ask for access to the host.
 import { getCodec } from "@swarmkit/proto";
+import { withGatewayNetwork } from "@swarmkit/spec/gateway";
 import { featureLabel } from "@swarmkit/spec/policies";
 import { beforeEach, expect, test } from "vitest";
 import { CliError } from "../../base/errors.ts";
@@ -132,4 +133,81 @@ test("--lenient ignores only the host access that no node allows", async () => {
   );
   expect(stderr).toContain("privileged is ignored: no node allows it");
   expect(spec?.task.placement?.constraints).toEqual([`engine.labels.${featureLabel("pid")}==true`]);
+});
+
+test("an error in the mounts or ports is reported before any build", async () => {
+  const twice = "web: {build: ., ports: ['80:80']}, api: {image: api, ports: ['80:80']}";
+  expect((await deploy(twice)).stderr).toContain("already publishes port 80");
+  const mounted =
+    "web: {build: ., volumes: ['./conf:/etc/app:ro'], deploy: {placement: {constraints: [node.hostname==b]}}}";
+  expect((await deploy(mounted)).stderr).toContain("your files are only on this host");
+  expect(engine.builds).toEqual([]);
+});
+
+test.each([
+  ["./conf:/etc/app:ro", "./conf:/etc/app:ro"],
+  ["./conf/a:/etc/a:ro", "./conf/a:/etc/a:ro"],
+  ["./conf:/etc/app:ro", "./other:/etc/app"],
+])("uploaded %s is not replaced by the node's %s", async (before, after) => {
+  const web = (mount: string) => `web: {image: web, volumes: ['${mount}']}`;
+  // The second deployment gives the config the name of a later version.
+  for (const text of ["1", "2"]) await deploy(web(before), "--upload-binds", { "conf/a": text });
+  for (const flags of ["", "--lenient"]) {
+    expect(await deploy(web(after), flags, { "conf/a": "2" })).toMatchObject({
+      exitCode: 1,
+      writes: [],
+      stderr: expect.stringContaining("use --upload-binds or set x-upload-binds"),
+    });
+  }
+  expect((await deploy(web(after.replace("./", "/shop/")))).exitCode).toBe(0);
+});
+
+test.each([
+  ["", ", x-upload-binds: true", 1],
+  ["x-upload-binds: true", "", 1],
+  ["x-upload-binds: true", ", x-upload-binds: false", 0],
+])(
+  "with '%s' at the top and '%s' in the service, %i files are uploaded",
+  async (top, own, count) => {
+    const compose = `${top}\nservices: {web: {image: web, volumes: ['./a:/a:ro']${own}}}`;
+    const { spec } = await deploy("", "", { "compose.yaml": compose, a: "1" });
+    expect(spec?.task.container?.configs).toHaveLength(count);
+  },
+);
+
+test("a forgotten --build is rejected unless the registry has the image", async () => {
+  const web = "web: {build: ., image: app}";
+  await deploy(web, "--build");
+  handlers = { ...handlers, ResolveImage: ({ image }) => ({ image }) };
+  expect(await deploy(web)).toMatchObject({ exitCode: 1, writes: [] });
+  handlers = {
+    ...handlers,
+    ResolveImage: ({ image }) => ({ image: `${image}@sha256:${"1".repeat(64)}` }),
+  };
+  expect(await deploy(web)).toMatchObject({
+    writes: ["UpdateService"],
+    stderr: expect.stringContaining("switches from a built image"),
+  });
+});
+
+test("the export of a built and routed service has no differences from it", async () => {
+  const web = "web: {build: ., deploy: {labels: {swarmkit.ts.routes: 'a.test:80'}}}";
+  handlers = { ...handlers, GetGateway: () => ({}) };
+  const { spec } = await deploy(web);
+  const { ListServices } = handlers;
+  handlers = {
+    ...handlers,
+    ResolveImage: ({ image }) => ({ image, platforms: spec?.task.placement?.platforms }),
+    // A manager attaches the service to the gateway's network.
+    ListServices: (request) => ({
+      services: (ListServices?.(request)?.services ?? []).map((one) => {
+        const service = getCodec("Service").create(one);
+        return { ...service, spec: withGatewayNetwork(service.spec, undefined, "gateway") };
+      }),
+    }),
+  };
+  const { stdout: exported } = await runSwarmctl("stack config shop", { handlers });
+  expect(exported).not.toContain("gateway");
+  const { stderr, stdout } = await deploy("", "", { "compose.yaml": exported });
+  expect(stdout, stderr).toBe("Stack shop is up to date\n");
 });
