@@ -1,5 +1,6 @@
 // Translates each action into the operations that its command uses.
 import type { Node, PlanChangesResponse, Service, ServiceSpec } from "@swarmkit/proto/types";
+import { isUpdatePaused } from "@swarmkit/spec";
 import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { canaryPolicy, findHoldReason, isCronJob } from "@swarmkit/spec/releases";
 import { usageError } from "../base/errors.ts";
@@ -79,6 +80,7 @@ export async function prepareServiceChange(
         ? rollBack(context, service)
         : await restore(context, service, action.revision);
     case "restart":
+      checkNotPaused(service);
       return {
         title: `Restart ${name}`,
         message: `Restarting ${name}`,
@@ -102,6 +104,17 @@ export async function prepareServiceChange(
         ...runJob(context, service),
       };
   }
+}
+
+/** A restart is a new version, which would release the paused one. Canaries hold it again. */
+function checkNotPaused(service: Service): void {
+  if (!isUpdatePaused(service) || findHoldReason(service) === "promotion") return;
+  const name = serviceName(service);
+  throw usageError(
+    `cannot restart service ${name}`,
+    "its update is paused, and a restart would continue it",
+    `roll it back first, or run 'swarmctl service update --force ${name}' to deploy the new version`,
+  );
 }
 
 function update(

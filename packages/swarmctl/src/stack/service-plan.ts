@@ -6,6 +6,7 @@ import { isJob, modeOf } from "@swarmkit/spec";
 import { withLiveReplicas } from "@swarmkit/spec/autoscale";
 import type { StackService } from "@swarmkit/spec/compose";
 import { withTaskPolicies } from "@swarmkit/spec/policies";
+import { findHoldReason } from "@swarmkit/spec/releases";
 import { type Changes, findChanges } from "../diff/find-changes.ts";
 import { findOwedRestart, withOwedRestarts } from "./dependent-restarts.ts";
 import type { Retry } from "./find-retries.ts";
@@ -105,7 +106,11 @@ function planService(
       changes: findChanges(service.spec, next),
     };
   };
-  const forceUpdate = findForceUpdate(wanted, service, facts, changed);
+  const { forceUpdate: current } = service.spec.task;
+  // A restart would end the pause. The dependency's label keeps it pending for a later deployment.
+  const staysPaused =
+    findHoldReason(service) === "paused" && !update(current).changes.replacesTasks;
+  const forceUpdate = staysPaused ? current : findForceUpdate(wanted, service, facts, changed);
   const step = update(forceUpdate);
   if (step.changes.fields.length > 0) return step;
   const isUntouched =

@@ -9,8 +9,15 @@ import type {
 import { isJob, isUpdatePaused } from "@swarmkit/spec";
 import { otherMarkers } from "@swarmkit/spec/labels";
 import { readPolicy } from "@swarmkit/spec/policies";
-import { ownerIdOf, pinPolicy } from "@swarmkit/spec/releases";
+import {
+  canaryPolicy,
+  findHoldReason,
+  type HoldReason,
+  ownerIdOf,
+  pinPolicy,
+} from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
+import { findChanges } from "../diff/find-changes.ts";
 import {
   contentLabel,
   type DataKind,
@@ -37,6 +44,8 @@ export interface User {
   readonly service: Service;
   /** Why the service stays at its version. Undefined if it is updated. */
   readonly exemption: string | undefined;
+  /** Whether the exemption is an unfinished update, which the user must resolve before the service can switch. */
+  readonly isBlocked: boolean;
 }
 
 export function findSeries(
@@ -87,16 +96,56 @@ export function findUsers(
         ownerIdOf(service.spec) === undefined && (usesOther(service.spec) || isHeld(service)),
     )
     .map((service) => {
-      if (!usesOther(service.spec))
-        return {
-          service,
-          exemption: "its update is held or paused, so some tasks may still use an earlier version",
-        };
-      if (isJob(service.spec))
-        return { service, exemption: "a job, which an update would run again" };
-      const isPinned = readPolicy(pinPolicy, service.spec).some((pin) => names.includes(pin));
-      return { service, exemption: isPinned ? "pinned" : undefined };
+      const exempt = (exemption: string | undefined): User => ({
+        service,
+        exemption,
+        isBlocked: false,
+      });
+      if (isJob(service.spec)) return exempt("a job, which an update would run again");
+      if (readPolicy(pinPolicy, service.spec).some((pin) => names.includes(pin)))
+        return exempt("pinned");
+      const isSwitched = !usesOther(service.spec);
+      const obstacle = findObstacle(service, series, isSwitched);
+      if (obstacle !== undefined) return { service, exemption: obstacle, isBlocked: true };
+      return exempt(
+        isSwitched
+          ? "its update is held at its canaries, so the other tasks still use an earlier version"
+          : undefined,
+      );
     });
+}
+
+const obstacles: Readonly<Record<HoldReason, string>> = {
+  hook: "its update is waiting for the pre-deploy hook",
+  "hook-failed": "its pre-deploy hook has failed",
+  promotion: "its update is held at its canaries",
+  "canary-failed": "a canary of its update has failed",
+  paused: "its update was paused by the user",
+};
+
+/** Any new spec ends a pause and runs the hook again, and would so release a version that nobody has asked for here. */
+function findObstacle(service: Service, series: Series, isSwitched: boolean): string | undefined {
+  if (!isUpdatePaused(service)) return undefined;
+  const reason = findHoldReason(service);
+  // The new version is held at the same canaries, unless the setting has been removed since.
+  if (reason === "promotion" && (isSwitched || readPolicy(canaryPolicy, service.spec).amount > 0))
+    return undefined;
+  const hasFailed = reason === undefined || reason === "hook-failed" || reason === "canary-failed";
+  // Other data replaces everything that has failed, so it is the fix.
+  if (hasFailed && !isSwitched && isOnlyRotation(service, series)) return undefined;
+  return reason === undefined ? "its update was paused by a failure" : obstacles[reason];
+}
+
+/** Whether the unfinished update changes nothing but the version of this series. */
+function isOnlyRotation({ previousSpec, spec }: Service, series: Series): boolean {
+  if (previousSpec === undefined) return false;
+  const before = { ...previousSpec, replicated: spec.replicated };
+  const neutral = (one: ServiceSpec): ServiceSpec =>
+    switchVersion(one, series, { id: "", name: "" });
+  return (
+    findChanges(before, spec).fields.length > 0 &&
+    findChanges(neutral(before), neutral(spec)).fields.length === 0
+  );
 }
 
 /** Keeps the file name, owner and mode of each reference. */

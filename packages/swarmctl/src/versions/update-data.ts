@@ -12,11 +12,12 @@ import {
   payloadFlags,
 } from "../flags/payload-flags.ts";
 import { type WaitFlags, waitFlags } from "../flags/wait-flags.ts";
+import { toPrintable } from "../format/printable.ts";
 import type { CommandContext } from "../framework/context.ts";
 import { type AnyCommand, defineCommand, type FlagValues } from "../framework/define-command.ts";
-import { findConfig, findSecret } from "../operations/find-object.ts";
+import { changeNewest } from "../operations/change-newest.ts";
+import { findConfig, findSecret, findService } from "../operations/find-object.ts";
 import { awaitServices } from "../operations/service/await-service.ts";
-import { changeService } from "../operations/service/change-service.ts";
 import { type DataKind, type DataObject, type DataStep, planData } from "../stack/data-plan.ts";
 import { formatLines, type Line } from "../stack/format-plan.ts";
 import { changeData } from "../stack/list-changes.ts";
@@ -33,6 +34,7 @@ import {
   type Series,
   switchVersion,
   toWantedData,
+  type User,
 } from "./plan-version.ts";
 
 interface Flags extends Pick<PayloadFlags, "file">, WaitFlags {
@@ -127,12 +129,55 @@ async function update(
     exemption === undefined ? [service] : [],
   );
   await validate(context, series, planned, updated);
-  const isNew = planned.request?.createdId !== undefined;
-  const lines: readonly Line[] = [
+  if (flags.quiet !== true || flags.dryRun === true)
+    context.write(formatLines(describe(kind, planned, users)));
+  if (flags.dryRun === true) return;
+  const stack = stackOf(newest);
+  if (stack !== undefined)
+    context.tell(
+      `Note: ${kind} ${name} belongs to stack ${stack}, so its next deployment restores the data from its files\n`,
+    );
+  const target = { name: planned.name, id: (await write(context, planned)) ?? planned.id };
+  const written: Service[] = [];
+  const skipped = users.filter(({ exemption }) => exemption !== undefined);
+  for (const service of updated) {
+    const user = await switchUser(context, service, series, target);
+    if (user?.exemption !== undefined) skipped.push(user);
+    else if (user !== undefined) written.push(user.service);
+  }
+  const isQuiet = flags.quiet === true;
+  if (flags.detach !== true) await awaitServices(context, written, { isQuiet });
+  const services = await listServices();
+  const removals = findObsolete(series, services, target.id).map((old) => ({
+    kind,
+    id: old.id,
+    name: nameOf(old),
+    isOldVersion: true,
+  }));
+  await removeParts(context, removals, { isQuiet, waits: false });
+  // Without the plan and the progress, nothing else says that these services keep the old data.
+  for (const { exemption, isBlocked, service } of isQuiet
+    ? findUsers(series, services, target.id)
+    : []) {
+    if (exemption === undefined || isBlocked) continue;
+    const text = `service ${nameOf(service)} has not switched to ${kind} ${target.name}: ${exemption}`;
+    context.tell(`Warning: ${toPrintable(text)}\n`);
+  }
+  const blocked = skipped.filter(({ isBlocked }) => isBlocked);
+  if (blocked.length > 0) throw unfinished(series, blocked);
+}
+
+function describe(
+  kind: DataKind,
+  { name, request }: Target,
+  users: readonly User[],
+): readonly Line[] {
+  const isNew = request?.createdId !== undefined;
+  return [
     [
-      isNew ? "+" : planned.request ? "~" : "=",
+      isNew ? "+" : request ? "~" : "=",
       kind,
-      planned.name,
+      name,
       isNew ? "new version" : "already has this data",
     ],
     ...users.map(
@@ -144,30 +189,39 @@ async function update(
       ],
     ),
   ];
-  if (flags.quiet !== true || flags.dryRun === true) context.write(formatLines(lines));
-  if (flags.dryRun === true) return;
-  const stack = stackOf(newest);
-  if (stack !== undefined)
-    context.tell(
-      `Note: ${kind} ${name} belongs to stack ${stack}, so its next deployment restores the data from its files\n`,
-    );
-  const target = { name: planned.name, id: (await write(context, planned)) ?? planned.id };
-  const written: Service[] = [];
-  for (const service of updated) {
-    const response = await changeService(context, service, (spec) =>
-      switchVersion(spec, series, target),
-    );
-    written.push(response.service ?? service);
-  }
-  const isQuiet = flags.quiet === true;
-  if (flags.detach !== true) await awaitServices(context, written, { isQuiet });
-  const removals = findObsolete(series, await listServices(), target.id).map((old) => ({
-    kind,
-    id: old.id,
-    name: nameOf(old),
-    isOldVersion: true,
-  }));
-  await removeParts(context, removals, { isQuiet, waits: false });
+}
+
+/** Decides again before each attempt, because the service may have been paused since the plan. Undefined if it needs no update. */
+async function switchUser(
+  context: CommandContext,
+  seen: Service,
+  series: Series,
+  target: FileObject,
+): Promise<User | undefined> {
+  return await changeNewest(seen, {
+    look: () => findService(context, seen.id),
+    async write(service) {
+      const [user] = findUsers(series, [service], target.id);
+      if (user === undefined || user.exemption !== undefined) return user;
+      const response = await context.client.call("UpdateService", {
+        serviceId: service.id,
+        serviceVersion: service.meta.version,
+        spec: switchVersion(service.spec, series, target),
+      });
+      return { ...user, service: response.service ?? service };
+    },
+  });
+}
+
+function unfinished({ kind, name }: Series, blocked: readonly User[]): CliError {
+  const reasons = blocked.map(({ exemption, service }) => `${nameOf(service)} (${exemption})`);
+  const [only, second] = blocked;
+  const service = only !== undefined && second === undefined ? nameOf(only.service) : "SERVICE";
+  return new CliError("not-converged", {
+    what: `not every service has switched to the new version of ${kind} ${name}`,
+    why: `skipped ${reasons.join(", ")}`,
+    remedy: `finish the update or run 'swarmctl service rollback ${service}', then repeat this command with the same data`,
+  });
 }
 
 async function validate(
