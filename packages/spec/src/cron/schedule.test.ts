@@ -1,6 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { findLatestTime, findNextTime, parseCronExpression, parseTimeZone } from "./schedule.ts";
+import { parseCronExpression } from "./expression.ts";
+import { findLatestTime, findNextTime } from "./schedule.ts";
+import { parseTimeZone } from "./time-zone.ts";
 
 function listTimes(expression: string, zone: string, after: string, count: number): string[] {
   let time = Date.parse(after);
@@ -65,6 +67,13 @@ test.each([
   ["0 0 31 4,6 *", "that date never occurs"],
   ["61 * * * *", "invalid value for minute: 61"],
   ["0 22-2 * * *", "from value is larger than to value"],
+  ["0 12 * * ? *", "the month field contains ?"],
+  ["0 18 ? * MON-FRI *", "the hour field contains ?"],
+  ["? * * * *", "the minute field contains ?"],
+  ["0 0 ?/2 * *", "the day of month field contains ?"],
+  ["0 0 30 2 */2", "that date never occurs"],
+  ["0 noon * * *", "the hour field (noon) contains illegal characters"],
+  ["/15 * * * *", "missing prefix"],
   ["* * * *", "it has 4 fields"],
   ["0 0 0 * * * 2030", "it has 7 fields"],
   ["2030-01-01T00:00:00", "it is a time, not a cron expression"],
@@ -83,6 +92,48 @@ test("accepts any white space, names, seconds and leap days", () => {
   });
   for (const text of ["@Daily", "*/10 * * * * *", "0 0 29 2 *"])
     expect(parseCronExpression(text).ok).toBe(true);
+});
+
+test.each([
+  ["0/15 * * * *", "*/15 * * * *"],
+  ["0 0/5 * * * ?", "0 */5 * * * ?"],
+  ["5/20 1,12/4 1/10 feb/3 0/2", "5-59/20 1,12-23/4 1-31/10 feb-12/3 0-6/2"],
+  ["10-40/15 * * JAN-JUN/2 7/2", "10-40/15 * * JAN-JUN/2 7-7/2"],
+])("%s is accepted as %s", (text, value) => {
+  expect(parseCronExpression(text)).toEqual({ ok: true, value });
+});
+
+test.each([
+  ["0 0 1-7 * */7", "01-03 02-07 03-07"],
+  ["0 0 */2 * 1", "01-11 01-25 02-01"],
+  ["0 0 1-31/2 * 1", "01-03 01-04 01-05"],
+  ["0 0 1,15 * 5", "01-08 01-15 01-22"],
+  ["0 0 0 ? * 5L", "01-29 02-26 03-26"],
+  ["0 0 0 L * ?", "01-31 02-28 03-31"],
+])("the day fields of %s match %s", (expression, days) => {
+  const times = listTimes(expression, "UTC", "2027-01-01T00:00Z", 3);
+  expect(times.map((time) => time.slice(0, 5)).join(" ")).toBe(days);
+});
+
+test.each([
+  ["0,20 2 * * *", "Europe/Berlin", "03-27T12:00", "03-28T01:00 03-29T00:00 03-29T00:20"],
+  ["0-40/20 2 * * *", "Europe/Berlin", "03-27T12:00", "03-28T01:00 03-29T00:00 03-29T00:20"],
+  ["30 1-3 * * *", "Europe/Berlin", "03-27T12:00", "03-28T00:30 03-28T01:00 03-28T01:30"],
+  ["*/20 2 * * *", "Europe/Berlin", "03-27T12:00", "03-29T00:00 03-29T00:20 03-29T00:40"],
+  ["0,30 2 * * *", "Europe/Berlin", "10-30T12:00", "10-31T00:00 10-31T00:30 11-01T01:00"],
+  ["*/30 2 31 10 *", "Europe/Berlin", "10-31T00:10", "10-31T00:30 10-31T01:00 10-31T01:30"],
+  ["@hourly", "Europe/Berlin", "10-30T23:30", "10-31T00:00 10-31T01:00 10-31T02:00"],
+  ["30 23 * * 6", "America/Nuuk", "03-21T00:00", "03-21T01:30 03-28T01:00 04-04T00:30"],
+  ["15 2 * * *", "Australia/Lord_Howe", "10-01T00:00", "10-01T15:45 10-02T15:30 10-03T15:15"],
+])("%s in %s follows cron's rules after %s", (expression, zone, after, times) => {
+  expect(listTimes(expression, zone, `2027-${after}Z`, 3).join(" ")).toBe(times);
+});
+
+test("an ambiguous abbreviation is refused", () => {
+  for (const zone of ["BST", "ist", "CST", "AST", "PST", "EST", "MST", "ART"])
+    expect(parseTimeZone(zone)).toMatchObject({ why: "it is an ambiguous abbreviation" });
+  for (const zone of ["GMT", "CET", "EST5EDT", "Japan", "+05:30"])
+    expect(parseTimeZone(zone).ok).toBe(true);
 });
 
 test("an unknown zone is refused", () => {

@@ -1,7 +1,14 @@
 // Validates the cron policies against the rest of a service's spec.
 
 import type { ServiceSpec } from "@swarmkit/proto/types";
-import { cronPolicies, cronPolicy, isCronJob } from "./cron-policies.ts";
+import { referenceMs } from "../cron/expression.ts";
+import {
+  cronPolicies,
+  cronPolicy,
+  cronZonePolicy,
+  findNextRun,
+  isCronJob,
+} from "./cron-policies.ts";
 import { isPolicySet, namePolicy, type Policy } from "./policy.ts";
 import { canaryPolicy, preDeployPolicy } from "./release-policies.ts";
 import { routesPolicy } from "./service-policies.ts";
@@ -17,6 +24,9 @@ export function findCronProblem(
     return orphan && `${namePolicy(orphan)} has no effect without a schedule: add --cron`;
   }
   const isNew = added.includes(cronPolicy);
+  if ((isNew || added.includes(cronZonePolicy)) && findNextRun(spec, referenceMs) === undefined) {
+    return "the schedule never matches in its time zone: check the expression, and avoid the hour that daylight saving time skips";
+  }
   const replicas = spec.replicated?.replicas ?? 0;
   if (replicas > 0 && (isNew || replicas !== before?.replicated?.replicas)) {
     return "a cron job must have 0 replicas: use --cron-tasks to set the number of tasks in each run";

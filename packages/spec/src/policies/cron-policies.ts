@@ -1,6 +1,8 @@
 // The policies of a cron job: a service with 0 replicas, from which the leader creates a job at each scheduled time.
 import type { DeepPartial, ServiceSpec } from "@swarmkit/proto/types";
-import { parseCronExpression, parseTimeZone } from "../cron/schedule.ts";
+import { parseCronExpression, parseStoredExpression, toStandardSteps } from "../cron/expression.ts";
+import { findNextTime, type Schedule } from "../cron/schedule.ts";
+import { parseStoredTimeZone, parseTimeZone } from "../cron/time-zone.ts";
 import { readLabel } from "../labels.ts";
 import { replicasMax } from "../replicas.ts";
 import { accept, refuse } from "../words/parsed.ts";
@@ -12,8 +14,8 @@ const noSchedule = "none";
 const expressionType: PolicyType<string> = {
   placeholder: "expression",
   choices: ["@hourly", "@daily", "@weekly", "@monthly", noSchedule],
-  parse: (text) =>
-    ["", noSchedule].includes(text.toLowerCase()) ? accept(noSchedule) : parseCronExpression(text),
+  parse: (text) => (isNoSchedule(text) ? accept(noSchedule) : parseCronExpression(text)),
+  parseStored: (text) => (isNoSchedule(text) ? accept(noSchedule) : parseStoredExpression(text)),
   format: String,
 };
 
@@ -44,7 +46,12 @@ export const cronZonePolicy: Policy<string> = definePolicy({
   name: "cron-zone",
   title: "Cron Zone",
   summary: "time zone of the schedule, such as Europe/Berlin (default UTC)",
-  type: { placeholder: "zone", parse: parseTimeZone, format: String },
+  type: {
+    placeholder: "zone",
+    parse: parseTimeZone,
+    parseStored: parseStoredTimeZone,
+    format: String,
+  },
   default: "UTC",
 });
 
@@ -100,8 +107,27 @@ export const cronPolicies: readonly Policy[] = [
 
 /** Does not parse the expression, which is slow. */
 export function isCronJob({ annotations }: Labeled): boolean {
-  const expression = readLabel(annotations.labels, cronPolicy.label) ?? "";
-  return !["", noSchedule].includes(expression.toLowerCase());
+  return !isNoSchedule(readLabel(annotations.labels, cronPolicy.label) ?? "");
+}
+
+function isNoSchedule(text: string): boolean {
+  return ["", noSchedule].includes(text.toLowerCase());
+}
+
+/** Returns the schedule without validating it, which is slow. */
+export function readSchedule({ annotations: { labels } }: Labeled): Schedule {
+  return {
+    expression: toStandardSteps(readLabel(labels, cronPolicy.label) ?? ""),
+    zone: readLabel(labels, cronZonePolicy.label) ?? cronZonePolicy.default,
+  };
+}
+
+/** Returns undefined if the schedule is invalid, which another manager implementation may have accepted. */
+export function findNextRun(spec: Labeled, afterMs: number): number | undefined {
+  const schedule = readSchedule(spec);
+  const isValid =
+    parseStoredExpression(schedule.expression).ok && parseStoredTimeZone(schedule.zone).ok;
+  return isValid ? findNextTime(schedule, afterMs) : undefined;
 }
 
 /** Converts a cron job that is written as a job or as a service with one replica to the form that managers store. */

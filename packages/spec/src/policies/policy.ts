@@ -14,6 +14,8 @@ export interface PolicyType<T> {
   readonly isList?: boolean;
   /** Parses the value of a label. */
   parse(text: string): Parsed<T>;
+  /** Parses a stored label, if an earlier release accepted values that `parse` rejects. They keep their meaning. */
+  parseStored?(text: string): Parsed<T>;
   /** For a list whose flag names files: parses the items in one file. */
   parseFile?(text: string): Parsed<T>;
   /** Returns the canonical label value. */
@@ -69,7 +71,8 @@ export function definePolicy<T>(record: PolicyRecord<T>): Policy<T> {
 /** An invalid value, which another manager implementation may have accepted, counts as the default. */
 export function readPolicy<T>(policy: Policy<T>, { annotations }: Labeled): T {
   const text = readLabel(annotations.labels, policy.label);
-  const parsed = text === undefined ? undefined : policy.type.parse(text);
+  const { parse, parseStored = parse } = policy.type;
+  const parsed = text === undefined ? undefined : parseStored(text);
   return parsed?.ok ? parsed.value : policy.default;
 }
 

@@ -8,7 +8,9 @@ export {
   cronTimeoutPolicy,
   cronWindowPolicy,
   cronZonePolicy,
+  findNextRun,
   isCronJob,
+  readSchedule,
   toCronTemplate,
 } from "../policies/cron-policies.ts";
 export {

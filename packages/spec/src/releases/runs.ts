@@ -66,6 +66,8 @@ export interface CronRecord {
   /** The schedule that `nextAt` comes from. */
   readonly expression: string;
   readonly zone: string;
+  /** The version of the rules that `nextAt` was computed with. 0 if an earlier release wrote the record. */
+  readonly rules: number;
   /** When the schedule was set. */
   readonly setAt: number;
   /** The latest scheduled time that has been run or skipped. */
@@ -80,6 +82,7 @@ export interface CronRecord {
 export const newCron: CronRecord = {
   expression: "",
   zone: "",
+  rules: 0,
   setAt: 0,
   lastAt: 0,
   nextAt: 0,

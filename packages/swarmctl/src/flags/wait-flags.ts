@@ -1,6 +1,6 @@
 import type { Service } from "@swarmkit/proto/types";
 import { isCronJob } from "@swarmkit/spec/releases";
-import { describeNextRun } from "../format/next-run.ts";
+import { describeNextRun, warnOfSchedule } from "../format/next-run.ts";
 import type { CommandContext } from "../framework/context.ts";
 import type { FlagRecords, FlagValues } from "../framework/define-command.ts";
 import { tellNowhere } from "../operations/service/tell-nowhere.ts";
@@ -29,7 +29,8 @@ export async function waitAsFlagged(
   const { service, isRollback = false } = awaited;
   if (service === undefined) return;
   if (isCronJob(service.spec)) {
-    if (flags.quiet !== true) context.tell(describeNextRun(service, context.now()));
+    if (flags.quiet !== true)
+      context.tell(warnOfSchedule(service) + describeNextRun(service, context.now()));
     return;
   }
   if (flags.detach !== true) {

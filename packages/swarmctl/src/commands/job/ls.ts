@@ -9,6 +9,7 @@ import {
   toJobTable,
   toRunTable,
 } from "../../format/jobs.ts";
+import { warnOfSchedule } from "../../format/next-run.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand, type FlagValues } from "../../framework/define-command.ts";
@@ -50,6 +51,12 @@ async function listJobs(
   }));
   await writeList(context, flags, { objects, makeTable: () => toJobTable(jobs, nowMs) });
   for (const { id } of jobs) tellSkip(context, flags, skips.get(id));
+  const listed = new Set(jobs.map(({ id }) => id));
+  tellWarnings(
+    context,
+    flags,
+    services.filter(({ id }) => listed.has(id)),
+  );
 }
 
 async function listRuns(
@@ -75,6 +82,16 @@ async function listRuns(
   await writeList(context, flags, { objects, makeTable: () => toRunTable(runs, nowMs) });
   const [cron] = await listRecords(client, cronRecords, service.id);
   tellSkip(context, flags, cron && describeSkip(service.spec.annotations.name, cron.record, nowMs));
+  tellWarnings(context, flags, [service]);
+}
+
+function tellWarnings(
+  { tell }: CommandContext,
+  flags: FlagValues<ListFlags>,
+  services: readonly Service[],
+): void {
+  const text = showsTable(flags) ? services.map(warnOfSchedule).join("") : "";
+  if (text !== "") tell(text);
 }
 
 async function withPendingError({ client }: CommandContext, run: RunRecord): Promise<RunRecord> {

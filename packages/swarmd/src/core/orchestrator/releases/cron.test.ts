@@ -4,7 +4,7 @@ import { aNode } from "../../../testing/builders.ts";
 import { countingIds } from "../../../testing/orchestration-world.ts";
 import { ReleaseWorld } from "../../../testing/release-world.ts";
 import { removeService } from "../../control/services.ts";
-import { findRecord } from "../../store/records.ts";
+import { findRecord, putRecord } from "../../store/records.ts";
 import { ReleaseManager } from "./release-manager.ts";
 
 const minuteMs = 60_000;
@@ -158,6 +158,25 @@ test("a changed schedule counts from the change, and other changes keep the next
   expect([world.runs(), recordOf(world)]).toEqual([[], newCron]);
 });
 
+test.each([
+  ["too early", 1],
+  ["too late", 48],
+])("a next time that an earlier release computed %s is corrected", (_, hours) => {
+  const world = aCronWorld({ cron: "0 12 * * *" });
+  const record = { ...recordOf(world), rules: 0, nextAt: world.harness.now + hours * hourMs };
+  world.harness.change((tx) => putRecord(tx, cronRecords, "service-1", record));
+  world.changeLeader();
+  world.harness.advance(13 * hourMs);
+  expect(describeRuns(world)).toEqual(["12:00 succeeded"]);
+});
+
+test("the record of a step without a range has the form that an earlier release can evaluate", () => {
+  const world = aCronWorld({ cron: "0/15 * * * *" });
+  world.harness.advance(30 * minuteMs);
+  expect(describeRuns(world)).toEqual(["00:15 succeeded", "00:30 succeeded"]);
+  expect(recordOf(world).expression).toBe("*/15 * * * *");
+});
+
 test("a run cannot be updated, and removing the job removes its runs and records", () => {
   const world = aCronWorld();
   world.request("run");
@@ -189,6 +208,8 @@ test.each([
   [1, { cron: "@daily" }, "a cron job must have 0 replicas"],
   [0, { cron: "0 0 30 2 *" }, "that date never occurs"],
   [0, { cron: "@daily", "cron-zone": "Mars/Olympus" }, "it is not a known time zone"],
+  [0, { cron: "@daily", "cron-zone": "BST" }, "it is an ambiguous abbreviation"],
+  [0, { cron: "* * 2 * 3 0L", "cron-zone": "Europe/Berlin" }, "never matches in its time zone"],
   [0, { "cron-zone": "Europe/Berlin" }, "has no effect without a schedule"],
   [0, { cron: "@daily", "pre-deploy": "migrate" }, "does not apply to a cron job"],
   [1, { "pre-deploy": "a && b" }, "no shell interprets the &&"],

@@ -1,19 +1,18 @@
 // Creates a cron job's runs. A run is created in the transaction that advances the job's record, so each scheduled
 // time gets one run or one recorded skip, whichever leader handles it.
 import type { Service } from "@swarmkit/proto/types";
-import { readLabel } from "@swarmkit/spec/labels";
 import { readPolicy } from "@swarmkit/spec/policies";
 import {
   type CronRecord,
   cronOverlapPolicy,
-  cronPolicy,
   cronRecords,
   cronWindowPolicy,
-  cronZonePolicy,
   findLatestTime,
+  findNextRun,
   findNextTime,
   isCronJob,
   newCron,
+  readSchedule,
 } from "@swarmkit/spec/releases";
 import type { IdSource } from "../../lib/ids.ts";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
@@ -25,6 +24,8 @@ import { finishRun } from "./tend-runs.ts";
 
 /** A clock that goes back further than this was wrong before, and waiting for it would suspend the job. */
 const correctionMsMin: Millis = 24 * 3_600_000;
+/** Increase this when an expression gets other times, so that the stored ones are computed again. */
+const rules = 1;
 
 export interface CronMoment {
   readonly store: Batch;
@@ -48,20 +49,19 @@ export function tendCron(moment: CronMoment, service: Service): Millis | undefin
 
 /** A changed schedule counts from the change. */
 function ensureRecord({ now, store, wallNow }: CronMoment, service: Service): CronRecord {
-  const { labels } = service.spec.annotations;
-  const expression = readLabel(labels, cronPolicy.label) ?? "";
-  const zone = readLabel(labels, cronZonePolicy.label) ?? cronZonePolicy.default;
+  // An earlier release evaluates a record that equals the labels without validating it, and would throw on `0/15`.
+  const { expression, zone } = readSchedule(service.spec);
   const old = findRecord(store, cronRecords, service.id) ?? newCron;
   const isCorrected = Math.max(old.lastAt, old.setAt) > wallNow + correctionMsMin;
-  if (old.expression === expression && old.zone === zone && !isCorrected) return old;
+  const isSame = old.expression === expression && old.zone === zone && !isCorrected;
+  if (isSame && old.rules === rules) return old;
   const { updatedAt } = service.meta;
   const ageMs =
     updatedAt === undefined || isCorrected ? 0 : Math.max(0, now - fromTimestamp(updatedAt));
-  const setAt = Math.floor(wallNow - ageMs);
+  const setAt = isSame ? old.setAt : Math.floor(wallNow - ageMs);
   const lastAt = isCorrected ? 0 : old.lastAt;
-  const isValid = cronPolicy.type.parse(expression).ok && cronZonePolicy.type.parse(zone).ok;
-  const nextAt = (isValid && findNextTime({ expression, zone }, Math.max(setAt, lastAt))) || 0;
-  const record = { ...old, expression, zone, setAt, lastAt, nextAt };
+  const nextAt = findNextRun(service.spec, Math.max(setAt, lastAt)) ?? 0;
+  const record = { ...old, expression, zone, rules, setAt, lastAt, nextAt };
   store.update((transaction) => putRecord(transaction, cronRecords, service.id, record));
   return record;
 }
