@@ -16,7 +16,7 @@ import { cronOverlapPolicy, type HoldRecord, isCronJob, newHold } from "@swarmki
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { findCrashedCanaries, findHealthySince } from "../store/canaries.ts";
 import { findHold, findHoldAfterHook, writeHold } from "../store/holds.ts";
-import { activeRunsMax, listRuns, startRun } from "../store/runs.ts";
+import { activeRunsMax, isRunActive, listRuns, startRun } from "../store/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
 import { getById } from "./find-objects.ts";
@@ -178,14 +178,16 @@ export function runJob(
   if (!found.ok) return found;
   const owner = found.value;
   if (!isCronJob(owner.spec)) return refuseFor(owner, "is not a cron job");
-  const active = listRuns(tx, serviceId).filter(({ result }) => result === "running");
+  const active = listRuns(tx, serviceId).filter((run) => isRunActive(tx, run));
   const limit = readPolicy(cronOverlapPolicy, owner.spec) === "allow" ? activeRunsMax : 1;
-  if (active.length >= limit) {
-    const name = active.at(-1)?.name;
-    return refuseFor(
-      owner,
-      `is still running as ${name}: wait for it, or stop it with 'swarmctl service rm ${name}'`,
-    );
+  const oldest = active.at(-1);
+  if (oldest !== undefined && active.length >= limit) {
+    const { name, result } = oldest;
+    const remedy =
+      result === "running" && tx.get("service", oldest.serviceId) !== undefined
+        ? `wait for it, or stop it with 'swarmctl service rm ${name}'`
+        : "try again when its tasks have stopped";
+    return refuseFor(owner, `is still running as ${name}: ${remedy}`);
   }
   const id = ids();
   startRun(tx, owner, { id, trigger: "manual", plannedAt: 0, now });

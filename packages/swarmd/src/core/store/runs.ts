@@ -15,6 +15,7 @@ import { emptyMeta } from "../model/empty.ts";
 import { toCronSpec, toHookSpec } from "../model/run-spec.ts";
 import { listRecords, putRecord } from "./records.ts";
 import { findDataNode } from "./slot-data.ts";
+import { mayRun } from "./task-liveness.ts";
 import type { ReadView, WriteTransaction } from "./types.ts";
 
 /** Per owner. Bounds a job that allows overlap and takes longer than its interval. */
@@ -35,6 +36,12 @@ export function listRuns(view: ReadView, ownerId: string): readonly RunRecord[] 
   return [...listRecords(view, runRecords, `${ownerId}/`).values()].sort(
     (left, right) => right.number - left.number,
   );
+}
+
+/** A run that has been stopped or removed still excludes the next one until its tasks have stopped. */
+export function isRunActive(view: ReadView, { result, serviceId }: RunRecord): boolean {
+  if (result === "running" && view.get("service", serviceId) !== undefined) return true;
+  return view.find("task", { by: "service", serviceId }).some((task) => mayRun(view, task));
 }
 
 export function startRun(tx: WriteTransaction, owner: Service, request: RunRequest): void {

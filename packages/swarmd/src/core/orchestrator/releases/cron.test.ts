@@ -99,6 +99,23 @@ test("a run that exceeds its timeout is stopped, and says what it waited for", (
   expect(world.runTask().desiredState).toBe("SHUTDOWN");
 });
 
+test.each(["timed out", "was removed"])(
+  "a manual run does not overlap one that %s and is stopping",
+  (cause) => {
+    const world = aCronWorld({ "cron-timeout": "1m" });
+    world.workers.conductOf = () => "never-stops";
+    world.request("run");
+    world.harness.advance(10_000);
+    const { id, serviceId } = world.runTask();
+    if (cause === "was removed") world.call((tx) => removeService({ serviceId }, tx));
+    world.harness.advance(minuteMs);
+    expect(() => world.request("run")).toThrow("try again when its tasks have stopped");
+    world.report(id, "SHUTDOWN");
+    world.request("run");
+    expect(world.runs().at(-1)).toMatchObject({ result: "running" });
+  },
+);
+
 test("a failed run is retried only on request", () => {
   const world = aCronWorld({}, "fails");
   world.harness.advance(11 * minuteMs);

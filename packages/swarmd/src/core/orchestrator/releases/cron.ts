@@ -17,9 +17,8 @@ import {
 import type { IdSource } from "../../lib/ids.ts";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
 import { findRecord, putRecord, removeRecord } from "../../store/records.ts";
-import { activeRunsMax, listRuns, startRun } from "../../store/runs.ts";
+import { activeRunsMax, isRunActive, listRuns, startRun } from "../../store/runs.ts";
 import type { Batch } from "../../store/types.ts";
-import { isRunActive } from "./judge-run.ts";
 import { finishRun } from "./tend-runs.ts";
 
 /** A clock that goes back further than this was wrong before, and waiting for it would suspend the job. */

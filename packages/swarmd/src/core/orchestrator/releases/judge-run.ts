@@ -41,12 +41,6 @@ export function findObstacle(view: ReadView, serviceId: string): string | undefi
     ?.status.err.slice(0, errorLengthMax);
 }
 
-/** A run that has been stopped or removed still excludes the next one until its tasks have stopped. */
-export function isRunActive(view: ReadView, { result, serviceId }: RunRecord): boolean {
-  if (result === "running" && view.get("service", serviceId) !== undefined) return true;
-  return view.find("task", { by: "service", serviceId }).some((task) => mayRun(view, task));
-}
-
 function explain(view: ReadView, { nodeId, status }: Task): RunVerdict {
   const node = view.get("node", nodeId);
   const name = node?.description?.hostname || nodeId;

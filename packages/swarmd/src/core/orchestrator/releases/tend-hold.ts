@@ -8,11 +8,10 @@ import type { Millis } from "../../lib/time.ts";
 import { canaryKeys, findCrashedCanaries, findHealthySince } from "../../store/canaries.ts";
 import { findHold, findHoldAfterHook, writeHold } from "../../store/holds.ts";
 import { removeRecord } from "../../store/records.ts";
-import { listRuns, startRun } from "../../store/runs.ts";
+import { isRunActive, listRuns, startRun } from "../../store/runs.ts";
 import type { Batch, WriteTransaction } from "../../store/types.ts";
 import { planUpdate } from "../update/update-plan.ts";
 import { writePaused, writeRolledBack } from "../update/update-status.ts";
-import { isRunActive } from "./judge-run.ts";
 
 export interface HoldMoment {
   readonly store: Batch;

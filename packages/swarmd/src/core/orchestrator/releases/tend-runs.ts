@@ -14,11 +14,11 @@ import { formatDuration } from "@swarmkit/spec/words";
 import { earliest, type Millis } from "../../lib/time.ts";
 import { toRetiredSpec } from "../../model/run-spec.ts";
 import { putRecord, removeRecord } from "../../store/records.ts";
-import { listRuns } from "../../store/runs.ts";
+import { isRunActive, listRuns } from "../../store/runs.ts";
 import type { Batch } from "../../store/types.ts";
 import { isDone } from "../task-health.ts";
 import { setDesiredState, updateService } from "../writes.ts";
-import { findObstacle, isRunActive, judgeRun, type RunVerdict } from "./judge-run.ts";
+import { findObstacle, judgeRun, type RunVerdict } from "./judge-run.ts";
 
 /** Returns when the next run times out. */
 export function tendRuns(store: Batch, owner: Service, now: Millis): Millis | undefined {

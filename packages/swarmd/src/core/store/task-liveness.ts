@@ -1,0 +1,36 @@
+// Whether a task may still be running. The Control API and the orchestrator must agree on this.
+import type { Node, Task } from "@swarmkit/proto/types";
+import { compareTaskStates, isTerminal } from "@swarmkit/spec";
+import { moveMarkerOf } from "@swarmkit/spec/stateful";
+import { findReplaceAfterMs } from "./slot-data.ts";
+import type { ReadView } from "./types.ts";
+
+/** Whether the node is removed or DOWN, so that no more status reports are expected from it. */
+export function isNodeLost(node: Node | undefined): boolean {
+  return node === undefined || node.status.state === "DOWN";
+}
+
+/** Whether the task's replacement must wait until the task is known to have stopped, even if its node is down. */
+export function mustConfirmStop(view: ReadView, task: Task): boolean {
+  return replaceAfterMsOf(view, task) === Number.POSITIVE_INFINITY;
+}
+
+/** Whether the task is assumed to have stopped because of its node. */
+export function isWrittenOff(view: ReadView, task: Task): boolean {
+  const node = view.get("node", task.nodeId);
+  if (node === undefined || moveMarkerOf(task) === "abandoned") return true;
+  return isNodeLost(node) && !mustConfirmStop(view, task);
+}
+
+export function replaceAfterMsOf(view: ReadView, { serviceId }: Task): number {
+  const service = view.get("service", serviceId);
+  return service === undefined ? 0 : findReplaceAfterMs(view, service);
+}
+
+/** Whether the task may still be running, as far as its replacement is concerned. */
+export function mayRun(view: ReadView, task: Task): boolean {
+  if (isTerminal(task.status.state)) return false;
+  // The task has not been sent to a node yet, even though a global task has a node ID from the start.
+  if (compareTaskStates(task.status.state, "ASSIGNED") < 0) return false;
+  return !isWrittenOff(view, task);
+}
