@@ -5,6 +5,7 @@ import { referenceMs } from "../cron/expression.ts";
 import {
   cronPolicies,
   cronPolicy,
+  cronTasksPolicy,
   cronZonePolicy,
   findNextRun,
   isCronJob,
@@ -29,7 +30,7 @@ export function findCronProblem(
   }
   const replicas = spec.replicated?.replicas ?? 0;
   if (replicas > 0 && (isNew || replicas !== before?.replicated?.replicas)) {
-    return "a cron job must have 0 replicas: use --cron-tasks to set the number of tasks in each run";
+    return `a cron job must have 0 replicas: use --replicas 0, or "replicas: 0" under deploy in a Compose file, and set the number of tasks in each run with ${namePolicy(cronTasksPolicy)}`;
   }
   const ports = spec.endpoint?.ports.length ?? 0;
   if (ports > (isNew ? 0 : (before?.endpoint?.ports.length ?? 0))) {

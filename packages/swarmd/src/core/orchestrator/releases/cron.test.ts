@@ -222,7 +222,7 @@ test("a job can be removed even if its runs together exceed a Raft entry", () =>
 });
 
 test.each([
-  [1, { cron: "@daily" }, "a cron job must have 0 replicas"],
+  [1, { cron: "@daily" }, 'must have 0 replicas: use --replicas 0, or "replicas: 0"'],
   [0, { cron: "0 0 30 2 *" }, "that date never occurs"],
   [0, { cron: "@daily", "cron-zone": "Mars/Olympus" }, "it is not a known time zone"],
   [0, { cron: "@daily", "cron-zone": "BST" }, "it is an ambiguous abbreviation"],
