@@ -36,8 +36,9 @@ export class LogLabels {
   /** Returns the label of the task that wrote a message. */
   async find({ taskId, nodeId, serviceId }: LogContext): Promise<string> {
     if (!this.#labels.has(taskId)) {
-      // The task started after the preload, possibly on a new node.
-      if (!this.#names.nodes.has(nodeId)) await this.#loadNames();
+      // The task started after the preload, possibly on a new node or in a new run of a cron job.
+      const { nodes, services } = this.#names;
+      if (!nodes.has(nodeId) || !services.has(serviceId)) await this.#loadNames();
       // A task that was just removed can still have log lines on their way.
       const found = await this.#context.client
         .call("GetTask", { taskId })

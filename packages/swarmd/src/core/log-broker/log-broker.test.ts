@@ -1,8 +1,9 @@
 import type { Task, TaskState } from "@swarmkit/proto/types";
 import { beforeEach, describe, expect, test } from "vitest";
-import { aNode, aTask } from "../../testing/builders.ts";
+import { aNode, aService, aTask } from "../../testing/builders.ts";
 import { LogWorld, textsOf } from "../../testing/log-world.ts";
 import { missingOutput } from "../model/missing-output.ts";
+import { startRun } from "../store/runs.ts";
 import {
   attemptsMax,
   connectMsMax,
@@ -324,5 +325,47 @@ describe("a subscription that follows", () => {
     const note = { stream: "LOG_STREAM_UNKNOWN", attrs: missingOutput("no reading") } as const;
     const { outcome } = world.publish("n1", "a", [note]);
     expect(outcome).toMatchObject({ value: { messages: [{ stream: "LOG_STREAM_UNKNOWN" }] } });
+  });
+});
+
+describe("the logs of a cron job", () => {
+  function run(id: string, labels: Record<string, string> = { "swarmkit.ts.cron": "@daily" }) {
+    const job = aService({ id: "job", spec: { annotations: { name: "job", labels } } });
+    if (world.harness.view.get("service", "job") === undefined) world.harness.create("service", job);
+    world.harness.change((tx) => startRun(tx, job, { id, trigger: "manual", plannedAt: 0, now: 0 }));
+    const serviceAnnotations = world.harness.view.get("service", id)?.spec.annotations;
+    const task = { id: `${id}-task`, nodeId: "n1", serviceId: id, serviceAnnotations };
+    world.harness.create("task", aTask({ ...task, status: { state: "RUNNING" } }));
+  }
+  const asked = () => world.wanted("n1").map(({ selector }) => selector?.serviceIds.join());
+
+  test("are those of its runs", () => {
+    run("first");
+    world.listen("n1");
+    world.subscribe({ serviceIds: ["job"] });
+    expect(asked()).toEqual(["job,first"]);
+    expect(textsOf(world.publish("n1", "first-task", ["one\n"]).outcome)).toEqual(["one\n"]);
+  });
+
+  test("include each later run when followed, until the run is removed", () => {
+    run("first");
+    const subscriber = world.subscribe({ serviceIds: ["job"] }, { follow: true });
+    run("second");
+    world.listen("n1");
+    run("third");
+    expect(asked()).toEqual(["job,first", "second", "third"]);
+    expect(textsOf(world.publish("n1", "third-task", ["two\n"]).outcome)).toEqual(["two\n"]);
+    world.harness.change((tx) => tx.remove("service", "second"));
+    expect(asked()).toEqual(["job,first", "third"]);
+    world.unsubscribe(subscriber);
+    expect(asked()).toEqual([]);
+  });
+
+  test("differ from those of a service, which leave out its hook", () => {
+    run("first", {});
+    world.listen("n1");
+    world.subscribe({ serviceIds: ["job"] }, { follow: true });
+    run("second", {});
+    expect(asked()).toEqual([]);
   });
 });

@@ -1,6 +1,6 @@
 // The leader's side of log streaming. Decides which nodes a subscription involves, what to request from each, which
 // messages to accept, and when the subscription is complete. See docs/inside/logs.md.
-import type { SubscribeLogsRequest } from "@swarmkit/proto/types";
+import type { SubscribeLogsRequest, Task } from "@swarmkit/proto/types";
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import type { IdSource } from "../lib/ids.ts";
 import type { Load } from "../lib/load.ts";
@@ -31,7 +31,7 @@ import {
   subscriptionUnknown,
   tooManySubscriptions,
 } from "./refusals.ts";
-import { selectTasks } from "./select-tasks.ts";
+import { isOfSelectedJob, selectTasks, withRuns } from "./select-tasks.ts";
 import { Share, Subscription } from "./subscription.ts";
 import { takeOutput } from "./take-output.ts";
 
@@ -72,7 +72,9 @@ export class LogBroker {
     const checked = checkRequest(input.request);
     if (!checked.ok) return checked;
     if (this.#subscriptions.size >= subscriptionsMax) return tooManySubscriptions;
-    const subscription = new Subscription(input.streamId, checked.value);
+    const { options, selector } = checked.value;
+    const wanted = { options, selector: withRuns(selector, view) };
+    const subscription = new Subscription(input.streamId, wanted);
     this.#subscriptions.set(input.streamId, subscription);
     for (const task of selectTasks(subscription, view)) {
       this.#shareOf(subscription, task.nodeId).addTask(task);
@@ -87,7 +89,9 @@ export class LogBroker {
   closeSubscriber(streamId: LogStreamId): LogBrokerEffects {
     const subscription = this.#subscriptions.get(streamId);
     this.#subscriptions.delete(streamId);
-    for (const share of subscription?.shares.values() ?? []) this.#close(share);
+    for (const shares of subscription?.listShareMaps() ?? []) {
+      for (const share of shares.values()) this.#close(share);
+    }
     return this.#take();
   }
 
@@ -161,11 +165,12 @@ export class LogBroker {
         this.#loseNode(event.object.id, now);
       } else if (event.table === "task" && event.kind !== "remove" && event.object.nodeId !== "") {
         for (const subscription of this.#subscriptions.values()) {
-          if (!subscription.options.follow || !subscription.matches(event.object)) continue;
-          const isNew = !subscription.shares.has(event.object.nodeId);
-          const share = this.#shareOf(subscription, event.object.nodeId);
-          share.addTask(event.object);
-          if (isNew) this.#begin(share, view, now);
+          if (subscription.options.follow) this.#follow(subscription, event.object, view, now);
+        }
+      } else if (event.table === "service" && event.kind === "remove") {
+        for (const { runShares } of this.#subscriptions.values()) {
+          for (const share of runShares.get(event.object.id)?.values() ?? []) this.#close(share);
+          runShares.delete(event.object.id);
         }
       }
     }
@@ -187,12 +192,22 @@ export class LogBroker {
     return this.#deadlines.next();
   }
 
+  #follow(subscription: Subscription, task: Task, view: ReadView, now: Millis): void {
+    const runId = subscription.matches(task) ? undefined : task.serviceId;
+    if (runId !== undefined && !isOfSelectedJob(task, subscription.selector, view)) return;
+    const isNew = !subscription.sharesFor(runId).has(task.nodeId);
+    const share = this.#shareOf(subscription, task.nodeId, runId);
+    share.addTask(task);
+    if (isNew) this.#begin(share, view, now);
+  }
+
   /** Returns the node's share of a subscription, creating it if needed. */
-  #shareOf(subscription: Subscription, nodeId: string): Share {
-    const existing = subscription.shares.get(nodeId);
+  #shareOf(subscription: Subscription, nodeId: string, runId?: string): Share {
+    const shares = subscription.sharesFor(runId);
+    const existing = shares.get(nodeId);
     if (existing !== undefined) return existing;
-    const share = new Share(subscription, nodeId, this.#ids());
-    subscription.shares.set(nodeId, share);
+    const share = new Share(subscription, nodeId, this.#ids(), runId);
+    shares.set(nodeId, share);
     subscription.openCount += 1;
     this.#shares.set(share.id, share);
     return share;
@@ -200,7 +215,8 @@ export class LogBroker {
 
   /** Returns a node's unfinished shares. */
   #sharesOf(nodeId: string): readonly Share[] {
-    return [...this.#subscriptions.values()].flatMap(({ shares }) => {
+    const maps = [...this.#subscriptions.values()].flatMap((one) => one.listShareMaps());
+    return maps.flatMap((shares) => {
       const share = shares.get(nodeId);
       return share !== undefined && this.#shares.has(share.id) ? share : [];
     });

@@ -1,7 +1,29 @@
-import type { Task } from "@swarmkit/proto/types";
+import type { LogSelector, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, taskName } from "@swarmkit/spec";
+import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
+import { listRuns } from "../store/runs.ts";
 import type { ReadView } from "../store/types.ts";
 import type { Subscription } from "./subscription.ts";
+
+/** Adds the runs of the selected cron jobs, which have no tasks of their own. */
+export function withRuns(selector: LogSelector, view: ReadView): LogSelector {
+  const runIds = selector.serviceIds
+    .filter((id) => hasSchedule(id, view))
+    .flatMap((id) => listRuns(view, id).map(({ serviceId }) => serviceId));
+  return { ...selector, serviceIds: [...new Set([...selector.serviceIds, ...runIds])] };
+}
+
+/** Whether the task belongs to an existing run of a selected cron job. */
+export function isOfSelectedJob(task: Task, { serviceIds }: LogSelector, view: ReadView): boolean {
+  const ownerId = ownerIdOf({ annotations: task.serviceAnnotations });
+  if (ownerId === undefined || !serviceIds.includes(ownerId)) return false;
+  return hasSchedule(ownerId, view) && view.get("service", task.serviceId) !== undefined;
+}
+
+function hasSchedule(serviceId: string, view: ReadView): boolean {
+  const service = view.get("service", serviceId);
+  return service !== undefined && isCronJob(service.spec);
+}
 
 /**
  * Returns the scheduled tasks that a new subscription selects. If a task requested by ID is unavailable, the

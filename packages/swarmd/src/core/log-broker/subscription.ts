@@ -31,6 +31,8 @@ interface SharedTask {
 export class Share {
   readonly nodeId: string;
   readonly subscription: Subscription;
+  /** Set if the share is for one run of a cron job, which began after the subscription. */
+  readonly runId: string | undefined;
   /** The subscription ID sent to the node. It changes with every attempt. */
   id: string;
   /** Whether the current ID has been sent to the node. */
@@ -43,15 +45,22 @@ export class Share {
   publication: LogStreamId | undefined;
   readonly #tasks = new Map<string, SharedTask>();
 
-  constructor(subscription: Subscription, nodeId: string, id: string) {
+  constructor(subscription: Subscription, nodeId: string, id: string, runId?: string) {
     this.subscription = subscription;
     this.nodeId = nodeId;
+    this.runId = runId;
     this.id = id;
   }
 
   /** Whether logs are streamed until the subscriber disconnects. */
   get isFollowed(): boolean {
     return this.subscription.options.follow;
+  }
+
+  matches(task: Task): boolean {
+    return this.runId === undefined
+      ? this.subscription.matches(task)
+      : task.serviceId === this.runId;
   }
 
   addTask(task: Task): SharedTask {
@@ -90,7 +99,11 @@ export class Share {
 
   /** Returns the subscription messages for the node. On a retry, the node resumes where its output was interrupted. */
   toMessages(close: boolean): readonly SubscriptionMessage[] {
-    const { selector, options } = this.subscription;
+    const { options } = this.subscription;
+    const selector =
+      this.runId === undefined
+        ? this.subscription.selector
+        : { serviceIds: [this.runId], nodeIds: [], taskIds: [] };
     const since = this.#oldestKnown();
     const resumed = since === undefined ? options : { ...options, tail: 0, since };
     const message = { id: this.id, selector, options: resumed, close };
@@ -130,6 +143,8 @@ export class Subscription {
   readonly options: LogSubscriptionOptions;
   /** All shares, including finished ones, keyed by node ID. */
   readonly shares: Map<string, Share> = new Map();
+  /** The shares of later runs, by run ID and node ID. A node cannot be asked to extend a subscription. */
+  readonly runShares: Map<string, Map<string, Share>> = new Map();
   /** The number of unfinished shares. */
   openCount = 0;
   readonly #reasons = new Set<string>();
@@ -145,6 +160,18 @@ export class Subscription {
   matches({ id, serviceId, nodeId }: Task): boolean {
     const { taskIds, serviceIds, nodeIds } = this.selector;
     return taskIds.includes(id) || serviceIds.includes(serviceId) || nodeIds.includes(nodeId);
+  }
+
+  /** Returns the shares of a later run, or without one the ordinary shares, by node ID. */
+  sharesFor(runId: string | undefined): Map<string, Share> {
+    if (runId === undefined) return this.shares;
+    const shares = this.runShares.get(runId) ?? new Map<string, Share>();
+    this.runShares.set(runId, shares);
+    return shares;
+  }
+
+  listShareMaps(): readonly ReadonlyMap<string, Share>[] {
+    return [this.shares, ...this.runShares.values()];
   }
 
   /** Records a reason why some logs are missing. */

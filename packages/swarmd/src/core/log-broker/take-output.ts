@@ -21,7 +21,7 @@ export function takeOutput(
     const { context } = message;
     if (context.nodeId !== nodeId) return foreignNode(nodeId, context.nodeId);
     const stored = share.findTask(context.taskId) ? undefined : view.get("task", context.taskId);
-    if (stored !== undefined && (stored.nodeId !== nodeId || !subscription.matches(stored))) {
+    if (stored !== undefined && (stored.nodeId !== nodeId || !share.matches(stored))) {
       return foreignTask(context.taskId);
     }
     const task = stored === undefined ? share.findTask(context.taskId) : share.addTask(stored);
