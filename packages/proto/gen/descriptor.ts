@@ -1069,7 +1069,8 @@ export const messages: Readonly<Record<string, string>> = {
 6 node string
 7 after_version uint64
 8 newest uint32
-9 alias string`,
+9 alias string
+10 include_runs bool`,
   ListEventsResponse: `swarmkit.extension.v1.ListEventsResponse
 1 events SwarmEvent repeated
 2 version uint64
@@ -1808,7 +1809,8 @@ export const messages: Readonly<Record<string, string>> = {
 10 node_id string
 11 node_name string
 12 changes string map
-13 position uint32`,
+13 position uint32
+14 owner_id string`,
   Task: `docker.swarmkit.v1.Task
 1 id string
 2 meta Meta non-nullable

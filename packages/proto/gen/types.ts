@@ -2029,6 +2029,8 @@ export interface ListEventsRequest extends Message {
   readonly newest: number;
   /** If `service` or `node` is an ID, also selects the services or nodes that had this name. */
   readonly alias: string;
+  /** If `service` is an ID, also selects the runs of its schedule or pre-deploy hook, and their tasks. */
+  readonly includeRuns: boolean;
 }
 
 /** A page of events. */
@@ -3629,6 +3631,8 @@ export interface SwarmEvent extends Message {
   readonly changes: Readonly<Record<string, string>>;
   /** The order of the event within its transaction. */
   readonly position: number;
+  /** For a run and its tasks, the ID of the cron job or of the service with the pre-deploy hook. */
+  readonly ownerId: string;
 }
 
 /**
