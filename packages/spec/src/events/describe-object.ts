@@ -1,6 +1,7 @@
 import type { Object as AnyObject, Node, Service, Task } from "@swarmkit/proto/types";
 import { formatTime } from "../docker/time.ts";
 import { type CertificateRecord, certificateRecords } from "../gateway/records.ts";
+import { ownerIdOf } from "../releases/runs.ts";
 import { nameVolumes } from "../stateful/local-volumes.ts";
 import { pressuresOf } from "../stateful/pressure.ts";
 import { dataLeftOn } from "../stateful/task-moves.ts";
@@ -17,6 +18,8 @@ export interface ObjectDescription {
   readonly state: string;
   readonly serviceId?: string;
   readonly serviceName?: string;
+  /** For a run and its tasks, the service that the run was created from. */
+  readonly ownerId?: string | undefined;
   readonly nodeId?: string;
 }
 
@@ -54,7 +57,9 @@ function describeTask(task: Task, nodeNames: EventNames): ObjectDescription {
   const wanted = desiredState === status.state ? "" : ` (desired ${desiredState})`;
   const left = status.state === "RUNNING" ? describeLeftData(task, nodeNames) : undefined;
   const state = `${status.state}${on}${left ? ` ${left}` : ""}${wanted}${why}`;
-  return { kind: "task", name: `${serviceName}.${slot}`, state, serviceId, serviceName, nodeId };
+  const name = `${serviceName}.${slot}`;
+  const ownerId = ownerIdOf({ annotations: task.serviceAnnotations });
+  return { kind: "task", name, state, serviceId, serviceName, ownerId, nodeId };
 }
 
 function describeNode(node: Node): ObjectDescription {
@@ -70,7 +75,14 @@ function describeService({ id, spec, updateStatus }: Service): ObjectDescription
   const count = spec.replicated?.replicas;
   const size = count === undefined ? "" : `${count} ${count === 1 ? "replica" : "replicas"}`;
   const state = [size, updateStatus?.message].filter(Boolean).join(", ");
-  return { kind: "service", name, state, serviceId: id, serviceName: name };
+  return {
+    kind: "service",
+    name,
+    state,
+    serviceId: id,
+    serviceName: name,
+    ownerId: ownerIdOf(spec),
+  };
 }
 
 function describeCertificate(record: CertificateRecord): ObjectDescription {

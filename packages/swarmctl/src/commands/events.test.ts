@@ -7,6 +7,7 @@ import type {
 } from "@swarmkit/proto/types";
 import { autoscaleRecords } from "@swarmkit/spec/autoscale";
 import { certificateRecords, noCertificate } from "@swarmkit/spec/gateway";
+import { serviceMarkers } from "@swarmkit/spec/labels";
 import { expect, test } from "vitest";
 import { connectionLost, interrupted } from "../client/call-errors.ts";
 import { RpcError } from "../client/rpc-error.ts";
@@ -205,7 +206,7 @@ test("--until exits after the last page, and --service finds a removed service",
     [page, { hasMore: true }, page],
   );
   expect(exitCode).toBe(0);
-  expect(requests[1]).toMatchObject({ service: "oldid", alias: "old" });
+  expect(requests[1]).toMatchObject({ service: "oldid", alias: "old", includeRuns: true });
   expect(JSON.parse(stdout)).toMatchObject({
     version: 20,
     object: { id: "oldid" },
@@ -300,4 +301,24 @@ test.each(["service", "node"])("--%s can be repeated", async (kind) => {
     [{ [`${kind}Id`]: `${kind}aid` }],
     [{ [`${kind}Id`]: `${kind}bid` }],
   ]);
+});
+
+test("the new events of a cron job include its runs, and no other service", async () => {
+  const labels = { "swarmkit.ts.cron": "@daily" };
+  const job = aService("dump", { spec: { annotations: { name: "dump", labels } } });
+  const annotations = { name: "dump-1", labels: { [serviceMarkers.runOf]: job.id } };
+  const objects = [
+    { service: job },
+    { service: aService("dump-1", { spec: { annotations } }) },
+    { task: aTask("dump-1", 1, { serviceAnnotations: annotations }) },
+    { service: aService("web") },
+    { task: aTask("web", 1) },
+  ];
+  async function* watch({ entries }: WatchRequest) {
+    expect(entries.map(({ filters }) => filters.length)).toEqual([0, 0, 1]);
+    yield { events: objects.map((object) => ({ action: "WATCH_ACTION_CREATE" as const, object })) };
+  }
+  const handlers = { ...fakeCluster({ services: [job] }), watch };
+  const { stdout } = await runSwarmctl("events --service dump", { handlers });
+  expect(stdout.match(/(?<=create {2})\S+/g)).toEqual(["dump", "dump-1", "dump-1.1"]);
 });

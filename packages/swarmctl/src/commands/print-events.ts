@@ -1,7 +1,15 @@
-import type { DeepPartial, Resource, SwarmEvent, WatchRequest } from "@swarmkit/proto/types";
+import type {
+  DeepPartial,
+  Resource,
+  SwarmEvent,
+  WatchMessageEvent,
+  WatchRequest,
+} from "@swarmkit/proto/types";
 import { autoscaleRecords } from "@swarmkit/spec/autoscale";
-import type { EventKind, eventActions } from "@swarmkit/spec/events";
+import { describeObject, type EventKind, type eventActions } from "@swarmkit/spec/events";
 import { certificateRecords } from "@swarmkit/spec/gateway";
+import { readPolicy } from "@swarmkit/spec/policies";
+import { isCronJob, preDeployPolicy } from "@swarmkit/spec/releases";
 import { CliError } from "../base/errors.ts";
 import { isUnknownCall } from "../client/rpc-error.ts";
 import {
@@ -74,7 +82,7 @@ export async function printHistory(
 
 function belongsTo(event: SwarmEvent, { alias, node, service }: HistoryFilter): boolean {
   return node === undefined
-    ? event.serviceId === service || event.serviceName === alias
+    ? event.serviceId === service || event.ownerId === service || event.serviceName === alias
     : event.nodeId === node || event.nodeName === alias;
 }
 
@@ -97,11 +105,11 @@ export async function printWatch(
   afterVersion: number | undefined,
 ): Promise<void> {
   const { isJson } = selection;
-  const entries = await toEntries(context, selection);
+  const { entries, isSelected } = await toWatch(context, selection);
   const nodeNames = isJson ? new Map() : await loadNodeNames(context);
   const resumeFrom = afterVersion === undefined ? undefined : { index: afterVersion };
   for await (const { events, version } of followEvents(context, { entries, resumeFrom })) {
-    for (const event of events) {
+    for (const event of events.filter(isSelected)) {
       const resource = event.object?.resource;
       if (resource?.kind === autoscaleRecords.kind) {
         printRecorded(context, await findDecision(context, resource, version?.index), isJson);
@@ -145,20 +153,37 @@ async function findDecision(
   }
 }
 
-async function toEntries(
+interface Watch {
+  readonly entries: readonly DeepPartial<WatchRequest["entries"][number]>[];
+  readonly isSelected: (event: WatchMessageEvent) => boolean;
+}
+
+async function toWatch(
   context: CommandContext,
   { actions, kinds, owner }: EventSelection,
-): Promise<readonly DeepPartial<WatchRequest["entries"][number]>[]> {
+): Promise<Watch> {
   const action = actions.reduce((sum, name) => sum | watchActions[name], 0);
   const toEntry = (kind: EventKind) => ({ kind: resourceKinds[kind] ?? kind, action });
-  if (owner === undefined) return kinds.map(toEntry);
+  if (owner === undefined) return { entries: kinds.map(toEntry), isSelected: () => true };
   const find = owner.kind === "node" ? findNode : findService;
-  const ids = await Promise.all(owner.names.map(async (name) => (await find(context, name)).id));
-  return [...new Set(ids)].flatMap((id) =>
-    kinds.map((kind) => {
+  const found = await Promise.all(owner.names.map(async (name) => await find(context, name)));
+  const ids = new Set(found.map(({ id }) => id));
+  // A manager cannot filter by the IDs of future runs, so it sends all services and tasks.
+  const hasRuns =
+    owner.kind === "service" &&
+    found.some(({ spec }) => isCronJob(spec) || readPolicy(preDeployPolicy, spec) !== "");
+  const entries = kinds.flatMap((kind): Watch["entries"] => {
+    if (hasRuns && kind !== "autoscale") return [toEntry(kind)];
+    return [...ids].map((id) => {
       const ownId = kind === "autoscale" ? autoscaleRecords.namePrefix + id : id;
       const filter = kind === "task" ? { [`${owner.kind}Id`]: id } : { id: ownId };
       return { ...toEntry(kind), filters: [filter] };
-    }),
-  );
+    });
+  });
+  const isSelected = ({ object = {} }: WatchMessageEvent): boolean => {
+    if (!hasRuns || object.resource !== undefined) return true;
+    const { ownerId = "", serviceId = "" } = describeObject(object, new Map()) ?? {};
+    return ids.has(serviceId) || ids.has(ownerId);
+  };
+  return { entries, isSelected };
 }

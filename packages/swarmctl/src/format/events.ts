@@ -54,7 +54,8 @@ export function formatRecordedEvent(event: SwarmEvent, resolvesNames: boolean): 
 
 /** Has the fields of `formatEventJson`, but the history keeps only the ID of the object. */
 export function formatRecordedEventJson(event: SwarmEvent): string {
-  const { action, kind, objectId, position: _, timeMs, version, ...summary } = event;
+  const { action, kind, objectId, ownerId, position: _, timeMs, version, ...rest } = event;
+  const summary = ownerId === "" ? rest : { ...rest, ownerId };
   const time = new Date(timeMs).toJSON();
   return formatJsonLine({ version, action, kind, object: { id: objectId }, time, ...summary });
 }

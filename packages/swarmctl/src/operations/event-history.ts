@@ -61,5 +61,5 @@ export async function selectInHistory(
   const { events } = await context.client.call("ListEvents", { [kind]: wanted, newest: 1 });
   const pastId = wanted && events[0]?.[`${kind}Id`];
   const id = pastId || (await (kind === "node" ? findNode : findService)(context, wanted)).id;
-  return { [kind]: id, alias: wanted };
+  return { [kind]: id, alias: wanted, includeRuns: kind === "service" };
 }

@@ -45,7 +45,7 @@ export const queries: Handlers = {
 
   async events({ client, nowMs }, { nodeId: node = "", serviceId: service = "" }) {
     const { events, gaps } = await client
-      .call("ListEvents", { newest: eventsMax, node, service })
+      .call("ListEvents", { newest: eventsMax, node, service, includeRuns: true })
       .catch(explainMissing("event history"));
     const rows = events.map(({ action, kind, message, name, objectId, timeMs }) => ({
       at: timeMs,

@@ -105,10 +105,11 @@ function estimateTime({ object: { meta } }: StoreEvent, fallbackMs: Millis): Mil
 
 function toEvent(
   change: StoreEvent,
-  { kind, name, nodeId = "", serviceId = "", serviceName = "", state }: ObjectDescription,
+  description: ObjectDescription,
   { position, timeMs, version }: Pick<SwarmEvent, "position" | "timeMs" | "version">,
   names: EventNames,
 ): SwarmEvent {
+  const { kind, name, nodeId = "", serviceId = "", serviceName = "", state } = description;
   return {
     version,
     position,
@@ -123,6 +124,7 @@ function toEvent(
     nodeId,
     nodeName: truncate(kind === "node" ? name : (names.get(nodeId) ?? "")),
     changes: changesOf(change),
+    ownerId: description.ownerId ?? "",
   };
 }
 

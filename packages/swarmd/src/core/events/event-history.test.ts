@@ -6,6 +6,7 @@ import type {
   SwarmEvent,
 } from "@swarmkit/proto/types";
 import { autoscaleRecords, newAutoscaleRecord } from "@swarmkit/spec/autoscale";
+import { serviceMarkers } from "@swarmkit/spec/labels";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { aCluster, aNode, aService, aTask, testEpoch } from "../../testing/builders.ts";
@@ -307,4 +308,22 @@ test("an update names what it changed, and a write that changes nothing is no ev
     expect.stringMatching(/ACTIVE, changed: network attachments$/),
     "update web 2 replicas, image web:2, changed: labels, autoscale, env",
   ]);
+});
+
+test("a service's events include its runs and their tasks on request, even after their removal", () => {
+  const world = new World();
+  const annotations = { name: "dump-1", labels: { [serviceMarkers.runOf]: "job" } };
+  world.write((tx) => {
+    createService(tx, "job");
+    createService(tx, "other");
+    tx.create("service", aService({ id: "run", spec: { annotations } }));
+    tx.create("task", aTask({ id: "t", serviceId: "run", serviceAnnotations: annotations }));
+  });
+  world.write((tx) => failTask(tx, "t", "exit 1"));
+  world.write((tx) => tx.remove("service", "run"));
+  const ids = (service: string, includeRuns: boolean) =>
+    world.list({ service, includeRuns }).events.map(({ objectId }) => objectId);
+  expect(ids("job", true)).toEqual(["job", "run", "t", "t", "run"]);
+  expect(ids("run", true)).toEqual(["run", "t", "t", "run"]);
+  expect(ids("job", false)).toEqual(["job"]);
 });

@@ -14,7 +14,7 @@ const textFields = [
   "nodeId",
   "nodeName",
 ] as const;
-const fields = [...numberFields, ...textFields, "changes"] as const;
+const fields = [...numberFields, ...textFields, "changes", "ownerId"] as const;
 
 /** Repeats the order of `fields`, because reading properties by a computed name is slow, and every task change comes here. */
 export function toEventLine(event: SwarmEvent): string {
@@ -32,6 +32,7 @@ export function toEventLine(event: SwarmEvent): string {
     event.nodeId,
     event.nodeName,
     event.changes,
+    event.ownerId,
   ]);
 }
 
@@ -40,12 +41,14 @@ export function parseEventLine(line: string): SwarmEvent {
   const values: readonly unknown[] = JSON.parse(line);
   const event: Record<string, unknown> = {};
   for (const [position, field] of fields.entries()) event[field] = values[position];
-  const { changes } = event;
+  // Earlier releases did not store the owner.
+  const { changes, ownerId = "" } = event;
   const isValid =
     numberFields.every((field) => Number.isFinite(event[field])) &&
     textFields.every((field) => typeof event[field] === "string") &&
+    typeof ownerId === "string" &&
     changes instanceof Object &&
     Object.values(changes).every((value) => typeof value === "string");
   if (!isValid) throw new Error("a stored event is malformed");
-  return event as unknown as SwarmEvent;
+  return { ...event, ownerId } as unknown as SwarmEvent;
 }

@@ -111,7 +111,8 @@ function matches(event: SwarmEvent, request: ListEventsRequest): boolean {
     event.timeMs <= (untilMs || Infinity) &&
     (kinds.length === 0 || kinds.includes(event.kind)) &&
     (actions.length === 0 || actions.includes(event.action)) &&
-    isSelected(service, event.serviceId, event.serviceName) &&
+    (isSelected(service, event.serviceId, event.serviceName) ||
+      (request.includeRuns && event.ownerId === service)) &&
     isSelected(node, event.nodeId, event.nodeName)
   );
 }
