@@ -40,7 +40,8 @@ export const areas: Readonly<Record<string, Area>> = {
     spec("swarmd-settings"),
   ),
   orchestration: area(
-    "application control-api in-force service-* shop* stack-failures stack-release task-why",
+    `application control-api cron-times in-force service-* shop* stack-failures stack-release
+     task-why`,
     core("control dispatcher leader log-broker orchestrator plan scheduler"),
     shell("manager/api manager/leader manager/services"),
     spec("checks cron placement policies releases"),

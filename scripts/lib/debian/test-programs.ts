@@ -1,4 +1,5 @@
 // The system programs that tests use, and their Debian packages. Tests never install them.
+import { existsSync } from "node:fs";
 import { skip } from "../base/skip.ts";
 import { isOnPath } from "./debian-packages.ts";
 
@@ -21,6 +22,8 @@ const hostPackages = {
 
 const packageOfProgram = {
   ...hostPackages,
+  // A library has no program, so it is named by its path.
+  "/usr/lib/python3/dist-packages/croniter": "python3-croniter",
   "ansible-inventory": "ansible-core",
   chromium: "chromium",
   debootstrap: "debootstrap",
@@ -54,7 +57,9 @@ export const testPrograms = Object.keys(packageOfProgram) as readonly TestProgra
 
 /** Returns the packages that provide the missing `programs`. */
 export function findMissingPackages(programs: readonly TestProgram[]): readonly string[] {
-  const missing = programs.filter((program) => !isOnPath(program));
+  const missing = programs.filter(
+    (program) => !(program.startsWith("/") ? existsSync(program) : isOnPath(program)),
+  );
   return [...new Set(missing.flatMap((program) => packageOfProgram[program].split(" ")))];
 }
 

@@ -331,8 +331,11 @@ describe("a subscription that follows", () => {
 describe("the logs of a cron job", () => {
   function run(id: string, labels: Record<string, string> = { "swarmkit.ts.cron": "@daily" }) {
     const job = aService({ id: "job", spec: { annotations: { name: "job", labels } } });
-    if (world.harness.view.get("service", "job") === undefined) world.harness.create("service", job);
-    world.harness.change((tx) => startRun(tx, job, { id, trigger: "manual", plannedAt: 0, now: 0 }));
+    if (world.harness.view.get("service", "job") === undefined)
+      world.harness.create("service", job);
+    world.harness.change((tx) =>
+      startRun(tx, job, { id, trigger: "manual", plannedAt: 0, now: 0 }),
+    );
     const serviceAnnotations = world.harness.view.get("service", id)?.spec.annotations;
     const task = { id: `${id}-task`, nodeId: "n1", serviceId: id, serviceAnnotations };
     world.harness.create("task", aTask({ ...task, status: { state: "RUNNING" } }));
