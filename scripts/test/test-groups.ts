@@ -25,6 +25,7 @@ export const slowSimTests: readonly string[] = [
   "test/sim/stacks/in-force.test.ts",
   "test/sim/stacks/large-stack.test.ts",
   "test/sim/stacks/plans.property.test.ts",
+  "test/sim/stacks/release-model.test.ts",
   "test/sim/stacks/stack-model.test.ts",
 ];
 
