@@ -70,3 +70,35 @@ test(`${count} random sequences of releases from seed ${from} keep the old versi
   // A rule that never applies finds nothing.
   if (count >= 40 && !given && !kinds) expect(exercised).toEqual(new Set(rules));
 });
+
+// Random sequences reach some of these situations only rarely.
+test.each([
+  [
+    "a failed hook keeps a global service on the nodes that the new version excludes",
+    "deploy agent; wait 3; deploy agent.hook=fail agent.avoid=node-1",
+  ],
+  [
+    "a dependent waits for the hook",
+    "deploy web worker.needs=web; wait 3; deploy web.hook=slow-fail worker",
+  ],
+  [
+    "a new secret does not end a pause",
+    "deploy web.replicas=4; wait 3; deploy -d web; pause web; update secret",
+  ],
+  [
+    "the images of the last good deployment survive two failed ones",
+    "deploy db web.needs=db; deploy db.image=1 web.hook=fail; wait 8; deploy db.image=2 web; wait 8; prune",
+  ],
+  [
+    "a global service's canary runs on a node that the new version allows",
+    "deploy agent; wait 3; deploy agent.canary=1 agent.avoid=node-1; promote",
+  ],
+  ["a deployment notices a lost node", "deploy db.sticky=1; wait 3; power-off db; deploy"],
+  [
+    "a lost dependency does not block a failover",
+    "deploy db.sticky=1 db.avoid=node-2 web.needs=db web.replicas=1 web.avoid=node-2; wait 3; power-off web; power-on; power-off db",
+  ],
+])("%s", async (_, steps) => {
+  const { oracle, transcript } = await new ReleaseWorld(1).play(steps.split("; "));
+  expect([...oracle.violations], transcript.join("\n")).toEqual([]);
+});
