@@ -63,6 +63,7 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
       const current = service && releases.describeCurrent(service, record);
       return { spec: releases.readRevisionSpec(resource), current };
     }),
+    revisionMessage: await read(releases.messageRecords),
     run: await read(releases.runRecords),
     slot: await read(stateful.slotRecords),
     stackRevision: (await loadStackHistory(client, "shop")).map(({ resource, ...rest }) => rest),

@@ -93,5 +93,6 @@ export const resourceKinds = {
   hold: "swarmkit.ts.hold",
   rebalance: "swarmkit.ts.rebalance",
   revision: "swarmkit.ts.revision",
+  revisionMessage: "swarmkit.ts.revision-message",
   stackRevision: "swarmkit.ts.stack-revision",
 } as const;

@@ -4,6 +4,7 @@ import { rebalanceRecords } from "../../../packages/spec/src/placement/index.ts"
 import {
   cronRecords,
   holdRecords,
+  messageRecords,
   revisionRecords,
   runRecords,
 } from "../../../packages/spec/src/releases/index.ts";
@@ -21,6 +22,7 @@ export function findLeftover(cluster: Cluster): string | undefined {
     autoscaleRecords,
     cronRecords,
     holdRecords,
+    messageRecords,
     rebalanceRecords,
     revisionRecords,
     runRecords,

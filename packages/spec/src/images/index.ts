@@ -31,4 +31,4 @@ export {
   tagKey,
   tagRecords,
 } from "./records.ts";
-export { findUsers } from "./users.ts";
+export { findUsers, listImageUses, type StackRecords } from "./users.ts";

@@ -38,6 +38,8 @@ export { describeHookWait, findHookObstacle } from "./hook-obstacle.ts";
 export {
   describeCurrent,
   digestRevision,
+  isUpdateHeld,
+  messageRecords,
   type Revision,
   type RevisionOutcome,
   type RevisionRecord,
@@ -62,4 +64,5 @@ export {
   runKey,
   runRecords,
 } from "./runs.ts";
+export { formatImageUses, isUndecided, keptDeploymentsCount, type StackRecord, selectKept, stackRecords } from "./stack-revisions.ts";
 export { isSameVersion, readSpecPayload, toSettingsPayload } from "./versions.ts";

@@ -5,7 +5,7 @@ import type { Any, Resource, Service, ServiceSpec } from "@swarmkit/proto/types"
 import { resourceKinds, serviceMarkers } from "../labels.ts";
 import { canaryWeightPolicy } from "../policies/release-policies.ts";
 import { defineRecordKind, type RecordKind } from "../stateful/record-kind.ts";
-import { findHoldReason } from "./holds.ts";
+import { findHoldReason, hasCanaries } from "./holds.ts";
 import { readSpecPayload, toSpecPayload } from "./versions.ts";
 
 /** Per service, including the current one. */
@@ -29,6 +29,8 @@ export interface RevisionRecord {
   readonly createdAt: number;
   readonly cause: string;
   readonly outcome: RevisionOutcome;
+  /** The revision never got past its pre-deploy hook or its canaries. */
+  readonly isUnreleased: boolean;
   /** The next revision. Its digest shows whether a leader that keeps no history has changed the service since. */
   readonly nextAt: number;
   readonly nextCause: string;
@@ -43,10 +45,25 @@ export const revisionRecords: RecordKind<RevisionRecord> = defineRecordKind<Revi
     createdAt: 0,
     cause: "",
     outcome: "deployed",
+    isUnreleased: false,
     nextAt: 0,
     nextCause: "",
     nextDigest: "",
   },
+);
+
+/** Keyed like the revision that it describes. Clients write it, so that the message is not part of any spec. */
+export interface MessageRecord {
+  readonly number: number;
+  /** The revision's digest. Under a leader that keeps no history, a later spec can have the same number. */
+  readonly digest: string;
+  readonly message: string;
+}
+
+export const messageRecords: RecordKind<MessageRecord> = defineRecordKind<MessageRecord>(
+  resourceKinds.revisionMessage,
+  "Messages that describe revisions of services",
+  { number: 0, digest: "", message: "" },
 );
 
 export function revisionKey(ownerKey: string, number: number): string {
@@ -67,6 +84,11 @@ export function describeCurrent(service: Service, last: RevisionRecord | undefin
     return { number: last.number + 1, createdAt: last.nextAt, cause: last.nextCause, outcome };
   }
   return { number: last.number + 2, createdAt: 0, cause: "unrecorded updates", outcome };
+}
+
+/** Whether a hook, canaries or the user keep the service's newest spec from replacing all tasks. */
+export function isUpdateHeld(service: Service): boolean {
+  return findHoldReason(service) !== undefined || hasCanaries(service);
 }
 
 function findOutcome(service: Service): RevisionOutcome {

@@ -77,6 +77,7 @@ const revision = {
   createdAt: testNowMs - 72 * hourMs,
   cause: "initial",
   outcome: "deployed",
+  isUnreleased: false,
   nextAt: testNowMs - 36 * hourMs,
   nextCause: "update",
   nextDigest: digestRevision(aSpec("web", "web:2")),

@@ -65,7 +65,7 @@ export function listServices(
   return succeed({ services });
 }
 
-/** Marks a request that brings back an earlier version, which has passed its hook and its canaries before. */
+/** Marks a request that brings back an earlier version without its hook and canaries. The client checks that it was released. */
 export interface Restoration {
   readonly cause: string;
 }

@@ -1,5 +1,5 @@
 // Records, finds and removes the images that users have pushed to the swarm.
-import type { Platform, RemoveImageRequest, Service } from "@swarmkit/proto/types";
+import type { Platform, RemoveImageRequest } from "@swarmkit/proto/types";
 import { isTerminal, parseImageName } from "@swarmkit/spec";
 import {
   type Blob,
@@ -9,11 +9,13 @@ import {
   type ImageRecord,
   imageRecords,
   isPushedImage,
+  listImageUses,
   parseBlobs,
   tagKey,
   tagRecords,
   toPushedName,
 } from "@swarmkit/spec/images";
+import { stackRecords } from "@swarmkit/spec/releases";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { findRecord, listRecords, putRecord, removeRecord } from "../store/records.ts";
@@ -88,14 +90,16 @@ export function removeImage(
   const removed = tags.filter(([, tag]) => name === undefined || tag.name === name);
   // Without the name, the next deployment would look for the image in a public registry.
   const isLast = removed.length === tags.length;
-  const usesName = ({ previousSpec, spec }: Service): boolean =>
-    [spec, previousSpec].some((one) => toPushedName(one?.task.container?.image ?? "") === name);
   const services = transaction.find("service", { by: "all" });
-  const users = findUsers(isLast ? services : services.filter(usesName)).get(digest);
-  if (users !== undefined) {
+  const uses = listImageUses(services, listRecords(transaction, stackRecords)).filter(
+    ({ image }) => findPushedDigest(image) === digest && (isLast || toPushedName(image) === name),
+  );
+  if (uses.length > 0) {
+    const users = [...new Set(uses.map(({ service }) => service))].sort();
+    const state = findUsers(services).has(digest) ? "in use by" : "kept for a stack rollback of";
     return refuse(
       "failed-precondition",
-      `image ${name ?? digest} is in use by the following services: ${users.join(", ")}`,
+      `image ${name ?? digest} is ${state} the following services: ${users.join(", ")}`,
     );
   }
   for (const [key] of removed) removeRecord(transaction, tagRecords, key);
@@ -112,7 +116,7 @@ export function findGarbage(
   const tagged = new Set([...listRecords(view, tagRecords).values()].map(({ digest }) => digest));
   const untagged = [...listRecords(view, imageRecords)].filter(([digest]) => !tagged.has(digest));
   if (untagged.length === 0) return { digests: [], waitingCount: 0 };
-  const users = findUsers(view.find("service", { by: "all" }));
+  const users = findUsers(view.find("service", { by: "all" }), listRecords(view, stackRecords));
   const unused = untagged.filter(([digest]) => !users.has(digest));
   const running = unused.length === 0 ? new Set() : findRunningDigests(view);
   const isDue = ([digest, { pushedAt }]: readonly [string, ImageRecord]): boolean =>

@@ -3,6 +3,7 @@ import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import {
   describeCurrent,
   digestRevision,
+  messageRecords,
   type RevisionOutcome,
   revisionKey,
   revisionRecords,
@@ -10,6 +11,7 @@ import {
   toRevisionPayload,
 } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
+import { findHold } from "./holds.ts";
 import { listRecords, putRecord, removeRecord } from "./records.ts";
 import type { WriteTransaction } from "./types.ts";
 
@@ -31,6 +33,7 @@ export function recordRevision(tx: WriteTransaction, service: Service, next: Suc
   const record = {
     ...current,
     outcome: conclude(current.outcome, next.isRollback),
+    isUnreleased: (findHold(tx, service)?.stage ?? "rollout") !== "rollout",
     nextAt: Math.floor(next.now),
     nextCause: next.cause,
     nextDigest,
@@ -44,12 +47,18 @@ export function recordRevision(tx: WriteTransaction, service: Service, next: Suc
       : stored.find(([, old]) => old.outcome === "deployed");
   const byWorth =
     lastGood === undefined ? stored : [lastGood, ...stored.filter((old) => old !== lastGood)];
-  for (const [oldKey] of byWorth.slice(revisionsMax - 2)) removeRecord(tx, revisionRecords, oldKey);
+  for (const [oldKey] of byWorth.slice(revisionsMax - 2)) {
+ removeRecord(tx, revisionRecords, oldKey);
+ removeRecord(tx, messageRecords, oldKey);
+}
 }
 
 export function removeRevisions(tx: WriteTransaction, serviceId: string): void {
   for (const key of listRecords(tx, revisionRecords, `${serviceId}/`).keys()) {
     removeRecord(tx, revisionRecords, key);
+  }
+  for (const key of listRecords(tx, messageRecords, `${serviceId}/`).keys()) {
+    removeRecord(tx, messageRecords, key);
   }
 }
 

@@ -7,6 +7,7 @@ import {
   cronRecords,
   holdRecords,
   isCronJob,
+  messageRecords,
   revisionRecords,
   runRecords,
 } from "@swarmkit/spec/releases";
@@ -64,7 +65,8 @@ export class ReleaseManager implements Component {
     ];
     for (const key of keys) this.#deadlines.set(ownerOfKey(key), now);
     // A leader that keeps no history leaves that of a removed service behind.
-    for (const id of new Set([...listRecords(store, revisionRecords).keys()].map(ownerOfKey))) {
+    const history = [...listRecords(store, revisionRecords).keys(), ...listRecords(store, messageRecords).keys()];
+    for (const id of new Set(history.map(ownerOfKey))) {
       if (store.get("service", id) === undefined) this.#deadlines.set(id, now);
     }
     this.tick(store, now);

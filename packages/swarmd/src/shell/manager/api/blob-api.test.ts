@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { zstdCompressSync } from "node:zlib";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Caller } from "../../../core/ca/authorize.ts";
+import { recordImage } from "../../../core/images/pushed-images.ts";
 import { createLedStore } from "../../../testing/led-store.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
 import { silentLogger } from "../../base/log.ts";
@@ -32,7 +33,7 @@ beforeEach(() => {
   const view = () => store.view();
   const { signal } = new AbortController();
   keeper = new BlobKeeper({ files, view, peers: () => [], signal, clock, log: silentLogger });
-  api = new BlobApi({ files, keeper, view, peers: { replicate: async () => undefined } });
+  api = new BlobApi({ files, keeper, view, peers: { replicate: async () => undefined, findLacking: async (digests) => digests } });
 });
 afterEach(() => directory.remove());
 
@@ -114,4 +115,16 @@ test("the blobs of an abandoned push are deleted when their lease expires", asyn
     return files.list();
   };
   await expect.poll(listLater, { timeout: 30_000 }).toEqual([]);
+});
+
+test("an image is missing until a manager has all its blobs", async () => {
+  const elsewhere = { digest: `sha256:${"e".repeat(64)}`, size: 1 };
+  const platform = { os: "linux", architecture: "amd64" };
+  const image = { name: "app:1", digest: elsewhere.digest, platform, blobs: [elsewhere, blob] };
+  const { store } = createLedStore((transaction) => recordImage(transaction, image, 0));
+  const findLacking = async (digests: readonly string[]) => digests.filter((digest) => digest !== elsewhere.digest);
+  api = new BlobApi({ files, keeper, view: () => store.view(), peers: { replicate: async () => undefined, findLacking } });
+  expect(await api.findMissingImages()).toEqual({ digests: [image.digest] });
+  await push(0, content);
+  expect(await api.findMissingImages()).toEqual({ digests: [] });
 });

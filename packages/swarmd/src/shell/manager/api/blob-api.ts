@@ -8,12 +8,14 @@ import type {
   FetchBlobRequest,
   FindBlobsRequest,
   FindBlobsResponse,
+  FindMissingImagesResponse,
   PushBlobRequest,
   ReplicateBlobsRequest,
 } from "@swarmkit/proto/types";
-import { type Blob, blobsMax } from "@swarmkit/spec/images";
+import { type Blob, blobsMax, imageRecords, parseBlobs } from "@swarmkit/spec/images";
 import type { Caller } from "../../../core/ca/authorize.ts";
-import { mayWorkerRead } from "../../../core/images/pushed-images.ts";
+import { listBlobs, mayWorkerRead } from "../../../core/images/pushed-images.ts";
+import { listRecords } from "../../../core/store/records.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import type { BlobFiles } from "../images/blob-files.ts";
@@ -29,7 +31,7 @@ const chunkBytes = 64 * 1024;
 export interface BlobApiOptions {
   readonly files: BlobFiles;
   readonly keeper: BlobKeeper;
-  readonly peers: Pick<BlobPeers, "replicate">;
+  readonly peers: Pick<BlobPeers, "findLacking" | "replicate">;
   readonly view: () => ReadView;
 }
 
@@ -51,6 +53,18 @@ export class BlobApi {
       blobs.push(state);
     }
     return { blobs };
+  }
+
+  async findMissingImages(): Promise<FindMissingImagesResponse> {
+    const { files, peers, view } = this.#options;
+    const absent: string[] = [];
+    for (const digest of listBlobs(view()).keys())
+      if (!(await files.find(digest)).isComplete) absent.push(digest);
+    const lost = new Set(await peers.findLacking(absent));
+    const missing = [...listRecords(view(), imageRecords)].filter(([, record]) =>
+      parseBlobs(record).some(({ digest }) => lost.has(digest)),
+    );
+    return { digests: missing.map(([digest]) => digest) };
   }
 
   /** Starts replicating the blob right away, while the client sends the next one. */

@@ -16,6 +16,10 @@ async function prepare(kinds: readonly Kind[]) {
   const members = await Promise.all(
     kinds.map(async (kind, index) => {
       const server = await startBlobServer({
+        FindBlobs: ({ digests }) => {
+          if (kind === "crashing") throw new RefusalError("unavailable", "stopping");
+          return { blobs: digests.map((digest) => ({ isComplete: digest === `on-${index}` })) };
+        },
         ReplicateBlobs: async () => {
           if (kind === "ok") return {};
           if (kind === "crashing") server.kill();
@@ -66,4 +70,12 @@ test("stopping the manager fails a replication to a peer that hangs", async () =
   const replicated = peers.replicate([]);
   stopping.abort();
   await expect(replicated).rejects.toThrow("too few managers");
+});
+
+test.each<[Kind[], string[]]>([
+  [["ok", "ok", "old"], ["on-2"]],
+  [["ok", "crashing"], []],
+])("a blob is lacking only if every manager says so: %j", async (kinds, lacking) => {
+  const { peers } = await prepare(kinds);
+  expect(await peers.findLacking(["on-0", "on-1", "on-2"])).toEqual(lacking);
 });

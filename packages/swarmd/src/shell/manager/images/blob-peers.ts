@@ -1,6 +1,6 @@
 // The other managers, as holders of blobs.
 import { services } from "@swarmkit/proto";
-import type { Blob } from "@swarmkit/spec/images";
+import { type Blob, blobsMax } from "@swarmkit/spec/images";
 import { storesImages } from "@swarmkit/spec/policies";
 import type { ClusterMember } from "../../../core/model/cluster-member.ts";
 import { hostOf } from "../../../core/model/engine-support.ts";
@@ -8,9 +8,12 @@ import type { ReadView } from "../../../core/store/types.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import { RpcClient, type Trust } from "../../grpc/client/client.ts";
 import type { BlobHolder } from "../../grpc/client/fetch-blob.ts";
+import { RpcError } from "../../grpc/rpc-error.ts";
 
 /** Only a manager that hangs takes this long: a transfer that stalls fails by itself. */
 const replicationTimeoutMs = 60 * 60_000;
+/** A user waits for the result, and a manager that is down must not make the command time out. */
+const lookupTimeoutMs = 3000;
 
 interface Peer extends BlobHolder {
   readonly name: string;
@@ -75,6 +78,24 @@ export class BlobPeers {
     return promise;
   }
 
+  /** Returns the blobs that every peer is known to lack. A peer that does not respond may have any of them. */
+  async findLacking(digests: readonly string[]): Promise<readonly string[]> {
+    let lacking = digests;
+    for (const { address, trust } of this.list()) {
+      if (lacking.length === 0) break;
+      const client = new RpcClient(address, trust);
+      try {
+        lacking = await findLackingOn(client, lacking);
+      } catch (error) {
+        if (error instanceof RpcError) return [];
+        throw error;
+      } finally {
+        client.close();
+      }
+    }
+    return lacking;
+  }
+
   async #replicateTo({ address, trust }: Peer, blobs: readonly Blob[]): Promise<void> {
     const { signal } = this.#options;
     const client = new RpcClient(address, trust);
@@ -91,4 +112,14 @@ export class BlobPeers {
       close();
     }
   }
+}
+
+async function findLackingOn(client: RpcClient, all: readonly string[]): Promise<readonly string[]> {
+  const lacking: string[] = [];
+  for (let start = 0; start < all.length; start += blobsMax) {
+    const digests = all.slice(start, start + blobsMax);
+    const { blobs } = await client.call(services.Blobs.FindBlobs, { digests }, { timeoutMs: lookupTimeoutMs });
+    lacking.push(...digests.filter((_, index) => blobs[index]?.isComplete !== true));
+  }
+  return lacking;
 }

@@ -1,9 +1,10 @@
 // Removes the records of pushed images that have neither a name nor a user. Each manager then deletes their blobs.
 import { imageRecords, tagRecords } from "@swarmkit/spec/images";
+import { stackRecords } from "@swarmkit/spec/releases";
 import { findGarbage } from "../../../core/images/pushed-images.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { changedKey, listRecords, removeRecord } from "../../../core/store/records.ts";
-import type { Commit } from "../../../core/store/types.ts";
+import type { Commit, StoreEvent } from "../../../core/store/types.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { StoreClient } from "../store/store-client.ts";
 
@@ -27,7 +28,7 @@ export class ImageCollector {
 
   handle({ events }: Commit): void {
     if (events.some((event) => changedKey(event, tagRecords) !== undefined)) this.start();
-    else if (this.#hasImages && events.some(({ table }) => table === "service")) this.#arm();
+    else if (this.#hasImages && events.some(mayFreeImage)) this.#arm();
   }
 
   stop(): void {
@@ -48,4 +49,8 @@ export class ImageCollector {
       if (waitingCount > 0) this.#arm();
     });
   }
+}
+
+function mayFreeImage(event: StoreEvent): boolean {
+  return event.table === "service" || changedKey(event, stackRecords) !== undefined;
 }

@@ -25,6 +25,7 @@ export function addBlobService(
 ): void {
   const handlers: ServiceHandlers<"Blobs"> = {
     FindBlobs: (request: FindBlobsRequest) => blobs.find(request),
+    FindMissingImages: () => blobs.findMissingImages(),
     PushBlob: (requests: AsyncIterable<PushBlobRequest>) => blobs.push(requests),
     ReplicateBlobs: (request: ReplicateBlobsRequest) => blobs.replicate(request),
     FetchBlob: (request: FetchBlobRequest, context: CallContext, send: (data: BlobData) => void) =>

@@ -1,0 +1,64 @@
+// The records of a stack's history. Clients write them, and the leader reads them to keep their images.
+import type { ServiceSpec } from "@swarmkit/proto/types";
+import { resourceKinds } from "../labels.ts";
+import { defineRecordKind, type RecordKind } from "../stateful/record-kind.ts";
+import type { Revision, RevisionOutcome } from "./revisions.ts";
+
+/** This many successful deployments of a stack keep their images, configs and secrets. */
+export const keptDeploymentsCount = 3;
+
+/** Keyed by `revisionKey`. The resource's payload is a compressed StackSnapshot. */
+export interface StackRecord extends Revision {
+  readonly changes: string;
+  readonly message: string;
+  /** A service of the deployment was never written, or never got past its pre-deploy hook or its canaries. */
+  readonly isUnreleased: boolean;
+  /** Repeats the payload's images for the core, which cannot decompress it. See `formatImageUses`. */
+  readonly images: string;
+}
+
+export const stackRecords: RecordKind<StackRecord> = defineRecordKind<StackRecord>(
+  resourceKinds.stackRevision,
+  "Earlier deployments of stacks",
+  {
+    number: 0,
+    createdAt: 0,
+    cause: "",
+    outcome: "deployed",
+    changes: "",
+    message: "",
+    isUnreleased: false,
+    images: "",
+  },
+);
+
+export function isUndecided(outcome: RevisionOutcome): boolean {
+  return outcome === "in progress" || outcome === "held" || outcome === "paused";
+}
+
+/** Returns the last `count` successful revisions, and the newest one if it may have succeeded since it was recorded. */
+export function selectKept<T extends Revision>(history: readonly T[], count: number): readonly T[] {
+  return [
+    ...history.filter(({ outcome }) => outcome === "deployed").slice(-count),
+    ...history.slice(-1).filter(({ outcome }) => isUndecided(outcome)),
+  ];
+}
+
+export interface ImageUse {
+  readonly service: string;
+  readonly image: string;
+}
+
+export function formatImageUses(specs: readonly ServiceSpec[]): string {
+  return specs
+    .map(({ annotations, task }) => `${annotations.name}=${task.container?.image ?? ""}`)
+    .sort()
+    .join(" ");
+}
+
+export function parseImageUses({ images }: StackRecord): readonly ImageUse[] {
+  return images.split(" ").flatMap((pair) => {
+    const [service, image] = pair.split("=");
+    return service && image ? [{ service, image }] : [];
+  });
+}
