@@ -57,7 +57,7 @@ async function runCommands({ directory, swarmctl }: RunningRelease): Promise<voi
     "job run yearly",
     "service rebalance in-snapshot",
     `${create} held --replicas 2 --update-canary 1 --update-monitor 100ms ${image}`,
-    "service update held --env-add VERSION=2",
+    "service update held --env-add VERSION=2 --message second",
   ]) {
     await swarmctl(line);
   }

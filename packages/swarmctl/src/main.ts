@@ -63,6 +63,7 @@ const world: World = {
     const { ShellHost } = await import("./hosts/shell-host.ts");
     return new ShellHost(interruption.signal);
   },
+  describeCommit: async (folder) => (await import("./system/git-commit.ts")).describeCommit(folder),
   openLocalEngine: async () => (await import("./system/local-engine.ts")).localEngine,
   openLocalFiles: async () => (await import("./system/local-files.ts")).localFiles,
   openKeyboard: async () => {

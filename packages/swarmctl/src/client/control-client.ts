@@ -28,7 +28,7 @@ type Methods = Services["Control"] &
   Services["DryRun"] &
   Services["Events"] &
   Services["Images"] &
-  Pick<Services["Blobs"], "FindBlobs"> &
+  Pick<Services["Blobs"], "FindBlobs" | "FindMissingImages"> &
   Services["Gateway"] &
   Services["Placements"] &
   Services["Releases"] &

@@ -5,7 +5,7 @@ import type { ManagerMethod } from "./control-client.ts";
 export function findMethod(name: ManagerMethod): Method {
   if (name === "GetUnlockKey") return services.CA.GetUnlockKey;
   if (name === "ResolveImage") return services.Images.ResolveImage;
-  if (name === "FindBlobs") return services.Blobs.FindBlobs;
+  if (name === "FindBlobs" || name === "FindMissingImages") return services.Blobs[name];
   if (name === "RemoveImage") return services.PushedImages.RemoveImage;
   if (name === "CountTasks") return services.Lists.CountTasks;
   if (name === "GetUsage") return services.Usage.GetUsage;

@@ -31,6 +31,10 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     "run 'docker login' for the registry, then 'UPDATE --with-registry-auth'; or check the image name",
   ],
   [
+    /no manager has blob/,
+    "the managers lack this pushed image, as they do after a restore: push it again with 'swarmctl image push' or 'swarmctl stack deploy'",
+  ],
+  [
     /no such image|manifest|pull access denied|repository does not exist/i,
     "check the image name ('UPDATE --image'), and that the node can pull it",
   ],

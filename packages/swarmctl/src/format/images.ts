@@ -1,5 +1,6 @@
 // Formats `image ls`.
 import { shortenImageName } from "@swarmkit/spec";
+import { findPushedDigest } from "@swarmkit/spec/images";
 import { formatBytes } from "./quantity.ts";
 import { shortenId, type Table } from "./table.ts";
 import { formatRelative } from "./time.ts";
@@ -22,13 +23,28 @@ export function formatPinnedImage(image: string): string {
   return digest === undefined ? image : `${name}@${shortenDigest(digest)}`;
 }
 
+/** Every build of a service has the same tag, so a pushed image is shown with its digest. */
+export function formatRelease(image: string): string {
+  return findPushedDigest(image) === undefined ? shortenImageName(image) : formatPinnedImage(image);
+}
+
+/** Appends a column that tells builds apart, if a row has a pushed image. `images` has each row's images, oldest first. */
+export function withDigests(table: Table, images: readonly (readonly string[])[]): Table {
+  const cells = images.map((row) =>
+    [...new Set(row.flatMap((image) => findPushedDigest(image) ?? []))].map(shortenDigest).join(" → "),
+  );
+  if (cells.every((cell) => cell === "")) return table;
+  const rows = table.rows.map((row, index) => [...row, cells[index] ?? ""]);
+  return { ...table, columns: [...table.columns, "Digest"], rows };
+}
+
 export function shortenDigest(digest: string): string {
   return shortenId(digest.slice("sha256:".length));
 }
 
-export function toImageTable(images: readonly ListedImage[], nowMs: number): Table {
+export function toImageTable(images: readonly (ListedImage & { readonly isMissing: boolean })[], nowMs: number): Table {
   return {
-    columns: ["Name", "Digest", "Platform", "Size", "Pushed", "Services"],
+    columns: ["Name", "Digest", "Platform", "Size", "Pushed", "Services", "Notes"],
     rows: images.map((image) => [
       image.name,
       shortenDigest(image.id),
@@ -36,6 +52,7 @@ export function toImageTable(images: readonly ListedImage[], nowMs: number): Tab
       formatBytes(image.bytes),
       formatRelative(Math.min(Date.parse(image.pushedAt), nowMs), nowMs),
       image.services.join(", "),
+      image.isMissing ? "missing" : "",
     ]),
     spares: ["Platform"],
   };

@@ -1,6 +1,7 @@
 import type { Service } from "@swarmkit/proto/types";
 import { compareText, shortenImageName, type TaskCounts } from "@swarmkit/spec";
-import { findHoldReason } from "@swarmkit/spec/releases";
+import { isUpdateHeld } from "@swarmkit/spec/releases";
+import { withDigests } from "./images.ts";
 import type { Table } from "./table.ts";
 
 const columns = ["ID", "Name", "Image", "Replicas"];
@@ -24,7 +25,10 @@ export function toServiceTable(
     shortenImageName(service.spec.task.container?.image ?? ""),
     formatReplicas(service, counts.get(service.id)),
   ]);
-  return { columns, rows };
+  const images = services.map((service) =>
+    [isUpdateHeld(service) ? service.previousSpec : undefined, service.spec].map((spec) => spec?.task.container?.image ?? ""),
+  );
+  return withDigests({ columns, rows }, images);
 }
 
 /** Adds task counts for JSON output. The protocol's service object has none. */
@@ -44,7 +48,7 @@ export function withCounts(
 export function formatReplicas(service: Service, counts: TaskCounts | undefined): string {
   const { spec } = service;
   // Only the manager knows the count that is in force during a hold.
-  const isHeld = findHoldReason(service) !== undefined && counts !== undefined;
+  const isHeld = isUpdateHeld(service) && counts !== undefined;
   const { running = 0, wanted = 0, completed = 0 } = counts ?? {};
   if (spec.replicated !== undefined)
     return `${running}/${isHeld ? wanted : spec.replicated.replicas}`;

@@ -1,5 +1,6 @@
 import type { Task } from "@swarmkit/proto/types";
 import { compareSlots, compareText, shortenImageName } from "@swarmkit/spec";
+import { withDigests } from "./images.ts";
 import type { NamesById } from "./names.ts";
 import type { Table } from "./table.ts";
 import { formatAgo } from "./time.ts";
@@ -41,9 +42,8 @@ export function toTaskTable(
 
 /** Builds the task table at the end of `inspect` output, sorted by slot. */
 export function toSlotTable(tasks: readonly Task[], facts: TaskTableFacts): Table {
-  const rows = [...tasks]
-    .sort(compareSlots)
-    .map((task) => [
+  const sorted = tasks.toSorted(compareSlots);
+  const rows = sorted    .map((task) => [
       task.id,
       task.serviceAnnotations.name,
       String(task.slot),
@@ -53,7 +53,8 @@ export function toSlotTable(tasks: readonly Task[], facts: TaskTableFacts): Tabl
       facts.nodeNames.get(task.nodeId) ?? task.nodeId,
     ]);
   const layout = { cellWidthMin: 4, padding: 4 };
-  return { columns: slotColumns, rows, layout, spares: ["Image"] };
+  const images = sorted.map(({ spec }) => [spec.container?.image ?? ""]);
+  return withDigests({ columns: slotColumns, rows, layout, spares: ["Image"] }, images);
 }
 
 function lastState({ status }: Task, { nowMs }: TaskTableFacts): string {

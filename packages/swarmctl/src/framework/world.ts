@@ -89,6 +89,8 @@ export interface World {
   findFile(path: string): Promise<FoundFile>;
   openLocalFiles(): Promise<LocalFiles>;
   openLocalEngine(): Promise<LocalEngine>;
+  /** Describes the Git commit that a directory is checked out at. Empty if there is no Git or no repository. */
+  describeCommit(folder: string): Promise<string>;
   /** Takes over standard input. The caller must close it. */
   openKeyboard(): Promise<Keyboard>;
   readonly hosts: HostAccess;

@@ -1,9 +1,11 @@
 // Reads a service's revisions, and describes how each differs from the one before it.
 
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
-import { shortenImageName } from "@swarmkit/spec";
 import {
   describeCurrent,
+  digestRevision,
+  isUpdateHeld,
+  messageRecords,
   type Revision,
   readRevisionSpec,
   revisionRecords,
@@ -11,8 +13,10 @@ import {
 import type { ControlClient } from "../client/control-client.ts";
 import { listRecordsOf } from "../client/records.ts";
 import { findChanges } from "../diff/find-changes.ts";
+import { formatRelease } from "../format/images.ts";
 
 export interface ServiceRevision extends Revision {
+  readonly isUnreleased: boolean;
   /** Undefined if it was too large to keep. */
   readonly spec: ServiceSpec | undefined;
 }
@@ -24,15 +28,31 @@ export async function loadServiceHistory(
 ): Promise<readonly ServiceRevision[]> {
   const stored = await listRecordsOf(client, revisionRecords, service.id);
   return [
-    ...stored.map(({ record: { cause, createdAt, number, outcome }, resource }) => ({
+    ...stored.map(({ record: { cause, createdAt, isUnreleased, number, outcome }, resource }) => ({
       number,
       createdAt,
       cause,
       outcome,
+      isUnreleased,
       spec: readRevisionSpec(resource),
     })),
-    { ...describeCurrent(service, stored.at(-1)?.record), spec: service.spec },
+    { ...describeCurrent(service, stored.at(-1)?.record), isUnreleased: isUpdateHeld(service), spec: service.spec },
   ];
+}
+
+export async function withMessages(
+  client: ControlClient,
+  serviceId: string,
+  history: readonly ServiceRevision[],
+): Promise<readonly (ServiceRevision & { readonly message: string })[]> {
+  const stored = await listRecordsOf(client, messageRecords, serviceId);
+  return history.map((revision) => {
+    const { number, spec } = revision;
+    const found = stored.find(
+      ({ record }) => record.number === number && (spec === undefined || record.digest === digestRevision(spec)),
+    );
+    return { ...revision, message: found?.record.message ?? "" };
+  });
 }
 
 export function describeRevision(
@@ -41,6 +61,6 @@ export function describeRevision(
 ): string {
   if (spec === undefined) return "not kept, because it was too large";
   if (before?.spec === undefined)
-    return `image ${shortenImageName(spec.task.container?.image ?? "")}`;
+    return `image ${formatRelease(spec.task.container?.image ?? "")}`;
   return findChanges({ ...before.spec, replicated: spec.replicated }, spec).fields.join(", ");
 }

@@ -1,17 +1,21 @@
 // Reads the swarm's pushed images.
-import { findUsers, imageRecords, parseBlobs, tagRecords } from "@swarmkit/spec/images";
+import { findUsers, imageRecords, parseBlobs, type StackRecords, tagRecords } from "@swarmkit/spec/images";
+import { stackRecords } from "@swarmkit/spec/releases";
+import type { ControlClient } from "../client/control-client.ts";
 import { listRecords } from "../client/records.ts";
+import { ignoring } from "../client/rpc-error.ts";
 import type { ListedImage } from "../format/images.ts";
 import type { CommandContext } from "../framework/context.ts";
 
 /** Returns one entry for each name, and one for each image that has lost its name. The newest comes first. */
 export async function listImages({ client }: CommandContext): Promise<readonly ListedImage[]> {
-  const [images, tags, { services }] = await Promise.all([
+  const [images, tags, { services }, records] = await Promise.all([
     listRecords(client, imageRecords),
     listRecords(client, tagRecords),
     client.call("ListServices", {}),
+    loadStackRecords(client),
   ]);
-  const users = findUsers(services);
+  const users = findUsers(services, records);
   const tagsByDigest = Map.groupBy(tags, ({ record }) => record.digest);
   return images
     .toSorted((left, right) => right.record.pushedAt - left.record.pushedAt)
@@ -28,4 +32,14 @@ export async function listImages({ client }: CommandContext): Promise<readonly L
         services: users.get(digest) ?? [],
       }));
     });
+}
+
+export async function loadStackRecords(client: ControlClient): Promise<StackRecords> {
+  return new Map((await listRecords(client, stackRecords)).map(({ key, record }) => [key, record]));
+}
+
+/** Returns the digests of the images that are listed although no manager has their data. An older manager reports none. */
+export async function findMissingImages(client: ControlClient): Promise<ReadonlySet<string>> {
+  const response = await client.call("FindMissingImages", {}).catch(ignoring("UNIMPLEMENTED"));
+  return new Set(response?.digests);
 }

@@ -6,6 +6,10 @@ import { type FormatFlags, writeList } from "./output-flags.ts";
 
 export interface ListedRevision extends Revision {
   readonly changes: string;
+  readonly message: string;
+  readonly isUnreleased: boolean;
+  /** What a rollback to the revision would lack. */
+  readonly missing: readonly string[];
 }
 
 /** Prints the history of a service or a stack. */
@@ -15,21 +19,29 @@ export async function writeHistory(
   revisions: readonly ListedRevision[],
 ): Promise<void> {
   await writeList(context, flags, {
-    objects: revisions.map(({ cause, changes, createdAt, number, outcome }) => ({
+    objects: revisions.map(({ cause, changes, createdAt, isUnreleased, message, missing, number, outcome }) => ({
       id: String(number),
       createdAt: createdAt === 0 ? undefined : new Date(createdAt).toISOString(),
       cause,
       outcome,
       changes,
+      message,
+      isUnreleased,
+      missing,
     })),
     makeTable: () => ({
-      columns: ["Revision", "Created", "Cause", "Outcome", "Changes"],
-      rows: revisions.map(({ cause, changes, createdAt, number, outcome }) => [
+      columns: ["Revision", "Created", "Cause", "Outcome", "Changes", "Message", "Notes"],
+      rows: revisions.map(({ cause, changes, createdAt, isUnreleased, message, missing, number, outcome }) => [
         String(number),
         formatRelative(createdAt, context.nowMs),
         cause,
         outcome,
         changes,
+        message,
+        [
+          ...(isUnreleased ? ["never released"] : []),
+          ...(missing.length > 0 ? [`cannot be restored: missing ${missing.join(", ")}`] : []),
+        ].join("; "),
       ]),
       spares: ["Changes"],
     }),

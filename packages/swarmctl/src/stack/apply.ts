@@ -12,6 +12,7 @@ import { type Prepared, planAndCheck } from "./plan-and-check.ts";
 import { type EarlyRole, findEarlyRoles, toEarlyChange } from "./plan-hooks.ts";
 import { loadPresent, nameOf, ofStack } from "./present.ts";
 import { removeParts } from "./remove-parts.ts";
+import { listSafeRemovals } from "./spare-removals.ts";
 import { StackWait } from "./stack-wait.ts";
 import { isConflict, type WriteOptions, writeObject, writeService } from "./write-changes.ts";
 
@@ -267,7 +268,8 @@ class Deployment {
     if (!this.#hasClaimed) return;
     const { isQuiet, isDetached } = this.#options;
     const beforeEach = (): Promise<void> => this.#record.check();
-    await removeParts(this.#context, plan.removals, { isQuiet, waits: !isDetached, beforeEach });
+    const removals = listSafeRemovals(this.#context, this.#prepared, isDetached);
+    await removeParts(this.#context, removals, { isQuiet, waits: !isDetached, beforeEach });
   }
 
   #changedByOthers({ objects, volumes, services }: Changes): CliError {

@@ -1,9 +1,10 @@
 // Compares a stack's services with the revisions in its history.
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { isJob, isWanted } from "@swarmkit/spec";
-import { describeCurrent, type RevisionOutcome } from "@swarmkit/spec/releases";
+import { describeCurrent, isUndecided, isUpdateHeld, type RevisionOutcome } from "@swarmkit/spec/releases";
 import { findChanges } from "../diff/find-changes.ts";
-import { nameOf, ofStack, type Present } from "./present.ts";
+import { byName, nameOf, ofStack, type Present } from "./present.ts";
+import { followNetworks, resolvePlaceholders } from "./rebind-specs.ts";
 import type { StackRevision } from "./stack-history.ts";
 
 export function specsOf({ services }: Present, stack: string): readonly ServiceSpec[] {
@@ -60,37 +61,83 @@ export function judgeStack(present: Present, stack: string): RevisionOutcome {
   return unfinished ?? (isRunning ? "deployed" : "in progress");
 }
 
-/** Returns the newest revision's outcome, which may have been decided since it was recorded. */
-export function judgeLatest(
-  latest: StackRevision,
-  present: Present,
-  stack: string,
-): RevisionOutcome {
-  if (!isUndecided(latest.outcome)) return latest.outcome;
-  if (isSameRelease(latest, specsOf(present, stack))) return judgeStack(present, stack);
-  return isPartlyRolledBack(latest, present, stack) ? "rolled back" : "superseded";
+export function hasHeldService(present: Present, stack: string): boolean {
+  return ofStack(present.services, stack).some(isUpdateHeld);
 }
 
-/** Whether a service has been rolled back from a deployment that never completed, which leaves a mix of two releases. */
-export function isPartlyRolledBack(
-  latest: StackRevision,
-  present: Present,
-  stack: string,
-): boolean {
-  if (!isUndecided(latest.outcome)) return false;
+/** Returns the history as it stands now. The newest revision may have been decided since it was recorded. */
+export function judgeHistory(stored: readonly StackRevision[], present: Present, stack: string): readonly StackRevision[] {
+  const history = stored.map((revision, index): StackRevision => {
+    const { networkNames, outcome } = revision;
+    const specs = revision.specs && followNetworks(revision.specs, networkNames, present);
+    if (index === stored.length - 1) return { ...revision, specs: specs && resolvePlaceholders(specs, present) };
+    return { ...revision, specs, outcome: conclude(outcome) };
+  });
+  const latest = history.at(-1);
+  if (latest === undefined || latest.outcome === "deployed") return history;
+  const isCurrent = isSameRelease(latest, specsOf(present, stack));
+  const isUnreleased = isCurrent ? hasHeldService(present, stack) : latest.isUnreleased && !hasRun(latest, present, stack);
+  const judge = (): RevisionOutcome => {
+    if (!isUndecided(latest.outcome)) return latest.outcome;
+    const outcome = judgeStack(present, stack);
+    if (isCurrent) return outcome;
+    if (isPartlyRolledBack(latest, present, stack)) return "rolled back";
+    if (latest.outcome !== "in progress" || !isBehind(history, present, stack)) return "superseded";
+    // The command has not written all services yet, or was interrupted before it had.
+    return outcome === "deployed" ? "in progress" : outcome;
+  };
+  return history.with(-1, { ...latest, outcome: judge(), isUnreleased });
+}
+
+/** Returns the final outcome of a revision that a newer one replaces. */
+export function conclude(outcome: RevisionOutcome): RevisionOutcome {
+  return isUndecided(outcome) ? "superseded" : outcome;
+}
+
+/** Whether the newest deployment never completed, and has left the stack with a mix of releases. */
+export function isMixed(history: readonly StackRevision[], present: Present, stack: string): boolean {
+  const latest = history.at(-1);
+  if (latest === undefined || latest.outcome === "deployed") return false;
+  return isPartlyRolledBack(latest, present, stack) || isBehind(history, present, stack);
+}
+
+function isPartlyRolledBack(latest: StackRevision, present: Present, stack: string): boolean {
   const deployed = toMap(latest.specs ?? []);
   return ofStack(present.services, stack).some(({ spec, updateStatus }) => {
     const earlier = deployed.get(nameOf({ spec }));
     return (
       updateStatus?.state.startsWith("ROLLBACK") === true &&
       earlier !== undefined &&
-      !isSameRelease({ specs: [earlier] }, [spec])
+      !isSameService(earlier, spec)
     );
   });
 }
 
-export function isUndecided(outcome: RevisionOutcome): boolean {
-  return outcome === "in progress" || outcome === "held" || outcome === "paused";
+/** Whether a service differs from the newest revision, and is as one of the deployments before it has left it. */
+function isBehind(history: readonly StackRevision[], present: Present, stack: string): boolean {
+  const earlier = history.slice(0, -1);
+  const lastGood = earlier.findLastIndex(({ outcome }) => outcome === "deployed");
+  const bases = earlier.slice(Math.max(0, lastGood)).map(({ specs = [] }) => toMap(specs));
+  if (lastGood === -1) bases.push(toMap([]));
+  const [wanted, current] = [toMap(history.at(-1)?.specs ?? []), toMap(specsOf(present, stack))];
+  return [...new Set([...wanted.keys(), ...current.keys()])].some((name) => {
+    const matches = (specs: typeof current): boolean => isSameService(specs.get(name), current.get(name));
+    return !matches(wanted) && bases.some(matches);
+  });
+}
+
+/** Whether each of the revision's specs is in force, or was until the service's last update. */
+function hasRun({ specs = [] }: StackRevision, present: Present, stack: string): boolean {
+  const services = byName(ofStack(present.services, stack));
+  return specs.every((spec) => {
+    const service = services.get(nameOf({ spec }));
+    if (service === undefined) return false;
+    return isSameService(spec, service.previousSpec) || (!isUpdateHeld(service) && isSameService(spec, service.spec));
+  });
+}
+
+function isSameService(left: ServiceSpec | undefined, right: ServiceSpec | undefined): boolean {
+  return left && right ? isSameRelease({ specs: [left] }, [right]) : left === right;
 }
 
 function toMap(specs: readonly ServiceSpec[]): ReadonlyMap<string, ServiceSpec> {

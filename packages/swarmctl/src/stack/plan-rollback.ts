@@ -7,9 +7,10 @@ import { CliError } from "../base/errors.ts";
 import { dryRun } from "../client/dry-run.ts";
 import { findChanges } from "../diff/find-changes.ts";
 import type { CommandContext } from "../framework/context.ts";
-import { findLostImages, toRestoredSpec } from "../history/restored-spec.ts";
+import { findLostImages } from "../history/obstacles.ts";
+import { toRestoredSpec } from "../history/restored-spec.ts";
 import type { Line } from "./format-plan.ts";
-import { isSameRelease, judgeLatest, specsOf } from "./judge-revisions.ts";
+import { isSameRelease, specsOf } from "./judge-revisions.ts";
 import { placeholderId } from "./plan.ts";
 import { byName, nameOf, ofStack, type Present } from "./present.ts";
 import { sortByDependencies } from "./service-order.ts";
@@ -20,14 +21,14 @@ export type RollbackStep =
   | { readonly kind: "update"; readonly service: Service; readonly spec: ServiceSpec }
   | { readonly kind: "remove"; readonly service: Service };
 
-/** Returns the newest successful deployment that differs from what the stack runs now. Throws CliError. */
+/** Returns the newest successful deployment that differs from what the stack runs now, given a judged history. Throws CliError. */
 export function chooseRevision(
   history: readonly StackRevision[],
   present: Present,
   stack: string,
 ): StackRevision {
   const latest = history.at(-1);
-  const isLatestGood = latest !== undefined && judgeLatest(latest, present, stack) === "deployed";
+  const isLatestGood = latest?.outcome === "deployed";
   if (isLatestGood && !isSameRelease(latest, specsOf(present, stack))) return latest;
   // After an automatic rollback the stack already runs the last good revision, and going further would be a surprise.
   const isEarlier = (one: StackRevision): boolean =>
@@ -74,7 +75,7 @@ export async function planRollback(
   const reordered = [...removed, ...restored];
   const isValid = (await findRefusals(context, steps)).length === 0;
   const reasons = [
-    ...lost.map((image) => `image ${image} has been removed from the swarm`),
+    ...lost.values(),
     ...(isValid ? [] : await findRefusals(context, reordered)),
   ];
   if (reasons.length > 0) throw refuse(reasons);

@@ -34,6 +34,8 @@ export interface StackPlan {
 
 export interface PlanInput extends Pick<ServiceFacts, "retries" | "images" | "profiles"> {
   readonly stack: Stack;
+  /** The project directory. */
+  readonly folder: string;
   readonly present: Present;
   /** The swarm's state when the command started. A deployment plans again after its changes and after a conflict. */
   readonly initial: Present;

@@ -121,6 +121,7 @@ async function prepareStack(
   const dataSteps = planAllData({ data, present, comparisons: new Map() });
   const input: PlanInput = {
     stack,
+    folder: loaded.folder,
     history: await loadStackHistory(context.client, stack.name),
     present,
     initial: present,

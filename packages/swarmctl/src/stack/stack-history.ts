@@ -1,17 +1,11 @@
 // A stack's history: the specs of all its services after each deployment. The client writes it, because only the client
 // knows where a deployment begins and ends.
+import { isDeepStrictEqual } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { getCodec } from "@swarmkit/proto";
-import type { Any, Resource, ServiceSpec } from "@swarmkit/proto/types";
-import { resourceKinds } from "@swarmkit/spec/labels";
-import {
-  type Revision,
-  type RevisionOutcome,
-  revisionKey,
-  revisionsMax,
-  withoutCredentials,
-} from "@swarmkit/spec/releases";
-import { defineRecordKind } from "@swarmkit/spec/stateful";
+import type { Any, Network, Resource, ServiceSpec } from "@swarmkit/proto/types";
+import { wantedNetworks } from "@swarmkit/spec";
+import { formatImageUses, keptDeploymentsCount, revisionKey, revisionsMax, type StackRecord, selectKept, stackRecords, withoutCredentials } from "@swarmkit/spec/releases";
 import type { ControlClient } from "../client/control-client.ts";
 import { createRecord, listRecordsOf, removeRecord } from "../client/records.ts";
 import { listDataIds } from "./data-plan.ts";
@@ -20,30 +14,21 @@ import { listDataIds } from "./data-plan.ts";
 const snapshotBytesMax = 256 * 1024;
 const expandedBytesMax = 64 * 1024 * 1024;
 const changesLengthMax = 2000;
-/** Besides the one in progress, this many successful deployments keep their versions of configs and secrets. */
-const revisionsWithData = 2;
 const snapshotType = "swarmkit.extension.v1.StackSnapshot+gzip";
-
-interface StackRecord extends Revision {
-  readonly changes: string;
-}
-
-const stackRecords = defineRecordKind<StackRecord>(
-  resourceKinds.stackRevision,
-  "Earlier deployments of stacks",
-  {
-    number: 0,
-    createdAt: 0,
-    cause: "",
-    outcome: "deployed",
-    changes: "",
-  },
-);
 
 export interface StackRevision extends StackRecord {
   /** Undefined if they were too large to keep. */
   readonly specs: readonly ServiceSpec[] | undefined;
+  /** By ID. Empty in a revision that an earlier release has recorded. */
+  readonly networkNames: Readonly<Record<string, string>>;
   readonly resource: Resource;
+}
+
+/** Where a revision is stored, and the networks that its specs may refer to. */
+export interface HistoryTarget {
+  readonly client: ControlClient;
+  readonly stack: string;
+  readonly networks: readonly Network[];
 }
 
 /** Returns the revisions, oldest first. */
@@ -54,20 +39,21 @@ export async function loadStackHistory(
   const stored = await listRecordsOf(client, stackRecords, stack);
   return stored.map(({ record, resource }) => ({
     ...record,
-    specs: decode(resource.payload),
+    ...decode(resource.payload),
     resource,
   }));
 }
 
 /** Throws RpcError if another client has added a revision since `history` was read. */
 export async function addRevision(
-  client: ControlClient,
-  { history, stack }: { readonly stack: string; readonly history: readonly StackRevision[] },
-  { specs, ...revision }: Omit<StackRecord, "number"> & { readonly specs: readonly ServiceSpec[] },
+  { client, networks, stack }: HistoryTarget,
+  history: readonly StackRevision[],
+  { specs, ...revision }: Omit<StackRecord, "number" | "images"> & { readonly specs: readonly ServiceSpec[] },
 ): Promise<void> {
   const number = (history.at(-1)?.number ?? 0) + 1;
-  const record = { ...revision, number, changes: revision.changes.slice(0, changesLengthMax) };
-  await createRecord(client, stackRecords, revisionKey(stack, number), record, encode(specs));
+  const changes = revision.changes.slice(0, changesLengthMax);
+  const record = { ...revision, number, changes, images: formatImageUses(specs) };
+  await createRecord(client, stackRecords, revisionKey(stack, number), record, encode(specs, networks));
   // A series of failures must not push out the revision that a rollback needs.
   const lastGood = history.findLast(({ outcome }) => outcome === "deployed");
   const removable = history.filter((old) => old !== lastGood);
@@ -76,18 +62,20 @@ export async function addRevision(
   }
 }
 
-export async function setOutcome(
-  client: ControlClient,
-  { outcome: old, resource }: StackRevision,
-  outcome: RevisionOutcome,
+/** Writes nothing if the revision's record is unchanged. */
+export async function saveRevision(
+  { client, networks, stack }: HistoryTarget,
+  { networkNames, resource, specs, ...revision }: StackRevision,
 ): Promise<void> {
-  if (outcome === old) return;
+  const record = { ...revision, images: specs ? formatImageUses(specs) : revision.images };
+  if (isDeepStrictEqual(record, stackRecords.read(resource))) return;
   const { annotations, id: resourceId, meta } = resource;
-  const labels = { ...annotations.labels, outcome };
+  const { labels } = stackRecords.write(revisionKey(stack, record.number), record);
   await client.call("UpdateResource", {
     resourceId,
     resourceVersion: meta.version,
-    annotations: { ...annotations, labels },
+    annotations: { ...annotations, labels: { ...annotations.labels, ...labels } },
+    payload: specs && encode(specs, networks, networkNames),
   });
 }
 
@@ -101,22 +89,31 @@ export function listKeptDataIds(
   history: readonly StackRevision[],
   addsRevision: boolean,
 ): ReadonlySet<string> {
-  const recent = history.filter(({ outcome }) => outcome === "deployed").slice(-revisionsWithData);
+  // The deployment in progress counts as one.
+  const recent = selectKept(history, keptDeploymentsCount - 1);
   return new Set(
     (addsRevision ? recent : history).flatMap(({ specs = [] }) => specs.flatMap(listDataIds)),
   );
 }
 
-function encode(specs: readonly ServiceSpec[]): Any | undefined {
+function encode(
+  specs: readonly ServiceSpec[],
+  networks: readonly Network[],
+  known: StackRevision["networkNames"] = {},
+): Any | undefined {
+  const used = new Set(specs.flatMap((spec) => wantedNetworks(spec.task, spec)).map(({ target }) => target));
+  const names = networks.filter(({ id }) => used.has(id)).map(({ id, spec }) => [id, spec.annotations.name]);
+  const networkNames = { ...known, ...Object.fromEntries(names) };
   const value = gzipSync(
-    getCodec("StackSnapshot").encode({ services: specs.map(withoutCredentials) }),
+    getCodec("StackSnapshot").encode({ services: specs.map(withoutCredentials), networkNames }),
   );
   return value.length > snapshotBytesMax ? undefined : { typeUrl: snapshotType, value };
 }
 
-function decode(payload: Any | undefined): readonly ServiceSpec[] | undefined {
-  if (payload?.typeUrl !== snapshotType) return undefined;
-  return getCodec("StackSnapshot").decode(
+function decode(payload: Any | undefined): Pick<StackRevision, "specs" | "networkNames"> {
+  if (payload?.typeUrl !== snapshotType) return { specs: undefined, networkNames: {} };
+  const { networkNames, services } = getCodec("StackSnapshot").decode(
     gunzipSync(payload.value, { maxOutputLength: expandedBytesMax }),
-  ).services;
+  );
+  return { specs: services, networkNames };
 }

@@ -108,6 +108,7 @@ export async function runSwarmctl(line: string, options: RunOptions = {}): Promi
       return { ok: false, isMissing: true, why: "it does not exist" };
     },
     findHost: async () => fakeHost(options.host),
+    describeCommit: async () => "",
     openLocalEngine: async () => new FakeEngine(),
     openLocalFiles: async () => fakeLocalFiles(files),
     openKeyboard: async () => {

@@ -100,6 +100,7 @@ export function aPlanInput(
     images: new Map(),
     profiles: new Map(),
     prunes: false,
+    folder: "/shop",
     history: [],
     ...parts,
   };

@@ -4,8 +4,8 @@ import {
   isJob,
   isUpdatePaused,
   isUpdateUnderWay,
-  shortenImageName,
 } from "@swarmkit/spec";
+import { formatRelease } from "../format/images.ts";
 import { autoscaleOf } from "@swarmkit/spec/autoscale";
 import { findHoldReason, isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
@@ -75,7 +75,7 @@ function toMode(spec: ServiceSpec): ServiceSummary["mode"] {
 }
 
 function imageOf(spec: ServiceSpec | undefined): string {
-  return shortenImageName(spec?.task.container?.image ?? "");
+  return formatRelease(spec?.task.container?.image ?? "");
 }
 
 function toCounts({ replicated, replicatedJob }: ServiceSpec, slots: SlotCounts): ServiceCounts {

@@ -1,5 +1,6 @@
 import type { Node, Service, Task } from "@swarmkit/proto/types";
-import { isTaskDirty, isTerminal, isWanted, shortenImageName } from "@swarmkit/spec";
+import { isTaskDirty, isTerminal, isWanted } from "@swarmkit/spec";
+import { formatRelease } from "../format/images.ts";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { nodeName } from "../format/names.ts";
 import { toMs } from "../format/time.ts";
@@ -20,7 +21,7 @@ export function toTaskRow(task: Task, { service, node, isFailing }: Facts): Task
     serviceId,
     nodeId,
     slot,
-    image: shortenImageName(spec.container?.image ?? ""),
+    image: formatRelease(spec.container?.image ?? ""),
     state: status.state,
     desiredState,
     phase: isFailing && phase !== "pending" ? "failing" : phase,

@@ -1,8 +1,8 @@
 import { type FilterKeys, filterObjects, prefixKey } from "../../filters/filter-key.ts";
 import { type ListedImage, toImageTable } from "../../format/images.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { listImages } from "../../images/list-images.ts";
-import { type ListFlags, listFlags, writeList } from "../../output/output-flags.ts";
+import { findMissingImages, listImages } from "../../images/list-images.ts";
+import { type ListFlags, listFlags, showsTable, writeList } from "../../output/output-flags.ts";
 
 const keys: FilterKeys<ListedImage> = { name: prefixKey(({ name }) => name) };
 
@@ -10,10 +10,13 @@ export const imageLs: AnyCommand = defineCommand<ListFlags>({
   summary: "List the images that have been pushed to the swarm",
   flags: listFlags(keys),
   async run(context, { flags }) {
-    const images = filterObjects(keys, flags.filter, await listImages(context));
+    const [all, missing] = await Promise.all([listImages(context), findMissingImages(context.client)]);
+    const images = filterObjects(keys, flags.filter, all).map((image) => ({ ...image, isMissing: missing.has(image.id) }));
     await writeList(context, flags, {
       objects: images,
       makeTable: () => toImageTable(images, context.nowMs),
     });
+    if (showsTable(flags) && images.some(({ isMissing }) => isMissing))
+      context.tell("Note: no manager has the data of the missing images; push them again\n");
   },
 });

@@ -1,12 +1,13 @@
-import type { Node, Service } from "@swarmkit/proto/types";
+import type { Node } from "@swarmkit/proto/types";
 import { parseImageName } from "@swarmkit/spec";
-import { toEngineImage } from "@swarmkit/spec/images";
+import { listImageUses, toEngineImage } from "@swarmkit/spec/images";
 import { CliError } from "../../base/errors.ts";
 import { confirmRemoval, type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
 import { nodeName } from "../../format/names.ts";
 import { formatBytes } from "../../format/quantity.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { loadStackRecords } from "../../images/list-images.ts";
 import { askEngine } from "../../operations/ask-engine.ts";
 import { askDiskUsage, askNodes } from "../../operations/node/engine-nodes.ts";
 
@@ -35,7 +36,12 @@ export const nodePrune: AnyCommand = defineCommand<Flags>({
   },
   async run(context, { more: names, flags }) {
     const { services } = await context.client.call("ListServices", {});
-    const needed = new Set(services.flatMap(imagesOf).flatMap(toIdentities));
+    // An image that no registry has could not be pulled again for a restart or a rollback.
+    const images = [
+      ...services.flatMap(({ spec }) => spec.task.container?.image ?? []),
+      ...listImageUses(services, await loadStackRecords(context.client)).map(({ image }) => image),
+    ];
+    const needed = new Set(images.map(toEngineImage).flatMap(toIdentities));
     const found = await askNodes(context, names, async (node) => {
       const { Images, LayersSize = 0 } = await readImages(context, node);
       const isNeeded = (image: Image): boolean =>
@@ -65,11 +71,6 @@ export const nodePrune: AnyCommand = defineCommand<Flags>({
 
 async function readImages(context: CommandContext, { id }: Node): Promise<ImageUsage> {
   return (await askDiskUsage(context, id, "?type=image")) as ImageUsage;
-}
-
-/** An image that no registry has could not be pulled again for a restart or a rollback. */
-function imagesOf({ spec, previousSpec }: Service): readonly string[] {
-  return [spec, previousSpec].flatMap((one) => one?.task.container?.image ?? []).map(toEngineImage);
 }
 
 function namesOf({ RepoTags, RepoDigests }: Image): readonly string[] {

@@ -5,6 +5,7 @@ import { usageError } from "../../base/errors.ts";
 import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../flags/dry-run.ts";
 import { type WaitFlags, waitAsFlagged, waitFlags } from "../../flags/wait-flags.ts";
 import { type AnyCommand, defineCommand, flagName } from "../../framework/define-command.ts";
+import { type MessageFlag, messageFlag, recordMessage } from "../../history/messages.ts";
 import { checkPolicies } from "../../operations/service/check-policies.ts";
 import { warnOfNestedVolumes } from "../../operations/task/check-image-volumes.ts";
 import type { Values } from "../../service-settings/setting.ts";
@@ -13,13 +14,13 @@ import { makeServiceName } from "./make-service-name.ts";
 import { tellUnpacked } from "./tell-unpacked.ts";
 import { warnOfVolumes } from "./warn-of-volumes.ts";
 
-export const serviceCreate: AnyCommand = defineCommand<DryRunFlags & WaitFlags>({
+export const serviceCreate: AnyCommand = defineCommand<DryRunFlags & MessageFlag & WaitFlags>({
   summary: "Create a service",
   moreArguments: [
     { name: "image", endsFlags: true },
     { name: "argument", isVariadic: true },
   ],
-  flags: { ...flagsOf("create"), ...dryRunFlags, ...waitFlags },
+  flags: { ...flagsOf("create"), ...messageFlag, ...dryRunFlags, ...waitFlags },
   async run(context, { flags, more }) {
     if (flags.quiet !== true)
       context.tell(explainMisplaced(more.includes("--dry-run") ? "--dry-run" : more[1]));
@@ -33,6 +34,7 @@ export const serviceCreate: AnyCommand = defineCommand<DryRunFlags & WaitFlags>(
     if (isDryRun(flags)) return await showTaskPlan(context, flags, [{ createService: { spec } }]);
     const { service } = await context.client.call("CreateService", { spec });
     context.write(`${service?.id ?? ""}\n`);
+    await recordMessage(context, flags, undefined, service);
     if (flags.quiet !== true) await warnOfVolumes(context, spec, undefined);
     await waitAsFlagged(context, flags, { service });
     if (flags.detach !== true) await warnOfNestedVolumes(context, [spec]);
@@ -45,7 +47,7 @@ export const serviceCreate: AnyCommand = defineCommand<DryRunFlags & WaitFlags>(
  */
 function explainMisplaced(word = ""): string {
   const [name] = word.split("=");
-  const isOurs = Object.keys({ ...flagsOf("create"), ...dryRunFlags }).some(
+  const isOurs = Object.keys({ ...flagsOf("create"), ...messageFlag, ...dryRunFlags }).some(
     (key) => flagName(key) === name,
   );
   return isOurs

@@ -1,5 +1,6 @@
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { describeRevision, loadServiceHistory } from "../../history/service-history.ts";
+import { withMissing } from "../../history/obstacles.ts";
+import { describeRevision, loadServiceHistory, withMessages } from "../../history/service-history.ts";
 import { findService } from "../../operations/find-object.ts";
 import { type FormatFlags, formatFlags } from "../../output/output-flags.ts";
 import { writeHistory } from "../../output/write-history.ts";
@@ -9,11 +10,14 @@ export const serviceHistory: AnyCommand = defineCommand<FormatFlags>({
   argument: { name: "service", completes: "service" },
   flags: formatFlags,
   async run(context, { names: [wanted], flags }) {
-    const history = await loadServiceHistory(context.client, await findService(context, wanted));
+    const { client } = context;
+    const service = await findService(context, wanted);
+    const history = await withMessages(client, service.id, await loadServiceHistory(client, service));
     const listed = history.map((revision, index) => ({
       ...revision,
+      specs: revision.spec && [revision.spec],
       changes: describeRevision(revision, history[index - 1]),
     }));
-    await writeHistory(context, flags, listed);
+    await writeHistory(context, flags, await withMissing(client, listed));
   },
 });

@@ -1,25 +1,42 @@
 import type { Service } from "@swarmkit/proto/types";
+import { isUpdateHeld } from "@swarmkit/spec/releases";
+import { CliError } from "../../base/errors.ts";
 import { findChanges } from "../../diff/find-changes.ts";
 import { type DryRunFlags, isDryRun, showTaskPlan } from "../../flags/dry-run.ts";
 import { type WaitFlags, waitAsFlagged } from "../../flags/wait-flags.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import type { FlagValues } from "../../framework/define-command.ts";
+import { type MessageFlag, recordMessage } from "../../history/messages.ts";
+import { findLostImages } from "../../history/obstacles.ts";
 import { toRollback } from "../../operations/service/rollback.ts";
 
 /** Reverts a service to its previous spec. */
 export async function rollBack(
   context: CommandContext,
   service: Service,
-  flags: FlagValues<DryRunFlags & WaitFlags>,
+  flags: FlagValues<DryRunFlags & MessageFlag & WaitFlags>,
 ): Promise<void> {
+  await checkImage(context, service);
   const request = toRollback(service);
   if (isDryRun(flags)) return await showTaskPlan(context, flags, [{ updateService: request }]);
   const response = await context.client.call("UpdateService", request);
   context.write(`${response.service?.id ?? service.id}\n`);
+  await recordMessage(context, flags, service, response.service);
   const { fields } = findChanges(service.spec, response.service?.spec ?? service.spec);
   // The last good version may be several changes back, and have earlier secrets.
   if (flags.quiet !== true && fields.length > 0)
     context.tell(`${toPrintable(`Rolling back: ${fields.join(", ")}`)}\n`);
   await waitAsFlagged(context, flags, { service: response.service, isRollback: true });
+}
+
+async function checkImage({ client }: CommandContext, service: Service): Promise<void> {
+  const { previousSpec, spec } = service;
+  // The service already depends on an image that its tasks run, so the rollback makes nothing worse.
+  if (previousSpec === undefined || isUpdateHeld(service)) return;
+  if (previousSpec.task.container?.image === spec.task.container?.image) return;
+  const [why] = (await findLostImages(client, [previousSpec])).values();
+  if (why === undefined) return;
+  const what = `cannot roll back service ${spec.annotations.name}`;
+  throw new CliError("failed", { what, why, remedy: "push that image again" });
 }

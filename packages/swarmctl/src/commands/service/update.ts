@@ -11,6 +11,7 @@ import {
   type FlagRecords,
   flagName,
 } from "../../framework/define-command.ts";
+import { type MessageFlag, messageFlag, recordMessage } from "../../history/messages.ts";
 import { findService } from "../../operations/find-object.ts";
 import { changeService } from "../../operations/service/change-service.ts";
 import { checkPolicies } from "../../operations/service/check-policies.ts";
@@ -21,13 +22,14 @@ import { rollBack } from "./roll-back.ts";
 import { tellUnpacked } from "./tell-unpacked.ts";
 import { warnOfVolumes } from "./warn-of-volumes.ts";
 
-interface OwnFlags {
+interface OwnFlags extends MessageFlag {
   readonly rollback: boolean;
   readonly name: string;
 }
 
 const ownFlags: FlagRecords<OwnFlags> = {
   rollback: { kind: "switch", summary: "roll back to the previous configuration" },
+  ...messageFlag,
   // Services cannot be renamed. The flag exists for scripts that pass the current name.
   name: {
     kind: "value",
@@ -62,6 +64,7 @@ export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & DryRunFlags & 
       return await showTaskPlan(context, flags, [toUpdate(service, change(service.spec))]);
     const response = await changeService(context, service, change);
     context.write(`${response.service?.id ?? service.id}\n`);
+    await recordMessage(context, flags, service, response.service);
     if (flags.quiet !== true) await warnOfVolumes(context, change(service.spec), service.spec);
     await waitAsFlagged(context, flags, response);
     if (flags.detach !== true) await warnOfNestedVolumes(context, [change(service.spec)]);
@@ -69,7 +72,7 @@ export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & DryRunFlags & 
 });
 
 /** Flags that do not affect the spec. */
-const withoutEffect: readonly string[] = ["name", ...Object.keys({ ...dryRunFlags, ...waitFlags })];
+const withoutEffect: readonly string[] = ["name", "message", ...Object.keys({ ...dryRunFlags, ...waitFlags })];
 
 /** A rollback restores the previous spec unchanged, so it excludes all other changes. */
 function checkAlone(flags: object): void {

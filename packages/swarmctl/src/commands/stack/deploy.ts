@@ -8,6 +8,7 @@ import {
   defineCommand,
   type FlagRecords,
 } from "../../framework/define-command.ts";
+import { type MessageFlag, messageFlag, toMessage } from "../../history/messages.ts";
 import { pushImage } from "../../images/push-image.ts";
 import { warnOfNestedVolumes } from "../../operations/task/check-image-volumes.ts";
 import { applyPlan } from "../../stack/apply.ts";
@@ -19,10 +20,14 @@ import { type PlanFlags, planFlags, withPreparedStack } from "../../stack/prepar
 import { withRevision } from "../../stack/record-revision.ts";
 import { showStackTasks } from "../../stack/show-tasks.ts";
 
-type Flags = PlanFlags & DryRunFlags & WaitFlags & YesFlag;
+type Flags = PlanFlags & DryRunFlags & MessageFlag & WaitFlags & YesFlag;
 
 const flagRecords: FlagRecords<Flags> = {
   ...planFlags,
+  message: {
+    ...messageFlag.message,
+    summary: "describe the deployment in the history (default: the project's Git commit)",
+  },
   ...dryRunFlags,
   dryRun: { kind: "switch", summary: "show the plan without changing anything" },
   ...yesFlag,
@@ -47,6 +52,7 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
       const change = {
         stack: plan.stack,
         cause: "deploy",
+        message: flags.message ?? toMessage(await context.describeCommit(prepared.input.folder)),
         present,
         history,
         specs: listPlannedSpecs(prepared),

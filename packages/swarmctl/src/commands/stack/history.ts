@@ -1,8 +1,10 @@
+import { isUndecided } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { withMissing } from "../../history/obstacles.ts";
 import { type FormatFlags, formatFlags } from "../../output/output-flags.ts";
 import { writeHistory } from "../../output/write-history.ts";
-import { isSameRelease, judgeLatest, specsOf } from "../../stack/judge-revisions.ts";
+import { isSameRelease, judgeHistory, specsOf } from "../../stack/judge-revisions.ts";
 import { loadPresent } from "../../stack/present.ts";
 import { loadStackHistory } from "../../stack/stack-history.ts";
 
@@ -11,11 +13,12 @@ export const stackHistory: AnyCommand = defineCommand<FormatFlags>({
   argument: { name: "stack" },
   flags: formatFlags,
   async run(context, { names: [stack], flags }) {
-    const [history, present] = await Promise.all([
+    const [stored, present] = await Promise.all([
       loadStackHistory(context.client, stack),
       loadPresent(context, stack),
     ]);
     const specs = specsOf(present, stack);
+    const history = judgeHistory(stored, present, stack);
     const latest = history.at(-1);
     if (latest === undefined && specs.length === 0) {
       const remedy = "run 'swarmctl stack ls' to list stacks";
@@ -25,13 +28,10 @@ export const stackHistory: AnyCommand = defineCommand<FormatFlags>({
         remedy,
       });
     }
-    const listed = history.map((one) =>
-      one === latest ? { ...one, outcome: judgeLatest(one, present, stack) } : one,
-    );
-    await writeHistory(context, flags, listed);
+    await writeHistory(context, flags, await withMissing(context.client, history));
     if (latest === undefined)
       context.tell("Note: the history starts with the stack's next deployment by swarmctl\n");
-    else if (latest.specs !== undefined && !isSameRelease(latest, specs)) {
+    else if (latest.specs !== undefined && !isUndecided(latest.outcome) && !isSameRelease(latest, specs)) {
       context.tell(`Note: the stack's services have changed since revision ${latest.number}\n`);
     }
   },

@@ -1,16 +1,19 @@
 import type { Service } from "@swarmkit/proto/types";
 import { isJob } from "@swarmkit/spec";
+import { CliError } from "../../base/errors.ts";
 import { type WaitFlags, waitFlags } from "../../flags/wait-flags.ts";
 import { confirmRemoval, type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type MessageFlag, messageFlag } from "../../history/messages.ts";
+import { forceFlag, unreleasedRefusal } from "../../history/obstacles.ts";
 import { findRevision, revisionFlag } from "../../history/revision-flag.ts";
 import { changeNewest } from "../../operations/change-newest.ts";
 import { findService } from "../../operations/find-object.ts";
 import { awaitUnchanged } from "../../stack/await-unchanged.ts";
 import { DeploymentRecord } from "../../stack/deployment-record.ts";
 import { formatLines } from "../../stack/format-plan.ts";
-import { specsOf } from "../../stack/judge-revisions.ts";
+import { judgeHistory, specsOf } from "../../stack/judge-revisions.ts";
 import {
   applySteps,
   chooseRevision,
@@ -25,8 +28,9 @@ import { loadStackHistory } from "../../stack/stack-history.ts";
 import { StackWait } from "../../stack/stack-wait.ts";
 import type { WriteOptions } from "../../stack/write-changes.ts";
 
-interface Flags extends WaitFlags, YesFlag {
+interface Flags extends MessageFlag, WaitFlags, YesFlag {
   readonly to: number;
+  readonly force: boolean;
   readonly dryRun: boolean;
 }
 
@@ -38,6 +42,8 @@ export const stackRollback: AnyCommand = defineCommand<Flags>({
       ...revisionFlag,
       summary: "return to this revision (default: the previous successful one)",
     },
+    force: forceFlag,
+    ...messageFlag,
     dryRun: { kind: "switch", summary: "show the plan without changing anything" },
     ...yesFlag,
     ...waitFlags,
@@ -47,11 +53,16 @@ export const stackRollback: AnyCommand = defineCommand<Flags>({
       loadStackHistory(context.client, stack),
       loadPresent(context, stack),
     ]);
+    const judged = judgeHistory(history, present, stack);
     const revision =
       flags.to === undefined
-        ? chooseRevision(history, present, stack)
-        : findRevision(history, flags.to, { kind: "stack", name: stack });
+        ? chooseRevision(judged, present, stack)
+        : findRevision(judged, flags.to, { kind: "stack", name: stack });
     const steps = await planRollback(context, present, stack, revision);
+    if (revision.isUnreleased && flags.force !== true) {
+      const what = `cannot roll back stack ${stack} to revision ${revision.number}`;
+      throw new CliError("failed", { what, ...unreleasedRefusal });
+    }
     const options = { isDetached: flags.detach === true, isQuiet: flags.quiet === true };
     const heading =
       steps.length === 0 ? `Stack ${stack} already matches` : `Rolling back stack ${stack} to`;
@@ -68,9 +79,10 @@ export const stackRollback: AnyCommand = defineCommand<Flags>({
     const cause = `rollback to ${revision.number}`;
     const specs = applySteps(specsOf(present, stack), steps);
     const record = new DeploymentRecord(context, stack, cause);
+    const { message = "" } = flags;
     await withRevision(
       context,
-      { stack, cause, present, history, specs, isDetached: options.isDetached },
+      { stack, cause, message, present, history, specs, isDetached: options.isDetached },
       () => apply(context, { steps, record, cause: `stack ${cause}` }, options).then(awaitRest),
     );
   },

@@ -7,7 +7,8 @@ import type {
 import { CliError } from "../../base/errors.ts";
 import type { ManagerResponse } from "../../client/control-client.ts";
 import type { CommandContext } from "../../framework/context.ts";
-import { findLostImages, toRestoredSpec } from "../../history/restored-spec.ts";
+import { findLostImages, unreleasedRefusal } from "../../history/obstacles.ts";
+import { toRestoredSpec } from "../../history/restored-spec.ts";
 import { findRevision } from "../../history/revision-flag.ts";
 import { loadServiceHistory } from "../../history/service-history.ts";
 import { changeNewest } from "../change-newest.ts";
@@ -49,20 +50,22 @@ export async function findTarget(
   { client }: CommandContext,
   service: Service,
   number: number,
+  isForced = false,
 ): Promise<RollbackTarget> {
   const { name } = service.spec.annotations;
   const history = await loadServiceHistory(client, service);
   const revision = findRevision(history, number, { kind: "service", name });
-  const refuse = (why: string): CliError =>
+  const refuse = (why: string, remedy = "choose another revision"): CliError =>
     new CliError("failed", {
       what: `cannot roll back service ${name} to revision ${number}`,
       why,
-      remedy: "choose another revision",
+      remedy,
     });
   // Restoring the current revision would end its hold, and so release it.
   if (revision === history.at(-1)) throw refuse("it is the current revision");
   if (revision.spec === undefined) throw refuse("it was too large to keep");
-  const [lost] = await findLostImages(client, [revision.spec]);
-  if (lost !== undefined) throw refuse(`image ${lost} has been removed from the swarm`);
+  const [lost] = (await findLostImages(client, [revision.spec])).values();
+  if (lost !== undefined) throw refuse(lost);
+  if (revision.isUnreleased && !isForced) throw refuse(unreleasedRefusal.why, unreleasedRefusal.remedy);
   return { number, spec: revision.spec };
 }

@@ -1,7 +1,7 @@
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isUpdatePaused } from "@swarmkit/spec";
 import { findManualScaling } from "@swarmkit/spec/autoscale";
-import { findHoldReason, hasCanaries } from "@swarmkit/spec/releases";
+import { isUpdateHeld } from "@swarmkit/spec/releases";
 import { usageError } from "../../base/errors.ts";
 import { RpcError } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../framework/context.ts";
@@ -26,8 +26,7 @@ export async function alignHeldCount(
   service: Service,
   replicas: number,
 ): Promise<Service> {
-  const isHeld = findHoldReason(service) !== undefined || hasCanaries(service);
-  if (!isHeld || service.spec.replicated?.replicas !== replicas) return service;
+  if (!isUpdateHeld(service) || service.spec.replicated?.replicas !== replicas) return service;
   const { statuses } = await context.client.call("ListServiceStatuses", { services: [service.id] });
   const current = statuses[0]?.desiredTasks ?? replicas;
   if (current === replicas) return service;
