@@ -803,6 +803,9 @@ export const messages: Readonly<Record<string, string>> = {
 1 digests string repeated`,
   FindBlobsResponse: `swarmkit.extension.v1.FindBlobsResponse
 1 blobs BlobState repeated`,
+  FindMissingImagesRequest: `swarmkit.extension.v1.FindMissingImagesRequest`,
+  FindMissingImagesResponse: `swarmkit.extension.v1.FindMissingImagesResponse
+1 digests string repeated`,
   FollowEndpointsRequest: `swarmkit.extension.v1.FollowEndpointsRequest
 1 index uint64`,
   FollowGatewayRequest: `swarmkit.extension.v1.FollowGatewayRequest
@@ -1749,7 +1752,8 @@ export const messages: Readonly<Record<string, string>> = {
   SpreadOver: `docker.swarmkit.v1.SpreadOver
 1 spread_descriptor string`,
   StackSnapshot: `swarmkit.extension.v1.StackSnapshot
-1 services ServiceSpec repeated`,
+1 services ServiceSpec repeated
+2 network_names string map`,
   StageServiceRequest: `swarmkit.extension.v1.StageServiceRequest
 1 service_id string
 2 service_version Version

@@ -36,6 +36,11 @@ export interface Services {
     /** Reports how much of each blob this manager has, and protects the blobs from garbage collection for an hour. */
     readonly FindBlobs: Method<"FindBlobsRequest", "FindBlobsResponse">;
     /**
+     * Lists the pushed images with a blob that no manager has, as after a restore. Lists none if a manager that may have
+     * the blob does not respond.
+     */
+    readonly FindMissingImages: Method<"FindMissingImagesRequest", "FindMissingImagesResponse">;
+    /**
      * Uploads a blob, or the rest of one. The first message has `head`, and the others have `data`. Returns ABORTED if
      * the offset is not what this manager has, DATA_LOSS if the data does not match the digest, and
      * FAILED_PRECONDITION if the disk is too full.
@@ -520,6 +525,18 @@ export const services: Services = {
       path: "/swarmkit.extension.v1.Blobs/FindBlobs",
       request: "FindBlobsRequest",
       response: "FindBlobsResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    FindMissingImages: {
+      path: "/swarmkit.extension.v1.Blobs/FindMissingImages",
+      request: "FindMissingImagesRequest",
+      response: "FindMissingImagesResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

@@ -1442,6 +1442,15 @@ export interface FindBlobsResponse extends Message {
   readonly blobs: readonly BlobState[];
 }
 
+/** Selects all pushed images. */
+export interface FindMissingImagesRequest extends Message {}
+
+/** The images that must be pushed again. */
+export interface FindMissingImagesResponse extends Message {
+  /** The digests of their manifests. */
+  readonly digests: readonly string[];
+}
+
 /** Subscribes to updates for the calling node's networks. */
 export interface FollowEndpointsRequest extends Message {
   /** The index of the latest message received from any manager, or 0 if there was none. */
@@ -3519,6 +3528,8 @@ export interface SpreadOver extends Message {
 /** The services of a stack after a deployment. Clients keep it, compressed with gzip, in the stack's history. */
 export interface StackSnapshot extends Message {
   readonly services: readonly ServiceSpec[];
+  /** The names of the services' networks, by ID. A deployment can recreate a network with another ID. */
+  readonly networkNames: Readonly<Record<string, string>>;
 }
 
 /** A new spec of a service. */
@@ -4256,6 +4267,8 @@ export interface MessageTypes {
   readonly FileTarget: FileTarget;
   readonly FindBlobsRequest: FindBlobsRequest;
   readonly FindBlobsResponse: FindBlobsResponse;
+  readonly FindMissingImagesRequest: FindMissingImagesRequest;
+  readonly FindMissingImagesResponse: FindMissingImagesResponse;
   readonly FollowEndpointsRequest: FollowEndpointsRequest;
   readonly FollowGatewayRequest: FollowGatewayRequest;
   readonly GatewayCanary: GatewayCanary;
