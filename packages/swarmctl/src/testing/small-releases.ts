@@ -53,7 +53,10 @@ function aDeployment(number: number, changes: string) {
     changes,
   };
   const value = gzipSync(
-    getCodec("StackSnapshot").encode({ services: [aSpec("web", `web:${number}`)] }),
+    getCodec("StackSnapshot").encode({
+      services: [aSpec("web", `web:${number}`)],
+      networkNames: {},
+    }),
   );
   const payload = { typeUrl: "swarmkit.extension.v1.StackSnapshot+gzip", value };
   return {
