@@ -28,7 +28,10 @@ import { kinds, readBlobs, readRecords } from "./read-records.ts";
 import { type Report, sampleFiles, samplesDirectory, toPlain } from "./sample.ts";
 
 /** Record kinds that were added after the latest release. Recording the next release empties this list. */
-const unreleasedKinds: readonly string[] = ["swarmkit.ts.revision-message", "swarmkit.ts.volume-copy"];
+const unreleasedKinds: readonly string[] = [
+  "swarmkit.ts.revision-message",
+  "swarmkit.ts.volume-copy",
+];
 
 const samples = globSync(join(samplesDirectory, "*.json")).map((path) => ({
   commit: basename(path, ".json"),

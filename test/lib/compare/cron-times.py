@@ -45,10 +45,12 @@ def ask_model(expression, zone, start, end):
         range(60) if "*" in values else values for values in croniter.expand(expression)[0]
     )
     combine = all if "*" in (fields[2][0], fields[4][0]) else any
-    is_wild = "*" in (fields[0][0], fields[1][0])
+    # The one deliberate difference from cron: a wildcard within a fixed hour is caught up like a fixed time.
+    kinds = {fields[1][0] == "*", "*" in (fields[0][0], fields[1][0])}
 
     found = {
         time
+        for is_wild in kinds
         for (hour, minute), moments in read_clock(zone, start, end, is_wild).items()
         if hour in hours and minute in minutes
         for time, local in moments

@@ -3,7 +3,12 @@ import { describe, expect, test } from "vitest";
 import { messageRecords, stackRecords } from "../../../packages/spec/src/releases/index.ts";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
-import { findGarbage, recordImage, removeImage, untaggedKeptMs } from "../../../packages/swarmd/src/core/images/pushed-images.ts";
+import {
+  findGarbage,
+  recordImage,
+  removeImage,
+  untaggedKeptMs,
+} from "../../../packages/swarmd/src/core/images/pushed-images.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { listRecords } from "../../../packages/swarmd/src/core/store/records.ts";
 import { crashingCommand } from "./deploy-world.ts";
@@ -54,11 +59,18 @@ configs: {site: {file: site}}`;
   describe() {
     const services = this.names("service").filter((name) => !name.includes("pre-deploy"));
     const [built] = this.view.find("service", { by: "name", name: "shop_built" });
-    return [services, built?.spec.task.container?.image, this.images("shop_web"), this.configOf("shop_web")];
+    return [
+      services,
+      built?.spec.task.container?.image,
+      this.images("shop_web"),
+      this.configOf("shop_web"),
+    ];
   }
 
   async history(owner: string, fields: string) {
-    const { stdout } = await this.run({ line: `${owner.replace(" ", " history ")} --format ${fields.replace(/\w+/g, "{{.$&}}")}` });
+    const { stdout } = await this.run({
+      line: `${owner.replace(" ", " history ")} --format ${fields.replace(/\w+/g, "{{.$&}}")}`,
+    });
     return stdout.split("\n").slice(0, -1);
   }
 }
@@ -67,11 +79,17 @@ const isPastFirstUpdate = (writes: readonly string[]) => writes.includes("Update
 
 describe("stack rollback", () => {
   const attempts: Record<string, (swarm: ImageSwarm, number: number) => Promise<unknown>> = {
-    failed: (swarm, number) => swarm.ctl("stack deploy --prune", swarm.release(number, hook(crashingCommand)), 7),
+    failed: (swarm, number) =>
+      swarm.ctl("stack deploy --prune", swarm.release(number, hook(crashingCommand)), 7),
     held: (swarm, number) => swarm.ctl("stack deploy --prune", swarm.release(number, canary)),
-    detached: (swarm, number) => swarm.ctl("stack deploy --prune -d", swarm.release(number, hook(crashingCommand))),
+    detached: (swarm, number) =>
+      swarm.ctl("stack deploy --prune -d", swarm.release(number, hook(crashingCommand))),
     killed: (swarm, number) =>
-      swarm.run({ line: "stack deploy --prune", files: swarm.release(number, "init: true"), isKilled: isPastFirstUpdate }),
+      swarm.run({
+        line: "stack deploy --prune",
+        files: swarm.release(number, "init: true"),
+        isKilled: isPastFirstUpdate,
+      }),
   };
 
   test.each(["failed held", "held killed", "killed detached", "detached failed"])(
@@ -123,8 +141,12 @@ describe("a pushed image", () => {
   test("is kept as long as the config of its deployment", async () => {
     const swarm = new ImageSwarm();
     for (const number of [1, 2, 3, 4]) await swarm.ctl("stack deploy", swarm.release(number));
-    expect(findGarbage(swarm.view, swarm.swarm.now + untaggedKeptMs).digests).toEqual([digestOf(1)]);
-    expect(await swarm.ctl(`image rm ${digestOf(2)}`, {}, 1)).toContain("kept for a stack rollback");
+    expect(findGarbage(swarm.view, swarm.swarm.now + untaggedKeptMs).digests).toEqual([
+      digestOf(1),
+    ]);
+    expect(await swarm.ctl(`image rm ${digestOf(2)}`, {}, 1)).toContain(
+      "kept for a stack rollback",
+    );
     await swarm.ctl("image prune -y");
     expect(await swarm.history("stack shop", "Notes")).toEqual([
       "cannot be restored: missing image app:latest@111111111111, config shop_site",
@@ -132,7 +154,12 @@ describe("a pushed image", () => {
       "",
       "",
     ]);
-    await swarm.ctl(`service rm ${swarm.names("service").filter((name) => !name.includes("pre-deploy")).join(" ")}`);
+    await swarm.ctl(
+      `service rm ${swarm
+        .names("service")
+        .filter((name) => !name.includes("pre-deploy"))
+        .join(" ")}`,
+    );
     await swarm.ctl(`image rm ${digestOf(2)}`);
   });
 
@@ -140,7 +167,10 @@ describe("a pushed image", () => {
     const swarm = new ImageSwarm();
     await swarm.ctl("stack deploy", swarm.release(1));
     swarm.swarm.write((tx) => {
-      for (const resource of tx.find("resource", { by: "name-prefix", prefix: stackRecords.namePrefix })) {
+      for (const resource of tx.find("resource", {
+        by: "name-prefix",
+        prefix: stackRecords.namePrefix,
+      })) {
         const { images: _, ...labels } = resource.annotations.labels;
         tx.update("resource", { ...resource, annotations: { ...resource.annotations, labels } });
       }
@@ -155,9 +185,14 @@ describe("a pushed image", () => {
     for (const number of [1, 2]) await swarm.ctl("stack deploy", swarm.release(number));
     expect(await swarm.ctl("stack services shop")).toMatch(/app:latest +0\/0 +2{12}\n/);
     swarm.missing = [digestOf(1)];
-    expect((await swarm.ctl("image ls")).match(/\d{12}(?=.* missing\n)/g)).toEqual(["1".repeat(12)]);
+    expect((await swarm.ctl("image ls")).match(/\d{12}(?=.* missing\n)/g)).toEqual([
+      "1".repeat(12),
+    ]);
     for (const owner of ["stack shop", "service shop_built"]) {
-      expect(await swarm.history(owner, "Notes")).toEqual([expect.stringContaining("missing image"), ""]);
+      expect(await swarm.history(owner, "Notes")).toEqual([
+        expect.stringContaining("missing image"),
+        "",
+      ]);
       for (const flags of ["", "--to 1 --force --dry-run"]) {
         const line = `${owner.replace(" ", " rollback ")} ${flags}`;
         expect(await swarm.ctl(line, {}, 1)).toContain("no manager has the data of image");
@@ -174,7 +209,9 @@ describe("a revision", () => {
     ["stack shop", canary, 0],
   ])("of %s that was held by %s is restored only by force", async (owner, gate, exitCode) => {
     const swarm = new ImageSwarm();
-    const files = (number: number, web: string) => ({ "compose.yaml": `services: {web: {image: 'app:${number}', ${web}}}` });
+    const files = (number: number, web: string) => ({
+      "compose.yaml": `services: {web: {image: 'app:${number}', ${web}}}`,
+    });
     await swarm.ctl("stack deploy", files(1, canary));
     await swarm.ctl("stack deploy", files(2, gate), exitCode);
     await swarm.ctl("stack deploy", files(3, canary));
@@ -187,15 +224,24 @@ describe("a revision", () => {
     expect(swarm.images("shop_web")).toMatch(/^app:2( app:2)?$/);
   });
 
-  test.each([1, 2])("is recorded once if its deployment is repeated after %i updates", async (count) => {
-    const swarm = new ImageSwarm();
-    await swarm.ctl("stack deploy", swarm.release(1));
-    const files = swarm.release(2);
-    const isKilled = (writes: readonly string[]) => writes.filter((method) => method === "UpdateService").length === count;
-    expect((await swarm.run({ line: "stack deploy --message two", files, isKilled })).exitCode).toBeUndefined();
-    await swarm.ctl("stack deploy --message two", files);
-    expect(await swarm.history("stack shop", "Cause|Outcome|Message|Notes")).toEqual(["deploy|deployed||", "deploy|deployed|two|"]);
-  });
+  test.each([1, 2])(
+    "is recorded once if its deployment is repeated after %i updates",
+    async (count) => {
+      const swarm = new ImageSwarm();
+      await swarm.ctl("stack deploy", swarm.release(1));
+      const files = swarm.release(2);
+      const isKilled = (writes: readonly string[]) =>
+        writes.filter((method) => method === "UpdateService").length === count;
+      expect(
+        (await swarm.run({ line: "stack deploy --message two", files, isKilled })).exitCode,
+      ).toBeUndefined();
+      await swarm.ctl("stack deploy --message two", files);
+      expect(await swarm.history("stack shop", "Cause|Outcome|Message|Notes")).toEqual([
+        "deploy|deployed||",
+        "deploy|deployed|two|",
+      ]);
+    },
+  );
 });
 
 describe("a message", () => {
@@ -204,13 +250,23 @@ describe("a message", () => {
     await swarm.ctl("service create --name web --message 'a\u001b[2J\nb' web:1");
     await swarm.ctl("service update web --image web:2");
     await swarm.ctl("service update web --image web:3 --message three");
-    expect(await swarm.ctl("service update web --replicas 2 --message more")).toContain("not recorded");
+    expect(await swarm.ctl("service update web --replicas 2 --message more")).toContain(
+      "not recorded",
+    );
     expect(await swarm.ctl("service update web --message same", {}, 1)).toContain("no changes");
     await swarm.ctl("service rollback web --to 1 --message first");
     await swarm.ctl("service rollback web --message back");
     await swarm.ctl("service rollback web");
-    expect(await swarm.history("service web", "Message")).toEqual(["a?[2J b", "", "three", "first", "back", ""]);
-    for (let count = 0; count < 6; count += 1) await swarm.ctl(`service update web -d --label-add n=${count}`);
+    expect(await swarm.history("service web", "Message")).toEqual([
+      "a?[2J b",
+      "",
+      "three",
+      "first",
+      "back",
+      "",
+    ]);
+    for (let count = 0; count < 6; count += 1)
+      await swarm.ctl(`service update web -d --label-add n=${count}`);
     expect(listRecords(swarm.view, messageRecords).size).toBe(3);
     await swarm.ctl("service rm web");
     expect(listRecords(swarm.view, messageRecords).size).toBe(0);
@@ -218,9 +274,13 @@ describe("a message", () => {
 
   test("describes a deployment and the services that it changed, and is no change itself", async () => {
     const swarm = new ImageSwarm();
-    const files = (number: number) => ({ "compose.yaml": `services: {db: {image: db}, web: {image: 'web:${number}'}}` });
+    const files = (number: number) => ({
+      "compose.yaml": `services: {db: {image: db}, web: {image: 'web:${number}'}}`,
+    });
     await swarm.ctl("stack deploy --message one", files(1));
-    expect(await swarm.run({ line: "stack deploy --message same", files: files(1) })).toMatchObject({ exitCode: 0, writes: [] });
+    expect(await swarm.run({ line: "stack deploy --message same", files: files(1) })).toMatchObject(
+      { exitCode: 0, writes: [] },
+    );
     await swarm.ctl("stack deploy", files(2));
     await swarm.ctl("stack rollback shop --message back");
     for (const owner of ["stack shop", "service shop_web"])

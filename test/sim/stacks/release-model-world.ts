@@ -15,8 +15,6 @@ import { type Command, DeployWorld, type Result } from "./deploy-world.ts";
 import { changeRelease, nodeIds, type Release, toFiles } from "./release-model.ts";
 import { isHook, ReleaseOracle, type Rule } from "./release-model-oracle.ts";
 
-/** If false, the `promote` step promotes each service separately. */
-const usesStackPromote: boolean = false;
 const slowHookMs = 12_000;
 const platform = { os: "linux", architecture: "amd64" };
 const engineLabels = {
@@ -128,13 +126,7 @@ export class ReleaseWorld extends DeployWorld {
 
   /** Returns whether all canaries were promoted. */
   async #promote(): Promise<boolean> {
-    if (usesStackPromote) return (await this.#ctl("stack promote shop")).exitCode === 0;
-    let isPromoted = true;
-    for (const name of this.#release.keys()) {
-      const { exitCode, stderr } = await this.#ctl(`service promote shop_${name}`);
-      isPromoted &&= exitCode === 0 || stderr.includes("has no canaries to promote");
-    }
-    return isPromoted;
+    return (await this.#ctl("stack promote shop")).exitCode === 0;
   }
 
   /** Powers off a node that runs the service. At most one node is down, so that every constraint can be met. */

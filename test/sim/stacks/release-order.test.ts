@@ -109,6 +109,18 @@ test.each([1, 2, 3, 4, 5, 6, 7])(
   },
 );
 
+test("a service that a hook must run beside is deployed before the hook", async () => {
+  const swarm = new StackSwarm();
+  const deploy = { labels: { "swarmkit.ts.affinity": "service==cache" } };
+  const api = { image: "api:1", depends_on: ["web"], ...hook("migrate") };
+  await swarm.deploy({
+    web: { image: "app:1", deploy, ...hook("migrate") },
+    api,
+    cache: { image: "cache:1" },
+  });
+  expect(swarm.started[0]).toBe("cache cache:1");
+});
+
 test("a renamed service keeps its port until its successor's hook has passed", async () => {
   const swarm = new StackSwarm();
   await swarm.deploy({ web: { image: "app:1", ports: ["80:80"] } });

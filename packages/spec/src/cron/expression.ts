@@ -76,10 +76,13 @@ export function toCalendar(expression: string): Calendar {
   return isBoth && calendar(referenceMs) === undefined ? search(expression, false) : calendar;
 }
 
-/** Whether the job runs at particular times of day, which cron neither skips nor repeats when the clocks change. */
-export function isFixedTime(expression: string): boolean {
+/** Which of the fields name particular values instead of starting with a wildcard. */
+export function findFixedFields(expression: string): Readonly<Record<"hour" | "minute", boolean>> {
   const [, minute = "", hour = ""] = toFields(expression);
-  return !/^[*?]/.test(minute) && !/^[*?]/.test(hour) && !/@hourly/i.test(expression);
+  return {
+    hour: !/^[*?]/.test(hour) && !/@hourly/i.test(expression),
+    minute: !/^[*?]/.test(minute),
+  };
 }
 
 /** cron looks only at the first character to tell whether a day field is restricted. */

@@ -1,5 +1,5 @@
 // Finds the times of a schedule, in Unix milliseconds, with the rules of Debian's cron(8) for daylight saving time.
-import { isFixedTime, toCalendar } from "./expression.ts";
+import { findFixedFields, toCalendar } from "./expression.ts";
 import { findChange, findOffset } from "./time-zone.ts";
 
 export interface Schedule {
@@ -14,16 +14,18 @@ const searchMsMax = 41 * 365 * dayMs;
 
 /**
  * Returns the first matching time after `afterMs`. If a change of the clocks skips a fixed time, it matches at the
- * moment of the change, and if the change repeats it, it matches once. A wildcard follows the clocks.
+ * moment of the change, and if the change repeats it, it matches once. A wildcard follows the clocks. Unlike cron, a
+ * wildcard within a fixed hour also matches when that hour is skipped, because the job would otherwise miss a day.
  */
 export function findNextTime({ expression, zone }: Schedule, afterMs: number): number | undefined {
   const calendar = toCalendar(expression);
-  const isFixed = isFixedTime(expression);
+  const fixed = findFixedFields(expression);
   let from = Math.floor(afterMs);
   while (from < afterMs + searchMsMax) {
     // `from` itself is excluded, and may be the last moment before a change.
     const offset = findOffset(zone, from + 1);
-    const local = calendar(isFixed ? findLatestLocal(zone, from) : from + offset);
+    const latest = fixed.hour ? findLatestLocal(zone, from) : from + offset;
+    const local = calendar(fixed.minute ? latest : Math.min(latest, from + offset));
     if (local === undefined) return undefined;
     const time = local - offset;
     // The clocks have just skipped it.

@@ -1,6 +1,12 @@
 import type { Service } from "@swarmkit/proto/types";
 import { ownerIdOf } from "../releases/runs.ts";
-import { type ImageUse, keptDeploymentsCount, parseImageUses, type StackRecord, selectKept } from "../releases/stack-revisions.ts";
+import {
+  type ImageUse,
+  keptDeploymentsCount,
+  parseImageUses,
+  type StackRecord,
+  selectKept,
+} from "../releases/stack-revisions.ts";
 import { stackOf } from "../stack/labels.ts";
 import { findPushedDigest } from "./pushed-names.ts";
 
@@ -8,7 +14,10 @@ import { findPushedDigest } from "./pushed-names.ts";
 export type StackRecords = ReadonlyMap<string, StackRecord>;
 
 /** Returns the images that the services run, or that a rollback of a service or of its stack would need. */
-export function listImageUses(services: readonly Service[], records: StackRecords): readonly ImageUse[] {
+export function listImageUses(
+  services: readonly Service[],
+  records: StackRecords,
+): readonly ImageUse[] {
   const own = services
     // A run needs its image only while it has a task, and tasks are counted separately.
     .filter(({ spec }) => ownerIdOf(spec) === undefined)
@@ -36,7 +45,8 @@ export function findUsers(
   const users = new Map<string, string[]>();
   for (const { service, image } of listImageUses(services, records)) {
     const digest = findPushedDigest(image);
-    if (digest !== undefined) users.set(digest, [...new Set(users.get(digest)).add(service)].sort());
+    if (digest !== undefined)
+      users.set(digest, [...new Set(users.get(digest)).add(service)].sort());
   }
   return users;
 }

@@ -64,5 +64,12 @@ export {
   runKey,
   runRecords,
 } from "./runs.ts";
-export { formatImageUses, isUndecided, keptDeploymentsCount, type StackRecord, selectKept, stackRecords } from "./stack-revisions.ts";
+export {
+  formatImageUses,
+  isUndecided,
+  keptDeploymentsCount,
+  type StackRecord,
+  selectKept,
+  stackRecords,
+} from "./stack-revisions.ts";
 export { isSameVersion, readSpecPayload, toSettingsPayload } from "./versions.ts";

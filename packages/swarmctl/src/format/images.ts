@@ -31,7 +31,9 @@ export function formatRelease(image: string): string {
 /** Appends a column that tells builds apart, if a row has a pushed image. `images` has each row's images, oldest first. */
 export function withDigests(table: Table, images: readonly (readonly string[])[]): Table {
   const cells = images.map((row) =>
-    [...new Set(row.flatMap((image) => findPushedDigest(image) ?? []))].map(shortenDigest).join(" → "),
+    [...new Set(row.flatMap((image) => findPushedDigest(image) ?? []))]
+      .map(shortenDigest)
+      .join(" → "),
   );
   if (cells.every((cell) => cell === "")) return table;
   const rows = table.rows.map((row, index) => [...row, cells[index] ?? ""]);
@@ -42,7 +44,10 @@ export function shortenDigest(digest: string): string {
   return shortenId(digest.slice("sha256:".length));
 }
 
-export function toImageTable(images: readonly (ListedImage & { readonly isMissing: boolean })[], nowMs: number): Table {
+export function toImageTable(
+  images: readonly (ListedImage & { readonly isMissing: boolean })[],
+  nowMs: number,
+): Table {
   return {
     columns: ["Name", "Digest", "Platform", "Size", "Pushed", "Services", "Notes"],
     rows: images.map((image) => [

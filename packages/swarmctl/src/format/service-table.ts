@@ -26,7 +26,9 @@ export function toServiceTable(
     formatReplicas(service, counts.get(service.id)),
   ]);
   const images = services.map((service) =>
-    [isUpdateHeld(service) ? service.previousSpec : undefined, service.spec].map((spec) => spec?.task.container?.image ?? ""),
+    [isUpdateHeld(service) ? service.previousSpec : undefined, service.spec].map(
+      (spec) => spec?.task.container?.image ?? "",
+    ),
   );
   return withDigests({ columns, rows }, images);
 }

@@ -43,15 +43,15 @@ export function toTaskTable(
 /** Builds the task table at the end of `inspect` output, sorted by slot. */
 export function toSlotTable(tasks: readonly Task[], facts: TaskTableFacts): Table {
   const sorted = tasks.toSorted(compareSlots);
-  const rows = sorted    .map((task) => [
-      task.id,
-      task.serviceAnnotations.name,
-      String(task.slot),
-      shortenImageName(task.spec.container?.image ?? ""),
-      task.desiredState,
-      lastState(task, facts),
-      facts.nodeNames.get(task.nodeId) ?? task.nodeId,
-    ]);
+  const rows = sorted.map((task) => [
+    task.id,
+    task.serviceAnnotations.name,
+    String(task.slot),
+    shortenImageName(task.spec.container?.image ?? ""),
+    task.desiredState,
+    lastState(task, facts),
+    facts.nodeNames.get(task.nodeId) ?? task.nodeId,
+  ]);
   const layout = { cellWidthMin: 4, padding: 4 };
   const images = sorted.map(({ spec }) => [spec.container?.image ?? ""]);
   return withDigests({ columns: slotColumns, rows, layout, spares: ["Image"] }, images);

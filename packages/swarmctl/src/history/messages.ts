@@ -54,7 +54,11 @@ export function isNewRevision(before: Service | undefined, after: Service): bool
   return before === undefined || digestRevision(before.spec) !== digestRevision(after.spec);
 }
 
-export async function writeMessage(client: ControlClient, service: Service, message: string): Promise<void> {
+export async function writeMessage(
+  client: ControlClient,
+  service: Service,
+  message: string,
+): Promise<void> {
   const digest = digestRevision(service.spec);
   // An automatic rollback or another client may already have replaced the revision.
   const { service: newest = service } = await client.call("GetService", { serviceId: service.id });
@@ -62,6 +66,7 @@ export async function writeMessage(client: ControlClient, service: Service, mess
   const number = history.findLast(({ spec }) => spec && digestRevision(spec) === digest)?.number;
   if (number === undefined) return;
   const key = revisionKey(service.id, number);
-  for (const { resource } of await listRecords(client, messageRecords, key)) await removeRecord(client, resource);
+  for (const { resource } of await listRecords(client, messageRecords, key))
+    await removeRecord(client, resource);
   await createRecord(client, messageRecords, key, { number, digest, message });
 }

@@ -25,7 +25,10 @@ export async function findLostImages(
 ): Promise<ReadonlyMap<string, string>> {
   const images = specs.map(imageOf).filter(findPushedDigest);
   if (images.length === 0) return new Map();
-  const [records, missing] = await Promise.all([listRecords(client, imageRecords), findMissingImages(client)]);
+  const [records, missing] = await Promise.all([
+    listRecords(client, imageRecords),
+    findMissingImages(client),
+  ]);
   const listed = new Set(records.map(({ key }) => key));
   const lost = new Map<string, string>();
   for (const image of images) {
@@ -48,7 +51,10 @@ export async function withMissing<T extends Restorable>(
   revisions: readonly T[],
 ): Promise<readonly (T & { readonly missing: readonly string[] })[]> {
   const [lost, { secrets }, { configs }, { networks }] = await Promise.all([
-    findLostImages(client, revisions.flatMap(({ specs = [] }) => specs)),
+    findLostImages(
+      client,
+      revisions.flatMap(({ specs = [] }) => specs),
+    ),
     client.call("ListSecrets", {}),
     client.call("ListConfigs", {}),
     client.call("ListNetworks", {}),
@@ -75,7 +81,9 @@ export function listReferences(
   return [
     ...secrets.map(({ secretId, secretName }): Reference => [secretId, `secret ${secretName}`]),
     ...configs.map(({ configId, configName }): Reference => [configId, `config ${configName}`]),
-    ...wantedNetworks(spec.task, spec).map(({ target }): Reference => [target, `network ${networkNames[target] ?? target}`]),
+    ...wantedNetworks(spec.task, spec).map(
+      ({ target }): Reference => [target, `network ${networkNames[target] ?? target}`],
+    ),
   ];
 }
 

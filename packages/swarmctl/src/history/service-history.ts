@@ -36,7 +36,11 @@ export async function loadServiceHistory(
       isUnreleased,
       spec: readRevisionSpec(resource),
     })),
-    { ...describeCurrent(service, stored.at(-1)?.record), isUnreleased: isUpdateHeld(service), spec: service.spec },
+    {
+      ...describeCurrent(service, stored.at(-1)?.record),
+      isUnreleased: isUpdateHeld(service),
+      spec: service.spec,
+    },
   ];
 }
 
@@ -49,7 +53,8 @@ export async function withMessages(
   return history.map((revision) => {
     const { number, spec } = revision;
     const found = stored.find(
-      ({ record }) => record.number === number && (spec === undefined || record.digest === digestRevision(spec)),
+      ({ record }) =>
+        record.number === number && (spec === undefined || record.digest === digestRevision(spec)),
     );
     return { ...revision, message: found?.record.message ?? "" };
   });
@@ -60,7 +65,6 @@ export function describeRevision(
   before: ServiceRevision | undefined,
 ): string {
   if (spec === undefined) return "not kept, because it was too large";
-  if (before?.spec === undefined)
-    return `image ${formatRelease(spec.task.container?.image ?? "")}`;
+  if (before?.spec === undefined) return `image ${formatRelease(spec.task.container?.image ?? "")}`;
   return findChanges({ ...before.spec, replicated: spec.replicated }, spec).fields.join(", ");
 }

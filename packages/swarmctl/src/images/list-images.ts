@@ -1,5 +1,11 @@
 // Reads the swarm's pushed images.
-import { findUsers, imageRecords, parseBlobs, type StackRecords, tagRecords } from "@swarmkit/spec/images";
+import {
+  findUsers,
+  imageRecords,
+  parseBlobs,
+  type StackRecords,
+  tagRecords,
+} from "@swarmkit/spec/images";
 import { stackRecords } from "@swarmkit/spec/releases";
 import type { ControlClient } from "../client/control-client.ts";
 import { listRecords } from "../client/records.ts";

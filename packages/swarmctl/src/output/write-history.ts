@@ -19,30 +19,34 @@ export async function writeHistory(
   revisions: readonly ListedRevision[],
 ): Promise<void> {
   await writeList(context, flags, {
-    objects: revisions.map(({ cause, changes, createdAt, isUnreleased, message, missing, number, outcome }) => ({
-      id: String(number),
-      createdAt: createdAt === 0 ? undefined : new Date(createdAt).toISOString(),
-      cause,
-      outcome,
-      changes,
-      message,
-      isUnreleased,
-      missing,
-    })),
-    makeTable: () => ({
-      columns: ["Revision", "Created", "Cause", "Outcome", "Changes", "Message", "Notes"],
-      rows: revisions.map(({ cause, changes, createdAt, isUnreleased, message, missing, number, outcome }) => [
-        String(number),
-        formatRelative(createdAt, context.nowMs),
+    objects: revisions.map(
+      ({ cause, changes, createdAt, isUnreleased, message, missing, number, outcome }) => ({
+        id: String(number),
+        createdAt: createdAt === 0 ? undefined : new Date(createdAt).toISOString(),
         cause,
         outcome,
         changes,
         message,
-        [
-          ...(isUnreleased ? ["never released"] : []),
-          ...(missing.length > 0 ? [`cannot be restored: missing ${missing.join(", ")}`] : []),
-        ].join("; "),
-      ]),
+        isUnreleased,
+        missing,
+      }),
+    ),
+    makeTable: () => ({
+      columns: ["Revision", "Created", "Cause", "Outcome", "Changes", "Message", "Notes"],
+      rows: revisions.map(
+        ({ cause, changes, createdAt, isUnreleased, message, missing, number, outcome }) => [
+          String(number),
+          formatRelative(createdAt, context.nowMs),
+          cause,
+          outcome,
+          changes,
+          message,
+          [
+            ...(isUnreleased ? ["never released"] : []),
+            ...(missing.length > 0 ? [`cannot be restored: missing ${missing.join(", ")}`] : []),
+          ].join("; "),
+        ],
+      ),
       spares: ["Changes"],
     }),
   });

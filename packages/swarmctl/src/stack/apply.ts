@@ -42,8 +42,8 @@ function withOneDeadline(context: CommandContext): CommandContext {
 }
 
 interface Ordering {
-  /** By default, all services. */
-  readonly names?: ReadonlySet<string>;
+  /** By default, all services in the order of the plan. */
+  readonly names?: readonly string[];
   readonly isAwaited: (dependency: string, condition: DependencyCondition) => boolean;
 }
 
@@ -161,7 +161,7 @@ class Deployment {
         this.#written.delete(name);
     };
     await this.#writeInOrder(first, write, {
-      names: new Set(early.keys()),
+      names: [...early.keys()],
       isAwaited: (name, condition) =>
         waits && early.has(name) && (condition !== "started" || changed.has(name)),
     });
@@ -178,8 +178,8 @@ class Deployment {
     const byService = Map.groupBy(services, ({ wanted }) => wanted.name);
     const due = new Set<string>();
     const isOptional = new Map<string, boolean>();
-    for (const { wanted } of this.#prepared.plan.services) {
-      if (names?.has(wanted.name) === false) continue;
+    const all = new Map(this.#prepared.plan.services.map(({ wanted }) => [wanted.name, wanted]));
+    for (const wanted of (names ?? [...all.keys()]).flatMap((name) => all.get(name) ?? [])) {
       for (const [name, { condition, isRequired }] of wanted.dependencies) {
         if (!isAwaited(name, condition)) continue;
         const wasOptional = isOptional.get(name);

@@ -1,7 +1,12 @@
 // Compares a stack's services with the revisions in its history.
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { isJob, isWanted } from "@swarmkit/spec";
-import { describeCurrent, isUndecided, isUpdateHeld, type RevisionOutcome } from "@swarmkit/spec/releases";
+import {
+  describeCurrent,
+  isUndecided,
+  isUpdateHeld,
+  type RevisionOutcome,
+} from "@swarmkit/spec/releases";
 import { findChanges } from "../diff/find-changes.ts";
 import { byName, nameOf, ofStack, type Present } from "./present.ts";
 import { followNetworks, resolvePlaceholders } from "./rebind-specs.ts";
@@ -66,17 +71,24 @@ export function hasHeldService(present: Present, stack: string): boolean {
 }
 
 /** Returns the history as it stands now. The newest revision may have been decided since it was recorded. */
-export function judgeHistory(stored: readonly StackRevision[], present: Present, stack: string): readonly StackRevision[] {
+export function judgeHistory(
+  stored: readonly StackRevision[],
+  present: Present,
+  stack: string,
+): readonly StackRevision[] {
   const history = stored.map((revision, index): StackRevision => {
     const { networkNames, outcome } = revision;
     const specs = revision.specs && followNetworks(revision.specs, networkNames, present);
-    if (index === stored.length - 1) return { ...revision, specs: specs && resolvePlaceholders(specs, present) };
+    if (index === stored.length - 1)
+      return { ...revision, specs: specs && resolvePlaceholders(specs, present) };
     return { ...revision, specs, outcome: conclude(outcome) };
   });
   const latest = history.at(-1);
   if (latest === undefined || latest.outcome === "deployed") return history;
   const isCurrent = isSameRelease(latest, specsOf(present, stack));
-  const isUnreleased = isCurrent ? hasHeldService(present, stack) : latest.isUnreleased && !hasRun(latest, present, stack);
+  const isUnreleased = isCurrent
+    ? hasHeldService(present, stack)
+    : latest.isUnreleased && !hasRun(latest, present, stack);
   const judge = (): RevisionOutcome => {
     if (!isUndecided(latest.outcome)) return latest.outcome;
     const outcome = judgeStack(present, stack);
@@ -95,7 +107,11 @@ export function conclude(outcome: RevisionOutcome): RevisionOutcome {
 }
 
 /** Whether the newest deployment never completed, and has left the stack with a mix of releases. */
-export function isMixed(history: readonly StackRevision[], present: Present, stack: string): boolean {
+export function isMixed(
+  history: readonly StackRevision[],
+  present: Present,
+  stack: string,
+): boolean {
   const latest = history.at(-1);
   if (latest === undefined || latest.outcome === "deployed") return false;
   return isPartlyRolledBack(latest, present, stack) || isBehind(history, present, stack);
@@ -121,7 +137,8 @@ function isBehind(history: readonly StackRevision[], present: Present, stack: st
   if (lastGood === -1) bases.push(toMap([]));
   const [wanted, current] = [toMap(history.at(-1)?.specs ?? []), toMap(specsOf(present, stack))];
   return [...new Set([...wanted.keys(), ...current.keys()])].some((name) => {
-    const matches = (specs: typeof current): boolean => isSameService(specs.get(name), current.get(name));
+    const matches = (specs: typeof current): boolean =>
+      isSameService(specs.get(name), current.get(name));
     return !matches(wanted) && bases.some(matches);
   });
 }
@@ -132,7 +149,10 @@ function hasRun({ specs = [] }: StackRevision, present: Present, stack: string):
   return specs.every((spec) => {
     const service = services.get(nameOf({ spec }));
     if (service === undefined) return false;
-    return isSameService(spec, service.previousSpec) || (!isUpdateHeld(service) && isSameService(spec, service.spec));
+    return (
+      isSameService(spec, service.previousSpec) ||
+      (!isUpdateHeld(service) && isSameService(spec, service.spec))
+    );
   });
 }
 

@@ -1,8 +1,10 @@
 // Decides which services of a stack are deployed before its pre-deploy hooks have passed. All others keep their version
 // until then.
 
+import { getCodec } from "@swarmkit/proto";
 import type { Service } from "@swarmkit/proto/types";
 import { isJob, isWanted } from "@swarmkit/spec";
+import { affinityPolicy, isMatched } from "@swarmkit/spec/placement";
 import { readPolicy } from "@swarmkit/spec/policies";
 import {
   awaitsHook,
@@ -17,13 +19,13 @@ import type { ServiceStep } from "./service-plan.ts";
 /** `hook` runs its hook and waits for the others. `start` is deployed completely, because a hook needs it. */
 export type EarlyRole = "hook" | "start";
 
-/** Returns the roles by service name. Empty if no hook is due. `steps` have dependencies first. */
+/** Returns the roles by service name, in the order of deployment. Empty if no hook is due. `steps` have dependencies first. */
 export function findEarlyRoles(
   steps: readonly ServiceStep[],
   { tasks }: Present,
 ): ReadonlyMap<string, EarlyRole> {
   const hooked = new Set(steps.filter(runsHook));
-  const needed = new Set<string>();
+  const needed = new Set([...hooked].flatMap((step) => findFollowed(step, steps)));
   for (const step of steps.toReversed()) {
     if (!hooked.has(step) && !needed.has(step.wanted.name)) continue;
     for (const name of step.wanted.dependencies.keys()) needed.add(name);
@@ -32,7 +34,7 @@ export function findEarlyRoles(
   const runningIds = new Set(running.map(({ serviceId }) => serviceId));
   const newImages = new Set([...hooked].flatMap((step) => findNewImage(step) ?? []));
   const migrated = new Set<string>();
-  const roles = new Map<string, EarlyRole>();
+  const roles: (readonly [string, EarlyRole])[] = [];
   for (const step of steps) {
     const { name, dependencies } = step.wanted;
     const followsHook = [...dependencies.keys()].some((other) => migrated.has(other));
@@ -43,10 +45,23 @@ export function findEarlyRoles(
       (step.kind === "keep" || step.kind === "update") &&
       runningIds.has(step.service.id) &&
       !isJob(step.service.spec);
-    if (needed.has(name) && !(hasOldVersion && migrated.has(name))) roles.set(name, "start");
-    else if (hooked.has(step)) roles.set(name, "hook");
+    if (needed.has(name) && !(hasOldVersion && migrated.has(name))) roles.push([name, "start"]);
+    else if (hooked.has(step)) roles.push([name, "hook"]);
   }
-  return roles;
+  const isLate = ([name]: (typeof roles)[number]): number => Number(migrated.has(name));
+  return new Map(roles.sort((left, right) => isLate(left) - isLate(right)));
+}
+
+/** Returns the services beside which the step's hook must run. */
+function findFollowed(step: ServiceStep, steps: readonly ServiceStep[]): readonly string[] {
+  const toService = (one: ServiceStep): Service =>
+    one.kind === "keep" ? one.service : getCodec("Service").create({ spec: one.spec });
+  const owner = toService(step);
+  const rules = readPolicy(affinityPolicy, owner.spec).filter((it) => it.isEqual && !it.isSoft);
+  const isFollowed = (other: ServiceStep): boolean =>
+    other !== step &&
+    rules.some((rule) => isMatched(rule, owner, toService(other), { get: () => undefined }));
+  return steps.filter(isFollowed).map(({ wanted }) => wanted.name);
 }
 
 /**

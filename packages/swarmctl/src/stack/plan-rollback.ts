@@ -74,10 +74,7 @@ export async function planRollback(
   const steps = [...restored, ...removed];
   const reordered = [...removed, ...restored];
   const isValid = (await findRefusals(context, steps)).length === 0;
-  const reasons = [
-    ...lost.values(),
-    ...(isValid ? [] : await findRefusals(context, reordered)),
-  ];
+  const reasons = [...lost.values(), ...(isValid ? [] : await findRefusals(context, reordered))];
   if (reasons.length > 0) throw refuse(reasons);
   return isValid ? steps : reordered;
 }

@@ -4,7 +4,10 @@ import { placeholderId } from "./plan.ts";
 import { byName, nameOf, type Present } from "./present.ts";
 
 /** A deployment is recorded before it creates its networks, secrets and configs, so its specs have placeholders. */
-export function resolvePlaceholders(specs: readonly ServiceSpec[], { configs, networks, secrets }: Present): readonly ServiceSpec[] {
+export function resolvePlaceholders(
+  specs: readonly ServiceSpec[],
+  { configs, networks, secrets }: Present,
+): readonly ServiceSpec[] {
   const kinds = Object.entries({ config: configs, network: networks, secret: secrets });
   const ids = kinds.flatMap(([kind, objects]) =>
     objects.map((object) => [placeholderId(kind, nameOf(object)), object.id] as const),
@@ -23,7 +26,10 @@ export function followNetworks(
   return replaceIds(specs, new Map(ids));
 }
 
-function replaceIds(specs: readonly ServiceSpec[], ids: ReadonlyMap<string, string>): readonly ServiceSpec[] {
+function replaceIds(
+  specs: readonly ServiceSpec[],
+  ids: ReadonlyMap<string, string>,
+): readonly ServiceSpec[] {
   const replace = (id: string): string => ids.get(id) ?? id;
   return specs.map((spec) => {
     const { task } = spec;

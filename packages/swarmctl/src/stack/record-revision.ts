@@ -1,15 +1,34 @@
 // Keeps a stack's history around a deployment or a rollback.
 import type { ServiceSpec } from "@swarmkit/proto/types";
-import { isUndecided, keptDeploymentsCount, type RevisionOutcome, selectKept } from "@swarmkit/spec/releases";
+import {
+  isUndecided,
+  keptDeploymentsCount,
+  type RevisionOutcome,
+  selectKept,
+} from "@swarmkit/spec/releases";
 import { CliError, type ErrorKind } from "../base/errors.ts";
 import { hasStatus, isOutOfSequence, RpcError } from "../client/rpc-error.ts";
 import { toPrintable } from "../format/printable.ts";
 import type { CommandContext } from "../framework/context.ts";
 import { isNewRevision, writeMessage } from "../history/messages.ts";
-import { conclude, describeDifferences, hasHeldService, isMixed, isSameRelease, judgeHistory, judgeStack, specsOf } from "./judge-revisions.ts";
+import {
+  conclude,
+  describeDifferences,
+  hasHeldService,
+  isMixed,
+  isSameRelease,
+  judgeHistory,
+  judgeStack,
+  specsOf,
+} from "./judge-revisions.ts";
 import { byName, loadPresent, nameOf, ofStack, type Present } from "./present.ts";
 import { resolvePlaceholders } from "./rebind-specs.ts";
-import { addRevision, loadStackHistory, type StackRevision, saveRevision } from "./stack-history.ts";
+import {
+  addRevision,
+  loadStackHistory,
+  type StackRevision,
+  saveRevision,
+} from "./stack-history.ts";
 
 export interface Change {
   readonly stack: string;
@@ -51,7 +70,11 @@ export async function withRevision(
 }
 
 /** Records the change before it starts. What an interrupted deployment leaves behind would otherwise pass for a good state. */
-async function recordBefore(context: CommandContext, change: Change, changes: string): Promise<void> {
+async function recordBefore(
+  context: CommandContext,
+  change: Change,
+  changes: string,
+): Promise<void> {
   const { cause, message, present, specs, stack } = change;
   const { client, now } = context;
   const judged = judgeHistory(change.history, present, stack);
@@ -72,7 +95,11 @@ async function recordBefore(context: CommandContext, change: Change, changes: st
 
 /** Whether the revision is an unfinished deployment of these specs, which a repeated command continues. */
 function isRecordOf(revision: StackRevision | undefined, specs: readonly ServiceSpec[]): boolean {
-  return revision !== undefined && isUndecided(revision.outcome) && isSameRelease(revision, specs, { comparesReplicas: true });
+  return (
+    revision !== undefined &&
+    isUndecided(revision.outcome) &&
+    isSameRelease(revision, specs, { comparesReplicas: true })
+  );
 }
 
 /** Stores the last revision's outcome, and any state that another client has left. Returns the resulting history. */
@@ -84,7 +111,10 @@ async function closeHistory(
   const target = { client, stack, networks: present.networks };
   const history = judged.map((one) => ({ ...one, outcome: conclude(one.outcome) }));
   // Revisions that an earlier release has recorded do not list their images yet.
-  for (const revision of new Set([...selectKept(history, keptDeploymentsCount), ...history.slice(-1)]))
+  for (const revision of new Set([
+    ...selectKept(history, keptDeploymentsCount),
+    ...history.slice(-1),
+  ]))
     await saveRevision(target, revision);
   const latest = history.at(-1);
   const specs = specsOf(present, stack);
@@ -127,13 +157,26 @@ async function recordAfter(
     if (specs.length === 0) return;
     if (latest === undefined || !isRecordOf(latest, planned)) {
       const createdAt = Math.floor(now());
-      await addRevision(target, history, { createdAt, cause, outcome, changes, message, isUnreleased, specs });
+      await addRevision(target, history, {
+        createdAt,
+        cause,
+        outcome,
+        changes,
+        message,
+        isUnreleased,
+        specs,
+      });
     } else if (failure !== "in progress") {
       // After a timeout, only the planned specs can tell whether all services were written.
       await saveRevision(target, { ...latest, outcome, isUnreleased, specs });
     }
     if (message !== "") await describeServices(context, { ...change, specs: planned }, present);
-  } else if (latest && outcome === "deployed" && latest.outcome !== outcome && isSameRelease(latest, specs)) {
+  } else if (
+    latest &&
+    outcome === "deployed" &&
+    latest.outcome !== outcome &&
+    isSameRelease(latest, specs)
+  ) {
     await saveRevision(target, { ...latest, outcome, isUnreleased });
   }
 }
@@ -148,7 +191,10 @@ async function describeServices(
   const services = byName(ofStack(after.services, stack));
   const written = specs.flatMap((spec) => {
     const service = services.get(nameOf({ spec }));
-    const isWritten = service !== undefined && isNewRevision(before.get(service.id), service) && isSameRelease({ specs: [spec] }, [service.spec]);
+    const isWritten =
+      service !== undefined &&
+      isNewRevision(before.get(service.id), service) &&
+      isSameRelease({ specs: [spec] }, [service.spec]);
     return isWritten ? [service] : [];
   });
   await Promise.all(written.map((service) => writeMessage(client, service, message)));

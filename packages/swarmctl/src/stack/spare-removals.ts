@@ -2,26 +2,41 @@
 import type { CommandContext } from "../framework/context.ts";
 import { listReferences } from "../history/obstacles.ts";
 import type { Removal } from "./find-removals.ts";
-import { describeDifferences, hasHeldService, judgeHistory, judgeStack, specsOf } from "./judge-revisions.ts";
+import {
+  describeDifferences,
+  hasHeldService,
+  judgeHistory,
+  judgeStack,
+  specsOf,
+} from "./judge-revisions.ts";
 import type { Prepared } from "./plan-and-check.ts";
 
 /** Returns the removals of a deployment's last plan that are safe now. */
-export function listSafeRemovals({ tell }: CommandContext, { input, plan }: Prepared, isDetached: boolean): readonly Removal[] {
+export function listSafeRemovals(
+  { tell }: CommandContext,
+  { input, plan }: Prepared,
+  isDetached: boolean,
+): readonly Removal[] {
   const { history, initial, present } = input;
   const { removals, stack } = plan;
   if (removals.length === 0) return removals;
   const before = specsOf(initial, stack);
   const mayFail = isDetached
-    ? judgeStack(present, stack) !== "deployed" || describeDifferences(before, specsOf(present, stack)).length > 0
+    ? judgeStack(present, stack) !== "deployed" ||
+      describeDifferences(before, specsOf(present, stack)).length > 0
     : hasHeldService(present, stack);
   if (!mayFail) return removals;
-  const lastGood = judgeHistory(history, initial, stack).findLast(({ outcome }) => outcome === "deployed");
+  const lastGood = judgeHistory(history, initial, stack).findLast(
+    ({ outcome }) => outcome === "deployed",
+  );
   // The state before this deployment becomes a revision too, if another client has made it.
   const specs = [...(lastGood?.specs ?? []), ...before];
   const needed = new Set(specs.flatMap((spec) => listReferences(spec)).map(([id]) => id));
   for (const { id, isOldVersion, kind, name } of removals) {
     if (needed.has(id) && isOldVersion !== true)
-      tell(`Note: ${kind} ${name} is kept for a rollback; deploy with --prune again when the update has completed\n`);
+      tell(
+        `Note: ${kind} ${name} is kept for a rollback; deploy with --prune again when the update has completed\n`,
+      );
   }
   return removals.filter(({ id }) => !needed.has(id));
 }

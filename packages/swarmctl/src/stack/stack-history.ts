@@ -5,7 +5,16 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { getCodec } from "@swarmkit/proto";
 import type { Any, Network, Resource, ServiceSpec } from "@swarmkit/proto/types";
 import { wantedNetworks } from "@swarmkit/spec";
-import { formatImageUses, keptDeploymentsCount, revisionKey, revisionsMax, type StackRecord, selectKept, stackRecords, withoutCredentials } from "@swarmkit/spec/releases";
+import {
+  formatImageUses,
+  keptDeploymentsCount,
+  revisionKey,
+  revisionsMax,
+  type StackRecord,
+  selectKept,
+  stackRecords,
+  withoutCredentials,
+} from "@swarmkit/spec/releases";
 import type { ControlClient } from "../client/control-client.ts";
 import { createRecord, listRecordsOf, removeRecord } from "../client/records.ts";
 import { listDataIds } from "./data-plan.ts";
@@ -48,12 +57,21 @@ export async function loadStackHistory(
 export async function addRevision(
   { client, networks, stack }: HistoryTarget,
   history: readonly StackRevision[],
-  { specs, ...revision }: Omit<StackRecord, "number" | "images"> & { readonly specs: readonly ServiceSpec[] },
+  {
+    specs,
+    ...revision
+  }: Omit<StackRecord, "number" | "images"> & { readonly specs: readonly ServiceSpec[] },
 ): Promise<void> {
   const number = (history.at(-1)?.number ?? 0) + 1;
   const changes = revision.changes.slice(0, changesLengthMax);
   const record = { ...revision, number, changes, images: formatImageUses(specs) };
-  await createRecord(client, stackRecords, revisionKey(stack, number), record, encode(specs, networks));
+  await createRecord(
+    client,
+    stackRecords,
+    revisionKey(stack, number),
+    record,
+    encode(specs, networks),
+  );
   // A series of failures must not push out the revision that a rollback needs.
   const lastGood = history.findLast(({ outcome }) => outcome === "deployed");
   const removable = history.filter((old) => old !== lastGood);
@@ -101,8 +119,12 @@ function encode(
   networks: readonly Network[],
   known: StackRevision["networkNames"] = {},
 ): Any | undefined {
-  const used = new Set(specs.flatMap((spec) => wantedNetworks(spec.task, spec)).map(({ target }) => target));
-  const names = networks.filter(({ id }) => used.has(id)).map(({ id, spec }) => [id, spec.annotations.name]);
+  const used = new Set(
+    specs.flatMap((spec) => wantedNetworks(spec.task, spec)).map(({ target }) => target),
+  );
+  const names = networks
+    .filter(({ id }) => used.has(id))
+    .map(({ id, spec }) => [id, spec.annotations.name]);
   const networkNames = { ...known, ...Object.fromEntries(names) };
   const value = gzipSync(
     getCodec("StackSnapshot").encode({ services: specs.map(withoutCredentials), networkNames }),

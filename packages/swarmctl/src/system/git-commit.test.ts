@@ -12,12 +12,23 @@ function prepare() {
   onTestFinished(() => rmSync(root, { recursive: true }));
   const folder = join(root, "project");
   const env = { PATH: process.env["PATH"], HOME: root };
-  const git = (...words: string[]) => execFileSync("git", ["-C", folder, ...words], { env }).toString().trim();
+  const git = (...words: string[]) =>
+    execFileSync("git", ["-C", folder, ...words], { env })
+      .toString()
+      .trim();
   execFileSync("git", ["init", "-q", folder], { env });
   const commit = () => {
     writeFileSync(join(folder, ".gitattributes"), "* filter=mark\n");
     git("add", ".");
-    git("-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "-qm", "Add a cart\n\nBody");
+    git(
+      "-c",
+      "user.name=test",
+      "-c",
+      "user.email=test@example.com",
+      "commit",
+      "-qm",
+      "Add a cart\n\nBody",
+    );
     return git("rev-parse", "--short", "HEAD");
   };
   return { root, folder, git, commit };
@@ -37,7 +48,8 @@ test("the programs that a repository's configuration names are not run", async (
   const hash = commit();
   const [program, mark] = [join(root, "post-index-change"), join(root, "mark")];
   writeFileSync(program, `#!/bin/sh\ntouch '${mark}'\nexit 1\n`, { mode: 0o755 });
-  for (const key of ["core.fsmonitor", "filter.mark.clean", "core.pager"]) git("config", key, program);
+  for (const key of ["core.fsmonitor", "filter.mark.clean", "core.pager"])
+    git("config", key, program);
   git("config", "core.hooksPath", root);
   // Git compares the content of a file only if its time has changed.
   utimesSync(join(folder, ".gitattributes"), 1, 1);
@@ -56,5 +68,7 @@ test.each([
     handlers: storingCluster({ clusters: [{ id: "clusterid" }] }),
     world: { describeCommit: async (folder) => `commit of ${folder}` },
   });
-  expect(calls.find(({ method }) => method === "CreateResource")?.request).toMatchObject({ annotations: { labels: { message } } });
+  expect(calls.find(({ method }) => method === "CreateResource")?.request).toMatchObject({
+    annotations: { labels: { message } },
+  });
 });

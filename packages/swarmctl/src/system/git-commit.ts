@@ -3,13 +3,25 @@
 import { execFile } from "node:child_process";
 
 const timeoutMs = 5000;
-const safeOptions = ["--no-optional-locks", "-c", "core.fsmonitor=", "-c", "core.hooksPath=/dev/null"];
+const safeOptions = [
+  "--no-optional-locks",
+  "-c",
+  "core.fsmonitor=",
+  "-c",
+  "core.hooksPath=/dev/null",
+];
 /** A partial clone fetches missing objects on demand, through a transport that the repository chooses. */
 const safeVariables = { GIT_NO_LAZY_FETCH: "1", GIT_ALLOW_PROTOCOL: "" };
 
 /** Returns `HASH SUBJECT` or `HASH-dirty SUBJECT`. Empty if there is no Git, no repository or no commit. */
 export async function describeCommit(folder: string): Promise<string> {
-  const line = await git(folder, ["log", "-1", "--no-show-signature", "--encoding=UTF-8", "--format=%h %s"]);
+  const line = await git(folder, [
+    "log",
+    "-1",
+    "--no-show-signature",
+    "--encoding=UTF-8",
+    "--format=%h %s",
+  ]);
   if (line === undefined) return "";
   return (await isClean(folder)) ? line.trim() : line.replace(" ", "-dirty ").trim();
 }
@@ -36,8 +48,11 @@ function git(folder: string, words: readonly string[]): Promise<string | undefin
   // GIT_CONFIG would make `git config` list another file than the other commands read.
   const env = { ...process.env, ...safeVariables, GIT_CONFIG: undefined };
   return new Promise((resolve) => {
-    execFile("git", ["-C", folder, ...safeOptions, ...words], { env, timeout: timeoutMs }, (error, output) =>
-      resolve(error === null ? output : undefined),
+    execFile(
+      "git",
+      ["-C", folder, ...safeOptions, ...words],
+      { env, timeout: timeoutMs },
+      (error, output) => resolve(error === null ? output : undefined),
     );
   });
 }

@@ -118,6 +118,7 @@ export function findUsers(
 const obstacles: Readonly<Record<HoldReason, string>> = {
   hook: "its update is waiting for the pre-deploy hook",
   "hook-failed": "its pre-deploy hook has failed",
+  staged: "its update is waiting for the deployment of its stack",
   promotion: "its update is held at its canaries",
   "canary-failed": "a canary of its update has failed",
   paused: "its update was paused by the user",

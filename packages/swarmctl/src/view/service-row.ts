@@ -1,14 +1,9 @@
 import type { Service, ServiceSpec, UpdateStatusUpdateState } from "@swarmkit/proto/types";
-import {
-  isGlobal,
-  isJob,
-  isUpdatePaused,
-  isUpdateUnderWay,
-} from "@swarmkit/spec";
-import { formatRelease } from "../format/images.ts";
+import { isGlobal, isJob, isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
 import { autoscaleOf } from "@swarmkit/spec/autoscale";
 import { findHoldReason, isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
+import { formatRelease } from "../format/images.ts";
 import { toMs } from "../format/time.ts";
 import { toResources } from "./node-row.ts";
 import type { SlotCounts } from "./slot-state.ts";

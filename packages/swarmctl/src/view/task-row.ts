@@ -1,7 +1,7 @@
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isTaskDirty, isTerminal, isWanted } from "@swarmkit/spec";
-import { formatRelease } from "../format/images.ts";
 import { ownerIdOf } from "@swarmkit/spec/releases";
+import { formatRelease } from "../format/images.ts";
 import { nodeName } from "../format/names.ts";
 import { toMs } from "../format/time.ts";
 import type { TaskPhase, TaskSummary } from "./summaries.ts";

@@ -10,8 +10,14 @@ export const imageLs: AnyCommand = defineCommand<ListFlags>({
   summary: "List the images that have been pushed to the swarm",
   flags: listFlags(keys),
   async run(context, { flags }) {
-    const [all, missing] = await Promise.all([listImages(context), findMissingImages(context.client)]);
-    const images = filterObjects(keys, flags.filter, all).map((image) => ({ ...image, isMissing: missing.has(image.id) }));
+    const [all, missing] = await Promise.all([
+      listImages(context),
+      findMissingImages(context.client),
+    ]);
+    const images = filterObjects(keys, flags.filter, all).map((image) => ({
+      ...image,
+      isMissing: missing.has(image.id),
+    }));
     await writeList(context, flags, {
       objects: images,
       makeTable: () => toImageTable(images, context.nowMs),

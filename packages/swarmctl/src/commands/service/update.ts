@@ -72,7 +72,11 @@ export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & DryRunFlags & 
 });
 
 /** Flags that do not affect the spec. */
-const withoutEffect: readonly string[] = ["name", "message", ...Object.keys({ ...dryRunFlags, ...waitFlags })];
+const withoutEffect: readonly string[] = [
+  "name",
+  "message",
+  ...Object.keys({ ...dryRunFlags, ...waitFlags }),
+];
 
 /** A rollback restores the previous spec unchanged, so it excludes all other changes. */
 function checkAlone(flags: object): void {

@@ -31,7 +31,11 @@ export const stackHistory: AnyCommand = defineCommand<FormatFlags>({
     await writeHistory(context, flags, await withMissing(context.client, history));
     if (latest === undefined)
       context.tell("Note: the history starts with the stack's next deployment by swarmctl\n");
-    else if (latest.specs !== undefined && !isUndecided(latest.outcome) && !isSameRelease(latest, specs)) {
+    else if (
+      latest.specs !== undefined &&
+      !isUndecided(latest.outcome) &&
+      !isSameRelease(latest, specs)
+    ) {
       context.tell(`Note: the stack's services have changed since revision ${latest.number}\n`);
     }
   },

@@ -66,6 +66,7 @@ export async function findTarget(
   if (revision.spec === undefined) throw refuse("it was too large to keep");
   const [lost] = (await findLostImages(client, [revision.spec])).values();
   if (lost !== undefined) throw refuse(lost);
-  if (revision.isUnreleased && !isForced) throw refuse(unreleasedRefusal.why, unreleasedRefusal.remedy);
+  if (revision.isUnreleased && !isForced)
+    throw refuse(unreleasedRefusal.why, unreleasedRefusal.remedy);
   return { number, spec: revision.spec };
 }

@@ -1,8 +1,8 @@
 // Watches services on a single stream until they converge or one fails, and reports progress on stderr.
 
 import type { Node, Service } from "@swarmkit/proto/types";
-import { ObjectTable } from "../../base/object-table.ts";
 import { findHoldReason } from "@swarmkit/spec/releases";
+import { ObjectTable } from "../../base/object-table.ts";
 import type { NamesById } from "../../format/names.ts";
 import { describeWaiting } from "../../format/rollout.ts";
 import type { CommandContext } from "../../framework/context.ts";

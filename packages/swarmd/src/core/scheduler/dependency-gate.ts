@@ -5,6 +5,7 @@ import { readLabel } from "@swarmkit/spec/labels";
 import { dependenciesLabel, formatAwaited } from "@swarmkit/spec/stack";
 import { addTo, removeFrom } from "../lib/keyed.ts";
 import { earliest, fromTimestamp, type Millis } from "../lib/time.ts";
+import { findServiceOf, inForce } from "../store/in-force.ts";
 import type { Batch, ReadView, StoreEvent } from "../store/types.ts";
 import { describeFailure } from "./decisions.ts";
 import { DependencyGraph } from "./dependency-graph.ts";
@@ -45,8 +46,9 @@ export class DependencyGate {
   }
 
   /** Holds a task until `review` releases it. Returns false if its service has no dependencies. */
-  take({ id, serviceId }: Task, view: ReadView): boolean {
-    const labels = view.get("service", serviceId)?.spec.annotations.labels;
+  take(task: Task, view: ReadView): boolean {
+    const { id, serviceId } = task;
+    const labels = findServiceOf(view, task)?.spec.annotations.labels;
     if (readLabel(labels, dependenciesLabel) === undefined) return false;
     if (this.#serviceOf.has(id)) return true;
     const held = this.#held.get(serviceId) ?? {
@@ -117,7 +119,7 @@ export class DependencyGate {
   ): readonly string[] {
     const service = store.get("service", serviceId);
     const { now } = context;
-    const verdict = service && judgeStart(service, context);
+    const verdict = service && judgeStart(inForce(store, service), context);
     let opensAt = verdict?.opensAt ?? now;
     // One failover releases all of the service's tasks, as it would once it is running.
     for (const taskId of held.taskIds) {

@@ -1,6 +1,7 @@
 // Finds cycles among the dependencies of services. A graph caches its results, so discard it when a service changes.
 import type { Service } from "@swarmkit/proto/types";
 import { dependenciesOf } from "@swarmkit/spec/stack";
+import { inForce } from "../store/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 
 export class DependencyGraph {
@@ -41,7 +42,7 @@ export class DependencyGraph {
 
   #dependenciesOf({ spec }: Service): readonly Service[] {
     return [...dependenciesOf(spec).keys()].flatMap((name) =>
-      this.#view.find("service", { by: "name", name }),
+      this.#view.find("service", { by: "name", name }).map((it) => inForce(this.#view, it)),
     );
   }
 }

@@ -20,6 +20,7 @@ import {
 import { hostOf } from "../model/engine-support.ts";
 import { type DataHome, findDataHome, hasEarlierWriter } from "../records/data-home.ts";
 import type { VolumeLocator } from "../records/volume-locator.ts";
+import { findServiceOf } from "../store/in-force.ts";
 import { listRecords } from "../store/records.ts";
 import { findDataNode, isSticky } from "../store/slot-data.ts";
 import type { ReadView } from "../store/types.ts";
@@ -43,7 +44,7 @@ const reconnecting = "it is reconnecting";
 
 /** Whether `chooseHome` could ever return anything but `anywhere` for the task, given the service's current spec. */
 export function mayHaveHome(task: Task, view: ReadView): boolean {
-  const service = view.get("service", task.serviceId);
+  const service = findServiceOf(view, task);
   if (service === undefined) return false;
   return (
     isStateful(service.spec) ||
@@ -60,7 +61,7 @@ export function chooseHome(
   filters: readonly Filter[],
 ): HomeDecision {
   const { view } = locator;
-  const service = view.get("service", task.serviceId);
+  const service = findServiceOf(view, task);
   if (service === undefined) return anywhere;
   const home = findHome(task, service, locator);
   if (home?.doubt !== undefined && home.isRequired) return { kind: "wait", reason: home.doubt };

@@ -89,8 +89,7 @@ export class Scheduler implements Component {
     this.#gate.begin(store, now);
     for (const node of store.find("node", { by: "all" })) this.#nodes.put(node);
     this.#volumes.refresh(store.find("volume", { by: "all" }));
-    for (const service of store.find("service", { by: "all" }))
-      this.#rules.put(service.id, service);
+    for (const service of store.find("service", { by: "all" })) this.#rules.put(service.id, store);
     this.#rebalancer.start(store, now);
     for (const task of store.find("task", { by: "all" })) this.#putTask(task, store, now);
     this.#letIn(store, now);
@@ -162,7 +161,7 @@ export class Scheduler implements Component {
   #learnRules(event: StoreEvent, store: Batch): void {
     const { id } = event.object;
     const wasEmpty = this.#rules.isEmpty;
-    if (event.table === "service") this.#rules.put(id, store.get("service", id));
+    if (event.table === "service") this.#rules.put(id, store);
     if (wasEmpty && this.#rules.isEmpty) return;
     if (event.table === "task" && !isMereProgress(event))
       this.#shiftedIds.add(event.object.serviceId);
@@ -187,7 +186,7 @@ export class Scheduler implements Component {
   #filtersForOne(task: Task, store: Batch): readonly Filter[] {
     const own = filtersFor(task, this.#volumes, this.#addresses, findSharedNode(task, store));
     if (this.#rules.isEmpty) return own;
-    const rules = this.#rules.build(task.serviceId, { view: store, nodes: this.#nodes });
+    const rules = this.#rules.build(task, { view: store, nodes: this.#nodes });
     return [...own, ...selectFilters(rules, false, findLeavingNodes(task, store))];
   }
 
@@ -414,7 +413,7 @@ export class Scheduler implements Component {
       this.#dropGroup(group);
       return;
     }
-    group.setRules(this.#rules.build(sample.serviceId, { view: store, nodes: this.#nodes }), store);
+    group.setRules(this.#rules.build(sample, { view: store, nodes: this.#nodes }), store);
     const rejected = placeGroup(group, {
       view: store,
       now,

@@ -27,6 +27,7 @@ import {
 } from "@swarmkit/spec/stack";
 import type { Millis } from "../lib/time.ts";
 import { isPendingNode } from "../model/pending-node.ts";
+import { inForce } from "../store/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 import type { DependencyGraph } from "./dependency-graph.ts";
 
@@ -76,7 +77,7 @@ export function judgeStart(
 function findNeeds(view: ReadView, graph: DependencyGraph, service: Service): readonly Need[] {
   const needs: Need[] = [];
   for (const [name, condition] of dependenciesOf(service.spec)) {
-    const [needed] = view.find("service", { by: "name", name });
+    const [needed] = view.find("service", { by: "name", name }).map((it) => inForce(view, it));
     if (needed === undefined || !isAnythingToRun(view, needed)) continue;
     if (!graph.isMutual(service, needed)) needs.push({ service: needed, condition });
   }

@@ -7,17 +7,18 @@ import {
 } from "@swarmkit/spec/placement";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { findCluster } from "../store/find-cluster.ts";
+import { findServiceOf } from "../store/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 
 export function findStrategy(
-  { serviceId, spec }: Pick<Task, "serviceId" | "spec">,
+  task: Pick<Task, "serviceId" | "slot" | "spec">,
   view: ReadView,
 ): Strategy {
-  const [service, cluster] = [view.get("service", serviceId), findCluster(view)];
+  const [service, cluster] = [findServiceOf(view, task), findCluster(view)];
   const own = service === undefined ? "default" : readPolicy(strategyPolicy, service.spec);
   const strategy =
     own !== "default" ? own : cluster ? readPolicy(defaultStrategyPolicy, cluster.spec) : "spread";
-  return strategy === "binpack" && !canBinpack(spec) ? "spread" : strategy;
+  return strategy === "binpack" && !canBinpack(task.spec) ? "spread" : strategy;
 }
 
 /** The `random` strategy draws from this, so that a slot gets the same node in a plan as in the swarm. */

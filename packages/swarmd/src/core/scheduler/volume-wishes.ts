@@ -7,12 +7,13 @@ import { findDataHome } from "../records/data-home.ts";
 import { findMoveGroup, hasOtherData } from "../records/move-group.ts";
 import { listCopies } from "../records/volume-copies.ts";
 import type { VolumeLocator } from "../records/volume-locator.ts";
+import { findServiceOf } from "../store/in-force.ts";
 import type { Filter } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
 
 export function listVolumeWishes(task: Task, locator: VolumeLocator): readonly Filter[] {
   const mounts = listVolumeMounts(task);
-  const service = mounts.length === 0 ? undefined : locator.view.get("service", task.serviceId);
+  const service = mounts.length === 0 ? undefined : findServiceOf(locator.view, task);
   if (service === undefined) return [];
   if (moveMarkerOf(task) === "planned") {
     const sourceId = findDataHome(locator, task)?.nodeId ?? "";

@@ -48,9 +48,9 @@ export function recordRevision(tx: WriteTransaction, service: Service, next: Suc
   const byWorth =
     lastGood === undefined ? stored : [lastGood, ...stored.filter((old) => old !== lastGood)];
   for (const [oldKey] of byWorth.slice(revisionsMax - 2)) {
- removeRecord(tx, revisionRecords, oldKey);
- removeRecord(tx, messageRecords, oldKey);
-}
+    removeRecord(tx, revisionRecords, oldKey);
+    removeRecord(tx, messageRecords, oldKey);
+  }
 }
 
 export function removeRevisions(tx: WriteTransaction, serviceId: string): void {

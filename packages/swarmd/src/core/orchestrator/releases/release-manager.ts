@@ -65,7 +65,10 @@ export class ReleaseManager implements Component {
     ];
     for (const key of keys) this.#deadlines.set(ownerOfKey(key), now);
     // A leader that keeps no history leaves that of a removed service behind.
-    const history = [...listRecords(store, revisionRecords).keys(), ...listRecords(store, messageRecords).keys()];
+    const history = [
+      ...listRecords(store, revisionRecords).keys(),
+      ...listRecords(store, messageRecords).keys(),
+    ];
     for (const id of new Set(history.map(ownerOfKey))) {
       if (store.get("service", id) === undefined) this.#deadlines.set(id, now);
     }

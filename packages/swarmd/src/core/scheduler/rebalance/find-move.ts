@@ -45,7 +45,7 @@ type Cost = readonly number[];
 export function findMove(search: MoveSearch, placement: Placement): Move | undefined {
   const { service, tasks, view } = search;
   const { nodes, rules } = placement;
-  const { filters } = rules.build(service.id, { view, nodes }, true);
+  const { filters } = rules.build({ serviceId: service.id, slot: 1 }, { view, nodes }, true);
   const isAnchor = rules.findAnchors(service, { view, nodes });
   const targets = findTargets(search, placement, filters);
   const costOf = toCostFunction(search, nodes, filters);
@@ -80,7 +80,9 @@ export function countMisplaced(
   { service, tasks, view }: Pick<MoveSearch, "service" | "tasks" | "view">,
   { nodes, rules }: Placement,
 ): number {
-  const hard = rules.build(service.id, { view, nodes }).filters.filter(({ isSoft }) => !isSoft);
+  const hard = rules
+    .build({ serviceId: service.id, slot: 1 }, { view, nodes })
+    .filters.filter(({ isSoft }) => !isSoft);
   return tasks.filter(({ nodeId }) => {
     const info = nodes.get(nodeId);
     return info !== undefined && hard.some((filter) => !filter.passes(info, [info.node]));
@@ -99,7 +101,7 @@ function toCostFunction(
   const zones = listZones(service).map((zoneOf) =>
     countActive(nodes.values(), zoneOf, new Set([id])),
   );
-  const isSpread = findStrategy({ serviceId: id, spec: spec.task }, view) === "spread";
+  const isSpread = findStrategy({ serviceId: id, slot: 1, spec: spec.task }, view) === "spread";
   // Moving such a task is an outage, which only a broken hard rule justifies.
   const isSingle = spec.replicated?.replicas === 1 && spec.update?.order !== "START_FIRST";
   return (info, source) => {

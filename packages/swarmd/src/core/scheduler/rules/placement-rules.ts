@@ -10,6 +10,7 @@ import {
   zoneMaxPolicy,
 } from "@swarmkit/spec/placement";
 import { readPolicy } from "@swarmkit/spec/policies";
+import { findServiceOf, inForce } from "../../store/in-force.ts";
 import type { ReadView } from "../../store/types.ts";
 import type { Filter } from "../filter.ts";
 import { countActive, type RuleFilter } from "./rule-filter.ts";
@@ -45,25 +46,35 @@ export class PlacementRules {
     return this.#known.has(serviceId);
   }
 
-  /** `service` is undefined if it was removed. */
-  put(id: string, service: Service | undefined): void {
-    const labels = service?.spec.annotations.labels ?? {};
-    const label = labels[affinityPolicy.label];
-    if (service === undefined || (label === undefined && !(zoneMaxPolicy.label in labels)))
+  /** Reads the service's rules in force. A service also counts as having rules if only its canaries do. */
+  put(id: string, view: ReadView): void {
+    const newest = view.get("service", id);
+    const service = newest && inForce(view, newest);
+    if (newest === undefined || service === undefined || ![newest, service].some(hasRules)) {
       this.#known.delete(id);
-    else if (!this.#known.has(id) || this.#known.get(id)?.label !== label) {
-      this.#known.set(id, { label, rules: readPolicy(affinityPolicy, service.spec) });
+      return;
     }
+    const label = labelOf(service);
+    if (!this.#known.has(id) || this.#known.get(id)?.label !== label)
+      this.#known.set(id, { label, rules: readPolicy(affinityPolicy, service.spec) });
   }
 
   /** A hard rule against a service holds in both directions. With `isConsiderate`, so does a soft one. */
-  build(serviceId: string, world: RuleWorld, isConsiderate = false): ServiceRules {
-    const service = this.isEmpty ? undefined : world.view.get("service", serviceId);
+  build(
+    task: Pick<Task, "serviceId" | "slot">,
+    world: RuleWorld,
+    isConsiderate = false,
+  ): ServiceRules {
+    const { serviceId } = task;
+    const service = this.isEmpty ? undefined : findServiceOf(world.view, task);
     if (service === undefined) return noRules;
-    this.put(serviceId, service);
+    this.put(serviceId, world.view);
+    const known = this.#known.get(serviceId);
+    const rules =
+      known?.label === labelOf(service) ? known?.rules : readPolicy(affinityPolicy, service.spec);
     const countedIds = new Set<string>();
     const hookOwner = findHookOwner(service, world.view);
-    const own = (this.#known.get(serviceId)?.rules ?? []).map((rule) => {
+    const own = (rules ?? []).map((rule) => {
       if (rule.subject === "node") return toNodeFilter(rule);
       const matched = world.view
         .find("service", { by: "all" })
@@ -117,6 +128,14 @@ export class PlacementRules {
         .map((rule) => ({ owner, rule }));
     });
   }
+}
+
+function labelOf({ spec }: Service): string | undefined {
+  return spec.annotations.labels[affinityPolicy.label];
+}
+
+function hasRules(service: Service): boolean {
+  return labelOf(service) !== undefined || zoneMaxPolicy.label in service.spec.annotations.labels;
 }
 
 /** Returns the node of each task that this one replaces and that is still meant to run. Interrupted updates leave several. */

@@ -33,7 +33,12 @@ beforeEach(() => {
   const view = () => store.view();
   const { signal } = new AbortController();
   keeper = new BlobKeeper({ files, view, peers: () => [], signal, clock, log: silentLogger });
-  api = new BlobApi({ files, keeper, view, peers: { replicate: async () => undefined, findLacking: async (digests) => digests } });
+  api = new BlobApi({
+    files,
+    keeper,
+    view,
+    peers: { replicate: async () => undefined, findLacking: async (digests) => digests },
+  });
 });
 afterEach(() => directory.remove());
 
@@ -122,8 +127,14 @@ test("an image is missing until a manager has all its blobs", async () => {
   const platform = { os: "linux", architecture: "amd64" };
   const image = { name: "app:1", digest: elsewhere.digest, platform, blobs: [elsewhere, blob] };
   const { store } = createLedStore((transaction) => recordImage(transaction, image, 0));
-  const findLacking = async (digests: readonly string[]) => digests.filter((digest) => digest !== elsewhere.digest);
-  api = new BlobApi({ files, keeper, view: () => store.view(), peers: { replicate: async () => undefined, findLacking } });
+  const findLacking = async (digests: readonly string[]) =>
+    digests.filter((digest) => digest !== elsewhere.digest);
+  api = new BlobApi({
+    files,
+    keeper,
+    view: () => store.view(),
+    peers: { replicate: async () => undefined, findLacking },
+  });
   expect(await api.findMissingImages()).toEqual({ digests: [image.digest] });
   await push(0, content);
   expect(await api.findMissingImages()).toEqual({ digests: [] });

@@ -114,11 +114,18 @@ export class BlobPeers {
   }
 }
 
-async function findLackingOn(client: RpcClient, all: readonly string[]): Promise<readonly string[]> {
+async function findLackingOn(
+  client: RpcClient,
+  all: readonly string[],
+): Promise<readonly string[]> {
   const lacking: string[] = [];
   for (let start = 0; start < all.length; start += blobsMax) {
     const digests = all.slice(start, start + blobsMax);
-    const { blobs } = await client.call(services.Blobs.FindBlobs, { digests }, { timeoutMs: lookupTimeoutMs });
+    const { blobs } = await client.call(
+      services.Blobs.FindBlobs,
+      { digests },
+      { timeoutMs: lookupTimeoutMs },
+    );
     lacking.push(...digests.filter((_, index) => blobs[index]?.isComplete !== true));
   }
   return lacking;
