@@ -136,7 +136,7 @@ export class Releases {
           return resumeUpdate({ serviceId }, tx, context);
         case "promote":
           this.#check.sawPromotion(service);
-          return promoteUpdate({ serviceId, force }, tx, context);
+          return promoteUpdate({ serviceId, force, otherServiceIds: [] }, tx, context);
       }
     });
   }

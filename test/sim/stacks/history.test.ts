@@ -46,7 +46,7 @@ class ImageSwarm extends Swarm {
     this.push(number);
     const uses = `secrets: [s${number}], configs: [site], networks: [n${number}]`;
     const compose = `services:
-  built: {image: '${imageOf(number)}', deploy: {replicas: 0}}
+  built: {image: '${imageOf(number)}', deploy: {labels: {swarmkit.ts.cron: '@yearly'}}}
   extra${number}: {image: 'app:${number}', secrets: [s${number}], networks: [own${number}]}
   web: {image: 'app:${number}', ${uses}, ${web}}
 networks: {n${number}: {}, own${number}: {}}
@@ -83,7 +83,10 @@ describe("stack rollback", () => {
       swarm.ctl("stack deploy --prune", swarm.release(number, hook(crashingCommand)), 7),
     held: (swarm, number) => swarm.ctl("stack deploy --prune", swarm.release(number, canary)),
     detached: (swarm, number) =>
-      swarm.ctl("stack deploy --prune -d", swarm.release(number, hook(crashingCommand))),
+      swarm.ctl(
+        "stack deploy --prune -d",
+        swarm.release(number, `command: ['${crashingCommand}']`),
+      ),
     killed: (swarm, number) =>
       swarm.run({
         line: "stack deploy --prune",
@@ -231,7 +234,7 @@ describe("a revision", () => {
       await swarm.ctl("stack deploy", swarm.release(1));
       const files = swarm.release(2);
       const isKilled = (writes: readonly string[]) =>
-        writes.filter((method) => method === "UpdateService").length === count;
+        writes.filter((method) => /^(Update|Stage)Service/.test(method)).length === count;
       expect(
         (await swarm.run({ line: "stack deploy --message two", files, isKilled })).exitCode,
       ).toBeUndefined();

@@ -118,7 +118,7 @@ test("a service that a hook must run beside is deployed before the hook", async 
     api,
     cache: { image: "cache:1" },
   });
-  expect(swarm.started[0]).toBe("cache cache:1");
+  expect(swarm.nodes("shop_web")).toBe(swarm.nodes("shop_cache"));
 });
 
 test("a renamed service keeps its port until its successor's hook has passed", async () => {

@@ -37,7 +37,7 @@ export function withDigests(table: Table, images: readonly (readonly string[])[]
   );
   if (cells.every((cell) => cell === "")) return table;
   const rows = table.rows.map((row, index) => [...row, cells[index] ?? ""]);
-  return { ...table, columns: [...table.columns, "Digest"], rows };
+  return { ...table, columns: [...table.columns, "Digest"], rows, extra: "Digest" };
 }
 
 export function shortenDigest(digest: string): string {
@@ -60,5 +60,6 @@ export function toImageTable(
       image.isMissing ? "missing" : "",
     ]),
     spares: ["Platform"],
+    extra: "Notes",
   };
 }

@@ -7,6 +7,8 @@ export interface Table {
   readonly layout?: TableLayout;
   /** Columns to drop, in this order, if the table is too wide. */
   readonly spares?: readonly string[] | undefined;
+  /** A column that only a terminal shows, because scripts read the table without it. */
+  readonly extra?: string;
 }
 
 /** Minimum cell width and padding, as in Go's tabwriter. */
@@ -36,7 +38,9 @@ const shorteners: Readonly<Record<string, (cell: string) => string>> = {
  * `widthMax` is narrowed as far as possible: IDs are truncated, optional columns are dropped, and errors move below
  * their rows.
  */
-export function formatTable(table: Table, widthMax: number = Infinity): string {
+export function formatTable(given: Table, widthMax: number = Infinity): string {
+  const isPiped = given.extra !== undefined && widthMax === Infinity;
+  const table = isPiped ? { ...given, ...leaveOut(given, given.extra) } : given;
   let lines = toLines(table);
   let narrower = table;
   const leaveOutSpares = (table.spares ?? []).map((name) => (from: Table) => leaveOut(from, name));

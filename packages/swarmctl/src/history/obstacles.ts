@@ -4,9 +4,9 @@ import { wantedNetworks } from "@swarmkit/spec";
 import { findPushedDigest, imageRecords } from "@swarmkit/spec/images";
 import type { ControlClient } from "../client/control-client.ts";
 import { listRecords } from "../client/records.ts";
+import { ignoring } from "../client/rpc-error.ts";
 import { formatPinnedImage } from "../format/images.ts";
 import type { SwitchFlag } from "../framework/define-command.ts";
-import { findMissingImages } from "../images/list-images.ts";
 
 export const forceFlag: SwitchFlag = {
   kind: "switch",
@@ -89,4 +89,10 @@ export function listReferences(
 
 function imageOf({ task }: ServiceSpec): string {
   return task.container?.image ?? "";
+}
+
+/** Returns the digests of the images that are listed although no manager has their data. An older manager reports none. */
+export async function findMissingImages(client: ControlClient): Promise<ReadonlySet<string>> {
+  const response = await client.call("FindMissingImages", {}).catch(ignoring("UNIMPLEMENTED"));
+  return new Set(response?.digests);
 }

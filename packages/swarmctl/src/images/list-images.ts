@@ -9,7 +9,6 @@ import {
 import { stackRecords } from "@swarmkit/spec/releases";
 import type { ControlClient } from "../client/control-client.ts";
 import { listRecords } from "../client/records.ts";
-import { ignoring } from "../client/rpc-error.ts";
 import type { ListedImage } from "../format/images.ts";
 import type { CommandContext } from "../framework/context.ts";
 
@@ -42,10 +41,4 @@ export async function listImages({ client }: CommandContext): Promise<readonly L
 
 export async function loadStackRecords(client: ControlClient): Promise<StackRecords> {
   return new Map((await listRecords(client, stackRecords)).map(({ key, record }) => [key, record]));
-}
-
-/** Returns the digests of the images that are listed although no manager has their data. An older manager reports none. */
-export async function findMissingImages(client: ControlClient): Promise<ReadonlySet<string>> {
-  const response = await client.call("FindMissingImages", {}).catch(ignoring("UNIMPLEMENTED"));
-  return new Set(response?.digests);
 }

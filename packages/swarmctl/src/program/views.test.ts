@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { commandArguments } from "../testing/command-arguments.ts";
 import { listCommands } from "../testing/list-commands.ts";
 import { type RunOptions, runSwarmctl } from "../testing/run-swarmctl.ts";
-import { smallReleases } from "../testing/small-releases.ts";
+import { smallCanaries, smallReleases } from "../testing/small-releases.ts";
 import { smallSwarm } from "../testing/small-swarm.ts";
 
 function onTerminal(columns: number): RunOptions {
@@ -28,6 +28,11 @@ const views: readonly (readonly [string, string, RunOptions])[] = [
   ["As JSON", " --format json", {}],
 ];
 
+function chooseHandlers(words) {
+  if (words === "stack promote") return smallCanaries;
+  return releaseCommands.test(words) ? smallReleases : smallSwarm;
+}
+
 test.each(await listCommands())(
   "$words looks well wherever it is shown",
   async ({ words, command }) => {
@@ -37,7 +42,7 @@ test.each(await listCommands())(
     for (const [title, flags, options] of views) {
       if (flags !== "" && command.flags["format"] === undefined) continue;
       const run = await runSwarmctl(line + flags, {
-        handlers: releaseCommands.test(words) ? smallReleases : smallSwarm,
+        handlers: chooseHandlers(words),
         files: new Map(files),
         ...options,
       });

@@ -24,6 +24,7 @@ export const commandArguments: Readonly<Record<string, string>> = {
   "service rebalance": "web",
   "service resume": "web",
   "stack history": "shop",
+  "stack promote": "shop --detach",
   "stack rollback": "shop --dry-run",
   down: "host-1",
   "image prune": "--dry-run",

@@ -9,8 +9,10 @@ import {
   cronPolicy,
   cronRecords,
   cronZonePolicy,
+  describeHold,
   digestRevision,
   newCron,
+  newHold,
   newRun,
   revisionRecords,
   runRecords,
@@ -117,4 +119,11 @@ export const smallReleases: Handlers = {
   Rebalance: () => ({}),
   ResumeUpdate: () => ({}),
   RunJob: () => ({ service: aService("backup-20260301-120000") }),
+};
+
+const heldWeb = { ...web, updateStatus: describeHold({ ...newHold, stage: "promotion" }) };
+
+export const smallCanaries: Handlers = {
+  ...smallReleases,
+  ListServices: () => ({ services: [heldWeb] }),
 };

@@ -1,7 +1,9 @@
 import { type FilterKeys, filterObjects, prefixKey } from "../../filters/filter-key.ts";
-import { type ListedImage, toImageTable } from "../../format/images.ts";
+import { type ListedImage, shortenDigest, toImageTable } from "../../format/images.ts";
+import { nameSome } from "../../format/names.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { findMissingImages, listImages } from "../../images/list-images.ts";
+import { findMissingImages } from "../../history/obstacles.ts";
+import { listImages } from "../../images/list-images.ts";
 import { type ListFlags, listFlags, showsTable, writeList } from "../../output/output-flags.ts";
 
 const keys: FilterKeys<ListedImage> = { name: prefixKey(({ name }) => name) };
@@ -22,7 +24,10 @@ export const imageLs: AnyCommand = defineCommand<ListFlags>({
       objects: images,
       makeTable: () => toImageTable(images, context.nowMs),
     });
-    if (showsTable(flags) && images.some(({ isMissing }) => isMissing))
-      context.tell("Note: no manager has the data of the missing images; push them again\n");
+    const lost = images
+      .filter(({ isMissing }) => isMissing)
+      .map(({ id, name }) => name || shortenDigest(id));
+    if (showsTable(flags) && lost.length > 0)
+      context.tell(`Note: the data of ${nameSome(lost)} is missing on every manager; push again\n`);
   },
 });

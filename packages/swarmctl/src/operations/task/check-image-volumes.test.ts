@@ -32,6 +32,7 @@ async function run(line: string, setup: Setup = {}) {
     { Name: "db", Destination: "/srv/db" },
     { Name: volumeName, Destination: path },
   ];
+  const Labels = { "com.docker.swarm.task.id": "taskdb1" };
   const requests: string[] = [];
   const handlers: Handlers = {
     ...fakeCluster({
@@ -49,7 +50,9 @@ async function run(line: string, setup: Setup = {}) {
     callEngine: (call) => {
       requests.push(call.path);
       if (call.path.includes(failing)) return { status: 500 };
-      return { body: call.path.includes("archive") ? toArchive(entries) : [{ Id: "c1", Mounts }] };
+      return {
+        body: call.path.includes("archive") ? toArchive(entries) : [{ Id: "c1", Labels, Mounts }],
+      };
     },
   };
   const { calls, exitCode, stderr } = await runSwarmctl(line, { handlers });

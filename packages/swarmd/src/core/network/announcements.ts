@@ -20,10 +20,10 @@ import {
 } from "../gossip/records.ts";
 import { isEqual } from "../lib/equal.ts";
 import type { Millis } from "../lib/time.ts";
-import { findTargetPort } from "../model/task-targets.ts";
 import { bare, macOf } from "./addresses.ts";
 import type { EndpointMap } from "./endpoint-map.ts";
 import { gossipProtocols } from "./engine-endpoints.ts";
+import { findTargetPort } from "./task-targets.ts";
 
 export interface Announcement {
   readonly peer: GossipPeerRecord;

@@ -1,10 +1,10 @@
 // The routing mesh: every node accepts connections on a published port and routes them to a task on any node.
 import type { PortConfigProtocol } from "@swarmkit/proto/types";
 import { compareText, publishedPortKey } from "@swarmkit/spec";
-import { findTargetPort, findTargets } from "../model/task-targets.ts";
 import { bare } from "./addresses.ts";
 import type { EndpointMap } from "./endpoint-map.ts";
 import { type OwnTasks, planSourceIp, type SourceIpPlan } from "./mesh-source-ip.ts";
+import { findTargetPort, findTargets } from "./task-targets.ts";
 
 export interface MeshPort {
   readonly protocol: "tcp" | "udp" | "sctp";

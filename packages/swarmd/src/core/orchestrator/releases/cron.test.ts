@@ -226,7 +226,7 @@ test.each([
   [0, { cron: "0 0 30 2 *" }, "that date never occurs"],
   [0, { cron: "@daily", "cron-zone": "Mars/Olympus" }, "it is not a known time zone"],
   [0, { cron: "@daily", "cron-zone": "BST" }, "it is an ambiguous abbreviation"],
-  [0, { cron: "* * 2 * 3 0L", "cron-zone": "Europe/Berlin" }, "never matches in its time zone"],
+  [0, { cron: "0 */24 * 3 0L", "cron-zone": "Asia/Beirut" }, "never matches in its time zone"],
   [0, { "cron-zone": "Europe/Berlin" }, "has no effect without a schedule"],
   [0, { cron: "@daily", "pre-deploy": "migrate" }, "does not apply to a cron job"],
   [1, { "pre-deploy": "a && b" }, "no shell interprets the &&"],

@@ -464,7 +464,7 @@ test("such a task is rolled back like one that fails", () => {
 test("the same update once more waits anew", () => {
   const world = anUnplaceable({ order: "START_FIRST" });
   world.harness.advance(30 * minute);
-  world.updateSpec((spec) => ({ annotations: { ...spec.annotations, labels: { again: "1" } } }));
+  world.updateSpec(() => ({}));
   world.harness.advance(10 * minute - 1);
   expect(world.service().updateStatus?.state).toBe("UPDATING");
   world.harness.advance(1);

@@ -8,7 +8,6 @@ import type { ReadView } from "../../../core/store/types.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import { RpcClient, type Trust } from "../../grpc/client/client.ts";
 import type { BlobHolder } from "../../grpc/client/fetch-blob.ts";
-import { RpcError } from "../../grpc/rpc-error.ts";
 
 /** Only a manager that hangs takes this long: a transfer that stalls fails by itself. */
 const replicationTimeoutMs = 60 * 60_000;
@@ -86,9 +85,8 @@ export class BlobPeers {
       const client = new RpcClient(address, trust);
       try {
         lacking = await findLackingOn(client, lacking);
-      } catch (error) {
-        if (error instanceof RpcError) return [];
-        throw error;
+      } catch {
+        return [];
       } finally {
         client.close();
       }

@@ -9,11 +9,11 @@ import { type Backend, weighBackends } from "../../../../core/gateway/backends.t
 import type { KeyPair } from "../../../../core/gateway/certificate-store.ts";
 import { toProxyConfig } from "../../../../core/gateway/proxy-config.ts";
 import type { Millis } from "../../../../core/lib/time.ts";
-import { findTargets } from "../../../../core/model/task-targets.ts";
 import { bare } from "../../../../core/network/addresses.ts";
 import { chooseResponders } from "../../../../core/network/challenge-responders.ts";
 import type { EndpointMap } from "../../../../core/network/endpoint-map.ts";
 import type { NetworkPlan } from "../../../../core/network/network-plan.ts";
+import { findTargets } from "../../../../core/network/task-targets.ts";
 import type { CancelTimer, Clock } from "../../../base/clock.ts";
 import type { Logger } from "../../../base/log.ts";
 import { pause } from "../../../base/pause.ts";
