@@ -137,6 +137,21 @@ test("a task that never started on its node follows data that is imported elsewh
   expect(places).toEqual(["db.1 h2"]);
 });
 
+test("a move during a failed hook takes the volumes of the version that runs", async () => {
+  const held = "service update db --volume logs:/d --pre-deploy migrate";
+  const { places } = await run(
+    db,
+    "break h2",
+    "break h3",
+    "node pause h1",
+    held,
+    "node activate h1",
+    "repair h3",
+    "service move db.1 h3",
+  );
+  expect(places).toEqual(["db.1 h3"]);
+});
+
 const removedShards = [
   sticky("shards", "shard", "--replicas-max-per-node 1"),
   ...["wait 5", "service scale shards=3", "service rm shards", "wait 5"],

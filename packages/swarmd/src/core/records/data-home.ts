@@ -11,6 +11,7 @@ import {
 } from "@swarmkit/spec/stateful";
 import { nameSome } from "@swarmkit/spec/words";
 import { hostOf } from "../model/engine-support.ts";
+import { findServiceOf } from "../store/in-force.ts";
 import { findDataNode, isSticky } from "../store/slot-data.ts";
 import type { ReadView } from "../store/types.ts";
 import type { Location, VolumeLocator } from "./volume-locator.ts";
@@ -105,7 +106,7 @@ function findUntrackedHome(
   user: VolumeUser,
   located: readonly Location[],
 ): DataHome | undefined {
-  const service = view.get("service", user.serviceId);
+  const service = findServiceOf(view, user);
   const nodeId = service && findDataNode(view, service, user.slot);
   if (service === undefined || nodeId === undefined) return undefined;
   const node = view.get("node", nodeId);

@@ -10,6 +10,7 @@ import {
   withRivals,
 } from "@swarmkit/spec/local-data";
 import { localVolumesOf, slotKey } from "@swarmkit/spec/stateful";
+import { findServiceOf } from "../store/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 import { findCurrent, listCopies } from "./volume-copies.ts";
 import { findMount, type VolumeLocator } from "./volume-locator.ts";
@@ -37,7 +38,7 @@ export function findMoveGroup(
   // A set's iterator also visits the entries that are added on the way.
   for (const name of volumes) {
     for (const task of locator.usersOn(sourceId, name)) {
-      const service = locator.view.get("service", task.serviceId);
+      const service = findServiceOf(locator.view, task);
       const isFirst = task.serviceId === first.serviceId && task.slot === first.slot;
       if (service?.spec.global && findMount(task, name)?.isWritable) globalWriter = task;
       if (service?.spec.replicated === undefined || isFirst) continue;

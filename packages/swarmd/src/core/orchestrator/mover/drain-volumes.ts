@@ -18,6 +18,7 @@ import { findDataHome } from "../../records/data-home.ts";
 import { findMoveGroup, type MoveGroup } from "../../records/move-group.ts";
 import { listRecordsOn } from "../../records/volume-copies.ts";
 import { VolumeLocator } from "../../records/volume-locator.ts";
+import { findVersionFor } from "../../store/in-force.ts";
 import { listRecords, putRecord } from "../../store/records.ts";
 import { keyOfSlot } from "../../store/slot-data.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
@@ -75,10 +76,12 @@ function findSlotsWithData(locator: VolumeLocator, { id: nodeId }: Node): readon
   const { view } = locator;
   const copies = listRecordsOn(view, copyRecords, nodeId);
   const sharers = copies.flatMap(({ name }) => locator.sharersOf(name)).map((it) => it.service);
-  const recorded = [...listRecordsOn(view, slotRecords, nodeId), ...copies].flatMap(
-    ({ serviceId }) => view.get("service", serviceId) ?? [],
+  const recorded = [...listRecordsOn(view, slotRecords, nodeId), ...copies].map(
+    (it) => it.serviceId,
   );
-  const services = [...new Set([...recorded, ...sharers])].filter(({ spec }) => !isGlobal(spec));
+  const services = [...new Set([...recorded, ...sharers.map(({ id }) => id)])]
+    .flatMap((id) => view.get("service", id) ?? [])
+    .filter(({ spec }) => !isGlobal(spec));
   const isJobOwner = ({ spec }: Service): boolean => isCronJob(spec) || isJob(spec);
   const countWritten = ({ spec }: Service): number => localVolumesOf(spec.task).length;
   const hasDataHere = (task: Task): boolean =>
@@ -95,7 +98,7 @@ function findSlotsWithData(locator: VolumeLocator, { id: nodeId }: Node): readon
       view
         .find("task", { by: "service", serviceId: service.id })
         .filter(hasDataHere)
-        .map(({ slot }) => ({ service, slot })),
+        .map((task) => ({ service: findVersionFor(view, service, task), slot: task.slot })),
     );
   const jobs = sharers.filter(
     (service) =>

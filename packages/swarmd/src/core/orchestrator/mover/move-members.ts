@@ -4,6 +4,7 @@ import { isWanted } from "@swarmkit/spec";
 import { listMoveTaskIds, type MoveRecord, splitList } from "@swarmkit/spec/stateful";
 import type { Millis } from "../../lib/time.ts";
 import type { VolumeLocator } from "../../records/volume-locator.ts";
+import { findVersionFor } from "../../store/in-force.ts";
 import { keyOfSlot } from "../../store/slot-data.ts";
 import type { ReadView, WriteTransaction } from "../../store/types.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
@@ -12,7 +13,7 @@ export interface MoveWorld {
   readonly transaction: WriteTransaction;
   readonly locator: VolumeLocator;
   readonly restarts: RestartSupervisor;
-  /** The service of the move's own slot. */
+  /** The service of the move's own slot, in the version that the slot runs. */
   readonly service: Service;
   readonly now: Millis;
 }
@@ -36,9 +37,10 @@ export function listMembers(view: ReadView, own: Service, move: MoveRecord): rea
   const keys = [keyOfSlot(own, move.slot), ...splitList(move.companions)];
   return keys.flatMap((key, index) => {
     const dot = key.lastIndexOf(".");
-    const [service] = view.find("service", { by: "name", name: key.slice(0, dot) });
+    const [stored] = view.find("service", { by: "name", name: key.slice(0, dot) });
     const [slot, taskId] = [Number(key.slice(dot + 1)), taskIds[index] ?? ""];
-    if (service === undefined || slot === 0) return [];
+    if (stored === undefined || slot === 0) return [];
+    const service = findVersionFor(view, stored, { slot, nodeId: "" });
     const tasks = view.find("task", { by: "slot", serviceId: service.id, slot });
     const others = tasks.filter(({ id }) => id !== taskId);
     const incoming = tasks.find(({ id }) => id === taskId);

@@ -10,6 +10,7 @@ import {
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
 import { VolumeLocator } from "../../records/volume-locator.ts";
+import { findServiceOf } from "../../store/in-force.ts";
 import {
   changedKey,
   findRecord,
@@ -108,7 +109,7 @@ export class Moves {
     }
     const tasks = listMoveTaskIds(move).flatMap((id) => transaction.get("task", id) ?? []);
     this.#active.set(key, [move.serviceId, move.sourceId, ...tasks.map((it) => it.serviceId)]);
-    const service = transaction.get("service", move.serviceId);
+    const service = findServiceOf(transaction, move);
     const isValid = service && keyOfSlot(service, move.slot).toLowerCase() === key.toLowerCase();
     const locator = new VolumeLocator(transaction);
     const phase = move.phase === "starting" ? "done" : "failed";
