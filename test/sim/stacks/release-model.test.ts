@@ -82,6 +82,10 @@ test.each([
     "deploy web worker.needs=web; wait 3; deploy web.hook=slow-fail worker",
   ],
   [
+    "a resume does not release a part of a failed deployment",
+    "deploy web agent; deploy web.hook=slow agent.hook=fail; resume web",
+  ],
+  [
     "a new secret does not end a pause",
     "deploy web.replicas=4; wait 3; deploy -d web; pause web; update secret",
   ],
