@@ -131,6 +131,7 @@ class HeldSwarm extends Swarm {
       trace.push(
         this.oldTasks()
           .map((it) => `${it.slot} ${it.nodeId} ${it.status.state}`)
+          .sort()
           .join(),
       );
     for (const _ of [1, 2]) {

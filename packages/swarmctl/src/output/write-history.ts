@@ -43,7 +43,9 @@ export async function writeHistory(
           message,
           [
             ...(isUnreleased ? ["never released"] : []),
-            ...(missing.length > 0 ? [`cannot be restored: missing ${missing.join(", ")}`] : []),
+            ...(missing.length > 0
+              ? [`cannot be restored: missing ${missing.toSorted().join(", ")}`]
+              : []),
           ].join("; "),
         ],
       ),

@@ -26,7 +26,7 @@ export const imageLs: AnyCommand = defineCommand<ListFlags>({
     });
     const lost = images
       .filter(({ isMissing }) => isMissing)
-      .map(({ id, name }) => name || shortenDigest(id));
+      .map(({ id, name }) => `${name}@${shortenDigest(id)}`);
     if (showsTable(flags) && lost.length > 0)
       context.tell(`Note: the data of ${nameSome(lost)} is missing on every manager; push again\n`);
   },

@@ -18,7 +18,8 @@ async function prepare(kinds: readonly Kind[]) {
       const server = await startBlobServer({
         FindBlobs: ({ digests }) => {
           if (kind === "crashing") throw new RefusalError("unavailable", "stopping");
-          return { blobs: digests.map((digest) => ({ isComplete: digest === `on-${index}` })) };
+          const stateOf = (digest) => ({ isComplete: digest === `on-${index}`, receivedBytes: 0 });
+          return { blobs: digests.map(stateOf) };
         },
         ReplicateBlobs: async () => {
           if (kind === "ok") return {};
