@@ -25,6 +25,8 @@ interface HeldTask {
   task: Task;
   state: TaskState;
   err?: string;
+  /** A real agent names the container, which tells the leader that the task may have run. */
+  hasContainer?: boolean;
   /** Whether the leader has acknowledged this state. */
   isReported: boolean;
 }
@@ -116,7 +118,7 @@ export class FakeAgent {
   reports(now: Millis): readonly UpdateTaskStatusRequestTaskStatusUpdate[] {
     return [...this.#tasks]
       .filter(([, held]) => !held.isReported)
-      .map(([taskId, { state, err = "" }]) => ({
+      .map(([taskId, { state, err = "", hasContainer }]) => ({
         taskId,
         status: {
           state,
@@ -124,6 +126,8 @@ export class FakeAgent {
           message: err === "" ? "" : startingMessage,
           err,
           appliedBy: "",
+          ...(hasContainer === true &&
+            state === "SHUTDOWN" && { container: { containerId: taskId, pid: 0, exitCode: 0 } }),
         },
       }));
   }
@@ -153,6 +157,7 @@ export class FakeAgent {
     const err = this.enter(held.task, next);
     const failure = next === "RUNNING" ? "FAILED" : "REJECTED";
     Object.assign(held, err === undefined ? { state: next } : { state: failure, err });
+    held.hasContainer ||= held.state === "RUNNING";
     held.isReported = false;
   }
 
