@@ -86,6 +86,12 @@ describe("layout", () => {
     ).toBe("A   Name   B\n" + "-   ----   -\n" + "1   größe  x\n" + "22  👍👍\n");
   });
 
+  test("scripts do not get an extra column", () => {
+    const table = { columns: ["A", "B"], rows: [["1", "2"]], extra: "B" };
+    expect(formatTable(table)).toBe("A\n-\n1\n");
+    expect(formatTable(table, 80)).toBe("A  B\n-  -\n1  2\n");
+  });
+
   test("a cell cannot break its line", () => {
     expect(formatTable({ columns: ["A", "B"], rows: [["a\nb", "\u001b[31mred\u009b"]] })).toBe(
       "A    B\n-    -\na b  ?[31mred?\n",

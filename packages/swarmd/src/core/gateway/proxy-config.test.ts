@@ -3,17 +3,21 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type ProxyState, toProxyConfig } from "./proxy-config.ts";
 
-function toRules(routes: ProxyState["routes"]): readonly string[] {
-  const config = toProxyConfig({
+function toHttp(routes: ProxyState["routes"], backendsOf: ProxyState["backendsOf"]) {
+  return toProxyConfig({
     routes,
-    backendsOf: () => [{ address: "10.0.0.2" }],
+    backendsOf,
     certificates: [],
     fallback: { chainPem: "", keyPem: "" },
     httpsPort: 443,
     responders: [],
     revision: "1",
-  }) as { http: { routers: Record<string, { rule: string; tls?: object }> } };
-  return Object.values(config.http.routers).flatMap(({ rule, tls }) => (tls ? [rule] : []));
+  }).http;
+}
+
+function toRules(routes: ProxyState["routes"]): readonly string[] {
+  const { routers } = toHttp(routes, () => [{ address: "10.0.0.2", port: 80 }]);
+  return Object.values(routers).flatMap(({ rule, tls }) => (tls ? [rule] : []));
 }
 
 test("no text becomes rule or template syntax", () => {
@@ -39,4 +43,29 @@ test("paths that differ only in punctuation or case keep their own routers", () 
   const paths = ["/a.b", "/a_b", "/a-b", "/A.b", "/a_46_b"];
   const routes = paths.map((path) => ({ host: "a.test", path, port: 80, serviceId: "s" }));
   expect(toRules(routes)).toHaveLength(2 * paths.length);
+});
+
+test("hosts with one container port keep their own tasks", () => {
+  const backends = {
+    "old.test": [{ address: "10.0.0.2", port: 3000 }],
+    "new.test": [{ address: "10.0.0.3", port: 80 }],
+  };
+  const routes = Object.keys(backends).map((host) => ({
+    host,
+    path: "",
+    port: 80,
+    serviceId: "s",
+  }));
+  const { routers, services } = toHttp(routes, ({ host }) => backends[host]);
+  const targets = Object.values(routers)
+    .filter(({ tls }) => tls)
+    .map(({ rule, service }) => `${rule} ${services[service].loadBalancer.servers[0].url}`);
+  expect(new Set(targets)).toEqual(
+    new Set(
+      ["http", "h2c"].flatMap((scheme) => [
+        expect.stringMatching(`old.test.* ${scheme}://10.0.0.2:3000`),
+        expect.stringMatching(`new.test.* ${scheme}://10.0.0.3:80`),
+      ]),
+    ),
+  );
 });

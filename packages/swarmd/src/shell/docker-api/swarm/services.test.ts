@@ -86,6 +86,16 @@ test("old clients leave it to the manager to find out which image is meant", asy
   });
 });
 
+test.each([
+  ["docker.io/library/shop:1", image],
+  ["docker.io/library/shop:2", "docker.io/library/shop:2"],
+])("an update to %s stores %s, so that a spelling is not a new version", async (Image, stored) => {
+  await create(spec);
+  await update({ ...spec, TaskTemplate: { ContainerSpec: { Image } } });
+  const [service] = world.control.resultOf("ListServices", {}).services;
+  expect(service.spec.task.container.image).toBe(stored);
+});
+
 test("networks may be named", async () => {
   const body = { Name: "front", Driver: "overlay" };
   const made = await world.ask({ method: "POST", path: "/networks/create", body });
