@@ -145,7 +145,8 @@ describe.runIf(isPossible)("an archive", () => {
     const before = await listVolumes();
     expect((await ctl("volume", "import", "copy", file("bad.tar"), "--replace")).status).toBe(1);
     expect(await shell(pathOf("one", "copy"), describeTree)).toBe(original);
-    expect(await listVolumes()).toBe(before);
+    // If the client finds the error, the node removes its staging volume only after the client has gone.
+    await expect.poll(listVolumes, { timeout: 30_000 }).toBe(before);
   });
 
   test("cannot write outside its volume", async () => {
