@@ -49,6 +49,17 @@ test.each([
   expect(swarm.images("shop_web")).toBe("web:2");
 });
 
+test("a global service whose only node is down does not count as running", async () => {
+  const swarm = new Swarm();
+  const global = `mode: global, ${pinned}`;
+  await swarm.ctl("stack deploy", files(global));
+  loseDatabase(swarm);
+  for (const db of [1, 2])
+    expect(await swarm.ctl("stack deploy", files(global, 1, db), 7)).toContain(
+      "it can run only on node-1, which is down",
+    );
+});
+
 test("a deployment succeeds if the node returns soon", async () => {
   const swarm = new Swarm();
   await swarm.ctl("stack deploy", files(sticky));

@@ -1,5 +1,5 @@
 // Ends a wait for a task that can run only on a node that is down, because no manager will ever replace it.
-import type { Node, Service, Task } from "@swarmkit/proto/types";
+import type { Node, Service, Task, TaskSpec } from "@swarmkit/proto/types";
 import { isCurrent, isGlobal, meetsConstraints } from "@swarmkit/spec";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { isAwaitingLostNode, replaceAfterMs } from "@swarmkit/spec/stateful";
@@ -12,7 +12,7 @@ import type { ServiceView } from "./service-view.ts";
 const graceMs = 30_000;
 
 export class StrandedTasks {
-  /** By task ID, when the wait for the task ends. */
+  /** When the wait ends, by task ID. The empty ID stands for a global service. */
   #deadlines: ReadonlyMap<string, number> = new Map();
 
   judge(view: ServiceView, verdict: Verdict, nowMs: number): Verdict {
@@ -20,6 +20,18 @@ export class StrandedTasks {
     const known = this.#deadlines;
     const deadlines = new Map<string, number>();
     this.#deadlines = deadlines;
+    // A global service has no tasks for the nodes that are down, so it looks complete.
+    const nowhere =
+      verdict.kind === "done" && service?.spec.global !== undefined
+        ? findDownNodes(view, service.spec.task)
+        : undefined;
+    if (nowhere !== undefined) {
+      const checkAtMs = known.get("") ?? nowMs + graceMs;
+      deadlines.set("", checkAtMs);
+      return nowMs < checkAtMs
+        ? { kind: "under-way", checkAtMs }
+        : { kind: "stranded", why: `it ${nowhere}` };
+    }
     // A hook does not need the old tasks, and has its own timeout.
     if (verdict.kind !== "under-way" || service === undefined || findHoldReason(service) === "hook")
       return verdict;
@@ -50,10 +62,14 @@ function findObstacle(view: ServiceView, task: Task): string | undefined {
   if (node !== undefined) return describeDownNode(node);
   if (task.status.state !== "PENDING" || task.nodeId !== "") return undefined;
   if (isAwaitingLostNode(task)) return task.status.err;
+  return findDownNodes(view, task.spec);
+}
+
+/** Names the nodes that the constraints allow, if all of them are down. */
+function findDownNodes({ nodes }: ServiceView, spec: TaskSpec): string | undefined {
   const isDown = ({ status }: Node): boolean => status.state === "DOWN";
-  const { nodes } = view;
   if (!nodes.some(isDown)) return undefined;
-  const eligible = nodes.filter((one) => meetsConstraints(task.spec, one));
+  const eligible = nodes.filter((one) => meetsConstraints(spec, one));
   if (eligible.length === 0 || !eligible.every(isDown)) return undefined;
   return `can run only on ${nameSome(eligible.map(nodeName))}, which ${eligible.length === 1 ? "is" : "are"} down`;
 }
