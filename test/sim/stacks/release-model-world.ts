@@ -114,7 +114,12 @@ export class ReleaseWorld extends DeployWorld {
     const line = `stack deploy ${flag === "-d" ? "-d " : ""}shop`;
     const parts = { files: toFiles(this.#release), isKilled };
     const timeout = option === "--timeout" ? count : undefined;
-    await this.oracle.deploy(this.#release, flag, () => this.#ctl(line, parts, timeout));
+    await this.oracle.deploy(this.#release, flag, async () => {
+      const result = await this.#ctl(line, parts, timeout);
+      // The model's services never call each other, so they can be on different networks during a canary.
+      const isSeparating = /Error: .* to both networks/.test(result.stderr);
+      return isSeparating ? await this.#ctl(`${line} --lenient`, parts, timeout) : result;
+    });
   }
 
   #push(name: string): void {

@@ -142,6 +142,85 @@ test("a port moves from a service with a hook only after the hook has passed", a
   expect([swarm.ports("web"), swarm.ports("proxy")]).toEqual([[], [80]]);
 });
 
+test("a change of mode does not remove a service before its hook", async () => {
+  const swarm = new StackSwarm();
+  await swarm.deploy({ web: { image: "app:1" } });
+  const web = { image: "app:2", deploy: { mode: "global" }, ...hook("false") };
+  expect(await swarm.deploy({ web }, 1)).toContain("removed before its pre-deploy hook has run");
+  expect(swarm.images("shop_web")).toBe("app:1");
+});
+
+test("a dependency with the code of a hook's service waits for the hook", async () => {
+  const swarm = new StackSwarm();
+  const pair = (VERSION, command) => ({
+    worker: { image: "app:1", environment: { VERSION } },
+    web: { image: "app:1", environment: { VERSION }, depends_on: ["worker"], ...hook(command) },
+  });
+  await swarm.deploy(pair("1", "migrate"));
+  await swarm.deploy(pair("2", "false"), 7);
+  expect(swarm.started).toEqual(["web-hook app:1"]);
+});
+
+test.each(["resume shop_web", "update shop_web --limit-memory 64M"])(
+  "service %s does not release a part of a failed deployment",
+  async (command) => {
+    const swarm = new StackSwarm();
+    await swarm.deploy(shop(1));
+    await swarm.deploy(shop(2, "migrate", "false"), 7);
+    expect(await swarm.ctl(`service ${command}`, {}, 1)).toContain("stack rollback shop");
+    await swarm.ctl("service scale shop_web=2 shop_api=2");
+    expect([swarm.images("shop_web"), swarm.images("shop_api")]).toEqual([
+      "app:1 app:1",
+      "api:1 api:1",
+    ]);
+  },
+);
+
+test("a timeout during a hook says that the deployment is unfinished", async () => {
+  const swarm = new StackSwarm();
+  await swarm.deploy(shop(1));
+  expect(await swarm.deploy(shop(2), 9, "--timeout 1s")).toContain("run the same command");
+});
+
+describe("the old version keeps its peers", () => {
+  async function deployOn(swarm, name, web, exitCode) {
+    const services = { db: { image: "db:1" }, web: { image: "app:1", depends_on: ["db"], ...web } };
+    const text = JSON.stringify({ services, networks: { default: { name } } });
+    const output = await swarm.ctl("stack deploy shop", { "compose.yaml": text }, exitCode);
+    const { networks } = swarm.service("db").spec.task;
+    const names = networks.map(({ target }) => swarm.view.get("network", target));
+    return { output, networks: names.map(({ spec }) => spec.annotations.name) };
+  }
+
+  test("on their old network until the hook has passed", async () => {
+    const swarm = new StackSwarm();
+    await deployOn(swarm, "old", {}, 0);
+    for (const _ of [1, 2])
+      expect((await deployOn(swarm, "new", hook("false"), 7)).networks).toEqual(["new", "old"]);
+    expect((await deployOn(swarm, "new", hook("migrate"), 0)).networks).toEqual(["new"]);
+  });
+
+  test("during a canary, or the deployment is rejected", async () => {
+    const swarm = new StackSwarm();
+    await deployOn(swarm, "old", canary, 0);
+    expect(await deployOn(swarm, "new", canary, 1)).toEqual({
+      output: expect.stringContaining("attach services.db to both networks"),
+      networks: ["old"],
+    });
+  });
+
+  test("that are pruned, until the canaries are promoted", async () => {
+    const swarm = new StackSwarm();
+    await swarm.deploy({ web: { image: "app:1", ...canary }, cache: { image: "cache:1" } });
+    const next = { web: { image: "app:2", ...canary } };
+    expect(await swarm.deploy(next, 0, "--prune")).toContain("shop_cache is kept");
+    await swarm.ctl("stack promote shop");
+    expect(swarm.images("shop_cache")).toBe("cache:1");
+    await swarm.deploy(next, 0, "--prune");
+    expect(swarm.service("cache")).toBeUndefined();
+  });
+});
+
 test("under an older manager, the other services still wait for the hooks", async () => {
   const swarm = Object.assign(new StackSwarm(), { isOlder: true });
   await swarm.deploy(shop(1));
@@ -169,6 +248,17 @@ describe("stack promote", () => {
     expect(await swarm.ctl("stack promote shop", {}, 1)).toContain(
       "none of its services has canaries",
     );
+  });
+
+  test("promotes none if one has been rolled back", async () => {
+    const swarm = new StackSwarm();
+    await swarm.deploy(pair(1));
+    await swarm.deploy(pair(2));
+    await swarm.ctl("service rollback shop_api");
+    expect(await swarm.ctl("stack promote shop", {}, 1)).toContain("was rolled back");
+    expect(swarm.images("shop_web")).toContain("web:1");
+    await swarm.ctl("stack promote --force shop");
+    expect(swarm.images("shop_web")).toBe("web:2 web:2");
   });
 
   test("promotes none if one has failed", async () => {

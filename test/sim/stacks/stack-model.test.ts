@@ -74,7 +74,9 @@ async function deployAlone(world: DeployWorld, file: FileModel): Promise<void> {
   const isEmpty = diff.stdout === "Stack shop is up to date\n";
   if (isEmpty) note("empty diff");
   // A deployment that fails stops before the rest of its plan.
-  if (isEmpty || result.exitCode === 0) expect(result.writes.length === 0, output).toBe(isEmpty);
+  if (!isEmpty && result.exitCode === 0) expect(result.writes, output).not.toEqual([]);
+  // The history may still lack the outcome of a deployment that was interrupted or has failed.
+  if (isEmpty) expect([[], ["UpdateResource"]], output).toContainEqual(result.writes);
   if (isBroken(file)) {
     expect([7, 8], output).toContain(result.exitCode);
     return;

@@ -24,9 +24,13 @@ export const waitFlags: FlagRecords<WaitFlags> = {
 export async function waitAsFlagged(
   context: CommandContext,
   flags: FlagValues<WaitFlags>,
-  awaited: { readonly service?: Service | undefined; readonly isRollback?: boolean },
+  awaited: {
+    readonly service?: Service | undefined;
+    readonly isRollback?: boolean;
+    readonly isScaling?: boolean;
+  },
 ): Promise<void> {
-  const { service, isRollback = false } = awaited;
+  const { service } = awaited;
   if (service === undefined) return;
   if (isCronJob(service.spec)) {
     if (flags.quiet !== true)
@@ -35,7 +39,7 @@ export async function waitAsFlagged(
   }
   if (flags.detach !== true) {
     const { awaitService } = await import("../operations/service/await-service.ts");
-    await awaitService(context, { service, isRollback, isQuiet: flags.quiet });
+    await awaitService(context, { ...awaited, service, isQuiet: flags.quiet });
   }
   // The operation has succeeded, so ignore a failure of this check.
   await tellNowhere(context, service).catch(() => undefined);

@@ -4,7 +4,12 @@ import { isDeepStrictEqual } from "node:util";
 import type { Service, Task } from "@swarmkit/proto/types";
 import { defaultUpdateMonitorMs, fromDuration, isWanted } from "@swarmkit/spec";
 import { readPolicy } from "@swarmkit/spec/policies";
-import { findHoldReason, type HoldReason, promoteAfterPolicy } from "@swarmkit/spec/releases";
+import {
+  awaitsHook,
+  findHoldReason,
+  type HoldReason,
+  promoteAfterPolicy,
+} from "@swarmkit/spec/releases";
 import type { Instances } from "./count-instances.ts";
 import type { ServiceView } from "./service-view.ts";
 
@@ -41,6 +46,8 @@ export interface Situation {
   readonly lastStartMs: number | undefined;
   /** The reason for an automatic rollback. Undefined for a requested rollback. */
   readonly rolledBackWhy: string | undefined;
+  /** The user has only scaled the service, which does not wait for a hook. */
+  readonly isScaling?: boolean | undefined;
 }
 
 export function judge(situation: Situation): Verdict {
@@ -50,9 +57,14 @@ export function judge(situation: Situation): Verdict {
   if (view.isOutdated) return { kind: "under-way" };
   const { state, message = "" } = service.updateStatus ?? {};
   const hold = findHoldReason(service);
+  if ((awaitsHook(service) || hold === "staged") && situation.isScaling === true)
+    return { kind: hasAllTasks(view, service) ? "done" : "under-way" };
   if (hold === "hook") return { kind: "under-way" };
   if (hold === "staged") return { kind: "done" };
-  if (hold === "promotion") return { kind: awaitsUser(view, service) ? "done" : "under-way" };
+  if (hold === "promotion") {
+    const hasTimer = Number.isFinite(readPolicy(promoteAfterPolicy, service.spec));
+    return { kind: !hasTimer && hasAllTasks(view, service) ? "done" : "under-way" };
+  }
   if (state === "PAUSED" || state === "ROLLBACK_PAUSED") {
     const why = explain(view, message);
     return { kind: "paused", why, wayBack: findWayBack(service), ...(hold && { hold }) };
@@ -78,8 +90,8 @@ export function hasHookFailed(verdict: Verdict): boolean {
   return verdict.kind === "paused" && verdict.hold === "hook-failed";
 }
 
-/** Whether the held service has all its tasks, of either version, and no timer will promote it. */
-function awaitsUser(view: ServiceView, { spec }: Service): boolean {
+/** Whether the held service has all its tasks, of either version. */
+function hasAllTasks(view: ServiceView, { spec }: Service): boolean {
   const { tasks } = view;
   // The hold keeps the update from doing anything for an old replica that has no node.
   const isLeftWaiting = (task: Task): boolean =>
@@ -90,7 +102,6 @@ function awaitsUser(view: ServiceView, { spec }: Service): boolean {
     tasks.filter(({ desiredState }) => desiredState !== "REMOVE").map(({ slot }) => slot),
   );
   return (
-    !Number.isFinite(readPolicy(promoteAfterPolicy, spec)) &&
     slots.size >= (spec.replicated?.replicas ?? 0) &&
     tasks.filter(isWanted).every((task) => isRunning(task) || isLeftWaiting(task))
   );

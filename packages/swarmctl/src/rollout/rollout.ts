@@ -16,6 +16,7 @@ export interface RolloutOptions {
   readonly sinceIndex: number;
   /** The user requested a rollback. */
   readonly isRollback: boolean;
+  readonly isScaling?: boolean | undefined;
   readonly nodeNames: NamesById;
   readonly nowMs: number;
 }
@@ -61,6 +62,7 @@ export class Rollout {
       beganMs: this.#options.nowMs,
       lastStartMs: this.#lastStartMs,
       rolledBackWhy: this.#rolledBackWhy,
+      isScaling: this.#options.isScaling,
     });
     const verdict = this.#stranded.judge(view, judged, nowMs);
     const places = Map.groupBy(tasks, placeOf);

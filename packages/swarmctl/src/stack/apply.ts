@@ -83,7 +83,9 @@ class Deployment {
     if (count(changes) + plan.removals.length + this.#early.size > 0) {
       await this.#record.claim();
       this.#hasClaimed = true;
-      await this.#converge();
+      await this.#converge().catch((error: unknown) => {
+        throw this.#explainStop(error);
+      });
     }
     if (!this.#options.isDetached) {
       const names = new Set(plan.services.map(({ wanted }) => wanted.name));
@@ -115,6 +117,17 @@ class Deployment {
       }
       await this.#planAgain();
     }
+  }
+
+  /** The managers finish the updates that have started, but only this command starts the others. */
+  #explainStop(error: unknown): unknown {
+    if (!(error instanceof CliError) || !["interrupted", "timeout"].includes(error.kind))
+      return error;
+    if (count(this.#pending()) === 0) return error;
+    const why = error.kind === "timeout" ? `${error.parts.why}, but ` : "";
+    const remedy = `run the same command to finish it, or 'swarmctl stack rollback ${this.#prepared.plan.stack}' to undo it`;
+    const parts = { ...error.parts, why: `${why}the stack's deployment is unfinished`, remedy };
+    return new CliError(error.kind, parts, { cause: error });
   }
 
   #pending(): Changes {
@@ -149,6 +162,12 @@ class Deployment {
     const waits = isMoreToCome || !this.#options.isDetached;
     if (waits && this.#options.isDetached && !this.#options.isQuiet)
       this.#context.tell("Waiting for the pre-deploy hooks before the other services change\n");
+    const starting = first.flatMap(({ wanted }) => (hooks.has(wanted.name) ? [] : [wanted.name]));
+    const updated = input.initial.services.map(nameOf).filter((name) => starting.includes(name));
+    if (updated.length > 0 && !this.#options.isQuiet)
+      this.#context.tell(
+        `Updating before the hooks, which depend on them: ${updated.join(", ")}\n`,
+      );
     const changed = new Set([
       ...first.map(({ wanted }) => wanted.name),
       ...this.#written,

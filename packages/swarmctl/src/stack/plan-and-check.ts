@@ -2,6 +2,7 @@
 import type { Problems } from "@swarmkit/spec/compose";
 import { CliError } from "../base/errors.ts";
 import type { CommandContext } from "../framework/context.ts";
+import { checkHolds } from "./check-holds.ts";
 import { checkOwners } from "./check-owners.ts";
 import { checkPlacement } from "./check-placement.ts";
 import { checkAliases, checkBinds, checkPlan, checkPorts } from "./check-plan.ts";
@@ -81,6 +82,7 @@ async function findProblems(
   // Stop at the first group of checks with errors. Later groups would report the same problems again.
   if (problems.count("error") > 0) return;
   checkPlan(plan, stack, present, problems);
+  checkHolds(plan.services, problems);
   checkVolumes(plan, stack, present, problems);
   checkSharedVolumes(plan, present, problems);
   checkPorts(input, problems);

@@ -2,7 +2,7 @@
 // until then.
 
 import { getCodec } from "@swarmkit/proto";
-import type { Service } from "@swarmkit/proto/types";
+import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isJob, isWanted } from "@swarmkit/spec";
 import { affinityPolicy, isMatched } from "@swarmkit/spec/placement";
 import { readPolicy } from "@swarmkit/spec/policies";
@@ -32,14 +32,14 @@ export function findEarlyRoles(
   }
   const running = tasks.filter((task) => isWanted(task) && task.status.state === "RUNNING");
   const runningIds = new Set(running.map(({ serviceId }) => serviceId));
-  const newImages = new Set([...hooked].flatMap((step) => findNewImage(step) ?? []));
+  const sources = new Set([...hooked].flatMap(listSources));
   const migrated = new Set<string>();
   const roles: (readonly [string, EarlyRole])[] = [];
   for (const step of steps) {
     const { name, dependencies } = step.wanted;
     const followsHook = [...dependencies.keys()].some((other) => migrated.has(other));
-    if (hooked.has(step) || followsHook || newImages.has(findNewImage(step) ?? ""))
-      migrated.add(name);
+    const hasSameCode = step.kind === "update" && listSources(step).some((it) => sources.has(it));
+    if (hooked.has(step) || followsHook || hasSameCode) migrated.add(name);
     // A hook can make do with the old version of a service that itself needs the migration.
     const hasOldVersion =
       (step.kind === "keep" || step.kind === "update") &&
@@ -65,8 +65,8 @@ function findFollowed(step: ServiceStep, steps: readonly ServiceStep[]): readonl
 }
 
 /**
- * Returns the part of a change that is made before the hooks have passed, or undefined. Other services keep their ports
- * and routes until then, and a renamed service keeps running while its successor's hook runs.
+ * Returns the part of a change that is made before the hooks have passed, or undefined. Other services keep their ports,
+ * routes and peers until then, and a renamed service keeps running while its successor's hook runs.
  */
 export function toEarlyChange(
   change: ServiceChange,
@@ -81,8 +81,25 @@ export function toEarlyChange(
     const hasSameName = nameOf(change.service).toLowerCase() === name.toLowerCase();
     return role === "start" || hasSameName ? change : undefined;
   }
-  const spec = withoutContested(change.spec, present);
+  const uncontested = withoutContested(change.spec, present);
+  const isMoving = change.kind === "update" && role === "start" && !isJob(change.spec);
+  const spec = isMoving ? withUsedNetworks(uncontested, change.service, present) : uncontested;
   return spec === change.spec ? change : { ...change, spec };
+}
+
+/** Keeps the service on the networks where the old versions of other services reach it. */
+function withUsedNetworks(spec: ServiceSpec, service: Service, present: Present): ServiceSpec {
+  const targetsOf = (one: ServiceSpec | undefined): readonly string[] =>
+    one?.task.networks.map(({ target }) => target) ?? [];
+  const others = present.services.filter(({ id }) => id !== service.id);
+  const used = new Set(
+    others.flatMap((other) => targetsOf(isAtHook(other) ? other.previousSpec : other.spec)),
+  );
+  const kept = service.spec.task.networks.filter(
+    ({ target }) => used.has(target) && !targetsOf(spec).includes(target),
+  );
+  if (kept.length === 0) return spec;
+  return { ...spec, task: { ...spec.task, networks: [...spec.task.networks, ...kept] } };
 }
 
 function runsHook(step: ServiceStep): boolean {
@@ -97,11 +114,9 @@ function isAtHook(service: Service): boolean {
   return awaitsHook(service) || findHoldReason(service) === "staged";
 }
 
-/** Services that are built from one directory have images with different names and the same digest. */
-function findNewImage(step: ServiceStep): string | undefined {
-  if (step.kind !== "keep" && step.kind !== "update") return undefined;
-  const { previousSpec, spec } = step.service;
-  const before = (isAtHook(step.service) ? previousSpec : spec)?.task.container?.image;
-  const after = (step.kind === "keep" ? spec : step.spec).task.container?.image;
-  return before === after ? undefined : after?.split("@").at(-1);
+/** Identifies the service's code. Images of one build have different names and the same digest. */
+function listSources(step: ServiceStep): readonly string[] {
+  const { task } = step.kind === "keep" ? step.service.spec : step.spec;
+  const sources = [task.container?.image.split("@").at(-1), step.wanted.build?.source];
+  return sources.filter((source) => source !== undefined);
 }

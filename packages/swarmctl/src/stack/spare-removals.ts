@@ -32,10 +32,13 @@ export function listSafeRemovals(
   // The state before this deployment becomes a revision too, if another client has made it.
   const specs = [...(lastGood?.specs ?? []), ...before];
   const needed = new Set(specs.flatMap((spec) => listReferences(spec)).map(([id]) => id));
+  // The tasks that a hold keeps on the old version may still call a pruned service.
+  if (hasHeldService(present, stack))
+    for (const { id, kind } of removals) if (kind === "service") needed.add(id);
   for (const { id, isOldVersion, kind, name } of removals) {
     if (needed.has(id) && isOldVersion !== true)
       tell(
-        `Note: ${kind} ${name} is kept for a rollback; deploy with --prune again when the update has completed\n`,
+        `Note: ${kind} ${name} is kept for ${kind === "service" ? "the old version" : "a rollback"}; deploy with --prune again when the update has completed\n`,
       );
   }
   return removals.filter(({ id }) => !needed.has(id));

@@ -71,6 +71,7 @@ export function convertBuild(input: ServiceInput, report: ServiceReport): StackB
     image,
     pushedName,
     words,
+    source: JSON.stringify([context, inline ?? file]),
     input: inline ?? "",
     variables: secrets.variables,
     platform,

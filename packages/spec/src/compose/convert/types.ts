@@ -91,6 +91,8 @@ export interface StackBuild {
   readonly pushedName: string;
   /** The arguments of `docker build`, without the platform. */
   readonly words: readonly string[];
+  /** Equal for builds from one context and Dockerfile, whatever their targets and arguments. */
+  readonly source: string;
   /** For standard input: an inline Dockerfile. */
   readonly input: string;
   /** Environment variables with the values of build secrets. */

@@ -43,7 +43,8 @@ export const serviceScale: AnyCommand = defineCommand<DryRunFlags & WaitFlags>({
       changed.push(response.service);
       context.write(`${service.id}\n`);
     }
-    for (const service of changed) await waitAsFlagged(context, flags, { service });
+    for (const service of changed)
+      await waitAsFlagged(context, flags, { service, isScaling: true });
   },
 });
 

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { getCodec } from "@swarmkit/proto";
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import { isSameVersion } from "@swarmkit/spec/releases";
 import { parseName } from "../../args/text.ts";
 import { CliError, usageError } from "../../base/errors.ts";
 import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../flags/dry-run.ts";
@@ -15,6 +16,7 @@ import { type MessageFlag, messageFlag, recordMessage } from "../../history/mess
 import { findService } from "../../operations/find-object.ts";
 import { changeService } from "../../operations/service/change-service.ts";
 import { checkPolicies } from "../../operations/service/check-policies.ts";
+import { refuseStaged } from "../../operations/service/refuse-staged.ts";
 import { warnOfNestedVolumes } from "../../operations/task/check-image-volumes.ts";
 import { toUpdate } from "../../operations/task-plan.ts";
 import { findChange, flagsOf } from "../../service-settings/table.ts";
@@ -58,6 +60,8 @@ export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & DryRunFlags & 
       context.write(`${service.id}\n`);
       return await waitAsFlagged(context, flags, { service });
     }
+    if (!isSameVersion(change(service.spec).task, service.spec.task))
+      refuseStaged(service, "update");
     await checkPolicies(context, change(service.spec), service.spec);
     if (flags.quiet !== true) tellUnpacked(context, change(service.spec), service.spec);
     if (isDryRun(flags))

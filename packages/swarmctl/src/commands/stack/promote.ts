@@ -2,8 +2,11 @@ import type { Service } from "@swarmkit/proto/types";
 import { awaitsHook, findHoldReason, hasCanaries } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
 import { type WaitFlags, waitFlags } from "../../flags/wait-flags.ts";
+import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { nameOf } from "../../stack/present.ts";
+import { isMixed, judgeHistory } from "../../stack/judge-revisions.ts";
+import { loadPresent, nameOf } from "../../stack/present.ts";
+import { loadStackHistory } from "../../stack/stack-history.ts";
 import { StackWait } from "../../stack/stack-wait.ts";
 import { findStackServices } from "./find-stack.ts";
 
@@ -15,7 +18,10 @@ export const stackPromote: AnyCommand = defineCommand<Flags>({
   summary: "Promote the canaries of all services of a stack, and update their remaining tasks",
   argument: { name: "stack" },
   flags: {
-    force: { kind: "switch", summary: "continue although a canary has failed or is not running" },
+    force: {
+      kind: "switch",
+      summary: "continue although a part of the release has failed or is not running",
+    },
     ...waitFlags,
   },
   async run(context, { names: [stack], flags }) {
@@ -23,6 +29,9 @@ export const stackPromote: AnyCommand = defineCommand<Flags>({
     const held = findPromotable(stack, await findStackServices(context, stack));
     const [serviceId = "", ...otherServiceIds] = held.map(({ id }) => id);
     const force = flags.force === true;
+    // The manager names a canary that has failed and is still there.
+    if (!force && !held.some((one) => findHoldReason(one) === "canary-failed"))
+      await checkDeployment(context, stack);
     await client.call("PromoteUpdate", { serviceId, otherServiceIds, force });
     const wait = new StackWait(context, flags.quiet === true, context.timeoutMs, stack);
     for (const service of await findStackServices(context, stack)) {
@@ -36,6 +45,21 @@ export const stackPromote: AnyCommand = defineCommand<Flags>({
     if (flags.detach !== true) await wait.until(new Set(held.map(nameOf)), () => false);
   },
 });
+
+/** After a service has failed or was rolled back, the remaining canaries are only a part of the release. */
+async function checkDeployment(context: CommandContext, stack: string): Promise<void> {
+  const [history, present] = await Promise.all([
+    loadStackHistory(context.client, stack),
+    loadPresent(context, stack),
+  ]);
+  const judged = judgeHistory(history, present, stack);
+  if (judged.at(-1)?.outcome !== "failed" && !isMixed(judged, present, stack)) return;
+  throw new CliError("failed", {
+    what: `cannot promote stack ${stack}`,
+    why: "a part of its last deployment has failed, was rolled back or is unfinished",
+    remedy: `deploy it again, run 'swarmctl stack rollback ${stack}', or use --force to promote the rest`,
+  });
+}
 
 function findPromotable(stack: string, services: readonly Service[]): readonly Service[] {
   const what = `cannot promote stack ${stack}`;

@@ -11,6 +11,7 @@ export interface Awaited {
   /** The service as returned by the create or update request. */
   readonly service: Service;
   readonly isRollback?: boolean;
+  readonly isScaling?: boolean;
   readonly isQuiet?: boolean | undefined;
 }
 
@@ -23,14 +24,14 @@ export async function awaitService(context: CommandContext, awaited: Awaited): P
 export async function awaitServices(
   context: CommandContext,
   services: readonly Service[],
-  { isQuiet = false, isRollback = false }: Omit<Awaited, "service">,
+  { isQuiet = false, isRollback = false, isScaling = false }: Omit<Awaited, "service">,
 ): Promise<void> {
   const names = services.map(({ spec }) => spec.annotations.name);
   if (names[0] === undefined) return;
   try {
     const watch = await ServicesWatch.open(context, { isQuiet, detectsCrashLoops: false });
     for (const service of services)
-      watch.add({ service, sinceIndex: service.meta.version.index, isRollback });
+      watch.add({ service, sinceIndex: service.meta.version.index, isRollback, isScaling });
     const failure = await watch.until(new Set(names));
     if (failure === undefined) return;
     const { verdict, watched } = failure;

@@ -27,6 +27,7 @@ export interface AddedService {
   readonly sinceIndex: number;
   /** The user requested a rollback, so it does not count as a failure. */
   readonly isRollback: boolean;
+  readonly isScaling?: boolean;
 }
 
 /** The service that ended a wait. The verdict is `under-way` on a timeout. */
@@ -64,10 +65,10 @@ export class ServicesWatch {
   }
 
   /** Adding a service that is already watched keeps its state. */
-  add({ service, sinceIndex, isRollback }: AddedService): void {
+  add({ service, ...added }: AddedService): void {
     if (this.#services.has(service.id)) return;
     const nowMs = this.#context.now();
-    const options = { sinceIndex, isRollback, nodeNames: this.#nodeNames, nowMs };
+    const options = { ...added, nodeNames: this.#nodeNames, nowMs };
     const watched = new WatchedService(service, options, this.#options.detectsCrashLoops);
     this.#services.set(service.id, watched);
   }

@@ -2,6 +2,7 @@ import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { insertDefaults, modeOf } from "@swarmkit/spec";
 import { findManualScaling } from "@swarmkit/spec/autoscale";
 import { readServiceSpec, toDockerService } from "@swarmkit/spec/docker";
+import { isUpdateHeld } from "@swarmkit/spec/releases";
 import { matches, readFilters } from "../../../core/docker-api/filters.ts";
 import { filterKeys, toServiceFilters } from "../../../core/docker-api/list-filters.ts";
 import { type Answer, answerEmpty, answerJson, answerList } from "../http/answer.ts";
@@ -93,8 +94,26 @@ async function updateService(node: DockerApiNode, call: ApiCall): Promise<Answer
   const rollback = readRollback(call);
   const { spec, warnings } = await completeService(read, { call, swarm, stored: found });
   await swarm.call("UpdateService", { serviceId: found.id, serviceVersion, spec, rollback });
-  const all = warnings.concat(findManualScaling(spec, found.spec) ?? []);
+  const all = warnings.concat(
+    findManualScaling(spec, found.spec) ?? [],
+    rollback === "NONE" ? await warnOfHeldCount(swarm, found, spec) : [],
+  );
   return answerJson({ entries: { Warnings: all.length === 0 ? null : all } });
+}
+
+/** Scaling to the held version's count sends the same request as a repeated deployment, which must not apply it. */
+async function warnOfHeldCount(
+  swarm: SwarmClient,
+  before: Service,
+  { annotations, replicated }: ServiceSpec,
+): Promise<readonly string[]> {
+  const wanted = replicated?.replicas;
+  if (wanted === undefined || !isUpdateHeld(before)) return [];
+  const current = (await countTasks(swarm, [before])).get(before.id)?.desiredTasks ?? wanted;
+  const remedy = `run 'swarmctl service scale ${annotations.name}=${wanted}' to change that now`;
+  return current === wanted
+    ? []
+    : [`The service keeps ${current} replicas while its update is held; ${remedy}`];
 }
 
 function readRollback({ query }: ApiCall): "NONE" | "PREVIOUS" {
