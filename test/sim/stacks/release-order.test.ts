@@ -142,6 +142,24 @@ test("a port moves from a service with a hook only after the hook has passed", a
   expect([swarm.ports("web"), swarm.ports("proxy")]).toEqual([[], [80]]);
 });
 
+test.each(["", "-d"])("a rename and its rollback %s never run two writers", async (flag) => {
+  const swarm = new StackSwarm();
+  const deploy = (name) => {
+    const services = { [name]: { image: "db:1", volumes: ["data:/data"] } };
+    const files = { "compose.yaml": JSON.stringify({ services, volumes: { data: {} } }) };
+    return swarm.ctl(`stack deploy ${flag} --prune shop`, files);
+  };
+  const counts = new Set();
+  swarm.onStep = () => counts.add(swarm.view.find("task", { by: "all" }).length);
+  for (const name of ["db", "pg"]) {
+    await deploy(name);
+    swarm.advance(30_000);
+  }
+  await swarm.ctl(`stack rollback ${flag} -y shop`);
+  swarm.advance(30_000);
+  expect([Math.max(...counts), swarm.images("shop_db")]).toEqual([1, "db:1"]);
+});
+
 test("a change of mode does not remove a service before its hook", async () => {
   const swarm = new StackSwarm();
   await swarm.deploy({ web: { image: "app:1" } });
@@ -207,6 +225,17 @@ describe("the old version keeps its peers", () => {
       output: expect.stringContaining("attach services.db to both networks"),
       networks: ["old"],
     });
+  });
+
+  test("that are renamed, or the deployment is rejected", async () => {
+    const swarm = new StackSwarm();
+    const pair = (name, more = {}) => ({
+      [name]: { image: "db:1", ports: ["5432:5432"], ...more },
+      web: { image: `app:${name}`, depends_on: [name], ...hook("migrate") },
+    });
+    await swarm.deploy(pair("db"));
+    expect(await swarm.deploy(pair("pg"), 1, "--prune")).toContain("the network alias db");
+    await swarm.deploy(pair("pg", { networks: { default: { aliases: ["db"] } } }), 0, "--prune");
   });
 
   test("that are pruned, until the canaries are promoted", async () => {

@@ -1,17 +1,24 @@
 // Finds the changes that would take something from an old version while a hook or a canary keeps it running.
-import type { ServiceSpec } from "@swarmkit/proto/types";
+import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { wantedNetworks } from "@swarmkit/spec";
 import type { Problems } from "@swarmkit/spec/compose";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { canaryPolicy, isUpdateHeld, preDeployPolicy } from "@swarmkit/spec/releases";
+import { dependenciesOf } from "@swarmkit/spec/stack";
+import type { ServiceChange } from "./list-changes.ts";
+import { nameOf } from "./present.ts";
 import type { ServiceStep } from "./service-plan.ts";
 
 type Noting = Pick<Problems, "cannot" | "warn">;
 type Update = Extract<ServiceStep, { kind: "update" }>;
 
-export function checkHolds(steps: readonly ServiceStep[], problems: Noting): void {
+export function checkHolds(
+  steps: readonly ServiceStep[],
+  changes: readonly ServiceChange[],
+  problems: Noting,
+): void {
   for (const step of steps) {
-    if (step.kind !== "replace" || readPolicy(preDeployPolicy, step.spec) === "") continue;
+    if (step.kind !== "replace" || !hasHook(step)) continue;
     problems.cannot(step.wanted.place, {
       what: `services.${step.wanted.key} would be removed before its pre-deploy hook has run`,
       why: "a change of its mode recreates the service",
@@ -20,13 +27,38 @@ export function checkHolds(steps: readonly ServiceStep[], problems: Noting): voi
   }
   const updates = steps.filter((step) => step.kind === "update");
   const unheld = updates.filter((step) => !hasCanary(step));
-  for (const held of updates.filter(hasCanary))
-    for (const other of unheld) checkSeparation(held, other, problems);
+  for (const step of updates.filter(hasCanary))
+    for (const other of unheld) checkSeparation(step, other, problems);
+  const held = updates.filter((step) => hasCanary(step) || hasHook(step));
+  for (const change of changes) {
+    const successor = steps.find(({ wanted }) => wanted === change.wanted);
+    if (change.kind === "remove" && successor?.kind === "create")
+      checkRename(change.service, successor, held, problems);
+  }
+}
+
+/** A pruned service is removed before its successor starts, and its name goes with it. */
+function checkRename(
+  old: Service,
+  { spec, wanted }: Extract<ServiceStep, { kind: "create" }>,
+  held: readonly Update[],
+  problems: Noting,
+): void {
+  const aliasesOf = ({ task }: ServiceSpec): readonly string[] =>
+    task.networks.flatMap(({ aliases }) => aliases);
+  const lost = aliasesOf(old.spec).find((alias) => !aliasesOf(spec).includes(alias));
+  const client = held.find(({ service }) => dependenciesOf(findOldSpec(service)).has(nameOf(old)));
+  if (lost === undefined || client === undefined) return;
+  problems.cannot(wanted.place, {
+    what: `services.${wanted.key} replaces ${nameOf(old)}, on which the running services.${client.wanted.key} depends`,
+    why: `its old version could not reach "${lost}" during the hook or the canary`,
+    remedy: `give services.${wanted.key} the network alias ${lost} until the next deployment`,
+  });
 }
 
 /** A service without canaries moves to its new networks at once, and the other's old tasks stay behind. */
 function checkSeparation({ service, spec, wanted }: Update, other: Update, problems: Noting): void {
-  const old = (isUpdateHeld(service) ? service.previousSpec : undefined) ?? service.spec;
+  const old = findOldSpec(service);
   const arePeers = sharesNetwork(old, other.service.spec) && sharesNetwork(spec, other.spec);
   if (!arePeers || sharesNetwork(old, other.spec)) return;
   const { key, place } = other.wanted;
@@ -39,6 +71,14 @@ function checkSeparation({ service, spec, wanted }: Update, other: Update, probl
     wanted.dependencies.has(other.wanted.name) || other.wanted.dependencies.has(wanted.name);
   if (isNeeded) problems.cannot(place, problem);
   else problems.warn(place, problem);
+}
+
+function findOldSpec(service: Service): ServiceSpec {
+  return (isUpdateHeld(service) ? service.previousSpec : undefined) ?? service.spec;
+}
+
+function hasHook({ spec }: Pick<Update, "spec">): boolean {
+  return readPolicy(preDeployPolicy, spec) !== "";
 }
 
 function hasCanary({ spec }: Update): boolean {

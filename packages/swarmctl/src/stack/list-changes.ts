@@ -94,7 +94,6 @@ function changeVolume(step: VolumeStep): readonly ObjectChange[] {
 function changeServices({ services, removals }: StackPlan, present: Present): ServiceChange[] {
   const prunedIds = new Set(removals.map(({ id }) => id));
   const pruned = new Set(present.services.filter(({ id }) => prunedIds.has(id)));
-  const hostId = present.networks.find((network) => nameOf(network) === "host")?.id;
   const leaving = findReleases(services);
   const changes: ServiceChange[] = [];
   const done = new Set<string>();
@@ -106,7 +105,7 @@ function changeServices({ services, removals }: StackPlan, present: Present): Se
     const { wanted, spec } = step;
     done.add(wanted.name);
     for (const service of pruned) {
-      if (!competes(service, spec, hostId)) continue;
+      if (!competes(service, spec, present)) continue;
       changes.push({ wanted, kind: "remove", service });
       pruned.delete(service);
     }
@@ -159,11 +158,12 @@ function keepClaims(spec: ServiceSpec, isKept: (key: string) => boolean): Servic
 }
 
 /**
- * A pruned service keeps running until the new ones are up, unless they need the same name, port, route or writable
+ * A removed service keeps running until the new ones are up, unless they need the same name, port, route or writable
  * storage. Reservations and host networking also count as conflicts, because free capacity and the ports in use are
  * unknown.
  */
-function competes(old: Service, spec: ServiceSpec, hostId: string | undefined): boolean {
+export function competes(old: Service, spec: ServiceSpec, { networks }: Present): boolean {
+  const hostId = networks.find((network) => nameOf(network) === "host")?.id;
   const isOnHost = (one: ServiceSpec): boolean =>
     wantedNetworks(one.task, one).some(({ target }) => target === hostId);
   const listens = (one: ServiceSpec): boolean => isOnHost(one) || portKeys(one).length > 0;

@@ -82,7 +82,7 @@ async function findProblems(
   // Stop at the first group of checks with errors. Later groups would report the same problems again.
   if (problems.count("error") > 0) return;
   checkPlan(plan, stack, present, problems);
-  checkHolds(plan.services, problems);
+  checkHolds(plan.services, changes.services, problems);
   checkVolumes(plan, stack, present, problems);
   checkSharedVolumes(plan, present, problems);
   checkPorts(input, problems);

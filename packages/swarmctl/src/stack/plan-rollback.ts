@@ -11,6 +11,7 @@ import { findLostImages } from "../history/obstacles.ts";
 import { toRestoredSpec } from "../history/restored-spec.ts";
 import type { Line } from "./format-plan.ts";
 import { isSameRelease, specsOf } from "./judge-revisions.ts";
+import { competes } from "./list-changes.ts";
 import { placeholderId } from "./plan.ts";
 import { byName, nameOf, ofStack, type Present } from "./present.ts";
 import { sortByDependencies } from "./service-order.ts";
@@ -70,13 +71,13 @@ export async function planRollback(
     context.client,
     restored.flatMap((step) => (step.kind === "remove" ? [] : [step.spec])),
   );
-  // Removals come last, unless a restored service needs a port, a route or the name of a removed one.
-  const steps = [...restored, ...removed];
-  const reordered = [...removed, ...restored];
-  const isValid = (await findRefusals(context, steps)).length === 0;
-  const reasons = [...lost.values(), ...(isValid ? [] : await findRefusals(context, reordered))];
+  const first = removed.filter(({ service }) =>
+    restored.some((step) => step.kind !== "remove" && competes(service, step.spec, present)),
+  );
+  const steps = [...first, ...restored, ...removed.filter((step) => !first.includes(step))];
+  const reasons = [...lost.values(), ...(await findRefusals(context, steps))];
   if (reasons.length > 0) throw refuse(reasons);
-  return isValid ? steps : reordered;
+  return steps;
 }
 
 /** Returns the specs that the stack has after the steps. */

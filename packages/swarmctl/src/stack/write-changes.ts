@@ -42,7 +42,7 @@ export async function writeObject(
 export async function writeService(
   context: CommandContext,
   change: ServiceChange,
-  { isDetached, isQuiet }: WriteOptions,
+  { isQuiet }: WriteOptions,
   isStaged = false,
 ): Promise<Service | undefined> {
   const say = (line: string): void => context.write(isQuiet ? "" : `${line}\n`);
@@ -74,7 +74,8 @@ export async function writeService(
     case "remove": {
       const { service } = change;
       const removal = { kind: "service" as const, id: service.id, name: nameOf(service) };
-      await removeParts(context, [removal], { isQuiet, waits: !isDetached });
+      // Even a detached deployment waits, because the successor may write to the same volume.
+      await removeParts(context, [removal], { isQuiet, waits: true });
       return undefined;
     }
   }

@@ -107,7 +107,9 @@ async function apply(
     await record.check();
     if (step.kind === "remove") {
       const removal = { kind: "service", id: step.service.id, name: nameOf(step.service) } as const;
-      await removeParts(context, [removal], { isQuiet, waits: !isDetached });
+      // A service that is restored later may write to the same volume.
+      const waits = !isDetached || index < lastRestored;
+      await removeParts(context, [removal], { isQuiet, waits });
       continue;
     }
     const service = await restore(context, step, cause);
