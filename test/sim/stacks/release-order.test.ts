@@ -160,6 +160,16 @@ test.each(["", "-d"])("a rename and its rollback %s never run two writers", asyn
   expect([Math.max(...counts), swarm.images("shop_db")]).toEqual([1, "db:1"]);
 });
 
+test.each([0, 60_000])("a rollback that timed out %i ms ago can be repeated", async (elapsedMs) => {
+  const swarm = new StackSwarm();
+  const deploy = { replicas: 2, rollback_config: { delay: "10s" } };
+  for (const image of ["app:1", "app:2"]) await swarm.deploy({ web: { image, deploy } });
+  await swarm.ctl("stack rollback --timeout 3s shop", {}, 9);
+  swarm.advance(elapsedMs);
+  await swarm.ctl("stack rollback shop");
+  expect(swarm.images("shop_web")).toBe("app:1 app:1");
+});
+
 test("a change of mode does not remove a service before its hook", async () => {
   const swarm = new StackSwarm();
   await swarm.deploy({ web: { image: "app:1" } });

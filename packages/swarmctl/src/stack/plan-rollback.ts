@@ -22,6 +22,17 @@ export type RollbackStep =
   | { readonly kind: "update"; readonly service: Service; readonly spec: ServiceSpec }
   | { readonly kind: "remove"; readonly service: Service };
 
+export function toRollbackCause({ number }: StackRevision): string {
+  return `rollback to ${number}`;
+}
+
+/** Repeating a rollback that no command has seen succeed must not return to the version that it was leaving. */
+export function findUnfinishedTarget(stored: readonly StackRevision[]): number | undefined {
+  const latest = stored.at(-1);
+  if (latest === undefined || latest.outcome === "deployed") return undefined;
+  return stored.find((one) => toRollbackCause(one) === latest.cause)?.number;
+}
+
 /** Returns the newest successful deployment that differs from what the stack runs now, given a judged history. Throws CliError. */
 export function chooseRevision(
   history: readonly StackRevision[],

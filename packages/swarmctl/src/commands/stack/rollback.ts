@@ -18,8 +18,10 @@ import {
   applySteps,
   chooseRevision,
   describeStep,
+  findUnfinishedTarget,
   planRollback,
   type RollbackStep,
+  toRollbackCause,
 } from "../../stack/plan-rollback.ts";
 import { loadPresent, nameOf } from "../../stack/present.ts";
 import { withRevision } from "../../stack/record-revision.ts";
@@ -54,10 +56,11 @@ export const stackRollback: AnyCommand = defineCommand<Flags>({
       loadPresent(context, stack),
     ]);
     const judged = judgeHistory(history, present, stack);
+    const to = flags.to ?? findUnfinishedTarget(history);
     const revision =
-      flags.to === undefined
+      to === undefined
         ? chooseRevision(judged, present, stack)
-        : findRevision(judged, flags.to, { kind: "stack", name: stack });
+        : findRevision(judged, to, { kind: "stack", name: stack });
     const steps = await planRollback(context, present, stack, revision);
     if (revision.isUnreleased && flags.force !== true) {
       const what = `cannot roll back stack ${stack} to revision ${revision.number}`;
@@ -76,7 +79,7 @@ export const stackRollback: AnyCommand = defineCommand<Flags>({
     if (steps.length === 0) return await awaitRest();
     const lost = steps.flatMap((step) => (step.kind === "remove" ? [nameOf(step.service)] : []));
     if (flags.yes !== true) await confirmRemoval(context, lost, { what: "nothing was changed" });
-    const cause = `rollback to ${revision.number}`;
+    const cause = toRollbackCause(revision);
     const specs = applySteps(specsOf(present, stack), steps);
     const record = new DeploymentRecord(context, stack, cause);
     const { message = "" } = flags;
