@@ -257,6 +257,11 @@ describe("the old version keeps its peers", () => {
     expect(swarm.images("shop_cache")).toBe("cache:1");
     await swarm.deploy(next, 0, "--prune");
     expect(swarm.service("cache")).toBeUndefined();
+    await swarm.ctl("stack rollback shop");
+    expect([swarm.images("shop_web"), swarm.images("shop_cache")]).toEqual([
+      "app:1 app:1",
+      "cache:1",
+    ]);
   });
 });
 

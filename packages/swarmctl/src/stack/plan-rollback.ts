@@ -44,7 +44,8 @@ export function chooseRevision(
   if (isLatestGood && !isSameRelease(latest, specsOf(present, stack))) return latest;
   // After an automatic rollback the stack already runs the last good revision, and going further would be a surprise.
   const isEarlier = (one: StackRevision): boolean =>
-    !isLatestGood || !isSameRelease(one, latest.specs ?? [], { comparesReplicas: true });
+    !isLatestGood ||
+    !isSameRelease(withoutSpared(one), latest.specs ?? [], { comparesReplicas: true });
   const found = history
     .slice(0, -1)
     .findLast((one) => one.outcome === "deployed" && isEarlier(one));
@@ -54,6 +55,12 @@ export function chooseRevision(
     why: "its history has no earlier successful deployment",
     remedy: `run 'swarmctl stack history ${stack}', or deploy the earlier files`,
   });
+}
+
+/** A held deployment leaves its pruned services to the next one, which is not a release of its own. */
+function withoutSpared({ changes, specs }: StackRevision): Pick<StackRevision, "specs"> {
+  const listed = changes.split("; ");
+  return { specs: specs?.filter((spec) => !listed.includes(`${nameOf({ spec })}: removed`)) };
 }
 
 /** Returns the steps in order. Throws CliError with every reason why one of them would fail. */
