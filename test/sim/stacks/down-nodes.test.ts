@@ -58,6 +58,11 @@ test("a global service whose only node is down does not count as running", async
     expect(await swarm.ctl("stack deploy", files(global, 1, db), 7)).toContain(
       "it can run only on node-1, which is down",
     );
+  for (const db of [3, 4]) {
+    await swarm.ctl("stack deploy -d", files(global, 1, db));
+    swarm.advance(10_000);
+  }
+  expect(await swarm.ctl("stack rollback --dry-run shop")).toContain("to revision 1\n");
 });
 
 test("a deployment succeeds if the node returns soon", async () => {

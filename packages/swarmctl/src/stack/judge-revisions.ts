@@ -1,6 +1,6 @@
 // Compares a stack's services with the revisions in its history.
-import type { ServiceSpec } from "@swarmkit/proto/types";
-import { isJob, isWanted } from "@swarmkit/spec";
+import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import { isJob, isWanted, meetsConstraints } from "@swarmkit/spec";
 import {
   describeCurrent,
   isUndecided,
@@ -63,7 +63,15 @@ export function judgeStack(present: Present, stack: string): RevisionOutcome {
   const isRunning = present.tasks.every(
     (task) => !lasting.has(task.serviceId) || !isWanted(task) || task.status.state === "RUNNING",
   );
-  return unfinished ?? (isRunning ? "deployed" : "in progress");
+  const isStranded = services.some((service) => awaitsDownNode(service, present));
+  return unfinished ?? (isRunning && !isStranded ? "deployed" : "in progress");
+}
+
+/** A global service has no tasks on the nodes that are down, so its version may never have run. */
+function awaitsDownNode({ spec }: Service, { nodes }: Present): boolean {
+  if (spec.global === undefined) return false;
+  const eligible = nodes.filter((node) => meetsConstraints(spec.task, node));
+  return eligible.length > 0 && eligible.every(({ status }) => status.state === "DOWN");
 }
 
 export function hasHeldService(present: Present, stack: string): boolean {
