@@ -2,7 +2,12 @@
 import { randomUUID } from "node:crypto";
 import { json } from "node:stream/consumers";
 import type { Node, Service } from "@swarmkit/proto/types";
-import { planCopyRecord, VolumeIndex, type VolumeInspection } from "@swarmkit/spec/local-data";
+import {
+  listGivenUp,
+  planCopyRecord,
+  VolumeIndex,
+  type VolumeInspection,
+} from "@swarmkit/spec/local-data";
 import { hasFeature, indexesVolumes } from "@swarmkit/spec/policies";
 import { type CopyRecord, copyKey, copyRecords } from "@swarmkit/spec/records";
 import { isMoveOver, moveRecords, splitList, volumeRequestPrefix } from "@swarmkit/spec/stateful";
@@ -64,11 +69,13 @@ export async function inspectCopy(
 /** Lets the next command find the volume. A node that keeps markers also reports it by itself, but later. */
 export async function recordImport(client: ControlClient, node: Node, name: string): Promise<void> {
   if ((await inspectCopy(client, node, name)) !== undefined) return;
-  if (!hasVolumeIndex((await client.call("ListNodes", {})).nodes)) return;
+  const { index, isIndexed } = await loadVolumeIndex(client);
+  if (!isIndexed) return;
+  const givenUp = listGivenUp(index.copiesOf(name));
   const place = { name, nodeId: node.id, hostname: node.description?.hostname ?? "" };
   const marker = { dataId: randomUUID(), usedBy: "volume import" };
   await changeCopy(client, place, (old) =>
-    old?.state === "current" && old.presence !== "missing"
+    old?.state === "current" && old.presence !== "missing" && !givenUp.has(old.dataId)
       ? undefined
       : planCopyRecord([], place, "assumed", marker),
   );
