@@ -291,3 +291,24 @@ test.each([
   const task = world.view.find("task", { by: "all" }).find((it) => it.desiredState === "RUNNING");
   expect(`db.1 ${task.status.err || world.hostOf(task.nodeId).name}`).toBe(place);
 });
+
+test("an import over a discarded copy on an older node is separate data", async () => {
+  const steps = [
+    "service move db.1 h3 --no-copy",
+    "volume import data /shop/a.tar --node h1 --replace",
+  ];
+  const { log } = await runSequence({
+    seed: 1,
+    steps: [...db, ...steps],
+    olderHosts: ["h1", "h3"],
+  });
+  expect(log.at(-1).match(/^data separate$/gm)).toHaveLength(2);
+});
+
+test("a move onto the task's own drained node fails, and does not follow the drain's move", async () => {
+  const pinned = sticky("db", "data", "--restart-condition none");
+  const { world } = await run(pinned, "wait 5");
+  await world.do("node drain h1 --move-volumes");
+  await world.do("wait 5");
+  expect(await world.do("service move db.1 h1 --no-copy")).toContain("the drain has taken over");
+});

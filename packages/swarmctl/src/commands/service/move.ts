@@ -1,4 +1,4 @@
-import type { Task } from "@swarmkit/proto/types";
+import type { Resource, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { listVolumeMounts } from "@swarmkit/spec/local-data";
 import { findUnawareManagers } from "@swarmkit/spec/policies";
@@ -12,7 +12,7 @@ import {
 } from "@swarmkit/spec/stateful";
 import { CliError, usageError } from "../../base/errors.ts";
 import type { ControlClient } from "../../client/control-client.ts";
-import { createRecord, listRecords, removeRecord } from "../../client/records.ts";
+import { createRecord, listRecords } from "../../client/records.ts";
 import { type WaitFlags, waitFlags } from "../../flags/wait-flags.ts";
 import { describeMove, describeOldCopies } from "../../format/moves.ts";
 import { type NamesById, nameSome } from "../../format/names.ts";
@@ -66,16 +66,14 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
     const neighbors = await findNeighbors(client, task);
     const moving = skipsCopy ? [task] : findCompanions(task, neighbors);
     await checkImageVolumes(context, moving, { skipsCopy });
-    await clearEarlierMove(client, key);
+    const earlier = await findEarlierMove(client, key);
     if (!skipsCopy) await warnOfLeftData(context, moving, neighbors);
     await warnOfContainers(context, moving);
-    await createRecord(client, moveRecords, key, {
-      ...newMove,
-      serviceId: task.serviceId,
-      slot: task.slot,
-      targetId: target.id,
-      skipsCopy,
-    });
+    const { serviceId, slot } = task;
+    const request = { ...newMove, serviceId, slot, targetId: target.id, skipsCopy };
+    // If the earlier record were removed first, a drain could put its own move in between.
+    if (earlier === undefined) await createRecord(client, moveRecords, key, request);
+    else await replaceMove(client, earlier, key, request);
     if (flags.detach === true) return;
     await awaitMove(context, {
       key,
@@ -153,14 +151,26 @@ async function warnOfLeftData(
   for (const warning of new Set(warnings)) tell(`Warning: ${warning}\n`);
 }
 
-async function clearEarlierMove(client: ControlClient, key: string): Promise<void> {
+async function findEarlierMove(client: ControlClient, key: string): Promise<Resource | undefined> {
   const [earlier] = await listRecords(client, moveRecords, key);
-  if (earlier === undefined) return;
-  if (isMoveOver(earlier.record)) return await removeRecord(client, earlier.resource);
+  if (earlier === undefined || isMoveOver(earlier.record)) return earlier?.resource;
   throw new CliError("conflict", {
     what: `cannot move ${key}`,
     why: "it is already being moved",
     remedy: "wait for that move to finish",
+  });
+}
+
+async function replaceMove(
+  client: ControlClient,
+  { id, meta }: Resource,
+  key: string,
+  move: MoveRecord,
+): Promise<void> {
+  await client.call("UpdateResource", {
+    resourceId: id,
+    resourceVersion: meta.version,
+    annotations: moveRecords.write(key, move),
   });
 }
 
@@ -175,6 +185,8 @@ async function awaitMove(context: CommandContext, awaited: Awaited): Promise<voi
   const move = await poll<MoveRecord>(context, { operation: "the move", isQuiet }, async () => {
     const [stored] = await listRecords(context.client, moveRecords, key);
     const record = stored?.record ?? { ...newMove, phase: "failed", error: "it was canceled" };
+    // A slot has one record, which a drain replaces as soon as this move has left the task on its node.
+    if (record.isDrain) throw describeTakeover(key);
     return isMoveOver(record)
       ? { result: record }
       : { lines: [describeMove(key, record, nodeNames)] };
@@ -193,6 +205,14 @@ async function awaitMove(context: CommandContext, awaited: Awaited): Promise<voi
   if (move.error === "") return;
   const remedy = `run 'swarmctl task why ${key}' for details`;
   throw new CliError("not-converged", { what: `${key} is not running`, why: move.error, remedy });
+}
+
+function describeTakeover(key: string): CliError {
+  return new CliError("failed", {
+    what: `cannot move ${key}`,
+    why: "the task is still on a drained node, and the drain has taken over",
+    remedy: `run 'swarmctl task why ${key}' for details`,
+  });
 }
 
 /** A move can fail after its volumes have reached the target, and so can the attempt to bring them back. */
@@ -227,11 +247,8 @@ async function cancel({ connectAgain }: CommandContext, key: string): Promise<Cl
         // The source can hand its volumes over at any moment of the last copy.
         const isLate = ["syncing", "synced", "starting", "done"].includes(stored.record.phase);
         if (isLate || stored.record.returnReason !== "") return false;
-        await client.call("UpdateResource", {
-          resourceId: stored.resource.id,
-          resourceVersion: stored.resource.meta.version,
-          annotations: moveRecords.write(key, { ...stored.record, error: "it was canceled" }),
-        });
+        const canceled = { ...stored.record, error: "it was canceled" };
+        await replaceMove(client, stored.resource, key, canceled);
         return true;
       },
     });

@@ -5,6 +5,7 @@ import { taskMarkers } from "@swarmkit/spec/labels";
 import { slotOfService } from "@swarmkit/spec/local-data";
 import { supportsStateful } from "@swarmkit/spec/policies";
 import type { MoveRecord } from "@swarmkit/spec/stateful";
+import { hostOf } from "../../model/engine-support.ts";
 import { withMoveMarker, withTaskLabels } from "../../model/task-markers.ts";
 import { describeDoubt, findDataHome } from "../../records/data-home.ts";
 import { findMoveGroup, hasOtherData, type MoveGroup } from "../../records/move-group.ts";
@@ -23,6 +24,9 @@ export function beginMove(world: MoveWorld, request: MoveRecord): Partial<MoveRe
   const refusal = request.skipsCopy ? checkChoice(world, request) : undefined;
   if (refusal !== undefined) return { phase: "failed", sourceId, error: refusal };
   if (request.skipsCopy && runsOn === request.targetId && runsOn !== "") {
+    const node = transaction.get("node", runsOn);
+    if (node?.spec.availability === "DRAIN")
+      return { phase: "failed", sourceId, error: `${hostOf(node)} is drained` };
     chooseTargetCopies(world, { ...request, taskId: restarts.newTaskId() });
     return { phase: "done", sourceId };
   }
