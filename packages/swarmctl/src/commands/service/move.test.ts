@@ -1,5 +1,5 @@
 import type { Resource } from "@swarmkit/proto/types";
-import { type MoveRecord, moveRecords, newMove } from "@swarmkit/spec/stateful";
+import { isMoveOver, type MoveRecord, moveRecords, newMove } from "@swarmkit/spec/stateful";
 import { describe, expect, test } from "vitest";
 import { RpcError } from "../../client/rpc-error.ts";
 import { aNode, aService, aTask, statefulEngine } from "../../testing/builders.ts";
@@ -26,20 +26,18 @@ async function move(
   const interruption = new AbortController();
   let record = earlier && { ...newMove, ...earlier };
   let pending: Step[] = [];
+  const request = ({ annotations }) => {
+    record = { ...moveRecords.read({ annotations } as Resource), sourceId: "nodeaid" };
+    pending = [...steps];
+    return {};
+  };
   const handlers: Handlers = {
     ...fakeCluster({ ...objects, nodes }),
     CreateExtension: () => ({}),
-    CreateResource: ({ annotations }) => {
-      record = { ...moveRecords.read({ annotations } as Resource), sourceId: "nodeaid" };
-      pending = [...steps];
-      return {};
-    },
+    CreateResource: request,
     UpdateResource: ({ annotations }) => {
+      if (isMoveOver(record)) return request({ annotations });
       record = moveRecords.read({ annotations } as Resource);
-      return {};
-    },
-    RemoveResource: () => {
-      record = undefined;
       return {};
     },
     ListResources: () => {
