@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import type { ListenOptions, Server } from "node:net";
+import type { ListenOptions, Server, Socket } from "node:net";
 import { formatHostPort, type HostPort } from "./address.ts";
 import { SwarmdError } from "./errors.ts";
 
@@ -12,6 +12,18 @@ export async function listen(server: Server, options: ListenOptions): Promise<vo
 /** A failed accept affects one client, but an error event without a listener would terminate the process. */
 export function surviveFailedAccepts(server: Server): void {
   server.on("error", () => undefined);
+}
+
+/** Returns a function that closes the server and its connections, which `Server.close` leaves open. */
+export function trackConnections(server: Server): () => void {
+  const sockets = new Set<Socket>();
+  server.on("connection", (socket) => {
+    sockets.add(socket.once("close", () => sockets.delete(socket)));
+  });
+  return () => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+  };
 }
 
 /** Listens on the TCP address from `flag`. An empty host means all addresses. Rejects with a coded error. */

@@ -4,6 +4,7 @@ import { execFile } from "node:child_process";
 import { type FileHandle, open, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { inspectSandbox } from "./dns/sandbox.ts";
 import { changeLinks, namespacesDirectory } from "./kernel-tools.ts";
 import { listLinks, removeNamespace, type ShownLink } from "./namespaces.ts";
 
@@ -27,8 +28,9 @@ export class HeldNamespace {
     let links: readonly ShownLink[];
     try {
       links = await listLinks(this.#name);
-    } catch {
-      // The name may exist without a namespace behind it.
+    } catch (error) {
+      // The name may exist without a namespace behind it. A real one may have containers and sockets, so it stays.
+      if (inspectSandbox(path) === "visible") throw error;
       await removeNamespace(this.#name);
       await changeLinks([`netns add ${this.#name}`]);
       links = await listLinks(this.#name);

@@ -14,7 +14,7 @@ import { HostRules } from "./host-rules.ts";
 import { readKernelChecksum } from "./kernel-checksum.ts";
 import { changeLinks } from "./kernel-tools.ts";
 import { MeshKernel, removeMesh } from "./mesh-kernel.ts";
-import { listDetached, listUnused, removeNamespace } from "./namespaces.ts";
+import { listDetached, removeUnusedNamespaces } from "./namespaces.ts";
 import { NetworkNamespace } from "./network-namespace.ts";
 import type { ProblemReports } from "./problem-reports.ts";
 import type { PublishedPorts } from "./published-ports.ts";
@@ -92,7 +92,7 @@ export class KernelNetworks {
     await removeMesh();
     await this.#hostRules.apply({ forwardsMesh: false, hasMesh: false, hasTunnel: false });
     await this.#options.encryption.apply({ encryption: undefined, ipsec: undefined });
-    for (const namespace of await listUnused(new Set())) await removeNamespace(namespace);
+    await removeUnusedNamespaces(new Set());
   }
 
   /** Schedules a round. The kernel is not modified before the first call. */
@@ -234,14 +234,13 @@ export class KernelNetworks {
 
   /** Removes the networks that this node has left, including those from a previous swarmd process. */
   async #removeUnused(plans: readonly NetworkPlan[]): Promise<void> {
-    this.#options.names.keepOnly(new Set(plans.map(({ id }) => id)));
+    await this.#options.names.keepOnly(new Set(plans.map(({ id }) => id)));
     for (const [id, namespace] of [...this.#namespaces]) {
       if (plans.some((plan) => plan.id === id)) continue;
       this.#namespaces.delete(id);
       await namespace.close();
     }
-    const kept = new Set(plans.map(({ namespace }) => namespace));
-    for (const namespace of await listUnused(kept)) await removeNamespace(namespace);
+    await removeUnusedNamespaces(new Set(plans.map(({ namespace }) => namespace)));
   }
 
   /**

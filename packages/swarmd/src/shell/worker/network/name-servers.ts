@@ -5,7 +5,7 @@ import type { Millis } from "../../../core/lib/time.ts";
 import { bare } from "../../../core/network/addresses.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import type { Clock } from "../../base/clock.ts";
-import { surviveFailedAccepts } from "../../base/listen.ts";
+import { surviveFailedAccepts, trackConnections } from "../../base/listen.ts";
 import { sendDatagram } from "../../base/send-datagram.ts";
 import { bindInside, type InsideSockets } from "./dns/bind-inside.ts";
 import { isResponse, withLength } from "./dns/dns-message.ts";
@@ -27,10 +27,15 @@ export interface NameServersOptions {
   readonly heard: (response: Buffer, from: RemoteInfo) => void;
 }
 
+interface Listener {
+  readonly udp: InsideSockets["udp"];
+  readonly closeTcp: () => void;
+}
+
 interface NameServer {
   readonly network: ServedNetwork;
   /** IPv4 first. */
-  readonly sockets: readonly InsideSockets[];
+  readonly sockets: readonly Listener[];
 }
 
 export class NameServers {
@@ -63,7 +68,7 @@ export class NameServers {
     this.stop(id);
     const network = { address, hasVersion4, id, namespace, version6Address };
     const addresses = hasVersion4 || !version6Address ? [address] : [address, version6Address];
-    const sockets: InsideSockets[] = [];
+    const sockets: Listener[] = [];
     try {
       for (const own of addresses) {
         sockets.push(this.#listen(await bindInside(namespace, bare(own)), network));
@@ -81,8 +86,7 @@ export class NameServers {
     this.#servers.delete(networkId);
   }
 
-  #listen(sockets: InsideSockets, { id, namespace }: ServedNetwork): InsideSockets {
-    const { tcp, udp: socket } = sockets;
+  #listen({ tcp, udp: socket }: InsideSockets, { id, namespace }: ServedNetwork): Listener {
     socket.on("message", (message, from) => {
       if (isResponse(message)) {
         this.paths.hear(message, from);
@@ -99,7 +103,7 @@ export class NameServers {
       const address = connection.remoteAddress ?? "";
       void this.#answerConnection(connection, { address, transport: "tcp", namespace, socket });
     });
-    return sockets;
+    return { udp: socket, closeTcp: trackConnections(tcp) };
   }
 
   async #answerDatagram(query: Buffer, client: DnsClient, port: number): Promise<void> {
@@ -129,10 +133,10 @@ export class NameServers {
   }
 }
 
-function closeAll(sockets: readonly InsideSockets[]): void {
-  for (const { tcp, udp } of sockets) {
+function closeAll(sockets: readonly Listener[]): void {
+  for (const { closeTcp, udp } of sockets) {
     udp.close();
-    tcp.close();
+    closeTcp();
   }
 }
 

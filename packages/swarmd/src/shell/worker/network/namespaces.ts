@@ -1,5 +1,6 @@
 // Lists and removes this host's overlay network namespaces and container interfaces.
 import { readdir } from "node:fs/promises";
+import { tunnelPrefix } from "../../../core/network/network-plan.ts";
 import { changeLinks, namespacesDirectory, readKernel } from "./kernel-tools.ts";
 
 /** Matches the names that `namespaceOf` generates: `sk-` followed by a network ID. */
@@ -45,14 +46,17 @@ export async function hasNetworks(): Promise<boolean> {
   return (await listOurs()).length > 0;
 }
 
-/** Lists the overlay network namespaces that are not in `kept` and have no containers. */
-export async function listUnused(kept: ReadonlySet<string>): Promise<readonly string[]> {
-  const unused: string[] = [];
+/** Removes the overlay network namespaces that are not in `kept` and have no containers. */
+export async function removeUnusedNamespaces(kept: ReadonlySet<string>): Promise<void> {
   for (const namespace of (await listOurs()).filter((name) => !kept.has(name))) {
     const links = await listLinks(namespace).catch((): readonly ShownLink[] => []);
-    if (!links.some(isPort)) unused.push(namespace);
+    if (links.some(isPort)) continue;
+    // Any socket or process keeps a namespace alive, and its tunnels would keep their VXLAN IDs.
+    const tunnels = links.filter(({ ifname }) => ifname.startsWith(tunnelPrefix));
+    const deletions = tunnels.map(({ ifname }) => `link del ${ifname}`);
+    await changeLinks(deletions, { namespace, isForced: true });
+    await removeNamespace(namespace);
   }
-  return unused;
 }
 
 /** The namespaces of overlay networks. */
@@ -90,7 +94,7 @@ function isRunning(pid: number): boolean {
   }
 }
 
-/** Removes a namespace and everything in it. */
+/** Removes a namespace's name. The kernel destroys the namespace once nothing else refers to it. */
 export async function removeNamespace(namespace: string): Promise<void> {
   await changeLinks([`netns del ${namespace}`], { isForced: true });
 }

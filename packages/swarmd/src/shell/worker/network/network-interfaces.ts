@@ -4,6 +4,7 @@ import { networkInterfaces } from "node:os";
 import { addAddress, bridgeInterface } from "../../../core/network/kernel-network.ts";
 import { anySource, type NetworkPlan } from "../../../core/network/network-plan.ts";
 import { changeBridge, changeKnownSettings, changeLinks, changeSettings } from "./kernel-tools.ts";
+import { removeLeftoverTunnel } from "./leftover-tunnels.ts";
 import { isPort, type ShownLink } from "./namespaces.ts";
 
 export interface AttachedPort {
@@ -72,9 +73,11 @@ async function setUpTunnels(
     if (known !== undefined && (known.ifalias ?? "0.0.0.0") === source) continue;
     if (known !== undefined) await changeLinks([`link del ${iface}`], { namespace });
     // Create the interface from the host namespace, so that its encapsulated packets use the host's network.
-    await changeLinks([
-      `link add ${iface} netns ${namespace} type vxlan id ${vxlanId} local ${source} dstport ${port} nolearning proxy`,
-    ]);
+    const add = `link add ${iface} netns ${namespace} type vxlan id ${vxlanId} local ${source} dstport ${port} nolearning proxy`;
+    await changeLinks([add]).catch(async (error: unknown) => {
+      if (!(await removeLeftoverTunnel(iface))) throw error;
+      await changeLinks([add]);
+    });
     await changeLinks([`link set ${iface} alias ${source}`], { namespace });
   }
 }

@@ -32,6 +32,7 @@ export interface Port {
 export class NetworkNamespace {
   readonly #held: HeldNamespace;
   readonly #flows: UdpFlows;
+  readonly #closing = new AbortController();
   /** The last applied plan. */
   #plan: NetworkPlan | undefined;
   /** The part of the applied state that depends on endpoints. */
@@ -49,6 +50,11 @@ export class NetworkNamespace {
   /** Undefined until the network is ready for tasks. */
   get plan(): NetworkPlan | undefined {
     return this.#plan;
+  }
+
+  /** Aborted when the node leaves the network. Sockets and processes in the namespace must end then. */
+  get closed(): AbortSignal {
+    return this.#closing.signal;
   }
 
   /** Makes the next `apply` read the kernel's actual state. */
@@ -97,6 +103,7 @@ export class NetworkNamespace {
   /** Releases the namespace, so that it can be destroyed. */
   async close(): Promise<void> {
     this.#plan = undefined;
+    this.#closing.abort();
     await this.#held.close();
   }
 

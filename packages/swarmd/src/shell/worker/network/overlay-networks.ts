@@ -309,7 +309,7 @@ export class OverlayNetworks implements HostNetworks {
     return new NodeGateway({
       ...this.#options,
       map: this.#endpoints.map,
-      planOf: (networkId) => this.#kernel.find(networkId)?.plan,
+      findNetwork: (networkId) => this.#kernel.find(networkId),
       reportDrained: (taskIds) => this.#endpoints.reportDrained(taskIds),
     });
   }

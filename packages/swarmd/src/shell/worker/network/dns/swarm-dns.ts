@@ -135,7 +135,9 @@ export class SwarmDns {
   }
 
   /** Stops the servers of all other networks, because an open socket would keep their namespaces alive. */
-  keepOnly(networkIds: ReadonlySet<string>): void {
+  async keepOnly(networkIds: ReadonlySet<string>): Promise<void> {
+    // A server that is still starting would be missed.
+    await this.#resuming;
     for (const { id } of this.servers.networks.filter(({ id }) => !networkIds.has(id))) {
       this.servers.stop(id);
       this.#guard.forget(id);
@@ -198,7 +200,7 @@ export class SwarmDns {
     waiting.abort();
     // Datagrams are sent in the next turn of the event loop.
     await new Promise(setImmediate);
-    this.keepOnly(new Set());
+    await this.keepOnly(new Set());
     this.#containers.close();
     if (isUsed || this.#nodeId === undefined) return;
     this.#containers.clear();

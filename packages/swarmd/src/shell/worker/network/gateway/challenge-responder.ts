@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { createServer } from "node:http";
 import type { Server } from "node:net";
 import { challengePath, responderPort } from "../../../../core/gateway/proxy-config.ts";
-import { surviveFailedAccepts } from "../../../base/listen.ts";
+import { surviveFailedAccepts, trackConnections } from "../../../base/listen.ts";
 import { KernelError, namespacesDirectory } from "../kernel-tools.ts";
 
 /** Node cannot enter a namespace, so a child binds the socket, passes it back and exits. */
@@ -13,15 +13,13 @@ const server = require("node:net").createServer();
 server.listen(${responderPort}, process.argv[1], () => process.send("listening", server, () => process.exit(0)));
 `;
 
-export interface ChallengeResponder {
-  close(): void;
-}
-
+/** Listens until the signal is aborted. */
 export async function startResponder(
   namespace: string,
   address: string,
   thumbprint: () => string,
-): Promise<ChallengeResponder> {
+  signal: AbortSignal,
+): Promise<void> {
   const listener = await listenInside(namespace, address);
   const server = createServer((request, response) => {
     const token = challengePath.exec(request.url ?? "")?.[1];
@@ -37,7 +35,9 @@ export async function startResponder(
     socket.setTimeout(5000, () => socket.destroy());
     server.emit("connection", socket);
   });
-  return { close: () => void listener.close() };
+  const close = trackConnections(listener);
+  if (signal.aborted) close();
+  else signal.addEventListener("abort", close);
 }
 
 function listenInside(namespace: string, address: string): Promise<Server> {

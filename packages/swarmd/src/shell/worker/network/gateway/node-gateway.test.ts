@@ -30,7 +30,7 @@ test.each<[string, RequestListener]>([
     clock,
     log: silentLogger,
     map: new EndpointMap(),
-    planOf: () => undefined,
+    findNetwork: () => undefined,
     reportDrained: () => undefined,
   });
   gateway.fileCreated(task);

@@ -20,7 +20,8 @@ import { pause } from "../../../base/pause.ts";
 import { exportKey } from "../../../tls/export-key.ts";
 import { createPrivateKey, createSelfSigned } from "../../../tls/x509.ts";
 import { type EndpointSource, ExecutorError } from "../../executor/port.ts";
-import { type ChallengeResponder, startResponder } from "./challenge-responder.ts";
+import type { NetworkNamespace } from "../network-namespace.ts";
+import { startResponder } from "./challenge-responder.ts";
 import { GatewaySubscription } from "./gateway-subscription.ts";
 import { replaceConfigFile } from "./proxy-files.ts";
 import { readRevision } from "./read-revision.ts";
@@ -31,12 +32,23 @@ const retryMs: Millis = 1000;
 const reloadMsMax: Millis = 5000;
 const startMsMax: Millis = 60_000;
 
+type GatewayNetwork = Pick<NetworkNamespace, "closed" | "plan">;
+
+/** What the gateway runs inside its network's namespace. */
+interface Presence {
+  /** The node's address in the network. */
+  readonly address: string;
+  /** Aborted by `leave`, and when the namespace is removed. */
+  readonly signal: AbortSignal;
+  readonly leave: () => void;
+}
+
 export interface NodeGatewayOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly map: EndpointMap;
-  /** Returns a network's plan once the kernel has it. */
-  readonly planOf: (networkId: string) => NetworkPlan | undefined;
+  /** Returns a network once the kernel has it. */
+  readonly findNetwork: (networkId: string) => GatewayNetwork | undefined;
   readonly reportDrained: (taskIds: readonly string[]) => void;
 }
 
@@ -46,7 +58,7 @@ export class NodeGateway {
   /** The local gateway tasks that have not stopped, and the revision in each one's file. */
   readonly #tasks = new Map<string, { task: Task; revision?: string | undefined }>();
   #source: EndpointSource | undefined;
-  #responder: (ChallengeResponder & { readonly address: string }) | undefined;
+  #presence: Presence | undefined;
   #fallback: KeyPair | undefined;
   /** The draining tasks that the kernel no longer routes to. Undefined until the endpoints are known. */
   #draining: readonly string[] | undefined;
@@ -121,8 +133,7 @@ export class NodeGateway {
 
   #release(): void {
     this.#cancelRetry?.();
-    this.#responder?.close();
-    this.#responder = undefined;
+    this.#presence?.leave();
     this.#subscription.current = undefined;
   }
 
@@ -145,9 +156,9 @@ export class NodeGateway {
 
   async #sync(): Promise<void> {
     const networkId = this.#subscription.current?.networkId;
-    const plan = networkId === undefined ? undefined : this.#options.planOf(networkId);
-    if (plan === undefined) return;
-    await this.#ensureResponder(plan);
+    const network = networkId === undefined ? undefined : this.#options.findNetwork(networkId);
+    if (network?.plan === undefined) return;
+    await this.#enter(network.plan, network.closed);
     const message = this.#subscription.current;
     if (message === undefined) return;
     const draining = this.#draining ?? [];
@@ -160,14 +171,21 @@ export class NodeGateway {
     this.#options.reportDrained(draining);
   }
 
-  async #ensureResponder({ address, namespace }: NetworkPlan): Promise<void> {
-    if (this.#responder?.address === address) return;
-    this.#responder?.close();
-    this.#responder = undefined;
+  async #enter({ address, namespace }: NetworkPlan, closed: AbortSignal): Promise<void> {
+    if (this.#presence?.address === address && !this.#presence.signal.aborted) return;
+    this.#presence?.leave();
+    const leaving = new AbortController();
+    const { signal } = leaving;
+    const leave = (): void => leaving.abort();
+    closed.addEventListener("abort", leave, { signal });
+    this.#presence = { address, signal, leave };
     const thumbprint = (): string => this.#subscription.current?.thumbprint ?? "";
-    const responder = await startResponder(namespace, bare(address), thumbprint);
-    if (this.#closing.signal.aborted || this.#tasks.size === 0) responder.close();
-    else this.#responder = { ...responder, address };
+    try {
+      await startResponder(namespace, bare(address), thumbprint, signal);
+    } catch (error) {
+      leave();
+      throw error;
+    }
   }
 
   #render(

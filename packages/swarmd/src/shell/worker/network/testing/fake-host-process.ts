@@ -21,6 +21,7 @@ if (process.env["PATH"] !== `${process.env["HOME"]}/bin` || process.send === und
 }
 
 const ignore = (): void => undefined;
+const succeed = async (): Promise<void> => undefined;
 const retries = new Set<() => void>();
 let periodicCount = 0;
 const started = Promise.withResolvers<void>();
@@ -51,7 +52,7 @@ const kernel = new KernelNetworks({
   log,
   encryption,
   problems,
-  names: { check: async () => undefined, keepOnly: ignore, serve: async () => undefined },
+  names: { check: succeed, keepOnly: succeed, serve: succeed },
   ports: new PublishedPorts({ clock, log, problems, changed: ignore, descriptorsMax: () => 1024 }),
   isNeeded: () => false,
   wanted: () => wanted,
