@@ -61,8 +61,8 @@ export function toProxyConfig(state: ProxyState): object {
     redirect: { redirectScheme: { scheme: "https", port: String(httpsPort), permanent: true } },
     revision: { headers: { customResponseHeaders: { [revisionHeader]: revision } } },
     // Traefik retries only a request that it has not sent, as when a task has crashed or its node is down.
-    retry: { retry: { attempts: 3 } },
-    // Concurrent requests share the rotation, so one request can meet the same stopped responder several times.
+    // Concurrent requests share the rotation, so one request can meet the same server several times.
+    retry: { retry: { attempts: 10 } },
     retryChallenge: { retry: { attempts: 10 } },
   };
   return {

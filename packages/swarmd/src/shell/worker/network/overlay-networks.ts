@@ -310,6 +310,7 @@ export class OverlayNetworks implements HostNetworks {
       ...this.#options,
       map: this.#endpoints.map,
       findNetwork: (networkId) => this.#kernel.find(networkId),
+      sandboxOf: (address) => this.#dns.sandboxOf(address),
       reportDrained: (taskIds) => this.#endpoints.reportDrained(taskIds),
     });
   }

@@ -177,6 +177,11 @@ export class SwarmDns {
     return endpoints.find((endpoint) => endpoint.endpointId === endpointId)?.address;
   }
 
+  /** Returns the path of the network namespace of the container with this address. */
+  sandboxOf(address: string): string | undefined {
+    return this.#containers.find(address)?.sandbox;
+  }
+
   async leave(endpointId: string): Promise<void> {
     await this.#containers.leave(endpointId);
   }

@@ -31,6 +31,7 @@ test.each<[string, RequestListener]>([
     log: silentLogger,
     map: new EndpointMap(),
     findNetwork: () => undefined,
+    sandboxOf: () => undefined,
     reportDrained: () => undefined,
   });
   gateway.fileCreated(task);

@@ -8,6 +8,7 @@ import { gatewayName, gatewayPortsOf, isGatewayTask, routeKey } from "@swarmkit/
 import { type Backend, weighBackends } from "../../../../core/gateway/backends.ts";
 import type { KeyPair } from "../../../../core/gateway/certificate-store.ts";
 import { toProxyConfig } from "../../../../core/gateway/proxy-config.ts";
+import { withFailover } from "../../../../core/gateway/proxy-failover.ts";
 import type { Millis } from "../../../../core/lib/time.ts";
 import { bare } from "../../../../core/network/addresses.ts";
 import { chooseResponders } from "../../../../core/network/challenge-responders.ts";
@@ -23,6 +24,7 @@ import { type EndpointSource, ExecutorError } from "../../executor/port.ts";
 import type { NetworkNamespace } from "../network-namespace.ts";
 import { startResponder } from "./challenge-responder.ts";
 import { GatewaySubscription } from "./gateway-subscription.ts";
+import { LostNodes, type LostNodesOptions } from "./lost-nodes.ts";
 import { replaceConfigFile } from "./proxy-files.ts";
 import { readRevision } from "./read-revision.ts";
 
@@ -49,12 +51,14 @@ export interface NodeGatewayOptions {
   readonly map: EndpointMap;
   /** Returns a network once the kernel has it. */
   readonly findNetwork: (networkId: string) => GatewayNetwork | undefined;
+  readonly sandboxOf: LostNodesOptions["sandboxOf"];
   readonly reportDrained: (taskIds: readonly string[]) => void;
 }
 
 export class NodeGateway {
   readonly #options: NodeGatewayOptions;
   readonly #subscription: GatewaySubscription;
+  readonly #lostNodes: LostNodes;
   /** The local gateway tasks that have not stopped, and the revision in each one's file. */
   readonly #tasks = new Map<string, { task: Task; revision?: string | undefined }>();
   #source: EndpointSource | undefined;
@@ -70,6 +74,11 @@ export class NodeGateway {
   constructor(options: NodeGatewayOptions) {
     this.#options = options;
     this.#subscription = new GatewaySubscription({ ...options, changed: () => this.refresh() });
+    this.#lostNodes = new LostNodes({
+      ...options,
+      proxies: () => [...this.#tasks.values()].map(({ task }) => task),
+      changed: () => this.refresh(),
+    });
   }
 
   taskChanged(task: Task): void {
@@ -171,7 +180,7 @@ export class NodeGateway {
     this.#options.reportDrained(draining);
   }
 
-  async #enter({ address, namespace }: NetworkPlan, closed: AbortSignal): Promise<void> {
+  async #enter({ address, id, namespace }: NetworkPlan, closed: AbortSignal): Promise<void> {
     if (this.#presence?.address === address && !this.#presence.signal.aborted) return;
     this.#presence?.leave();
     const leaving = new AbortController();
@@ -186,6 +195,7 @@ export class NodeGateway {
       leave();
       throw error;
     }
+    void this.#lostNodes.watch({ id, namespace }, signal);
   }
 
   #render(
@@ -195,7 +205,9 @@ export class NodeGateway {
     this.#fallback ??= createFallback();
     const backendsOf = ({ serviceId, ...route }: GatewayRoute): readonly Backend[] => {
       const tasks = this.#options.map.tasksOfService(networkId, serviceId);
-      const active = tasks.filter(({ state }) => state === "ACTIVE");
+      const active = tasks.filter(
+        ({ nodeId, state }) => state === "ACTIVE" && !this.#lostNodes.has(nodeId),
+      );
       return weighBackends(
         findTargets(active, routeKey(route), route.port).map(({ endpoint, port }) => ({
           address: bare(endpoint.address),
@@ -207,17 +219,16 @@ export class NodeGateway {
     };
     // No route can contain this text.
     const placeholder = "<revision>";
-    const draft = JSON.stringify(
-      toProxyConfig({
-        routes,
-        backendsOf,
-        certificates,
-        fallback: this.#fallback,
-        httpsPort: gatewayPortsOf(task.endpoint).https,
-        responders: chooseResponders(this.#options.map, { ...task, networkId }),
-        revision: placeholder,
-      }),
-    );
+    const config = toProxyConfig({
+      routes,
+      backendsOf,
+      certificates,
+      fallback: this.#fallback,
+      httpsPort: gatewayPortsOf(task.endpoint).https,
+      responders: chooseResponders(this.#options.map, { ...task, networkId }),
+      revision: placeholder,
+    });
+    const draft = JSON.stringify(withFailover(config, task.spec.container?.image ?? ""));
     const revision = createHash("sha256").update(draft).digest("hex").slice(0, 16);
     return { revision, text: draft.replace(placeholder, revision) };
   }
