@@ -419,7 +419,8 @@ export const messages: Readonly<Record<string, string>> = {
 5 internal bool
 6 ingress bool
 7 version6_subnet string
-8 attachable bool`,
+8 attachable bool
+9 isolated bool`,
   CarriedService: `swarmkit.extension.v1.CarriedService
 1 id string
 2 name string
@@ -1424,7 +1425,8 @@ export const messages: Readonly<Record<string, string>> = {
 1 image string
 2 constraints string repeated
 3 http_port uint32
-4 https_port uint32`,
+4 https_port uint32
+15 isolated bool`,
   PublishLogsMessage: `docker.swarmkit.v1.PublishLogsMessage
 1 subscription_id string
 2 messages LogMessage repeated

@@ -630,6 +630,8 @@ export interface CarriedNetwork extends Message {
   readonly version6Subnet: string;
   /** Whether standalone containers can attach to the network. */
   readonly attachable: boolean;
+  /** Whether only the gateway's proxies may open connections on the network, which then has no DNS names. */
+  readonly isolated: boolean;
 }
 
 /** A service with tasks on the node's networks. */
@@ -2765,6 +2767,8 @@ export interface ProxySettings extends Message {
   readonly constraints: readonly string[];
   readonly httpPort: number;
   readonly httpsPort: number;
+  /** Whether the gateway's network is isolated, which it remains while the gateway is disabled. */
+  readonly isolated: boolean;
 }
 
 /** A batch of log messages for one subscription. */
