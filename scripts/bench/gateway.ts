@@ -87,10 +87,9 @@ async function deployGateway(hosts: ContainerHosts): Promise<void> {
     ..."req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=bench".split(" "),
     ...["-addext", "subjectAltName=DNS:*.bench.test", "-keyout", key, "-out", certificate],
   ]);
-  await ctl(
-    hosts,
-    "gateway enable --no-resolve-image --acme-directory none --constraint node.hostname==edge",
-  );
+  // The static Traefik is an ordinary service on the gateway's network.
+  const settings = "--acme-directory none --constraint node.hostname==edge --isolate=false";
+  await ctl(hosts, `gateway enable --no-resolve-image ${settings}`);
   await ctl(hosts, `certificate add bench --cert ${certificate} --key ${key}`);
   const flags = `--route ${host}:8080 --constraint node.hostname==back`;
   await ctl(hosts, `service create --name shop ${flags} nginx:1`);

@@ -18,6 +18,7 @@ export {
   isGateway,
   isGatewayTask,
 } from "./gateway-service.ts";
+export { isIsolated, isolationFeature, supportsIsolation, withIsolation } from "./isolation.ts";
 export {
   type AcmeRecord,
   acmeKey,

@@ -11,6 +11,7 @@ import {
   newGatewaySpec,
   withPorts,
 } from "../../gateway/gateway-spec.ts";
+import { applyIsolation } from "../../gateway/isolation.ts";
 import { readPem } from "../../gateway/read-pem.ts";
 import { findChange } from "../../service-settings/table.ts";
 
@@ -25,6 +26,7 @@ interface EnableFlags extends WaitFlags {
   readonly constraint: readonly string[];
   readonly httpPort: number;
   readonly httpsPort: number;
+  readonly isolate: boolean;
 }
 
 const text = { kind: "value", parse: accept } as const;
@@ -58,6 +60,11 @@ export const gatewayEnable: AnyCommand = defineCommand<EnableFlags>({
     },
     httpPort: { ...port, summary: "node port for redirects and challenges (default 80)" },
     httpsPort: { ...port, summary: "node port for HTTPS (default 443)" },
+    isolate: {
+      kind: "switch",
+      summary:
+        "let only the proxies connect over the gateway's network (default for a new gateway)",
+    },
     ...waitFlags,
   },
   async run(context, { flags }) {
@@ -65,7 +72,12 @@ export const gatewayEnable: AnyCommand = defineCommand<EnableFlags>({
     const { acme: current, lastSettings, serviceId } = await client.call("GetGateway", {});
     const acme = await chooseAcme(context, flags, current);
     const old = serviceId ? (await client.call("GetService", { serviceId })).service : undefined;
-    const spec = await changeSpec(context, withLastSettings(flags, lastSettings), old);
+    const changed = await changeSpec(context, withLastSettings(flags, lastSettings), old);
+    const spec = await applyIsolation(context, changed, {
+      isolate: flags.isolate,
+      old,
+      lastSettings,
+    });
     await client.call("ConfigureAcme", { acme });
     const { service } = await (old === undefined
       ? client.call("CreateService", { spec })

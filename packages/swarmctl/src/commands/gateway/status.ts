@@ -2,6 +2,7 @@ import { gatewayPortsOf } from "@swarmkit/spec/gateway";
 import { describeProblems, toCertificateTable } from "../../format/gateway.ts";
 import { formatTable } from "../../format/table.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { describeIsolation } from "../../gateway/isolation.ts";
 
 export const gatewayStatus: AnyCommand = defineCommand<object>({
   summary: "Show the gateway's settings, nodes and certificates",
@@ -22,6 +23,7 @@ export const gatewayStatus: AnyCommand = defineCommand<object>({
       `Nodes:   ${running}/${tasks.length}${isComplete ? "" : " (see swarmctl service ps swarmkit-gateway)"}`,
       `ACME:    ${acme?.directoryUrl ? `${acme.directoryUrl} (${acme.email})` : "none"}`,
       `Routes:  ${routes.length}`,
+      `Network: ${await describeIsolation({ client }, service)}`,
     ];
     write(`${lines.join("\n")}\n`);
     if (certificates.length > 0) {

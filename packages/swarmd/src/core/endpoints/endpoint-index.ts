@@ -1,6 +1,13 @@
 // An index of the swarm's overlay networks and their endpoints, built from one manager's copy of the store. Nodes look
 // up endpoints by network, and the store has no such index.
-import type { CarriedEndpoint, CarriedNetwork, CarriedService, Task } from "@swarmkit/proto/types";
+import type {
+  CarriedEndpoint,
+  CarriedNetwork,
+  CarriedService,
+  Network,
+  Task,
+} from "@swarmkit/proto/types";
+import { gatewayName } from "@swarmkit/spec/gateway";
 import { carriesByGossip } from "@swarmkit/spec/swarmd-version";
 import { isEqual } from "../lib/equal.ts";
 import {
@@ -11,6 +18,7 @@ import {
   toCarriedNetwork,
   toCarriedService,
 } from "../model/carried-records.ts";
+import { findGatewayNetwork, isIsolatedNetwork } from "../store/gateway.ts";
 import { inForce } from "../store/in-force.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
 import { findTargetPorts, isExposed } from "./target-ports.ts";
@@ -109,12 +117,14 @@ export class EndpointIndex {
     const isGone = event.kind === "remove";
     switch (event.table) {
       case "network": {
-        const { id } = event.object;
-        this.#setNetwork(id, isGone ? undefined : toCarriedNetwork(event.object));
+        if (isGone) this.#setNetwork(event.object.id, undefined);
+        else this.#putNetwork(event.object, view);
         return;
       }
       case "service": {
-        const { id } = event.object;
+        const { id, spec } = event.object;
+        const network = spec.annotations.name === gatewayName && findGatewayNetwork(view);
+        if (network) this.#putNetwork(network, view);
         // A hold's record belongs to the service as the view has it.
         const service = isGone ? undefined : view.get("service", id);
         this.#setService(id, service && toCarriedService(inForce(view, service)));
@@ -136,6 +146,10 @@ export class EndpointIndex {
         this.#setFacts(id, isGone ? undefined : factsOf(event.object), view);
       }
     }
+  }
+
+  #putNetwork(network: Network, view: ReadView): void {
+    this.#setNetwork(network.id, toCarriedNetwork(network, isIsolatedNetwork(view, network)));
   }
 
   #setNetwork(id: string, record: CarriedNetwork | undefined): void {

@@ -1,4 +1,5 @@
 // Describes the routes and certificates to API clients.
+import { getCodec } from "@swarmkit/proto";
 import type {
   CertificateState,
   CertificateStatus,
@@ -73,7 +74,9 @@ export function describeGateway(view: ReadView, now: Millis): GetGatewayResponse
     routes,
     certificates,
     lastSettings:
-      gateway === undefined && acme?.lastSettings ? JSON.parse(acme.lastSettings) : undefined,
+      gateway === undefined && acme?.lastSettings
+        ? getCodec("ProxySettings").create(JSON.parse(acme.lastSettings))
+        : undefined,
   };
 }
 

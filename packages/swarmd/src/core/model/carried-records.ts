@@ -48,7 +48,7 @@ export function factsOf(node: Node): NodeFacts {
 }
 
 /** Returns undefined for a node-local network, or one that has not been allocated yet. */
-export function toCarriedNetwork(network: Network): CarriedNetwork | undefined {
+export function toCarriedNetwork(network: Network, isolated = false): CarriedNetwork | undefined {
   const { driverState, id, ipam, spec } = network;
   if (isLocal(network) || driverState === undefined) return undefined;
   const vxlanIds = (driverState.options[vxlanIdsOption] ?? "").split(",").map(Number);
@@ -67,6 +67,7 @@ export function toCarriedNetwork(network: Network): CarriedNetwork | undefined {
     internal: spec.internal,
     ingress: isIngress(network),
     attachable: spec.attachable,
+    isolated,
     version6Subnet: version6SubnetOf(network) ?? "",
   };
 }

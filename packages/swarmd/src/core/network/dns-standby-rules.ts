@@ -8,7 +8,7 @@ import { engineResolverPort } from "./dns-redirect-rules.ts";
 import type { NamePattern } from "./known-names.ts";
 
 const table = "ip swarmkit-dns";
-const holdAddress = "169.254.53.53";
+export const holdAddress = "169.254.53.53";
 export const holdInterface = "dns-hold";
 const releaseInterface = "dns-release";
 const releaseMac = "02:53:00:00:00:01";

@@ -20,9 +20,11 @@ const preferredStates: readonly EndpointState[] = ["ACTIVE", "REACHABLE", "DRAIN
 
 /** The networks and stack in which one container resolves names. */
 export interface NameScope {
-  /** In search order, without `ingress`, which has no names. */
+  /** In search order, without `ingress` and an isolated network, which have no names. */
   readonly networks: readonly CarriedNetwork[];
   readonly ingress: CarriedNetwork | undefined;
+  /** Whether none of the container's overlay networks gives it external connectivity. */
+  readonly isInternal: boolean;
   /** One of the container's endpoints. Undefined for an unknown client. */
   readonly endpoint: CarriedEndpoint | undefined;
   /** The stack of the container's service, or an empty string. */
@@ -61,8 +63,9 @@ export class Names {
     const all = [...ids].flatMap((id) => this.#map.networks.get(id) ?? []);
     const [endpoint] = endpoints;
     return {
-      networks: all.filter(({ ingress }) => !ingress).sort(compareNetworks),
+      networks: all.filter(({ ingress, isolated }) => !ingress && !isolated).sort(compareNetworks),
       ingress: all.find(({ ingress }) => ingress),
+      isInternal: all.every(({ ingress, internal }) => internal && !ingress),
       stack: this.#map.services.get(endpoint?.serviceId ?? "")?.stack ?? "",
       endpoint,
     };

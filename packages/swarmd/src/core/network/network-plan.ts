@@ -9,6 +9,7 @@ import {
   subnetAt,
 } from "@swarmkit/spec";
 import { isVersion6, toVersion6 } from "@swarmkit/spec/addresses";
+import { gatewayName } from "@swarmkit/spec/gateway";
 import { hasVersion4, isEncrypted, overlayMtu, overlayPort } from "@swarmkit/spec/overlay";
 import { bare, macOf } from "./addresses.ts";
 import type { EndpointMap } from "./endpoint-map.ts";
@@ -74,6 +75,8 @@ export interface NetworkPlan {
   readonly balancers: readonly Balancer[];
   /** The addresses of this node's tasks. A task that connects to its own service may be balanced to itself. */
   readonly localAddresses: readonly string[];
+  /** On an isolated network, the addresses of the only local tasks that may open connections. Otherwise undefined. */
+  readonly proxyAddresses: readonly string[] | undefined;
 }
 
 /** The addresses derived from an endpoint. They stay the same as long as the endpoint does. */
@@ -110,7 +113,10 @@ export function planNetwork(
   if (own === undefined) return undefined;
   const hasIpv6 = network.version6Subnet !== "";
   const tasks = endpoints.filter(({ taskId }) => taskId !== "");
-  const local = tasks.filter((task) => task.nodeId === nodeId).map(toAddresses);
+  const ownTasks = tasks.filter((task) => task.nodeId === nodeId);
+  const local = ownTasks.map(toAddresses);
+  const isProxy = ({ serviceId }: CarriedEndpoint): boolean =>
+    map.services.get(serviceId)?.name === gatewayName;
   const host = own.nodeAddress;
   const underlay = { isVersion6: isVersion6(host) };
   // Older managers ignore `--data-path-addr` and advertise a different address to the other nodes.
@@ -138,6 +144,9 @@ export function planNetwork(
       ...local.map(({ address }) => address),
       ...(hasIpv6 ? local.map(({ version6Address }) => version6Address) : []),
     ],
+    proxyAddresses: network.isolated
+      ? ownTasks.filter(isProxy).map(({ address }) => bare(address))
+      : undefined,
   };
 }
 

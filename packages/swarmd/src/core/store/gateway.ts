@@ -6,6 +6,7 @@ import {
   gatewayName,
   gatewayPortsOf,
   isGateway,
+  isIsolated,
   noAcme,
   type Route,
   routeKey,
@@ -30,6 +31,14 @@ export function findGatewayNetwork(view: ReadView): Network | undefined {
   return network;
 }
 
+export function isIsolatedNetwork(view: ReadView, { spec }: Network): boolean {
+  if (spec.annotations.name !== gatewayName) return false;
+  const gateway = findGateway(view);
+  if (gateway !== undefined) return isIsolated(gateway.spec);
+  const lastSettings = findRecord(view, acmeRecords, acmeKey)?.lastSettings || "{}";
+  return (JSON.parse(lastSettings) as Partial<ProxySettings>).isolated === true;
+}
+
 /** Call this when a service is removed. The gateway's settings outlive it, so that disabling it loses nothing. */
 export function keepGatewaySettings(tx: WriteTransaction, { spec }: Service): void {
   if (!isGateway(spec.annotations)) return;
@@ -39,6 +48,7 @@ export function keepGatewaySettings(tx: WriteTransaction, { spec }: Service): vo
     constraints: spec.task.placement?.constraints ?? [],
     httpPort: http,
     httpsPort: https,
+    isolated: isIsolated(spec),
   };
   const acme = findRecord(tx, acmeRecords, acmeKey) ?? noAcme;
   putRecord(tx, acmeRecords, acmeKey, { ...acme, lastSettings: JSON.stringify(settings) });

@@ -1,5 +1,6 @@
 import { hostname } from "node:os";
 import type { GenericResource, NodeDescription } from "@swarmkit/proto/types";
+import { isolationFeature } from "@swarmkit/spec/gateway";
 import { reportedLabels } from "@swarmkit/spec/labels";
 import { withNodeAddresses } from "@swarmkit/spec/overlay";
 import { isCdiName, leaderFeatures } from "@swarmkit/spec/policies";
@@ -49,7 +50,7 @@ export async function describeNode(
   const labels = {
     ...engine?.labels,
     [standaloneLabel]: "true",
-    [reportedLabels.features]: [...leaderFeatures, usageFeature].join(","),
+    [reportedLabels.features]: [...leaderFeatures, usageFeature, isolationFeature].join(","),
     ...(pressure && { [reportedLabels.pressure]: pressure }),
   };
   const { genericResources: given } = flags;

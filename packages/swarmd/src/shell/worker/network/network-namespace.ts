@@ -4,7 +4,8 @@
 import { isVersion6 } from "@swarmkit/spec/addresses";
 import { isEqual } from "../../../core/lib/equal.ts";
 import { macOf } from "../../../core/network/addresses.ts";
-import { type BalancedNetwork, balancerScript } from "../../../core/network/balancer-rules.ts";
+import { balancerScript } from "../../../core/network/balancer-rules.ts";
+import { isolationScript } from "../../../core/network/isolation-rules.ts";
 import {
   changeKernelNetwork,
   type KernelNetwork,
@@ -125,7 +126,7 @@ export class NetworkNamespace {
 
   async #change(
     before: KernelNetwork,
-    balanced: BalancedNetwork | undefined,
+    known: NetworkPlan | undefined,
     plan: NetworkPlan,
   ): Promise<void> {
     const { namespace } = plan;
@@ -134,7 +135,7 @@ export class NetworkNamespace {
     // Add the forwarding entries before the rules that send traffic to them.
     await changeLinks(ip, { namespace, isForced: true });
     await changeBridge(bridge, { namespace, isForced: true });
-    await changeRules(balancerScript(balanced, plan), { namespace });
+    await changeRules(balancerScript(known, plan) + isolationScript(known, plan), { namespace });
     for (const address of goneAddresses) await forgetConnections(address, { namespace });
     this.#last = after;
   }

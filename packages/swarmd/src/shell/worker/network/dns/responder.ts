@@ -71,7 +71,7 @@ export class Responder {
     const upstream = chooseUpstream({
       profile: profileOf(scope.endpoint?.taskId ?? ""),
       isRedirected: container !== undefined && !engines.isEcho(bytes, container),
-      isInternal: scope.ingress === undefined && scope.networks.every(({ internal }) => internal),
+      isInternal: scope.isInternal,
       isOnIngress: names.isOnIngress(readReversed(question.name) ?? question.name, scope),
     });
     if (upstream === "none") return writeError(query, responseCodes.nameError);
