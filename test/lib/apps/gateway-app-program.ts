@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { createServer as createHttp2Server } from "node:http2";
+import { setTimeout as sleep } from "node:timers/promises";
 import { WebSocketServer } from "ws";
 
 let waiting: ServerResponse | undefined;
@@ -14,6 +15,12 @@ async function answer(request: IncomingMessage, response: ServerResponse): Promi
     response.write("first\n");
     return;
   }
+  if (request.url?.endsWith("/502")) {
+    response.writeHead(502).write("chunked ");
+    return void response.end("error");
+  }
+  if (request.url?.endsWith("/close")) response.setHeader("connection", "close");
+  if (request.url?.includes("/slow")) await sleep(1000);
   if (request.url === "/finish") waiting?.end("last\n");
   if (request.method !== "PUT") {
     response.end(`${process.env["NAME"]} ${request.headers["x-forwarded-for"]}`);

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { build } from "esbuild";
-import { ContainerHosts } from "../../../scripts/lib/hosts/container-hosts.ts";
+import { ContainerHosts, type HostsOptions } from "../../../scripts/lib/hosts/container-hosts.ts";
 import { collectPrograms } from "../../../scripts/lib/images/program-image.ts";
 import { type ImportOptions, importImage } from "../../../scripts/lib/images/test-image.ts";
 import { buildTraefikImage } from "../../../scripts/lib/images/traefik-image.ts";
@@ -27,9 +27,9 @@ export class GatewayLab {
     this.pebble = pebble;
   }
 
-  static async start(): Promise<GatewayLab> {
+  static async start(options: HostsOptions = {}): Promise<GatewayLab> {
     const flags = ["--listen-metrics", `127.0.0.1:${metricsPort}`];
-    const hosts = await ContainerHosts.start("gtw", hostNames, { managers: 3, flags });
+    const hosts = await ContainerHosts.start("gtw", hostNames, { managers: 3, flags, ...options });
     try {
       for (const image of [await buildTraefikImage(), await buildAppImage()]) {
         await Promise.all(
