@@ -1,5 +1,6 @@
 // Verifies cosign's signatures of an image, in both of its formats. Managers and nodes share this.
-import { createPublicKey, verify } from "node:crypto";
+import { createPublicKey, type KeyObject, verify } from "node:crypto";
+import { fieldOf, parseObject, textOf } from "./json-fields.ts";
 
 /** The payload and the signature are in base64. */
 export interface ImageSignature {
@@ -15,7 +16,17 @@ export interface VerifiedSignature extends ImageSignature {
 }
 
 export const dssePayloadType = "application/vnd.in-toto+json";
-const signaturePredicate = "https://sigstore.dev/cosign/sign/v1";
+export const signaturePredicate = "https://sigstore.dev/cosign/sign/v1";
+
+/** Depending on its version and the format, cosign uses SHA-256 or the hash of the curve's size. */
+const curves: Readonly<
+  Record<string, { readonly hashes: readonly string[]; readonly rawBytes: number }>
+> = {
+  prime256v1: { hashes: ["sha256"], rawBytes: 64 },
+  secp384r1: { hashes: ["sha384", "sha256"], rawBytes: 96 },
+  secp521r1: { hashes: ["sha512", "sha256"], rawBytes: 132 },
+};
+const rsaHashes = ["sha256", "sha384", "sha512"];
 
 /** Whether the key's owner has signed the image with this digest. Any malformed part makes the signature invalid. */
 export function isSignedBy(
@@ -25,40 +36,47 @@ export function isSignedBy(
 ): boolean {
   try {
     const bytes = Buffer.from(payload, "base64");
+    if (!readSignedDigests(format, parseObject(bytes)).includes(digest)) return false;
     const prefix =
       format === "dsse"
         ? `DSSEv1 ${dssePayloadType.length} ${dssePayloadType} ${bytes.length} `
         : "";
-    const publicKey = createPublicKey({
-      key: Buffer.from(key, "base64"),
-      format: "der",
-      type: "spki",
-    });
-    // Depending on the format, cosign uses either hash with a P-384 key.
-    const hashes =
-      publicKey.asymmetricKeyDetails?.namedCurve === "secp384r1"
-        ? ["sha384", "sha256"]
-        : ["sha256"];
-    const signed = Buffer.concat([Buffer.from(prefix), bytes]);
-    const isAuthentic = hashes.some((hash) =>
-      verify(hash, signed, publicKey, Buffer.from(signature, "base64")),
+    return isAuthentic(
+      createPublicKey({ key: Buffer.from(key, "base64"), format: "der", type: "spki" }),
+      Buffer.concat([Buffer.from(prefix), bytes]),
+      Buffer.from(signature, "base64"),
     );
-    return isAuthentic && readSignedDigests(format, bytes.toString()).includes(digest);
   } catch {
     return false;
   }
 }
 
-/** An attestation, such as a vulnerability report, has the same envelope but does not vouch for the image. */
-function readSignedDigests(format: ImageSignature["format"], text: string): readonly string[] {
-  const { critical, predicateType, subject } = JSON.parse(text);
-  if (format === "simple") {
-    return critical.type === "cosign container image signature"
-      ? [critical.image["docker-manifest-digest"]]
-      : [];
-  }
-  if (predicateType !== signaturePredicate) return [];
-  return subject.map(
-    ({ digest }: { readonly digest: { readonly sha256: string } }) => `sha256:${digest.sha256}`,
+/** Reads a field as cosign's parsers do: Go's ignores case, and that of Protocol Buffers also accepts snake case. */
+export function goFieldOf(value: unknown, name: string): unknown {
+  const wanted = name.toLowerCase();
+  if (typeof value !== "object" || value === null) return undefined;
+  const field = Object.keys(value).findLast(
+    (other) => other.toLowerCase().replaceAll("_", "") === wanted,
   );
+  return field === undefined ? undefined : fieldOf(value, field);
+}
+
+function isAuthentic(key: KeyObject, signed: Buffer, signature: Buffer): boolean {
+  if (key.asymmetricKeyType === "ed25519") return verify(null, signed, key, signature);
+  const curve = curves[key.asymmetricKeyDetails?.namedCurve ?? ""];
+  // Hardware tokens and key services may return the two numbers of an ECDSA signature without DER.
+  const dsaEncoding = signature.length === curve?.rawBytes ? "ieee-p1363" : "der";
+  return (curve?.hashes ?? rsaHashes).some((hash) =>
+    verify(hash, signed, { key, dsaEncoding }, signature),
+  );
+}
+
+/** An attestation, such as a vulnerability report, has the same envelope but does not vouch for the image. */
+function readSignedDigests(format: ImageSignature["format"], payload: unknown): readonly unknown[] {
+  if (format === "simple")
+    return [["critical", "image", "docker-manifest-digest"].reduce(goFieldOf, payload)];
+  const subjects = fieldOf(payload, "subject");
+  if (goFieldOf(payload, "predicateType") !== signaturePredicate || !Array.isArray(subjects))
+    return [];
+  return subjects.map((subject) => `sha256:${textOf(fieldOf(subject, "digest"), "sha256")}`);
 }

@@ -17,7 +17,6 @@ import {
 import { findPushedImage } from "../../../core/images/pushed-images.ts";
 import { type Outcome, succeed } from "../../../core/lib/outcome.ts";
 import type { ReadView } from "../../../core/store/types.ts";
-import { isSignedBy, type VerifiedSignature } from "../../base/image-signature.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import {
   type RegistryCredentials,
@@ -78,19 +77,13 @@ export class ImageApi {
     try {
       const request = { image, registryAuth: pullOptions?.registryAuth ?? "" };
       const { signal } = new AbortController();
-      const found = await this.#ask(request, (name, credentials) =>
-        this.#registries.readSignatures(name, { credentials, signal }),
+      const { valid, hasAny } = await this.#ask(request, (name, credentials) =>
+        this.#registries.findSignatures(name, keys, { credentials, signal }),
       );
-      const digest = parseImageName(image)?.digest ?? "";
-      const valid = keys.flatMap((key): readonly VerifiedSignature[] => {
-        const signature = found.find((other) => isSignedBy(key, digest, other));
-        return signature === undefined ? [] : [{ ...signature, key }];
-      });
       if (valid.length > 0) return succeed({ keys, label: JSON.stringify(valid) });
-      const why =
-        found.length === 0
-          ? "it is not signed"
-          : "it has only attestations, or signatures by other keys or of another image";
+      const why = hasAny
+        ? "it has only attestations, or signatures by other keys or of another image"
+        : "it is not signed";
       return refuseImage(image, `${why}; sign it with 'cosign sign --key'`);
     } catch (error) {
       if (!(error instanceof RefusalError)) throw error;

@@ -58,3 +58,13 @@ export function httpGet(wanted: HttpRequest, connection: HttpOptions): Promise<H
   call.end(body);
   return promise;
 }
+
+/**
+ * A host with several addresses fails with an AggregateError, which has no message. OpenSSL errors are reduced to their
+ * reason.
+ */
+export function describeFailure(error: unknown): string {
+  const [first] = error instanceof AggregateError ? error.errors : [error];
+  const message = first instanceof Error ? first.message : String(first);
+  return /:SSL routines:[^:]*:([^:]+)/.exec(message)?.[1] ?? message;
+}

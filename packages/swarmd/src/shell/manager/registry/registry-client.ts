@@ -3,12 +3,12 @@
 import { createHash } from "node:crypto";
 import type { Platform } from "@swarmkit/proto/types";
 import type { ImageName } from "@swarmkit/spec";
-import type { ImageSignature } from "../../base/image-signature.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import type { RegistryCredentials } from "../../base/registry-credentials.ts";
+import { findSignatures, type SignatureSearchResult } from "./find-signatures.ts";
+import { describeFailure } from "./http-get.ts";
 import type { EngineSettings } from "./insecure-registries.ts";
 import { manifestTypes, readConfigPlatform, readManifest } from "./manifest.ts";
-import { readSignatures } from "./read-signatures.ts";
 import { RegistryConnections } from "./registry-connections.ts";
 import { RepositoryReader } from "./repository-reader.ts";
 
@@ -45,9 +45,28 @@ export class RegistryClient {
     return this.#read(name, options, (reader, signal) => readImage(reader, name, signal));
   }
 
-  /** Returns the unverified signatures of the image with the name's digest. Throws like `describe`. */
-  readSignatures(name: ImageName, options: DescribeOptions): Promise<readonly ImageSignature[]> {
-    return this.#read(name, options, (reader) => readSignatures(reader, name.digest ?? ""));
+  /**
+   * Searches for signatures of the image with the name's digest. Throws like `describe` if none is valid and the search
+   * was incomplete, because the image may then be signed after all.
+   */
+  findSignatures(
+    name: ImageName,
+    keys: readonly string[],
+    options: DescribeOptions,
+  ): Promise<Omit<SignatureSearchResult, "problems">> {
+    return this.#read(name, options, async (reader, signal) => {
+      const query = { digest: name.digest ?? "", keys, signal };
+      const { problems, ...found } = await findSignatures(reader, query);
+      if (found.valid.length > 0) return found;
+      signal.throwIfAborted();
+      if (problems.length === 0) return found;
+      const advice =
+        "no readable entry is a signature by the swarm's keys, so add one with 'cosign sign --key'";
+      throw new RefusalError(
+        "unavailable",
+        [...problems, ...(found.hasAny ? [advice] : [])].join("; "),
+      );
+    });
   }
 
   async #read<T>(
@@ -67,7 +86,9 @@ export class RegistryClient {
       // The user may correct the engine's settings and retry immediately.
       this.#connections.forget(registry);
       if (error instanceof RefusalError) throw error;
-      const why = timeout.aborted ? `timed out after ${totalTimeoutMs / 1000} s` : messageOf(error);
+      const why = timeout.aborted
+        ? `timed out after ${totalTimeoutMs / 1000} s`
+        : describeFailure(error);
       throw new RefusalError("unavailable", why, { cause: error });
     }
   }
@@ -116,14 +137,4 @@ async function readPlatform(
     if (signal.aborted) throw error;
     return [];
   }
-}
-
-/**
- * A host with several addresses fails with an AggregateError, which has no message. OpenSSL errors are reduced to their
- * reason.
- */
-function messageOf(error: unknown): string {
-  const [first] = error instanceof AggregateError ? error.errors : [error];
-  const message = first instanceof Error ? first.message : String(first);
-  return /:SSL routines:[^:]*:([^:]+)/.exec(message)?.[1] ?? message;
 }

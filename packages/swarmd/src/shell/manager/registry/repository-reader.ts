@@ -16,6 +16,31 @@ export interface ReaderOptions {
   readonly signal: AbortSignal;
 }
 
+export interface RepositoryAnswer extends HttpAnswer {
+  /** The URL that responded, after any redirects. */
+  readonly url: URL;
+}
+
+/** A response whose status is an error, other than a denial. */
+export class StatusError extends RefusalError {
+  readonly status: number;
+
+  constructor(answer: HttpAnswer) {
+    const { status } = answer;
+    const isMissing = status === 404 && !isWebServerPage(answer);
+    super(
+      isMissing ? "not-found" : "unavailable",
+      isMissing ? "no such image" : `the server returned HTTP status ${status}`,
+    );
+    this.status = status;
+  }
+}
+
+interface Wanted {
+  readonly accept: string;
+  readonly bytesMax: number;
+}
+
 export class RepositoryReader {
   readonly #options: ReaderOptions;
   /** The registry's origin, fixed by its first response. The protocol never changes afterwards. */
@@ -28,20 +53,32 @@ export class RepositoryReader {
   }
 
   /** `path` is relative to the repository. Throws a `RefusalError` unless the request succeeds. */
-  async read(path: string, accept: string): Promise<HttpAnswer> {
+  async read(
+    path: string,
+    accept: string,
+    bytesMax: number = manifestBytesMax,
+  ): Promise<RepositoryAnswer> {
+    const wanted = { accept, bytesMax };
     const { connection, repository } = this.#options;
     const origin = this.#origin ?? `https://${connection.host}`;
     let url = new URL(`${origin}/v2/${repository}/${path}`);
     let answer: HttpAnswer;
     try {
-      answer = await this.#get(url, accept);
+      answer = await this.#get(url, wanted);
     } catch (error) {
       if (!this.#mayTryPlainHttp(error)) throw error;
       url = new URL(`http://${connection.host}${url.pathname}`);
-      answer = await this.#get(url, accept);
+      answer = await this.#get(url, wanted);
     }
     this.#origin = url.origin;
-    return await this.#follow(url, answer, accept);
+    return await this.#follow(url, answer, wanted);
+  }
+
+  /** Follows a link in an earlier response, under the rules for a redirect. Throws like `read`. */
+  async readLink(from: RepositoryAnswer, link: string, accept: string): Promise<RepositoryAnswer> {
+    const wanted = { accept, bytesMax: manifestBytesMax };
+    const url = findRedirect(from.url, link, 0);
+    return await this.#follow(url, await this.#get(url, wanted), wanted);
   }
 
   /** Only the first request can fall back, and it carries no credentials. */
@@ -52,21 +89,24 @@ export class RepositoryReader {
     return connection.isInsecure && isFirst && !signal.aborted && !wantsCertificate;
   }
 
-  async #follow(start: URL, first: HttpAnswer, accept: string): Promise<HttpAnswer> {
+  async #follow(start: URL, first: HttpAnswer, wanted: Wanted): Promise<RepositoryAnswer> {
+    const challengers = new Set<string>();
     let [url, answer, redirects] = [start, first, 0];
     while (answer.status !== 200) {
       const { location } = answer.headers;
-      if (answer.status === 401 && !this.#authorizations.has(url.origin)) {
-        await this.#logIn(url, answer);
+      if (answer.status === 401 && !challengers.has(url.origin)) {
+        challengers.add(url.origin);
+        // A concurrent request may have logged in since this one was sent.
+        if (!this.#authorizations.has(url.origin)) await this.#logIn(url, answer);
       } else if (answer.status >= 300 && answer.status < 400 && location !== undefined) {
         redirects += 1;
         url = findRedirect(url, location, redirects);
       } else {
-        throw this.#toRefusal(url, answer);
+        throw [401, 403].includes(answer.status) ? this.#denied(url) : new StatusError(answer);
       }
-      answer = await this.#get(url, accept);
+      answer = await this.#get(url, wanted);
     }
-    return answer;
+    return { ...answer, url };
   }
 
   /** The user's credentials are only for the registry. A host that it redirects to gets an anonymous login. */
@@ -83,20 +123,11 @@ export class RepositoryReader {
     }
   }
 
-  #get(url: URL, accept: string): Promise<HttpAnswer> {
+  #get(url: URL, { accept, bytesMax }: Wanted): Promise<HttpAnswer> {
     const { connection, signal } = this.#options;
     const authorization = this.#authorizations.get(url.origin);
     const headers = { accept, ...(authorization !== undefined && { authorization }) };
-    return connection.get({ url, headers, answerBytesMax: manifestBytesMax }, signal);
-  }
-
-  #toRefusal(url: URL, answer: HttpAnswer): RefusalError {
-    const { status } = answer;
-    if (status === 401 || status === 403) return this.#denied(url);
-    if (status === 404 && !isWebServerPage(answer)) {
-      return new RefusalError("not-found", "no such image");
-    }
-    return new RefusalError("unavailable", `the server returned HTTP status ${status}`);
+    return connection.get({ url, headers, answerBytesMax: bytesMax }, signal);
   }
 
   #denied({ host, origin }: URL): RefusalError {
