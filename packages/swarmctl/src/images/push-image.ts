@@ -17,6 +17,7 @@ import { formatBytes } from "../format/quantity.ts";
 import type { CommandContext } from "../framework/context.ts";
 import { ProgressOutput } from "../operations/progress-output.ts";
 import type { SavedImage } from "../system/saved-image.ts";
+import { choosePlatform, describeOmitted } from "./choose-platform.ts";
 
 export interface LocalImage {
   /** The name in the swarm. */
@@ -37,12 +38,22 @@ export async function openLocalImage(
   context: CommandContext,
   wanted: string,
   nodes: readonly Node[],
+  platform: string | undefined,
 ): Promise<LocalImage> {
   const name = toSwarmName(wanted, wanted);
   // Without a tag, Docker would save every tag of the repository.
   const tagged = /:[^/]+$/.test(wanted) ? wanted : `${wanted}:latest`;
   const saved = await (await context.openLocalEngine()).save(tagged, context.signal);
-  return await toLocalImage(saved, { wanted, name }, nodes);
+  const choice = choosePlatform(saved, nodes, platform);
+  if (!choice.ok) {
+    await saved[0].discard();
+    const { why, remedy } = choice;
+    throw new CliError("failed", { what: `cannot push ${wanted}`, why, remedy });
+  }
+  const image = await toLocalImage(choice.value, { wanted, name }, nodes);
+  const note = describeOmitted(tagged, choice.value, saved, nodes);
+  if (platform === undefined && note !== undefined) context.tell(note);
+  return image;
 }
 
 /** Throws if the local image `wanted` cannot be pushed as `pushedName`. */

@@ -6,7 +6,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CliError } from "../base/errors.ts";
-import { readSavedImage, type SavedImage } from "./saved-image.ts";
+import { readSavedImage, type SavedImage, type SavedPlatforms } from "./saved-image.ts";
 
 export interface BuildCommand {
   /** The arguments of `docker build`. */
@@ -26,7 +26,7 @@ export interface LocalEngine {
     options: { readonly isQuiet: boolean; readonly signal: AbortSignal },
   ): Promise<SavedImage>;
   /** Copies an image to temporary files. The caller must discard it. */
-  save(name: string, signal: AbortSignal): Promise<SavedImage>;
+  save(name: string, signal: AbortSignal): Promise<SavedPlatforms>;
 }
 
 export const localEngine: LocalEngine = { build, save };
@@ -51,7 +51,8 @@ async function build(
       },
       options,
     );
-    return await save(tag, options.signal);
+    // A build is for one platform.
+    return (await save(tag, options.signal))[0];
   } catch (error) {
     if (!(error instanceof CliError) || error.kind !== "not-found") throw error;
     throw new CliError("failed", {
@@ -99,7 +100,7 @@ async function runBuild(
   });
 }
 
-async function save(name: string, signal: AbortSignal): Promise<SavedImage> {
+async function save(name: string, signal: AbortSignal): Promise<SavedPlatforms> {
   const directory = await mkdtemp(join(tmpdir(), "swarmctl-image-"));
   const discard = (): Promise<void> => rm(directory, { recursive: true, force: true });
   try {
@@ -126,7 +127,7 @@ async function save(name: string, signal: AbortSignal): Promise<SavedImage> {
         unpacking,
         `make room for the image in ${tmpdir()}, or set $TMPDIR`,
       );
-    if (saving === undefined) return { ...(await readSavedImage(directory, name)), discard };
+    if (saving === undefined) return await readSavedImage(directory, name, discard);
     const isMissing = /No such image|reference does not exist/i.test(saving);
     throw isMissing
       ? cannotRead(

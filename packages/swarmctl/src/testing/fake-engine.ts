@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { type Blob, formatManifest } from "@swarmkit/spec/images";
 import type { BuildCommand, LocalEngine } from "../system/local-engine.ts";
-import type { SavedImage } from "../system/saved-image.ts";
+import type { SavedImage, SavedPlatforms } from "../system/saved-image.ts";
 
 export class FakeEngine implements LocalEngine {
   readonly builds: BuildCommand[] = [];
@@ -11,31 +11,40 @@ export class FakeEngine implements LocalEngine {
   /** The content of every image's layer. */
   content = "layer";
   architecture = "amd64";
+  /** The further architectures of a saved image, each with an optional variant, as in `arm/v7`. */
+  otherArchitectures: readonly string[] = [];
   buildError: Error | undefined;
 
   async build(command: BuildCommand): Promise<SavedImage> {
     this.builds.push(command);
     if (this.buildError !== undefined) throw this.buildError;
-    return await this.save();
+    return (await this.save())[0];
   }
 
-  async save(): Promise<SavedImage> {
+  async save(): Promise<SavedPlatforms> {
+    this.openCount += 1;
+    const others = this.otherArchitectures.map((name) => this.#toImage(name));
+    return [this.#toImage(this.architecture), ...others];
+  }
+
+  #toImage(name: string): SavedImage {
+    const [architecture = "", variant = ""] = name.split("/");
     const contents = new Map<string, Uint8Array>();
     const add = (text: string): Blob => {
       const digest = `sha256:${createHash("sha256").update(text).digest("hex")}`;
       contents.set(digest, Buffer.from(text));
       return { digest, size: Buffer.byteLength(text) };
     };
-    const platform = { architecture: this.architecture, os: "linux" };
+    const platform = { architecture, os: "linux" };
     const manifest = {
-      config: add(JSON.stringify(platform)),
+      config: add(JSON.stringify({ ...platform, ...(variant !== "" && { variant }) })),
       layers: [{ ...add(this.content), compression: "none" as const }],
     };
-    this.openCount += 1;
     return {
       manifest,
       manifestBlob: add(formatManifest(manifest)),
       platform,
+      variant,
       async *read(digest, offset) {
         yield (contents.get(digest) ?? new Uint8Array()).subarray(offset);
       },

@@ -1,14 +1,28 @@
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { parsePlatformName } from "../../images/choose-platform.ts";
 import { openLocalImage, pushImage } from "../../images/push-image.ts";
 
-export const imagePush: AnyCommand = defineCommand<{ readonly quiet: boolean }>({
+interface PushFlags {
+  readonly platform: string;
+  readonly quiet: boolean;
+}
+
+export const imagePush: AnyCommand = defineCommand<PushFlags>({
   summary: "Send images from the Docker Engine on this machine to the swarm",
   argument: { name: "image", isVariadic: true },
-  flags: { quiet: { kind: "switch", short: "q", summary: "suppress progress output" } },
+  flags: {
+    platform: {
+      kind: "value",
+      placeholder: "os/arch",
+      summary: "platform to push from a multi-platform image (default: that of the nodes)",
+      parse: parsePlatformName,
+    },
+    quiet: { kind: "switch", short: "q", summary: "suppress progress output" },
+  },
   async run(context, { names, flags }) {
     const { nodes } = await context.client.call("ListNodes", {});
     for (const name of names) {
-      const image = await openLocalImage(context, name, nodes);
+      const image = await openLocalImage(context, name, nodes, flags.platform);
       try {
         await pushImage(context, image, flags.quiet === true);
       } finally {
