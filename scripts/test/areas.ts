@@ -81,7 +81,7 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("commands/volume operations/volume"),
   ),
   images: area(
-    "images-docker pushed-images shop signed-images",
+    "cosign-verdicts images-docker multi-platform-push pushed-images shop signed-images",
     core("images"),
     shell("manager/images manager/registry"),
     spec("images"),

@@ -71,6 +71,7 @@ export const newestEngineTests: readonly string[] = [
   "test/integration/dockerd-joins.test.ts",
   "test/integration/engine-overlays.test.ts",
   "test/integration/host-access.test.ts",
+  "test/integration/multi-platform-push.test.ts",
   "test/integration/name-resolution.test.ts",
   "test/integration/pushed-images.test.ts",
 ];

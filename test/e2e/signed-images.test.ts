@@ -2,13 +2,10 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { runOrThrow } from "../../scripts/lib/base/run.ts";
-import {
-  ensureCondaProgram,
-  hasCondaProgramsFor,
-} from "../../scripts/lib/debian/conda-programs.ts";
+import { hasCondaProgramsFor } from "../../scripts/lib/debian/conda-programs.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
+import { Cosign, signingFlags } from "../lib/servers/cosign.ts";
 import { type DockerRegistry, startDockerRegistry } from "../lib/servers/docker-registry.ts";
 import { ExecutorAgent } from "../lib/swarm/executor-agent.ts";
 import { TestSwarm } from "../lib/swarm/test-swarm.ts";
@@ -20,14 +17,10 @@ const isPossible =
   hasProgramsFor(title, ["docker-registry"]) &&
   hasCondaProgramsFor(title, ["cosign"]);
 const label = "swarmkit.ts.signatures";
-/** These keep cosign away from the public Sigstore services. */
-const formats = {
-  bundle: ["--signing-config", "config.sigstore", "--trusted-root", "root.sigstore"],
-  simple: ["--new-bundle-format=false", "--use-signing-config=false", "--tlog-upload=false"],
-};
 
 let swarm: TestSwarm;
 let registry: DockerRegistry;
+let cosign: Cosign;
 const keyOf = (name: string) => join(registry.loginFolder, `${name}.pub`);
 const push = (name: string, version: 0 | 1 = 0) =>
   registry.push(testEngine, swarm.workload.images[version], `${name}:1`);
@@ -44,29 +37,14 @@ const create = (name: string, ...flags: string[]) =>
     `${registry.address}/${name}:1`,
   );
 
-async function cosign(...words: string[]) {
-  // Only loopback bypasses the proxy, which does not exist.
-  const environment = {
-    ...process.env,
-    COSIGN_PASSWORD: "",
-    HTTPS_PROXY: "http://127.0.0.1:1",
-    HOME: registry.loginFolder,
-  };
-  await runOrThrow(await ensureCondaProgram("cosign"), words, {
-    cwd: registry.loginFolder,
-    environment,
-  });
-}
-
 beforeAll(async () => {
   if (!isPossible) return;
   registry = await startDockerRegistry();
   process.env["DOCKER_CONFIG"] = registry.loginFolder;
   swarm = await TestSwarm.start(await dockerWorkload(testEngine), 0);
+  cosign = await Cosign.prepare(registry.loginFolder);
   for (const name of ["ours", "theirs"])
-    await cosign("generate-key-pair", "--output-key-prefix", name);
-  await cosign("signing-config", "create", "--out", "config.sigstore");
-  await cosign("trusted-root", "create", "--out", "root.sigstore");
+    await cosign.mustRun("generate-key-pair", "--output-key-prefix", name);
   await swarm.local.mustCtl("cluster", "update", "--signature-keys", keyOf("ours"));
 });
 
@@ -75,11 +53,11 @@ afterAll(async () => {
   await registry?.stop();
 });
 
-describe.runIf(isPossible).each(Object.entries(formats))(
+describe.runIf(isPossible).each(Object.entries(signingFlags))(
   "in the %s format, an image",
   (format, flags) => {
     const sign = (image: string, key: string) =>
-      cosign("sign", "--yes", "--key", `${key}.key`, ...flags, image);
+      cosign.mustRun("sign", "--yes", "--key", `${key}.key`, ...flags, image);
 
     test("runs only after a trusted key has signed it", async () => {
       const image = await push(format);
@@ -102,7 +80,7 @@ describe.runIf(isPossible).each(Object.entries(formats))(
     test("with only an attestation is rejected", async () => {
       const name = `${format}-attested`;
       writeFileSync(join(registry.loginFolder, "report.json"), "{}");
-      await cosign(
+      await cosign.mustRun(
         "attest",
         "--yes",
         "--key",

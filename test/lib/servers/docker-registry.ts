@@ -8,7 +8,10 @@ import { createInterface } from "node:readline";
 import { callEngine, requestEngine } from "../../../scripts/lib/engine/engine-api.ts";
 
 const program = "docker-registry";
-const account = { username: "puller", password: "of-the-registry" };
+export const account: { readonly username: string; readonly password: string } = {
+  username: "puller",
+  password: "of-the-registry",
+};
 /** Engines expect padded base64url. For this value, standard base64 is identical. */
 const credentials = Buffer.from(JSON.stringify(account)).toString("base64");
 /** The password hash, in htpasswd format. */
@@ -22,6 +25,9 @@ export interface DockerRegistry {
   readonly loginFolder: string;
   /** Pushes an engine's image to the registry as `name`, and returns its full reference with the digest. */
   push(socketPath: string, image: string, name: string): Promise<string>;
+  /** Stores a blob or a manifest. `path` is relative to the repository, as in `blobs/DIGEST` or `manifests/TAG`. */
+  upload(repository: string, path: string, content: string): Promise<void>;
+  remove(repository: string, path: string): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -30,7 +36,7 @@ export async function startDockerRegistry(): Promise<DockerRegistry> {
   writeFileSync(join(folder, "users"), `${account.username}:${passwordHash}\n`);
   const settings = {
     version: 0.1,
-    storage: { inmemory: {} },
+    storage: { inmemory: {}, delete: { enabled: true } },
     http: { addr: "127.0.0.1:0" },
     auth: { htpasswd: { realm: "tests", path: join(folder, "users") } },
   };
@@ -66,12 +72,44 @@ export async function startDockerRegistry(): Promise<DockerRegistry> {
       await callEngine(socketPath, { method: "DELETE", path: `/images/${address}/${name}` });
       return `${address}/${name}@${digest}`;
     },
+    upload: (repository, path, content) =>
+      upload(`http://${address}/v2/${repository}`, path, content),
+    remove: async (repository, path) => {
+      await send("DELETE", `http://${address}/v2/${repository}/${path}`);
+    },
     stop: async () => {
       child.kill();
       await exited;
       rmSync(folder, { recursive: true, force: true });
     },
   };
+}
+
+async function upload(repository: string, path: string, content: string): Promise<void> {
+  const [kind, digest] = path.split("/");
+  if (kind === "manifests") {
+    await send("PUT", `${repository}/${path}`, content, JSON.parse(content).mediaType);
+    return;
+  }
+  const started = await send("POST", `${repository}/blobs/uploads/`);
+  await send("PUT", `${started.get("location")}&digest=${digest}`, content);
+}
+
+async function send(
+  method: string,
+  url: string,
+  body = "",
+  type = "application/octet-stream",
+): Promise<Headers> {
+  const authorization = `Basic ${btoa(`${account.username}:${account.password}`)}`;
+  const response = await fetch(url, {
+    method,
+    body,
+    headers: { authorization, "content-type": type },
+  });
+  const text = await response.text();
+  if (!response.ok) throw new Error(`${method} ${url} returned ${response.status}: ${text}`);
+  return response.headers;
 }
 
 async function findAddress(log: NodeJS.ReadableStream): Promise<string> {
