@@ -18,6 +18,8 @@ import { listChangedFields } from "./changed-fields.ts";
 
 /** Nodes and users control the length of errors and names. */
 const textLengthMax = 1000;
+/** Leaves room for the whole message of a CA, which can end in a link. */
+const certificateLengthMax = 6000;
 /** Shorter environment values, such as `1` or `true`, occur in errors by coincidence. */
 const hiddenLengthMin = 6;
 const failedStates: ReadonlySet<string> = new Set(["FAILED", "REJECTED", "ORPHANED"]);
@@ -110,6 +112,7 @@ function toEvent(
   names: EventNames,
 ): SwarmEvent {
   const { kind, name, nodeId = "", serviceId = "", serviceName = "", state } = description;
+  const lengthMax = kind === "certificate" ? certificateLengthMax : textLengthMax;
   return {
     version,
     position,
@@ -118,7 +121,7 @@ function toEvent(
     action: change.kind,
     objectId: change.object.id,
     name: truncate(name || change.object.id),
-    message: change.kind === "remove" ? "" : truncate(state),
+    message: change.kind === "remove" ? "" : truncate(state, lengthMax),
     serviceId,
     serviceName,
     nodeId,
@@ -192,6 +195,6 @@ function hideEnvironment(task: Task): Task {
   return { ...task, status: { ...task.status, err } };
 }
 
-function truncate(text: string): string {
-  return text.length > textLengthMax ? `${text.slice(0, textLengthMax).toWellFormed()}...` : text;
+function truncate(text: string, lengthMax: number = textLengthMax): string {
+  return text.length > lengthMax ? `${text.slice(0, lengthMax).toWellFormed()}...` : text;
 }

@@ -8,27 +8,67 @@ export interface OrderFailure {
   readonly retryAfterMs?: Millis | undefined;
 }
 
-const detailLengthMax = 300;
+/** Let's Encrypt's longest message, which ends in a signed link, has fewer than 1,000 characters. */
+const messageLengthMax = 4000;
+const typeLengthMax = 50;
+
+/**
+ * Causes that have no error type of their own: the types that report each one, and its message. The patterns need a
+ * space, an uppercase letter or punctuation, so that a host name cannot match them.
+ */
+const causes: readonly (readonly [cause: string, types: RegExp, message: RegExp])[] = [
+  ["paused", /^(?:rateLimited|unauthorized)$/, /temporarily prevented|\/unpause\?/],
+  ["domainLimit", /^rateLimited$/, /too many certificates.* already issued for:? "/],
+  ["caaLookup", /^(?:dns|caa)$/, /looking up CAA|CAA lookup|retrieving CAA/],
+  ["nameServers", /^dns$/, /SERVFAIL|REFUSED|DNSSEC|timed out|networking error/],
+  ["dns", /^connection$/, /[Cc]ould not resolve|no such host/],
+  ["account", /^unauthorized$/, /^(?:An |The )?[Aa]ccount /],
+  ["untrusted", /^unreachable$/, /^(?:self.signed certificate|unable to (?:get|verify) )/],
+  ["proxy", /^unreachable$/, /HTTPS_PROXY|through the proxy/],
+];
 
 export function explainFailure(host: string, { detail, type }: OrderFailure): string {
-  const quoted = detail.replace(/[\p{Cc}\s]+/gu, " ").slice(0, detailLengthMax);
-  return `${findCause(host, type, detail)} (${quoted})`;
+  const quoted = quoteMessage(detail);
+  const [cause = type] =
+    causes.find(([, types, message]) => types.test(type) && message.test(quoted)) ?? [];
+  // A terminal would take the parenthesis for a part of the link.
+  const end = /:\/\/\S*$/.test(quoted) ? " )" : ")";
+  return `${advise(host, cause)} (${quoted}${end}`;
 }
 
-function findCause(host: string, type: string, detail: string): string {
-  // Some CAs report a failed lookup as a connection error.
-  const isLookup = type === "connection" && /could not resolve|no such host/i.test(detail);
-  switch (isLookup ? "dns" : type) {
+/** Returns a CA's text as one printable line of bounded length. */
+export function quoteMessage(text: string, lengthMax: number = messageLengthMax): string {
+  const line = text.replace(/[\p{Cc}\p{Bidi_Control}\s]+/gu, " ").trim();
+  return (line.length > lengthMax ? `${line.slice(0, lengthMax)}...` : line).toWellFormed();
+}
+
+function advise(host: string, cause: string): string {
+  const unreachable = "the CA is unreachable from the leader";
+  switch (cause) {
     case "unreachable":
-      return "the CA is unreachable from the leader: check the directory URL and the managers' outbound access";
+      return `${unreachable}: check the directory URL and the managers' outbound access, or set HTTPS_PROXY for swarmd`;
+    case "proxy":
+      return `${unreachable}: check the directory URL, the proxy, and HTTPS_PROXY and NO_PROXY in swarmd's environment`;
+    case "untrusted":
+      return `${unreachable}, which does not trust its certificate: pass its root with swarmctl gateway enable --acme-roots FILE, or add the root to every manager's system, restart swarmd and use --acme-roots ''`;
     case "dns":
       return `${host} is not in public DNS: add an A or AAAA record that points to the gateway's nodes`;
+    case "nameServers":
+      return `the name servers of ${host} fail to answer the CA: check the domain's delegation and its DNSSEC signatures`;
+    case "caaLookup":
+      return `the CA cannot look up the CAA records of ${host}: the name servers of this name and of its parent domains must answer CAA queries, even if they have no such record, and their DNSSEC signatures must be valid`;
     case "connection":
-      return `port 80 of ${host} is closed to the CA: open it in the firewall, and check that DNS points to the gateway's nodes`;
+      return `port 80 of ${host} is closed to the CA: open it in the firewall, and check that DNS points to the gateway's nodes or their load balancer`;
     case "unauthorized":
     case "incorrectResponse":
     case "tls":
-      return `DNS for ${host} points elsewhere, because another server answered the challenge: point every A and AAAA record to the gateway's nodes`;
+      return `DNS for ${host} points elsewhere, or a CDN or load balancer did not forward the challenge: point every A and AAAA record to the gateway's nodes, or forward /.well-known/acme-challenge/ to them without caching, authentication or bot checks`;
+    case "account":
+      return "the CA does not accept the swarm's account: contact the CA, or use another one";
+    case "paused":
+      return `the CA has paused orders for ${host} after repeated failures, and waiting does not help: fix its DNS records and port 80, open the CA's link, then run swarmctl certificate renew ${host}`;
+    case "domainLimit":
+      return "the CA's rate limit for this domain has been reached: wait for the next attempt, or upload a wildcard certificate with swarmctl certificate add";
     case "rateLimited":
       return "the CA's rate limit has been reached: wait for the next attempt";
     case "caa":
@@ -41,6 +81,6 @@ function findCause(host: string, type: string, detail: string): string {
     case "externalAccountRequired":
       return "the CA requires external account binding, which is not supported: use another CA";
     default:
-      return `the CA refused the order with the error ${type.slice(0, 50)}`;
+      return `the CA refused the order with the error ${quoteMessage(cause, typeLengthMax)}`;
   }
 }
