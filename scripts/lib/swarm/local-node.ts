@@ -196,7 +196,8 @@ export class LocalNode {
 }
 
 function swarmdEnvironment(): NodeJS.ProcessEnv {
-  return { NODE_COMPILE_CACHE: compiledFolder, ...process.env };
+  // A developer's proxy cannot reach the CAs of the tests.
+  return { NODE_COMPILE_CACHE: compiledFolder, ...process.env, HTTPS_PROXY: "", https_proxy: "" };
 }
 
 function readFrom(path: string, offset: number): string {

@@ -86,9 +86,14 @@ function describeService({ id, spec, updateStatus }: Service): ObjectDescription
 }
 
 function describeCertificate(record: CertificateRecord): ObjectDescription {
-  const { fingerprint, isOrdering, name, notAfter, problem } = record;
-  const expiry = formatTime({ seconds: Math.floor(notAfter / 1000), nanos: 0 }, "T", "Z");
+  const { explanationUrl, fingerprint, isOrdering, name, notAfter, problem, renewAt } = record;
+  const format = (timeMs: number): string =>
+    formatTime({ seconds: Math.floor(timeMs / 1000), nanos: 0 }, "T", "Z");
   const order = isOrdering ? "ordering" : problem && `order failed: ${problem}`;
-  const state = [fingerprint && `expires ${expiry}`, order].filter(Boolean).join(", ");
-  return { kind: "certificate", name, state };
+  const suggestion = [
+    renewAt !== 0 && `the CA suggests renewal at ${format(renewAt)}`,
+    explanationUrl && `see ${explanationUrl}`,
+  ];
+  const parts = [fingerprint && `expires ${format(notAfter)}`, ...(order ? [order] : suggestion)];
+  return { kind: "certificate", name, state: parts.filter(Boolean).join(", ") };
 }

@@ -67,6 +67,12 @@ export interface CertificateRecord {
   readonly orderUrl: string;
   /** Why the last attempt failed. */
   readonly problem: string;
+  /** When to renew, if the CA suggests a window that ends before `renewalTime`. Otherwise 0. */
+  readonly renewAt: number;
+  /** The CA's page about its suggested window. May be empty. */
+  readonly explanationUrl: string;
+  /** How many of this certificate's predecessors in a row the CA recalled soon after it issued them. */
+  readonly earlyRenewals: number;
 }
 
 export const noCertificate: CertificateRecord = {
@@ -86,6 +92,9 @@ export const noCertificate: CertificateRecord = {
   isOrdering: false,
   orderUrl: "",
   problem: "",
+  renewAt: 0,
+  explanationUrl: "",
+  earlyRenewals: 0,
 };
 
 export const certificateRecords: RecordKind<CertificateRecord> = defineRecordKind(
@@ -101,7 +110,7 @@ export function certificateKey({
   return `${isUploaded ? "uploaded" : "acme"}/${name}`;
 }
 
-/** Two thirds of the lifetime, rather than a number of days, because CAs keep shortening lifetimes. */
+/** The latest time to renew: two thirds of the lifetime, rather than a number of days, because CAs keep shortening lifetimes. */
 export function renewalTime({
   notAfter,
   notBefore,

@@ -62,6 +62,17 @@ export function describeProblems(
   );
 }
 
+/** Lists the pages on which the CA explains its renewal windows. One incident can affect every certificate. */
+export function describeExplanations(
+  certificates: readonly CertificateStatus[],
+): readonly string[] {
+  const explained = certificates.filter(({ explanationUrl, inUse }) => inUse && explanationUrl);
+  return [...Map.groupBy(explained, ({ explanationUrl }) => explanationUrl)].map(([url, group]) => {
+    const subject = group.length === 1 ? group[0]?.name : `${group.length} certificates`;
+    return `${subject}: the CA explains the renewal time at ${url}`;
+  });
+}
+
 export function stateOf({ problem, state }: CertificateStatus): string {
   return state === "PENDING" && problem !== "" ? "failed" : state.toLowerCase();
 }

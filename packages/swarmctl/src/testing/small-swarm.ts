@@ -138,6 +138,7 @@ const failedOrder = {
   nextAttempt: secondsAgo(-300),
   attempts: 1,
   problem: "port 80 of shop.example.com is closed to the CA",
+  explanationUrl: "https://ca.example.com/incident",
   inUse: true,
 };
 const uploaded = {

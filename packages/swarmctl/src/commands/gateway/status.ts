@@ -1,5 +1,9 @@
 import { gatewayPortsOf } from "@swarmkit/spec/gateway";
-import { describeProblems, toCertificateTable } from "../../format/gateway.ts";
+import {
+  describeExplanations,
+  describeProblems,
+  toCertificateTable,
+} from "../../format/gateway.ts";
 import { formatTable } from "../../format/table.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { describeIsolation } from "../../gateway/isolation.ts";
@@ -30,5 +34,6 @@ export const gatewayStatus: AnyCommand = defineCommand<object>({
       write(`\n${formatTable(toCertificateTable(certificates, nowMs), widthMax)}`);
     }
     for (const problem of describeProblems(certificates, nowMs)) write(`\n${problem}\n`);
+    for (const note of describeExplanations(certificates)) write(`\n${note}\n`);
   },
 });

@@ -6,10 +6,12 @@ import type {
   SwarmEvent,
 } from "@swarmkit/proto/types";
 import { autoscaleRecords, newAutoscaleRecord } from "@swarmkit/spec/autoscale";
+import { certificateRecords, noCertificate } from "@swarmkit/spec/gateway";
 import { serviceMarkers } from "@swarmkit/spec/labels";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { aCluster, aNode, aService, aTask, testEpoch } from "../../testing/builders.ts";
+import { explainFailure } from "../gateway/explain-failure.ts";
 import { putInternalSecret } from "../store/internal-secrets.ts";
 import { MemoryStore } from "../store/memory-store.ts";
 import { putRecord, removeRecord } from "../store/records.ts";
@@ -326,4 +328,18 @@ test("a service's events include its runs and their tasks on request, even after
   expect(ids("job", true)).toEqual(["job", "run", "t", "t", "run"]);
   expect(ids("run", true)).toEqual(["run", "t", "t", "run"]);
   expect(ids("job", false)).toEqual(["job"]);
+});
+
+test("a certificate's events keep the CA's whole message, and its suggestion", () => {
+  const world = new World();
+  const name = "a".repeat(253);
+  const problem = explainFailure(name, { type: "rateLimited", detail: "/unpause?".repeat(999) });
+  const record = { ...noCertificate, name, fingerprint: "ab" };
+  for (const change of [{ problem }, { renewAt: hourMs, explanationUrl: "https://ca.test" }]) {
+    world.write((tx) => putRecord(tx, certificateRecords, name, { ...record, ...change }));
+  }
+  expect(world.list().events.map(({ message }) => message.replace(/^.*?, /, ""))).toEqual([
+    `order failed: ${problem}`,
+    "the CA suggests renewal at 1970-01-01T01:00:00Z, see https://ca.test",
+  ]);
 });

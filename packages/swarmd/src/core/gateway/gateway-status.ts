@@ -84,7 +84,7 @@ function describeCertificate(
   record: CertificateRecord,
   now: Millis,
 ): Omit<CertificateStatus, "inUse"> {
-  const { attempts, fingerprint, issuer, name, problem } = record;
+  const { attempts, explanationUrl, fingerprint, issuer, name, problem } = record;
   return {
     id: certificateKey(record),
     name,
@@ -99,6 +99,7 @@ function describeCertificate(
     }),
     attempts,
     problem,
+    explanationUrl,
   };
 }
 

@@ -23,6 +23,8 @@ const minuteMs = 60_000;
 /** Doubling from here makes four attempts in the first hour. Let's Encrypt allows five failures per host and hour. */
 const backOffMsMin: Millis = 5 * minuteMs;
 const backOffMsMax: Millis = 6 * 60 * minuteMs;
+/** Let's Encrypt issues one duplicate certificate every 34 hours. */
+const holdMsMax: Millis = 48 * 60 * minuteMs;
 const retryAfterMsMax: Millis = 7 * 24 * 60 * minuteMs;
 /** How long all orders wait when the CA is unreachable or limits the rate. */
 const pauseMs: Millis = minuteMs;
@@ -74,14 +76,22 @@ export function recordSuccess(
   },
 ): void {
   const { certificate, directoryUrl, now } = result;
-  // A backdated certificate can be due for renewal at once, which must not become a loop.
-  const nextAttemptAt = now + Math.min(backOffMsMin, Math.round((certificate.notAfter - now) / 2));
-  const { acmeRevision } = findOrder(tx, host);
+  const last = findOrder(tx, host);
+  const earlyRenewals = isRecalled(last) ? last.earlyRenewals + 1 : 0;
+  // A backdated certificate is due at once, and so is one that the CA recalls. Neither must become a loop.
+  const holdMs = Math.min(backOffMsMin * 4 ** earlyRenewals, holdMsMax);
+  const nextAttemptAt = now + Math.min(holdMs, Math.round((certificate.notAfter - now) / 2));
+  const { acmeRevision } = last;
   putCertificate(
     tx,
-    { ...noCertificate, name: host, directoryUrl, acmeRevision, nextAttemptAt },
+    { ...noCertificate, name: host, directoryUrl, acmeRevision, nextAttemptAt, earlyRenewals },
     certificate,
   );
+}
+
+/** Whether the CA asked for a renewal in the first third of the lifetime, which no regular schedule does. */
+function isRecalled({ notAfter, notBefore, renewAt }: CertificateRecord): boolean {
+  return renewAt !== 0 && renewAt < notBefore + (notAfter - notBefore) / 3;
 }
 
 /** The current certificate, if any, stays in service. */

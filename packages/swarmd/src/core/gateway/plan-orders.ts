@@ -16,6 +16,8 @@ export interface OrderPlan {
   readonly dueHosts: readonly string[];
   /** The keys of the records to delete. */
   readonly obsoleteKeys: readonly string[];
+  /** The certificates in service that the current CA issued, whose renewal information the leader checks. */
+  readonly renewable: readonly CertificateRecord[];
   /** When to plan again if the store does not change. */
   readonly nextAt: Millis | undefined;
 }
@@ -37,10 +39,17 @@ export function planOrders(view: ReadView, now: Millis): OrderPlan {
       : orders
           .sort((left, right) => left.at - right.at)
           .map(({ host, at }) => ({ host, at: Math.max(at, readyAt) }));
+  const renewable = (gateway === undefined ? [] : [...hosts])
+    .flatMap((host) => chooser.choose(host) ?? [])
+    .filter(({ directoryUrl, notAfter }) => directoryUrl === acme.directoryUrl && now < notAfter);
+  const times = [...possible, ...removals].map(({ at }) => at);
   return {
     dueHosts: possible.filter(({ at }) => at <= now).map(({ host }) => host),
     obsoleteKeys: removals.filter(({ at }) => at <= now).map(({ key }) => key),
-    nextAt: earliest([...possible, ...removals].map(({ at }) => at).filter((at) => at > now)),
+    renewable,
+    nextAt: earliest(
+      [...times, ...renewable.map(({ notAfter }) => notAfter)].filter((at) => at > now),
+    ),
   };
 }
 
@@ -62,7 +71,7 @@ function takeoverTime({ notAfter, notBefore }: CertificateRecord): Millis {
 
 function findAttemptTime(record: CertificateRecord, acme: AcmeRecord): Millis {
   const isCurrent = record.directoryUrl === acme.directoryUrl && !record.isRenewalRequested;
-  const dueAt = isCurrent ? renewalTime(record) : 0;
+  const dueAt = isCurrent ? record.renewAt || renewalTime(record) : 0;
   if (record.acmeRevision !== acme.revision) return dueAt;
   // Continuing an interrupted order costs the CA nothing. Without its URL, only one more order skips the back-off.
   if (record.isOrdering && (record.orderUrl !== "" || record.attempts === 1)) return 0;

@@ -2,6 +2,7 @@
 // answer any HTTP-01 challenge of the account, so there is nothing to set up for one.
 import { createPrivateKey } from "node:crypto";
 import type { Attempt } from "../../../core/gateway/order-steps.ts";
+import { mayRejectReplacement } from "../../../core/gateway/renewal-window.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";
@@ -10,14 +11,14 @@ import { createCertificateRequest } from "../../tls/x509.ts";
 import {
   AcmeError,
   type AcmeResponse,
-  type AcmeSession,
   locationOf,
   type Problem,
   readJson,
   retryAfterMsOf,
   toFailure,
   unreachable,
-} from "./acme-session.ts";
+} from "./acme-http.ts";
+import type { AcmeSession } from "./acme-session.ts";
 
 const pollMsMin: Millis = 250;
 const pollMsMax: Millis = 10_000;
@@ -45,6 +46,8 @@ interface Authorization {
 export interface OrderOptions extends Attempt {
   readonly session: AcmeSession;
   readonly host: string;
+  /** The ID of the certificate that the order renews (RFC 9773). */
+  readonly replaces: string | undefined;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   /** Stores the URL of a new order. */
@@ -72,11 +75,23 @@ export async function runOrder(options: OrderOptions): Promise<string> {
   throw new AcmeError(toFailure(order.error ?? { detail: `the order is ${order.status}` }));
 }
 
-async function createOrder({ host, ordered, session }: OrderOptions): Promise<string> {
-  const identifiers = [{ type: "dns", value: host }];
-  const url = locationOf(await session.post(session.newOrderUrl, { identifiers }));
-  await ordered(url);
+async function createOrder(options: OrderOptions): Promise<string> {
+  const url = locationOf(await postOrder(options));
+  await options.ordered(url);
   return url;
+}
+
+async function postOrder({ host, replaces, session }: OrderOptions): Promise<AcmeResponse> {
+  const { newOrder, renewalInfo } = session.directory;
+  const identifiers = [{ type: "dns", value: host }];
+  if (replaces !== undefined && renewalInfo !== undefined) {
+    try {
+      return await session.post(newOrder, { identifiers, replaces });
+    } catch (error) {
+      if (!(error instanceof AcmeError && mayRejectReplacement(error.failure))) throw error;
+    }
+  }
+  return session.post(newOrder, { identifiers });
 }
 
 async function authorize(options: OrderOptions, url: string): Promise<void> {

@@ -1,86 +1,38 @@
-import { createPublicKey, X509Certificate } from "node:crypto";
+import { X509Certificate } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
 import { gatewayLabels, gatewayName } from "@swarmkit/spec/gateway";
 import { expect, onTestFinished, test } from "vitest";
 import { findOrder } from "../../../core/gateway/order-steps.ts";
+import { renewCertificate } from "../../../core/gateway/requests.ts";
 import { aService, aTask } from "../../../testing/builders.ts";
 import { aRoutedSpec, dayMs } from "../../../testing/gateway-world.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
 import { SoloLeader } from "../../../testing/solo-leader.ts";
 import { silentLogger } from "../../base/log.ts";
+import { keyIdentifier } from "../../tls/certificate-fields.ts";
 import { toPem } from "../../tls/der.ts";
-import {
-  createPrivateKey,
-  createRootAuthority,
-  issueLeaf,
-  readCertificateRequest,
-} from "../../tls/x509.ts";
-import {
-  issueLocalhost,
-  type MockAnswer,
-  startMockServer,
-} from "../registry/testing/mock-registry.ts";
+import { createRootAuthority } from "../../tls/x509.ts";
+import type { MockAnswer } from "../registry/testing/mock-registry.ts";
 import { CertificateOrders } from "./certificate-orders.ts";
 import { GatewayApi } from "./gateway-api.ts";
+import { RenewalChecks } from "./renewal-checks.ts";
+import { certificateIdOf, fetchRenewalInfo } from "./renewal-info.ts";
+import {
+  aProblem,
+  authority,
+  type Fault,
+  host,
+  issue,
+  json,
+  startAuthority,
+} from "./testing/mock-authority.ts";
 
-const host = "shop.example.com";
-const authority = createRootAuthority(Date.now());
-const tls = issueLocalhost(authority);
-
-function issue(publicKey = createPublicKey(createPrivateKey())): string {
-  const subject = { nodeId: host, role: host, organization: "shop" };
-  return issueLeaf({ authority, publicKey, subject, nowMs: Date.now(), validityMs: 90 * dayMs });
-}
-
-function json(body: object, status = 200, headers = {}): MockAnswer {
-  const all = { "content-type": "application/json", "replay-nonce": "nonce", ...headers };
-  return { status, headers: all, body: JSON.stringify(body) };
-}
-
-const aProblem = (type: string) => ({ type: `urn:ietf:params:acme:error:${type}`, detail: "why" });
-
-/** Returns the response that replaces the normal one, if any. */
-type Fault = (path: string) => MockAnswer | undefined;
-
-/** An ACME server with a single order, which it validates at once. */
-async function startAuthority(fault: Fault) {
-  const requests: string[] = [];
-  let [status, chain] = ["pending", ""];
-  const server = await startMockServer((_, path, body) => {
-    requests.push(path);
-    const replaced = fault(path);
-    if (replaced !== undefined) return replaced;
-    if (path === "/challenge") status = "ready";
-    if (path === "/finalize") {
-      const { csr } = JSON.parse(Buffer.from(JSON.parse(body).payload, "base64url").toString());
-      const pem = toPem("CERTIFICATE REQUEST", Buffer.from(csr, "base64url"));
-      [status, chain] = ["valid", issue(readCertificateRequest(pem))];
-    }
-    const url = (name: string) => `https://${server.host}/${name}`;
-    const order = { status, authorizations: [url("authorization")], finalize: url("finalize") };
-    const answers: Readonly<Record<string, MockAnswer>> = {
-      "/": json({ newNonce: url("nonce"), newAccount: url("account"), newOrder: url("new-order") }),
-      "/account": json({}, 201, { location: url("account/1") }),
-      "/new-order": json({}, 201, { location: url("order") }),
-      "/order": json({ ...order, certificate: url("certificate") }),
-      "/authorization": json({
-        status: status === "pending" ? "pending" : "valid",
-        challenges: [{ type: "http-01", url: url("challenge"), status }],
-      }),
-      "/certificate": { body: chain },
-    };
-    return answers[path] ?? json({});
-  }, tls);
-  onTestFinished(server.close);
-  return {
-    directoryUrl: `https://${server.host}/`,
-    count: (path: string) => requests.filter((other) => other === path).length,
-    fingerprint: () => new X509Certificate(chain).fingerprint256.replaceAll(":", "").toLowerCase(),
-  };
-}
-
-async function prepare(fault: Fault, rootsPem = authority.certificatePem) {
-  const [clock, ca] = [new ManualClock(), await startAuthority(fault)];
+async function prepare(
+  fault: Fault,
+  { rootsPem = authority.certificatePem, hasRenewalInfo = false } = {},
+) {
+  const [clock, ca] = [new ManualClock(), await startAuthority(fault, hasRenewalInfo)];
+  onTestFinished(ca.close);
   const offsetMs = Date.now() - clock.now();
   const wallNow = () => clock.now() + offsetMs;
   const leader = new SoloLeader(clock);
@@ -95,7 +47,7 @@ async function prepare(fault: Fault, rootsPem = authority.certificatePem) {
   await new GatewayApi(store, wallNow).configureAcme({ acme });
   const warned = Promise.withResolvers<string>();
   const log = { ...silentLogger, warn: warned.resolve };
-  const orders = new CertificateOrders({ store, clock, log, wallNow });
+  const orders = new CertificateOrders({ store, clock, log, wallNow, environment: {} });
   onTestFinished(() => orders.stop());
   const order = () => findOrder(store.view(), host);
   /** Fires each timer as soon as it is set, until the next attempt has recorded its outcome. */
@@ -118,6 +70,9 @@ const at =
   (path) =>
     path === where ? answer : undefined;
 
+const plainText = { "content-type": "text/plain" };
+const subproblems = [{ ...aProblem("dns", "one"), identifier: { value: "a" } }, { title: "two" }];
+const compound = { ...aProblem("compound", "all"), subproblems };
 const failedValidation = { status: "invalid", challenges: [{ error: aProblem("connection") }] };
 
 test.each([
@@ -128,6 +83,11 @@ test.each([
   ["badNonce", "/account", json(aProblem("badNonce"), 400)],
   ["no Location header", "/new-order", json({})],
   ["a CAA record", "/new-order", json({ subproblems: [aProblem("caa")] }, 403)],
+  [`(all; a: one; two)`, "/new-order", json(compound, 403)],
+  ["(why)", "/new-order", json({ ...aProblem("caa"), subproblems: [null, 7] }, 403)],
+  ["HTTP status 503: down", "/new-order", json(aProblem("serverInternal", "down"), 503)],
+  ["is unavailable: HTTP status 503: down", "/", json(aProblem("serverInternal", "down"), 503)],
+  ["HTTP status 403: denied", "/account", { status: 403, headers: plainText, body: "denied\n" }],
   ["malformed", "/order", json({ status: "pending" })],
   ["the order is invalid", "/order", json({ status: "invalid", authorizations: [] })],
   ["still processing after 120 s", "/order", json({ status: "processing" })],
@@ -145,8 +105,10 @@ test.each([
 });
 
 test("an ACME server with an untrusted certificate gets no request", async () => {
-  const { attempt, ca } = await prepare(() => undefined, createRootAuthority(0).certificatePem);
-  expect((await attempt()).problem).toContain("the CA is unreachable");
+  const { attempt, ca } = await prepare(() => undefined, {
+    rootsPem: createRootAuthority(0).certificatePem,
+  });
+  expect((await attempt()).problem).toMatch(/the CA is unreachable.*--acme-roots(?!.*Node)/);
   expect(ca.count("/")).toBe(0);
 });
 
@@ -204,4 +166,131 @@ test("a certificate that the store refuses is downloaded again, not ordered agai
   leader.isStopped = false;
   expect(await attempt()).toMatchObject({ problem: "", fingerprint: ca.fingerprint() });
   expect(["/new-order", "/certificate"].map(ca.count)).toEqual([1, 2]);
+});
+
+test("a certificate's ID is its authority's key identifier and its DER serial number", () => {
+  const toHex = (part: string) => Buffer.from(part, "base64url").toString("hex");
+  const root = new X509Certificate(authority.certificatePem);
+  const keyId = keyIdentifier(root.publicKey.export({ type: "spki", format: "der" }));
+  const chain = issue();
+  const der = Buffer.from(new X509Certificate(chain).raw);
+  // The serial number follows the version, and needs a leading zero if its top bit is set.
+  const start = der.indexOf("a00302010202", "hex") + 7;
+  der.set([0, 0xfb, 0xff], start);
+  const id = certificateIdOf(toPem("CERTIFICATE", der) + authority.certificatePem) ?? "";
+  const serial = der.subarray(start, start + der.readUint8(start - 1));
+  expect(id).toMatch(/^[\w-]+\.APv_[\w-]+$/);
+  expect(id.split(".").map(toHex)).toEqual(
+    [keyId, serial].map((bytes) => Buffer.from(bytes).toString("hex")),
+  );
+  expect(certificateIdOf(authority.certificatePem)).toBeUndefined();
+});
+
+/** Obtains a certificate from a CA that has renewal information. */
+async function prepareRenewal(fault: Fault, hasRenewalInfo = true) {
+  const world = await prepare(fault, { hasRenewalInfo });
+  await world.attempt();
+  world.leader.subscribe(world.orders);
+  return { ...world, id: certificateIdOf(world.ca.chain()) };
+}
+
+function aWindow(startDays: number, endDays: number): MockAnswer {
+  const [start, end] = [startDays, endDays].map((days) => new Date(Date.now() + days * dayMs));
+  return json({ suggestedWindow: { start, end } }, 200, { "retry-after": "120" });
+}
+
+test("the window is checked as often as the CA asks, without a write if it fits the plan", async () => {
+  const { ca, clock, id, leader, order, orders, wallNow } = await prepareRenewal((path) =>
+    path.startsWith("/renewal-info/") ? aWindow(59, 61) : undefined,
+  );
+  orders.stop();
+  const stopping = new AbortController();
+  const [{ store }, { signal }, writes] = [leader, stopping, leader.entries.length];
+  const checks = new RenewalChecks({
+    store,
+    clock,
+    log: silentLogger,
+    wallNow,
+    environment: {},
+    signal,
+  });
+  checks.watch([order()]);
+  for (const delayMs of [0, 120_000]) {
+    clock.advance(delayMs);
+    expect(await clock.untilTimer()).toBe(120_000);
+  }
+  expect([ca.count(`/renewal-info/${id}`), ca.count("/"), leader.entries.length]).toEqual([
+    2,
+    2,
+    writes,
+  ]);
+  stopping.abort();
+  expect(clock.nextTimer()).toBeUndefined();
+});
+
+test("a new leader checks the certificates that it finds in the store", async () => {
+  const { clock, leader, order, orders } = await prepareRenewal((path) =>
+    path.startsWith("/renewal-info/") ? aWindow(10, 11) : undefined,
+  );
+  orders.stop();
+  orders.start();
+  clock.advance(0);
+  await leader.until(() => order().renewAt > 0);
+  expect(Math.abs(order().renewAt - Date.now() - 10.5 * dayMs)).toBeLessThan(0.51 * dayMs);
+});
+
+test.each<[string, MockAnswer, string]>([
+  ["no window", json({}), "refused"],
+  ["a reversed window", aWindow(-1, -2), "refused"],
+  ["numbers", json({ suggestedWindow: { start: 1, end: 2 } }), "refused"],
+  ["status 404", { ...aWindow(-2, -1), status: 404 }, "refused"],
+  ["status 429", { status: 429 }, "outage"],
+  ["status 503", { status: 503 }, "outage"],
+])("renewal information with %s is not used", async (_, answer, kind) => {
+  const { close, directoryUrl } = await startAuthority(at("/id", answer));
+  onTestFinished(close);
+  const acme = { directoryUrl, rootsPem: authority.certificatePem };
+  const connection = { acme, environment: {}, signal: new AbortController().signal };
+  expect(await fetchRenewalInfo(connection, directoryUrl, "id")).toMatchObject({ kind });
+});
+
+test("a failed check is logged, and does not count as a failed order", async () => {
+  const { clock, order, warned } = await prepareRenewal((path) =>
+    path.startsWith("/renewal-info/") ? { body: "<html>" } : undefined,
+  );
+  const before = order();
+  clock.advance(100);
+  expect([await warned, order()]).toEqual(["cannot check when to renew a certificate", before]);
+});
+
+test.each<[string, MockAnswer | undefined, number]>([
+  ["accepts", undefined, 0],
+  ["has already replaced", json(aProblem("alreadyReplaced"), 409), 1],
+  ["does not know", json(aProblem("malformed"), 404), 1],
+  ["fails on", json(aProblem("serverInternal"), 500), 1],
+])("a recalled certificate is renewed if the CA %s the predecessor", async (_, answer, repeats) => {
+  const replaced: unknown[] = [];
+  const { attempt, ca, clock, id, leader, order } = await prepareRenewal((path, { replaces }) => {
+    if (path.startsWith("/renewal-info/")) return aWindow(-2, -1);
+    if (path === "/new-order") replaced.push(replaces);
+    return replaces === undefined ? undefined : answer;
+  });
+  const first = ca.fingerprint();
+  clock.advance(100);
+  await leader.until(() => order().renewAt > 0);
+  const { fingerprint, problem } = await attempt();
+  expect([problem, fingerprint === first]).toEqual(["", false]);
+  expect(replaced).toEqual([undefined, id, ...Array(repeats).fill(undefined)]);
+});
+
+test.each([
+  ["a CA without renewal information gets no predecessor", false, ""],
+  ["a rate-limited renewal is not repeated without its predecessor", true, "the CA's rate limit"],
+])("%s", async (_, hasRenewalInfo, reason) => {
+  const { attempt, ca, leader, wallNow } = await prepareRenewal(
+    (_path, { replaces }) => (replaces ? json(aProblem("rateLimited"), 429) : undefined),
+    hasRenewalInfo,
+  );
+  await leader.change((tx) => renewCertificate(tx, host, wallNow()));
+  expect([(await attempt()).problem.slice(0, 19), ca.count("/new-order")]).toEqual([reason, 2]);
 });

@@ -17,6 +17,7 @@ import {
   recordSuccess,
 } from "../../../core/gateway/order-steps.ts";
 import { planOrders } from "../../../core/gateway/plan-orders.ts";
+import { findPredecessor } from "../../../core/gateway/renewal-window.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { readInternalSecret } from "../../../core/store/internal-secrets.ts";
@@ -27,9 +28,13 @@ import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import { exportKey } from "../../tls/export-key.ts";
 import { createPrivateKey } from "../../tls/x509.ts";
 import type { StoreClient } from "../store/store-client.ts";
+import { AcmeError } from "./acme-http.ts";
 import { runOrder } from "./acme-order.ts";
-import { AcmeError, AcmeSession } from "./acme-session.ts";
+import { AcmeSession } from "./acme-session.ts";
+import type { Environment } from "./outbound-proxy.ts";
 import { readCertificate } from "./read-certificate.ts";
+import { RenewalChecks } from "./renewal-checks.ts";
+import { certificateIdOf } from "./renewal-info.ts";
 
 const ordersMax = 4;
 /** Groups the commits of a deployment into one plan. */
@@ -43,12 +48,15 @@ export interface CertificateOrdersOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly wallNow: () => Millis;
+  /** Holds the proxy settings. */
+  readonly environment: Environment;
 }
 
 /** The state of one period of leadership. */
 interface Term {
   readonly stopping: AbortController;
   readonly hosts: Set<string>;
+  readonly checks: RenewalChecks;
   /** Shared by the orders in progress. */
   session?: { readonly revision: number; readonly opened: Promise<AcmeSession> } | undefined;
 }
@@ -63,7 +71,9 @@ export class CertificateOrders {
   }
 
   start(): void {
-    this.#term = { stopping: new AbortController(), hosts: new Set() };
+    const stopping = new AbortController();
+    const checks = new RenewalChecks({ ...this.#options, signal: stopping.signal });
+    this.#term = { stopping, hosts: new Set(), checks };
     if (findAcme(this.#options.store.view()).thumbprint !== "") this.#planIn(0);
   }
 
@@ -91,7 +101,8 @@ export class CertificateOrders {
     const { store, wallNow } = this.#options;
     this.#timer = undefined;
     const now = wallNow();
-    const { dueHosts, nextAt, obsoleteKeys } = planOrders(store.view(), now);
+    const { dueHosts, nextAt, obsoleteKeys, renewable } = planOrders(store.view(), now);
+    term.checks.watch(renewable);
     if (obsoleteKeys.length > 0) {
       store.batch((batch) => {
         for (const key of obsoleteKeys) batch.update((tx) => deleteCertificate(tx, key));
@@ -148,18 +159,27 @@ export class CertificateOrders {
     term: Term,
     order: { readonly acme: AcmeRecord; readonly attempt: Attempt; readonly host: string },
   ): Promise<ParsedCertificate> {
-    const { clock, store, wallNow } = this.#options;
+    const { clock, environment, store, wallNow } = this.#options;
     const { acme, attempt, host } = order;
     const { signal } = term.stopping;
     if (term.session?.revision !== acme.revision) {
       const accountKey = readKey(readInternalSecret(store.view(), accountKeySecret) ?? "");
-      const opened = AcmeSession.open({ acme, accountKey, signal });
+      const opened = AcmeSession.open({ acme, accountKey, environment, signal });
       term.session = { revision: acme.revision, opened };
     }
     const session = await term.session.opened;
     const ordered = (url: string): Promise<void> =>
       this.#write(term, (tx) => recordOrder(tx, host, url));
-    const chainPem = await runOrder({ ...attempt, session, host, clock, signal, ordered });
+    const replaces = certificateIdOf(findPredecessor(store.view(), host));
+    const chainPem = await runOrder({
+      ...attempt,
+      session,
+      host,
+      replaces,
+      clock,
+      signal,
+      ordered,
+    });
     const read = readCertificate({ chainPem, keyPem: attempt.keyPem }, wallNow());
     if (!read.ok) throw new AcmeError({ type: "badCertificate", detail: read.message });
     return read.value.certificate;

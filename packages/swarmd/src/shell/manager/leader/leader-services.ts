@@ -114,7 +114,7 @@ export class LeaderServices implements LeaderService {
       reaper,
       new AutoscaleService(store, clock, this.usage),
       new ImageCollector(store, clock),
-      new CertificateOrders({ store, clock, log, wallNow: Date.now }),
+      new CertificateOrders({ store, clock, log, wallNow: Date.now, environment: process.env }),
     ];
   }
 
