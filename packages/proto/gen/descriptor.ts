@@ -452,7 +452,8 @@ export const messages: Readonly<Record<string, string>> = {
 10 next_attempt Timestamp
 11 attempts uint32
 12 problem string
-13 in_use bool`,
+13 in_use bool
+14 explanation_url string`,
   CheckChangesRequest: `swarmkit.extension.v1.CheckChangesRequest
 1 changes PlannedChange repeated`,
   CheckChangesResponse: `swarmkit.extension.v1.CheckChangesResponse

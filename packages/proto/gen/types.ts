@@ -690,6 +690,8 @@ export interface CertificateStatus extends Message {
   readonly problem: string;
   /** Whether a route uses the certificate. */
   readonly inUse: boolean;
+  /** The page on which the CA explains its suggested renewal window (RFC 9773). Usually empty. */
+  readonly explanationUrl: string;
 }
 
 /** The changes, in the order in which the client would make them. */
