@@ -17,9 +17,9 @@ import {
   parseEach,
   type TemplateFunction,
 } from "@swarmkit/spec/template";
+import { fromBytes, fromText, toBytes } from "../lib/byte-text.ts";
 import { taskReferences } from "../model/task-references.ts";
 import { type TemplateNode, taskScope } from "../model/task-scope.ts";
-import { fromBytes, fromText, toBytes } from "./byte-text.ts";
 import { parseUserNumber } from "./user-number.ts";
 
 /** Base directory for secrets with a relative target. Relative config targets are resolved from the root directory. */
