@@ -1,12 +1,9 @@
 import { getCodec } from "@swarmkit/proto";
-import type { DeepPartial, Mount, ServiceSpec } from "@swarmkit/proto/types";
+import type { ContainerSpec, DeepPartial, Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { expect, test } from "vitest";
 import { checkContainerChange } from "./container-change.ts";
 
-function withContainer(container: {
-  readonly hostname?: string;
-  readonly mounts?: readonly DeepPartial<Mount>[];
-}): ServiceSpec {
+function withContainer(container: DeepPartial<ContainerSpec>): ServiceSpec {
   return getCodec("ServiceSpec").create({
     task: { container: { image: "busybox", ...container } },
   });
@@ -46,6 +43,32 @@ test("a host name is as long as Linux takes, counted in bytes, unless it is a te
   expect(check(`{{.Service.Name}}${"a".repeat(64)}`)).toBeUndefined();
   const fault = "ContainerSpec: the hostname is 70 characters long, but Linux allows at most 64";
   expect([check("a".repeat(70)), check("ä".repeat(35))]).toEqual([fault, fault]);
+});
+
+const withNul = "hush\0hush";
+
+test.each<[DeepPartial<ContainerSpec>, string]>([
+  [{ env: ["A=1", `PW=${withNul}`] }, "environment variable PW contains a NUL byte"],
+  [{ env: ["A=1", withNul] }, "environment variable number 2 contains a NUL byte"],
+  [{ env: ["=hush"] }, "environment variable number 1 has no name"],
+  [{ command: [withNul] }, "the command contains"],
+  [{ args: [withNul] }, "the command contains"],
+  [{ healthcheck: { test: ["CMD", withNul] } }, "the health check contains"],
+  [{ dir: withNul }, "the working directory contains"],
+  [{ user: withNul }, "the user or a group contains"],
+  [{ groups: [withNul] }, "the user or a group contains"],
+  [{ hostname: withNul }, "the hostname contains"],
+  [{ sysctls: { [withNul]: "1" } }, "kernel parameter contains"],
+  [{ mounts: [{ source: withNul, target: "/a" }] }, "a mount contains"],
+  [{ secrets: [{ file: { name: withNul } }] }, "a secret or config contains"],
+])("%j is rejected without its value, unless the service already has it", (container, fault) => {
+  const spec = withContainer(container);
+  for (const before of [undefined, withContainer({})]) {
+    const message = checkContainerChange(spec, before)?.message;
+    expect(message).toContain(fault);
+    expect(message).not.toContain("hush");
+  }
+  expect(checkContainerChange(spec, spec)).toBeUndefined();
 });
 
 test("what a service has had before may stay", () => {

@@ -5,6 +5,31 @@ import type { ContainerSpec, Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { findHostNameFault } from "../host-name.ts";
 import { refuse, type SpecRefusal } from "./refusal.ts";
 
+const nulFault = "contains a NUL byte, which Linux does not allow";
+
+/** The fields that end up in system calls as NUL-terminated strings. */
+const kernelStrings: readonly (readonly [string, (spec: ContainerSpec) => readonly string[]])[] = [
+  ["the command", ({ command, args }) => [...command, ...args]],
+  ["the health check", ({ healthcheck }) => healthcheck?.test ?? []],
+  ["the working directory", ({ dir }) => [dir]],
+  ["the user or a group", ({ user, groups }) => [user, ...groups]],
+  ["the hostname", ({ hostname }) => [hostname]],
+  ["the name of a kernel parameter", ({ sysctls }) => Object.keys(sysctls)],
+  [
+    "a mount",
+    ({ mounts }) =>
+      mounts.flatMap(({ source, target, volumeOptions }) => [
+        source,
+        target,
+        volumeOptions?.subpath ?? "",
+      ]),
+  ],
+  [
+    "the target of a secret or config",
+    ({ secrets, configs }) => [...secrets, ...configs].map(({ file }) => file?.name ?? ""),
+  ],
+];
+
 /** Validates the values that differ from the previous spec. `before` is undefined for a new service. */
 export function checkContainerChange(
   spec: ServiceSpec,
@@ -13,7 +38,42 @@ export function checkContainerChange(
   const { container } = spec.task;
   if (container === undefined) return undefined;
   const old = before?.task.container;
-  return checkHostName(container, old) ?? checkMounts(container, old);
+  return (
+    checkEnvironment(container, old) ??
+    checkNulBytes(container, old) ??
+    checkHostName(container, old) ??
+    checkMounts(container, old)
+  );
+}
+
+/** Never quotes a value, as the engine's and the runtime's errors for these variables do. */
+function checkEnvironment(
+  { env }: ContainerSpec,
+  old: ContainerSpec | undefined,
+): SpecRefusal | undefined {
+  const known = new Set(old?.env);
+  for (const [index, variable] of env.entries()) {
+    const isNameless = variable === "" || variable.startsWith("=");
+    if (known.has(variable) || !(isNameless || variable.includes("\0"))) continue;
+    const name = /^[\w.-]+(?==)/.exec(variable)?.[0] ?? `number ${index + 1}`;
+    const fault = isNameless ? "has no name" : `${nulFault}; use a secret for binary data`;
+    return refuse("invalid-argument", `ContainerSpec: environment variable ${name} ${fault}`);
+  }
+  return undefined;
+}
+
+function checkNulBytes(
+  container: ContainerSpec,
+  old: ContainerSpec | undefined,
+): SpecRefusal | undefined {
+  for (const [what, read] of kernelStrings) {
+    const faulty = read(container).filter((text) => text.includes("\0"));
+    if (faulty.length === 0) continue;
+    const known = new Set(old && read(old));
+    if (faulty.every((text) => known.has(text))) continue;
+    return refuse("invalid-argument", `ContainerSpec: ${what} ${nulFault}`);
+  }
+  return undefined;
 }
 
 function checkHostName(
