@@ -8,7 +8,10 @@ import { formatPast, formatRelative, formatSpan, toMs } from "./time.ts";
 /** A task that has run this long has recovered from earlier failures, unless those spanned a longer time. */
 const recoveredMs = 10 * 60_000;
 
-/** Remedies by error message. TASK is replaced by the task ID, and UPDATE by the command that updates its service. */
+/**
+ * Remedies by error message. TASK is replaced by the task ID, and UPDATE by the command that updates its service. Nodes
+ * keep these phrases when they mask an error, so add a new one to swarmd's `task-text.ts` too.
+ */
 const remedies: readonly (readonly [RegExp, string])[] = [
   [
     /no space left on device|disk quota exceeded/i,

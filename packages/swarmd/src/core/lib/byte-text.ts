@@ -7,7 +7,12 @@ const chunkLength = 8192;
 export function fromBytes(bytes: Uint8Array): string {
   let text = "";
   for (let start = 0; start < bytes.length; start += chunkLength) {
-    text += String.fromCharCode(...bytes.subarray(start, start + chunkLength));
+    // Spreading the bytes would use an iterator, which is several times slower.
+    text += Reflect.apply(
+      String.fromCharCode,
+      undefined,
+      bytes.subarray(start, start + chunkLength),
+    );
   }
   return text;
 }
