@@ -71,6 +71,13 @@ export function resolveFiles(
   return made;
 }
 
+/** Returns the paths at which the task sees its secrets. */
+export function secretPathsOf(task: Task): readonly string[] {
+  return taskReferences(task).secrets.flatMap(({ file }) =>
+    file === undefined ? [] : [toAbsolute(secretsDirectory, file.name)],
+  );
+}
+
 function findSource(
   reference: SecretReference | ConfigReference,
   sources: FileSources,

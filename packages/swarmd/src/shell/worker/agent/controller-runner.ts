@@ -1,8 +1,9 @@
-// Runs the controller calls that the worker core requests and reports their outcomes.
+// Runs the controller calls that the worker core requests and reports their outcomes. Every text that an executor produces
+// about a task passes through here, and is masked before it is logged or reported.
+import { inspect } from "node:util";
 import type { Task } from "@swarmkit/proto/types";
 import type { CallOutcome, ControllerCall, Observation } from "../../../core/agent/call.ts";
 import type { TaskDependencies } from "../../../core/agent/dependencies.ts";
-import { hideDriverOptions } from "../../../core/model/driver-options.ts";
 import { abortReason } from "../../base/abort-reason.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
@@ -14,6 +15,7 @@ import {
   UnhealthyError,
 } from "../executor/port.ts";
 import { type DescribeNode, expandTask, makeFiles, mountVolumes } from "./task-inputs.ts";
+import { createTaskMask, type TaskMask } from "./task-mask.ts";
 
 /** Each method throws an `ExecutorError` if the task would not run on the right copies of its local volumes. */
 export interface VolumeGuard {
@@ -53,6 +55,8 @@ export class ControllerRunner {
     string,
     { readonly abort: AbortController; readonly ended: Promise<void> }
   > = new Map();
+  /** Each task's last retryable error. It can repeat every second, and masking scans all of the task's secrets. */
+  readonly #retried: Map<string, { readonly text: string; readonly message: string }> = new Map();
   #isClosed = false;
 
   constructor(options: ControllerRunnerOptions) {
@@ -76,6 +80,7 @@ export class ControllerRunner {
   forget(taskId: string): void {
     this.#controllers.get(taskId)?.close();
     this.#controllers.delete(taskId);
+    this.#retried.delete(taskId);
   }
 
   /** Cancels all calls without reporting their outcomes. Tasks are left as they are. */
@@ -87,18 +92,19 @@ export class ControllerRunner {
   }
 
   async #call(taskCall: TaskCall, signal: AbortSignal): Promise<CallOutcome> {
-    const { task, call } = taskCall;
+    const { task, call, dependencies } = taskCall;
+    const mask = createTaskMask(task, dependencies, this.#options.describe);
     let controller: Controller | undefined;
     try {
       controller = this.#controller(task);
       const exit = await this.#perform(controller, taskCall, signal);
-      const observed = await this.#observe(controller, call, exit);
-      return { type: "done", ...(exit && { exit: hideInExit(exit, task) }), observed };
+      const observed = await this.#observe(controller, call, exit, mask);
+      return { type: "done", ...(exit && { exit: await maskExit(exit, mask) }), observed };
     } catch (error) {
       if (signal.aborted) return { type: "cancelled" };
       // A task for which no controller can be created has nothing to remove, so the removal must not fail forever.
       if (controller === undefined && call === "remove") return { type: "done" };
-      return this.#toFailure(error, { task, call, controller });
+      return this.#toFailure(error, { task, call, controller, mask });
     }
   }
 
@@ -140,19 +146,24 @@ export class ControllerRunner {
 
   async #toFailure(
     error: unknown,
-    where: { task: Task; call: ControllerCall; controller: Controller | undefined },
+    where: { task: Task; call: ControllerCall; controller: Controller | undefined; mask: TaskMask },
   ): Promise<CallOutcome> {
-    const { task, call, controller } = where;
+    const { task, call, controller, mask } = where;
     const isRetryable = error instanceof ExecutorError && error.retryable;
-    const reported = messageOf(error);
-    const message = hideDriverOptions(reported, task.spec);
+    const text = messageOf(error);
+    const last = this.#retried.get(task.id);
+    const message = last?.text === text ? last.message : await mask(text);
+    if (isRetryable) this.#retried.set(task.id, { text, message });
     const fields = { taskId: task.id, call, error: message };
-    // Log the original error only if nothing in it had to be redacted.
-    const cause = message === reported ? error : undefined;
     // An ExecutorError is a task failure and appears in the task's status. Any other error may be a bug in swarmd.
-    if (error instanceof ExecutorError) this.#options.log.info("task operation failed", fields);
-    else this.#options.log.error("task operation failed unexpectedly", { ...fields, cause });
-    const observed = controller && (await this.#observe(controller, call, undefined));
+    if (error instanceof ExecutorError) {
+      this.#options.log.info("task operation failed", fields);
+    } else {
+      // The logger would print the original's properties and causes, which can quote the task's values too.
+      const cause = Object.assign(new Error(message), { stack: await mask(inspect(error)) });
+      this.#options.log.error("task operation failed unexpectedly", { ...fields, cause });
+    }
+    const observed = controller && (await this.#observe(controller, call, undefined, mask));
     const health = error instanceof UnhealthyError && { isUnhealthy: true };
     return { type: "failed", message, isRetryable, ...health, ...(observed && { observed }) };
   }
@@ -162,6 +173,7 @@ export class ControllerRunner {
     controller: Controller,
     call: ControllerCall,
     exit: TaskExit | undefined,
+    mask: TaskMask,
   ): Promise<Observation> {
     if (unobservedCalls.has(call)) return {};
     try {
@@ -170,12 +182,13 @@ export class ControllerRunner {
       const ended = container && exit && { ...container, pid: 0, exitCode: exit.exitCode };
       return { container: ended ?? container, ports };
     } catch (error) {
-      this.#options.log.debug("cannot inspect the task's container", { call, error });
+      const fields = { call, error: await mask(messageOf(error)) };
+      this.#options.log.debug("cannot inspect the task's container", fields);
       return {};
     }
   }
 }
 
-function hideInExit(exit: TaskExit, { spec }: Task): TaskExit {
-  return exit.cause === undefined ? exit : { ...exit, cause: hideDriverOptions(exit.cause, spec) };
+async function maskExit(exit: TaskExit, mask: TaskMask): Promise<TaskExit> {
+  return exit.cause === undefined ? exit : { ...exit, cause: await mask(exit.cause) };
 }

@@ -8,6 +8,7 @@ import {
   lstatSync,
   mkdirSync,
   readdirSync,
+  readFileSync,
   rmdirSync,
   rmSync,
   statfsSync,
@@ -68,6 +69,22 @@ export function writeFiles(
   }
 }
 
+/** Reads files that `writeFiles` created, even in an earlier process. Undefined if any of them is unavailable. */
+export function readFiles(
+  task: FilesOwner,
+  paths: readonly string[],
+): readonly Uint8Array[] | undefined {
+  if (paths.length === 0) return [];
+  if (!isFileName(task.id) || !isFileName(task.nodeId)) return undefined;
+  try {
+    if (!isOwnDirectory(nodeDirectory(task.nodeId))) return undefined;
+    return paths.map((path) => readFileSync(join(filesDirectory(task), path)));
+  } catch {
+    // The task has stopped, or the host has rebooted.
+    return undefined;
+  }
+}
+
 /** Removes the files that `writeFiles` created, if any. */
 export function removeFiles(task: FilesOwner): void {
   if (!isFileName(task.id) || !isFileName(task.nodeId)) return;
@@ -114,7 +131,12 @@ function isForAll({ uid, gid, mode }: TaskFile): boolean {
   return process.getuid?.() !== 0 && uid === 0 && gid === 0 && (mode & 0o004) !== 0;
 }
 
-/** /dev/shm is world-writable, so verify that an existing directory belongs to swarmd's user. */
+/** /dev/shm is world-writable, so another user may have created the directory. */
+function isOwnDirectory(path: string): boolean {
+  const { uid, mode } = lstatSync(path);
+  return uid === process.getuid?.() && (mode & 0o170066) === 0o040000;
+}
+
 function claimDirectory({ id, nodeId }: FilesOwner): void {
   if (!isFileName(id) || !isFileName(nodeId)) {
     throw new ExecutorError(
@@ -128,8 +150,7 @@ function claimDirectory({ id, nodeId }: FilesOwner): void {
   }
   const directory = nodeDirectory(nodeId);
   mkdirSync(directory, { recursive: true, mode: 0o700 });
-  const { uid, mode } = lstatSync(directory);
-  if (uid !== process.getuid?.() || (mode & 0o170066) !== 0o040000) {
+  if (!isOwnDirectory(directory)) {
     throw new ExecutorError(
       "rejected",
       `${directory} has the wrong owner or permissions: remove it`,

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readlinkSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { getCodec } from "@swarmkit/proto";
@@ -18,9 +18,9 @@ test("a check that cannot be spawned closes its output file", async () => {
     clock: new ManualClock(),
   });
   await watch.check(new AbortController().signal);
-  const { dev, ino } = statSync(outputPath);
-  const files = readdirSync("/proc/self/fd").map((fd) =>
-    statSync(`/proc/self/fd/${fd}`, { throwIfNoEntry: false }),
-  );
-  expect(files.filter((file) => file?.dev === dev && file.ino === ino)).toEqual([]);
+  const files = readdirSync("/proc/self/fd")
+    .map((fd) => `/proc/self/fd/${fd}`)
+    .filter((link) => existsSync(link))
+    .map((link) => readlinkSync(link));
+  expect(files.filter((file) => file.startsWith(outputPath))).toEqual([]);
 });

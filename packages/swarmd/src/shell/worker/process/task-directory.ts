@@ -7,7 +7,7 @@
 //   stdout      pipe from the task to its log writer
 //   stdout.log  the log, with related files next to it (`output-file.ts`)
 //   stderr, stderr.log
-//   health      output of the last health check
+//   health      output of a health check, unlinked as soon as it is open
 //   work/       the task's default working directory
 import {
   chownSync,
@@ -44,7 +44,7 @@ export class TaskDirectory {
     return new OutputFile(join(this.path, "stderr.log"));
   }
 
-  /** The file that holds the output of the last health check. */
+  /** The file that receives the output of a health check. */
   get health(): string {
     return join(this.path, "health");
   }
