@@ -3,6 +3,7 @@ import { Client, credentials, Metadata, type ServiceError } from "@grpc/grpc-js"
 import { getCodec } from "@swarmkit/proto";
 import type { DeepPartial, MessageTypes } from "@swarmkit/proto/types";
 import type { Millis } from "../../../core/lib/time.ts";
+import { maskText } from "../../../core/model/masking/mask-text.ts";
 
 /** Maximum length of a plugin's error text, which may be written to the store. */
 const errorTextMax = 1000;
@@ -55,7 +56,7 @@ export async function usePlugin<T>(
         { deadline },
         (error, answer) => {
           signal?.removeEventListener("abort", cancel);
-          if (error !== null) reject(new Error(explain(name, error), { cause: error }));
+          if (error !== null) reject(new Error(explain(name, error, request)));
           else if (answer !== undefined) resolve(answer);
         },
       );
@@ -81,6 +82,9 @@ export function toPath(name: CallName): string {
   return `/csi.v1.${service}/${name}`;
 }
 
-function explain(name: string, { details }: ServiceError): string {
-  return `${name}: ${details.slice(0, errorTextMax)}`;
+/** A plugin can quote the request's secrets, for example in a mount command that failed. */
+function explain(name: string, { details }: ServiceError, request: object): string {
+  const { secrets: texts = {} } = request as { readonly secrets?: Record<string, string> };
+  const secrets = Object.values(texts).map((text) => Buffer.from(text));
+  return `${name}: ${maskText(details, { secrets }).slice(0, errorTextMax)}`;
 }

@@ -105,6 +105,13 @@ describe("a manager", () => {
     await expect(call).rejects.toThrow("CreateVolume: Cancelled on client");
   });
 
+  test("does not repeat the secrets that a plugin quotes", async () => {
+    plugin.failures.set("CreateVolume", "mount -o password=geheim failed");
+    await expect(callController(callFor({}), plugins, signal)).rejects.toThrow(
+      "CreateVolume: mount -o password=*** failed",
+    );
+  });
+
   test("learns why something is not done", async () => {
     plugin.failures.set("ControllerPublishVolume", "no such disk");
     const publish = callFor({ kind: "publish", nodeId: "node-1" });
