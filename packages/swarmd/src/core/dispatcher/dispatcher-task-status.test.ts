@@ -1,3 +1,4 @@
+import { getCodec } from "@swarmkit/proto";
 import { describe, expect, it } from "vitest";
 import { aNode, aTask, testEpoch } from "../../testing/builders.ts";
 import { DispatcherWorld } from "../../testing/dispatcher-world.ts";
@@ -39,6 +40,21 @@ describe("task status", () => {
       appliedBy: "leader-1",
       appliedAt: now,
     });
+  });
+
+  it("is masked if the agent has not done so, and a repeated report writes nothing", () => {
+    const { world, call } = started();
+    const spec = { annotations: { name: "key" }, data: Buffer.from("hush-hush\n") };
+    world.harness.create("secret", getCodec("Secret").create({ id: "key", spec }));
+    const container = { env: ["A=abc\0def"], secrets: [{ secretId: "key" }] };
+    world.harness.create("task", aTask({ id: "t", nodeId: "node-1", spec: { container } }));
+    const status = { state: "FAILED", err: 'hush-hush in "A=abc\\x00def"' } as const;
+    world.report(call, "t", status);
+    expect(world.harness.get("task", "t").status.err).toBe('*** in "A=***"');
+    const writes = world.harness.commits.length;
+    world.report(call, "t", status);
+    world.harness.advance(100);
+    expect(world.harness.commits.length).toBe(writes);
   });
 
   it("what follows quickly is merged per task and written a little later", () => {

@@ -1,11 +1,13 @@
-import type { TaskStatus, Timestamp } from "@swarmkit/proto/types";
+import type { Task, TaskStatus, Timestamp } from "@swarmkit/proto/types";
 import { compareTaskStates } from "@swarmkit/spec";
 import type { Load } from "../lib/load.ts";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
+import { maskReportedError } from "../model/masking/task-text.ts";
 import { isStored } from "../model/reported-status.ts";
 import type { Batch, ReadView } from "../store/types.ts";
 import { Batcher } from "./batcher.ts";
+import { secretsOf } from "./dependencies.ts";
 import type { TaskStatusInput } from "./effects.ts";
 import { statusUpdatesMax, statusWritesMax } from "./limits.ts";
 import { foreignTask } from "./refusals.ts";
@@ -30,7 +32,7 @@ export class TaskStatusQueue {
       const task = view.get("task", taskId);
       if (status === undefined || task === undefined) continue;
       if (task.nodeId !== input.nodeId) return foreignTask;
-      accepted.push([taskId, status]);
+      accepted.push([taskId, maskStatus(status, task, view)]);
     }
     for (const [taskId, status] of accepted) {
       const waiting = this.#waiting.get(taskId);
@@ -74,6 +76,13 @@ export class TaskStatusQueue {
     const status = { ...reported, appliedBy: this.#leaderId, appliedAt };
     store.update((transaction) => transaction.update("task", { ...task, status }));
   }
+}
+
+/** Docker's agents and earlier releases do not mask their errors, and the store passes them on to every client. */
+function maskStatus(status: TaskStatus, task: Task, view: ReadView): TaskStatus {
+  if (status.err === "") return status;
+  const secrets = secretsOf(task, view).map(({ spec }) => spec.data);
+  return { ...status, err: maskReportedError({ ...task, status }, secrets) };
 }
 
 /** Also returns true for a state unknown to this version, since it cannot be ordered. */

@@ -11,6 +11,7 @@ import {
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";
 import { fromTimestamp, type Millis } from "../lib/time.ts";
+import { maskReportedError } from "../model/masking/task-text.ts";
 import { findChanges } from "../model/object-changes.ts";
 import { changedKey } from "../store/records.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
@@ -20,8 +21,6 @@ import { listChangedFields } from "./changed-fields.ts";
 const textLengthMax = 1000;
 /** Leaves room for the whole message of a CA, which can end in a link. */
 const certificateLengthMax = 6000;
-/** Shorter environment values, such as `1` or `true`, occur in errors by coincidence. */
-const hiddenLengthMin = 6;
 const failedStates: ReadonlySet<string> = new Set(["FAILED", "REJECTED", "ORPHANED"]);
 
 export interface DerivedEvent {
@@ -181,18 +180,10 @@ function categoryOf(change: StoreEvent): EventCategory {
   return "objects";
 }
 
-/** An error from a template or a runtime can quote a variable, and the history outlives the service. */
+/** A leader of an earlier release stores errors unmasked, and the history outlives the service. */
 function hideEnvironment(task: Task): Task {
-  let { err } = task.status;
-  if (err === "") return task;
-  const values = (task.spec.container?.env ?? [])
-    .map((variable) => /=(.*)/s.exec(variable)?.[1] ?? "")
-    .filter((value) => value.length >= hiddenLengthMin)
-    .sort((left, right) => right.length - left.length);
-  for (const value of values) {
-    err = err.replaceAll(value, "***").replaceAll(JSON.stringify(value).slice(1, -1), "***");
-  }
-  return { ...task, status: { ...task.status, err } };
+  const err = maskReportedError(task);
+  return err === task.status.err ? task : { ...task, status: { ...task.status, err } };
 }
 
 function truncate(text: string, lengthMax: number = textLengthMax): string {

@@ -11,7 +11,7 @@ const encoded = Buffer.from(hidden).toString("base64");
 const TaskTemplate = {
   ContainerSpec: {
     Image: "shop:1",
-    Env: [`PASSWORD=${hidden}`],
+    Env: [`PASSWORD=${hidden}`, "OTHER=abracadabra"],
     Mounts: [
       {
         Type: "volume",
@@ -63,11 +63,13 @@ test.each([
   [`failed to mount local volume: mount :/a:/b, data: pass=old: no such device`, "pass=old"],
   [`plugin: ${hidden} is wrong`, hidden],
   ["unhealthy container: cannot log in\nwith opensesame", "opensesame"],
+  ["unhealthy process: opensesame", "opensesame"],
+  ['invalid environment: "OTHER=abracadabra"', "abracadabra"],
 ])("the error %j of any agent is shown without %s", async (err, secret) => {
   const [service] = world.control.resultOf("ListServices", {}).services;
   const spec = { ...service?.spec, annotations: { name: "broken" } };
   world.control
-    .add("task", aTask({ id: "task2", spec: spec.task ?? {}, status: { err } }))
+    .add("task", aTask({ id: "task2", spec: spec.task ?? {}, status: { state: "FAILED", err } }))
     .add("service", aService({ id: "broken", spec, updateStatus: { message: `paused: ${err}` } }));
   for (const path of ["/tasks", "/tasks/task2", "/services", "/services/broken"]) {
     const { text } = await world.look({ path });

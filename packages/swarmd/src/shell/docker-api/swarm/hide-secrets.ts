@@ -16,6 +16,11 @@ import type {
 import { type CommonFilters, matchesLabels } from "../../../core/control/select.ts";
 import { hideDigests, withoutDigests } from "../../../core/docker-api/content-digests.ts";
 import { hideDriverOptions } from "../../../core/model/driver-options.ts";
+import {
+  maskQuotedError,
+  maskReportedError,
+  withoutHealthOutput,
+} from "../../../core/model/masking/task-text.ts";
 
 type Hide = (value: never) => unknown;
 
@@ -70,7 +75,7 @@ function hideInService(service: Service): Service {
     ...service,
     updateStatus: updateStatus && {
       ...updateStatus,
-      message: specs.reduce(hideInMessage, updateStatus.message),
+      message: specs.reduce(hideInMessage, specs.reduce(maskQuotedError, updateStatus.message)),
     },
     spec: hideInServiceSpec(spec),
     previousSpec: previousSpec && hideInServiceSpec(previousSpec),
@@ -83,7 +88,7 @@ function hideInServiceSpec(spec: ServiceSpec): ServiceSpec {
 
 function hideInTask(task: Task): Task {
   const { spec, status } = task;
-  const err = hideInMessage(status.err, spec);
+  const err = hideInMessage(maskReportedError(task), spec);
   return { ...task, spec: hideInTaskSpec(spec), status: { ...status, err } };
 }
 
@@ -92,8 +97,7 @@ function hideInTask(task: Task): Task {
  * logs do not show it.
  */
 function hideInMessage(message: string, spec: TaskSpec): string {
-  const text = message.replace(/(unhealthy container): .*/s, "$1");
-  return hideDigests(hideDriverOptions(text, spec));
+  return hideDigests(hideDriverOptions(withoutHealthOutput(message), spec));
 }
 
 function hideInTaskSpec(spec: TaskSpec): TaskSpec {
