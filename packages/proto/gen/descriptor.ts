@@ -1203,6 +1203,11 @@ export const messages: Readonly<Record<string, string>> = {
 1 name string
 2 marker CopyMarker
 3 based_on string`,
+  MaskOutputRequest: `swarmkit.extension.v1.MaskOutputRequest
+1 task_id string
+2 text string`,
+  MaskOutputResponse: `swarmkit.extension.v1.MaskOutputResponse
+1 text string`,
   MaybeEncryptedRecord: `docker.swarmkit.v1.MaybeEncryptedRecord
 1 algorithm MaybeEncryptedRecordAlgorithm
 2 data bytes

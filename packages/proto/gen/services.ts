@@ -441,6 +441,11 @@ export interface Services {
     readonly StageService: Method<"StageServiceRequest", "ReleaseResponse">;
     /** Starts a run of a cron job now, and returns the run. */
     readonly RunJob: Method<"RunJobRequest", "ReleaseResponse">;
+    /**
+     * Masks a task's secrets and environment values in an excerpt of its log, which a client prints when a release fails.
+     * Returns FAILED_PRECONDITION if a secret was removed or comes from a driver.
+     */
+    readonly MaskOutput: Method<"MaskOutputRequest", "MaskOutputResponse">;
   };
   /** Allocates network attachments for standalone containers. */
   readonly ResourceAllocator: {
@@ -1781,6 +1786,18 @@ export const services: Services = {
       path: "/swarmkit.extension.v1.Releases/RunJob",
       request: "RunJobRequest",
       response: "ReleaseResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    MaskOutput: {
+      path: "/swarmkit.extension.v1.Releases/MaskOutput",
+      request: "MaskOutputRequest",
+      response: "MaskOutputResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

@@ -2308,6 +2308,18 @@ export interface MarkerChange extends Message {
   readonly basedOn: string;
 }
 
+/** An excerpt of a task's log. */
+export interface MaskOutputRequest extends Message {
+  readonly taskId: string;
+  /** Text beyond 8,192 characters may be dropped. A line that the client has truncated must end with "...". */
+  readonly text: string;
+}
+
+/** The excerpt, with "***" in place of each value. */
+export interface MaskOutputResponse extends Message {
+  readonly text: string;
+}
+
 /** The on-disk format of log entries and snapshots. */
 export interface MaybeEncryptedRecord extends Message {
   readonly algorithm: MaybeEncryptedRecordAlgorithm;
@@ -4394,6 +4406,8 @@ export interface MessageTypes {
   readonly LogSubscriptionOptions: LogSubscriptionOptions;
   readonly ManagerStatus: ManagerStatus;
   readonly MarkerChange: MarkerChange;
+  readonly MaskOutputRequest: MaskOutputRequest;
+  readonly MaskOutputResponse: MaskOutputResponse;
   readonly MaybeEncryptedRecord: MaybeEncryptedRecord;
   readonly Meta: Meta;
   readonly Mount: Mount;
