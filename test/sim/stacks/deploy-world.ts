@@ -15,6 +15,7 @@ import { fakeClient, type Handlers } from "../../../packages/swarmctl/src/testin
 import { type Run, runSwarmctl } from "../../../packages/swarmctl/src/testing/run-swarmctl.ts";
 import { checkChange } from "../../../packages/swarmd/src/core/control/check-change.ts";
 import { controlHandlers } from "../../../packages/swarmd/src/core/control/handlers.ts";
+import { maskOutput } from "../../../packages/swarmd/src/core/control/mask-output.ts";
 import { rebalance } from "../../../packages/swarmd/src/core/control/rebalance.ts";
 import {
   pauseUpdate,
@@ -75,6 +76,7 @@ interface Process {
 /** A task with this command runs briefly and then exits with an error. */
 export const crashingCommand = "false";
 const releaseHandlers = {
+  MaskOutput: { kind: "read", run: maskOutput },
   PauseUpdate: { kind: "write", run: pauseUpdate },
   PromoteUpdate: { kind: "write", run: promoteUpdate },
   Rebalance: { kind: "write", run: rebalance },

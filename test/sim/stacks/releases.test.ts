@@ -38,6 +38,11 @@ describe("a service", () => {
     await swarm.ctl("service rollback web");
   });
 
+  test("masks its environment values in a failed hook's log", async () => {
+    const line = `service create --name web --env PW=open --pre-deploy ${crashingCommand} web:1`;
+    expect(await new Swarm().ctl(line, {}, 7)).toContain("\n  cannot *** ");
+  });
+
   test("has a bounded history, and returns to a revision without its gates", async () => {
     const swarm = new Swarm();
     await swarm.ctl(

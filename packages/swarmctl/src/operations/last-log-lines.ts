@@ -5,7 +5,7 @@ import { runRecords } from "@swarmkit/spec/releases";
 import { CliError } from "../base/errors.ts";
 import { TimedIterator } from "../base/timed-iterator.ts";
 import { listRecordsOf } from "../client/records.ts";
-import { RpcError } from "../client/rpc-error.ts";
+import { isUnknownCall, RpcError } from "../client/rpc-error.ts";
 import { toPrintable } from "../format/printable.ts";
 import { newestFirst } from "../format/time.ts";
 import type { CommandContext } from "../framework/context.ts";
@@ -33,9 +33,27 @@ export async function showRunLog(context: CommandContext, jobId: string): Promis
 export async function showLastLines(context: CommandContext, task: Task): Promise<void> {
   const lines = (await readLastOutput(context, task)).split(/\r?\n/).filter((line) => line !== "");
   if (lines.length === 0) return;
-  const shown = lines.slice(-logLinesMax).map((line) => `  ${line.slice(0, logLineLengthMax)}`);
+  const masked = await mask(context, task, lines.slice(-logLinesMax).map(truncate).join("\n"));
+  const shown = masked.split("\n").map((line) => `  ${line}`);
   const heading = `Last log lines of ${task.serviceAnnotations.name} (task ${task.id}):`;
   context.tell([heading, ...shown].map((line) => `${toPrintable(line)}\n`).join(""));
+}
+
+/** The ellipsis lets the manager recognize a value that is cut off. */
+function truncate(line: string): string {
+  if (line.length <= logLineLengthMax) return line;
+  return `${line.slice(0, logLineLengthMax).toWellFormed()}...`;
+}
+
+/** The user has not asked for these lines, and the output of a deployment often ends up in a CI log. */
+async function mask({ client }: CommandContext, { id }: Task, text: string): Promise<string> {
+  try {
+    return (await client.call("MaskOutput", { taskId: id, text })).text;
+  } catch (error) {
+    if (isUnknownCall(error)) return text;
+    if (!(error instanceof RpcError || error instanceof CliError)) throw error;
+    return `(omitted, because the task's secrets cannot be masked: run 'swarmctl task logs ${id}')`;
+  }
 }
 
 /** Returns the logs that arrive before the timeout. A rejected task has none, and some log drivers cannot be read. */

@@ -19,7 +19,7 @@ import {
   controlHandlers,
 } from "../../../core/control/handlers.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../../../core/lib/outcome.ts";
-import type { WriteTransaction } from "../../../core/store/types.ts";
+import type { ReadView, WriteTransaction } from "../../../core/store/types.ts";
 import type { SecretProvider } from "../../plugins/secret-provider.ts";
 import type { RootChanges } from "../ca/root-changes.ts";
 import type { StoreClient } from "../store/store-client.ts";
@@ -76,13 +76,19 @@ export class ControlApi {
     method: M,
     request: ControlRequest<M>,
   ): Promise<Outcome<ControlResponse<M>>> {
-    const { context, store } = this.#options;
     const handler: ControlHandler<M> = controlHandlers[method];
-    if (handler.kind === "read") {
-      const fresh = await store.readFresh();
-      return fresh.ok ? handler.run(request, fresh.value, context()) : fresh;
-    }
+    if (handler.kind === "read") return await this.read(handler.run, request);
     return await this.write(handler.run, request, handler.needs?.(request));
+  }
+
+  /** Runs a handler on the committed state, after a quorum has confirmed the leadership. */
+  async read<Request, Response>(
+    run: (request: Request, view: ReadView, context: ControlContext) => Outcome<Response>,
+    request: Request,
+  ): Promise<Outcome<Response>> {
+    const { context, store } = this.#options;
+    const fresh = await store.readFresh();
+    return fresh.ok ? run(request, fresh.value, context()) : fresh;
   }
 
   /** Runs a handler in a transaction, after the preparation that it needs. */

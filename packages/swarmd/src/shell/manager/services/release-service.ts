@@ -1,6 +1,7 @@
 // The Releases API over gRPC.
 import type { Server } from "@grpc/grpc-js";
 import type {
+  MaskOutputRequest,
   PauseUpdateRequest,
   PromoteUpdateRequest,
   RestoreServiceRequest,
@@ -8,6 +9,7 @@ import type {
   RunJobRequest,
   StageServiceRequest,
 } from "@swarmkit/proto/types";
+import { maskOutput } from "../../../core/control/mask-output.ts";
 import {
   pauseUpdate,
   promoteUpdate,
@@ -40,6 +42,7 @@ export function addReleaseService(
     StageService: (request: StageServiceRequest) =>
       control.write(stageService, request, toSignatureNeed(request)).then(unwrap),
     RunJob: (request: RunJobRequest) => control.write(runJob, request).then(unwrap),
+    MaskOutput: (request: MaskOutputRequest) => control.read(maskOutput, request).then(unwrap),
   };
   addService(server, "Releases", handlers, options);
 }
