@@ -69,6 +69,7 @@ export const nouns: readonly Noun[] = [
       verb("ls", async () => (await import("./context/ls.ts")).contextLs, "list"),
       verb("remove", async () => (await import("./context/remove.ts")).contextRemove, "rm"),
       verb("show", async () => (await import("./context/show.ts")).contextShow),
+      verb("update", async () => (await import("./context/update.ts")).contextUpdate),
       verb("use", async () => (await import("./context/use.ts")).contextUse),
     ],
   },

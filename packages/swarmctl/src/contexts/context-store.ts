@@ -61,12 +61,16 @@ export class ContextStore {
       throw taken(name, "the name is reserved for the manager on this host", "");
     mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
     try {
-      await write(path, `${JSON.stringify(context, undefined, 2)}\n`, { replaces: false });
+      await write(path, format(context), { replaces: false });
     } catch (error) {
       if (!(error instanceof CliError && error.kind === "conflict")) throw error;
-      const remove = `, or remove it first with 'swarmctl context rm ${name}'`;
-      throw taken(name, "it already exists", remove);
+      const update = `, or change it with 'swarmctl context update ${name}'`;
+      throw taken(name, "it already exists", update);
     }
+  }
+
+  async replace(name: string, context: StoredContext): Promise<void> {
+    await write(this.#find(name), format(context), { replaces: true });
   }
 
   /** Sets the current context. Throws CliError if it is unusable. */
@@ -124,6 +128,10 @@ function readText(path: string): string | undefined {
 function isMissing(error: unknown): boolean {
   const { code } = error as NodeJS.ErrnoException;
   return code === "ENOENT" || code === "ENOTDIR";
+}
+
+function format(context: StoredContext): string {
+  return `${JSON.stringify(context, undefined, 2)}\n`;
 }
 
 function parse(path: string, text: string): StoredContext {

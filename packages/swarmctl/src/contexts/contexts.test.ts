@@ -36,6 +36,14 @@ test("contexts are made, used, shown and removed", async () => {
     "context ls --format '{{.Name}} {{.DockerEndpoint}}'",
     "context inspect shop default",
     "context inspect shop -f '{{.Endpoints.docker.Host}}'",
+    "context create both --host ssh://one --host ssh://two",
+    "context update shop --host ssh://me@other",
+    "context ls",
+    "context update shop --description ''",
+    "context ls",
+    "context update shop",
+    "context update test --host ssh://other",
+    "context update default --host ssh://other",
     "context use test",
     "context rm shop",
     "context rm --force shop default",
@@ -104,4 +112,15 @@ test("completion knows the names", async () => {
   expect((await ctl("__complete --context s")).stdout).toBe("shop\n");
   expect((await ctl("__complete context use ''")).stdout).toBe("default\nshop\n");
   expect((await ctl("__complete --context shop node drain n")).place?.ssh?.host).toBe("manager");
+});
+
+test.each([
+  ["--host ssh://a --host ssh://b node ls", 1],
+  ["-H ssh://a node ls --host ssh://b", 1],
+  ["--socket /a node --socket /b ls", 1],
+  ["-H ssh://a node ls -H ssh://a", 0],
+  ["-H ssh://a context create b --host ssh://b", 0],
+])("%s prints %d notes about a dropped manager", async (line, count) => {
+  const { exitCode, stderr } = await ctl(line);
+  expect([exitCode, stderr.split("only the last one is used").length - 1]).toEqual([0, count]);
 });

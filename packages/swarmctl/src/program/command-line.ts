@@ -263,8 +263,18 @@ function toRun(leaf: Command, command: AnyCommand): CommandLine {
       flags,
     },
     globals: Object.assign({}, ...readings),
-    notes,
+    notes: [...noteRepeatedManager([...parents, leaf], command), ...notes],
   };
+}
+
+/** A user who names several managers expects a failover, so dropping one deserves a note. */
+function noteRepeatedManager(levels: readonly Command[], command: AnyCommand): readonly string[] {
+  return ["host", "socket", "context"].flatMap((key) => {
+    const global = key in command.flags ? levels.slice(0, -1) : levels;
+    const values = global.flatMap((at) => at.opts<Record<string, string[]>>()[key] ?? []);
+    const note = `${flagName(key)} selects one manager; only the last one is used`;
+    return new Set(values).size > 1 ? [note] : [];
+  });
 }
 
 /** The maximum number of arguments that go into `names`. The rest are optional and go into `more`. */

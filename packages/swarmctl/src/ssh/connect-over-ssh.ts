@@ -23,10 +23,10 @@ export async function connectOverSsh(
   const explain = async (error: CliError): Promise<CliError> => {
     if (error.kind !== "unavailable") return error;
     // ssh owns the local socket, so a refused connection means that ssh has exited.
-    if (error.background !== "ECONNREFUSED") return await explainRefusal(tunnel);
+    if (error.background !== "ECONNREFUSED") return suggestAnother(await explainRefusal(tunnel));
     options.onLost();
     tunnel.close();
-    return connectionEnded(tunnel);
+    return suggestAnother(connectionEnded(tunnel));
   };
   const { socketPath } = tunnel;
   const client = createGrpcClient({ ...options, socketPath, isThroughSsh: true, explain });
@@ -45,7 +45,15 @@ async function untilOpen(tunnel: Tunnel, signal: AbortSignal): Promise<void> {
   signal.addEventListener("abort", interrupt, { once: true });
   const isOpen = await Promise.race([tunnel.isOpen, promise]);
   signal.removeEventListener("abort", interrupt);
-  if (!isOpen) throw explainSshEnd(tunnel.readLog(), tunnel.place.ssh);
+  if (!isOpen) throw suggestAnother(explainSshEnd(tunnel.readLog(), tunnel.place.ssh));
+}
+
+/** A context does not fail over, although the swarm usually has other managers. */
+function suggestAnother(error: CliError): CliError {
+  const { background, kind, parts } = error;
+  if (kind !== "unavailable") return error;
+  const remedy = `${parts.remedy}; to use another manager, add --host ssh://ANOTHER-MANAGER`;
+  return new CliError(kind, { ...parts, remedy }, background === undefined ? {} : { background });
 }
 
 function interrupted({ place }: Tunnel): CliError {

@@ -14,6 +14,7 @@ export const commandArguments: Readonly<Record<string, string>> = {
   "config inspect": "site",
   "config remove": "site",
   "config update": "site /shop/own.pem --dry-run",
+  "context update": "shop --host ssh://manager-2",
   "job logs": "backup",
   "job run": "backup --detach",
   "job wait": "backup",

@@ -107,7 +107,7 @@ async function askContext(manager: ContextManager): Promise<FoundSwarm> {
     throw new CliError("failed", {
       what: `cannot add hosts to the swarm of ${manager.name}`,
       why: `${what}: ${why}`,
-      remedy: `${remedy}; to create a separate swarm, add --new-swarm`,
+      remedy,
     });
   }
 }

@@ -1,0 +1,32 @@
+import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { noComma } from "../../args/commas.ts";
+import { parseText } from "../../args/text.ts";
+import type { StoredContext } from "../../contexts/context-store.ts";
+import type { FlagRecords } from "../../framework/define-command.ts";
+import { parseManagerPlace } from "../../ssh/manager-place.ts";
+
+export const contextFlags: FlagRecords<StoredContext> = {
+  // A list, so that a second manager is rejected instead of replacing the first.
+  host: {
+    kind: "list",
+    placeholder: "url",
+    summary: "address of the manager, for example ssh://me@manager",
+    commas: noComma,
+    parse: parseOneHost,
+  },
+  description: {
+    kind: "value",
+    placeholder: "text",
+    summary: "description of the context",
+    parse: parseText,
+  },
+};
+
+/** Validates the address and returns it exactly as typed. */
+function parseOneHost([text = "", ...others]: readonly string[]): Parsed<string> {
+  if (others.some((other) => other !== text)) {
+    return refuse("a context has only one manager", "create one context for each manager");
+  }
+  const place = parseManagerPlace(text);
+  return place.ok ? accept(text) : place;
+}
