@@ -46,6 +46,13 @@ describe.runIf(isPossible)("a move", () => {
     expect(await interruptMove(async (client) => client.kill("SIGINT"))).toBe(130);
   });
 
+  test("leaves neither a container nor an empty volume on the target", async () => {
+    await hosts.until("the empty volume to be removed", listVolumes, /^source\/data\n$/);
+    expect(await hosts.engine("target").docker("ps", "-aq", "-f", "name=^db")).toBe("");
+    // From here on, the volume shows that the target is part of a listing. It is kept, because no move created it.
+    await hosts.engine("target").docker("volume", "create", "data");
+  });
+
   // The relay is the leader until it is killed.
   test.each(["source", "target", "relay"])("fails if swarmd is killed on the %s", async (name) => {
     const exitCode = await interruptMove(

@@ -19,7 +19,13 @@ import { createTaskMask, type TaskMask } from "./task-mask.ts";
 
 /** Each method throws an `ExecutorError` if the task would not run on the right copies of its local volumes. */
 export interface VolumeGuard {
-  prepare(task: Task, signal: AbortSignal, create: () => Promise<void>): Promise<void>;
+  /** `remove` undoes `create`, and may be called once the task has been withdrawn. */
+  prepare(
+    task: Task,
+    signal: AbortSignal,
+    create: () => Promise<void>,
+    remove: (signal: AbortSignal) => Promise<void>,
+  ): Promise<void>;
   start(task: Task, signal: AbortSignal): Promise<void>;
 }
 
@@ -129,7 +135,8 @@ export class ControllerRunner {
     if (call === "prepare" && dependencies !== undefined) {
       const files = await makeFiles(task, dependencies, describe);
       const create = (): Promise<void> => controller.prepare(signal, files);
-      await (volumes?.prepare(parsed, signal, create) ?? create());
+      const remove = (later: AbortSignal): Promise<void> => controller.remove(later);
+      await (volumes?.prepare(parsed, signal, create, remove) ?? create());
     } else {
       await controller[call](signal);
     }

@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { taskMarkers } from "@swarmkit/spec/labels";
 import { planCopyRecord } from "@swarmkit/spec/local-data";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { toClaimsLabel } from "../../../core/model/volume-claims.ts";
@@ -13,6 +14,7 @@ import { DirectoryEngine } from "../../../testing/directory-engine.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
 import { markerPath } from "./marker-file.ts";
 import { createNodeVolumes } from "./node-volumes.ts";
+import { sweepIntervalMs } from "./staging-sweeper.ts";
 import { VolumeConnection } from "./volume-connection.ts";
 
 const { signal } = new AbortController();
@@ -34,10 +36,17 @@ const index = {
 };
 
 /** Simulates a start of swarmd with an empty state directory. */
-async function restart() {
+async function restart(tasks = []) {
   const log = { info() {}, warn() {} };
   clock = new ManualClock();
-  node = createNodeVolumes({ engine, tasks: () => [], hostname: () => "one", clock, log, signal });
+  node = createNodeVolumes({
+    engine,
+    tasks: () => tasks,
+    hostname: () => "one",
+    clock,
+    log,
+    signal,
+  });
   await node.reporter.connected(index);
 }
 
@@ -170,7 +179,7 @@ test("no task starts on a copy that a move has taken away", async () => {
 
 test.each([
   ["a task has started", async (copy) => await run(aUser(copy))],
-  ["swarmd has restarted", restart],
+  ["swarmd has restarted", () => restart()],
   ["a container writes to it", () => engine.mounted.set("data", true)],
 ])("a move cannot take a copy away if %s since its last pass began", async (_, disturb) => {
   await run(aUser(reservation));
@@ -179,4 +188,28 @@ test.each([
   await disturb(copy);
   expect(await handOver(copy)).toMatchObject({ status: 409 });
   expect(await reported()).toMatchObject({ state: "current" });
+});
+
+test("a failed move removes only the empty volumes that were created for its task", async () => {
+  const names = ["existing", "written", "data"];
+  const mounts = names.map((source) => ({ type: "VOLUME", source, target: `/${source}` }));
+  const held = aTask({
+    slot: 1,
+    desiredState: "READY",
+    annotations: { labels: { [taskMarkers.move]: "planned" } },
+    spec: { container: { mounts } },
+  });
+  const tasks = [held];
+  await restart(tasks);
+  await engine.createVolume({ Name: "existing" });
+  const create = async () => {
+    for (const Name of names) await engine.createVolume({ Name });
+  };
+  const removed = Promise.withResolvers();
+  await node.guard.prepare(held, signal, create, async () => removed.resolve());
+  await fill("written");
+  tasks[0] = { ...held, desiredState: "SHUTDOWN" };
+  clock.advance(sweepIntervalMs);
+  await removed.promise;
+  await expect.poll(() => engine.contents()).toEqual({ existing: [], written: ["file"] });
 });

@@ -8,7 +8,7 @@ import type { VolumeGuard } from "../agent/controller-runner.ts";
 import type { VolumeEngine } from "../executor/volume-engine.ts";
 import { CopyReporter } from "./copy-reporter.ts";
 import { LocalVolumes } from "./local-volumes.ts";
-import { sweepAfterMove } from "./staging-sweeper.ts";
+import { sweepAfterMove, sweepAfterWithdrawal } from "./staging-sweeper.ts";
 import { isTrackedVolume } from "./volume-markers.ts";
 
 /** A job's volumes move without a held task, so nothing tells this node that such a move has failed. */
@@ -44,13 +44,33 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
   });
   const { markers } = volumes;
   const reporter = new CopyReporter({ markers, hostname, clock, log, signal });
+  /** The held tasks for which the engine has created volumes, until they start. */
+  const unstarted = new Set<string>();
   return {
     volumes,
     reporter,
     guard: {
-      prepare: (...call) => markers.prepare(...call),
+      prepare: async (task, callSignal, create, remove) => {
+        const created = await markers.prepare(task, callSignal, create);
+        if (created.length === 0 || !isHeld(task)) return;
+        unstarted.add(task.id);
+        void sweepAfterWithdrawal(created, {
+          findTask: () => tasks().find(({ id }) => id === task.id),
+          // The container of a task that has started has its logs.
+          removeContainer: async () => {
+            if (unstarted.has(task.id)) await remove(signal);
+          },
+          removeIfEmpty: (name) => markers.removeIfEmpty(name, signal),
+          clock,
+          log,
+          signal,
+        }).finally(() => unstarted.delete(task.id));
+      },
       // The engine's mount event then triggers the report.
-      start: (task, callSignal) => markers.start(task, clock.now(), callSignal),
+      start: (task, callSignal) => {
+        unstarted.delete(task.id);
+        return markers.start(task, clock.now(), callSignal);
+      },
     },
     changed: (name) => {
       if (name === undefined || isTrackedVolume(name)) reporter.changed();

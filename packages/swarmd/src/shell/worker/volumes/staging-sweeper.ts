@@ -1,5 +1,7 @@
 // Removes the partial copies of failed moves. The leader asks for that only once, and its request is lost if this node is
 // unreachable. The move's held task is a lasting signal: whichever manager is the leader withdraws it.
+import type { Task } from "@swarmkit/proto/types";
+import { isHeld } from "@swarmkit/spec/stateful";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
@@ -35,5 +37,33 @@ export async function sweepAfterMove(
         error: String(error),
       });
     }
+  }
+}
+
+export interface WithdrawalOptions extends Pick<StagingSweeperOptions, "clock" | "log" | "signal"> {
+  /** Returns undefined once the task is no longer assigned to this node. */
+  readonly findTask: () => Task | undefined;
+  readonly removeContainer: () => Promise<void>;
+  readonly removeIfEmpty: (volume: string) => Promise<void>;
+}
+
+/** Removes the volumes that the engine created for a held task's container, if the move fails before the task starts. */
+export async function sweepAfterWithdrawal(
+  volumes: readonly string[],
+  options: WithdrawalOptions,
+): Promise<void> {
+  const { findTask, removeContainer, removeIfEmpty, clock, log, signal } = options;
+  let task: Task | undefined;
+  do {
+    await pause(clock, sweepIntervalMs, signal);
+    if (signal.aborted) return;
+    task = findTask();
+  } while (task !== undefined && isHeld(task));
+  if (task?.desiredState === "RUNNING") return;
+  try {
+    await removeContainer();
+    for (const volume of volumes) await removeIfEmpty(volume);
+  } catch (error) {
+    log.warn("cannot remove the empty volumes of a failed move", { volumes, error: String(error) });
   }
 }

@@ -44,13 +44,23 @@ export class VolumeMarkers {
     });
   }
 
-  /** Checks the task's volumes before `create` lets the engine create the missing ones and fill them from the image. */
-  async prepare(task: Task, signal: AbortSignal, create: () => Promise<void>): Promise<void> {
+  /**
+   * Checks the task's volumes before `create` lets the engine create the missing ones and fill them from the image.
+   * Returns the names of those that were missing.
+   */
+  async prepare(
+    task: Task,
+    signal: AbortSignal,
+    create: () => Promise<void>,
+  ): Promise<readonly string[]> {
     const blank: string[] = [];
+    const missing: string[] = [];
     for (const mount of await this.#listMounts(task)) {
-      const marker = await read(await this.#engine.findVolume(mount.name, signal));
+      const volume = await this.#engine.findVolume(mount.name, signal);
+      const marker = await read(volume);
       admit(marker, task, mount, 0);
       if (marker.state === "blank") blank.push(mount.name);
+      if (volume === undefined) missing.push(mount.name);
     }
     await create();
     for (const name of blank) {
@@ -61,6 +71,16 @@ export class VolumeMarkers {
           : marker,
       );
     }
+    return missing;
+  }
+
+  /** Removes a volume that has never held data and has no files. The engine keeps one that a container uses. */
+  async removeIfEmpty(name: string, signal: AbortSignal): Promise<void> {
+    await this.exclusively(async () => {
+      const volume = await this.#engine.findVolume(name, signal);
+      if (volume === undefined || (await read(volume)).state !== "blank") return;
+      if (!(await hasFiles(volume.Mountpoint))) await this.#engine.removeVolume(name, signal);
+    });
   }
 
   /** Throws an `ExecutorError` if the task must not start. */
