@@ -1,6 +1,10 @@
 // Builds a Debian package from the install tree. It does not use dpkg-deb, so the output depends only on the pinned
 // Node and can be built on any system.
 import { createHash } from "node:crypto";
+import {
+  findSwarmdFunction,
+  packagedProgram,
+} from "../../packages/swarmctl/src/hosts/installation-script.ts";
 import { packTar, type TarEntry } from "../lib/base/tar.ts";
 import { compress } from "./compress.ts";
 import { type Architecture, findFolders, type TreeFile } from "./install-tree.ts";
@@ -14,11 +18,23 @@ export interface DebianPackage {
 
 const prefix = "usr";
 
-/** The postinst script. Restarts swarmd only if the unit's KillMode lets tasks keep running. */
+/**
+ * The postinst script. Restarts swarmd only if the unit starts the package's program, and if its KillMode lets tasks
+ * keep running.
+ */
 const afterInstall = `#!/bin/sh
 set -e
-[ "$1" = configure ] && [ -d /run/systemd/system ] || exit 0
-systemctl daemon-reload
+[ "$1" = configure ] || exit 0
+[ ! -d /run/systemd/system ] || systemctl daemon-reload
+${findSwarmdFunction}if find_swarmd && [ ! "$program" -ef ${packagedProgram} ]; then
+  echo "Warning: $program hides this package, so swarmd keeps running that installation and was not restarted." >&2
+  echo "To switch to the package, uninstall the other one and restart swarmd, or run: swarmctl up HOST --upgrade --package FILE.deb" >&2
+  exit 0
+fi
+if [ -x /usr/local/bin/swarmctl ] && [ ! /usr/local/bin/swarmctl -ef /usr/bin/swarmctl ]; then
+  echo "Warning: /usr/local/bin/swarmctl hides the swarmctl of this package. Uninstall it to use this release." >&2
+fi
+[ -d /run/systemd/system ] || exit 0
 systemctl --quiet is-active swarmd.service || exit 0
 case $(systemctl show --property=KillMode --value swarmd.service) in
   process | none)
@@ -32,10 +48,11 @@ case $(systemctl show --property=KillMode --value swarmd.service) in
 esac
 `;
 
-/** The prerm script. Stops swarmd on removal. During an upgrade, swarmd keeps running until postinst. */
+/** The prerm script. Stops swarmd on removal, unless it runs another installation. During an upgrade, swarmd keeps running until postinst. */
 const beforeRemoval = `#!/bin/sh
 set -e
 [ "$1" = remove ] && [ -d /run/systemd/system ] || exit 0
+${findSwarmdFunction}if find_swarmd && [ ! "$program" -ef ${packagedProgram} ]; then exit 0; fi
 if systemctl --quiet is-active swarmd.service; then
   case $(systemctl show --property=KillMode --value swarmd.service) in
     process | none) systemctl stop swarmd.service ;;

@@ -7,7 +7,7 @@ export const ioTests: readonly string[] = [
   "packages/raft/src/readme.test.ts",
   "packages/swarmctl/src/{client,completion,contexts,ssh,system}/**/*.test.ts",
   "packages/swarmctl/src/main.test.ts",
-  "packages/swarmctl/src/hosts/{facts-script,shell-host}.test.ts",
+  "packages/swarmctl/src/hosts/{facts-script,installation-script,shell-host}.test.ts",
   "packages/swarmctl/src/web/server/web-server.test.ts",
   "test/{releases,runner,volumes}/**/*.test.ts",
 ];

@@ -90,7 +90,7 @@ describe.runIf(isPossible)(title, () => {
 async function createSwarm(): Promise<void> {
   const result = await operator.runScript(readTutorialStep("Create the swarm"));
   expect(result).toMatchObject({ status: 0 });
-  expect(result.stdout.match(/manager.*READY$/gm)).toHaveLength(3);
+  expect(result.stdout.match(/manager.*READY /gm)).toHaveLength(3);
   expect(await countLogins()).toEqual(["1", "1", "1"]);
   const label = "it's a \\ test!";
   const labeled = JSON.stringify({
@@ -158,7 +158,7 @@ async function failUnderLoad(): Promise<void> {
     new RegExp(`^${leader}: cannot start: .*9323.*previous settings again`, "m"),
   );
   expect(result.stderr.match(/: previous settings restored$/gm)).toHaveLength(2);
-  expect(result.stdout.match(/manager.*READY$/gm)).toHaveLength(3);
+  expect(result.stdout.match(/manager.*READY /gm)).toHaveLength(3);
   expect(await readFiles()).toEqual(before);
 }
 
@@ -205,7 +205,7 @@ async function revertUpgrade(): Promise<void> {
   await operator.installBuilt();
   expect(upgrade.status).toBe(1);
   expect(upgrade.stderr.match(/the old release is running again/g)).toHaveLength(1);
-  expect(upgrade.stdout.match(/READY$/gm)).toHaveLength(3);
+  expect(upgrade.stdout.match(/READY /gm)).toHaveLength(3);
 }
 
 async function removeManager(): Promise<void> {
@@ -247,9 +247,9 @@ async function addHost(): Promise<void> {
   expect(result).toMatchObject({ status: 0 });
   expect(result.stderr).toContain("host-3: waiting for another program to release the dpkg lock");
   expect(await sh("host-3", "ls /run/refused")).toBe("/run/refused");
-  expect(result.stdout).toMatch(/^host-3 .* worker +READY$/m);
+  expect(result.stdout).toMatch(/^host-3 .* worker +READY /m);
   expect(await sh("host-1", "swarmctl node ls")).toMatch(/host-3.*READY/);
-  expect((await operator.run(["up", "host-3", "--dry-run"])).stdout).toMatch(/worker +nothing$/m);
+  expect((await operator.run(["up", "host-3", "--dry-run"])).stdout).toMatch(/worker +nothing /m);
 }
 
 async function killDuringRestart(): Promise<void> {
@@ -271,7 +271,7 @@ async function killDuringRestart(): Promise<void> {
   expect(read()).toContain("debug");
   expect(await operator.run(["up", "host-3"])).toMatchObject({ status: 0 });
   expect(read()).toBe(before);
-  expect(readdirSync(watchDirectory).sort()).toEqual(["release", "swarmd.conf"]);
+  expect(readdirSync(watchDirectory).sort()).toEqual(["swarmd.conf"]);
 }
 
 async function wipeState(): Promise<void> {
@@ -305,9 +305,9 @@ async function resumeCreation(): Promise<void> {
   const { status, stderr, stdout } = await operator.run(words, inventory);
   expect(stderr).not.toMatch(/cannot/);
   expect(status).toBe(0);
-  expect(stdout.match(/manager.*READY$/gm)).toHaveLength(3);
+  expect(stdout.match(/manager.*READY /gm)).toHaveLength(3);
   expect((await readFiles()).join("")).not.toContain("SWMTKN");
   expect(await readLabels()).toContainEqual({ rack: "4", zone: "b" });
   const plan = await operator.run([...words, "--dry-run"], inventory);
-  expect(plan.stdout.match(/nothing$/gm)).toHaveLength(3);
+  expect(plan.stdout.match(/nothing /gm)).toHaveLength(3);
 }

@@ -34,7 +34,7 @@ describe.runIf(isPossible)(title, () => {
   });
 
   test("up installs the package and creates a swarm that runs tasks on both hosts", async () => {
-    expect((await sh(up)).match(/READY$/gm)).toHaveLength(2);
+    expect((await sh(up)).match(/ READY /g)).toHaveLength(2);
     await sh("swarmctl --host ssh://host-1 service create --name web --mode global none sleep 999");
     expect(await onEachHost("pgrep -cx sleep")).toEqual(["1\n", "1\n"]);
     expect(await onEachHost("systemctl is-enabled swarmd")).toEqual(["enabled\n", "enabled\n"]);
@@ -47,13 +47,13 @@ describe.runIf(isPossible)(title, () => {
   test("a second up restarts nothing", async () => {
     const listProcesses = () => onEachHost("systemctl show -p MainPID swarmd; pgrep -x sleep");
     const before = await listProcesses();
-    expect((await sh(up)).match(/READY$/gm)).toHaveLength(2);
+    expect((await sh(up)).match(/ READY /g)).toHaveLength(2);
     expect(await listProcesses()).toEqual(before);
   });
 
   test("down stops the tasks and removes the programs, settings and state", async () => {
     await sh(`swarmctl down ${names.join(" ")} --purge --yes`);
-    const left = "pgrep -x sleep; ls -d /usr/bin/swarm* /etc/swarmkit /var/lib/swarmd; true";
+    const left = "pgrep -x sleep; ls -d /usr/bin/swarm* /etc/swarmkit /var/*/swarm*; true";
     expect(await onEachHost(left)).toEqual(["", ""]);
   });
 });

@@ -79,9 +79,9 @@ const world: World = {
       const { readPackage } = await import("./hosts/run/host-package.ts");
       return await readPackage(path);
     },
-    packOwnTree: async () => {
-      const { packOwnTree } = await import("./hosts/run/host-package.ts");
-      return await packOwnTree(process.argv[1] ?? "");
+    findOwnPackage: async () => {
+      const { findOwnPackage } = await import("./hosts/run/host-package.ts");
+      return await findOwnPackage(process.argv[1] ?? "");
     },
   },
   confirm: isInputTerminal && process.stderr.isTTY ? confirm : undefined,

@@ -1,6 +1,7 @@
 import { getCodec } from "@swarmkit/proto";
 import { expect, test } from "vitest";
-import { aTask } from "../testing/builders.ts";
+import { aNode, aTask } from "../testing/builders.ts";
+import { fakeCluster } from "../testing/fake-cluster.ts";
 import { FakeSwarmHosts } from "../testing/fake-swarm-hosts.ts";
 import { runSwarmctl } from "../testing/run-swarmctl.ts";
 
@@ -53,3 +54,63 @@ test("the last managers stay while there are other nodes", async () => {
   expect([exitCode, stderr]).toEqual([1, expect.stringContaining("would be left for w1, w2")]);
   expect(listChanges(swarm)).toEqual([]);
 });
+
+test.each([
+  ["the context's", "down w1 --host ssh://m1"],
+  ["the inventory's", "down w1 --inventory -"],
+  ["a leaving", "down m1 w1"],
+  ["the local", "down w1 --socket /run/other.sock"],
+])("nothing changes while %s manager does not respond, except with --force", async (_, line) => {
+  const swarm = new FakeSwarmHosts(1, 1);
+  swarm.member("m1").pid = 0;
+  const files = new Map([["-", Buffer.from("hosts: {m1: {}, w1: {}}")]]);
+  const options = { hosts: swarm.access, files };
+  const refused = await runSwarmctl(`${line} --yes`, options);
+  expect(refused.stderr).toMatch(/nothing was changed.*--host ssh:\/\/ANOTHER-MANAGER.*--force/);
+  expect([refused.exitCode, listChanges(swarm)]).toEqual([1, []]);
+  const forced = await runSwarmctl(`${line} --yes --force`, options);
+  expect(forced.stderr).toContain("without a drain, and local volumes were not checked");
+  expect(forced.stdout).toMatch(/^w1 +removed +0.1.0$/m);
+  expect(swarm.scripts.at(-1)?.[1]).toContain("swarm leave --force");
+});
+
+test("--force still drains when a manager responds", async () => {
+  const swarm = new FakeSwarmHosts(1, 1);
+  await runSwarmctl("down w1 --host ssh://m1 --yes --force", { hosts: swarm.access });
+  expect(listChanges(swarm)[0]).toBe("m1: node update --availability drain");
+});
+
+test("without any manager, the skipped steps are reported", async () => {
+  const hosts = new FakeSwarmHosts(1, 1).access;
+  const { exitCode, stderr } = await runSwarmctl("down w1 --yes", { hosts });
+  expect([exitCode, stderr]).toEqual([0, expect.stringContaining("no manager was found for w1")]);
+});
+
+test("a manager on a local socket drains and removes the node", async () => {
+  const nodes = [aNode("w1", { id: "w1" }), aNode("m1", { id: "m1" })];
+  const options = { hosts: new FakeSwarmHosts(1, 1).access, handlers: fakeCluster({ nodes }) };
+  const { calls, exitCode } = await runSwarmctl("down w1 --socket /run/s.sock --yes", options);
+  expect(calls.filter(({ method }) => !/^(List|Get)/.test(method))).toMatchObject([
+    { method: "UpdateNode", request: { nodeId: "w1", spec: { availability: "DRAIN" } } },
+    { method: "RemoveNode", request: { nodeId: "w1" } },
+  ]);
+  expect(exitCode).toBe(0);
+});
+
+test.each([
+  [{ exitCode: 6, output: "", errors: "no leader" }, "nothing was changed: m1: cannot list tasks"],
+  [
+    { exitCode: 0, output: JSON.stringify(aRunningTask()), errors: "" },
+    "w1: tasks are still running 60 s after the drain began",
+  ],
+])("a drain that cannot be verified is reported (%#)", async (answer, text) => {
+  const { access } = new FakeSwarmHosts(1, 1);
+  const run = async (target, step) =>
+    step.script.includes("node ps") ? answer : await access.run(target, step);
+  const hosts = { ...access, run };
+  expect((await runSwarmctl("down w1 -H ssh://m1 --yes", { hosts })).stderr).toContain(text);
+});
+
+function aRunningTask() {
+  return getCodec("Task").create(aTask("web", 1, { nodeId: "w1", status: { state: "RUNNING" } }));
+}

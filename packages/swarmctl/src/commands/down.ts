@@ -1,25 +1,27 @@
-import type { Node } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { localVolumesOf, nameVolumes } from "@swarmkit/spec/stateful";
 import { CliError, usageError } from "../base/errors.ts";
-import { inTurns } from "../base/in-turns.ts";
 import { type YesFlag, yesFlag } from "../flags/yes-flag.ts";
+import { toPrintable } from "../format/printable.ts";
+import { formatTable } from "../format/table.ts";
 import { placeName } from "../format/task-event.ts";
 import type { CommandContext } from "../framework/context.ts";
 import { type AnyCommand, defineCommand, type FlagValues } from "../framework/define-command.ts";
-import { readTasks, tasksStep } from "../hosts/down/down-steps.ts";
 import { describeDown, findObstacle, planDown } from "../hosts/down/plan-down.ts";
+import type { DownManager } from "../hosts/run/down-manager.ts";
 import { DownRun } from "../hosts/run/down-run.ts";
+import { findDownManager } from "../hosts/run/find-down-manager.ts";
+import { type Failure, HostError } from "../hosts/run/host-error.ts";
+import { HostRunner } from "../hosts/run/host-runner.ts";
 import { type InventoryFlag, inventoryFlag, loadHosts } from "../hosts/run/load-hosts.ts";
 import { Progress } from "../hosts/run/progress.ts";
-import { hostsAtOnceMax, surveyHosts } from "../hosts/run/survey-hosts.ts";
+import { surveyHosts } from "../hosts/run/survey-hosts.ts";
 import type { DesiredHost } from "../hosts/up/desired-host.ts";
-import { nodesStep } from "../hosts/up/steps.ts";
 import type { SurveyedHost } from "../hosts/up/survey.ts";
-import { readNodes } from "../hosts/up/swarm-node.ts";
 
 interface Flags extends InventoryFlag, YesFlag {
   readonly purge: boolean;
+  readonly force: boolean;
 }
 
 export const downCommand: AnyCommand = defineCommand<Flags>({
@@ -29,19 +31,17 @@ export const downCommand: AnyCommand = defineCommand<Flags>({
     ...inventoryFlag,
     ...yesFlag,
     purge: { kind: "switch", summary: "also delete the state directory and all its contents" },
+    force: {
+      kind: "switch",
+      summary: "remove the hosts without draining them if no manager responds",
+    },
   },
   async run(context, { more, flags }) {
     const { wanted, others } = await loadChosen(context, more, flags);
     const progress = new Progress(context, wanted.length);
     const { hosts, unreached } = await surveyHosts(context, wanted, progress);
-    const { helper, nodes } = await findHelper(context, hosts, [
-      ...others,
-      ...findContextHost(context, wanted),
-    ]);
     progress.close();
-    for (const { host, what, why, remedy } of unreached) {
-      context.tell(`${host}: ${what}: ${why}; ${remedy}\n`);
-    }
+    printFailures(context, unreached);
     if (unreached.length > 0) {
       throw new CliError("failed", {
         what: "nothing was changed",
@@ -50,16 +50,25 @@ export const downCommand: AnyCommand = defineCommand<Flags>({
           "omit those hosts, and use 'swarmctl node remove' to remove them from the node list",
       });
     }
+    const runner = new HostRunner(context, progress);
+    const search = await findDownManager(context, runner, { hosts, others });
+    const { manager: helper, nodes } = search;
+    progress.close();
+    const isForced = helper === undefined && flags.force === true;
+    printFailures(context, search.failures);
+    if (search.failures.length > 0 && !isForced) throw noManager();
     const plan = planDown(hosts, nodes);
     const obstacle = findObstacle(plan);
     if (obstacle !== undefined)
       throw new CliError("failed", { what: "nothing was changed", ...obstacle });
-    if (helper !== undefined && !plan.endsSwarm) await warnOfLocalData(context, helper, hosts);
+    if (helper === undefined) warnOfSkippedDrain(context, hosts);
+    else if (!plan.endsSwarm) await warnOfLocalData(context, helper, hosts);
     if (flags.yes !== true) await askFirst(context, describeDown(plan));
-    const run = new DownRun(context, { plan, helper, purges: flags.purge === true, progress });
+    const purges = flags.purge === true;
+    const run = new DownRun(context, runner, { plan, helper, purges, isForced });
     await run.run();
     progress.close();
-    report(context, run, wanted.length);
+    report(context, run, hosts);
   },
 });
 
@@ -82,40 +91,32 @@ async function loadChosen(
   return { wanted: all.filter(isChosen), others: all.filter((host) => !isChosen(host)) };
 }
 
-/** Returns the current context's manager, if it is reached over SSH and is not being removed. */
-function findContextHost(
-  context: CommandContext,
-  leaving: readonly DesiredHost[],
-): readonly DesiredHost[] {
-  const { ssh } = context.findPlace();
-  if (ssh === undefined || leaving.some(({ target }) => target.host === ssh.host)) return [];
-  return [{ name: ssh.host, target: ssh, labels: new Map(), settings: new Map() }];
+function printFailures({ tell }: CommandContext, failures: readonly Failure[]): void {
+  for (const { host, what, why, remedy } of failures) {
+    tell(`${toPrintable(`${host}: ${what}: ${why}; ${remedy}`)}\n`);
+  }
 }
 
-/** Finds a manager of the hosts' swarm, preferably one that stays, and returns it with its node list. */
-async function findHelper(
-  { hosts: { run } }: CommandContext,
-  hosts: readonly SurveyedHost[],
-  others: readonly DesiredHost[],
-): Promise<{ readonly helper?: DesiredHost; readonly nodes?: readonly Node[] }> {
-  const ids = new Set(hosts.flatMap(({ facts }) => facts.certificate?.nodeId ?? []));
-  if (ids.size === 0) return {};
-  const leaving = hosts.filter(({ facts }) => facts.certificate?.role === "manager");
-  // The roles of the remaining hosts are unknown, so query them, a few at a time.
-  for (const group of [others, leaving.map(({ wanted }) => wanted)]) {
-    const found = await inTurns(group, hostsAtOnceMax, async (helper) => {
-      const { exitCode, output } = await run(helper.target, nodesStep);
-      return { helper, nodes: exitCode === 0 ? readNodes(output) : [] };
-    });
-    const first = found.find(({ nodes }) => nodes.some(({ id }) => ids.has(id)));
-    if (first !== undefined) return first;
-  }
-  return {};
+function noManager(): CliError {
+  return new CliError("failed", {
+    what: "nothing was changed",
+    why: "no manager responded, so the hosts cannot be drained and their volumes cannot be checked",
+    remedy: "add --host ssh://ANOTHER-MANAGER, or add --force if the swarm no longer exists",
+  });
+}
+
+function warnOfSkippedDrain({ tell }: CommandContext, hosts: readonly SurveyedHost[]): void {
+  const members = hosts.filter(({ facts }) => facts.certificate !== undefined);
+  if (members.length === 0) return;
+  const names = members.map(({ wanted }) => wanted.name).join(", ");
+  tell(
+    `Warning: no manager was found for ${names}, so tasks will stop without a drain, and local volumes were not checked; if the swarm still exists, add --host ssh://MANAGER\n`,
+  );
 }
 
 async function warnOfLocalData(
-  { hosts: { run }, tell }: CommandContext,
-  helper: DesiredHost,
+  { tell }: CommandContext,
+  helper: DownManager,
   hosts: readonly SurveyedHost[],
 ): Promise<void> {
   const names = new Map(
@@ -123,8 +124,13 @@ async function warnOfLocalData(
       facts.certificate ? [[facts.certificate.nodeId, wanted.name]] : [],
     ),
   );
-  const { output } = await run(helper.target, tasksStep([...names.keys()]));
-  for (const task of readTasks(output)) {
+  const tasks = await helper.loadTasks([...names.keys()]).catch((error: unknown) => {
+    if (!(error instanceof HostError)) throw error;
+    const { what, why, remedy } = error.details;
+    const reason = `${helper.name}: ${what}: ${why}`;
+    throw new CliError("failed", { what: "nothing was changed", why: reason, remedy });
+  });
+  for (const task of tasks) {
     if (!isWanted(task) || task.slot === 0 || localVolumesOf(task.spec).length === 0) continue;
     const data = `${placeName(task, false)} has data in ${nameVolumes({ task: task.spec })} on ${names.get(task.nodeId)}`;
     tell(
@@ -145,7 +151,17 @@ async function askFirst({ confirm }: CommandContext, question: string): Promise<
   });
 }
 
-function report({ tell }: CommandContext, { failures, listed }: DownRun, total: number): void {
+function report(
+  { tell, widthMax, write }: CommandContext,
+  { failures, listed, removed }: DownRun,
+  hosts: readonly SurveyedHost[],
+): void {
+  const rows = hosts.map((host) => [
+    host.wanted.name,
+    removed.has(host) ? "removed" : "not removed",
+    host.facts.installation?.version ?? host.facts.swarmdVersion ?? "",
+  ]);
+  write(formatTable({ columns: ["Host", "Status", "Version"], rows }, widthMax));
   if (listed.length > 0) {
     const names = listed.join(" ");
     tell(
@@ -155,7 +171,7 @@ function report({ tell }: CommandContext, { failures, listed }: DownRun, total: 
   if (failures.length === 0) return;
   throw new CliError("failed", {
     what: "not all hosts were removed",
-    why: `${failures.length} of ${total} failed with the errors above`,
+    why: `${failures.length} of ${hosts.length} failed with the errors above`,
     remedy: "run the same command again to finish",
   });
 }

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { CliError } from "../base/errors.ts";
 import type { HostAccess } from "../framework/host-access.ts";
 import { factMark } from "../hosts/facts-script.ts";
 import { surveyScript } from "../hosts/up/survey.ts";
@@ -130,7 +131,7 @@ describe("a change of settings", () => {
     swarm.onRestart = (member) => (member.name === name ? cannotStart : undefined);
     const { exitCode, stderr, stdout } = await up(swarm, debug);
     expect(stderr).toContain(`${name}: cannot start: port in use`);
-    expect(stdout.match(/READY$/gm)).toHaveLength(5);
+    expect(stdout.match(/ READY /g)).toHaveLength(5);
     expect([exitCode, settingsOf(swarm)]).toEqual([1, before]);
   });
 
@@ -192,7 +193,7 @@ describe("up fails", () => {
     const swarm = new FakeSwarmHosts(1, 1);
     swarm.member("w1").state = "DOWN";
     const { exitCode, stdout } = await up(swarm);
-    expect(stdout).toMatch(/^w1 .* DOWN$/m);
+    expect(stdout).toMatch(/^w1 .* DOWN /m);
     expect(exitCode).toBe(1);
   });
 
@@ -212,7 +213,7 @@ describe("up fails", () => {
       member.pid = 0;
       return cannotStart;
     };
-    expect((await up(swarm, debug)).stdout).toMatch(/^w1 .* not running$/m);
+    expect((await up(swarm, debug)).stdout).toMatch(/^w1 .* not running /m);
   });
 });
 
@@ -323,5 +324,40 @@ test("hosts behind one address form one swarm", async () => {
   };
   const { stdout } = await runSwarmctl("up nat:21 nat:22 --dry-run", { hosts });
   expect(stdout.match(/initialize the swarm/g)).toHaveLength(1);
-  expect(stdout).toMatch(/^nat:22 .* worker +join$/m);
+  expect(stdout).toMatch(/^nat:22 .* worker +join /m);
+});
+
+describe("the engine check", () => {
+  test.each([
+    ["--setting engine-addr=unix:///run/docker.sok", "engine_address=unix:///run/docker.sok"],
+    ["--setting-rm engine-addr", "engine_address=''"],
+  ])("uses the address of %s", async (flags, line) => {
+    const swarm = new FakeSwarmHosts(1, 0);
+    swarm.member("m1").facts = { engine: "missing", "engine-socket": "/run/docker.sok" };
+    const { exitCode, stderr } = await up(swarm, flags);
+    expect(swarm.scripts[0]?.[1].split("\n")[0]).toBe(line);
+    expect(stderr).toContain("m1: Docker Engine is not responding at /run/docker.sok");
+    expect([exitCode, swarm.restarts]).toEqual([1, []]);
+  });
+
+  test.each([
+    ["--setting executor=docker", 1],
+    ["--setting executor=auto", 0],
+  ])("on a host that runs processes makes %s exit with %d", async (flags, exitCode) => {
+    const swarm = new FakeSwarmHosts(1, 0);
+    swarm.member("m1").facts = { engine: "missing", executor: "process asked" };
+    expect(await up(swarm, flags)).toMatchObject({ exitCode });
+  });
+});
+
+test("a context whose manager fails does not lead to the advice to create another swarm", async () => {
+  const options = { hosts: freshHosts(), environment: { SWARM_HOST: "ssh://m1" } };
+  const failure = new CliError("unavailable", {
+    what: "cannot reach m1",
+    why: "off",
+    remedy: "wait",
+  });
+  const world = { connect: () => Promise.reject(failure) };
+  const { stderr } = await runSwarmctl("up h1 --package p", { ...options, world });
+  expect(stderr).toBe("Error: cannot add hosts to the swarm of m1: cannot reach m1: off; wait\n");
 });

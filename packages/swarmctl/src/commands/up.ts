@@ -87,8 +87,8 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
       upgrades: flags.upgrade === true,
       ignoresContext: flags.newSwarm === true,
     });
-    const { plan, upgraded } = prepared;
-    if (flags.dryRun === true) context.write(formatPlan(plan, context.widthMax, upgraded));
+    const { plan, releases } = prepared;
+    if (flags.dryRun === true) context.write(formatPlan(plan, context.widthMax, releases));
     else await carryOut(context, runner, prepared);
   },
 });
@@ -98,12 +98,13 @@ async function carryOut(
   runner: HostRunner,
   prepared: PreparedUp,
 ): Promise<void> {
-  const { plan, swarm } = prepared;
+  const { plan, releases, swarm } = prepared;
   context.tell(formatSettingChanges(plan));
-  const unrestored = await new UpRun(runner, prepared).run();
+  const run = new UpRun(runner, prepared);
+  const unrestored = await run.run();
   const results = await checkResults(runner, plan, swarm);
   runner.progress.close();
-  context.write(formatResults(results, context.widthMax));
+  context.write(formatResults(results, { releases, upgraded: run.upgraded }, context.widthMax));
   if (runner.hasFailed) {
     const failed = [...new Set(runner.failures.map(({ host }) => host))].join(", ");
     const left =

@@ -5,15 +5,20 @@ export type PackageFormat = "deb" | "tar.gz";
 export interface Release {
   readonly format: PackageFormat;
   readonly bytes: Uint8Array;
-  /** The digest of the package, because two builds of the same version can differ. */
-  readonly digest: string;
 }
 
-export interface HostPackage extends Release {
-  /** The name used in messages. */
-  readonly name: string;
+/** Fingerprints of a release's programs and units, by path relative to the prefix. */
+export type ReleaseFiles = ReadonlyMap<string, string>;
+
+export interface HostPackage {
+  readonly format: PackageFormat;
   /** `amd64` or `arm64`. */
   readonly architecture: string;
+  /** Undefined for an archive whose file name has no version. */
+  readonly version: string | undefined;
+  readonly files: ReleaseFiles;
+  /** Returns the package file. Throws CliError. */
+  load(): Promise<Uint8Array>;
 }
 
 /** Access to remote hosts, and to the release packages that can be installed on them. */
@@ -22,5 +27,5 @@ export interface HostAccess {
   /** Throws CliError if the file is not a release package. */
   readPackage(path: string): Promise<HostPackage>;
   /** Returns undefined if this swarmctl was not installed from a release. */
-  packOwnTree(): Promise<HostPackage | undefined>;
+  findOwnPackage(): Promise<HostPackage | undefined>;
 }

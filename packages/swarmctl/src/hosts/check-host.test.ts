@@ -13,6 +13,11 @@ function certificate(startsInDays: number, endsInDays: number): Partial<HostFact
   return { clockMs, certificate: { nodeId: "n1", role: "worker", startsMs, endsMs } };
 }
 
+function installed(facts) {
+  const all = { program: "/usr/bin/swarmd", package: "installed 0.3.0", ...facts };
+  return { installation: readHostFacts(printFacts(all)).installation };
+}
+
 test("a host that has all has no findings, and one that says nothing only lacks swarmd", () => {
   expect(checkHost(well)).toEqual([]);
   expect(checkHost({}).map(({ what }) => what)).toEqual(["swarmd is not installed"]);
@@ -55,6 +60,32 @@ const cases: readonly (readonly [Partial<HostFacts>, string, string])[] = [
     { engineAnswers: false, systemdVersion: 252 },
     "engine blocks: Docker Engine is not responding",
     "systemctl enable --now docker",
+  ],
+  [
+    { engineAnswers: false, engineSocket: "/run/docker.sok" },
+    "engine blocks: Docker Engine is not responding at /run/docker.sok",
+    "correct engine-addr",
+  ],
+  [{ hasRsync: false }, "volumes limits: rsync is not installed", "apt-get install --yes rsync"],
+  [
+    installed({ program: "/usr/local/bin/swarmd", hidden: "/usr/bin/swarmd" }),
+    "swarmd limits: /usr/local/bin/swarmd hides the Debian package 0.3.0",
+    "run 'swarmctl up HOST --upgrade --package FILE.deb'",
+  ],
+  [
+    installed({ program: "/opt/bin/swarmd", hidden: "/usr/local/bin/swarmd" }),
+    "swarmd limits: /opt/bin/swarmd hides /usr/local/bin/swarmd",
+    "uninstall either",
+  ],
+  [
+    installed({ "package-modified": "yes" }),
+    "swarmd limits: the installed files are not those of the Debian package 0.3.0",
+    "run 'swarmctl up",
+  ],
+  [
+    installed({ stale: "yes" }),
+    "swarmd limits: the running swarmd is not the installed one",
+    "systemctl daemon-reload",
   ],
   [{ engineVersion: "19.03.15" }, "engine blocks: Docker Engine is too old: 19.03.15", "apt"],
   [{ engineVersion: "1.13.1" }, "engine blocks: Docker Engine is too old: 1.13.1", "apt"],

@@ -1,10 +1,12 @@
 // Checks a host using only its facts. These functions are pure, because the facts include the host's time.
 import { formatShellLine } from "@swarmkit/spec/words";
+import { checkInstalledFiles, checkRunningFiles } from "./check-installation.ts";
 import { checkSwarmd } from "./check-swarmd.ts";
 import { type Finding, sortFindings } from "./finding.ts";
 import {
   asRoot,
   installEngine,
+  installPackages,
   installPrograms,
   openPorts,
   setClock,
@@ -33,11 +35,14 @@ export function checkHost(facts: HostFacts): readonly Finding[] {
     ...checkInstallation(facts),
     ...checkEngine(facts),
     ...checkSwarmd(facts),
+    ...checkInstalledFiles(facts),
+    ...checkRunningFiles(facts),
     ...checkDisk(facts),
     ...checkCertificate(facts),
     ...checkPorts(facts),
     ...checkFirewall(facts),
     ...checkKernel(facts),
+    ...checkRsync(facts),
   ]);
 }
 
@@ -90,9 +95,20 @@ const checkedSocket =
   "this check uses engine-addr in /etc/swarmkit/swarmd.conf, or else /var/run/docker.sock";
 
 function checkEngine(facts: HostFacts): readonly Finding[] {
-  const { engineAnswers, engineVersion, needsNoEngine } = facts;
+  const { engineAnswers, engineSocket, engineVersion, needsNoEngine } = facts;
   if (needsNoEngine === true) return [];
   const subject = "engine";
+  if (engineAnswers === false && engineSocket !== undefined) {
+    return [
+      {
+        subject,
+        weight: "blocks",
+        what: `Docker Engine is not responding at ${engineSocket}`,
+        why: "the engine-addr setting names that socket, and this node cannot run containers without an engine",
+        remedy: "correct engine-addr, or start the engine",
+      },
+    ];
+  }
   if (engineAnswers === false) {
     const isThere = engineVersion !== undefined;
     return [
@@ -213,6 +229,19 @@ function checkFirewall(facts: HostFacts): readonly Finding[] {
       what: `${firewall.program} blocks ${closed.join(" and ")}`,
       why: closed.map((port) => portUses.get(port)).join(", "),
       remedy: openPorts(facts, firewall.program, closed),
+    },
+  ];
+}
+
+function checkRsync(facts: HostFacts): readonly Finding[] {
+  if (facts.hasRsync !== false || facts.needsNoEngine === true) return [];
+  return [
+    {
+      subject: "volumes",
+      weight: "limits",
+      what: "rsync is not installed",
+      why: "moving a volume to or from this node requires it",
+      remedy: installPackages(facts, ["rsync"]),
     },
   ];
 }

@@ -1,6 +1,7 @@
 // A script that collects facts using only programs that any host has. It prints raw lines, which `host-facts.ts`
 // parses.
 import { neededPrograms } from "@swarmkit/spec/overlay";
+import { reportInstallationFunction } from "./installation-script.ts";
 
 /** The prefix of every fact line, to tell it from other output such as login messages. */
 export const factMark = "swarmkit-fact:";
@@ -68,12 +69,14 @@ report_system() {
 }
 
 find_setting() {
-  sed -n "s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*//p" /etc/swarmkit/swarmd.conf | tail -n 1
+  sed -n "s/[[:space:]]*\\$//; s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*//p" "\${2:-/etc/swarmkit/swarmd.conf}" | tail -n 1
 }
 
+# A caller that is about to change the settings sets $engine_address, or $engine_settings to another file.
 report_engine() {
-  socket=$(find_setting engine-addr)
+  socket=\${engine_address-$(find_setting engine-addr "$engine_settings")}
   socket=\${socket#unix://}
+  [ -z "$socket" ] || report engine-socket "$socket"
   socket=\${socket:-/var/run/docker.sock}
   has dockerd && dockerd --version 2>/dev/null | report_lines engine-program
   if [ ! -S "$socket" ]; then report engine missing
@@ -109,6 +112,7 @@ report_swarmd() {
   bounded df -P -k "\${folder:-/}" | report_lines disk
 }
 
+${reportInstallationFunction}
 report_unit() {
   [ -d /run/systemd/system ] || return 0
   bounded systemctl show swarmd.service -p LoadState -p ActiveState -p SubState -p UnitFileState | report_lines unit
@@ -185,6 +189,8 @@ report_all() {
   report_system
   report_engine
   report_swarmd
+  report_installation
+  has rsync && report rsync yes || report rsync no
   report_unit
   report_networks
   report_ports

@@ -9,6 +9,7 @@ export const subjects = [
   "certificate",
   "ports",
   "kernel",
+  "volumes",
   "node",
   "managers",
   "networks",

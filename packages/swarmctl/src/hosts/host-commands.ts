@@ -28,7 +28,11 @@ export function asRoot({ userId }: HostFacts, line: string): string {
 }
 
 export function installPrograms(facts: HostFacts, programs: readonly string[]): string {
-  const packages = packagesOf(programs as readonly NetworkProgram[]);
+  return installPackages(facts, packagesOf(programs as readonly NetworkProgram[]));
+}
+
+/** `packages` are Debian's names. */
+export function installPackages(facts: HostFacts, packages: readonly string[]): string {
   const installer = installers.get(facts.installer ?? "");
   if (installer === undefined) return `install ${packages.join(", ")}`;
   const names = packages.map((name) => installer.names[name] ?? name);

@@ -1,6 +1,7 @@
 // Facts that a host reports about itself, both before and after swarmd is installed.
 import { type FindLines, readFactLines } from "./fact-lines.ts";
 import { type Firewall, readFirewall } from "./firewall.ts";
+import { type Installation, readInstallation } from "./installation.ts";
 import { type HostCertificate, readCertificate } from "./read-certificate.ts";
 import { readTakenPorts, type TakenPort } from "./taken-ports.ts";
 
@@ -40,10 +41,13 @@ export interface HostFacts {
   /** The version of the running engine, or else of the installed one. */
   readonly engineVersion?: string | undefined;
   readonly engineAnswers?: boolean | undefined;
+  /** The socket that `engine-addr` names. Undefined if it is not set. */
+  readonly engineSocket?: string | undefined;
   /** Whether the node uses an executor that does not need Docker Engine. */
   readonly needsNoEngine?: boolean | undefined;
   /** Empty if swarmd does not report its version. */
   readonly swarmdVersion?: string | undefined;
+  readonly installation?: Installation | undefined;
   /** `missing` if there is no unit. Otherwise the systemd state: `active`, `activating`, `inactive` or `failed`. */
   readonly swarmdState?: string | undefined;
   /** Whether the unit is enabled. */
@@ -61,6 +65,7 @@ export interface HostFacts {
   readonly mountPoint?: string | undefined;
   readonly totalBytes?: number | undefined;
   readonly memoryBytes?: number | undefined;
+  readonly hasRsync?: boolean | undefined;
   /** Missing programs that overlay networks require. */
   readonly missingPrograms?: readonly string[] | undefined;
   /** Kernel modules that overlay networks require and that are not installed. */
@@ -94,9 +99,11 @@ export function readHostFacts(output: string): HostFacts {
     hasDpkg: toSwitch(all("dpkg")[0]),
     installer: all("installer")[0] || undefined,
     ...readEngine(all),
+    engineSocket: all("engine-socket")[0] || undefined,
     ...readSwarmd(all),
     ...readDisk(all("disk").at(-1)),
     memoryBytes: toNumber(all("memory")[0], kibibyte),
+    hasRsync: toSwitch(all("rsync")[0]),
     missingPrograms: toWords(all("missing-programs")[0]),
     missingModules: toWords(all("missing-modules")[0]),
     blockedModules: toWords(all("blocked-modules")[0]),
@@ -122,6 +129,7 @@ type SwarmdFacts = Pick<
   HostFacts,
   | "needsNoEngine"
   | "swarmdVersion"
+  | "installation"
   | "swarmdState"
   | "swarmdStartsAtBoot"
   | "swarmdFailure"
@@ -134,10 +142,12 @@ function readSwarmd(all: FindLines): SwarmdFacts {
   const isLoaded = readSetting(all("unit"), "LoadState");
   const state = readSetting(all("unit"), "ActiveState");
   const file = readSetting(all("unit"), "UnitFileState");
+  const versions = all("program-version").length > 0 ? all("program-version") : all("swarmd");
   return {
     needsNoEngine: all("executor").some((text) => /^(?:process|fake)(?: asked)?$/.test(text)),
     swarmdVersion:
       all("swarmd").length === 0 ? undefined : (findVersion(all("swarmd").join(" ")) ?? ""),
+    installation: readInstallation(all, findVersion(versions.join(" "))),
     swarmdState: isLoaded === "not-found" && state !== "active" ? "missing" : state,
     swarmdStartsAtBoot: file === undefined ? undefined : file.startsWith("enabled"),
     swarmdFailure: readFailure(all("failure")[0]),
@@ -190,7 +200,7 @@ function toArchitecture(machine: string | undefined, bits: string | undefined): 
 }
 
 /** Returns the first version number in the text, including any suffix. */
-function findVersion(text: string | undefined): string | undefined {
+export function findVersion(text: string | undefined): string | undefined {
   return /(?:^|[\sv])(\d+\.\d+[\w.+~-]*)/.exec(text ?? "")?.[1];
 }
 

@@ -1,10 +1,27 @@
 // In-memory hosts that respond to the scripts of `up` like real ones.
 
-import type { HostAccess } from "../framework/host-access.ts";
+import type { HostAccess, HostPackage, ReleaseFiles } from "../framework/host-access.ts";
 import { factMark } from "../hosts/facts-script.ts";
 import type { DesiredHost } from "../hosts/up/desired-host.ts";
 import { readSurvey, type SurveyedHost } from "../hosts/up/survey.ts";
 import { testNowMs } from "./builders.ts";
+
+/** The files of a build, each with the build's name as its fingerprint. */
+export function filesOf(build: string): ReleaseFiles {
+  const paths = ["bin/swarmd", "lib/swarmkit/node", "lib/swarmkit/swarmd.cjs"];
+  return new Map(paths.map((path) => [path, build]));
+}
+
+export function aPackage(more: Partial<HostPackage> = {}): HostPackage {
+  return {
+    format: "tar.gz",
+    architecture: "amd64",
+    version: "0.3.0",
+    files: filesOf("0.3.0"),
+    load: async () => new Uint8Array(),
+    ...more,
+  };
+}
 
 /** Every host is unreachable. */
 export const noHosts: HostAccess = {
@@ -13,14 +30,8 @@ export const noHosts: HostAccess = {
     output: "",
     errors: `ssh: Could not resolve hostname ${host}: Name or service not known`,
   }),
-  readPackage: async (name) => ({
-    name,
-    format: "tar.gz",
-    architecture: "amd64",
-    bytes: new Uint8Array(),
-    digest: "0",
-  }),
-  packOwnTree: async () => undefined,
+  readPackage: async () => aPackage(),
+  findOwnPackage: async () => undefined,
 };
 
 /** The facts script's output, by key, for a fresh Debian installation. */

@@ -1,6 +1,7 @@
 // A swarm of in-memory hosts for testing the sequencing and decisions of `up`. The scripts themselves are tested on
 // real hosts.
 
+import { swarmdVersionLabel } from "@swarmkit/spec/swarmd-version";
 import type { HostAccess } from "../framework/host-access.ts";
 import { factMark } from "../hosts/facts-script.ts";
 import type { Role } from "../hosts/up/desired-host.ts";
@@ -19,6 +20,8 @@ export interface FakeMember {
   pid: number;
   /** The node state that the managers report. */
   state: "READY" | "DOWN";
+  /** The version that the node reports to the managers. */
+  version: string;
   facts: Readonly<Record<string, string>>;
 }
 
@@ -77,6 +80,7 @@ export class FakeSwarmHosts {
       settings: `listen-remote-api = 10.0.0.${index + 1}:4242\n`,
       pid: 1,
       state: "READY",
+      version: "0.1.0",
       facts: {},
     }));
   }
@@ -89,7 +93,7 @@ export class FakeSwarmHosts {
 
   #answer(member: FakeMember, step: Step): SshAnswer {
     this.scripts.push([member.name, step.script]);
-    if (step.script === surveyScript) return succeed(tellSurvey(member));
+    if (step.script.endsWith(surveyScript)) return succeed(tellSurvey(member));
     if (step === statusStep) return succeed(tellStatus(member));
     if (step === nodesStep) return this.#listNodes(member);
     if (step.script.includes("restart_swarmd")) return this.#restart(member, step);
@@ -110,10 +114,11 @@ export class FakeSwarmHosts {
 
   #listNodes({ pid }: FakeMember): SshAnswer {
     if (pid === 0 || !this.canListNodes()) return { exitCode: 6, output: "", errors: "no leader" };
-    const nodes = this.members.map(({ address, name, role, state }, index) => ({
+    const nodes = this.members.map(({ address, name, role, state, version }, index) => ({
       id: name,
       spec: { annotations: { labels: {} }, desiredRole: role.toUpperCase() },
       status: { state },
+      description: { engine: { labels: { [swarmdVersionLabel]: version } } },
       ...(role === "manager" && {
         managerStatus: {
           addr: `${address}:4242`,
@@ -153,5 +158,6 @@ function tellStatus(member: FakeMember): string {
     state: member.pid === 0 ? "failed" : "active",
     digest: Buffer.from(member.settings).toString("base64"),
     certificate: certificateOf(member),
+    version: `swarmd swarmkit ${member.version}`,
   });
 }

@@ -1,5 +1,8 @@
 import type { Task } from "@swarmkit/proto/types";
 import { formatShellLine } from "@swarmkit/spec/words";
+import { readFactLines } from "../fact-lines.ts";
+import { factMark } from "../facts-script.ts";
+import { findSwarmdFunction } from "../installation-script.ts";
 import { beginScript, dpkgFunction, type Step } from "../up/steps.ts";
 
 /** How many seconds to wait for a demoted manager to become a worker, which is allowed to leave. */
@@ -48,7 +51,7 @@ export interface LeaveOptions {
  */
 export function leaveStep({ isForced, purges }: LeaveOptions): Step {
   const leave = isForced ? "swarmctl swarm leave --force" : "swarmctl swarm leave";
-  const script = `${beginScript}${dpkgFunction}folder=$(read_setting state-dir)
+  const script = `${beginScript}${dpkgFunction}${findSwarmdFunction}folder=$(read_setting state-dir)
 folder=\${folder:-/var/lib/swarmd}
 if [ -e "$folder/certificates/swarm-node.crt" ]; then
   systemctl start swarmd.service
@@ -59,14 +62,22 @@ if [ -e "$folder/certificates/swarm-node.crt" ]; then
   done
 fi
 systemctl disable --now swarmd.service >&2 2>/dev/null || true
-if [ -e /usr/local/lib/swarmkit/files.txt ]; then
-  cd /usr/local
-  xargs rm -f <lib/swarmkit/files.txt
-  rmdir lib/swarmkit 2>/dev/null || true
-fi
-if dpkg-query --show swarmkit >/dev/null 2>&1; then run_dpkg --remove swarmkit || fail "$why"; fi
+if dpkg-query --show swarmkit >/dev/null 2>&1; then run_dpkg --purge swarmkit || fail "$why"; fi
+for prefix in /usr/local /usr; do
+  cd $prefix
+  if [ -e lib/swarmkit/files.txt ]; then xargs rm -f <lib/swarmkit/files.txt; fi
+  # A release that was extracted over another leaves files that no list names.
+  if [ -d lib/swarmkit ]; then rm -rf lib/systemd/system/swarmd-standby* lib/swarmkit; fi
+  rm -rf lib/swarmkit.old lib/swarmkit.old.making share/doc/swarmkit
+done
 systemctl daemon-reload
-rm -rf /etc/swarmkit
-${purges ? 'rm -rf "$folder"\n' : ""}`;
+rm -rf /etc/swarmkit /var/cache/swarmd /var/cache/swarmctl
+${purges ? 'rm -rf "$folder" /var/cache/swarmkit\n' : ""}if find_swarmd; then echo "${factMark}remains $program"; fi
+`;
   return { script };
+}
+
+/** Returns the path of a swarmd that `leaveStep` could not uninstall. */
+export function readRemainingProgram(output: string): string | undefined {
+  return readFactLines(output)("remains")[0];
 }

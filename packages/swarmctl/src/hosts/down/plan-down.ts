@@ -56,6 +56,8 @@ export function describeDown({ hosts, staying, endsSwarm }: DownPlan): string {
   if (endsSwarm)
     return `Destroy the swarm and all its services, and uninstall swarmd from ${names}?`;
   const managers = staying?.filter(isManager).length;
-  const rest = managers === undefined ? "" : ` (${managers} managers remain)`;
+  const hasMembers = hosts.some(({ facts }) => facts.certificate !== undefined);
+  const unknown = hasMembers ? " without draining" : "";
+  const rest = managers === undefined ? unknown : ` (${managers} managers remain)`;
   return `Remove ${names} from the swarm${rest} and uninstall swarmd?`;
 }

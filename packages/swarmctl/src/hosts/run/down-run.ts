@@ -1,20 +1,13 @@
 // Removes hosts from their swarm: drains them, demotes managers one at a time, and finally removes the nodes from what
 // remains of the swarm.
 import { inTurns } from "../../base/in-turns.ts";
-import {
-  demoteStep,
-  drainStep,
-  leaveStep,
-  readTasks,
-  removeNodesStep,
-  tasksStep,
-} from "../down/down-steps.ts";
+import { leaveStep, readRemainingProgram } from "../down/down-steps.ts";
 import type { DownPlan } from "../down/plan-down.ts";
-import type { DesiredHost } from "../up/desired-host.ts";
+import { toKind } from "../installation.ts";
 import { isManagerNow, type SurveyedHost } from "../up/survey.ts";
+import type { DownManager } from "./down-manager.ts";
 import type { Failure } from "./host-error.ts";
-import { HostRunner, type RunContext } from "./host-runner.ts";
-import type { Progress } from "./progress.ts";
+import type { HostRunner, RunContext } from "./host-runner.ts";
 import { hostsAtOnceMax } from "./survey-hosts.ts";
 
 /** How long to wait for tasks to stop on drained nodes before leaving anyway. */
@@ -24,9 +17,10 @@ const pollIntervalMs = 1000;
 export interface DownOptions {
   readonly plan: DownPlan;
   /** The manager that drains, demotes and removes the nodes. Undefined if none is reachable. */
-  readonly helper: DesiredHost | undefined;
+  readonly helper: DownManager | undefined;
   readonly purges: boolean;
-  readonly progress: Progress;
+  /** Whether managers leave even though they could not be demoted. */
+  readonly isForced: boolean;
 }
 
 export class DownRun {
@@ -35,11 +29,13 @@ export class DownRun {
   readonly #runner: HostRunner;
   /** The IDs of nodes that left but are still listed in the swarm. */
   readonly listed: string[] = [];
+  /** The hosts that have left. */
+  readonly removed: Set<SurveyedHost> = new Set();
 
-  constructor(context: RunContext, options: DownOptions) {
+  constructor(context: RunContext, runner: HostRunner, options: DownOptions) {
     this.#context = context;
     this.#options = options;
-    this.#runner = new HostRunner(context, options.progress);
+    this.#runner = runner;
   }
 
   get failures(): readonly Failure[] {
@@ -55,66 +51,81 @@ export class DownRun {
     }
     // The helper manager leaves last. Workers leave before managers, which they need for a graceful shutdown.
     const waves = [
-      plan.hosts.filter((host) => !isManagerNow(host) && host.wanted !== helper),
-      plan.hosts.filter((host) => isManagerNow(host) && host.wanted !== helper),
+      plan.hosts.filter((host) => !isManagerNow(host) && host.wanted !== helper?.host),
+      plan.hosts.filter((host) => isManagerNow(host) && host.wanted !== helper?.host),
     ];
     for (const wave of waves) await inTurns(wave, hostsAtOnceMax, (host) => this.#leave(host));
-    const last = plan.hosts.find(({ wanted }) => wanted === helper);
+    const last = plan.hosts.find(({ wanted }) => wanted === helper?.host);
     if (!plan.endsSwarm) await this.#removeNodes(helper, members, last);
     const hasFailed = this.failures.some(({ host }) => host === last?.wanted.name);
     if (last !== undefined && !hasFailed) await this.#leave(last);
   }
 
   /** Drains the nodes and demotes the managers among them. */
-  async #release(helper: DesiredHost, members: readonly SurveyedHost[]): Promise<void> {
-    const nodeIds = members.map(nodeIdOf);
-    await this.#runner.run(helper, "drain", drainStep(nodeIds));
-    const { now, pause, signal } = this.#context;
-    const endMs = now() + drainMsMax;
-    while (now() < endMs && !signal.aborted) {
-      const output = await this.#runner.run(helper, "wait for tasks", tasksStep(nodeIds));
-      if (!readTasks(output).some(({ status }) => status.state === "RUNNING")) break;
-      await pause(pollIntervalMs, signal);
+  async #release(helper: DownManager, members: readonly SurveyedHost[]): Promise<void> {
+    await helper.drain(members.map(nodeIdOf));
+    for (const { wanted } of await this.#awaitDrain(helper, members)) {
+      const text = `tasks are still running ${drainMsMax / 1000} s after the drain began; leaving stops them`;
+      this.#runner.progress.say(wanted.name, text);
     }
     for (const host of members.filter(isManagerNow)) {
       // The helper must stay a manager until the end.
-      if (host.wanted === helper) continue;
-      await this.#runner.run(helper, "demote", demoteStep(nodeIdOf(host)));
+      if (host.wanted !== helper.host) await helper.demote(nodeIdOf(host));
+    }
+  }
+
+  /** Returns the hosts that still run tasks when the time is up. */
+  async #awaitDrain(
+    helper: DownManager,
+    members: readonly SurveyedHost[],
+  ): Promise<readonly SurveyedHost[]> {
+    const endMs = this.#context.now() + drainMsMax;
+    for (;;) {
+      const tasks = await helper.loadTasks(members.map(nodeIdOf));
+      const running = tasks.filter(({ status }) => status.state === "RUNNING");
+      const busy = members.filter((host) =>
+        running.some(({ nodeId }) => nodeId === nodeIdOf(host)),
+      );
+      if (busy.length === 0 || this.#context.now() >= endMs) return busy;
+      await this.#runner.pause(pollIntervalMs);
     }
   }
 
   async #removeNodes(
-    helper: DesiredHost | undefined,
+    helper: DownManager | undefined,
     members: readonly SurveyedHost[],
     last: SurveyedHost | undefined,
   ): Promise<void> {
     const failed = new Set(this.failures.map(({ host }) => host));
     const left = members.filter((host) => host !== last && !failed.has(host.wanted.name));
-    if (helper === undefined) this.listed.push(...left.map(nodeIdOf));
-    else if (left.length > 0) {
-      const step = removeNodesStep(left.map(nodeIdOf));
-      await this.#runner.guard(
-        helper.name,
-        async () => void (await this.#runner.run(helper, "remove the nodes", step)),
-      );
-    }
+    const nodeIds = left.map(nodeIdOf);
+    if (helper === undefined) return void this.listed.push(...nodeIds);
+    if (left.length > 0) await this.#runner.guard(helper.name, () => helper.remove(nodeIds));
     if (last === undefined) return;
     await this.#runner.guard(last.wanted.name, async () => {
-      await this.#runner.run(last.wanted, "demote", demoteStep(nodeIdOf(last)));
+      await helper.demote(nodeIdOf(last));
       this.listed.push(nodeIdOf(last));
     });
   }
 
   async #leave(host: SurveyedHost): Promise<void> {
-    const { plan, progress, purges } = this.#options;
+    const { isForced, plan, purges } = this.#options;
+    const { progress } = this.#runner;
     const { name } = host.wanted;
     await this.#runner.guard(name, async () => {
-      const step = leaveStep({ isForced: plan.endsSwarm, purges });
-      await this.#runner.run(host.wanted, "leave", step);
+      const step = leaveStep({ isForced: isForced || plan.endsSwarm, purges });
+      const program = readRemainingProgram(await this.#runner.run(host.wanted, "leave", step));
+      this.removed.add(host);
       progress.say(name, "removed");
+      if (program !== undefined) progress.say(name, describeRemaining(program));
       progress.finish(name);
     });
   }
+}
+
+function describeRemaining(program: string): string {
+  const remedy = toKind(program) === "npm" ? "run 'npm uninstall --global swarmkit'" : "delete it";
+  return `swarmd is disabled, but ${program} is still installed; ${remedy} on that host`;
 }
 
 function nodeIdOf({ facts }: SurveyedHost): string {

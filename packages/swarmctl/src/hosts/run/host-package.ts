@@ -1,12 +1,14 @@
 import { spawn } from "node:child_process";
-import { createHash } from "node:crypto";
 import { readFile, realpath, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { createGzip } from "node:zlib";
 import { CliError } from "../../base/errors.ts";
 import { describeFileTrouble } from "../../base/file-trouble.ts";
+import { version } from "../../base/version.ts";
 import type { HostPackage, PackageFormat } from "../../framework/host-access.ts";
+import { fingerprint, isProgramFile } from "../up/release-files.ts";
+import { readContents } from "./package-contents.ts";
 
 /** A release is about 50 MiB. */
 const packageBytesMax = 512 * 2 ** 20;
@@ -29,38 +31,47 @@ export async function readPackage(path: string): Promise<HostPackage> {
     const { size } = await stat(path);
     if (size > packageBytesMax) throw new Error(`it is larger than ${packageBytesMax} bytes`);
     const bytes = await readFile(path);
-    const digest = digestOf(bytes);
-    return { name, format: format as PackageFormat, architecture, bytes, digest };
+    const { files, packageVersion } = await readContents(bytes, format as PackageFormat);
+    const named = /[-_](\d+\.\d+[\w.+~-]*?)(?:-linux)?[-_]a(?:md|rm)64\./.exec(name)?.[1];
+    return {
+      format: format as PackageFormat,
+      architecture,
+      version: packageVersion ?? named,
+      files,
+      load: async () => bytes,
+    };
   } catch (error) {
     const parts = {
       what,
       why: describeFileTrouble(error),
-      remedy: "specify a readable file",
+      remedy: "specify a readable, complete release file",
     };
     throw new CliError("failed", parts, { cause: error });
   }
 }
 
 /**
- * Packs this program's own installation, using its file list. Returns undefined if there is no list, as when it runs
- * from source or was installed by npm.
+ * Describes this program's own installation, using its file list. Returns undefined if there is no list, as when it
+ * runs from source or was installed by npm.
  */
-export async function packOwnTree(program: string): Promise<HostPackage | undefined> {
+export async function findOwnPackage(program: string): Promise<HostPackage | undefined> {
   const architecture = architectures[process.arch];
   const folder = dirname(await realpath(program));
+  const prefix = dirname(dirname(folder));
   const list = join(folder, "files.txt");
-  const isThere = await stat(list).then(
-    () => true,
-    () => false,
-  );
-  if (!isThere || process.platform !== "linux" || architecture === undefined) return undefined;
-  const bytes = await pack(dirname(dirname(folder)), list);
-  const name = "this swarmctl's own release";
-  return { name, format: "tar.gz", architecture, bytes, digest: digestOf(bytes) };
-}
-
-function digestOf(bytes: Uint8Array): string {
-  return createHash("sha256").update(bytes).digest("hex");
+  const text = await readFile(list, "utf8").catch(() => undefined);
+  if (text === undefined || process.platform !== "linux" || architecture === undefined) {
+    return undefined;
+  }
+  const files = new Map<string, string>();
+  for (const path of text.split("\n").filter(isProgramFile)) {
+    const file = join(prefix, path);
+    const { size } = await stat(file).catch((error) => {
+      throw cannotPack(`${file}: ${describeFileTrouble(error)}`);
+    });
+    files.set(path, await fingerprint(path, size, () => readFile(file)));
+  }
+  return { format: "tar.gz", architecture, version, files, load: () => pack(prefix, list) };
 }
 
 async function pack(prefix: string, list: string): Promise<Uint8Array> {
@@ -80,9 +91,13 @@ async function pack(prefix: string, list: string): Promise<Uint8Array> {
     exited,
   ]);
   if (exitCode === 0) return bytes;
-  throw new CliError("failed", {
+  throw cannotPack(errors.trim());
+}
+
+function cannotPack(why: string): CliError {
+  return new CliError("failed", {
     what: "cannot package the local swarmkit installation",
-    why: errors.trim(),
+    why,
     remedy: "specify a release file with --package",
   });
 }

@@ -6,16 +6,21 @@ import { CliError } from "../../base/errors.ts";
 import { inTurns } from "../../base/in-turns.ts";
 import { toPrintable } from "../../format/printable.ts";
 import type { CommandContext } from "../../framework/context.ts";
-import type { HostPackage } from "../../framework/host-access.ts";
+import type { HostPackage, Release } from "../../framework/host-access.ts";
+import { checkInstalledFiles } from "../check-installation.ts";
 import type { DesiredHost } from "../up/desired-host.ts";
-import { findPackageObstacles } from "../up/package-preflight.ts";
 import { type HostPlan, planUp, type UpPlan } from "../up/plan.ts";
+import {
+  findReleaseObstacles,
+  planRelease,
+  type ReleaseInput,
+  type ReleasePlan,
+} from "../up/plan-release.ts";
 import { findSettingObstacles, findUnknownRemovals } from "../up/plan-settings.ts";
 import { checkSurvey, findObstacles, findRemoved, type Obstacle } from "../up/preflight.ts";
 import { type ManagerAddress, reachScript, readReach } from "../up/reachability.ts";
-import { isManagerNow, type SurveyedHost } from "../up/survey.ts";
+import { isManagerNow } from "../up/survey.ts";
 import { isManager, isReachable } from "../up/swarm-node.ts";
-import { findOutdated } from "../up/upgrade.ts";
 import { findSwarm } from "./find-swarm.ts";
 import type { HostRunner } from "./host-runner.ts";
 import type { Progress } from "./progress.ts";
@@ -53,6 +58,7 @@ export async function prepareUp(
   const listed = new Set(hosts.map(({ facts }) => facts.certificate?.nodeId));
   const others = nodes.filter((node) => isManager(node) && !listed.has(node.id));
   const managerCount = plan.hosts.filter(({ role }) => role === "manager").length + others.length;
+  const releases = await planReleases(context, plan, { given, nodes, upgrades });
   const obstacles = [
     ...unreached,
     ...findObstacles(hosts, plan.swarmId),
@@ -60,18 +66,17 @@ export async function prepareUp(
     ...findRemoved(hosts, nodes, plan.swarmId),
     ...findUnknownRemovals(hosts),
     ...plan.hosts.flatMap((host) => findSettingObstacles(host, { upgrades, managerCount })),
+    ...[...releases].flatMap(([{ host }, release]) => findReleaseObstacles(host, release)),
   ];
-  const needing = plan.hosts.filter(({ installs }) => installs || upgrades);
-  const packages = await findPackages(context, needing, given, obstacles);
   const joined = found.context === undefined ? [] : others;
   obstacles.push(...(await findUnreached(context, { plan, others: joined }, progress)));
   checkInterruption(context);
   progress.close();
-  printWarnings(context, hosts);
+  printWarnings(context, releases);
   refuse(context, wanted, obstacles);
   checkCount(managerCount, request.managerCount);
-  const upgraded = upgrades ? findOutdated(plan, packages) : [];
-  return { plan, packages, upgraded, swarm: found.context?.manager ?? toAccess(runner, plan) };
+  const packages = await loadPackages(releases);
+  return { plan, releases, packages, swarm: found.context?.manager ?? toAccess(runner, plan) };
 }
 
 function checkCount(found: number, count = 1): void {
@@ -96,30 +101,28 @@ function toAccess(runner: HostRunner, { hosts }: UpPlan): SwarmAccess {
   return new ManagerHosts(runner, first, others);
 }
 
-async function findPackages(
-  { hosts: access }: CommandContext,
-  needing: readonly HostPlan[],
-  given: readonly HostPackage[],
-  obstacles: Obstacle[],
-): Promise<ReadonlyMap<string, HostPackage>> {
-  const packages = new Map(given.map((release) => [release.architecture, release]));
-  const isMissing = ({ host }: HostPlan): boolean => !packages.has(host.facts.architecture ?? "");
-  if (needing.some(isMissing)) {
-    const own = await access.packOwnTree();
-    if (own !== undefined && !packages.has(own.architecture)) packages.set(own.architecture, own);
-  }
-  for (const { host } of needing.filter(isMissing)) {
-    const { architecture = "its CPU architecture" } = host.facts;
-    obstacles.push({
-      host: host.wanted.name,
-      what: "no package is available for it",
-      why: `it needs a package for ${architecture}, and this swarmctl does not include one`,
-      remedy: "specify a release file with --package",
-    });
-  }
-  for (const { host } of needing) {
-    const release = packages.get(host.facts.architecture ?? "");
-    if (release !== undefined) obstacles.push(...findPackageObstacles(host, release.format));
+async function planReleases(
+  context: CommandContext,
+  { hosts }: UpPlan,
+  input: Omit<ReleaseInput, "own">,
+): Promise<ReadonlyMap<HostPlan, ReleasePlan>> {
+  const isCovered = ({ host }: HostPlan): boolean =>
+    input.given.some(({ architecture }) => architecture === host.facts.architecture);
+  const own = hosts.every(isCovered) ? undefined : await context.hosts.findOwnPackage();
+  return new Map(hosts.map((host) => [host, planRelease(host, { ...input, own })]));
+}
+
+/** Loads each package once, and only if a host needs its files. */
+async function loadPackages(
+  releases: ReadonlyMap<HostPlan, ReleasePlan>,
+): Promise<ReadonlyMap<HostPlan, Release>> {
+  const loaded = new Map<HostPackage, Uint8Array>();
+  const packages = new Map<HostPlan, Release>();
+  for (const [plan, { action, offered }] of releases) {
+    if (offered === undefined || (action !== "install" && action !== "replace")) continue;
+    const bytes = loaded.get(offered) ?? (await offered.load());
+    loaded.set(offered, bytes);
+    packages.set(plan, { format: offered.format, bytes });
   }
   return packages;
 }
@@ -157,12 +160,18 @@ const ownUnitWarning =
   "the settings are not applied: its swarmd.service unit does not read /etc/swarmkit/swarmd.conf; change the flags in that unit";
 
 /** Prints non-blocking problems, each once with all the hosts that it affects. */
-function printWarnings({ tell }: CommandContext, hosts: readonly SurveyedHost[]): void {
+function printWarnings(
+  { tell }: CommandContext,
+  releases: ReadonlyMap<HostPlan, ReleasePlan>,
+): void {
   const alike = new Map<string, string[]>();
-  for (const host of hosts) {
-    const texts = checkSurvey(host)
+  for (const [{ host }, { action, hint, offered }] of releases) {
+    // Installing the Debian package removes the archive that hides it, and restores its files.
+    const isRepaired = action === "replace" && offered?.format === "deb";
+    const texts = [...checkSurvey(host), ...(isRepaired ? [] : checkInstalledFiles(host.facts))]
       .filter(({ weight }) => weight === "limits")
       .map(({ what, why, remedy }) => `${what}: ${why}; ${remedy}`);
+    if (hint !== undefined) texts.push(hint);
     if (host.hasOwnUnit && host.wanted.settings.size > 0) texts.push(ownUnitWarning);
     for (const text of texts) alike.set(text, [...(alike.get(text) ?? []), host.wanted.name]);
   }

@@ -54,8 +54,9 @@ export class Restarts {
 
   /**
    * Runs a step that restarts swarmd. For a running manager, first waits until the other managers are all reachable.
+   * Returns the step's output.
    */
-  async restart(plan: HostPlan, name: string, step: Step): Promise<void> {
+  async restart(plan: HostPlan, name: string, step: Step): Promise<string> {
     const { host, isRunning, membership } = plan;
     const isReversible = membership === "stay" && host.settingsBytes !== undefined;
     const others = isRunning && isManagerNow(host) ? await this.#awaitOtherManagers(plan) : [];
@@ -64,6 +65,7 @@ export class Restarts {
       const output = await this.#runner.run(host.wanted, name, withRestartLock(step, others));
       this.#started.set(plan, readStatus(output));
       if (mayChange) this.#changed.push(plan);
+      return output;
     } catch (error) {
       // A host that reports a failure has rolled back its change. A host whose response was lost completes the change.
       if (mayChange && !(error instanceof HostError && error.isReported)) this.#changed.push(plan);

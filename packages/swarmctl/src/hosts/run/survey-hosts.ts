@@ -3,7 +3,7 @@ import { inTurns } from "../../base/in-turns.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import type { DesiredHost } from "../up/desired-host.ts";
 import type { Obstacle } from "../up/preflight.ts";
-import { readSurvey, type SurveyedHost, surveyScript } from "../up/survey.ts";
+import { readSurvey, type SurveyedHost, surveyScriptFor } from "../up/survey.ts";
 import { explainFailure } from "./explain-failure.ts";
 import type { Progress } from "./progress.ts";
 
@@ -26,7 +26,7 @@ export async function surveyHosts(
   const unreached: Obstacle[] = [];
   const answers = await inTurns(wanted, hostsAtOnceMax, async (host) => {
     const answer = await progress.during(host.name, "check", () =>
-      run(host.target, { script: surveyScript }),
+      run(host.target, { script: surveyScriptFor(host) }),
     );
     return { host, answer, nowMs: now() };
   });

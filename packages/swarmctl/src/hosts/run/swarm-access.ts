@@ -82,23 +82,23 @@ export class ContextManager implements SwarmAccess {
   }
 
   async loadSwarmId(): Promise<string> {
-    const { clusters } = await translate(this.#context.client.call("ListClusters", {}));
+    const { clusters } = await toHostError(this.#context.client.call("ListClusters", {}));
     return clusters[0]?.id ?? "";
   }
 
   async loadNodes(): Promise<readonly Node[]> {
-    return (await translate(this.#context.client.call("ListNodes", {}))).nodes;
+    return (await toHostError(this.#context.client.call("ListNodes", {}))).nodes;
   }
 
   async loadToken(role: Role): Promise<string> {
-    const { clusters } = await translate(this.#context.client.call("ListClusters", {}));
+    const { clusters } = await toHostError(this.#context.client.call("ListClusters", {}));
     return clusters[0]?.rootCa.joinTokens[role] ?? "";
   }
 
   async changeNodes(changes: readonly NodeChange[]): Promise<void> {
     for (const { nodeId, role, labels } of changes) {
-      const node = await translate(findNode(this.#context, nodeId));
-      await translate(
+      const node = await toHostError(findNode(this.#context, nodeId));
+      await toHostError(
         changeNode(this.#context, node, ({ annotations }) => ({
           annotations: {
             ...annotations,
@@ -111,7 +111,8 @@ export class ContextManager implements SwarmAccess {
   }
 }
 
-async function translate<T>(call: Promise<T>): Promise<T> {
+/** Converts the errors of a control API call. */
+export async function toHostError<T>(call: Promise<T>): Promise<T> {
   try {
     return await call;
   } catch (error) {

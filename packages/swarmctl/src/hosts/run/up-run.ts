@@ -3,8 +3,11 @@
 import type { Node } from "@swarmkit/proto/types";
 import { inTurns } from "../../base/in-turns.ts";
 import type { Release } from "../../framework/host-access.ts";
+import { readFactLines } from "../fact-lines.ts";
+import { findVersion } from "../host-facts.ts";
 import type { Role } from "../up/desired-host.ts";
 import type { HostPlan, UpPlan } from "../up/plan.ts";
+import type { ReleasePlan } from "../up/plan-release.ts";
 import { orderRestarts } from "../up/restart-order.ts";
 import {
   formatJoinSettings,
@@ -21,7 +24,8 @@ import {
   settleSeconds,
   startStep,
 } from "../up/swarmd-steps.ts";
-import { upgradeStep } from "../up/upgrade.ts";
+import { restartStep, upgradeStep } from "../up/upgrade.ts";
+import { isDowngrade } from "../up/versions.ts";
 import { HostError } from "./host-error.ts";
 import type { HostRunner } from "./host-runner.ts";
 import { Restarts } from "./restarts.ts";
@@ -30,10 +34,9 @@ import type { SwarmAccess } from "./swarm-access.ts";
 
 export interface UpRunOptions {
   readonly plan: UpPlan;
-  /** Keyed by architecture. */
-  readonly packages: ReadonlyMap<string, Release>;
-  /** The hosts to upgrade. */
-  readonly upgraded: readonly HostPlan[];
+  readonly releases: ReadonlyMap<HostPlan, ReleasePlan>;
+  /** The package of each host that gets new files. */
+  readonly packages: ReadonlyMap<HostPlan, Release>;
   readonly swarm: SwarmAccess;
 }
 
@@ -41,6 +44,8 @@ export class UpRun {
   readonly #runner: HostRunner;
   readonly #options: UpRunOptions;
   readonly #restarts: Restarts;
+  /** The hosts that have been upgraded, with the version that each one reported afterward. */
+  readonly upgraded: Map<HostPlan, string | undefined> = new Map();
 
   constructor(runner: HostRunner, options: UpRunOptions) {
     this.#runner = runner;
@@ -53,8 +58,12 @@ export class UpRun {
    * failure.
    */
   async run(): Promise<readonly string[]> {
-    const { plan, upgraded } = this.#options;
+    const { plan, releases } = this.#options;
     const { hosts } = plan;
+    const upgraded = hosts.filter((host) => {
+      const action = releases.get(host)?.action;
+      return action === "replace" || action === "restart";
+    });
     const stopped = hosts.filter(
       ({ isRunning, membership }) => membership === "stay" && !isRunning,
     );
@@ -133,9 +142,15 @@ export class UpRun {
 
   async #upgrade(plan: HostPlan): Promise<void> {
     const level = isManagerNow(plan.host) || plan.membership === "init" ? "manager" : "worker";
-    const step = upgradeStep(this.#releaseOf(plan), { level, settles: true });
-    await this.#restarts.restart(plan, "upgrade", step);
-    this.#runner.progress.say(plan.host.wanted.name, "upgraded");
+    const { action, before } = this.#options.releases.get(plan) ?? {};
+    const health = { level, settles: true } as const;
+    const step =
+      action === "restart" ? restartStep(health) : upgradeStep(this.#releaseOf(plan), health);
+    const output = await this.#restarts.restart(plan, "upgrade", step);
+    const after = findVersion(readFactLines(output)("version")[0]);
+    this.upgraded.set(plan, after);
+    const verb = isDowngrade(before, after) ? "downgraded" : "upgraded";
+    this.#runner.progress.say(plan.host.wanted.name, verb);
   }
 
   /** The first new host joins alone, as a canary. The rest join in parallel and are monitored together. */
@@ -213,15 +228,15 @@ export class UpRun {
     });
   }
 
-  #releaseOf({ host }: HostPlan): Release {
-    const release = this.#options.packages.get(host.facts.architecture ?? "");
-    if (release === undefined) throw new Error(`no release for ${host.wanted.name}`);
+  #releaseOf(plan: HostPlan): Release {
+    const release = this.#options.packages.get(plan);
+    if (release === undefined) throw new Error(`no release for ${plan.host.wanted.name}`);
     return release;
   }
 }
 
 function checkOf({ host, isRunning }: HostPlan): HealthCheck {
-  if (!isManagerNow(host)) return { level: "worker", settles: true };
+  if (!isManagerNow(host)) return { level: "worker", settles: true, failsFast: isRunning };
   return { level: isRunning ? "manager" : "process", settles: true };
 }
 

@@ -1,15 +1,17 @@
 // The output of `up`: the plan, and the final state of the hosts.
 import type { Node } from "@swarmkit/proto/types";
+import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { toPrintable } from "../../format/printable.ts";
 import { formatTable } from "../../format/table.ts";
 import { type HostPlan, isDone, type UpPlan } from "./plan.ts";
+import type { ReleasePlan } from "./plan-release.ts";
 import { maskSecrets, toJoinAddress } from "./settings-file.ts";
+import { formatVersionChange, isDowngrade } from "./versions.ts";
 
-/** `upgraded` lists the hosts that will be upgraded. */
 export function formatPlan(
   upPlan: UpPlan,
   widthMax: number,
-  upgraded: readonly HostPlan[] = [],
+  releases: ReadonlyMap<HostPlan, ReleasePlan> = new Map(),
 ): string {
   const { hosts, swarmId, contextManager } = upPlan;
   const source = contextManager === undefined ? "" : ` of ${contextManager}`;
@@ -22,9 +24,10 @@ export function formatPlan(
     plan.host.address,
     plan.role,
     plan.host.wanted.zone ?? "",
-    describeSteps(plan, upgraded.includes(plan)).join(", "),
+    describeSteps(plan, releases.get(plan)).join(", "),
+    describePlannedVersion(releases.get(plan)),
   ]);
-  const columns = ["Host", "Address", "Role", "Zone", "To do"];
+  const columns = ["Host", "Address", "Role", "Zone", "To do", "Version"];
   return headline + formatTable({ columns, rows }, widthMax) + formatSettingChanges(upPlan);
 }
 
@@ -48,16 +51,29 @@ export function formatSettingChanges({ hosts }: UpPlan): string {
   return paragraphs.join("");
 }
 
+function describePlannedVersion(release: ReleasePlan | undefined): string {
+  if (release === undefined) return "";
+  const { action, after, before } = release;
+  const isPlain = action === "install" || (action === "keep" && before === after);
+  return isPlain ? (after ?? "unknown") : formatVersionChange(before, after);
+}
+
+function describeUpgrade(release: ReleasePlan | undefined): string | undefined {
+  if (release?.action !== "replace" && release?.action !== "restart") return undefined;
+  return isDowngrade(release.before, release.after) ? "downgrade" : "upgrade";
+}
+
 /** A host that needs no change gets "nothing" rather than an empty cell. */
-function describeSteps(plan: HostPlan, isUpgraded: boolean): readonly string[] {
-  if (isDone(plan)) return [isUpgraded ? "upgrade" : "nothing"];
+function describeSteps(plan: HostPlan, release: ReleasePlan | undefined): readonly string[] {
+  const upgrade = describeUpgrade(release);
+  if (isDone(plan)) return [upgrade ?? "nothing"];
   const { changesRole, host, installs, labels, membership, role, starts } = plan;
   const steps: string[] = [];
   if (installs) steps.push("install");
   if (membership === "init") steps.push("initialize the swarm");
   else if (membership === "join") steps.push("join");
   else if (starts) steps.push(plan.changesSettings ? "change settings" : "start");
-  if (isUpgraded) steps.push("upgrade");
+  if (upgrade !== undefined) steps.push(upgrade);
   if (changesRole) steps.push(role === "manager" ? "promote" : "demote");
   if (labels.size > 0) {
     steps.push(`label ${[...labels].map(([key, value]) => `${key}=${value}`).join(" ")}`);
@@ -72,8 +88,20 @@ export interface HostResult {
   readonly status: string;
 }
 
-export function formatResults(results: readonly HostResult[], widthMax: number): string {
-  const rows = results.map(({ plan: { host }, node, status }) => {
+export interface ReleaseResults {
+  readonly releases: ReadonlyMap<HostPlan, ReleasePlan>;
+  /** The hosts that were upgraded, with the version that each one reported afterward. */
+  readonly upgraded: ReadonlyMap<HostPlan, string | undefined>;
+}
+
+export function formatResults(
+  results: readonly HostResult[],
+  versions: ReleaseResults,
+  widthMax: number,
+): string {
+  const rows = results.map((result) => {
+    const { node, plan, status } = result;
+    const { host } = plan;
     const manager = node?.managerStatus;
     const role = manager === undefined ? "worker" : manager.leader ? "manager, leader" : "manager";
     return [
@@ -82,7 +110,21 @@ export function formatResults(results: readonly HostResult[], widthMax: number):
       node === undefined ? "" : role,
       host.wanted.zone ?? "",
       status,
+      describeVersion(result, versions),
     ];
   });
-  return formatTable({ columns: ["Host", "Address", "Role", "Zone", "Status"], rows }, widthMax);
+  const columns = ["Host", "Address", "Role", "Zone", "Status", "Version"];
+  return formatTable({ columns, rows }, widthMax);
+}
+
+/** Shows what the node reports, so that a failed or reverted upgrade does not appear as a change. */
+function describeVersion(
+  { node, plan, status }: HostResult,
+  { releases, upgraded }: ReleaseResults,
+): string {
+  const before = releases.get(plan)?.before;
+  const reported = status === "READY" && node !== undefined ? swarmdVersionOf(node) : "";
+  const now = upgraded.get(plan) ?? (reported || before);
+  const isChanged = upgraded.has(plan) || (before !== undefined && now !== before);
+  return isChanged ? formatVersionChange(before, now) : (now ?? "");
 }

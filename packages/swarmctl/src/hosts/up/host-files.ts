@@ -9,7 +9,7 @@ export const previousFile: string = `${settingsFile}.previous`;
 export const pendingFile: string = `${settingsFile}.pending`;
 /** Exists while a package is being unpacked, so that a partial installation can be detected. */
 export const unfinishedMark = "/etc/swarmkit/unfinished";
-/** Contains the digest of the release that `up` installed. */
+/** Earlier releases of `up` record the package that they installed here, and trust the record. */
 export const releaseFile = "/etc/swarmkit/release";
 
 const lockFile = "/run/swarmkit-up.lock";

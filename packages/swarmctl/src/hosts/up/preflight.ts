@@ -25,7 +25,9 @@ const withoutEngine: ReadonlySet<string | undefined> = new Set(["process", "fake
 export function checkSurvey(host: SurveyedHost): readonly Finding[] {
   const { facts } = host;
   const executor = findFutureSettings(host).get("executor")?.at(-1);
-  const needsNoEngine = facts.needsNoEngine === true || withoutEngine.has(executor);
+  // Without an explicit executor, the node keeps the one that it has used.
+  const needsNoEngine =
+    withoutEngine.has(executor) || (executor !== "docker" && facts.needsNoEngine === true);
   return checkHost({ ...facts, needsNoEngine }).filter(({ subject }) => !ownSubjects.has(subject));
 }
 

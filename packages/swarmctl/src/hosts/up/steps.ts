@@ -3,6 +3,7 @@
 
 import { formatShellLine } from "@swarmkit/spec/words";
 import type { Release } from "../../framework/host-access.ts";
+import { systemPath } from "../installation-script.ts";
 import type { Role } from "./desired-host.ts";
 import { releaseFile, settingsFile, takeLockScript, unfinishedMark } from "./host-files.ts";
 
@@ -18,18 +19,21 @@ export interface Step {
  * Sets a full PATH and a umask that lets all users run what is installed, and points `swarmctl` at this host's swarmd.
  */
 export const beginScript: string = `set -eu
-PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+PATH=${systemPath}
 umask 022
 read_setting() {
   sed -n "s/[[:space:]]*\\$//; s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*//p" ${settingsFile} 2>/dev/null | tail -n 1
 }
 fail() {
-  echo "$1" >&2
+  printf '%s\\n' "$1" >&2
   exit 1
 }
-SWARM_SOCKET=$(read_setting listen-control-api)
-SWARM_SOCKET=\${SWARM_SOCKET#unix://}
-SWARM_SOCKET=\${SWARM_SOCKET:-/var/run/swarmd.sock}
+find_socket() {
+  SWARM_SOCKET=$(read_setting listen-control-api)
+  SWARM_SOCKET=\${SWARM_SOCKET#unix://}
+  SWARM_SOCKET=\${SWARM_SOCKET:-/var/run/swarmd.sock}
+}
+find_socket
 unset SWARM_HOST
 export PATH SWARM_SOCKET
 `;
@@ -51,27 +55,30 @@ export const dpkgFunction: string = `run_dpkg() {
 }
 `;
 
+/** Keeps an earlier release of `up` from trusting its record of files that have been replaced. */
+export const forgetReleaseScript: string = `rm -f ${releaseFile}\n`;
+
 /** Installs a release without touching a running swarmd. */
 export function installStep(release: Release): Step {
   const script = `${beginScript}${takeLockScript}mkdir -p /etc/swarmkit
 : >${unfinishedMark}
-${unpackScript(release, "/usr/local")}systemctl daemon-reload
+${dpkgFunction}${forgetReleaseScript}${unpackScript(release, "/usr/local")}systemctl daemon-reload
 swarmd --version >&2 </dev/null
-${noteScript(release)}rm ${unfinishedMark}
+rm ${unfinishedMark}
 `;
   return { script, input: release.bytes };
 }
 
 /**
  * Reads the release from standard input. Existing files are replaced, never overwritten in place while they are
- * running.
+ * running. Requires `dpkgFunction`.
  */
 export function unpackScript({ bytes, format }: Release, prefix: string): string {
   if (format === "tar.gz") {
     // Earlier releases created the directory with the host's umask.
     return `tar -xzf - -C ${prefix} --no-same-owner\nchmod go+rx ${prefix}/lib/swarmkit\n`;
   }
-  return `${dpkgFunction}file=$(mktemp --suffix=.deb)
+  return `file=$(mktemp --suffix=.deb)
 cat >"$file"
 why="the package arrived incomplete"
 if [ "$(wc -c <"$file")" -eq ${bytes.length} ] && run_dpkg --install "$file"; then rm "$file"
@@ -81,11 +88,6 @@ else
 fi
 why=
 `;
-}
-
-/** Records which release is completely installed. */
-export function noteScript({ digest }: Release): string {
-  return `mkdir -p /etc/swarmkit\necho ${digest} >${releaseFile}\n`;
 }
 
 export function tokenStep(role: Role): Step {

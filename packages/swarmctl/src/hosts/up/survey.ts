@@ -1,5 +1,7 @@
 // What `up` must know about a host before changing it: the general host facts, and how far an earlier run got.
+import { formatShellLine } from "@swarmkit/spec/words";
 import { decodeText } from "../../args/decode-text.ts";
+import type { ReleaseFiles } from "../../framework/host-access.ts";
 import { type FindLines, readFactLines } from "../fact-lines.ts";
 import { type HostFacts, hostFactsScript, readHostFacts } from "../host-facts.ts";
 import { chooseAddress } from "./choose-address.ts";
@@ -8,27 +10,33 @@ import {
   awaitLockScript,
   pendingFile,
   previousFile,
-  releaseFile,
   settingsFile,
   unfinishedMark,
 } from "./host-files.ts";
+import { readInstalledFiles, reportFilesScript } from "./release-files.ts";
 import { splitLines, withoutJoinLines } from "./settings-file.ts";
 
 /** A swarmd that systemd has restarted repeatedly and that has been up for less than this is in a crash loop. */
 const crashLoopSeconds = 30;
 
-export const surveyScript: string = `${awaitLockScript}${hostFactsScript}
+/** Sets `$file` to the last confirmed settings, which are the basis of the new ones. */
+const findSettingsScript = `file=${settingsFile}
+if [ -r $file ]; then
+  digest=$(sha256sum <$file)
+  [ -e ${previousFile} ] && grep -qsxF "$digest" ${pendingFile} && file=${previousFile}
+fi
+engine_settings=$file
+`;
+
+export const surveyScript: string = `${awaitLockScript}${findSettingsScript}${hostFactsScript}
 exec </dev/null 2>/dev/null
 report up-connection "\${SSH_CONNECTION:-}"
 [ -e ${unfinishedMark} ] && report up-unfinished yes
 unit=$(systemctl cat swarmd.service) &&
   case $unit in *${settingsFile}*) ;; *) report up-own-unit yes ;; esac
-report_file up-release ${releaseFile}
-file=${settingsFile}
+${reportFilesScript}file=$engine_settings
 if [ -r $file ]; then
-  digest=$(sha256sum <$file)
   report up-digest "$digest"
-  [ -e ${previousFile} ] && grep -qxF "$digest" ${pendingFile} && file=${previousFile}
   report up-confirmed-digest "$(sha256sum <$file)"
   report up-settings "$(base64 <$file | tr -d '\\n')"
 fi
@@ -46,6 +54,13 @@ report up-libc "$(getconf GNU_LIBC_VERSION || ls /lib/ld-musl-*)"
 inode=$(stat -c %i /var/lib/dpkg/lock-frontend) && grep -q ":$inode " /proc/locks && report up-dpkg-locked yes
 true
 `;
+
+/** Returns the survey script for a host, which checks the engine that its new settings name. */
+export function surveyScriptFor({ settings }: DesiredHost): string {
+  const values = settings.get("engine-addr");
+  if (values === undefined) return surveyScript;
+  return `engine_address=${formatShellLine([values.at(-1) ?? ""])}\n${surveyScript}`;
+}
 
 export interface SurveyedHost {
   readonly wanted: DesiredHost;
@@ -70,8 +85,8 @@ export interface SurveyedHost {
   readonly isLocked: boolean;
   /** Whether swarmd has a custom unit that sets its own flags and does not read the settings file. */
   readonly hasOwnUnit: boolean;
-  /** The digest of the installed release, or undefined if `up` did not install it. */
-  readonly release: string | undefined;
+  /** The files of the swarmd that systemd starts. */
+  readonly files: ReleaseFiles;
   /** The long flags of the installed swarmd, or undefined if it does not list them. */
   readonly swarmdFlags: readonly string[] | undefined;
   /** The missing programs that are needed to unpack an archive. */
@@ -106,7 +121,7 @@ export function readSurvey(wanted: DesiredHost, output: string, nowMs: number): 
     isCrashing: has("up-crashing"),
     isLocked: has("up-locked"),
     hasOwnUnit: has("up-own-unit"),
-    release: all("up-release")[0],
+    files: readInstalledFiles(all),
     swarmdFlags: has("up-flag") ? all("up-flag") : undefined,
     missingUnpackers: all("up-missing"),
     libc: all("up-libc")[0] ?? "",

@@ -17,6 +17,11 @@ import { beginScript, type Step } from "./steps.ts";
 /** How long swarmd must keep running before its start counts as successful. */
 export const settleSeconds = 5;
 const connectSecondsMax = 60;
+/**
+ * How long a worker may stay without a session after its first attempt has failed. The swarm replaces the tasks of a
+ * node 10 to 15 seconds after its swarmd stops, and the previous settings must be in effect by then.
+ */
+const retrySecondsMax = 4;
 
 /** The conditions that a started swarmd must meet. */
 export interface HealthCheck {
@@ -24,6 +29,11 @@ export interface HealthCheck {
   readonly level: "process" | "worker" | "manager";
   /** Whether to monitor swarmd for `settleSeconds`. */
   readonly settles: boolean;
+  /**
+   * Whether to give up soon after a session has failed, for a worker that has tasks to lose. A manager may have to wait
+   * for an election.
+   */
+  readonly failsFast?: boolean;
 }
 
 /**
@@ -44,37 +54,61 @@ setTimeout(() => process.exit(1), 5000);
 require("net").connect(process.argv[1]).on("data", (piece) => { text += piece; })
   .on("end", () => process.exit(/"joining"|"isRegistered":false/.test(text) ? 1 : 0));`;
 
+/** `explain` sets `$why` to the error that swarmd exited with, or else to its argument and swarmd's last warning. */
+const explainFunctions = `read_log() {
+  journalctl "_PID=$pid" --since="@$since" --output=cat --no-pager --quiet
+}
+last_warning() {
+  read_log | grep -E '^."level":"(warn|error)"' | tail -n 1 |
+    sed -E 's/.*"(reason|error)":"(([^"\\]|\\\\.)*)".*"msg":"(.*)".$/\\4 (\\2)/; s/.*"msg":"(.*)".$/\\1/; s/\\\\"/"/g'
+}
+explain() {
+  journalctl --sync >/dev/null 2>&1 || true
+  why=$(journalctl --unit=swarmd.service --since="@$since" --output=cat --no-pager --quiet | grep 'swarmd: error: ' | tail -n 1)
+  warning=$(last_warning)
+  why=\${why:-$1\${warning:+: $warning}}
+}
+lacks_engine() {
+  systemctl show -p StatusText --value swarmd.service | grep -q 'until Docker Engine is reachable'
+}
+`;
+
 /** Defines `restart_swarmd`, which sets `$why` when it fails. */
-export function restartFunction({ level, settles }: HealthCheck): string {
+export function restartFunction({ failsFast, level, settles }: HealthCheck): string {
   const isRegistered = `{ [ ! -S "$SWARM_SOCKET.status" ] || run_node '${registrationProgram}' "$SWARM_SOCKET.status"; }`;
   const isConnected = {
     process: "true",
     worker: isRegistered,
     manager: `${isRegistered} && swarmctl --timeout 10s node ls --quiet`,
   }[level];
-  return `${nodeFunctions}explain() {
-  journalctl --sync >/dev/null 2>&1 || true
-  why=$(journalctl --unit=swarmd.service --since="@$since" --output=cat --no-pager --quiet | grep 'swarmd: error: ' | tail -n 1)
-  why=\${why:-$1}
-}
+  return `${nodeFunctions}${explainFunctions}fails_fast=${failsFast === true}
 is_running() {
   [ "$pid" != 0 ] && [ "$(main_pid)" = "$pid" ] && return
   explain "swarmd exited shortly after it started"
   return 1
 }
 restart_swarmd() {
-  since=$(date +%s.%6N)
+  since=$(date +%s.%6N) pid=0
+  find_socket
   systemctl reset-failed swarmd.service >/dev/null 2>&1 || true
   if ! answer=$(systemctl restart swarmd.service 2>&1); then
     explain "$(echo "$answer" | head -n 1)"
     return 1
   fi
   pid=$(main_pid)
-  end=$(($(date +%s) + ${connectSecondsMax}))
+  begun=$(date +%s) failed=
   until { ${isConnected}; } >/dev/null 2>&1; do
     is_running || return 1
-    why="swarmd started, but did not connect to its swarm within ${connectSecondsMax} s"
-    [ "$(date +%s)" -lt "$end" ] || return 1
+    now=$(date +%s)
+    if lacks_engine; then
+      explain "swarmd cannot reach Docker Engine"
+      return 1
+    fi
+    if $fails_fast && [ -z "$failed" ] && read_log | grep -q '"msg":"session ended'; then failed=$now; fi
+    if [ $((now - begun)) -ge ${connectSecondsMax} ] || [ $((now - \${failed:-$now})) -ge ${retrySecondsMax} ]; then
+      explain "swarmd started, but did not connect to its swarm within $((now - begun)) s"
+      return 1
+    fi
     sleep 0.5
   done
   for _ in ${settles ? `$(seq ${settleSeconds})` : ""}; do
@@ -142,7 +176,7 @@ export function startStep({ health, isMember, replacedDigest, settings }: StartO
     return { script: `${begin}${enable}restart_swarmd || fail "$why"\n${printStatusScript}` };
   }
   const script = `${begin}${enable}${replaceScript(settings.length, replacedDigest)}if ! restart_swarmd; then
-  reason=$why
+  reason=$why fails_fast=false
   if [ -e ${previousFile} ]; then mv ${previousFile} ${settingsFile}; else rm ${settingsFile}; fi
   if ! ${isMember} || [ ! -e ${settingsFile} ]; then
     systemctl disable --now swarmd.service >/dev/null 2>&1 || true

@@ -1,0 +1,155 @@
+// Compares what a host has installed and what it runs with the release that `up` offers.
+import type { Node } from "@swarmkit/proto/types";
+import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
+import { version as ownVersion } from "../../base/version.ts";
+import type { HostPackage } from "../../framework/host-access.ts";
+import { findPackageObstacles } from "./package-preflight.ts";
+import type { HostPlan } from "./plan.ts";
+import type { Obstacle } from "./preflight.ts";
+import type { SurveyedHost } from "./survey.ts";
+import { isDowngrade } from "./versions.ts";
+
+export interface ReleasePlan {
+  /** `replace` installs other files and restarts swarmd. `restart` only starts the files that are installed already. */
+  readonly action: "install" | "replace" | "restart" | "keep";
+  /** Undefined if there is no package for the host's architecture. */
+  readonly offered: HostPackage | undefined;
+  /** The version that runs, or the installed one if swarmd is stopped. Undefined if it is unknown. */
+  readonly before: string | undefined;
+  /** The version that the action leads to. Undefined if it is unknown. */
+  readonly after: string | undefined;
+  /** What `--upgrade` would change, if it was not given. */
+  readonly hint: string | undefined;
+}
+
+export interface ReleaseInput {
+  /** The packages from the command line, in order. */
+  readonly given: readonly HostPackage[];
+  readonly own: HostPackage | undefined;
+  readonly nodes: readonly Node[];
+  readonly upgrades: boolean;
+}
+
+export function planRelease(plan: HostPlan, input: ReleaseInput): ReleasePlan {
+  const { host, installs, isRunning, starts } = plan;
+  const { certificate, installation, swarmdVersion } = host.facts;
+  const offered = choosePackage(host, input);
+  if (installs) {
+    const after = offered?.version;
+    return { action: "install", offered, before: undefined, after, hint: undefined };
+  }
+  const installed = installation?.version ?? (swarmdVersion || undefined);
+  const node = input.nodes.find(({ id }) => id === certificate?.nodeId);
+  const reported = (isRunning && node !== undefined && swarmdVersionOf(node)) || undefined;
+  const isStale =
+    isRunning && (installation?.isStale === true || (reported ?? installed) !== installed);
+  const before = reported ?? (isStale ? undefined : installed);
+  if (!input.upgrades) {
+    const restart = "swarmd has not been restarted since its files changed; add --upgrade to do so";
+    const hint =
+      describeOtherRelease(host, installed, offered) ?? (isStale && !starts ? restart : undefined);
+    return { action: "keep", offered, before, after: starts ? installed : before, hint };
+  }
+  if (offered === undefined || !hasFilesOf(host, offered) || needsDpkg(host, offered)) {
+    return { action: "replace", offered, before, after: offered?.version, hint: undefined };
+  }
+  const action = isStale ? "restart" : "keep";
+  return { action, offered, before, after: installed, hint: undefined };
+}
+
+/** Given both formats, a host keeps the way in which it was installed. */
+function choosePackage(
+  { facts }: SurveyedHost,
+  { given, own }: ReleaseInput,
+): HostPackage | undefined {
+  const { architecture, hasDpkg, installation } = facts;
+  const usesDpkg = installation === undefined ? hasDpkg : installation.packageVersion !== undefined;
+  const fitting = given.filter((offered) => offered.architecture === architecture);
+  return (
+    fitting.findLast(({ format }) => format === (usesDpkg ? "deb" : "tar.gz")) ??
+    fitting.at(-1) ??
+    (own?.architecture === architecture ? own : undefined)
+  );
+}
+
+function hasFilesOf({ facts, files }: SurveyedHost, offered: HostPackage): boolean {
+  // The npm package has its own launchers and Node, and no units.
+  const isCompared = (path: string): boolean =>
+    facts.installation?.kind !== "npm" || path.startsWith("lib/swarmkit/swarm");
+  const wanted = [...offered.files].filter(([path]) => isCompared(path));
+  return wanted.length > 0 && wanted.every(([path, value]) => files.get(path) === value);
+}
+
+/** Whether dpkg must install a package even though the host has the right files. */
+function needsDpkg({ facts: { installation } }: SurveyedHost, offered: HostPackage): boolean {
+  if (installation?.kind !== "dpkg")
+    return installation?.kind === "archive" && offered.format === "deb";
+  const { isPackageModified, packageVersion } = installation;
+  return isPackageModified || (offered.format === "deb" && offered.version !== packageVersion);
+}
+
+function describeOtherRelease(
+  host: SurveyedHost,
+  installed: string | undefined,
+  offered: HostPackage | undefined,
+): string | undefined {
+  const version = offered === undefined ? ownVersion : offered.version;
+  const isComparable = offered !== undefined && offered.files.size > 0;
+  if (isComparable && hasFilesOf(host, offered)) return undefined;
+  if (installed !== undefined && version !== undefined && installed !== version) {
+    const verb = isDowngrade(installed, version) ? "downgrade" : "upgrade";
+    return `swarmd ${installed} is installed; add --upgrade to ${verb} to ${version}`;
+  }
+  // A single executable keeps its files elsewhere.
+  if (!isComparable || !host.files.has("lib/swarmkit/swarmd.cjs")) return undefined;
+  const name = installed === undefined ? "swarmd" : `swarmd ${installed}`;
+  return `another build of ${name} is installed; add --upgrade to replace it`;
+}
+
+/** Finds the reasons why the host cannot get the files that its plan requires. */
+export function findReleaseObstacles(
+  host: SurveyedHost,
+  { action, offered }: ReleasePlan,
+): readonly Obstacle[] {
+  if (action !== "install" && action !== "replace") return [];
+  const { name } = host.wanted;
+  if (offered === undefined) {
+    const { architecture = "its CPU architecture" } = host.facts;
+    return [
+      {
+        host: name,
+        what: "no package is available for it",
+        why: `it needs a package for ${architecture}, and this swarmctl does not include one`,
+        remedy: "specify a release file with --package",
+      },
+    ];
+  }
+  const conflict = findOwnerConflict(host, offered, action);
+  if (conflict === undefined) return findPackageObstacles(host, offered.format);
+  return [{ host: name, what: "swarmd cannot be replaced", ...conflict }];
+}
+
+/** Overwriting the files of a package manager would leave it with the wrong version. */
+function findOwnerConflict(
+  { facts }: SurveyedHost,
+  { architecture, format, version = "VERSION" }: HostPackage,
+  action: "install" | "replace",
+): Pick<Obstacle, "why" | "remedy"> | undefined {
+  const { kind, program } = facts.installation ?? {};
+  if (kind === "dpkg" && format !== "deb") {
+    return {
+      why: "it was installed from the Debian package, and an archive would overwrite or hide the files that dpkg owns",
+      remedy: `add --package swarmkit_${version}_${architecture}.deb`,
+    };
+  }
+  if (action === "install" || (kind !== "npm" && kind !== "other")) return undefined;
+  return kind === "npm"
+    ? {
+        why: `npm installed ${program}`,
+        remedy: "install the new release with npm, then run this command again to restart swarmd",
+      }
+    : {
+        why: `${program} is not part of a release archive or package`,
+        remedy: "replace that file manually, and restart swarmd",
+      };
+}
