@@ -4,15 +4,12 @@ import { join } from "node:path";
 import { afterEach, beforeAll, describe, expect, test } from "vitest";
 import { supportsOverlays } from "../../packages/swarmctl/src/format/explain-networks.ts";
 import { ask } from "../../packages/swarmd/src/shell/docker-api/testing/docker-api-world.ts";
-import { type RunResult, run } from "../../scripts/lib/base/run.ts";
-import {
-  ensureCondaProgram,
-  hasCondaProgramsFor,
-} from "../../scripts/lib/debian/conda-programs.ts";
+import { hasCondaProgramsFor } from "../../scripts/lib/debian/conda-programs.ts";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
+import { type DockerShell, on, openDockerShell } from "../lib/docker/docker-shell.ts";
 
 const title = "standalone containers";
 const isPossible =
@@ -26,20 +23,17 @@ const database = "swarmkit-test:database";
 let hosts: ContainerHosts;
 let directory: string;
 let socket: string;
-let programs: string;
+let attempt: DockerShell["attempt"];
+let sh: DockerShell["sh"];
 
 beforeAll(async () => {
   if (!isPossible) return;
-  const [docker, compose] = [
-    await ensureCondaProgram("docker"),
-    await ensureCondaProgram("docker-compose"),
-  ];
-  programs = `docker() { ${docker} "$@"; }; compose() { ${compose} --project-name app "$@"; }`;
   const flags = ["--listen-docker-api", "unix:///run/docker/swarm.sock"];
   // The last test waits for a node to be DOWN.
   hosts = await ContainerHosts.start("ds", ["one", "two", "three"], { flags, heartbeatSeconds: 5 });
   directory = hosts.engine("one").path;
   socket = join(directory, "run", "swarm.sock");
+  ({ attempt, sh } = await openDockerShell(socket, directory));
   for (const { socketPath } of hosts.engines.values())
     await ensureTestImage(socketPath, database, ["VOLUME /data"]);
   await hosts.local.api.until(
@@ -350,26 +344,3 @@ describe.runIf(isPossible)("a standalone container whose node fails", () => {
     await hosts.until("its sidecar", () => sh("docker exec sidecar echo running"), /^running$/);
   });
 });
-
-function on(node: string): string {
-  return `--env constraint:node==${node}`;
-}
-
-function attempt(script: string): Promise<RunResult> {
-  const environment = {
-    PATH: process.env["PATH"],
-    DOCKER_CONFIG: directory,
-    DOCKER_HOST: `unix://${socket}`,
-  };
-  return run("sh", ["-ec", `${programs}\n${script}`], {
-    cwd: directory,
-    environment,
-    timeoutMs: 100_000,
-  });
-}
-
-async function sh(script: string): Promise<string> {
-  const { status, stderr, stdout } = await attempt(script);
-  if (status !== 0) throw new Error(`${script} exited with code ${status}: ${stderr}`);
-  return stdout.trim();
-}

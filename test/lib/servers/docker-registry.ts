@@ -1,4 +1,4 @@
-// Runs Debian's docker-registry on a free loopback port, with a single user and in-memory storage.
+// Runs Debian's docker-registry on a free port, with a single user and in-memory storage.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -8,10 +8,7 @@ import { createInterface } from "node:readline";
 import { callEngine, requestEngine } from "../../../scripts/lib/engine/engine-api.ts";
 
 const program = "docker-registry";
-export const account: { readonly username: string; readonly password: string } = {
-  username: "puller",
-  password: "of-the-registry",
-};
+export const account = { username: "puller", password: "of-the-registry" } as const;
 /** Engines expect padded base64url. For this value, standard base64 is identical. */
 const credentials = Buffer.from(JSON.stringify(account)).toString("base64");
 /** The password hash, in htpasswd format. */
@@ -31,18 +28,29 @@ export interface DockerRegistry {
   stop(): Promise<void>;
 }
 
-export async function startDockerRegistry(): Promise<DockerRegistry> {
+export interface RegistryOptions {
+  /** The address to listen on, and the command prefix that enters its network namespace. */
+  readonly host?: { readonly address: string; readonly launcher: readonly string[] };
+  /** Whether the registry works without credentials. */
+  readonly isPublic?: boolean;
+}
+
+export async function startDockerRegistry({
+  host = { address: "127.0.0.1", launcher: [] },
+  isPublic = false,
+}: RegistryOptions = {}): Promise<DockerRegistry> {
   const folder = mkdtempSync(join(tmpdir(), "swarmkit-registry-"));
   writeFileSync(join(folder, "users"), `${account.username}:${passwordHash}\n`);
   const settings = {
     version: 0.1,
     storage: { inmemory: {}, delete: { enabled: true } },
-    http: { addr: "127.0.0.1:0" },
-    auth: { htpasswd: { realm: "tests", path: join(folder, "users") } },
+    http: { addr: `${host.address}:0` },
+    ...(!isPublic && { auth: { htpasswd: { realm: "tests", path: join(folder, "users") } } }),
   };
   // JSON is valid YAML.
   writeFileSync(join(folder, "settings.yml"), JSON.stringify(settings));
-  const child = spawn(program, ["serve", join(folder, "settings.yml")], {
+  const [first = program, ...words] = [...host.launcher, program];
+  const child = spawn(first, [...words, "serve", join(folder, "settings.yml")], {
     stdio: ["ignore", "ignore", "pipe"],
   });
   const exited = once(child, "exit");
@@ -115,7 +123,7 @@ async function send(
 async function findAddress(log: NodeJS.ReadableStream): Promise<string> {
   const lines: string[] = [];
   for await (const line of createInterface({ input: log })) {
-    const address = /listening on (127\.0\.0\.1:\d+)/.exec(line)?.[1];
+    const address = /listening on ([\d.]+:\d+)/.exec(line)?.[1];
     if (address !== undefined) return address;
     lines.push(line);
   }
