@@ -85,9 +85,13 @@ export function removeNetwork(
   return refusal ?? toOutcome(tx.remove("network", network.id), () => ({}));
 }
 
-/** Whether `removeNetwork` would find no service or task on the network. */
-export function isNetworkUnused(view: ReadView, network: Network): boolean {
-  return checkUnused(network, view) === undefined;
+/** Whether `removeNetwork` would find no service or task on the network, once the given tasks are gone. */
+export function isNetworkUnused(
+  view: ReadView,
+  network: Network,
+  ignoredTaskIds: readonly string[] = [],
+): boolean {
+  return checkUnused(network, view, ignoredTaskIds) === undefined;
 }
 
 function findNetwork(view: ReadView, id: string, name: string): Outcome<Network> {
@@ -109,7 +113,11 @@ function checkMeshUnused(view: ReadView): Refusal | undefined {
   return refuse("failed-precondition", `ingress network cannot be removed because ${why}`);
 }
 
-function checkUnused(network: Network, view: ReadView): Refusal | undefined {
+function checkUnused(
+  network: Network,
+  view: ReadView,
+  ignoredTaskIds: readonly string[] = [],
+): Refusal | undefined {
   const { name } = network.spec.annotations;
   const service = listUsers(view).find(({ spec }) =>
     wantedNetworks(spec.task, spec).some(({ target }) => target === network.id),
@@ -118,7 +126,9 @@ function checkUnused(network: Network, view: ReadView): Refusal | undefined {
     const user = service.spec.annotations.name;
     return refuse("failed-precondition", `network ${name} is in use by service ${user}`);
   }
-  const task = view.find("task", { by: "all" }).find((candidate) => uses(candidate, network));
+  const task = view
+    .find("task", { by: "all" })
+    .find((candidate) => uses(candidate, network) && !ignoredTaskIds.includes(candidate.id));
   if (task === undefined) return undefined;
   const user = isContainerAttachment(task)
     ? `container ${attachedContainerId(task).slice(0, shortIdLength)}`

@@ -1,7 +1,7 @@
 import type { DeepPartial, Node } from "@swarmkit/proto/types";
 import { expect, test } from "vitest";
 import { aNode } from "../../testing/builders.ts";
-import { type ContainerNeeds, chooseNode } from "./choose-node.ts";
+import { type ContainerNeeds, chooseNode, constrainToFiles } from "./choose-node.ts";
 
 const oldLabels = { "swarmkit.ts.version": "0.2.0" };
 const labels = { ...oldLabels, "swarmkit.ts.standalone": "true" };
@@ -26,6 +26,7 @@ function choose(needs: Partial<ContainerNeeds>, nodes = [one, two, three]): stri
     constraints: [],
     containers: [],
     volumes: [],
+    files: undefined,
     hostPorts: [],
     preferences: [],
     weakPreferences: [],
@@ -97,4 +98,35 @@ test("the container becomes a service only if the matching nodes or the leader a
   expect(choose({}, [one, old])).toBe("one");
   expect(choose({ constraints: ["node.hostname==two"] }, [one, old])).toBe("as a service");
   expect(choose({}, [one, oldLeader])).toBe("as a service");
+});
+
+const files = { name: "/backup", nodeIds: ["three"] };
+
+test("a bind mount leaves its node only if a constraint excludes that node", () => {
+  const elsewhere = { name: "other", nodeIds: ["one"] };
+  const influences: readonly Partial<ContainerNeeds>[] = [
+    {},
+    { preferences: [["one"]] },
+    { volumes: [elsewhere] },
+    { volumes: [{ name: "data", nodeIds: ["one", "three"], isRanked: true }] },
+    { containers: [elsewhere] },
+  ];
+  const refusal = /^no suitable node.* is on one.*"\/backup" is on three.*constraint:node==NODE/;
+  for (const [index, influence] of influences.entries()) {
+    for (const constraints of [[], ["node.hostname!=two"]])
+      expect(choose({ ...influence, files, constraints })).toMatch(index < 2 ? /^three$/ : refusal);
+    expect(choose({ ...influence, files, constraints: ["node.hostname==one"] })).toBe("one");
+  }
+});
+
+test.each([
+  ["is drained", node("three", { spec: { availability: "DRAIN" } })],
+  ["does not support standalone containers", node("three", {}, { engineVersion: "process" })],
+])("a bind mount is refused if its node %s", (reason, serving) => {
+  expect(choose({ files }, [one, serving])).toContain(`is on three; three ${reason}`);
+});
+
+test("a container that runs as a service stays with its files in the same cases", () => {
+  expect(constrainToFiles([], three)).toEqual(["node.id==three"]);
+  expect(constrainToFiles(["node.hostname==one"], three)).toEqual(["node.hostname==one"]);
 });

@@ -14,6 +14,8 @@ export interface Located {
   readonly isRanked?: true;
   /** True if each node has different data, and only a constraint can tell which is meant. */
   readonly isAmbiguous?: boolean;
+  /** The host directory behind a volume that no container has used yet. */
+  readonly path?: string | undefined;
 }
 
 export interface ContainerNeeds {
@@ -22,6 +24,8 @@ export interface ContainerNeeds {
   readonly containers: readonly Located[];
   /** Existing local volumes. */
   readonly volumes: readonly Located[];
+  /** A bind mount source, and the node that serves the request. */
+  readonly files: Located | undefined;
   readonly needsOverlay: boolean;
   readonly newestField: FieldVersion | undefined;
   readonly reservedBytes: number;
@@ -42,6 +46,8 @@ export interface NodeChoice {
 const engineReleases: Readonly<Record<number, number>> = { 43: 24, 44: 25, 45: 26, 46: 27, 48: 28 };
 /** Maximum number of nodes that an error message describes. */
 const describedNodesMax = 5;
+const filesRemedy =
+  "to mount that path of another node, set the variable constraint:node==NODE, or else use 'docker cp' instead of the bind mount";
 
 export function chooseNode(
   nodes: readonly Node[],
@@ -51,7 +57,7 @@ export function chooseNode(
   const parsed = parseConstraints(needs.constraints);
   if (!parsed.ok) return refuse("invalid-argument", `invalid constraint: ${parsed.message}`);
   const matching = nodes.filter((node) => nodeMatches(parsed.constraints, node));
-  // An explicit constraint overrides the location of a volume.
+  // An explicit constraint overrides the location of a volume or of bind-mounted files.
   const isExcluded = (volume: Located): boolean => !matching.some((node) => has(node, volume));
   const volumes = needs.volumes.filter((it) => !isExcluded(it)).map((it) => narrow(it, matching));
   const doubtful = volumes.find(({ isAmbiguous, nodeIds }) => isAmbiguous && nodeIds.length > 1);
@@ -59,9 +65,11 @@ export function chooseNode(
     const remedy = `add a constraint, or run 'swarmctl volume choose ${doubtful.name} --node NODE'`;
     return refuse("unknown", `volume ${locate(doubtful, nodes)}, with different data: ${remedy}`);
   }
+  const files = needs.files === undefined || isExcluded(needs.files) ? [] : [needs.files];
   const required = [
     ...needs.containers.map((it) => ({ ...it, name: `container ${it.name}` })),
     ...volumes.map((it) => ({ ...it, name: `volume ${it.name}` })),
+    ...files.map((it) => ({ ...it, name: `bind mount source ${JSON.stringify(it.name)}` })),
   ];
   const candidates = matching.filter((node) => required.every((it) => has(node, it)));
   const leader = nodes.find(({ managerStatus }) => managerStatus?.leader);
@@ -84,16 +92,27 @@ export function chooseNode(
     return succeed({ node, warnings });
   }
   const runsServices = (other: Node): boolean => !whyUnavailable(other) && !isSupported(other);
-  if (candidates.some(runsServices)) return succeed({ node: undefined, warnings: [] });
+  // Files on a node without an engine are no reason to run the container there as a process.
+  const isForEngine = files.length > 0 && matching.some(isSupported);
+  if (!isForEngine && candidates.some(runsServices))
+    return succeed({ node: undefined, warnings: [] });
   const reasons = [
     ...needs.constraints.map((constraint) => `the constraint is ${constraint}`),
     ...required.map((it) => locate(it, nodes)),
     ...candidates.map((it) => `${hostOf(it)} ${obstacleOf(it)}`).slice(0, describedNodesMax),
-    ...(candidates.length === 0 && required.length > 1
+    ...(files.length > 0 ? [filesRemedy] : []),
+    ...(files.length === 0 && candidates.length === 0 && required.length > 1
       ? ["use constraints to keep them on one node"]
       : []),
   ];
   return refuse("unknown", `no suitable node for the container: ${reasons.join("; ")}`);
+}
+
+/** Adds the constraint that keeps a container that runs as a service on the node with its files, as `chooseNode` does. */
+export function constrainToFiles(constraints: readonly string[], node: Node): readonly string[] {
+  const parsed = parseConstraints(constraints);
+  const isAllowed = parsed.ok && nodeMatches(parsed.constraints, node);
+  return isAllowed ? [...constraints, `node.id==${node.id}`] : constraints;
 }
 
 function narrow(volume: Located, matching: readonly Node[]): Located {

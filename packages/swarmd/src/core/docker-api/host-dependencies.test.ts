@@ -1,7 +1,9 @@
 import { expect, test } from "vitest";
 import {
   expectsClientHost,
+  hostPaths,
   hostPorts,
+  imageNames,
   sharedContainers,
   volumeNames,
 } from "./host-dependencies.ts";
@@ -36,7 +38,7 @@ test("a fixed host port counts once, and a random one not at all", () => {
 });
 
 test.each([
-  [{ Binds: ["/srv:/srv"] }, true],
+  [{ PublishAllPorts: true }, true],
   [{ PortBindings: { "80/tcp": [{ HostPort: "0" }] } }, true],
   [{ PortBindings: { "80/tcp": [{ HostIp: "127.0.0.1", HostPort: "80" }] } }, true],
   [{ PortBindings: { "80/tcp": [{ HostPort: "80" }] }, Binds: ["data:/data"] }, false],
@@ -52,4 +54,26 @@ test("every reference to another container is found", () => {
     Links: ["/c:db"],
   };
   expect(sharedContainers(host)).toEqual(["a", "b", "c"]);
+});
+
+test("every way to mount a host's files is found, except for files that any host has", () => {
+  const volume = (Options: Record<string, string>) => ({
+    Type: "volume",
+    VolumeOptions: { DriverConfig: { Options } },
+  });
+  const Binds = ["/a:/a:ro", "data:/data", "/anonymous", "/etc/localtime:/etc/localtime:ro"];
+  const Mounts = [
+    { Type: "bind", Source: "/b" },
+    volume({ type: "none", o: "ro,bind", device: "/c" }),
+    volume({ type: "ext4", device: "/dev/sdb" }),
+  ];
+  expect(hostPaths({ Binds, Mounts })).toEqual(["/a", "/b", "/c"]);
+});
+
+test("a container needs its own image and those that it mounts", () => {
+  const Mounts = [
+    { Type: "image", Source: "data:1" },
+    { Type: "volume", Source: "logs" },
+  ];
+  expect(imageNames({ Image: "app", HostConfig: { Mounts } })).toEqual(["app", "data:1"]);
 });

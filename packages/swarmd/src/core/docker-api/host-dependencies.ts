@@ -1,4 +1,5 @@
-// Extracts from a `containers/create` request what ties the container to a host: volumes, ports and other containers.
+// Extracts from a `containers/create` request what ties the container to a host: files, volumes, images, ports and other
+// containers.
 import { splitShortMount } from "@swarmkit/spec/words";
 import type { CreateBody, HostConfig } from "./create-body.ts";
 
@@ -25,6 +26,37 @@ export function volumeNames({ Binds = [], Mounts = [], VolumeDriver }: HostConfi
   return [...new Set([...bound, ...mounted].filter(isName))];
 }
 
+/** Files that describe the container's own host, whichever that is. */
+const anyHostPaths: ReadonlySet<string> = new Set([
+  "/etc/localtime",
+  "/etc/timezone",
+  "/lib/modules",
+  "/sys/fs/cgroup",
+]);
+
+/** Returns the path if the volume is only a name for a directory of its host. */
+export function boundPath(volume: VolumeSource): string | undefined {
+  const { device, o = "" } = volume.Options ?? {};
+  return isNodeLocal(volume) && /(^|,)r?bind(,|$)/.test(o) ? device : undefined;
+}
+
+/** Returns the bind mount sources that mean the files of the host that serves the request. */
+export function hostPaths({ Binds = [], Mounts = [] }: HostConfig): string[] {
+  const mounted = Mounts.flatMap(({ Source = "", Type, VolumeOptions }) => {
+    const { Name: Driver, Options } = VolumeOptions?.DriverConfig ?? {};
+    return Type === "bind" ? Source : (boundPath({ Driver, Options }) ?? []);
+  });
+  return [...bindSources(Binds), ...mounted].filter(
+    (source) => source.startsWith("/") && !anyHostPaths.has(source),
+  );
+}
+
+/** Returns the container's image, and the images that it mounts. */
+export function imageNames({ HostConfig, Image = "" }: CreateBody): string[] {
+  const mounted = (HostConfig?.Mounts ?? []).filter(({ Type }) => Type === "image");
+  return [...new Set([Image, ...mounted.flatMap(({ Source }) => Source || [])])];
+}
+
 /** Returns the fixed host ports in the form `8080/tcp`. */
 export function hostPorts({ PortBindings = {} }: HostConfig): string[] {
   const ports = Object.entries(PortBindings).flatMap(([target, bindings]) =>
@@ -35,18 +67,17 @@ export function hostPorts({ PortBindings = {} }: HostConfig): string[] {
   return [...new Set(ports)];
 }
 
-/** Whether the client probably expects the container on its own host, because it shares files or uses `localhost`. */
-export function expectsClientHost(host: HostConfig): boolean {
-  const { Binds = [], Mounts = [], PortBindings = {}, PublishAllPorts = false } = host;
+/** Whether the client probably expects the container on its own host, because it will connect to `localhost`. */
+export function expectsClientHost({
+  PortBindings = {},
+  PublishAllPorts = false,
+}: HostConfig): boolean {
   const isForLocalhost = Object.values(PortBindings)
     .flatMap(listBindings)
     .some(
       ({ HostIp, HostPort }) => !Number(HostPort) || !["", "0.0.0.0", "::"].includes(HostIp ?? ""),
     );
-  const sharesFiles =
-    bindSources(Binds).some((source) => source.startsWith("/")) ||
-    Mounts.some(({ Type }) => Type === "bind");
-  return sharesFiles || isForLocalhost || PublishAllPorts;
+  return isForLocalhost || PublishAllPorts;
 }
 
 /** Testcontainers connects containers to bridge networks after creating them, so they must all be on one node. */

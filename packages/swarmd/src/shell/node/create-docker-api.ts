@@ -11,6 +11,8 @@ import type { ManagerRoute } from "./manager-route.ts";
 export interface DockerApiParts extends Pick<DockerApiNode, "manager" | "leave"> {
   readonly security: SecurityConfig;
   readonly route: ManagerRoute;
+  /** Undefined if the node runs its tasks without a Docker engine. */
+  readonly engineSocket: string | undefined;
   /** Resolves when the node has started. */
   readonly ready: Promise<void>;
 }
@@ -18,7 +20,7 @@ export interface DockerApiParts extends Pick<DockerApiNode, "manager" | "leave">
 /** Returns undefined unless a flag enables the API. */
 export async function createDockerApi(
   flags: SwarmdFlags,
-  { leave, manager, ready, route, security }: DockerApiParts,
+  { engineSocket, leave, manager, ready, route, security }: DockerApiParts,
   log: Logger,
 ): Promise<DockerApi | undefined> {
   const { listenDockerApi: addresses = [], dockerApiAuthorization: plugins = [] } = flags;
@@ -29,7 +31,10 @@ export async function createDockerApi(
     const { nodeId, role } = security.identity;
     return { nodeId, isManager: role === "swarm-manager", managers: route.remotes() };
   };
-  const node = { manager, status, leave };
+  const { callLocalEngine } = await import("./call-local-engine.ts");
+  const engine =
+    engineSocket === undefined ? undefined : callLocalEngine.bind(undefined, engineSocket);
+  const node = { manager, status, leave, engine };
   const authorization =
     plugins.length === 0 ? undefined : new AuthorizationPlugins(plugins, createPluginFinder(flags));
   return new DockerApi({ addresses, node, authorization, ready, clock: systemClock, log });

@@ -153,7 +153,8 @@ export class SwarmNode {
     const manager = (): ManagerApi | undefined =>
       supervisor.isServing ? this.#manager?.api : undefined;
     const ready = this.#ready.promise;
-    this.#dockerApi = await createDockerApi(flags, { security, route, manager, leave, ready }, log);
+    const access = { security, route, manager, leave, ready, engineSocket: executor.engineSocket };
+    this.#dockerApi = await createDockerApi(flags, access, log);
     await this.#dockerApi?.open();
     for (const address of flags.listenDockerApi ?? []) {
       if (address.kind === "unix") executor.socketCreated?.(address.path);

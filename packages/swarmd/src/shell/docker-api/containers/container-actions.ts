@@ -13,7 +13,7 @@ import {
   locateContainer,
   placeOfRun,
 } from "./find-container.ts";
-import { closeToReaders, parserFor } from "./for-readers.ts";
+import { closeToReaders, logQueryFor, parserFor } from "./for-readers.ts";
 import { type ContainerPlace, forwardTo, inspectContainer, pathOf } from "./inspected-container.ts";
 import { attachToRun, waitForRun } from "./runs/attach.ts";
 import { inspectRestingRun, lacksContainer } from "./runs/resting-runs.ts";
@@ -151,10 +151,7 @@ async function inspectRun(engines: Engines, run: Service): Promise<Answer> {
 }
 
 async function readLogs(engines: Engines, place: ContainerPlace): Promise<Answer> {
-  const query = new URLSearchParams(engines.call.query);
-  // The details of a log line can hold environment variables.
-  if (engines.call.isReadOnly) query.delete("details");
-  return await forwardTo(engines.with({ query }), place, "logs");
+  return await forwardTo(engines.with({ query: logQueryFor(engines.call) }), place, "logs");
 }
 
 async function listChanges(engines: Engines, place: ContainerPlace): Promise<Answer> {

@@ -16,15 +16,17 @@ import { EngineMemory } from "./engine-memory.ts";
 import { Engines } from "./engines.ts";
 import { imageRoutes } from "./images.ts";
 import { listContainers } from "./list-containers.ts";
+import { loginRoute } from "./login.ts";
 import { describeMembers, freeNetwork, memberRoutes } from "./network-members.ts";
 import { pruneRoutes } from "./prune.ts";
 import { refusalRoutes } from "./refusals.ts";
 import { volumeRoutes } from "./volumes.ts";
+import { withWorkerAnswer } from "./worker-routes.ts";
 
 export function containerRoutes(node: DockerApiNode, feed: EventFeed): readonly Route[] {
   const memory = new EngineMemory();
   const open = (call: ApiCall): Engines => new Engines(call, node, memory);
-  return [
+  const routes: readonly Route[] = [
     {
       method: "GET",
       path: "/containers/json",
@@ -43,9 +45,11 @@ export function containerRoutes(node: DockerApiNode, feed: EventFeed): readonly 
       describe: (call, network) => describeMembers(open(call), network),
     }),
     ...systemRoutes(node, (call) => countContainers(open(call))),
+    loginRoute(node),
     ...refusalRoutes(),
     ...eventRoutes(feed, (call, span) => findPastEvents(open(call), span)),
   ];
+  return routes.map((route) => withWorkerAnswer(node, route));
 }
 
 function execRoutes(open: (call: ApiCall) => Engines, memory: EngineMemory): readonly Route[] {

@@ -1,5 +1,6 @@
 // `containers/create`: validates the request, and creates a standalone container or, where none can run, a service.
 import type { Network } from "@swarmkit/proto/types";
+import { constrainToFiles } from "../../../core/docker-api/choose-node.ts";
 import type { CreateBody, EndpointConfig } from "../../../core/docker-api/create-body.ts";
 import { createFields } from "../../../core/docker-api/create-fields.ts";
 import {
@@ -7,16 +8,18 @@ import {
   isBuiltInNetwork,
   toSettings,
 } from "../../../core/docker-api/endpoint-config.ts";
+import { hostPaths } from "../../../core/docker-api/host-dependencies.ts";
 import { readFields } from "../../../core/docker-api/read-fields.ts";
 import { type Answer, answerPlainJson } from "../http/answer.ts";
 import { ApiProblem, take, toProblem } from "../http/api-problem.ts";
 import { readJsonText } from "../http/read-request.ts";
-import { findObject } from "../swarm/find-object.ts";
+import { findNetwork } from "../swarm/built-in-networks.ts";
 import { chooseServiceName } from "../swarm/service-name.ts";
 import { checkName } from "./container-names.ts";
 import type { Engines } from "./engines.ts";
 import { readPlacement } from "./placement-expressions.ts";
 import { createRun } from "./runs/run-lifecycle.ts";
+import type { RunPlace } from "./runs/run-spec.ts";
 import { createStandalone, isImageMissing } from "./standalone/create-standalone.ts";
 
 export async function createContainer(engines: Engines): Promise<Answer> {
@@ -39,13 +42,22 @@ async function create(engines: Engines): Promise<Answer> {
   const { constraints, env: Env, labels: Labels } = place;
   const { body, networks } = await resolveNetworks(engines, { ...request.body, Env, Labels });
   const container = { name, body, constraints, networks, newestField: request.newest };
-  // Engines reject a name of one character, which earlier releases accepted.
-  const standalone = name.length > 1 ? await createStandalone(engines, container) : undefined;
-  const { Id, Warnings } = standalone ?? {
-    Id: await createRun(engines, name, { body, used: request.used }, place),
+  const { Id, Warnings } = (await createStandalone(engines, container)) ?? {
+    Id: await createRun(
+      engines,
+      name,
+      { body, used: request.used },
+      await placeRun(engines, body, place),
+    ),
     Warnings: [warnOfRun(name)],
   };
   return answerPlainJson({ Id, Warnings: [...request.warnings, ...warnings, ...Warnings] }, 201);
+}
+
+async function placeRun(engines: Engines, body: CreateBody, place: RunPlace): Promise<RunPlace> {
+  if (hostPaths(body.HostConfig ?? {}).length === 0) return place;
+  const node = await engines.node(engines.localNodeId);
+  return { ...place, constraints: constrainToFiles(place.constraints, node) };
 }
 
 function warnOfRun(name: string): string {
@@ -64,7 +76,7 @@ async function resolveNetworks(
   const networks = new Map<string, Network>();
   const resolve = async (reference: string, config: EndpointConfig): Promise<string> => {
     if (isBuiltInNetwork(reference)) return reference;
-    const network = await findObject(swarm, "network", reference);
+    const network = await findNetwork(swarm, reference);
     const { name } = network.spec.annotations;
     if (isBuiltInNetwork(name)) return name;
     take(checkEndpoint(network, config));

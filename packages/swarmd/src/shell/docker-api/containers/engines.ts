@@ -6,10 +6,10 @@ import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { newestVersion } from "../../../core/docker-api/versions.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { hasEngine, hostOf } from "../../../core/model/engine-support.ts";
-import { readBody } from "../../base/read-body.ts";
 import type { EngineCall, EngineReply } from "../../manager/api/engine-api.ts";
 import type { Answer } from "../http/answer.ts";
 import { ApiProblem, toProblem } from "../http/api-problem.ts";
+import { readText, toAnswer, toBody, toEngineCall } from "../http/proxy.ts";
 import type { ApiCall } from "../http/route.ts";
 import { type DockerApiNode, openSwarm } from "../swarm/context.ts";
 import { unlessMissing } from "../swarm/find-object.ts";
@@ -18,8 +18,6 @@ import type { EngineMemory } from "./engine-memory.ts";
 
 /** Per-node timeout of a fan-out request. Slower nodes are omitted from the result. */
 const answerMsMax: Millis = 10_000;
-/** Maximum size of one node's response to a fan-out request. */
-const answerBytesMax = 64 * 1024 * 1024;
 /** Maximum number of nodes that are queried concurrently. */
 const nodesAtOnceMax = 32;
 /** Timeout for a change that continues after its client has disconnected. */
@@ -170,7 +168,7 @@ export class Engines {
       ...(body === "" ? {} : { "content-type": "application/json" }),
       "x-registry-auth": this.call.request.headers["x-registry-auth"],
     };
-    const call = { method, path, headers, ...(body === "" ? {} : { body: send(body) }) };
+    const call = { method, path, headers, ...(body === "" ? {} : { body: toBody(body) }) };
     return await this.#read(node, call, this.call.signal);
   }
 
@@ -183,17 +181,7 @@ export class Engines {
 
   /** Proxies the current request to a node's engine. `path` has no version prefix. */
   async forward(node: Node, path: string): Promise<Answer> {
-    const { request, text, upgrade } = this.call;
-    const { method = "", headers } = request;
-    const isEmpty = method === "GET" || method === "HEAD";
-    const sent = text === undefined ? request : send(text);
-    const body = upgrade?.input ?? (isEmpty ? undefined : sent);
-    return await this.#answer(node, {
-      method,
-      path,
-      headers,
-      ...(body === undefined ? {} : { body }),
-    });
+    return await this.#answer(node, toEngineCall(this.call, path));
   }
 
   /** Sends a GET for `path` and streams the engine's response. */
@@ -202,15 +190,7 @@ export class Engines {
   }
 
   async #answer(node: Node, call: EngineCall): Promise<Answer> {
-    const reply = await this.#exchange(node, call, this.call.signal);
-    const { "content-type": contentType, ...others } = reply.headers;
-    const kept = Object.entries(others).filter(([name]) => name.startsWith("x-docker-"));
-    return {
-      status: reply.status,
-      ...(contentType === undefined ? {} : { contentType }),
-      headers: Object.fromEntries(kept),
-      body: reply.body,
-    };
+    return toAnswer(await this.#exchange(node, call, this.call.signal));
   }
 
   async #exchange(node: Node, call: EngineCall, signal: AbortSignal): Promise<EngineReply> {
@@ -250,14 +230,6 @@ function whyNot(node: Node): string {
   return swarmdVersionOf(node) === ""
     ? `${name} runs Docker's own agent, which does not proxy engine requests; connect to its engine directly`
     : `${name} runs its tasks without a Docker engine`;
-}
-
-async function* send(text: string): AsyncGenerator<Uint8Array, void, undefined> {
-  yield Buffer.from(text);
-}
-
-async function readText({ body }: EngineReply): Promise<string> {
-  return (await readBody(body, answerBytesMax)).toString();
 }
 
 function readMessage(text: string): string {

@@ -1,5 +1,6 @@
 // Restricts and redacts engine responses for read-only clients.
 import { hideDigests } from "../../../core/docker-api/content-digests.ts";
+import type { Filters } from "../../../core/docker-api/filters.ts";
 import { ApiProblem } from "../http/api-problem.ts";
 import type { ApiCall } from "../http/route.ts";
 
@@ -19,6 +20,19 @@ export function withoutOptions<Volume extends object>(
   { isReadOnly }: ApiCall,
 ): Volume {
   return isReadOnly ? { ...volume, Options: null } : volume;
+}
+
+/** An engine matches a container's mount paths with the `volume` filter, which would confirm a guessed digest. */
+export function filtersFor({ isReadOnly }: ApiCall, filters: Filters): Filters {
+  const volumes = filters.get("volume");
+  if (!isReadOnly || volumes === undefined) return filters;
+  const hidden = volumes.map((it) => (it.startsWith("/") ? hideDigests(it) : it));
+  return new Map([...filters, ["volume", hidden]]);
+}
+
+/** The details of a log line can hold environment variables. */
+export function logQueryFor({ isReadOnly, query }: ApiCall): URLSearchParams {
+  return new URLSearchParams([...query].filter(([key]) => !isReadOnly || key !== "details"));
 }
 
 const pathFields: ReadonlySet<string> = new Set(["Source", "Destination", "Path"]);

@@ -1,12 +1,22 @@
 // Image routes. Changes apply to all nodes, because a task can be scheduled on any of them.
 
 import type { Node } from "@swarmkit/proto/types";
+import { formatImageName, parseImageName } from "@swarmkit/spec";
 import { hasEngine, hostOf } from "../../../core/model/engine-support.ts";
 import { type Answer, answerEmpty, answerPlainJson } from "../http/answer.ts";
 import { ApiProblem, toProblem } from "../http/api-problem.ts";
 import type { ApiCall, Route } from "../http/route.ts";
-import type { Engines, NodeAnswer } from "./engines.ts";
+import type { Engines } from "./engines.ts";
 import { closeToReaders } from "./for-readers.ts";
+import {
+  copyOn,
+  dropOutdatedName,
+  type ImageCopy,
+  imagePath,
+  nameImage,
+  resolveImage,
+} from "./image-names.ts";
+import { removeImage } from "./remove-images.ts";
 
 export interface ListedImage {
   readonly Id: string;
@@ -24,14 +34,18 @@ export function imageRoutes(open: (call: ApiCall) => Engines): readonly Route[] 
       answer: async (call) => answerPlainJson(await listImages(open(call))),
     },
     { method: "POST", path: "/images/create", answer: (call) => pull(open(call)) },
-    { method: "GET", path: "/images/{id...}/json", answer: (call) => inspect(open(call), "json") },
+    { method: "GET", path: "/images/{id...}/json", answer: (call) => inspect(open(call)) },
     {
       method: "GET",
       path: "/images/{id...}/history",
-      answer: (call) => inspect(open(call), "history"),
+      answer: (call) => readHistory(open(call)),
     },
     { method: "POST", path: "/images/{id...}/tag", answer: (call) => tag(open(call)) },
-    { method: "DELETE", path: "/images/{id...}", answer: (call) => remove(open(call)) },
+    {
+      method: "DELETE",
+      path: "/images/{id...}",
+      answer: async (call) => answerPlainJson(await removeImage(open(call))),
+    },
   ];
 }
 
@@ -62,79 +76,46 @@ export function sum(numbers: readonly number[]): number {
   return numbers.reduce((total, number) => total + number, 0);
 }
 
-async function inspect(engines: Engines, what: string): Promise<Answer> {
+async function inspect(engines: Engines): Promise<Answer> {
   closeToReaders(engines.call);
-  const [found] = await findImage(engines, what);
-  return answerPlainJson(found.value);
+  const [{ value }] = await findImage(engines);
+  return answerPlainJson(value);
 }
 
-/** Tags the image on every node that has it. */
+async function readHistory(engines: Engines): Promise<Answer> {
+  closeToReaders(engines.call);
+  const [{ node, value }] = await findImage(engines);
+  return answerPlainJson(await engines.ask(node, imagePath(value.Id, "/history")));
+}
+
+/** Tags the image on every node that has it, under any name. */
 async function tag(engines: Engines): Promise<Answer> {
-  const { parameters, query } = engines.call;
-  const path = `/images/${toPath(parameters["id"] ?? "")}/tag?${query}`;
-  for (const { node } of await findImage(engines, "json")) {
-    await engines.command(node, "POST", path);
-  }
+  const { query } = engines.call;
+  const name = readTagName(query.get("repo") ?? "", query.get("tag") ?? "");
+  if (name === undefined)
+    throw new ApiProblem(400, "invalid reference format: the new name must be REPOSITORY[:TAG]");
+  const named = await findImage(engines);
+  const { current } = await resolveImage(engines, named[0].value.Id);
+  const unnamed = current.filter(({ node }) => copyOn(named, node) === undefined);
+  await nameImage(engines, [...named, ...unnamed], name);
+  await dropOutdatedName(engines.detached(), name);
   return answerEmpty(201);
 }
 
-/** Returns the responses of the nodes that have the image. Throws if no node has it. */
-async function findImage(
-  engines: Engines,
-  what: string,
-): Promise<readonly [NodeAnswer<unknown>, ...NodeAnswer<unknown>[]]> {
+/** Returns the name in Docker's short form, or undefined if it is invalid or has a digest. */
+function readTagName(repository: string, tag: string): string | undefined {
+  const parsed = parseImageName(
+    tag === "" ? repository : `${repository.replace(/:[^:/]*$/, "")}:${tag}`,
+  );
+  return parsed === undefined || parsed.digest !== undefined ? undefined : formatImageName(parsed);
+}
+
+/** Returns the copies of the image that the request names. Throws if no node has it. */
+async function findImage(engines: Engines): Promise<readonly [ImageCopy, ...ImageCopy[]]> {
   const name = engines.call.parameters["id"] ?? "";
-  const { answers } = await engines.askAll<unknown>(`/images/${toPath(name)}/${what}`);
-  const [found, ...others] = answers;
+  const [found, ...others] = (await resolveImage(engines, name)).current;
   if (found === undefined) throw new ApiProblem(404, `No such image: ${name}`);
   return [found, ...others];
-}
-
-export async function findImageHolders(
-  engines: Engines,
-  image: string,
-): Promise<readonly NodeAnswer<Pick<ListedImage, "RepoDigests">>[]> {
-  return (await engines.askAll<ListedImage>(`/images/${toPath(image)}/json`)).answers;
-}
-
-/** Pulls an image on one node, with the credentials and the platform of the current request. Returns false on failure. */
-export async function pullImage(engines: Engines, node: Node, image: string): Promise<boolean> {
-  // Without a tag, the engine would pull all tags.
-  const fromImage = /[:@][^/]*$/.test(image) ? image : `${image}:latest`;
-  const query = new URLSearchParams({
-    fromImage,
-    platform: engines.call.query.get("platform") ?? "",
-  });
-  try {
-    const lines = await engines.commandLines<PullLine>(node, "POST", `/images/create?${query}`);
-    return lines.every(({ error }) => error === undefined);
-  } catch {
-    return false;
-  }
-}
-
-/** Escapes an image name but keeps its slashes, which the route accepts. */
-function toPath(name: string): string {
-  return name.split("/").map(encodeURIComponent).join("/");
-}
-
-async function remove(engines: Engines): Promise<Answer> {
-  const name = engines.call.parameters["id"] ?? "";
-  const path = `/images/${toPath(name)}?${engines.call.query}`;
-  const removed: unknown[] = [];
-  const problems: ApiProblem[] = [];
-  for (const node of await askable(engines)) {
-    try {
-      removed.push(...(await engines.command<readonly unknown[]>(node, "DELETE", path)));
-    } catch (error) {
-      problems.push(toProblem(error));
-    }
-  }
-  const problem = problems.find(({ status }) => status !== 404);
-  if (problem !== undefined) throw problem;
-  if (removed.length === 0) throw new ApiProblem(404, `No such image: ${name}`);
-  const different = new Map(removed.map((item) => [JSON.stringify(item), item]));
-  return answerPlainJson([...different.values()]);
 }
 
 export async function askable(engines: Engines): Promise<readonly Node[]> {
@@ -165,19 +146,42 @@ async function* pullEverywhere(
   nodes: readonly Node[],
 ): AsyncGenerator<string, void, undefined> {
   const path = `/images/create?${engines.call.query}`;
+  const pulledOn: Node[] = [];
   const pulls = nodes.map(async (node) => {
     const id = hostOf(node);
     try {
       const lines = await engines.commandLines<PullLine>(node, "POST", path);
       const error = lines.find((line) => line.error !== undefined)?.error;
       if (error !== undefined) return toFailure(id, error);
+      pulledOn.push(node);
       return { id, status: lines.at(-1)?.status ?? "Pull complete" };
     } catch (error) {
       return toFailure(id, toProblem(error).message);
     }
   });
   for (const node of nodes) yield toLine({ id: hostOf(node), status: "Pulling" });
-  for (const pulled of pulls) yield toLine(await pulled);
+  const failures: object[] = [];
+  for (const pulled of pulls) {
+    const line = await pulled;
+    if ("error" in line) failures.push(line);
+    else yield toLine(line);
+  }
+  const isDown = (await engines.nodes()).some(({ status }) => status.state !== "READY");
+  if (isDown || failures.length > 0) await outrankOthers(engines, pulledOn);
+  // Clients disconnect at the first error.
+  yield* failures.map(toLine);
+}
+
+/** Tags a pulled image again, so that the name means it even if a node that missed the pull has a younger image. */
+async function outrankOthers(engines: Engines, nodes: readonly Node[]): Promise<void> {
+  const { query } = engines.call;
+  const [fromImage, tag] = [query.get("fromImage") ?? "", query.get("tag") ?? ""];
+  const name = readTagName(fromImage, tag);
+  const isAllTags = tag === "" && !/:[^/]*$/.test(fromImage);
+  if (name === undefined || isAllTags || nodes.length === 0) return;
+  const { current, outdated } = await resolveImage(engines, name);
+  const copies = nodes.flatMap((node) => copyOn([...current, ...outdated], node) ?? []);
+  await nameImage(engines, copies, name);
 }
 
 function toFailure(host: string, text: string): object {

@@ -2,14 +2,14 @@
 
 import type { Node, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
-import { hideDigests } from "../../../core/docker-api/content-digests.ts";
 import { type Filters, matchesPart, readFilters } from "../../../core/docker-api/filters.ts";
 import { hasEngine, hostOf } from "../../../core/model/engine-support.ts";
 import { take } from "../http/api-problem.ts";
 import { isAsked } from "../http/read-request.ts";
+import { noneNetwork } from "../swarm/built-in-networks.ts";
 import type { Engines, NodeAnswer } from "./engines.ts";
 import { findContainer } from "./find-container.ts";
-import { parserFor } from "./for-readers.ts";
+import { filtersFor, parserFor } from "./for-readers.ts";
 import { inspectContainer, serviceLabel } from "./inspected-container.ts";
 import type { ListedContainer } from "./listed-container.ts";
 import { listRestingRuns } from "./runs/resting-runs.ts";
@@ -71,18 +71,17 @@ async function listOnEngines(
 }
 
 async function toEngineFilters({ call, swarm }: Engines, filters: Filters): Promise<object> {
-  const converted = new Map([...filters].filter(([key]) => !["node", ...orderKeys].includes(key)));
-  const [volumes, idPrefixes] = [filters.get("volume"), filters.get("network")];
-  if (volumes !== undefined && call.isReadOnly) {
-    // A path is matched by the engine, which would confirm a guessed digest in it.
-    converted.set(
-      "volume",
-      volumes.map((it) => (it.startsWith("/") ? hideDigests(it) : it)),
-    );
-  }
+  const converted = new Map(
+    [...filtersFor(call, filters)].filter(([key]) => !["node", ...orderKeys].includes(key)),
+  );
+  const idPrefixes = filters.get("network");
   if (idPrefixes !== undefined) {
     const { networks } = await swarm.call("ListNetworks", { filters: { idPrefixes } });
-    converted.set("network", [...idPrefixes, ...networks.map(({ spec }) => spec.annotations.name)]);
+    const none = idPrefixes.some((it) => it !== "" && noneNetwork.id.startsWith(it))
+      ? [noneNetwork]
+      : [];
+    const names = [...networks, ...none].map(({ spec }) => spec.annotations.name);
+    converted.set("network", [...idPrefixes, ...names]);
   }
   return Object.fromEntries(converted);
 }

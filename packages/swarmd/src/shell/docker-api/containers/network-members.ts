@@ -6,6 +6,7 @@ import {
   attachedNetworkId,
 } from "@swarmkit/spec/container-attachment";
 import type { TemplateValue } from "@swarmkit/spec/template";
+import { isNetworkUnused } from "../../../core/control/networks.ts";
 import type { EndpointConfig } from "../../../core/docker-api/create-body.ts";
 import { endpointFields, type Fields } from "../../../core/docker-api/create-fields.ts";
 import { isBuiltInNetwork, toSettings } from "../../../core/docker-api/endpoint-config.ts";
@@ -15,7 +16,7 @@ import { type Answer, answerEmpty } from "../http/answer.ts";
 import { ApiProblem, take } from "../http/api-problem.ts";
 import { readJsonText } from "../http/read-request.ts";
 import type { ApiCall, Route } from "../http/route.ts";
-import { findObject } from "../swarm/find-object.ts";
+import { findNetwork } from "../swarm/built-in-networks.ts";
 import type { Engines } from "./engines.ts";
 import { locateContainer } from "./find-container.ts";
 import { belongsToService, inspectContainer } from "./inspected-container.ts";
@@ -32,6 +33,7 @@ import {
   changeEndpoint,
   connectNetwork,
   connectOnEngine,
+  reconnectNetwork,
 } from "./standalone/container-networks.ts";
 
 interface MemberBody {
@@ -46,7 +48,8 @@ interface MemberRequest {
   readonly name: string;
   /** Undefined for the networks that every engine has. */
   readonly network: Network | undefined;
-  readonly isConnected: boolean;
+  /** Undefined if the container is not connected to the network. */
+  readonly endpoint: EndpointConfig | undefined;
 }
 
 const memberFields: Fields = {
@@ -63,10 +66,12 @@ export function memberRoutes(open: (call: ApiCall) => Engines): readonly Route[]
 }
 
 async function connect(engines: Engines): Promise<Answer> {
-  const { body, container, isConnected, name, network } = await readRequest(engines);
+  const { body, container, endpoint, name, network } = await readRequest(engines);
   const config = body.EndpointConfig ?? {};
   if (network === undefined) await connectOnEngine(engines, container, name, toSettings(config));
-  else if (!isConnected) await connectNetwork(engines, container, network, config);
+  else if (endpoint === undefined) await connectNetwork(engines, container, network, config);
+  else if (!container.isRunning)
+    await reconnectNetwork(engines.detached(), container, network, { old: endpoint, config });
   else
     throw new ApiProblem(
       403,
@@ -99,26 +104,25 @@ async function readRequest(engines: Engines): Promise<MemberRequest> {
   const container = { node: place.node, containerId: info.Id, isRunning: info.State.Running };
   await checkNode(engines, container, newest);
   const connected = info.NetworkSettings.Networks ?? {};
-  const network = await findNetwork(swarm, reference, Object.hasOwn(connected, reference));
+  const network = await findSwarmNetwork(swarm, reference, Object.hasOwn(connected, reference));
   const name = network?.spec.annotations.name ?? reference;
-  const isConnected = Object.hasOwn(connected, name);
   return {
     body,
     container,
     name,
     network: isBuiltInNetwork(name) ? undefined : network,
-    isConnected,
+    endpoint: Object.hasOwn(connected, name) ? connected[name] : undefined,
   };
 }
 
 /** A stopped container can be disconnected from a network that has been removed. */
-async function findNetwork(
+async function findSwarmNetwork(
   swarm: Engines["swarm"],
   reference: string,
   mayBeRemoved: boolean,
 ): Promise<Network | undefined> {
   if (isBuiltInNetwork(reference)) return undefined;
-  if (!mayBeRemoved) return await findObject(swarm, "network", reference);
+  if (!mayBeRemoved) return await findNetwork(swarm, reference);
   return (await swarm.call("ListNetworks", { filters: { names: [reference] } })).networks[0];
 }
 
@@ -141,14 +145,17 @@ async function checkNode(
   }
 }
 
-/** As in Docker, only running containers prevent the removal of a network. */
+/** As in Docker, only running containers prevent the removal of a network. Stopped ones keep their addresses if it stays. */
 export async function freeNetwork(engines: Engines, network: Network): Promise<void> {
-  await detachIfAllStopped(engines, await listNetworkAttachments(engines.swarm, network));
   const names = [network.id, network.spec.annotations.name];
   for (const run of await listRuns(engines.swarm)) {
     const isMember = run.service.spec.task.networks.some(({ target }) => names.includes(target));
     if (isMember && isOver(run)) await removeRun(engines, run.service.id);
   }
+  const tasks = await listNetworkAttachments(engines.swarm, network);
+  const taskIds = tasks.map(({ id }) => id);
+  if (engines.swarm.measure((view) => isNetworkUnused(view, network, taskIds)))
+    await detachIfAllStopped(engines, tasks);
 }
 
 /** Returns the running standalone containers by ID, as `network inspect` shows them. */

@@ -4,7 +4,7 @@
 
 import type { Node } from "@swarmkit/proto/types";
 import { type Filters, readFilters } from "../../../core/docker-api/filters.ts";
-import { take } from "../http/api-problem.ts";
+import { ApiProblem, take } from "../http/api-problem.ts";
 import { readPruneRule } from "../swarm/prune-rule.ts";
 import type { Engines } from "./engines.ts";
 import type { PruneReport } from "./prune-report.ts";
@@ -21,6 +21,11 @@ interface UnusedVolume {
 
 export async function pruneVolumes(engines: Engines, node: Node): Promise<PruneReport> {
   const { query, version } = engines.call;
+  // Old and new engines accept different filters, and none may prune if another would refuse.
+  const filters = take(readFilters(query.get("filters"), ["all", "label", "label!"]));
+  const [all = "false", ...more] = filters.get("all") ?? [];
+  if (more.length > 0 || !/^(1|t|true|0|f|false)$/i.test(all))
+    throw new ApiProblem(400, "the all filter takes one value: true or false");
   const isOld = (await engines.versionOf(node)) < namesStaySince;
   const claimed = (await findServiceData(engines, "existing")).filter(
     ({ nodeId }) => nodeId === node.id,
@@ -28,10 +33,8 @@ export async function pruneVolumes(engines: Engines, node: Node): Promise<PruneR
   if ((version < namesStaySince || !isOld) && claimed.length === 0) {
     return await engines.command(node, "POST", `/volumes/prune?${query}`);
   }
-  const filters = take(readFilters(query.get("filters"), ["all", "label", "label!"]));
   const others = new Map([...filters].filter(([key]) => key !== "all"));
-  const isAll =
-    version < namesStaySince || filters.get("all")?.some((word) => /^(1|t|true)$/i.test(word));
+  const isAll = version < namesStaySince || /^(1|t|true)$/i.test(all);
   if (isAll && claimed.length === 0)
     return await engines.command(node, "POST", `/volumes/prune?${toQuery(others)}`);
   const isPrunable = (name: string): boolean =>

@@ -7,6 +7,7 @@ import { sum } from "./images.ts";
 import { pruneContainers } from "./prune-containers.ts";
 import type { PruneReport } from "./prune-report.ts";
 import { pruneVolumes } from "./prune-volumes.ts";
+import { pruneImages, withoutRepeats } from "./remove-images.ts";
 import { forgetVolume } from "./standalone/volume-locations.ts";
 
 export function pruneRoutes(open: (call: ApiCall) => Engines): readonly Route[] {
@@ -20,27 +21,17 @@ export function pruneRoutes(open: (call: ApiCall) => Engines): readonly Route[] 
       method: "POST",
       path: "/images/prune",
       answer: async (call) => {
-        const engines = open(call);
-        const path = `/images/prune?${call.query}`;
-        const reports = await engines.commandAll<PruneReport>("POST", path);
+        const reports = await pruneImages(open(call));
         const removed = reports.flatMap(({ value }) => value.ImagesDeleted ?? []);
-        const different = new Map(removed.map((item) => [JSON.stringify(item), item]));
-        return answerPlainJson({ ImagesDeleted: [...different.values()], ...sumUp(reports) });
+        return answerPlainJson({ ImagesDeleted: withoutRepeats(removed), ...sumUp(reports) });
       },
     },
     {
       method: "POST",
       path: "/volumes/prune",
       answer: async (call) => {
-        const engines = open(call);
-        const reports = await engines.atAll((node) => pruneVolumes(engines, node));
-        const names = new Set<string>();
-        for (const { node, value } of reports) {
-          for (const name of value.VolumesDeleted ?? []) {
-            await forgetVolume(engines.swarm, name, [node.id]);
-            names.add(name);
-          }
-        }
+        const reports = await pruneAllVolumes(open(call));
+        const names = new Set(reports.flatMap(({ value }) => value.VolumesDeleted ?? []));
         return answerPlainJson({ VolumesDeleted: [...names], ...sumUp(reports) });
       },
     },
@@ -51,6 +42,22 @@ export function pruneRoutes(open: (call: ApiCall) => Engines): readonly Route[] 
       answer: () => answerPlainJson({ CachesDeleted: null, SpaceReclaimed: 0 }),
     },
   ];
+}
+
+/** The swarm forgets the volumes that were pruned even if a node fails. */
+async function pruneAllVolumes(engines: Engines): Promise<readonly NodeAnswer<PruneReport>[]> {
+  const reports: NodeAnswer<PruneReport>[] = [];
+  try {
+    await engines.atAll(async (node) =>
+      reports.push({ node, value: await pruneVolumes(engines, node) }),
+    );
+    return reports;
+  } finally {
+    const { swarm } = engines.detached();
+    for (const { node, value } of reports) {
+      for (const name of value.VolumesDeleted ?? []) await forgetVolume(swarm, name, [node.id]);
+    }
+  }
 }
 
 function sumUp(reports: readonly NodeAnswer<PruneReport>[]): Pick<PruneReport, "SpaceReclaimed"> {

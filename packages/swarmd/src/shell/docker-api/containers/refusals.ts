@@ -5,8 +5,6 @@ import type { Route } from "../http/route.ts";
 const images = "a swarm cannot build images; build on an engine and push to a registry";
 const archives =
   "a swarm pulls its images from a registry; push the image there, or use each node's engine directly";
-const login =
-  "a swarm cannot log in to a registry; log in through an engine, and your client will use those credentials here too";
 const plugins = "plugins are managed per engine; connect to the node's engine directly";
 const sockets = "attach over WebSocket is not supported";
 
@@ -19,7 +17,6 @@ const refusals: readonly (readonly [Route["method"], path: string, reason: strin
   ["GET", "/images/{id...}/get", archives],
   ["POST", "/images/load", archives],
   ["POST", "/images/{id...}/push", archives],
-  ["POST", "/auth", login],
   ["GET", "/images/search", "a swarm cannot search registries; connect to an engine directly"],
   ["GET", "/containers/{id...}/attach/ws", sockets],
   ["GET", "/plugins", plugins],

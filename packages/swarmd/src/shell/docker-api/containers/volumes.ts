@@ -121,22 +121,43 @@ async function createVolume(engines: Engines): Promise<Answer> {
     const { volume } = await swarm.call("CreateVolume", { spec });
     return volume === undefined ? answerEmpty(201) : answerJson(toDockerVolume(volume), 201);
   }
-  const [first] = await engines.commandAll<LocalVolume>("POST", "/volumes/create", withName(text));
-  return answerPlainJson(first?.value, 201);
+  return answerPlainJson(await createEverywhere(engines.detached(), withName(text)), 201);
+}
+
+/** If a node refuses, for example because it lacks the driver, the copies that this request has added are removed. */
+async function createEverywhere(
+  engines: Engines,
+  { name, text }: { readonly name: string; readonly text: string },
+): Promise<LocalVolume | undefined> {
+  const path = `/volumes/${encodeURIComponent(name)}`;
+  const added: Node[] = [];
+  try {
+    const [first] = await engines.atAll(async (node) => {
+      const isNew = await engines.ask(node, path).then(
+        () => false,
+        (error: unknown) => toProblem(error).status === 404,
+      );
+      const volume = await engines.command<LocalVolume>(node, "POST", "/volumes/create", text);
+      if (isNew) added.push(node);
+      return volume;
+    });
+    return first?.value;
+  } catch (error) {
+    const cleanup = engines.detached();
+    await Promise.allSettled(added.map((node) => cleanup.command(node, "DELETE", path)));
+    throw error;
+  }
 }
 
 /** Each engine would generate a different name. */
-function withName(text: string): string {
+function withName(text: string): { readonly name: string; readonly text: string } {
   const entries = Object.entries(JSON.parse(text) ?? {});
   const find = (key: string): unknown => entries.find(([it]) => it.toLowerCase() === key)?.[1];
-  if (find("name")) return text;
+  if (find("name")) return { name: String(find("name")), text };
   const others = entries.filter(([key]) => !["name", "labels"].includes(key.toLowerCase()));
   const Labels = { ...(find("labels") as object), [anonymousLabel]: "" };
-  return JSON.stringify({
-    ...Object.fromEntries(others),
-    Name: randomBytes(32).toString("hex"),
-    Labels,
-  });
+  const name = randomBytes(32).toString("hex");
+  return { name, text: JSON.stringify({ ...Object.fromEntries(others), Name: name, Labels }) };
 }
 
 async function inspectVolume(engines: Engines): Promise<Answer> {
@@ -183,7 +204,7 @@ async function removeVolume(engines: Engines): Promise<Answer> {
   const path = `/volumes/${encodeURIComponent(volume)}?${call.query}`;
   if (node === undefined) await checkRemovable(engines, volume);
   if (!isAsked(call, "force")) await checkUnclaimed(engines, volume, node);
-  const problems: ApiProblem[] = [];
+  let problem: ApiProblem | undefined;
   const removedIds: string[] = [];
   for (const each of node === undefined ? await askable(engines) : [node]) {
     try {
@@ -191,12 +212,13 @@ async function removeVolume(engines: Engines): Promise<Answer> {
       await engines.command(each, "DELETE", path);
       removedIds.push(each.id);
     } catch (error) {
-      problems.push(toProblem(error));
+      if (toProblem(error).status === 404) continue;
+      problem = toProblem(error);
+      break;
     }
   }
   await forgetVolume(swarm, volume, removedIds);
   await forgetCopies(engines, volume, removedIds);
-  const problem = problems.find(({ status }) => status !== 404);
   if (problem !== undefined) throw problem;
   if (removedIds.length > 0) return answerEmpty(204);
   const force = isAsked(call, "force");
@@ -230,6 +252,9 @@ async function checkRemovable(engines: Engines, name: string): Promise<void> {
       `remove ${name}: its data is on node ${hostOf(unavailable)}, which is unavailable`,
     );
   }
+  const { problems } = await engines.askAll(`/volumes/${encodeURIComponent(name)}`);
+  const problem = problems.find(({ status }) => status !== 404);
+  if (problem !== undefined) throw problem;
   const [user] = await findVolumeUsers(engines, name);
   if (user !== undefined) {
     throw new ApiProblem(409, `remove ${name}: volume is in use - [${user.containerId}]`);

@@ -29,21 +29,30 @@ export function answerEmpty(status = 200): Answer {
 /** Number of objects serialized per event loop turn, which takes a few milliseconds. */
 const sliceObjectsMax = 100;
 
-/** Serializes a list in slices, so that a long one does not delay heartbeats or Raft. */
 export function answerList<Item>(
   items: readonly Item[],
   convert: (item: Item) => TemplateValue,
 ): Answer {
-  if (items.length <= sliceObjectsMax) return answerJson(items.map(convert));
-  return { status: 200, contentType: json, body: writeList(items, convert), isList: true };
+  return answerTexts(items, (item) => writeJson(convert(item)));
+}
+
+/** Serializes a list in slices, so that a long one does not delay heartbeats or Raft. `write` returns JSON. */
+export function answerTexts<Item>(items: readonly Item[], write: (item: Item) => string): Answer {
+  if (items.length <= sliceObjectsMax)
+    return {
+      status: 200,
+      contentType: json,
+      body: `[${items.map((it) => write(it)).join(",")}]\n`,
+    };
+  return { status: 200, contentType: json, body: writeList(items, write), isList: true };
 }
 
 async function* writeList<Item>(
   items: readonly Item[],
-  convert: (item: Item) => TemplateValue,
+  write: (item: Item) => string,
 ): AsyncGenerator<string, void, undefined> {
   for (let from = 0; from < items.length; from += sliceObjectsMax) {
-    const texts = items.slice(from, from + sliceObjectsMax).map((item) => writeJson(convert(item)));
+    const texts = items.slice(from, from + sliceObjectsMax).map((item) => write(item));
     yield `${from === 0 ? "[" : ","}${texts.join(",")}`;
     await setImmediate();
   }

@@ -234,8 +234,12 @@ describe("a connection", () => {
   });
 
   test("with headers that are too large is closed", async () => {
-    const large = `${headOf("GET", "/_ping")}X: ${"x".repeat(100_000)}\r\n\r\n`;
+    const large = `${headOf("GET", "/_ping")}X: ${"x".repeat(1024 * 1024)}\r\n\r\n`;
     expect(await talk(large)).toMatch(/^HTTP\/1\.1 431 /);
+  });
+
+  test("may repeat a large service spec in the query string", async () => {
+    expect((await typed({ path: `/_ping?TaskTemplate=${"x".repeat(900_000)}` })).status).toBe(200);
   });
 
   test("goes on after refusals", async () => {

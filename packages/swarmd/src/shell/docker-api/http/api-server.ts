@@ -39,7 +39,10 @@ const usualLimits: ApiServerLimits = {
 };
 /** Methods that read-only clients may use. */
 const harmless: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS"]);
-const headerBytesMax = 64 * 1024;
+/** The same limit as Docker Engine. dockerode repeats a service's whole spec in the query string. */
+const headerBytesMax = 1024 * 1024;
+/** Read-only clients send no specs, and are trusted less. */
+const readerHeaderBytesMax = 64 * 1024;
 const idleMsMax: Millis = 60_000;
 
 export interface ApiServerOptions {
@@ -76,7 +79,8 @@ export class ApiServer {
     const listener: RequestListener = (request, response) => void this.#handle(request, response);
     const { connectionsMax, headersMsMax } = this.#limits;
     const checkMs = Math.min(1000, headersMsMax);
-    const limits = { maxHeaderSize: headerBytesMax, connectionsCheckingInterval: checkMs };
+    const maxHeaderSize = options.isReadOnly ? readerHeaderBytesMax : headerBytesMax;
+    const limits = { maxHeaderSize, connectionsCheckingInterval: checkMs };
     this.server =
       options.tls === undefined
         ? createServer(limits, listener)
@@ -171,7 +175,7 @@ export class ApiServer {
         `${route.method} ${route.path} does not support a connection upgrade`,
       );
     }
-    const judged = await this.#judge(request, caller);
+    const judged = await this.#judge(request, caller, route);
     const platform = process.platform === "win32" ? "windows" : "linux";
     response.setHeader("Api-Version", `1.${newestVersion}`);
     response.setHeader("Ostype", platform);
@@ -198,6 +202,7 @@ export class ApiServer {
   async #judge(
     request: IncomingMessage,
     { upgrade }: Pick<ApiCall, "upgrade">,
+    { hasCredentials }: Route,
   ): Promise<{
     readonly body: Pick<ApiCall, "text">;
     readonly see: (answer: Answer) => Promise<Answer>;
@@ -205,12 +210,12 @@ export class ApiServer {
     const { authorization } = this.#options;
     if (authorization === undefined) return { body: {}, see: async (answer) => answer };
     const { body: bodyLimits } = this.#limits;
-    const isText = upgrade === undefined && isJson(request);
+    const isText = upgrade === undefined && !hasCredentials && isJson(request);
     const body = isText ? { text: await readJsonText({ request, bodyLimits }) } : {};
     const question = await authorization.checkRequest(request, body.text);
     const see = async (answer: Answer): Promise<Answer> => {
       const whole = await collect(answer);
-      await authorization.checkAnswer(question, whole);
+      await authorization.checkAnswer(question, hasCredentials ? { status: whole.status } : whole);
       return whole;
     };
     return { body, see };

@@ -6,6 +6,7 @@ import { toSocketAddress } from "../../plugins/plugin-address.ts";
 import { MockPlugin } from "../../plugins/testing/mock-plugin.ts";
 import { DockerApiWorld } from "../testing/docker-api-world.ts";
 import { AuthorizationPlugins } from "./authorization.ts";
+import { toBody } from "./proxy.ts";
 
 const folder = makeTempDir();
 const socketPath = join(folder.path, "judge.sock");
@@ -20,7 +21,10 @@ beforeEach(async () => {
   verdicts = {};
   plugin = await MockPlugin.listen(socketPath, (path) => verdicts[path] ?? { Allow: true });
   const find = async (name: string) => succeed({ name, address: toSocketAddress(socketPath) });
-  world = new DockerApiWorld({ authorization: new AuthorizationPlugins(["judge"], { find }) });
+  world = new DockerApiWorld({
+    authorization: new AuthorizationPlugins(["judge"], { find }),
+    engine: async () => ({ status: 200, headers: {}, body: toBody("{}") }),
+  });
   await world.open();
 });
 
@@ -56,6 +60,15 @@ test("a plugin sees requests and answers, but no credentials", async () => {
     request: { ResponseStatusCode: 201 },
   });
   expect(JSON.parse(atob(told?.request["ResponseBody"] ?? ""))).toEqual({ ID: expect.any(String) });
+});
+
+test("a plugin sees no body of a login", async () => {
+  await world.ask({ method: "POST", path: "/v1.41/auth", body: { password: "hush" } });
+  expect(plugin.calls).toMatchObject([
+    { request: { RequestUri: "/v1.41/auth" } },
+    { request: { ResponseStatusCode: 200 } },
+  ]);
+  expect(JSON.stringify(plugin.calls)).not.toContain("Body");
 });
 
 describe("nothing is done, or shown, when a plugin", () => {

@@ -39,6 +39,8 @@ export interface Route {
   readonly since?: number;
   /** Whether the connection may be upgraded to a bidirectional stream. */
   readonly isUpgradable?: true;
+  /** Whether the bodies hold credentials, which authorization plugins must not see. */
+  readonly hasCredentials?: true;
   answer(call: ApiCall): Promise<Answer> | Answer;
 }
 

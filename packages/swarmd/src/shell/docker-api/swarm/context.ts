@@ -1,5 +1,6 @@
 import type { LeaveSwarmRequest, LeaveSwarmResponse } from "@swarmkit/proto/types";
 import type { Outcome } from "../../../core/lib/outcome.ts";
+import type { EngineCall, EngineReply } from "../../manager/api/engine-api.ts";
 import type { ManagerApi } from "../../manager/api/manager-api.ts";
 import { ApiProblem } from "../http/api-problem.ts";
 import type { ApiCall } from "../http/route.ts";
@@ -10,6 +11,8 @@ export interface DockerApiNode {
   /** Returns the manager in this process while it accepts requests. */
   readonly manager: () => ManagerApi | undefined;
   readonly status: () => NodeFacts;
+  /** Sends a request to this host's Docker Engine. Undefined if the node has none. */
+  readonly engine?: ((call: EngineCall, signal: AbortSignal) => Promise<EngineReply>) | undefined;
   /** Removes the node from its swarm, after which the process exits. */
   readonly leave: (request: LeaveSwarmRequest) => Promise<Outcome<LeaveSwarmResponse>>;
 }

@@ -1,9 +1,10 @@
 import type { Network, NetworkSpec } from "@swarmkit/proto/types";
 import { driverOf, isPredefined } from "@swarmkit/spec";
 import { readNetworkSpec, toDockerNetwork } from "@swarmkit/spec/docker";
-import type { TemplateValue } from "@swarmkit/spec/template";
+import { type TemplateValue, writeJson } from "@swarmkit/spec/template";
 import type { ControlResponse } from "../../../core/control/handlers.ts";
 import { isNetworkUnused } from "../../../core/control/networks.ts";
+import { isBuiltInNetwork } from "../../../core/docker-api/endpoint-config.ts";
 import {
   type Filters,
   matches,
@@ -11,13 +12,21 @@ import {
   readFilters,
   readLabels,
 } from "../../../core/docker-api/filters.ts";
+import { describeNetworkUsers } from "../../../core/docker-api/network-services.ts";
 import { measureSubnets } from "../../../core/docker-api/store-usage.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
-import { type Answer, answerEmpty, answerJson, answerList } from "../http/answer.ts";
+import {
+  type Answer,
+  answerEmpty,
+  answerJson,
+  answerPlainJson,
+  answerTexts,
+} from "../http/answer.ts";
 import { ApiProblem, take } from "../http/api-problem.ts";
+import { readStrictFlag } from "../http/read-request.ts";
 import type { ApiCall, Route } from "../http/route.ts";
+import { describeBuiltIn, findNetwork, noneNetwork } from "./built-in-networks.ts";
 import { type DockerApiNode, openSwarm } from "./context.ts";
-import { openObject } from "./find-object.ts";
 import { readPruneRule } from "./prune-rule.ts";
 import { readSpec } from "./read-spec.ts";
 import type { SwarmClient } from "./swarm-client.ts";
@@ -74,7 +83,8 @@ export function networkRoutes(node: DockerApiNode, members: NetworkMembers): rea
       method: "DELETE",
       path: "/networks/{id}",
       answer: async (call) => {
-        const { found, swarm } = await openObject(node, call, "network");
+        const swarm = openSwarm(node, call);
+        const found = await findNetwork(swarm, call.parameters["id"] ?? "");
         if (isPredefined(found.spec)) {
           const { name } = found.spec.annotations;
           throw new ApiProblem(403, `${name} is a pre-defined network and cannot be removed`);
@@ -93,11 +103,21 @@ async function list(node: DockerApiNode, call: ApiCall): Promise<Answer> {
   const swarm = openSwarm(node, call);
   const { networks } = await swarm.call("ListNetworks");
   const isDangling = (network: Network): boolean =>
-    !network.spec.ingress && swarm.measure((view) => isNetworkUnused(view, network));
-  const shown = networks
-    .filter((network) => !isPredefined(network.spec) && isWanted(network, asked))
+    !network.spec.ingress &&
+    !isPredefined(network.spec) &&
+    swarm.measure((view) => isNetworkUnused(view, network));
+  const shown = [...networks, noneNetwork]
+    .filter((network) => isWanted(network, asked))
     .filter((network) => dangling === undefined || isDangling(network) === dangling);
-  return answerList(shown, toDockerNetwork);
+  const builtIn = new Map<Network, string>();
+  for (const network of shown.filter(({ spec }) => isPredefined(spec))) {
+    const described = await describeBuiltIn(node, call, network);
+    builtIn.set(network, JSON.stringify({ ...described, Containers: {}, Status: undefined }));
+  }
+  return answerTexts(
+    shown,
+    (network) => builtIn.get(network) ?? writeJson(toDockerNetwork(network)),
+  );
 }
 
 function readDangling(asked: Filters): boolean | undefined {
@@ -113,15 +133,43 @@ async function inspect(
   call: ApiCall,
   members: NetworkMembers,
 ): Promise<Answer> {
-  const { found, swarm } = await openObject(node, call, "network");
-  if (!["", "swarm"].includes(call.query.get("scope") ?? "")) {
-    throw new ApiProblem(404, `network ${call.parameters["id"]} not found`);
-  }
+  const swarm = openSwarm(node, call);
+  const isVerbose = readStrictFlag(call, "verbose");
+  const word = call.parameters["id"] ?? "";
+  const found = await findNetwork(swarm, word);
+  const scope = call.query.get("scope") || scopeOf(found);
+  if (scope === "local" && isPredefined(found.spec))
+    return answerPlainJson(await describeBuiltIn(node, call, found));
+  // Clients look up the networks of a service, including `host` and `bridge`, in the swarm scope.
+  if (scope !== "swarm" || found === noneNetwork)
+    throw new ApiProblem(404, `network ${word} not found`);
   const { fields, ...layout } = toDockerNetwork(found);
   const entries = await members.describe(call, found);
   const containers = Object.keys(entries).length > 0 && { Containers: { entries } };
   const status = call.version >= statusSince && { Status: describeSubnets(swarm, found) };
-  return answerJson({ ...layout, fields: { ...fields, ...containers, ...status } });
+  const users = isVerbose && (await describeUsers(swarm, found));
+  return answerJson({ ...layout, fields: { ...fields, ...containers, ...users, ...status } });
+}
+
+async function describeUsers(
+  swarm: SwarmClient,
+  network: Network,
+): Promise<Readonly<Record<string, TemplateValue>>> {
+  const [{ nodes }, { services }, { tasks }, attachments] = await Promise.all([
+    swarm.call("ListNodes"),
+    swarm.call("ListServices"),
+    swarm.call("ListTasks", { filters: { runtimes: ["container"] } }),
+    swarm.call("ListTasks", { filters: { runtimes: ["attachment"] } }),
+  ]);
+  return describeNetworkUsers(network, {
+    nodes,
+    services,
+    tasks: [...tasks, ...attachments.tasks],
+  });
+}
+
+function scopeOf({ spec }: Network): string {
+  return isPredefined(spec) ? "local" : "swarm";
 }
 
 function describeSubnets(swarm: SwarmClient, network: Network): TemplateValue {
@@ -157,6 +205,9 @@ async function createNetwork(
   swarm: SwarmClient,
   spec: NetworkSpec,
 ): Promise<ControlResponse<"CreateNetwork">> {
+  const { name } = spec.annotations;
+  if (name !== "" && isBuiltInNetwork(name))
+    throw new ApiProblem(403, `${name} is a pre-defined network and cannot be created`);
   if (driverOf(spec) === "host") {
     throw new ApiProblem(403, 'only one instance of "host" network is allowed');
   }
@@ -165,21 +216,24 @@ async function createNetwork(
   } catch (error) {
     // Docker Engine detects this conflict itself, so its message has no gRPC prefix.
     if (!(error instanceof RefusalError) || error.code !== "already-exists") throw error;
-    const message = `network with name ${spec.annotations.name} already exists`;
+    const message = `network with name ${name} already exists`;
     throw new ApiProblem(409, message, { cause: error });
   }
 }
 
 function isWanted(network: Network, asked: Filters): boolean {
   const { id, spec } = network;
-  const { labels, name } = spec.annotations;
+  const { name } = spec.annotations;
+  const labels: Readonly<Record<string, string>> = isPredefined(spec)
+    ? {}
+    : spec.annotations.labels;
   const type = isPredefined(spec) ? "builtin" : "custom";
   const wanted = Object.entries(readLabels(asked));
   return (
     matchesPart(asked, "name", name) &&
     matchesPart(asked, "id", id) &&
     matches(asked, "driver", driverOf(spec)) &&
-    matches(asked, "scope", "swarm") &&
+    matches(asked, "scope", scopeOf(network)) &&
     matches(asked, "type", type) &&
     wanted.every(([key, value]) => Object.hasOwn(labels, key) && ["", labels[key]].includes(value))
   );

@@ -1,6 +1,7 @@
 // Secrets, configs, networks, nodes, tasks and volumes, as clients ask for them.
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { aNode, aTask } from "../../../testing/builders.ts";
+import { newPredefinedNetworks } from "../../../core/model/new-networks.ts";
+import { aNode, aService, aTask } from "../../../testing/builders.ts";
 import { DockerApiWorld, type HttpAnswer } from "../testing/docker-api-world.ts";
 
 const data = Buffer.from("hush").toString("base64");
@@ -79,6 +80,75 @@ describe("a network", () => {
     await post("/services/create", { Name: "web", TaskTemplate });
     expect(await list()).toMatchObject([[], [{ Name: "front" }]]);
     expect(await statusOf("GET", path("maybe"))).toBe(400);
+  });
+});
+
+test("a verbose inspect of a network shows its services and peers", async () => {
+  const { Id: id } = JSON.parse((await post("/networks/create", { Name: "front" })).text);
+  const endpoint = { virtualIps: [{ networkId: id, addr: "10.0.1.2/24" }] };
+  const task = (taskId: string, state: "RUNNING" | "FAILED") =>
+    aTask({
+      id: taskId,
+      serviceId: "web",
+      nodeId: "node2",
+      status: { state },
+      networks: [{ network: { id }, addresses: ["10.0.1.3/24"] }],
+    });
+  world.control
+    .add("node", aNode({ id: "node2", status: { addr: "192.0.2.2" } }))
+    .add("service", aService({ id: "web", spec: { annotations: { name: "web" } }, endpoint }))
+    .add("task", task("up", "RUNNING"), task("over", "FAILED"));
+  const Tasks = [{ EndpointID: "up", EndpointIP: "10.0.1.3", Info: { "Host IP": "192.0.2.2" } }];
+  expect(await world.read("/networks/front?verbose=true")).toMatchObject({
+    Peers: [{ IP: "192.0.2.2" }],
+    Services: { web: { VIP: "10.0.1.2", Tasks } },
+  });
+  expect(await world.read("/networks/front")).not.toHaveProperty("Services");
+});
+
+describe("the built-in networks", () => {
+  const all = ["bridge", "host", "none"];
+  const list = async (filters: object = {}) => {
+    const path = `/networks?filters=${encodeURIComponent(JSON.stringify(filters))}`;
+    return (await world.read(path)) as { Id: string; Name: string }[];
+  };
+
+  beforeEach(async () => {
+    const ids = ["id1", "id2"];
+    world.control.add("network", ...newPredefinedNetworks(() => ids.shift() ?? ""));
+    await post("/networks/create", { Name: "front" });
+  });
+
+  test.each([
+    [{}, ["bridge", "front", "host", "none"]],
+    [{ type: ["builtin"] }, all],
+    [{ scope: ["local"] }, all],
+    [{ driver: ["null"] }, ["none"]],
+    [{ type: ["custom"] }, ["front"]],
+    [{ scope: ["swarm"] }, ["front"]],
+    [{ dangling: ["true"] }, ["front"]],
+  ])("are listed with the filters %j: %j", async (filters, names) => {
+    expect((await list(filters)).map(({ Name }) => Name).sort()).toEqual(names);
+  });
+
+  test("can be inspected, but not created, removed or pruned", async () => {
+    for (const { Id, Name } of await list({ type: ["builtin"] })) {
+      for (const word of [Name, Id, Id.slice(0, 12)]) {
+        expect(await world.read(`/networks/${word}`)).toMatchObject({ Id, Name, Scope: "local" });
+        expect(await statusOf("DELETE", `/networks/${word}`)).toBe(403);
+      }
+    }
+    for (const Name of [...all, "default"])
+      expect((await post("/networks/create", { Name })).status, Name).toBe(403);
+    expect(JSON.parse((await post("/networks/prune")).text)).toEqual({
+      NetworksDeleted: ["front"],
+    });
+    expect(await list()).toHaveLength(3);
+  });
+
+  test("that services can use are also found in the swarm scope", async () => {
+    const statuses = all.map((name) => statusOf("GET", `/networks/${name}?scope=swarm`));
+    expect(await Promise.all(statuses)).toEqual([200, 200, 404]);
   });
 });
 

@@ -8,6 +8,7 @@ import { version } from "../../base/version.ts";
 import { type Answer, answerEmpty, answerJson } from "../http/answer.ts";
 import type { ApiCall, Route } from "../http/route.ts";
 import { type DockerApiNode, openSwarm } from "./context.ts";
+import { askLocalEngine } from "./local-engine.ts";
 import { findCluster } from "./swarm.ts";
 
 /** Go's architecture names, as used in images. */
@@ -98,6 +99,7 @@ async function describeSystem(
     OSType: "linux",
     Architecture: machines[arch()] ?? arch(),
     KernelVersion: release(),
+    Debug: false,
     ExperimentalBuild: false,
     SystemTime: new Date().toISOString(),
     IndexServerAddress: "https://index.docker.io/v1/",
@@ -108,7 +110,12 @@ async function describeSystem(
   if (node.manager() === undefined) {
     const remotes = managers.map((address) => ({ entries: { NodeID: "", Addr: address } }));
     const swarm = describeMember({ nodeId, isManager: false, remotes });
-    return { ...common, ID: nodeId, NCPU: cpus().length, MemTotal: totalmem(), Swarm: swarm };
+    const host = {
+      ...(await describeEngine(node, call)),
+      NCPU: cpus().length,
+      MemTotal: totalmem(),
+    };
+    return { ...common, ID: nodeId, ...host, Swarm: swarm };
   }
   const swarm = openSwarm(node, call);
   const [cluster, { nodes }] = await Promise.all([findCluster(swarm), swarm.call("ListNodes")]);
@@ -136,6 +143,16 @@ async function describeSystem(
       },
     },
   };
+}
+
+/** The engine's other fields include proxy URLs, which can contain passwords. */
+async function describeEngine(
+  node: DockerApiNode,
+  call: ApiCall,
+): Promise<Readonly<Record<string, TemplateValue>>> {
+  const info = await askLocalEngine<Record<string, string | number>>(node, call, "/info");
+  const shown = /^(Name|OperatingSystem|Images|Containers(Running|Paused|Stopped)?)$/;
+  return Object.fromEntries(Object.entries(info ?? {}).filter(([key]) => shown.test(key)));
 }
 
 interface Member {

@@ -19,6 +19,7 @@ import { makeTempDir } from "../../manager/raft/testing/temp-dir.ts";
 import type { ImageDescription } from "../../manager/registry/registry-client.ts";
 import { DockerApi } from "../docker-api.ts";
 import type { AuthorizationPlugins } from "../http/authorization.ts";
+import type { DockerApiNode } from "../swarm/context.ts";
 import { EventSource } from "./event-source.ts";
 
 /** The digest that the fake registry reports for every image. */
@@ -61,6 +62,12 @@ export function ask(socketPath: string, question: Question): Promise<HttpAnswer>
   });
 }
 
+export interface WorldOptions {
+  readonly authorization?: AuthorizationPlugins;
+  /** The node's own engine. By default it has none. */
+  readonly engine?: DockerApiNode["engine"];
+}
+
 export class DockerApiWorld {
   readonly control: ControlCaller = new ControlCaller();
   /** The task logs that log requests return. */
@@ -73,7 +80,7 @@ export class DockerApiWorld {
   readonly #events = new EventSource();
   readonly #api: DockerApi;
 
-  constructor({ authorization }: { readonly authorization?: AuthorizationPlugins } = {}) {
+  constructor({ authorization, engine }: WorldOptions = {}) {
     const managerStatus = { leader: true, reachability: "REACHABLE", addr: "h:1" } as const;
     this.control
       .add("cluster", aCluster({ rootCa: { joinTokens: { worker: "SWMTKN-w" } } }))
@@ -90,6 +97,7 @@ export class DockerApiWorld {
       node: {
         manager: () => (this.isManager ? this.#manager : undefined),
         status: () => ({ ...facts, isManager: this.isManager }),
+        engine,
         leave: async () => succeed({ nodeId: "node1", isManager: this.isManager }),
       },
       authorization,

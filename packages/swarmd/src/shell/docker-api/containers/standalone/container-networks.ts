@@ -8,6 +8,7 @@ import {
   haveSameAddresses,
   isAllocated,
   isBridge,
+  isBuiltInNetwork,
   requestedAddress,
   toSettings,
   withAttachment,
@@ -45,11 +46,12 @@ export async function ensureAttachments(
   info: InspectedContainer,
   moment: "create" | "start",
 ): Promise<readonly string[]> {
+  const all = Object.entries(info.NetworkSettings.Networks ?? {});
+  const endpoints = all.filter(([name]) => !isBuiltInNetwork(name));
+  if (endpoints.length === 0) return [];
   const networks = await findNetworksOf(engines.swarm, [info]);
-  const endpoints = Object.entries(info.NetworkSettings.Networks ?? {});
   const [removed] = endpoints.find(([name, it]) => isAllocated(it) && !networks.has(name)) ?? [];
   if (removed !== undefined) throw new ApiProblem(404, `network ${removed} not found`);
-  if (networks.size === 0) return [];
   const known = await listAttachments(engines.swarm, container);
   if (info.State.Running) return known.map(({ id }) => id);
   const taskIds: string[] = [];
@@ -100,6 +102,30 @@ export async function connectNetwork(
     throw error;
   }
   if (container.isRunning) await awaitNames(engines, container, [task.id]);
+}
+
+/** Replaces the settings of a stopped container's endpoint. An engine would ignore a second connect request. */
+export async function reconnectNetwork(
+  engines: Engines,
+  container: ContainerOnNode,
+  network: Network,
+  { config, old }: Readonly<Record<"config" | "old", EndpointConfig>>,
+): Promise<void> {
+  const { name } = network.spec.annotations;
+  const address = take(checkEndpoint(network, config));
+  const tasks = await listAttachments(engines.swarm, container);
+  const task = tasks.find((it) => attachedNetworkId(it) === network.id);
+  const isKept = task !== undefined && (task.spec.networks[0]?.addresses[0] ?? "") === address;
+  await changeEndpoint(engines, container, name, "disconnect");
+  try {
+    const settings = isKept ? withAttachment(config, task) : toSettings(config);
+    await connectOnEngine(engines, container, name, settings);
+  } catch (error) {
+    await connectOnEngine(engines, container, name, toSettings(old));
+    throw error;
+  }
+  // The next start attaches the container with its new address.
+  if (task !== undefined && !isKept) await detach(engines.swarm, task.id);
 }
 
 export async function connectOnEngine(

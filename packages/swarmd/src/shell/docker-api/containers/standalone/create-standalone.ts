@@ -1,14 +1,17 @@
 // Creates a container on the engine of one node. From then on, that engine manages its whole life cycle.
 import type { Node } from "@swarmkit/proto/types";
 import type { CreateBody, EndpointConfig } from "../../../../core/docker-api/create-body.ts";
+import { imageNames } from "../../../../core/docker-api/host-dependencies.ts";
 import { toProblem } from "../../http/api-problem.ts";
 import type { Engines } from "../engines.ts";
-import { findImageHolders, pullImage } from "../images.ts";
+import { copyOn, type NamedImage, resolveImage } from "../image-names.ts";
 import { connectOnEngine, ensureAttachments, inspectFully } from "./container-networks.ts";
 import { confirmRecord, removeRecord, removeStaleRecords } from "./container-records.ts";
 import { type NewContainer, type Placement, placeContainer } from "./place-container.ts";
+import { checkImage, provideImage } from "./provide-images.ts";
 import { provideVolumes } from "./provide-volumes.ts";
-import { recordVolumes } from "./volume-locations.ts";
+import { forgetContainer } from "./standalone-lifecycle.ts";
+import { findDataNodes, recordVolumes } from "./volume-locations.ts";
 
 export interface CreatedContainer {
   readonly Id: string;
@@ -23,19 +26,30 @@ export async function createStandalone(
   engines: Engines,
   container: NewContainer,
 ): Promise<CreatedContainer | undefined> {
+  const names = imageNames(container.body);
+  const images = await Promise.all(names.map((name) => resolveImage(engines, name)));
   const first = await placeContainer(engines, container, []);
   if (first === undefined) return undefined;
+  let provided: readonly NamedImage[];
+  let nodeIds: readonly string[];
   try {
-    return await createOnNode(engines, container, first);
-  } catch (error) {
-    if (!isImageMissing(error)) throw error;
     const node = await engines.node(first.record.nodeId);
-    const nodeIds = await provideImage(engines, node, container.body.Image ?? "");
-    // The client responds to this error by pulling the image with its credentials.
-    if (nodeIds.length === 0) throw error;
-    const second = await placeContainer(engines, container, nodeIds);
-    return second && (await createOnNode(engines, container, second));
+    if (hasAll(node, images)) return await createOnNode(engines, container, first, images);
+    provided = await Promise.all(images.map((image) => provideImage(engines, node, image)));
+    const nodes = hasAll(node, provided) ? [node] : await engines.nodes();
+    nodeIds = nodes.filter((it) => hasAll(it, provided)).map(({ id }) => id);
+  } catch (error) {
+    await removeRecord(engines.detached().swarm, first.record).catch(() => undefined);
+    throw error;
   }
+  // A pull can outlast the reservation of the name, so the container is placed again.
+  await removeRecord(engines.detached().swarm, first.record);
+  const second = await placeContainer(engines, container, nodeIds);
+  return second && (await createOnNode(engines, container, second, provided));
+}
+
+function hasAll(node: Node, images: readonly NamedImage[]): boolean {
+  return images.every(({ current }) => copyOn(current, node) !== undefined);
 }
 
 export function isImageMissing(error: unknown): boolean {
@@ -43,31 +57,21 @@ export function isImageMissing(error: unknown): boolean {
   return status === 404 && /no such image/i.test(message);
 }
 
-/** Returns the nodes to try next: `node` if it could pull the image, and otherwise those that have it. */
-async function provideImage(
-  engines: Engines,
-  node: Node,
-  image: string,
-): Promise<readonly string[]> {
-  const holders = await findImageHolders(engines, image);
-  // A registry may have an unrelated image under the name of one that was built locally.
-  const isBuiltLocally = holders.some(({ value }) => (value.RepoDigests ?? []).length === 0);
-  if (!isBuiltLocally && (await pullImage(engines, node, image))) return [node.id];
-  return holders.map((holder) => holder.node.id);
-}
-
 /** Either completes or undoes its work, even if the client disconnects. */
 async function createOnNode(
   connected: Engines,
   container: NewContainer,
-  { others, record, warnings }: Placement,
+  placement: Placement,
+  images: readonly NamedImage[],
 ): Promise<CreatedContainer> {
   const version = Math.max(connected.call.version, container.newestField?.since ?? 0);
   const engines = connected.detached().with({ version });
   const { swarm } = engines;
+  const { others, record } = placement;
   const node = await engines.node(record.nodeId);
   let containerId = "";
   try {
+    const warnings = [...placement.warnings, ...images.flatMap((it) => checkImage(node, it))];
     await provideVolumes(engines, node, container.body.HostConfig ?? {});
     const created = await sendCreate(engines, node, container);
     containerId = created.Id;
@@ -78,15 +82,28 @@ async function createOnNode(
     await removeStaleRecords(engines, node, neighbors).catch(() => undefined);
     return { Id: containerId, Warnings: [...warnings, ...(created.Warnings ?? [])] };
   } catch (error) {
-    const cleanup = connected.detached();
-    // Volumes that the request named are not removed, even if they are anonymous volumes of another container.
-    if (containerId !== "") {
-      await cleanup
-        .command(node, "DELETE", `/containers/${containerId}?v=1`)
-        .catch(() => undefined);
-    }
-    await removeRecord(cleanup.swarm, record).catch(() => undefined);
+    await undoCreate(connected.detached(), node, placement, containerId);
     throw error;
+  }
+}
+
+/** Each step is tried even if an earlier one fails. `containerId` is empty if the engine has created no container. */
+async function undoCreate(
+  engines: Engines,
+  node: Node,
+  { newVolumes, record }: Placement,
+  containerId: string,
+): Promise<void> {
+  const remove = (path: string): Promise<unknown> =>
+    engines.command(node, "DELETE", path).catch(() => undefined);
+  // `v` spares the volumes that the request named, even if they are anonymous volumes of another container.
+  if (containerId !== "") await remove(`/containers/${containerId}?v=1`);
+  const place = { node, name: containerId, record: { ...record, containerId } };
+  await forgetContainer(engines, place).catch(() => undefined);
+  for (const name of newVolumes) {
+    // Another container may have used the volume in the meantime.
+    const nodes = await findDataNodes(engines, name).catch(() => [node]);
+    if (nodes.length === 0) await remove(`/volumes/${encodeURIComponent(name)}`);
   }
 }
 
@@ -103,8 +120,8 @@ async function sendCreate(
     ...(mac && { MacAddress: mac }),
     NetworkingConfig: { EndpointsConfig: Object.fromEntries(first ? [first] : []) },
   };
-  const query = new URLSearchParams(engines.call.query);
-  query.set("name", name);
+  // Some clients repeat the body in the query, which can exceed what nodes accept.
+  const query = new URLSearchParams({ name, platform: engines.call.query.get("platform") ?? "" });
   return await engines.command(node, "POST", `/containers/create?${query}`, JSON.stringify(sent));
 }
 

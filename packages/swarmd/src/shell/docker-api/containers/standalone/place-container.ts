@@ -7,6 +7,7 @@ import type { CreateBody } from "../../../../core/docker-api/create-body.ts";
 import { isBridge } from "../../../../core/docker-api/endpoint-config.ts";
 import {
   expectsClientHost,
+  hostPaths,
   hostPorts,
   isTestcontainer,
   linkedContainers,
@@ -36,6 +37,8 @@ export interface Placement {
   readonly record: ContainerRecord;
   /** The records that existed before. */
   readonly others: readonly ContainerRecord[];
+  /** The volumes that creating the container will create. */
+  readonly newVolumes: readonly string[];
   readonly warnings: readonly string[];
 }
 
@@ -69,6 +72,9 @@ export async function placeContainer(
     bridgeIds: bridges.map(({ id }) => id),
   };
   const projectIds = isTiedToNode(facts) ? await locateProject(engines.swarm, project) : [];
+  const localIds = [engines.localNodeId];
+  const [path] = [...hostPaths(host), ...volumes.flatMap((volume) => volume.path ?? [])];
+  const newVolumes = volumes.filter((it) => it.nodeIds.length === 0).map((it) => it.name);
   // Compose creates containers concurrently, and each must see where the others went.
   return await engines.memory.placements.run(async () => {
     const others = await listRecords(engines.swarm);
@@ -81,6 +87,7 @@ export async function placeContainer(
       constraints,
       containers,
       volumes: volumes.map((it) => withUsers(it, others)).filter((it) => it.nodeIds.length > 0),
+      files: path === undefined ? undefined : { name: path, nodeIds: localIds },
       needsOverlay: !networks.every(isLocal),
       newestField,
       reservedBytes: Number(host.MemoryReservation) || 0,
@@ -92,20 +99,26 @@ export async function placeContainer(
         ...links.map(({ nodeIds }) => nodeIds),
         [...projectIds, ...related.project],
       ],
-      weakPreferences:
-        expectsClientHost(host) || isTestcontainer(body) ? [[engines.localNodeId]] : [],
+      weakPreferences: prefersServingNode(body, facts) ? [localIds] : [],
     };
     const staying = others.filter((record) => !replaced.includes(record));
     const usage = engines.swarm.measure((view) => measureNodes(view, staying));
     const { node, warnings } = take(chooseNode(nodes, needs, usage));
-    if (node === undefined) return undefined;
+    // Engines reject a name of one character, which earlier releases accepted.
+    if (node === undefined || name.length === 1) return undefined;
     const record = await createRecord(engines.detached(), { ...facts, nodeId: node.id });
-    return {
-      record,
-      others,
-      warnings: [...warnings, ...warnOfDistance(node.id, links, bridgeNodeIds)],
-    };
+    const distant = warnOfDistance(node.id, links, bridgeNodeIds);
+    return { record, others, newVolumes, warnings: [...warnings, ...distant] };
   });
+}
+
+/** Later containers follow a bridge network or a project's volumes, and one with a bind mount can follow only to this node. */
+function prefersServingNode(
+  body: CreateBody,
+  facts: Pick<ContainerRecord, "bridgeIds" | "project" | "volumes">,
+): boolean {
+  const isFollowed = facts.bridgeIds.length > 0 || (facts.project !== "" && isTiedToNode(facts));
+  return isFollowed || expectsClientHost(body.HostConfig ?? {}) || isTestcontainer(body);
 }
 
 function isTiedToNode({

@@ -12,7 +12,11 @@ import {
 } from "@swarmkit/spec/local-data";
 import { hasFeature } from "@swarmkit/spec/policies";
 import type { Located } from "../../../../core/docker-api/choose-node.ts";
-import { isNodeLocal, type VolumeSource } from "../../../../core/docker-api/host-dependencies.ts";
+import {
+  boundPath,
+  isNodeLocal,
+  type VolumeSource,
+} from "../../../../core/docker-api/host-dependencies.ts";
 import { hasEngine } from "../../../../core/model/engine-support.ts";
 import { ApiProblem } from "../../http/api-problem.ts";
 import type { SwarmClient } from "../../swarm/swarm-client.ts";
@@ -50,7 +54,9 @@ async function locateVolume(engines: Engines, name: string): Promise<Located | u
   }
   if (answers.some(({ value }) => !isNodeLocal(value))) return undefined;
   const users = answers.length > 1 ? await findVolumeUsers(engines, name) : [];
-  return { name, nodeIds: (users.length > 0 ? users : answers).map(({ node }) => node.id) };
+  if (users.length > 0) return { name, nodeIds: users.map(({ node }) => node.id) };
+  const paths = answers.length > 1 ? answers.flatMap(({ value }) => boundPath(value) ?? []) : [];
+  return { name, nodeIds: answers.map(({ node }) => node.id), path: paths[0] };
 }
 
 /** A service's data comes first, then that of containers, wherever it has moved. Undefined if the index cannot tell. */

@@ -1,0 +1,110 @@
+// An image name means one image in the whole swarm. If engines disagree, for example after a build on one of them, it
+// means the image that was built or tagged last, as it would on a single engine.
+
+import type { Node } from "@swarmkit/proto/types";
+import { type InspectedImage, isSameImage } from "../../../core/docker-api/image-copies.ts";
+import { hostOf } from "../../../core/model/engine-support.ts";
+import { ApiProblem, toProblem } from "../http/api-problem.ts";
+import type { Engines, NodeAnswer } from "./engines.ts";
+
+export type ImageCopy = NodeAnswer<InspectedImage>;
+
+export interface NamedImage {
+  readonly name: string;
+  /** The copies of the image that the name means, by hostname. Empty if no node knows the name. */
+  readonly current: readonly ImageCopy[];
+  /** Other images that still have the name on their nodes. */
+  readonly outdated: readonly ImageCopy[];
+  /** The error of a node that could not tell. */
+  readonly problem: ApiProblem | undefined;
+}
+
+export async function resolveImage(engines: Engines, name: string): Promise<NamedImage> {
+  const { answers, problems } = await engines.askAll<InspectedImage>(imagePath(name, "/json"));
+  const isLocal = ({ node }: ImageCopy): number => Number(node.id === engines.localNodeId);
+  const [newest] = answers.toSorted(
+    (left, right) => namedAt(right) - namedAt(left) || isLocal(right) - isLocal(left),
+  );
+  const current = answers.filter(({ value }) => newest && isSameImage(value, newest.value));
+  const outdated = answers.filter((copy) => !current.includes(copy));
+  return { name, current, outdated, problem: problems.find(({ status }) => status !== 404) };
+}
+
+/** The classic image store records no time for a pull or a load. */
+function namedAt({ value: { Created = "", Metadata } }: ImageCopy): number {
+  return Math.max(Date.parse(Created) || 0, Date.parse(Metadata?.LastTagTime ?? "") || 0);
+}
+
+/** Escapes an image name but keeps its slashes, which the route accepts. */
+export function imagePath(name: string, suffix: string): string {
+  return `/images/${name.split("/").map(encodeURIComponent).join("/")}${suffix}`;
+}
+
+export function copyOn(copies: readonly ImageCopy[], { id }: Node): ImageCopy | undefined {
+  return copies.find(({ node }) => node.id === id);
+}
+
+/** Makes `name`, in Docker's short form, mean the image of these copies. If a node fails, the others are restored. */
+export async function nameImage(
+  connected: Engines,
+  copies: readonly ImageCopy[],
+  name: string,
+): Promise<void> {
+  const engines = connected.detached();
+  const { current, outdated } = await resolveImage(engines, name);
+  const before = [...current, ...outdated];
+  const otherNames = new Set(copies.flatMap(({ value }) => value.RepoTags ?? []));
+  otherNames.delete(name);
+  const others: NamedImage[] = [];
+  for (const other of otherNames) others.push(await resolveImage(engines, other));
+  await tagAll(engines, copies, name, before);
+  // An engine keeps one tag time per image, so the image's outdated names would now count as the newest.
+  for (const other of others) {
+    for (const { node } of other.outdated) {
+      const isTagged = copyOn(copies, node)?.value.RepoTags?.includes(other.name);
+      if (isTagged) await untag(engines, node, other.name);
+    }
+  }
+}
+
+/** Takes a name that has moved from the nodes that lack its new image. */
+export async function dropOutdatedName(engines: Engines, name: string): Promise<void> {
+  for (const { node, value } of (await resolveImage(engines, name)).outdated) {
+    // An engine deletes an image with its last name, whereas a single engine would keep it for a rollback.
+    const { current } = await resolveImage(engines, value.Id);
+    const isKept = current.some((copy) => copy.value.RepoTags?.join() !== name);
+    if (isKept) await untag(engines, node, name);
+  }
+}
+
+async function tagAll(
+  engines: Engines,
+  copies: readonly ImageCopy[],
+  name: string,
+  before: readonly ImageCopy[],
+): Promise<void> {
+  for (const [index, copy] of copies.entries()) {
+    try {
+      await tag(engines, copy, name);
+    } catch (error) {
+      const cleanup = engines.detached();
+      for (const { node, value } of copies.slice(0, index)) {
+        const old = copyOn(before, node);
+        if (old !== undefined) await tag(cleanup, old, name).catch(() => undefined);
+        else if (value.RepoTags?.length) await untag(cleanup, node, name);
+      }
+      const { message, status } = toProblem(error);
+      throw new ApiProblem(status, `node ${hostOf(copy.node)}: ${message}`);
+    }
+  }
+}
+
+async function tag(engines: Engines, { node, value }: ImageCopy, repo: string): Promise<void> {
+  await engines.command(node, "POST", imagePath(value.Id, `/tag?${new URLSearchParams({ repo })}`));
+}
+
+/** Keeps an image that containers use. A failure is ignored, because a name that remains is only outdated. */
+export async function untag(engines: Engines, node: Node, name: string): Promise<void> {
+  const path = imagePath(name, "?force=1&noprune=1");
+  await engines.command(node, "DELETE", path).catch(() => undefined);
+}
