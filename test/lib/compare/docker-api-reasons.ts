@@ -29,7 +29,7 @@ export const apiReasons: readonly ApiReason[] = [
   },
   {
     what: "Containers in `docker network inspect`",
-    why: "It lists the standalone containers of all nodes, but no tasks. Docker lists both, for the node that serves the request. Use `swarmctl network inspect` to list tasks.",
+    why: "It lists the standalone containers of all nodes, but no tasks. Docker lists both, for the node that serves the request. With `--verbose`, it shows the tasks and peers of all nodes.",
     line: /^docker network inspect/,
     setting: /\.(Containers|Peers)\b/,
   },
