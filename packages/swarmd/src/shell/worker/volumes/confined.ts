@@ -1,7 +1,12 @@
 // Runs a program as root with access to one volume and nothing else of value. Containers and archives control a
 // volume's symbolic links, and a running container can swap a directory for a link at any moment, so no check of paths
 // could keep tar or rsync inside the volume. A separate root directory does.
-import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import {
+  type ChildProcess,
+  type ChildProcessWithoutNullStreams,
+  spawn,
+  spawnSync,
+} from "node:child_process";
 import { once } from "node:events";
 import type { Duplex, Readable, Writable } from "node:stream";
 import { startAsUsual } from "../../base/priority.ts";
@@ -9,13 +14,19 @@ import { VolumeError } from "./volume-error.ts";
 
 const errorCharactersMax = 2000;
 
-/** The new root has the volume, read-only copies of the system's programs, and /dev/null. */
+const environment = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C" };
+
+/**
+ * The new root has the volume, read-only copies of the system's programs, and /dev/null. The volume's options are set by
+ * a remount, because before util-linux 2.33, a bind mount ignores all options except `ro`.
+ */
 const enterVolume = `
 set -e
 cd "$1"
 mount -n -t tmpfs -o size=1m,mode=755 confined /tmp
 mkdir /tmp/volume /tmp/dev
-mount -n --no-canonicalize --bind -o "$2,nodev,nosuid" . /tmp/volume
+mount -n --no-canonicalize --bind . /tmp/volume
+mount -n --no-canonicalize -o "remount,bind,$2,nodev,nosuid" . /tmp/volume
 for name in usr bin sbin lib lib64; do
   if [ -L "/$name" ]; then cp -P "/$name" /tmp
   elif [ -d "/$name" ]; then mkdir "/tmp/$name"; mount -n --bind -o ro "/$name" "/tmp/$name"
@@ -27,6 +38,19 @@ script=$3
 shift 3
 exec chroot /tmp sh -c "cd /volume; $script" sh "$@"
 `;
+
+/**
+ * Replaces `setpriv --pdeathsig`, which util-linux has only since 2.33. A subshell waits on descriptor 4, whose other end
+ * belongs to swarmd. It receives a line once the program has exited, and the end of the input if swarmd exits first.
+ */
+const stopWithParent = `
+signal=$1
+shift
+(trap '' HUP TERM; read -r line <&4 || kill -s "$signal" $$) < /dev/null > /dev/null 2>&1 3>&- &
+exec "$@" 4<&-
+`;
+
+let hasParentDeathSignal: boolean | undefined;
 
 export interface ConfinedOptions {
   /** The volume's directory on the host. It is the script's working directory, /volume. */
@@ -78,14 +102,8 @@ export function startConfined(options: ConfinedOptions): Confined {
 
 /** Starts a program without confinement, so it must not open any file of a volume. */
 export function startProgram(command: readonly string[], options: ProgramOptions): Confined {
-  const { usesSocket = false, stopSignal, signal } = options;
-  const child = startAsUsual(() =>
-    // No transfer may outlive swarmd, because the next swarmd would not know about it.
-    spawn("setpriv", ["--pdeathsig", stopSignal, ...command], {
-      env: { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C" },
-      stdio: ["pipe", "pipe", "pipe", usesSocket ? "pipe" : "ignore"],
-    }),
-  );
+  const { stopSignal, signal } = options;
+  const child = startAsUsual(() => spawnTied(command, options));
   // Without free descriptors there are no pipes, and an error event follows.
   if (child.stdio === undefined) {
     child.once("error", () => undefined);
@@ -111,6 +129,26 @@ export function startProgram(command: readonly string[], options: ProgramOptions
     .finally(() => signal.removeEventListener("abort", kill));
   finished.catch(() => undefined);
   return { input, output, stdout, errors: () => errors, finished };
+}
+
+/** No transfer may outlive swarmd, because the next swarmd would not know about it. */
+function spawnTied(
+  command: readonly string[],
+  { usesSocket = false, stopSignal }: ProgramOptions,
+): ChildProcess {
+  const env = environment;
+  const stdio = ["pipe", "pipe", "pipe", usesSocket ? "pipe" : "ignore"] as const;
+  const tie = ["--pdeathsig", stopSignal];
+  hasParentDeathSignal ??=
+    spawnSync("setpriv", [...tie, "true"], { env, stdio: "ignore" }).status === 0;
+  if (hasParentDeathSignal)
+    return spawn("setpriv", [...tie, ...command], { env, stdio: [...stdio] });
+  const words = ["-c", stopWithParent, "sh", stopSignal, ...command];
+  const child = spawn("sh", words, { env, stdio: [...stdio, "pipe"] });
+  const watcher = child.stdio?.[4] as Duplex | undefined;
+  watcher?.on("error", () => undefined);
+  child.once("exit", () => watcher?.end("\n"));
+  return child;
 }
 
 /** Runs a script that needs no input, and returns its short output. */
