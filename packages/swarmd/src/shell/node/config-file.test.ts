@@ -96,6 +96,14 @@ test("a file that is missing, or another one, is refused with what to do", () =>
   expect(() => run("#".repeat(1_000_001))).toThrow("is larger than 1000000 bytes");
 });
 
+test.each([
+  ["--config-file", 1_000_000],
+  ["--unlock-key-file", 2 ** 24],
+  ["--signature-keys", 2 ** 24],
+])("%s stops reading an endless device", (flag, bytes) => {
+  expect(() => parseFlags([flag, "/dev/zero"])).toThrow(`is larger than ${bytes} bytes`);
+});
+
 test("a secret that everybody can read is warned of, without the secret", () => {
   expect(run(text).warning).toBeUndefined();
   chmodSync(file, 0o644);

@@ -1,7 +1,8 @@
 // Reads flags from a file, which keeps them out of the process list. Command-line flags take precedence.
-import { readFileSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { type KnownSetting, parseSettings, type Setting } from "@swarmkit/spec/swarmd-settings";
 import type { Command, Option } from "commander";
+import { FileTooLarge, readBoundedFileSync } from "../base/bounded-file.ts";
 import { SwarmdError } from "../base/errors.ts";
 
 /** A file that sets every flag is about 2 kB. */
@@ -104,10 +105,13 @@ function readText(path: string): string {
 }
 
 function readBytes(path: string): Buffer {
-  let bytes: Buffer;
   try {
-    bytes = readFileSync(path);
+    return readBoundedFileSync(path, fileBytesMax);
   } catch (error) {
+    if (error instanceof FileTooLarge) {
+      const remedy = "check that the path is correct";
+      throw invalid(`--config-file ${path} is larger than ${fileBytesMax} bytes: ${remedy}`);
+    }
     const reason = (error as Error).message;
     const remedy =
       "create it with one flag per line, for example: listen-remote-api = 10.0.0.1:4242";
@@ -115,10 +119,6 @@ function readBytes(path: string): Buffer {
     const what = isMissing ? `does not exist: ${remedy}` : `cannot be read: ${reason}`;
     throw invalid(`--config-file ${path} ${what}`, error);
   }
-  if (bytes.length <= fileBytesMax) return bytes;
-  throw invalid(
-    `--config-file ${path} is larger than ${fileBytesMax} bytes: check that the path is correct`,
-  );
 }
 
 function invalid(message: string, cause?: unknown): SwarmdError {

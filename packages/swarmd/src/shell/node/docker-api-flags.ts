@@ -1,9 +1,9 @@
 // Flags for the Docker API's listen addresses and access control.
 import { X509Certificate } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { createSecureContext } from "node:tls";
 import type { Command } from "commander";
 import { parseHostPort } from "../base/address.ts";
+import { readBoundedFileSync } from "../base/bounded-file.ts";
 import { SwarmdError } from "../base/errors.ts";
 import type { DockerApiAddress } from "../base/swarmd-flags.ts";
 import { findGroupId } from "./flag-sources.ts";
@@ -118,7 +118,7 @@ function isCertificate(pem: string): boolean {
 
 function readPem(flag: string, path: string): string {
   try {
-    return readFileSync(path, "utf8");
+    return readBoundedFileSync(path).toString();
   } catch (error) {
     throw invalid(`${flag} ${path} cannot be read: ${(error as Error).message}`);
   }

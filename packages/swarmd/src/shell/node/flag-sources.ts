@@ -1,5 +1,5 @@
 // Resolves flag values that refer to something else: a key in a file or the environment, or a group on this host.
-import { readFileSync } from "node:fs";
+import { readBoundedFileSync } from "../base/bounded-file.ts";
 import { SwarmdError } from "../base/errors.ts";
 
 /** Environment variable that supplies the unlock key without exposing it in the process list. */
@@ -10,7 +10,7 @@ const groupFile = "/etc/group";
 /** Reads a file and trims surrounding whitespace. Throws `flag-invalid`. */
 export function readTextFile(flag: string, path: string): string {
   try {
-    return readFileSync(path, "utf8").trim();
+    return readBoundedFileSync(path).toString().trim();
   } catch (error) {
     throw invalid(`${flag} ${path} cannot be read: ${(error as Error).message}`, error);
   }

@@ -4,7 +4,8 @@ import { request as requestPlain } from "node:http";
 import { type RequestOptions, request as requestTls } from "node:https";
 import { join } from "node:path";
 import { type Outcome, refuse, succeed } from "../../core/lib/outcome.ts";
-import { readFileIfAny } from "../base/atomic-file.ts";
+import { readBoundedFile } from "../base/bounded-file.ts";
+import { toDiskError } from "../base/disk-error.ts";
 import type { PostOptions } from "../base/http-post.ts";
 import { messageOf } from "../base/message-of.ts";
 
@@ -36,8 +37,8 @@ export async function findSpecAddress(
     for (const extension of [".spec", ".json"]) {
       for (const file of [name + extension, join(name, name + extension)]) {
         const path = join(directory, file);
-        const bytes = await readFileIfAny(path);
-        if (bytes !== undefined) return await readSpec(path, Buffer.from(bytes).toString("utf8"));
+        const bytes = await readIfAny(path);
+        if (bytes !== undefined) return await readSpec(path, bytes.toString("utf8"));
       }
     }
   }
@@ -71,9 +72,18 @@ async function readJson(text: string): Promise<PluginAddress> {
 
 async function readNamed(path: unknown): Promise<Buffer | undefined> {
   if (typeof path !== "string" || path === "") return undefined;
-  const bytes = await readFileIfAny(path);
+  const bytes = await readIfAny(path);
   if (bytes === undefined) throw new Error(`${path} does not exist`);
-  return Buffer.from(bytes);
+  return bytes;
+}
+
+async function readIfAny(path: string): Promise<Buffer | undefined> {
+  try {
+    return await readBoundedFile(path);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
+    throw toDiskError(error, "read", path);
+  }
 }
 
 function parseAddress(text: string): PluginAddress {

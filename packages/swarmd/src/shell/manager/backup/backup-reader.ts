@@ -1,6 +1,6 @@
 import { createHash, type Hash } from "node:crypto";
 import { createReadStream } from "node:fs";
-import { type FileHandle, open } from "node:fs/promises";
+import { type FileHandle, open, stat } from "node:fs/promises";
 import { setImmediate } from "node:timers/promises";
 import { getCodec } from "@swarmkit/proto";
 import type { StoreSnapshot } from "@swarmkit/proto/types";
@@ -30,10 +30,15 @@ export interface Backup {
   readonly store: StoreSnapshot;
 }
 
-/** Returns the hex SHA-256 of a file, which identifies a backup. Rejects with a disk error. */
+/** Returns the hex SHA-256 of a file, which identifies a backup. Rejects with `backup-invalid` or a disk error. */
 export async function findFileDigest(path: string): Promise<string> {
   const hash = createHash("sha256");
   try {
+    // A restore reads the backup twice, which a pipe does not allow, and a device may never end.
+    if (!(await stat(path)).isFile()) {
+      const why = "it is not a regular file; save the backup to a file first";
+      throw new SwarmdError("backup-invalid", `cannot use the backup ${path}: ${why}`);
+    }
     for await (const chunk of createReadStream(path)) hash.update(chunk);
   } catch (error) {
     throw toDiskError(error, "read the backup", path);

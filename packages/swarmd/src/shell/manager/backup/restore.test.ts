@@ -193,6 +193,13 @@ test("a backup without a root key, or without a cluster, is refused", async () =
   await refuseHalfRestore(state.paths);
 });
 
+test("a device is refused without being read", async () => {
+  await expect(prepareRestore({ ...options, file: "/dev/zero" })).rejects.toMatchObject({
+    code: "backup-invalid",
+    message: expect.stringContaining("it is not a regular file"),
+  });
+});
+
 test("a restore that was cut short is refused to others and done again", async () => {
   await writeFile(options.file, storeOf([cluster]));
   const { certificates, nodeCertificate, raft, root, snapshots, wal } = state.paths;

@@ -1,9 +1,10 @@
 // Finds the devices in the engine's Container Device Interface (CDI) spec files. The engine lists them itself only
 // from API 1.50 on, and without the device nodes that show which names mean the same device.
-import { readdir, readFile, stat } from "node:fs/promises";
+import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { GenericResource } from "@swarmkit/proto/types";
 import { type CdiSpec, listCdiDevices, parseCdiSpec } from "@swarmkit/spec/cdi";
+import { readBoundedFile } from "../../base/bounded-file.ts";
 import type { Logger } from "../../base/log.ts";
 
 const fileBytesMax = 1024 * 1024;
@@ -42,7 +43,7 @@ export class CdiDevices {
     const version = `${ctimeMs} ${size}`;
     const known = this.#files.get(path);
     if (known?.version === version) return known;
-    const text = size > fileBytesMax ? "" : await readFile(path, "utf8").catch(() => "");
+    const text = await readBoundedFile(path, fileBytesMax).then(String, () => "");
     const spec = parseCdiSpec(text);
     if (spec === undefined)
       this.#log.warn("ignoring a CDI spec that is unreadable, invalid or larger than 1 MiB", {
