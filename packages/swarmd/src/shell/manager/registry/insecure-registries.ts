@@ -1,8 +1,8 @@
 // Finds the registries that this host's Docker Engine accepts with any certificate or over plain HTTP.
 import { lookup } from "node:dns/promises";
-import { readFile } from "node:fs/promises";
 import { BlockList, isIPv6 } from "node:net";
 import { join } from "node:path";
+import { readBoundedFile } from "../../base/bounded-file.ts";
 import { fieldOf, parseObject } from "../../base/json-fields.ts";
 import { httpGet } from "./http-get.ts";
 
@@ -43,7 +43,7 @@ export async function isInsecureHost(host: string, entries: readonly string[]): 
 }
 
 async function readFromFile(path: string): Promise<readonly unknown[]> {
-  return toList(fieldOf(parseObject(await readFile(path)), "insecure-registries"));
+  return toList(fieldOf(parseObject(await readBoundedFile(path)), "insecure-registries"));
 }
 
 /** Only the running engine knows the settings from its command line or from another configuration file. */

@@ -1,7 +1,8 @@
 // TLS contexts for registries. They are cached, because parsing CA certificates blocks the thread that also runs Raft.
-import { readdir, readFile } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { createSecureContext, type SecureContext } from "node:tls";
+import { readBoundedFile } from "../../base/bounded-file.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import { listSystemRoots } from "../../tls/system-roots.ts";
 
@@ -46,7 +47,7 @@ export class TlsContexts {
 async function readFiles(directory: string): Promise<RegistryFiles> {
   const names = (await readdir(directory).catch(() => [])).sort();
   const read = (name: string): Promise<string> =>
-    readFile(join(directory, name), "utf8").catch(() => "");
+    readBoundedFile(join(directory, name)).then(String, () => "");
   const authorities = await Promise.all(names.filter((name) => name.endsWith(".crt")).map(read));
   for (const name of names.filter((candidate) => candidate.endsWith(".cert"))) {
     const [cert, key] = await Promise.all([read(name), read(name.replace(/cert$/, "key"))]);
