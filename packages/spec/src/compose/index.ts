@@ -22,5 +22,6 @@ export {
 export { formatPlace, type Place } from "./source/place.ts";
 export { type Problem, Problems } from "./source/problems.ts";
 export { readYaml } from "./source/read-yaml.ts";
+export { Budget } from "./source/size.ts";
 export type { Entry, MappingNode, Tree } from "./source/tree.ts";
 export { formatProject, toPlainProject } from "./to-output.ts";

@@ -6,7 +6,7 @@ import { interpolateTree } from "../source/interpolate-tree.ts";
 import { folderOf, resolvePath } from "../source/paths.ts";
 import type { Place } from "../source/place.ts";
 import type { Problems } from "../source/problems.ts";
-import { readYaml } from "../source/read-yaml.ts";
+import { readYamlWithin } from "../source/read-yaml.ts";
 import { type Budget, checkSize, LimitExceeded, Sizes } from "../source/size.ts";
 import type { Tree } from "../source/tree.ts";
 import { isBundle, toCompose } from "./bundle.ts";
@@ -65,7 +65,7 @@ export class FileLoader {
   *readDocuments(path: string): Loading<readonly Tree[]> {
     const known = this.#documents.get(path);
     if (known !== undefined) return known;
-    const { problems } = this.#options;
+    const { problems, budget } = this.#options;
     const name = this.#nameOf(path);
     if (this.#documents.size >= filesMax) {
       throw new LimitExceeded(
@@ -74,7 +74,7 @@ export class FileLoader {
       );
     }
     const text = yield* readNeeded(path, { problems, what: `${name} cannot be read` });
-    const read = text === undefined ? [] : readYaml({ name, text }, problems);
+    const read = text === undefined ? [] : readYamlWithin(budget, { name, text }, problems);
     const documents = read.map((tree) => (isBundle(tree) ? toCompose(tree) : tree));
     this.#documents.set(path, documents);
     return documents;
@@ -187,7 +187,8 @@ export class FileLoader {
     envFiles: readonly string[] | undefined,
     { folder, variables }: FileScope,
   ): Loading<ComposeFile> {
-    const context = { variables, problems: this.#options.problems };
+    const { problems, budget } = this.#options;
+    const context = { variables, problems, budget };
     const more =
       envFiles === undefined
         ? yield* readDotEnv(folder, context)

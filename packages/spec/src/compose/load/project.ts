@@ -137,17 +137,24 @@ function* settle(
   let variables = shell;
   if (isNamed) {
     variables = shell.with(
-      yield* recording(readVariableFiles(envFiles.map(resolve), { variables, problems }), read),
+      yield* recording(
+        readVariableFiles(envFiles.map(resolve), { variables, problems, budget }),
+        read,
+      ),
     );
   } else if (!isOff)
-    variables = shell.with(yield* recording(readDotEnv(start, { variables, problems }), read));
+    variables = shell.with(
+      yield* recording(readDotEnv(start, { variables, problems, budget }), read),
+    );
   const { files, origin } = yield* findFiles(options, { variables, resolve, problems });
   const first = files.find((file) => file !== "-");
   if (files.length === 0) return undefined;
   const given = options.projectFolder;
   const folder = given === undefined ? folderOf(first ?? `${start}/-`) : resolve(given);
   if (!isNamed && !isOff && folder !== start) {
-    variables = variables.with(yield* recording(readDotEnv(folder, { variables, problems }), read));
+    variables = variables.with(
+      yield* recording(readDotEnv(folder, { variables, problems, budget }), read),
+    );
   }
   const showPath = (path: string): string =>
     path.startsWith(`${start}/`) ? path.slice(start.length + 1) : path;

@@ -3,6 +3,7 @@ import { invalidEncoding } from "../source/encoding.ts";
 import { parseEnvFile } from "../source/env-file.ts";
 import type { Lookup } from "../source/interpolate.ts";
 import type { Problems } from "../source/problems.ts";
+import type { Budget } from "../source/size.ts";
 import type { Loading } from "./files.ts";
 import { readIfThere, readNeeded } from "./files.ts";
 
@@ -27,12 +28,13 @@ export class Variables {
 interface Context {
   readonly variables: Variables;
   readonly problems: Problems;
+  readonly budget: Budget;
 }
 
 /** Reads variables from several files. Later files take precedence. */
 export function* readVariableFiles(
   paths: readonly string[],
-  { variables, problems }: Context,
+  { variables, problems, budget }: Context,
 ): Loading<Lookup> {
   const files = new Map<string, VariableFile>();
   const found: Lookup = (name) => files.get(name)?.lookup(name);
@@ -41,16 +43,22 @@ export function* readVariableFiles(
     const text = yield* readNeeded(path, { problems, what });
     if (text === undefined) continue;
     const file = parseVariables({ path, text }, variables.with(found).lookup, problems);
+    budget.spendVariables(file.names.length, path);
     for (const name of file.names) files.set(name, file);
   }
   return found;
 }
 
 /** Reads the `.env` file in a directory, if it exists. */
-export function* readDotEnv(folder: string, { variables, problems }: Context): Loading<Lookup> {
+export function* readDotEnv(
+  folder: string,
+  { variables, problems, budget }: Context,
+): Loading<Lookup> {
   const path = `${folder === "/" ? "" : folder}/.env`;
   const text = (yield* readIfThere(path, problems)) ?? "";
-  return parseVariables({ path, text }, variables.lookup, problems).lookup;
+  const { names, lookup } = parseVariables({ path, text }, variables.lookup, problems);
+  budget.spendVariables(names.length, path);
+  return lookup;
 }
 
 export interface VariableFile {

@@ -1,136 +1,119 @@
 // Parses YAML the way Compose and Ansible do. Their parsers descend from libyaml, which accepts more than the YAML 1.2
 // grammar of our library. The text is never rewritten, so every offset refers to the user's file.
-import type { Document, YAMLError } from "yaml";
-import { Composer, CST, Lexer, Parser } from "yaml";
+import { Composer, CST, type Document, type ErrorCode, Parser } from "yaml";
+import { lexYaml } from "./lex-yaml.ts";
+import { PackedSyntax } from "./packed-syntax.ts";
+import type { Place } from "./place.ts";
+import { type Budget, depthMax, LimitExceeded, nestedTooDeeply } from "./size.ts";
+import { surveyYaml } from "./survey-yaml.ts";
+import { explainYamlError, type SyntaxFault, type YamlFault } from "./yaml-errors.ts";
 
-export interface ParsedYaml {
-  readonly documents: readonly Document.Parsed[];
-  /** The first syntax error in the text. */
-  readonly error: YAMLError | undefined;
-  /** Offset of the quote or bracket that is probably unclosed. The parser only reports an error further down. */
-  readonly unclosed: number | undefined;
+/** How much of the syntax tree is built before it is packed. Few files are this long. */
+const unpackedLexemesMax = 20_000;
+/** The library takes over 100 bytes for each line. Within the size limit of a file, only empty lines can exceed this. */
+const blockScalarLinesMax = 2 ** 23;
+
+/** The first syntax error in a text. */
+export class InvalidYaml extends Error {
+  readonly fault: YamlFault;
+
+  constructor(fault: YamlFault) {
+    super(fault.why);
+    this.fault = fault;
+  }
 }
 
-export function parseYaml(text: string): ParsedYaml {
-  const delimiters = new Delimiters(text);
+interface Source {
+  readonly text: string;
+  readonly placeAt: (offset: number) => Place;
+}
+
+/** Charges the values to `budget` before it yields the first document. Throws InvalidYaml and LimitExceeded. */
+export function* parseYaml(source: Source, budget: Budget): Generator<Document.Parsed> {
+  const { text, placeAt } = source;
+  const { unclosed, invalidBefore } = surveyYaml(text, (offset) =>
+    budget.spendWritten(1, () => placeAt(offset)),
+  );
+  let invalid: InvalidYaml | undefined;
+  const fail = (fault: SyntaxFault): never => {
+    // The composer catches the exception in each enclosing collection, and reports it as another error.
+    invalid ??= new InvalidYaml(explainYamlError(fault, unclosed, text));
+    throw invalid;
+  };
+  const composer = createComposer((fault) => isTolerated(fault, text) || fail(fault));
+  for (const token of tokenize(source, invalidBefore)) {
+    if (token.type === "error") fail(toFault(token, "UNEXPECTED_TOKEN", token.message));
+    yield* composer.next(token);
+  }
+  if (invalidBefore !== undefined) fail(toFault(invalidBefore, "UNEXPECTED_TOKEN", ""));
+  yield* composer.end();
+}
+
+type ErrorSource =
+  | number
+  | readonly number[]
+  | { readonly offset: number; readonly source?: string };
+
+/** Replaces the composer's private handler, which would keep every error and warning, each with a stack trace. */
+function createComposer(onFault: (fault: SyntaxFault) => void): Composer {
   const composer = new Composer({ schema: "failsafe", uniqueKeys: false, strict: false });
-  const documents = [...composer.compose(tokenize(text, delimiters))];
-  const error = documents.flatMap(({ errors }) => errors).find((it) => !isTolerated(it, text));
-  return { documents, error, unclosed: delimiters.unclosed };
+  const onError = (at: ErrorSource, code: ErrorCode, message: string, isWarning = false): void => {
+    if (!isWarning) onFault(toFault(at, code, message));
+  };
+  Object.assign(composer, { onError });
+  return composer;
+}
+
+function toFault(at: ErrorSource, code: ErrorCode, message: string): SyntaxFault {
+  if (typeof at === "number") return { code, message, pos: [at, at + 1] };
+  if (!("offset" in at)) return { code, message, pos: [at[0] ?? 0, at[1] ?? 0] };
+  return { code, message, pos: [at.offset, at.offset + (at.source?.length ?? 1)] };
 }
 
 /** Tolerates a comment directly after a token, and the escape `\'`. */
-function isTolerated({ code, pos: [at] }: YAMLError, text: string): boolean {
+function isTolerated({ code, pos: [at] }: SyntaxFault, text: string): boolean {
   if (code === "MISSING_CHAR") return text[at] === "#";
   return code === "BAD_DQ_ESCAPE" && text[at + 1] === "'";
 }
 
-function* tokenize(text: string, delimiters: Delimiters): Generator<CST.Token> {
+function* tokenize({ text, placeAt }: Source, end = text.length): Generator<CST.Token> {
   const parser = new Parser();
+  const syntax = new PackedSyntax(text);
+  let lexemes = 0;
   let isScalar = false;
-  for (const lexeme of new LenientLexer().lex(text)) {
+  for (const lexeme of lexYaml(text)) {
+    const { offset, stack } = parser;
+    if (offset > end) break;
     const type: string | null = isScalar ? null : CST.tokenType(lexeme);
     isScalar = type === "scalar";
-    const { offset } = parser;
-    delimiters.note(type, lexeme, offset);
     if (type === "block-scalar-header" && beginsLine(text, offset)) {
       // libyaml allows a `|` in the same column as its key, but this parser needs it one column further right.
       yield* parser.next(" ");
       parser.offset = offset;
     }
-    yield* parser.next(lexeme);
+    if (stack.at(-1)?.type === "block-scalar" && hasTooManyLines(lexeme)) {
+      const why = `a string has more than ${blockScalarLinesMax} lines`;
+      throw new LimitExceeded(placeAt(offset), why);
+    }
+    for (const token of parser.next(lexeme)) yield syntax.restore(token);
+    // The document is at the bottom of the stack.
+    const tooDeep = stack[depthMax + 1];
+    if (tooDeep !== undefined) throw nestedTooDeeply(placeAt(tooDeep.offset));
+    lexemes += 1;
+    if (lexemes % unpackedLexemesMax === 0) syntax.pack(parser);
   }
-  yield* parser.end();
+  for (const token of parser.end()) yield syntax.restore(token);
+}
+
+function hasTooManyLines(text: string): boolean {
+  if (text.length <= blockScalarLinesMax) return false;
+  let lines = 0;
+  for (let at = text.indexOf("\n"); at !== -1; at = text.indexOf("\n", at + 1)) lines += 1;
+  return lines > blockScalarLinesMax;
 }
 
 function beginsLine(text: string, offset: number): boolean {
   let start = offset;
   while (text[start - 1] === " ") start -= 1;
   return text[start - 1] === "\n";
-}
-
-type Step<T> = Generator<string, T>;
-
-/** Private lexer members that the library has no options for. Its version is pinned, and tests fail if they change. */
-interface LexerInternals extends Pick<Lexer, "lex"> {
-  readonly buffer: string;
-  readonly pos: number;
-  readonly flowLevel: number;
-  /** The minimum indentation of a continuation line. */
-  indentNext: number;
-  parseFlowCollection(): Step<unknown>;
-  parseQuotedScalar(): Step<unknown>;
-  pushIndicators(): Step<number>;
-  pushUntil(isEnd: (character: string) => boolean): Step<number>;
-  pushCount(count: number): Step<number>;
-}
-
-const BaseLexer = Lexer as unknown as new () => LexerInternals;
-const aliasAsKey = /\*[^\s,[\]{}]+?(?=:\s)/y;
-const dashInFlow = /-[,\]}]/y;
-
-class LenientLexer extends BaseLexer {
-  override parseFlowCollection(): Step<unknown> {
-    return this.#ignoreIndentation(super.parseFlowCollection());
-  }
-
-  override parseQuotedScalar(): Step<unknown> {
-    return this.#ignoreIndentation(super.parseQuotedScalar());
-  }
-
-  /** The dash in `[cat, -]` is a string. */
-  override pushIndicators(): Step<number> {
-    const isString = this.flowLevel > 0 && this.#match(dashInFlow) > 0;
-    return isString ? this.pushCount(0) : super.pushIndicators();
-  }
-
-  /** The colon in `*name: value` is not part of the name. */
-  override pushUntil(isEnd: (character: string) => boolean): Step<number> {
-    const length = this.#match(aliasAsKey);
-    return length > 0 ? this.pushCount(length) : super.pushUntil(isEnd);
-  }
-
-  *#ignoreIndentation(step: Step<unknown>): Step<unknown> {
-    const { indentNext } = this;
-    this.indentNext = 0;
-    const next = yield* step;
-    this.indentNext = indentNext;
-    return next;
-  }
-
-  #match(pattern: RegExp): number {
-    pattern.lastIndex = this.pos;
-    return pattern.exec(this.buffer)?.[0].length ?? 0;
-  }
-}
-
-const afterValue = /[ \t]*(?:[\r\n#,:\]}]|$)/y;
-
-/** With indentation ignored, an unclosed quote or bracket swallows the following lines. This finds where it opened. */
-class Delimiters {
-  readonly #text: string;
-  readonly #brackets: number[] = [];
-  #first: number | undefined;
-
-  constructor(text: string) {
-    this.#text = text;
-  }
-
-  get unclosed(): number | undefined {
-    return this.#first ?? this.#brackets.at(-1);
-  }
-
-  note(type: string | null, lexeme: string, offset: number): void {
-    if (type === "flow-seq-start" || type === "flow-map-start") this.#brackets.push(offset);
-    else if (type === "flow-seq-end" || type === "flow-map-end") {
-      const start = this.#brackets.pop();
-      const opening = lexeme === "]" ? "[" : "{";
-      if (start !== undefined && this.#text[start] !== opening) this.#first ??= start;
-    } else if (type === "single-quoted-scalar" || type === "double-quoted-scalar") {
-      afterValue.lastIndex = offset + lexeme.length;
-      const isClosed = lexeme.length > 1 && lexeme.at(-1) === lexeme[0];
-      const endsAtOtherValue = lexeme.includes("\n") && !afterValue.test(this.#text);
-      if (!isClosed || endsAtOtherValue) this.#first ??= offset;
-    }
-  }
 }

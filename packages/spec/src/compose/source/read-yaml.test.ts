@@ -3,10 +3,11 @@ import { describe, expect, test } from "vitest";
 import { toRaw } from "../shape/raw.ts";
 import { Problems } from "./problems.ts";
 import { readYaml } from "./read-yaml.ts";
+import { Budget } from "./size.ts";
 
-function read(text: string) {
+function read(text: string, budget?: Budget) {
   const problems = new Problems();
-  const trees = readYaml({ name: "a.yml", text }, problems);
+  const trees = readYaml({ name: "a.yml", text }, problems, budget);
   const faults = problems.all.map(({ place, why }) => `${place?.line}:${place?.column} ${why}`);
   return { trees, faults };
 }
@@ -73,6 +74,52 @@ describe("a large file of YAML", () => {
     );
     expect(read(levels.join("\n")).faults).toEqual([
       expect.stringContaining("it expands to more than 1000000 values"),
+    ]);
+  });
+
+  test.each([
+    ["- a\n- b\n- c\n- @", "4:1"],
+    ["a: &a {x: 1, y: 1}\nb: @", "2:2"],
+    ["[a, b, c, @", "1:11"],
+    ["a\n---\n---\n---\n---\n@", "5:1"],
+  ])("is refused before it is parsed when %j exceeds a shared budget", (text, place) => {
+    const budget = new Budget();
+    budget.spendWritten(999_996, () => expect.unreachable());
+    expect(read(text, budget).faults).toEqual([`${place} it expands to more than 1000000 values`]);
+  });
+
+  test("charges merged entries to a shared budget", () => {
+    const text = "a: &a {x: 1, y: 1, z: 1}\nb: {<<: *a}";
+    const faultsWith = (room: number) => {
+      const budget = new Budget();
+      budget.spendWritten(1_000_000 - room, () => expect.unreachable());
+      return read(text, budget).faults.length;
+    };
+    expect([faultsWith(9), faultsWith(8)]).toEqual([0, 1]);
+  });
+
+  test.each([
+    ["[", "1:101 it is nested more than 100 levels deep"],
+    ["- ", "1:201 it is nested more than 100 levels deep"],
+    ["]", "1:1 unexpected text"],
+    ["&a ", "1:4 A node can have at most one anchor"],
+  ])("of nothing but %j is refused at the first fault", (piece, fault) => {
+    expect(read(piece.repeat(5000)).faults).toEqual([fault]);
+  });
+
+  test.each(["\n", "\r\n", "\r"])("keeps values and lines around long gaps of %j", (end) => {
+    const gap = "\n \t\n# a: [\n    # b".repeat(400);
+    const blank = "\n".repeat(1200);
+    const text =
+      `${gap}\na:${gap}\n  - b${gap}\n  - [c,${gap}\n d]\ne:${gap}\nf: |${blank} g${gap}\n`
+        .replace(/g\n \t/, "g\n")
+        .replaceAll("\n", end);
+    const { trees, faults } = read(text);
+    expect(faults).toEqual([]);
+    const entries = { a: ["b", ["c", "d"]], e: null, f: `${blank.slice(1)}g\n` };
+    expect(trees.map(toRaw)).toEqual([new Map(Object.entries(entries))]);
+    expect(read(`${text}h: *h`).faults).toEqual([
+      `${text.split(end).length}:4 there is no anchor &h before it`,
     ]);
   });
 

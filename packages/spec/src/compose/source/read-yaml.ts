@@ -2,16 +2,12 @@
 
 import type { Alias, Node, Pair, Scalar, YAMLMap } from "yaml";
 import { isAlias, isMap, isScalar, isSeq, LineCounter } from "yaml";
-import { parseYaml } from "./parse-yaml.ts";
+import { InvalidYaml, parseYaml } from "./parse-yaml.ts";
 import type { Place } from "./place.ts";
 import type { Problems, ProblemText } from "./problems.ts";
 import { readScalar, readScalarText, type YamlSource } from "./read-scalar.ts";
-import { Budget, LimitExceeded, type Size } from "./size.ts";
+import { Budget, depthMax, LimitExceeded, nestedTooDeeply, type Size } from "./size.ts";
 import type { Entry, Mark, Tree } from "./tree.ts";
-import { explainYamlError } from "./yaml-errors.ts";
-
-/** Maximum nesting depth, including levels reached through aliases. */
-const depthMax = 100;
 
 interface YamlFile {
   /** The file name to show in messages. */
@@ -19,34 +15,61 @@ interface YamlFile {
   readonly text: string;
 }
 
-/** Returns the non-empty documents of a file. Errors are reported to `problems`. */
-export function readYaml(file: YamlFile, problems: Problems): readonly Tree[] {
-  // The library does not accept a lone CR as a line ending. This replacement preserves all offsets.
-  const text = file.text.replace(/\r(?!\n)/g, "\n");
-  const lines = new LineCounter();
-  lines.addNewLine(0);
-  for (const { index } of text.matchAll(/\n/g)) lines.addNewLine(index + 1);
-  const placeAt = (offset: number): Place => {
-    const { line, col } = lines.linePos(offset);
-    return { file: file.name, line, column: col };
-  };
-  const { documents, error, unclosed } = parseYaml(text);
-  if (error !== undefined) {
-    const { offset, ...explanation } = explainYamlError(error, unclosed, text);
-    problems.refuse(placeAt(offset), explanation);
-    return [];
-  }
-  // As in Compose, an anchor is valid in later documents too.
-  const reader = new TreeReader({ text, placeAt, problems });
+/**
+ * Returns the non-empty documents of a file. Errors are reported to `problems`. Files that share a budget are limited
+ * together.
+ */
+export function readYaml(
+  file: YamlFile,
+  problems: Problems,
+  budget: Budget = new Budget(),
+): readonly Tree[] {
   try {
-    return documents
-      .flatMap(({ contents }) => (contents === null ? [] : [reader.read(contents)]))
-      .filter(({ kind }) => kind !== "nothing");
+    return readYamlWithin(budget, file, problems);
   } catch (failure) {
     if (!(failure instanceof LimitExceeded)) throw failure;
     failure.report(problems);
     return [];
   }
+}
+
+/** Like `readYaml`, but throws LimitExceeded. */
+export function readYamlWithin(
+  budget: Budget,
+  file: YamlFile,
+  problems: Problems,
+): readonly Tree[] {
+  // The library does not accept a lone CR as a line ending. This replacement preserves all offsets.
+  const text = file.text.replace(/\r(?!\n)/g, "\n");
+  const source = { text, placeAt: indexLines(file.name, text), problems };
+  // As in Compose, an anchor is valid in later documents too.
+  const reader = new TreeReader(source, budget);
+  const trees: Tree[] = [];
+  try {
+    for (const { contents } of parseYaml(source, budget)) {
+      const tree = contents === null ? undefined : reader.read(contents);
+      if (tree !== undefined && tree.kind !== "nothing") trees.push(tree);
+    }
+    return trees;
+  } catch (failure) {
+    if (!(failure instanceof InvalidYaml)) throw failure;
+    const { offset, ...explanation } = failure.fault;
+    problems.refuse(source.placeAt(offset), explanation);
+    return [];
+  }
+}
+
+/** Indexes only as many lines as the offsets require. */
+function indexLines(file: string, text: string): (offset: number) => Place {
+  const lines = new LineCounter();
+  let next = 0;
+  return (offset) => {
+    for (; next <= offset; next = text.indexOf("\n", next) + 1 || Number.POSITIVE_INFINITY) {
+      lines.addNewLine(next);
+    }
+    const { line, col } = lines.linePos(offset);
+    return { file, line, column: col };
+  };
 }
 
 const marks: Readonly<Record<string, Mark>> = { "!reset": "reset", "!override": "override" };
@@ -75,12 +98,15 @@ class TreeReader {
   readonly #anchors = new Map<string, Node>();
   /** A node is added only after its content has been read. */
   readonly #anchored = new Map<Node, Anchored>();
+  /** The expanded size of this file. */
   readonly #budget = new Budget();
+  readonly #sharedBudget: Budget;
   #depth = 0;
   /** The greatest depth reached within the node being read. */
   #deepest = 0;
 
-  constructor(source: YamlSource) {
+  constructor(source: YamlSource, sharedBudget: Budget) {
+    this.#sharedBudget = sharedBudget;
     this.#source = source;
     this.#problems = source.problems;
   }
@@ -112,8 +138,7 @@ class TreeReader {
 
   #reach(levels: number, node: Node): void {
     this.#deepest = Math.max(this.#deepest, this.#depth + levels);
-    if (this.#deepest <= depthMax) return;
-    throw new LimitExceeded(this.#placeOf(node), `it is nested more than ${depthMax} levels deep`);
+    if (this.#deepest > depthMax) throw nestedTooDeeply(this.#placeOf(node));
   }
 
   #placeOf({ range }: Node): Place {
@@ -209,6 +234,8 @@ class TreeReader {
         });
       }
     }
+    // Unlike the value of an alias, merged entries are copies. They replace the entry of the merge key.
+    this.#sharedBudget.spendWritten(entries.size - own.size - 1, () => merged.place);
     return entries;
   }
 

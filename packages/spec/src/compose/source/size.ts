@@ -10,6 +10,10 @@ export interface Size {
 
 const valuesMax = 1_000_000;
 const charactersMax = 64 * 2 ** 20;
+/** More than fit in one env file. */
+const variablesMax = 5_000_000;
+/** Maximum nesting depth of YAML, including levels reached through aliases. */
+export const depthMax = 100;
 
 /** Aborts loading immediately, since continuing would only use more resources. */
 export class LimitExceeded extends Error {
@@ -40,10 +44,34 @@ export function checkSize({ values, characters }: Size, place: Place | undefined
   }
 }
 
+export function nestedTooDeeply(place: Place): LimitExceeded {
+  return new LimitExceeded(place, `it is nested more than ${depthMax} levels deep`);
+}
+
 /** A running total of the expanded size. */
 export class Budget implements Size {
   values = 0;
   characters = 0;
+  #writtenValues = 0;
+  #variables = 0;
+
+  /**
+   * Counts values as they are written in a file. All of them are part of the expanded size later, but several files can
+   * be parsed before any is expanded. Throws LimitExceeded.
+   */
+  spendWritten(values: number, findPlace: () => Place): void {
+    this.#writtenValues += values;
+    if (this.#writtenValues <= valuesMax) return;
+    checkSize({ values: this.#writtenValues, characters: 0 }, findPlace());
+  }
+
+  /** Counts the variables for interpolation, which take memory even if nothing uses them. Throws LimitExceeded. */
+  spendVariables(count: number, path: string): void {
+    this.#variables += count;
+    if (this.#variables <= variablesMax) return;
+    const why = `with ${path}, its env files define more than ${variablesMax} variables`;
+    throw new LimitExceeded(undefined, why);
+  }
 
   /** Throws LimitExceeded. */
   spend({ values = 0, characters = 0 }: Partial<Size>, place: Place | undefined): void {

@@ -33,12 +33,15 @@ export const noBreakSpaceText = {
   remedy: "replace it with an ordinary space",
 } as const;
 
+/** An error as the library reports it. */
+export type SyntaxFault = Pick<YAMLError, "code" | "message" | "pos">;
+
 export interface YamlFault extends ProblemText {
   readonly offset: number;
 }
 
 export function explainYamlError(
-  { code, message, pos: [start, end] }: YAMLError,
+  { code, message, pos: [start, end] }: SyntaxFault,
   unclosed: number | undefined,
   text: string,
 ): YamlFault {
