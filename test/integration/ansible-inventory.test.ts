@@ -8,7 +8,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { loadVariableFiles } from "../../packages/swarmctl/src/hosts/up/inventory/load-variable-files.ts";
 import { readInventory } from "../../packages/swarmctl/src/hosts/up/inventory/read-inventory.ts";
 import { Problems, readYaml } from "../../packages/swarmctl/src/stack/compose.ts";
-import { findFile } from "../../packages/swarmctl/src/system/find-file.ts";
+import { InputReader } from "../../packages/swarmctl/src/system/input-reader.ts";
 import { run } from "../../scripts/lib/base/run.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 
@@ -68,7 +68,8 @@ async function askAnsible(files: Files): Promise<Record<string, unknown>> {
 
 async function askUs(files: Files) {
   const name = write(files);
-  const beside = await loadVariableFiles({ findFile }, name);
+  const reader = new InputReader(new AbortController().signal);
+  const beside = await loadVariableFiles({ findFile: reader.findFile.bind(reader) }, name);
   const problems = new Problems();
   const wanted = readInventory(
     { name, text: Object.values(files)[0] ?? "", beside },

@@ -6,6 +6,7 @@ export type { SpecRefusal } from "./checks/refusal.ts";
 export {
   checkConfigSpec,
   checkSecretSpec,
+  configBytesLimit,
   secretBytesLimit,
 } from "./checks/secret-and-config-spec.ts";
 export { checkServiceSpec } from "./checks/service-spec.ts";

@@ -12,6 +12,7 @@ import type { ShowTop, Terminal, World } from "./framework/world.ts";
 import type { ConnectOptions } from "./ssh/connect-options.ts";
 import type { ManagerPlace } from "./ssh/manager-place.ts";
 import { openTunnel, type Tunnel } from "./ssh/open-tunnel.ts";
+import type { InputReader } from "./system/input-reader.ts";
 
 const words: readonly string[] = process.argv.slice(2);
 const contexts = new ContextStore(findSettingsFolder(process.env));
@@ -26,6 +27,7 @@ declare const keepCompiled: (() => Promise<void>) | undefined;
 const interruption = new AbortController();
 /** By the time a command connects, most of the commonly used code has been compiled. */
 let hasConnected = false;
+let inputReader: InputReader | undefined;
 
 const world: World = {
   environment: process.env,
@@ -55,10 +57,7 @@ const world: World = {
   },
   folder: process.cwd(),
   contexts,
-  findFile: async (path) => {
-    const { findFile } = await import("./system/find-file.ts");
-    return await findFile(path);
-  },
+  findFile: async (path, kind) => (await openInputReader()).findFile(path, kind),
   findHost: async () => {
     const { ShellHost } = await import("./hosts/shell-host.ts");
     return new ShellHost(interruption.signal);
@@ -85,10 +84,7 @@ const world: World = {
     },
   },
   confirm: isInputTerminal && process.stderr.isTTY ? confirm : undefined,
-  readInput: async (path) => {
-    const { readInput } = await import("./system/read-input.ts");
-    return await readInput(path, interruption.signal);
-  },
+  readInput: async (path, kind) => (await openInputReader()).readInput(path, kind),
   findRegistryAuth: async (registry) => {
     const { findRegistryAuth } = await import("./system/docker-login.ts");
     const { signal } = interruption;
@@ -97,6 +93,12 @@ const world: World = {
   },
   connect,
 };
+
+async function openInputReader(): Promise<InputReader> {
+  const { InputReader } = await import("./system/input-reader.ts");
+  inputReader ??= new InputReader(interruption.signal);
+  return inputReader;
+}
 
 function findTerminal(): Terminal | undefined {
   const { isTTY, columns, rows } = process.stderr;

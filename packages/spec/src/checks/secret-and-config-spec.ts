@@ -6,7 +6,7 @@ import { refuse, type SpecRefusal } from "./refusal.ts";
 export const secretBytesLimit: number = 500 * 1024;
 
 /** Config data must be smaller than this, as in SwarmKit. */
-const configBytesLimit = 1000 * 1024;
+export const configBytesLimit: number = 1000 * 1024;
 
 export function checkSecretSpec(spec: SecretSpec): SpecRefusal | undefined {
   const misnamed = checkFileName(spec.annotations);

@@ -17,7 +17,8 @@ export async function readPolicyFiles(
     if (type.parseFile === undefined || paths === undefined) continue;
     const items: unknown[] = [];
     for (const path of paths.filter((other) => other !== "")) {
-      const parsed = type.parseFile(decodeLeniently(await context.readInput(path)) ?? "");
+      const bytes = await context.readInput(path, "pem");
+      const parsed = type.parseFile(decodeLeniently(bytes) ?? "");
       if (!parsed.ok)
         throw usageError(`cannot use ${path} for ${flagName(flag)}`, parsed.why, parsed.remedy);
       items.push(parsed.value);

@@ -1,9 +1,10 @@
 import type { ByteOutputs } from "../base/byte-output.ts";
+import type { InputKind } from "../base/input-limits.ts";
 import type { Pause } from "../base/timed-iterator.ts";
 import type { ControlClient } from "../client/control-client.ts";
 import type { ContextStore } from "../contexts/context-store.ts";
 import type { ConnectOptions } from "../ssh/connect-options.ts";
-import type { FoundFile } from "../system/find-file.ts";
+import type { FoundFile } from "../system/input-reader.ts";
 import type { LocalEngine } from "../system/local-engine.ts";
 import type { LocalFiles } from "../system/local-files.ts";
 import type { CreateFile } from "../system/new-file.ts";
@@ -83,10 +84,10 @@ export interface World {
   /** The absolute path of the working directory. */
   readonly folder: string;
   readonly contexts: ContextStore;
-  /** Reads a whole file, or standard input for `-`. Throws CliError. */
-  readInput(path: string): Promise<Uint8Array>;
-  /** Reads a file that may be missing. */
-  findFile(path: string): Promise<FoundFile>;
+  /** Reads a whole file, or standard input for `-`, up to the limit for its kind. Throws CliError. */
+  readInput(path: string, kind: InputKind): Promise<Uint8Array>;
+  /** Reads a file that may be missing. Throws CliError only if the command cannot continue. */
+  findFile(path: string, kind: InputKind): Promise<FoundFile>;
   openLocalFiles(): Promise<LocalFiles>;
   openLocalEngine(): Promise<LocalEngine>;
   /** Describes the Git commit that a directory is checked out at. Empty if there is no Git or no repository. */

@@ -14,7 +14,7 @@ export async function readEnvironmentFiles(
 ): Promise<readonly Variable[]> {
   let variables: readonly Variable[] = [];
   for (const path of paths) {
-    const parsed = parseEnvironmentFile(await context.readInput(path));
+    const parsed = parseEnvironmentFile(await context.readInput(path, "env-file"));
     if (!parsed.ok) {
       const what = `cannot use ${path === "-" ? "standard input" : path} for --env-file`;
       throw new CliError("failed", { what, why: parsed.why, remedy: parsed.remedy });

@@ -1,6 +1,7 @@
 import { type Problem, Problems } from "@swarmkit/spec/compose";
 import { describe, expect, test } from "vitest";
 import { aNode } from "../testing/builders.ts";
+import { fakeLocalFiles } from "../testing/fake-files.ts";
 import {
   aPlanInput,
   aPresent,
@@ -134,14 +135,12 @@ describe("a folder beside the file", () => {
   const nodes = [aNode("a"), aNode("b"), aNode("c", { spec: { availability: "DRAIN" } })];
   const check = async (written: string, constraints: readonly string[], isThere = false) => {
     const problems = new Problems();
-    const answer = isThere
-      ? ({ ok: true, bytes: Buffer.of() } as const)
-      : ({ ok: false, isMissing: false, why: "it is a folder" } as const);
+    const files = new Map(isThere ? [["/shop/site", Buffer.of()]] : []);
     const service = aStackService("web", {
       bindSources: [{ path: "/shop/site", written, target: "/site", isReadOnly: true, place }],
       spec: { task: { placement: { constraints } } },
     });
-    const context = { findFile: async () => answer };
+    const context = { openLocalFiles: async () => fakeLocalFiles(files) };
     await checkBinds(context, aStack({ services: [service] }), aPresent({ nodes }), problems);
     return problems.all.map(format);
   };

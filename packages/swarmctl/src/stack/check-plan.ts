@@ -12,7 +12,7 @@ import type { CommandContext } from "../framework/context.ts";
 import type { NetworkStep } from "./network-plan.ts";
 import type { PlanInput, StackPlan } from "./plan.ts";
 import { byName, nameOf, ofStack, type Present } from "./present.ts";
-import { wasUploaded } from "./upload-binds.ts";
+import { uploadedFilesMax, wasUploaded } from "./upload-binds.ts";
 
 type Noting = Pick<Problems, "refuse" | "cannot" | "warn">;
 
@@ -213,7 +213,7 @@ function isCalled({ spec }: Service, alias: string, networkId: string | undefine
 
 /** A bind mount path relative to the Compose file may not exist on other hosts. */
 export async function checkBinds(
-  context: Pick<CommandContext, "findFile">,
+  context: Pick<CommandContext, "openLocalFiles">,
   { name: stack, services }: Stack,
   present: Present,
   problems: Noting,
@@ -260,13 +260,14 @@ function findNodes({ spec }: StackService, nodes: readonly Node[]): readonly Nod
 }
 
 async function findRemedy(
-  context: Pick<CommandContext, "findFile">,
+  context: Pick<CommandContext, "openLocalFiles">,
   otherwise: string,
   bind: BindSource,
 ): Promise<string> {
-  const found = await context.findFile(bind.path);
-  const isThere = (found.ok || found.entries !== undefined) && bind.written.startsWith(".");
-  if (!isThere) return otherwise;
+  if (!bind.written.startsWith(".")) return otherwise;
+  // Reading the path would block on a named pipe, and consume its data.
+  const tree = await (await context.openLocalFiles()).listTree(bind.path, uploadedFilesMax);
+  if (!tree.ok) return otherwise;
   const upload = `${bind.isReadOnly ? "" : "add :ro and "}use --upload-binds to send it to the nodes`;
   return `${upload}, or ${otherwise}`;
 }

@@ -1,6 +1,7 @@
 // The YAML readers for Compose files and host inventories. They are a separate bundle, because most commands do not
 // need them.
 export {
+  Budget,
   formatPlace,
   formatProject,
   fromSwarm,

@@ -1,7 +1,7 @@
 // Loads the data of a stack's secrets and configs from the sources in its files.
 
-import { secretBytesLimit } from "@swarmkit/spec";
 import type { Problems, Stack, StackData, StackService } from "@swarmkit/spec/compose";
+import { inputLimits } from "../base/input-limits.ts";
 import type { CommandContext } from "../framework/context.ts";
 import type { DataKind, WantedData } from "./data-plan.ts";
 
@@ -28,11 +28,6 @@ export async function loadData(
   return wanted;
 }
 
-const limits: Readonly<Record<DataKind, number>> = {
-  secret: secretBytesLimit,
-  config: 1000 * 1024,
-};
-
 async function readSource(
   context: CommandContext,
   { key, source, place }: StackData<unknown>,
@@ -46,18 +41,18 @@ async function readSource(
   const found =
     source.kind === "text"
       ? { ok: true as const, bytes: Buffer.from(source.text) }
-      : await context.findFile(source.path);
+      : await context.findFile(source.path, kind);
   const name = source.kind === "file" ? source.path : "its content";
-  if (!found.ok) return refuse(`${name} cannot be read: ${found.why}`, "specify a readable file");
+  if (!found.ok) {
+    return refuse(
+      `${name} cannot be read: ${found.why}`,
+      found.remedy ?? "specify a readable file",
+    );
+  }
   const { length } = found.bytes;
   if (length === 0) return refuse(`${name} is empty`, "add content to it");
-  const limit = limits[kind];
-  return length < limit
-    ? found.bytes
-    : refuse(
-        `${name} is ${length} bytes, and a ${kind} must be smaller than ${limit}`,
-        "use a volume instead",
-      );
+  const { bytesMax, why, remedy } = inputLimits[kind];
+  return length <= bytesMax ? found.bytes : refuse(why, remedy);
 }
 
 /** Loads the seccomp profiles that services refer to, by service name. */
@@ -69,12 +64,12 @@ export async function loadSeccompProfiles(
   const profiles = new Map<string, Uint8Array>();
   for (const { key, name, seccompPath, place } of services) {
     if (seccompPath === undefined) continue;
-    const found = await context.findFile(seccompPath);
+    const found = await context.findFile(seccompPath, "seccomp");
     if (found.ok) profiles.set(name, found.bytes);
     else {
       const why = `${seccompPath} cannot be read: ${found.why}`;
       const what = `services.${key}.security_opt cannot be used`;
-      problems.refuse(place, { what, why, remedy: "specify a readable file" });
+      problems.refuse(place, { what, why, remedy: found.remedy ?? "specify a readable file" });
     }
   }
   return profiles;

@@ -53,8 +53,8 @@ async function carryOut<T>(
 async function readText(context: CommandContext, path: string): Promise<FileAnswer> {
   const found =
     path === "-"
-      ? { ok: true as const, bytes: await context.readInput("-") }
-      : await context.findFile(path);
+      ? { ok: true as const, bytes: await context.readInput("-", "compose") }
+      : await context.findFile(path, "compose");
   if (!found.ok) return { ...found, isDirectory: found.entries !== undefined };
   const text = decodeLeniently(found.bytes);
   if (text !== undefined) return { ok: true, text };

@@ -9,7 +9,7 @@ import type { CommandContext } from "../framework/context.ts";
 import type { TreeFile } from "../system/list-tree.ts";
 
 /** Each file is one config and one mount. */
-const uploadedFilesMax = 100;
+export const uploadedFilesMax = 100;
 /** Every manager keeps the configs in memory. */
 const uploadedBytesMax = 4 * 1024 * 1024;
 

@@ -1,12 +1,13 @@
 // Finds the user's registry credentials in $DOCKER_AUTH_CONFIG, in Docker's configuration file, or through a credential
 // helper. They are sent only to the manager and never appear in errors.
 import { execFile } from "node:child_process";
-import { readFile } from "node:fs/promises";
+import { createReadStream } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { defaultRegistry } from "@swarmkit/spec";
 import { CliError } from "../base/errors.ts";
 import { describeFileTrouble } from "../base/file-trouble.ts";
+import { readWithinLimit } from "../base/input-limits.ts";
 
 /** Long, because a credential helper may prompt the user to unlock a keychain. */
 const helperTimeoutMs = 60_000;
@@ -75,7 +76,7 @@ function parseConfiguration(text: string): unknown {
 async function readConfiguration(path: string): Promise<unknown> {
   let text: string;
   try {
-    text = await readFile(path, "utf8");
+    text = Buffer.from(await readWithinLimit(createReadStream(path), "docker-config")).toString();
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return {};
     throw unreadable(path, describeFileTrouble(error));

@@ -58,7 +58,7 @@ export function defineDataUpdate(kind: DataKind): AnyCommand {
     },
     async run(context, input) {
       const series = await loadSeries(context, kind, input.names[0]);
-      const data = await context.readInput(findPayloadFile(input) ?? "-");
+      const data = await context.readInput(findPayloadFile(input) ?? "-", kind);
       await update(context, series, await planTarget(context, series, data), input.flags);
     },
   });

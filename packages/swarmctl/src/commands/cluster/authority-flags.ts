@@ -45,8 +45,8 @@ export async function readAuthorityFlags(
     throw usageError("--rotate-ca conflicts with --ca-cert", why, "use only one of them");
   }
   const given = {
-    ...(caCert !== undefined && { signingCaCert: await readInput(caCert) }),
-    ...(caKey !== undefined && { signingCaKey: await readInput(caKey) }),
+    ...(caCert !== undefined && { signingCaCert: await readInput(caCert, "pem") }),
+    ...(caKey !== undefined && { signingCaKey: await readInput(caKey, "pem") }),
     ...(externalCa && {
       externalCas: await Promise.all(externalCa.map((one) => toExternalCa(one, readInput))),
     }),
@@ -63,6 +63,6 @@ async function toExternalCa(
   readInput: CommandContext["readInput"],
 ): Promise<ExternalCA> {
   const caCert =
-    certificatePath === undefined ? new Uint8Array() : await readInput(certificatePath);
+    certificatePath === undefined ? new Uint8Array() : await readInput(certificatePath, "pem");
   return { protocol: "CFSSL", url, options, caCert };
 }

@@ -14,7 +14,7 @@ export const configCreate: AnyCommand = defineCommand<PayloadFlags>({
   flags: payloadFlags,
   async run(context, input) {
     const { names, flags } = input;
-    const data = await context.readInput(findPayloadFile(input) ?? "-");
+    const data = await context.readInput(findPayloadFile(input) ?? "-", "config");
     const spec = { ...describePayload(names[0], flags), data };
     const { config } = await context.client.call("CreateConfig", { spec });
     context.write(`${config?.id ?? ""}\n`);

@@ -37,7 +37,7 @@ export const secretCreate: AnyCommand = defineCommand<Flags>({
     }
     const source =
       driver === undefined
-        ? { data: await context.readInput(file ?? "-") }
+        ? { data: await context.readInput(file ?? "-", "secret") }
         : { driver: { name: driver } };
     const spec = { ...describePayload(names[0], flags), ...source };
     const { secret } = await context.client.call("CreateSecret", { spec });

@@ -1,17 +1,17 @@
 import { spawn } from "node:child_process";
-import { readFile, realpath, stat } from "node:fs/promises";
+import { createReadStream } from "node:fs";
+import { realpath, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { createGzip } from "node:zlib";
 import { CliError } from "../../base/errors.ts";
 import { describeFileTrouble } from "../../base/file-trouble.ts";
+import { InputTooLarge, readWithinLimit } from "../../base/input-limits.ts";
 import { version } from "../../base/version.ts";
 import type { HostPackage, PackageFormat } from "../../framework/host-access.ts";
 import { fingerprint, isProgramFile } from "../up/release-files.ts";
 import { readContents } from "./package-contents.ts";
 
-/** A release is about 50 MiB. */
-const packageBytesMax = 512 * 2 ** 20;
 const architectures: Readonly<Record<string, string>> = { x64: "amd64", arm64: "arm64" };
 
 /** Throws CliError if the file is not a release package. */
@@ -28,9 +28,7 @@ export async function readPackage(path: string): Promise<HostPackage> {
     });
   }
   try {
-    const { size } = await stat(path);
-    if (size > packageBytesMax) throw new Error(`it is larger than ${packageBytesMax} bytes`);
-    const bytes = await readFile(path);
+    const bytes = await readWithinLimit(createReadStream(path), "package");
     const { files, packageVersion } = await readContents(bytes, format as PackageFormat);
     const named = /[-_](\d+\.\d+[\w.+~-]*?)(?:-linux)?[-_]a(?:md|rm)64\./.exec(name)?.[1];
     return {
@@ -44,7 +42,7 @@ export async function readPackage(path: string): Promise<HostPackage> {
     const parts = {
       what,
       why: describeFileTrouble(error),
-      remedy: "specify a readable, complete release file",
+      remedy: error instanceof InputTooLarge ? error.remedy : "specify a readable, complete release file",
     };
     throw new CliError("failed", parts, { cause: error });
   }

@@ -63,17 +63,22 @@ async function loadInventory(
 ): Promise<readonly DesiredHost[]> {
   const found =
     path === "-"
-      ? { ok: true as const, bytes: await context.readInput("-") }
-      : await context.findFile(path);
+      ? { ok: true as const, bytes: await context.readInput("-", "inventory") }
+      : await context.findFile(path, "inventory");
   const text = found.ok ? decodeLeniently(found.bytes) : undefined;
   if (text === undefined) {
-    const reason = found.ok ? notText : { why: found.why, remedy: "specify an inventory file" };
+    const reason = found.ok
+      ? notText
+      : { why: found.why, remedy: found.remedy ?? "specify an inventory file" };
     throw new CliError("failed", { what: `cannot read ${path}`, ...reason });
   }
   const compose = await loadCompose();
   const problems = new compose.Problems();
   const beside = path === "-" ? {} : await loadVariableFiles(context, path);
-  const hosts = readInventory({ name: path, text, beside }, problems, compose.readYaml);
+  const budget = new compose.Budget();
+  const hosts = readInventory({ name: path, text, beside }, problems, (file) =>
+    compose.readYaml(file, problems, budget),
+  );
   reportProblems(context, problems);
   return hosts;
 }

@@ -16,7 +16,7 @@ export async function loadVariableFiles(
   const load = async (name: string, depth: number): Promise<FileTree | undefined> => {
     count += 1;
     if (count > entriesMax) return { name, why: `there are more than ${entriesMax} files` };
-    const found = await findFile(name);
+    const found = await findFile(name, "inventory");
     if (found.ok) {
       const text = decodeLeniently(found.bytes);
       return text === undefined ? { name, why: notText.why } : { name, text };

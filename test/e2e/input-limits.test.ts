@@ -1,0 +1,93 @@
+// The built swarmctl applies its limits to the bytes that it reads, and stays within a memory limit while it does.
+import { writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { run } from "../../scripts/lib/base/run.ts";
+import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+
+const swarmctlPath = resolve("packages/swarmctl/dist/swarmctl.cjs");
+const folder = makeTestFolder();
+afterAll(() => folder.remove());
+
+const head = "services: {a: {image: box}}\nx-a:";
+
+/** Runs a shell command, in which `$0` is swarmctl and `file` has the given text. */
+function runLimited(command: string, text: string, kibibytesMax = 500_000) {
+  writeFileSync(join(folder.path, "file"), text);
+  const script = `ulimit -d ${kibibytesMax}; ${command}`;
+  return run("sh", ["-c", script, swarmctlPath], { cwd: folder.path, timeoutMs: 300_000 });
+}
+
+test.each([
+  "$0 stack config -f file",
+  "$0 stack config -f - < file",
+  "cat file | $0 stack config -f /dev/stdin",
+])("%s accepts 16 MiB and no more", async (command) => {
+  const largest = `${head} 1\n#`.padEnd(16 * 2 ** 20, "x");
+  expect(await runLimited(command, largest)).toMatchObject({ status: 0, stderr: "" });
+  expect(await runLimited(command, `${largest}x`)).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("(16 MiB), the limit for a Compose file"),
+  });
+});
+
+test.each([
+  ["stack config -f /dev/zero", "a Compose file"],
+  ["stack config -f file --env-file /dev/zero", "an env file"],
+  ["service create --name a --env-file /dev/zero box", "an env file"],
+  ["up --inventory - < /dev/zero", "an inventory file"],
+  ["secret create a /dev/zero", "a secret must be smaller"],
+  ["stack config $(for n in $(seq 20); do ln -sf /dev/zero z$n; echo -f z$n; done)", "all files"],
+])("%s stops at its limit", async (words, limit) => {
+  expect(await runLimited(`$0 ${words}`, head)).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining(limit),
+  });
+});
+
+const values = "more than 1000000 values";
+
+test.each([
+  ["a block list", `\n${"- a\n".repeat(3_900_000)}`, values],
+  ["a flow list", ` [${"a,".repeat(7_000_000)}]`, values],
+  ["a mapping", `\n${" a:\n".repeat(3_900_000)}`, values],
+  ["documents", `\n${"---\n".repeat(3_900_000)}`, values],
+  ["brackets", ` ${"[".repeat(16_000_000)}`, "nested more than 100 levels"],
+  ["blank lines in a string", ` |\n a${"\n".repeat(16_000_000)} b`, "more than 8388608 lines"],
+  ["commas", ` [${",".repeat(16_000_000)}]`, "unexpected text"],
+])("a file full of %s is rejected in little memory", async (_, body, why) => {
+  expect(await runLimited("$0 stack config -f file", head + body)).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining(why),
+  });
+});
+
+test("values are limited over all files, before any of them is expanded", async () => {
+  const command = "$0 stack config $(for n in $(seq 40); do ln -sf file f$n; echo -f f$n; done)";
+  expect(await runLimited(command, `${head} [${"a,".repeat(510_000)}]`, 1_000_000)).toMatchObject({
+    status: 1,
+    stderr: expect.stringMatching(/^Error: f2:2:\d+: .* more than 1000000 values/),
+  });
+});
+
+test("variables are limited over all env files", async () => {
+  const text = Array.from({ length: 100_000 }, (_, n) => `V${n}=\n`).join("");
+  const command = "$0 stack config $(for n in $(seq 51); do echo --env-file file; done)";
+  expect(await runLimited(command, text, 2_000_000)).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("more than 5000000 variables"),
+  });
+});
+
+test.each([
+  ["entries", Array.from({ length: 999_000 }, (_, n) => `\n k${n}: v #`).join("")],
+  ["comments", "\n#".repeat(8_000_000)],
+  ["blank lines", "\n".repeat(16_000_000)],
+  ["blank lines in a string", ` |\n a${"\n".repeat(8_388_000)} b`],
+])("a file with the most %s that the limits allow is accepted", async (_, body) => {
+  const command = "$0 stack config -f file > /dev/null";
+  expect(await runLimited(command, head + body, 2_000_000)).toMatchObject({
+    status: 0,
+    stderr: "",
+  });
+});
