@@ -17,7 +17,6 @@ const tokensPerValueMax = 10 * depthMax;
 export function surveyYaml(text: string, onValue: (offset: number) => void): Survey {
   const delimiters = new Delimiters(text);
   const values = new ValueFinder();
-  let invalidBefore: number | undefined;
   let tokens = 0;
   let offset = 0;
   let isScalar = false;
@@ -29,9 +28,8 @@ export function surveyYaml(text: string, onValue: (offset: number) => void): Sur
       const count = values.note(type, isLineStart);
       for (let index = 0; index < count; index += 1) onValue(offset);
       tokens = count > 0 ? 0 : tokens + 1;
-      if (tokens > tokensPerValueMax) invalidBefore ??= offset;
-      if (values.depth > 2 * depthMax) {
-        return { unclosed: undefined, invalidBefore: invalidBefore ?? offset };
+      if (tokens > tokensPerValueMax || values.depth > 2 * depthMax) {
+        return { unclosed: delimiters.misclosed, invalidBefore: offset };
       }
     }
     isScalar = type === "scalar";
@@ -39,7 +37,7 @@ export function surveyYaml(text: string, onValue: (offset: number) => void): Sur
     // These lexemes are signals to the parser, and not part of the text.
     if (!isScalar && type !== "doc-mode" && type !== "flow-error-end") offset += lexeme.length;
   }
-  return { unclosed: delimiters.unclosed, invalidBefore };
+  return { unclosed: delimiters.unclosed, invalidBefore: undefined };
 }
 
 function isIgnored(type: string | null): boolean {
@@ -60,7 +58,8 @@ class ValueFinder {
 
   /** Returns the number of values that begin at a token. */
   note(type: string | null, isLineStart: boolean): number {
-    const count = this.depth === 0 ? this.#countInBlock(type, isLineStart) : this.#countInFlow(type);
+    const count =
+      this.depth === 0 ? this.#countInBlock(type, isLineStart) : this.#countInFlow(type);
     this.#previous = type;
     if (isOpening(type)) this.#brackets.push(type);
     else if (isClosing(type)) this.#brackets.pop();
@@ -105,6 +104,11 @@ class Delimiters {
 
   constructor(text: string) {
     this.#text = text;
+  }
+
+  /** Like `unclosed`, but ignores the brackets that the rest of the text may still close. */
+  get misclosed(): number | undefined {
+    return this.#first;
   }
 
   get unclosed(): number | undefined {
