@@ -11,8 +11,8 @@ afterAll(() => folder.remove());
 
 const head = "services: {a: {image: box}}\nx-a:";
 
-/** Runs a shell command, in which `$0` is swarmctl and `file` has the given text. */
-function runLimited(command: string, text: string, kibibytesMax = 500_000) {
+/** Runs a shell command, in which `$0` is swarmctl and `file` has the text. Node itself needs over half of the default limit. */
+function runLimited(command: string, text: string, kibibytesMax = 1_000_000) {
   writeFileSync(join(folder.path, "file"), text);
   const script = `ulimit -d ${kibibytesMax}; ${command}`;
   return run("sh", ["-c", script, swarmctlPath], { cwd: folder.path, timeoutMs: 300_000 });
@@ -64,7 +64,7 @@ test.each([
 
 test("values are limited over all files, before any of them is expanded", async () => {
   const command = "$0 stack config $(for n in $(seq 40); do ln -sf file f$n; echo -f f$n; done)";
-  expect(await runLimited(command, `${head} [${"a,".repeat(510_000)}]`, 1_000_000)).toMatchObject({
+  expect(await runLimited(command, `${head} [${"a,".repeat(510_000)}]`, 1_500_000)).toMatchObject({
     status: 1,
     stderr: expect.stringMatching(/^Error: f2:2:\d+: .* more than 1000000 values/),
   });
