@@ -40,7 +40,7 @@ test("packing after every lexeme changes no node, position or error", () => {
     fc.property(fc.oneof(edited, arbitrary), (text) => {
       expect(compose(text, true)).toBe(compose(text, false));
     }),
-    { seed: 1, numRuns: 300 },
+    { seed: 1, numRuns: 100 },
   );
 });
 

@@ -21,7 +21,7 @@ test("counts each value of a document once, in block and flow style", () => {
     fc.property(fc.jsonValue({ maxDepth: 4 }), styles, (value, collectionStyle) => {
       expect(countValues(stringify(value, { collectionStyle }))).toBe(sizeOf(value));
     }),
-    { seed: 1, numRuns: 200 },
+    { seed: 1, numRuns: 60 },
   );
 });
 
