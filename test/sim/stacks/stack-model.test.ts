@@ -58,6 +58,9 @@ function describeRun({ exitCode, stdout, stderr }: Result): string {
   return `exit code ${exitCode}\n${stdout}${stderr}`;
 }
 
+/** The swarms whose last deployment has run alone and succeeded. */
+const settled = new WeakSet<DeployWorld>();
+
 async function deployAlone(world: DeployWorld, file: FileModel): Promise<void> {
   const mustRefuse = isInvalid(file, world.view);
   const diff = await world.run(toCommand("diff", file));
@@ -76,7 +79,10 @@ async function deployAlone(world: DeployWorld, file: FileModel): Promise<void> {
   // A deployment that fails stops before the rest of its plan.
   if (!isEmpty && result.exitCode === 0) expect(result.writes, output).not.toEqual([]);
   // The history may still lack the outcome of a deployment that was interrupted or has failed.
-  if (isEmpty) expect([[], ["UpdateResource"]], output).toContainEqual(result.writes);
+  const allowed = settled.has(world) ? [[]] : [[], ["UpdateResource"]];
+  if (isEmpty) expect(allowed, output).toContainEqual(result.writes);
+  if (result.exitCode === 0) settled.add(world);
+  else settled.delete(world);
   if (isBroken(file)) {
     expect([7, 8], output).toContain(result.exitCode);
     return;
@@ -124,6 +130,7 @@ async function runSteps(seed: number, first: FileModel, steps: readonly Step[]):
   await deployAlone(world, first);
   for (const step of steps) {
     if ("file" in step) last = step.file;
+    if (step.kind === "race" || step.kind === "interrupt") settled.delete(world);
     if (step.kind === "idle") world.advance(step.seconds * 1000);
     else if (step.kind === "race") await deployTogether(world, [last, step.other ?? last]);
     else if (step.kind !== "interrupt") await deployAlone(world, last);

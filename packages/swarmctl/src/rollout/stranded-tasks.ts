@@ -23,7 +23,7 @@ export class StrandedTasks {
     // A global service has no tasks for the nodes that are down, so it looks complete.
     const nowhere =
       verdict.kind === "done" && service?.spec.global !== undefined
-        ? findDownNodes(view, service.spec.task)
+        ? findDownNodes(view.nodes, service.spec.task)
         : undefined;
     if (nowhere !== undefined) {
       const checkAtMs = known.get("") ?? nowMs + graceMs;
@@ -62,11 +62,11 @@ function findObstacle(view: ServiceView, task: Task): string | undefined {
   if (node !== undefined) return describeDownNode(node);
   if (task.status.state !== "PENDING" || task.nodeId !== "") return undefined;
   if (isAwaitingLostNode(task)) return task.status.err;
-  return findDownNodes(view, task.spec);
+  return findDownNodes(view.nodes, task.spec);
 }
 
 /** Names the nodes that the constraints allow, if all of them are down. */
-function findDownNodes({ nodes }: ServiceView, spec: TaskSpec): string | undefined {
+export function findDownNodes(nodes: readonly Node[], spec: TaskSpec): string | undefined {
   const isDown = ({ status }: Node): boolean => status.state === "DOWN";
   if (!nodes.some(isDown)) return undefined;
   const eligible = nodes.filter((one) => meetsConstraints(spec, one));

@@ -1,6 +1,6 @@
 // Compares a stack's services with the revisions in its history.
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
-import { isJob, isWanted, meetsConstraints } from "@swarmkit/spec";
+import { isJob, isWanted } from "@swarmkit/spec";
 import {
   describeCurrent,
   isUndecided,
@@ -8,6 +8,7 @@ import {
   type RevisionOutcome,
 } from "@swarmkit/spec/releases";
 import { findChanges } from "../diff/find-changes.ts";
+import { findDownNodes } from "../rollout/stranded-tasks.ts";
 import { byName, nameOf, ofStack, type Present } from "./present.ts";
 import { followNetworks, resolvePlaceholders } from "./rebind-specs.ts";
 import type { StackRevision } from "./stack-history.ts";
@@ -69,9 +70,7 @@ export function judgeStack(present: Present, stack: string): RevisionOutcome {
 
 /** A global service has no tasks on the nodes that are down, so its version may never have run. */
 function awaitsDownNode({ spec }: Service, { nodes }: Present): boolean {
-  if (spec.global === undefined) return false;
-  const eligible = nodes.filter((node) => meetsConstraints(spec.task, node));
-  return eligible.length > 0 && eligible.every(({ status }) => status.state === "DOWN");
+  return spec.global !== undefined && findDownNodes(nodes, spec.task) !== undefined;
 }
 
 export function hasHeldService(present: Present, stack: string): boolean {
