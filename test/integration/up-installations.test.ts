@@ -42,7 +42,7 @@ describe.runIf(isPossible)(title, () => {
     const tree = await readTree(architecture, []);
     const bytes = await makeDebianPackage({ version, architecture, tree, timeSeconds: 0 });
     deb = join(operator.temporaryDirectory, `swarmkit_${version}_${architecture}.deb`);
-    for (const path of [deb, hosts.host("worker").pathOf("/root/new.deb")])
+    for (const path of [deb, hosts.host("worker").pathOf("/opt/new.deb")])
       writeFileSync(path, bytes);
     const result = await operator.runScript(`swarmctl up manager --setting executor=process
       swarmctl --host ssh://manager up worker
@@ -64,7 +64,7 @@ describe.runIf(isPossible)(title, () => {
   });
 
   test("is restarted after its files were replaced", async () => {
-    await sh(`cp ${code} /root/copy; mv /root/copy ${code}`);
+    await sh(`cp ${code} /opt/copy; mv /opt/copy ${code}`);
     expect(await sh("swarmctl doctor")).toContain("the running swarmd is not the installed one");
     await expectUpgrade("", `${version} -> ${version}`);
   });
@@ -74,10 +74,10 @@ describe.runIf(isPossible)(title, () => {
     const typo = await up("--setting engine-addr=unix:///run/docker.sok");
     expect(typo.stderr).toMatch(/not responding at \/run\/docker.sok.*nothing was changed/s);
     // This socket disappears after the check, when swarmd restarts.
-    await sh(`ln -s /run/docker.sock /root/docker.sock; mkdir /etc/systemd/system/swarmd.service.d
-      printf '[Service]\\nExecStartPre=rm -f /root/docker.sock\\n' >/etc/systemd/system/swarmd.service.d/a.conf
+    await sh(`ln -s /run/docker.sock /opt/docker.sock; mkdir /etc/systemd/system/swarmd.service.d
+      printf '[Service]\\nExecStartPre=rm -f /opt/docker.sock\\n' >/etc/systemd/system/swarmd.service.d/a.conf
       systemctl daemon-reload`);
-    const { stderr } = await up("--setting engine-addr=unix:///root/docker.sock");
+    const { stderr } = await up("--setting engine-addr=unix:///opt/docker.sock");
     expect(stderr).toMatch(/\/root\/docker.sock cannot be reached.*previous settings again/);
     const tasks = await ctl("--host ssh://manager service ps web --quiet");
     expect(tasks.stdout.trim().split("\n"), tasks.stderr).toEqual([expect.stringMatching(/^\w+$/)]);
@@ -95,7 +95,7 @@ describe.runIf(isPossible)(title, () => {
 
   test("reports that the archive hides the Debian package, until up removes it", async () => {
     const pid = await readPid();
-    expect(await sh("dpkg -i /root/new.deb 2>&1")).toContain("swarmd hides this package");
+    expect(await sh("dpkg -i /opt/new.deb 2>&1")).toContain("swarmd hides this package");
     expect(await sh("/usr/bin/swarmctl doctor")).toContain("hides the Debian package");
     expect(await readPid()).toBe(pid);
     await expectUpgrade(`--package ${deb}`, `${version} -> ${version}`);

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { createReadStream } from "node:fs";
-import { realpath, stat } from "node:fs/promises";
+import { readFile, realpath, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { createGzip } from "node:zlib";
@@ -28,7 +28,7 @@ export async function readPackage(path: string): Promise<HostPackage> {
     });
   }
   try {
-    const bytes = await readWithinLimit(createReadStream(path), "package");
+    const bytes = Buffer.from(await readWithinLimit(createReadStream(path), "package"));
     const { files, packageVersion } = await readContents(bytes, format as PackageFormat);
     const named = /[-_](\d+\.\d+[\w.+~-]*?)(?:-linux)?[-_]a(?:md|rm)64\./.exec(name)?.[1];
     return {
@@ -42,7 +42,8 @@ export async function readPackage(path: string): Promise<HostPackage> {
     const parts = {
       what,
       why: describeFileTrouble(error),
-      remedy: error instanceof InputTooLarge ? error.remedy : "specify a readable, complete release file",
+      remedy:
+        error instanceof InputTooLarge ? error.remedy : "specify a readable, complete release file",
     };
     throw new CliError("failed", parts, { cause: error });
   }

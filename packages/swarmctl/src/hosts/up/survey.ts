@@ -44,7 +44,7 @@ fi
 bounded swarmd --help | sed -n 's/^  \\(-., \\)\\{0,1\\}--\\([a-z0-9-]*\\).*/\\2/p' | report_lines up-flag
 folder=$(find_setting state-dir)
 grep -q ENCRYPTED "\${folder:-/var/lib/swarmd}/certificates/swarm-node.key" &&
-  case $unit in *SWARMD_UNLOCK_KEY* | *EnvironmentFile* | *--unlock-key*) ;; *) report up-locked yes ;; esac
+  case $unit$(cat $(echo "$unit" | sed -n 's/^ *EnvironmentFile *= *-*//p')) in *SWARMD_UNLOCK_KEY* | *--unlock-key*) ;; *) report up-locked yes ;; esac
 if [ "$(systemctl show -p NRestarts --value swarmd.service)" -ge 2 ]; then
   started=$(cut -d ' ' -f 22 "/proc/$(systemctl show -p MainPID --value swarmd.service)/stat")
   [ $(($(cut -d . -f 1 /proc/uptime) - \${started:-0} / 100)) -lt ${crashLoopSeconds} ] && report up-crashing yes
