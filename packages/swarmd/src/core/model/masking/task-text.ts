@@ -4,9 +4,12 @@ import { compareTaskStates, taskName } from "@swarmkit/spec";
 import { taskReferences } from "../task-references.ts";
 import { type Masker, type MaskRules, maskLiterals, maskText } from "./mask-text.ts";
 
+const unhealthy = "unhealthy (?:container|process)";
+
 /** The agent's own words at the start of an error. The Docker API and swarmctl match them. */
-const ownPrefix =
-  /^(?:unhealthy (?:container|process)|starting container failed|No such image|task: non-zero exit \(\d+\)|task: exited \(\d+\) before it became healthy)(?:: |$)/;
+const ownPrefix = new RegExp(
+  `^(?:${unhealthy}|starting container failed|No such image|task: non-zero exit \\(\\d+\\)|task: exited \\(\\d+\\) before it became healthy)(?:: |$)`,
+);
 
 /** The phrases by which swarmctl chooses a remedy (`explain-failure.ts`) and driver options are found. */
 const phrases = new RegExp(
@@ -19,14 +22,14 @@ const phrases = new RegExp(
     "port is already allocated|address already in use|ports are not available",
     "bind source path does not exist|invalid mount config",
     "executable file not found|command not found|no such file or directory|permission denied",
-    "unhealthy (?:container|process)|non-zero exit \\(\\d+\\)",
+    `${unhealthy}|non-zero exit \\(\\d+\\)`,
     "assigned node no longer meets constraints|the current copy of volume",
   ].join("|"),
   "gi",
 );
 
 /** Matches the output of a health check, and captures the words before it. */
-const healthOutput = /(unhealthy (?:container|process)): .*/s;
+const healthOutput = new RegExp(`(${unhealthy}): .*`, "s");
 
 /** What is known about a task's sensitive data. */
 export interface TaskValues {
