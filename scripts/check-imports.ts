@@ -111,6 +111,7 @@ export const layers: readonly Layer[] = [
     "leader",
     `${core}/allocator`,
     `${core}/ca`,
+    `${core}/gateway`,
     `${core}/orchestrator`,
     `${core}/scheduler`,
   ),

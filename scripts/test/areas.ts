@@ -65,14 +65,14 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("commands/network"),
   ),
   gateway: area(
-    "gateway shop",
+    "acme-client gateway* shop",
     core("gateway"),
     shell("manager/gateway worker/network/gateway"),
     spec("gateway"),
     swarmctl("commands/certificate commands/gateway commands/route gateway"),
   ),
   volumes: area(
-    "*volumes move-faults shop* stateful-mixed",
+    "*volumes move-faults old-util-linux shop* stateful-mixed",
     core(
       "csi orchestrator/mover orchestrator/slot-recorder orchestrator/volume-copies records volume-copy",
     ),
@@ -108,7 +108,7 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("session top ui view web"),
   ),
   client: area(
-    "exit-codes shell-completion swarmctl-*",
+    "exit-codes input-limits shell-completion swarmctl-*",
     swarmctl("client completion contexts framework program ssh"),
   ),
   installation: area(

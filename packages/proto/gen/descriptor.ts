@@ -827,12 +827,15 @@ export const messages: Readonly<Record<string, string>> = {
 4 routes GatewayRoute repeated
 5 fingerprints string repeated
 6 certificates GatewayCertificate repeated
-7 canaries GatewayCanary repeated`,
+7 canaries GatewayCanary repeated
+8 routes_with_options GatewayRoute repeated`,
   GatewayRoute: `swarmkit.extension.v1.GatewayRoute
 1 host string
 2 path string
 3 port uint32
-4 service_id string`,
+4 service_id string
+5 options string repeated
+6 users string repeated`,
   GenericResource: `docker.swarmkit.v1.GenericResource
 1 named_resource_spec NamedGenericResource oneof=resource
 2 discrete_resource_spec DiscreteGenericResource oneof=resource`,
@@ -1432,7 +1435,10 @@ export const messages: Readonly<Record<string, string>> = {
 2 constraints string repeated
 3 http_port uint32
 4 https_port uint32
-15 isolated bool`,
+5 args string repeated
+6 client_connections uint32
+7 ipv6 bool
+8 isolated bool`,
   PublishLogsMessage: `docker.swarmkit.v1.PublishLogsMessage
 1 subscription_id string
 2 messages LogMessage repeated
@@ -1648,7 +1654,8 @@ export const messages: Readonly<Record<string, string>> = {
 6 healthy_backends uint32
 7 backends uint32
 8 certificate_id string
-9 owner_name string`,
+9 owner_name string
+10 options string repeated`,
   RunJobRequest: `swarmkit.extension.v1.RunJobRequest
 1 service_id string`,
   RuntimeTarget: `docker.swarmkit.v1.RuntimeTarget`,

@@ -1494,6 +1494,8 @@ export interface GatewayMessage extends Message {
   readonly fingerprints: readonly string[];
   readonly certificates: readonly GatewayCertificate[];
   readonly canaries: readonly GatewayCanary[];
+  /** All routes of the hosts on which any route has options. A node that does not know the field serves none of them. */
+  readonly routesWithOptions: readonly GatewayRoute[];
 }
 
 /** A route in effect. The node finds the service's tasks among its endpoints. */
@@ -1502,6 +1504,10 @@ export interface GatewayRoute extends Message {
   readonly path: string;
   readonly port: number;
   readonly serviceId: string;
+  /** As in `--route`. */
+  readonly options: readonly string[];
+  /** `NAME:HASH` for each user. If the route has the option `auth` and no users, nobody is admitted. */
+  readonly users: readonly string[];
 }
 
 /** A user-defined resource that nodes advertise and tasks request. */
@@ -2781,6 +2787,12 @@ export interface ProxySettings extends Message {
   readonly constraints: readonly string[];
   readonly httpPort: number;
   readonly httpsPort: number;
+  /** Traefik's arguments. Empty if an earlier release has stored the settings; the next fields are then unset too. */
+  readonly args: readonly string[];
+  /** The connections that one client can keep open, or 0 for no limit. */
+  readonly clientConnections: number;
+  /** Whether the proxies have IPv6 addresses. */
+  readonly ipv6: boolean;
   /** Whether the gateway's network is isolated, which it remains while the gateway is disabled. */
   readonly isolated: boolean;
 }
@@ -3300,6 +3312,8 @@ export interface RouteStatus extends Message {
   readonly certificateId: string;
   /** Set if the route is not in effect because another service owns the host and path. */
   readonly ownerName: string;
+  /** As in `--route`, such as `allow=10.0.0.0/8`. */
+  readonly options: readonly string[];
 }
 
 /** Identifies a cron job. */

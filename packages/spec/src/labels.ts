@@ -65,6 +65,7 @@ export const taskMarkers = {
 export const otherMarkers = {
   content: "swarmkit.ts.content",
   allocated: "swarmkit.ts.allocated",
+  clientConnections: "swarmkit.ts.client-connections",
   missingOutput: "swarmkit.ts.missing-output",
   networkId: "swarmkit.ts.network-id",
   series: "swarmkit.ts.series",

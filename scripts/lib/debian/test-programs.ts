@@ -30,6 +30,7 @@ const packageOfProgram = {
   dig: "bind9-dnsutils",
   "docker-registry": "docker-registry",
   fish: "fish",
+  haproxy: "haproxy",
   mariadbd: "mariadb-server-core",
   // The DNS clients are linked statically, against both musl and glibc.
   "musl-gcc": "musl-tools gcc libc6-dev",

@@ -27,16 +27,20 @@ export class GatewayLab {
     this.pebble = pebble;
   }
 
-  static async start(options: HostsOptions = {}): Promise<GatewayLab> {
+  static async start(
+    options: HostsOptions = {},
+    names: readonly string[] = hostNames,
+  ): Promise<GatewayLab> {
     const flags = ["--listen-metrics", `127.0.0.1:${metricsPort}`];
-    const hosts = await ContainerHosts.start("gtw", hostNames, { managers: 3, flags, ...options });
+    const hosts = await ContainerHosts.start("gtw", names, { managers: 3, flags, ...options });
     try {
       for (const image of [await buildTraefikImage(), await buildAppImage()]) {
-        await Promise.all(
-          hostNames.map((name) => importImage(hosts.engine(name).socketPath, image)),
-        );
+        await Promise.all(names.map((name) => importImage(hosts.engine(name).socketPath, image)));
       }
-      return new GatewayLab(hosts, await Pebble.start(hosts, hosts.engine("two").address));
+      return new GatewayLab(
+        hosts,
+        await Pebble.start(hosts, hosts.engine(names[1] ?? "one").address),
+      );
     } catch (error) {
       await hosts.destroy();
       throw error;
@@ -44,7 +48,7 @@ export class GatewayLab {
   }
 
   get addresses(): readonly string[] {
-    return hostNames.map((name) => this.hosts.engine(name).address);
+    return [...this.hosts.engines.values()].map(({ address }) => address);
   }
 
   async runClient(mode: "stream" | "grpc", host: string): Promise<unknown> {

@@ -79,10 +79,11 @@ export class Pebble {
     return this.curl(address, `https://${host}/`, "root.pem", ...flags);
   }
 
-  /** Gives a host name an A record of its own. */
+  /** Gives a host name an A or AAAA record of its own. */
   async resolve(host: string, address: string): Promise<void> {
     const body = JSON.stringify({ host, addresses: [address] });
-    await this.curl("127.0.0.1", "http://dns:8055/add-a", "pebble.pem", "--data", body);
+    const url = `http://dns:8055/add-${address.includes(":") ? "aaaa" : "a"}`;
+    await this.curl("127.0.0.1", url, "pebble.pem", "--data", body);
   }
 
   /** Suspends the CA when it accepts its next order. Resolves to the function that resumes it. */

@@ -5,6 +5,9 @@ import { type Labels, readLabel, serviceMarkers } from "../labels.ts";
 /** The name of both the service and its network. */
 export const gatewayName = "swarmkit-gateway";
 
+/** The node-local network through which IPv6 clients reach the proxies directly. */
+export const gatewayIpv6Name = "swarmkit-gateway-ipv6";
+
 /** Marks the service, its containers and its network. */
 export const gatewayLabels: Labels = { [serviceMarkers.gateway]: "true" };
 
@@ -12,6 +15,9 @@ export const gatewayLabels: Labels = { [serviceMarkers.gateway]: "true" };
 export const gatewayTargetPorts = { http: 8080, https: 8443 } as const;
 
 export type GatewayPorts = Readonly<Record<keyof typeof gatewayTargetPorts, number>>;
+
+/** The port on which swarmd answers ACME challenges, in each node's namespace for the gateway's network. */
+export const responderPort = 8089;
 
 /** The directory in the proxy's container in which swarmd keeps the configuration. */
 export const gatewayDirectory = "/run/swarmkit-gateway";

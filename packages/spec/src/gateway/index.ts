@@ -1,6 +1,8 @@
 // The gateway: HTTPS by host name.
+export { parseAddressRange } from "../policies/address-ranges.ts";
 export {
   formatRoute,
+  listRouteOptions,
   parseHostName,
   parseRoute,
   type Route,
@@ -10,6 +12,7 @@ export { routesPolicy } from "../policies/service-policies.ts";
 export {
   type GatewayPorts,
   gatewayDirectory,
+  gatewayIpv6Name,
   gatewayLabels,
   gatewayName,
   gatewayPortsOf,
@@ -17,8 +20,17 @@ export {
   gatewayUserId,
   isGateway,
   isGatewayTask,
+  responderPort,
 } from "./gateway-service.ts";
 export { isIsolated, isolationFeature, supportsIsolation, withIsolation } from "./isolation.ts";
+export {
+  defaultClientConnectionsMax,
+  defaultReadTimeoutMs,
+  readClientConnectionsMax,
+  readSiteSettings,
+  upgradeArguments,
+  withSiteSettings,
+} from "./proxy-settings.ts";
 export {
   type AcmeRecord,
   acmeKey,

@@ -43,6 +43,7 @@ export {
   requiredFeature,
   statefulFeature,
   storesImages,
+  supportsRouteOptions,
   supportsStateful,
 } from "./mixed-managers.ts";
 export {
@@ -66,3 +67,4 @@ export {
   stickyVolumesPolicy,
 } from "./service-policies.ts";
 export { findRequiredFeatures, readTaskPolicy, withTaskPolicies } from "./task-policies.ts";
+export { durationOrNever } from "./types.ts";

@@ -13,6 +13,7 @@ const releasesFeature = "releases";
 const placementFeature = "placement";
 const autoscaleFeature = "autoscale";
 export const volumeIndexFeature = "volume-index";
+const routeOptionsFeature = "route-options";
 
 export const leaderFeatures: readonly string[] = [
   statefulFeature,
@@ -21,6 +22,7 @@ export const leaderFeatures: readonly string[] = [
   placementFeature,
   autoscaleFeature,
   volumeIndexFeature,
+  routeOptionsFeature,
 ];
 
 /** Whether the node can enforce the policies as a leader, and copy volumes as an agent. */
@@ -41,6 +43,11 @@ export function pullsFirst(node: Node): boolean {
 /** Whether the node, as a leader, keeps the index of volume copies up to date. */
 export function indexesVolumes(node: Node): boolean {
   return listFeatures(node).includes(volumeIndexFeature);
+}
+
+/** Whether the node, as a manager or with a proxy, serves routes that have options. */
+export function supportsRouteOptions(node: Node): boolean {
+  return listFeatures(node).includes(routeOptionsFeature);
 }
 
 function listFeatures({ description }: Node): readonly string[] {

@@ -1,3 +1,4 @@
+import fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseRoute, routesType } from "./routes-type.ts";
 
@@ -27,4 +28,53 @@ test.each([
 
 test("rejects two ports for one host and path", () => {
   expect(routesType.parse("a.test:80,A.test/:81")).toMatchObject({ why: "a.test has two ports" });
+});
+
+test.each([
+  [
+    "a.test:80 auth=staff  allow=10.0.0.1/32 allow=::FFFF:10.2.0.0/112",
+    "a.test:80 allow=10.0.0.1 allow=10.2.0.0/16 auth=staff",
+  ],
+  ["a.test/x:80\n allow=2001:DB8:0::/48 allow=::/0", "a.test/x:80 allow=2001:db8::/48 allow=::/0"],
+  ["WWW.a.test redirect=A.test.", "www.a.test redirect=a.test"],
+])("formats %j canonically", (text, canonical) => {
+  expect(routesType.format(routesType.parse(text).value)).toBe(canonical);
+});
+
+test.each([
+  ["a.test:80 allow=10.0.0.0/8,10.1.0.0/16", "repeat allow="],
+  ["a.test:80 allow=192.168.1.7/24", "use 192.168.1.0/24"],
+  ["a.test:80 allow=010.0.0.1", "leading zero"],
+  ["a.test:80 allow=", "not an option"],
+  ["a.test:80 b.test:80", "commas between routes"],
+  ["a.test:80 auth=a auth=b", "one secret"],
+  ["a.test:80,a.test:80 auth=a", "two sets of options"],
+  ["a.test:80 redirect=b.test", "no port"],
+  ["a.test redirect=b.test auth=a", "no other option"],
+  ["a.test redirect=a.test", "itself"],
+])("rejects the options of %s", (text, words) => {
+  const { why, remedy } = routesType.parse(text);
+  expect(`${why}; ${remedy}`).toContain(words);
+});
+
+test("any accepted text keeps its meaning when it is formatted, and has no syntax of the proxy", () => {
+  const pieces = [
+    " allow=",
+    " auth=",
+    " redirect=",
+    "b.test",
+    "::1",
+    "10.0.0.0",
+    "/8",
+    ":80",
+    ..."`{,$ ",
+  ];
+  const text = fc.string({ unit: fc.constantFrom(...pieces), maxLength: 5 });
+  const property = fc.property(text, (rest) => {
+    const routes = routesType.parse(`a.test${rest}`);
+    if (!routes.ok) return;
+    expect(routesType.format(routes.value)).not.toMatch(/[`{$]/);
+    expect(routesType.parse(routesType.format(routes.value))).toEqual(routes);
+  });
+  fc.assert(property, { seed: 1, numRuns: 5000 });
 });

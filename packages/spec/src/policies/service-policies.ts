@@ -80,7 +80,8 @@ export const routesPolicy: Policy<readonly Route[]> = definePolicy<readonly Rout
   name: "routes",
   flag: "route",
   title: "Routes",
-  summary: "serve a container port over HTTPS at a host name and path, through the gateway",
+  summary:
+    "serve a container port over HTTPS through the gateway; add ' allow=RANGE' or ' auth=SECRET' to restrict it, or use 'HOST redirect=HOST'",
   type: routesType,
   default: [],
   modes: ["replicated", "global"],

@@ -16,7 +16,7 @@ function toRouteValues(route: ListedRoute, nowMs: number): readonly string[] {
   return [
     routeKey(route),
     route.serviceName,
-    String(route.port),
+    route.port === 0 ? "" : String(route.port),
     ownerName === "" ? `${healthyBackends}/${backends}` : `route owned by ${ownerName}`,
     certificate === undefined ? "none" : stateOf(certificate) + (expiry ?? ""),
   ];
@@ -34,8 +34,8 @@ function toCertificateValues(certificate: CertificateStatus, nowMs: number): rea
 }
 
 export function toRouteTable(routes: readonly ListedRoute[], nowMs: number): Table {
-  const rows = routes.map((route) => toRouteValues(route, nowMs));
-  return { columns: ["Route", "Service", "Port", "Backends", "Certificate"], rows };
+  const rows = routes.map((route) => [...toRouteValues(route, nowMs), route.options.join(" ")]);
+  return { columns: ["Route", "Service", "Port", "Backends", "Certificate", "Options"], rows };
 }
 
 export function toCertificateTable(all: readonly CertificateStatus[], nowMs: number): Table {

@@ -2,12 +2,14 @@
 import { getCodec } from "@swarmkit/proto";
 import type { NetworkSpec, ServiceSpec } from "@swarmkit/proto/types";
 import {
+  defaultReadTimeoutMs,
   type GatewayPorts,
   gatewayDirectory,
   gatewayName,
   gatewayTargetPorts,
   gatewayUserId,
   gatewayLabels as labels,
+  withSiteSettings,
 } from "@swarmkit/spec/gateway";
 
 /** The release that the tests run. */
@@ -18,8 +20,6 @@ const proxyArguments: readonly string[] = [
   "--global.sendAnonymousUsage=false",
   `--entryPoints.http.address=:${gatewayTargetPorts.http}`,
   `--entryPoints.https.address=:${gatewayTargetPorts.https}`,
-  // By default, Traefik ends an upload or a gRPC stream after 60 seconds.
-  "--entryPoints.https.transport.respondingTimeouts.readTimeout=0",
   `--providers.file.directory=${gatewayDirectory}`,
   // A stopping task waits for the reload, which is delayed by up to two seconds by default.
   "--providers.providersThrottleDuration=100ms",
@@ -38,7 +38,8 @@ export function newGatewaySpec(networkId: string): ServiceSpec {
   const container = {
     image: defaultImage,
     labels,
-    args: proxyArguments,
+    // By default, Traefik ends an upload or a gRPC stream after 60 seconds.
+    args: withSiteSettings(proxyArguments, { readTimeoutMs: defaultReadTimeoutMs }),
     user: `${gatewayUserId}:${gatewayUserId}`,
     readOnly: true,
     capabilityDrop: ["ALL"],

@@ -3,6 +3,7 @@ import { gatewayName, gatewayPortsOf } from "@swarmkit/spec/gateway";
 import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
 import { usageError } from "../../base/errors.ts";
 import { type WaitFlags, waitAsFlagged, waitFlags } from "../../flags/wait-flags.ts";
+import { nameSome } from "../../format/names.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand, type FlagValues } from "../../framework/define-command.ts";
 import {
@@ -11,13 +12,15 @@ import {
   newGatewaySpec,
   withPorts,
 } from "../../gateway/gateway-spec.ts";
+import { findOlderEngines, withIpv6 } from "../../gateway/ipv6-network.ts";
 import { applyIsolation } from "../../gateway/isolation.ts";
 import { readPem } from "../../gateway/read-pem.ts";
+import { type SiteFlags, siteFlags, withSiteFlags } from "../../gateway/site-flags.ts";
 import { findChange } from "../../service-settings/table.ts";
 
 const letsEncrypt = "https://acme-v02.api.letsencrypt.org/directory";
 
-interface EnableFlags extends WaitFlags {
+interface EnableFlags extends SiteFlags, WaitFlags {
   readonly email: string;
   readonly acmeDirectory: string;
   readonly acmeRoots: string;
@@ -65,6 +68,7 @@ export const gatewayEnable: AnyCommand = defineCommand<EnableFlags>({
       summary:
         "let only the proxies connect over the gateway's network (default for a new gateway)",
     },
+    ...siteFlags,
     ...waitFlags,
   },
   async run(context, { flags }) {
@@ -73,11 +77,15 @@ export const gatewayEnable: AnyCommand = defineCommand<EnableFlags>({
     const acme = await chooseAcme(context, flags, current);
     const old = serviceId ? (await client.call("GetService", { serviceId })).service : undefined;
     const changed = await changeSpec(context, withLastSettings(flags, lastSettings), old);
-    const spec = await applyIsolation(context, changed, {
+    const isolated = await applyIsolation(context, changed, {
       isolate: flags.isolate,
       old,
       lastSettings,
     });
+    const sited = withSiteFlags(isolated, flags, lastSettings);
+    const ipv6 = flags.ipv6 ?? lastSettings?.ipv6;
+    const spec = ipv6 === undefined ? sited : await withIpv6(client, sited, ipv6);
+    if (flags.ipv6 === true) await warnOfOlderEngines(context);
     await client.call("ConfigureAcme", { acme });
     const { service } = await (old === undefined
       ? client.call("CreateService", { spec })
@@ -103,6 +111,13 @@ async function chooseAcme(
   if (settings.directoryUrl === "" || settings.email !== "") return settings;
   const remedy = "add --email ADDRESS, or --acme-directory none to use only your own certificates";
   throw usageError("the email address is missing", "the ACME account needs a contact", remedy);
+}
+
+async function warnOfOlderEngines({ client, tell }: CommandContext): Promise<void> {
+  const older = findOlderEngines((await client.call("ListNodes", {})).nodes);
+  if (older.length === 0) return;
+  const settings = '"experimental": true and "ip6tables": true in /etc/docker/daemon.json';
+  tell(`Warning: on ${nameSome(older)}, Docker preserves IPv6 addresses only with ${settings}\n`);
 }
 
 function withLastSettings(

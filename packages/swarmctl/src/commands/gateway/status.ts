@@ -6,7 +6,9 @@ import {
 } from "../../format/gateway.ts";
 import { formatTable } from "../../format/table.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { hasIpv6 } from "../../gateway/ipv6-network.ts";
 import { describeIsolation } from "../../gateway/isolation.ts";
+import { describeSite } from "../../gateway/site-flags.ts";
 
 export const gatewayStatus: AnyCommand = defineCommand<object>({
   summary: "Show the gateway's settings, nodes and certificates",
@@ -28,6 +30,7 @@ export const gatewayStatus: AnyCommand = defineCommand<object>({
       `ACME:    ${acme?.directoryUrl ? `${acme.directoryUrl} (${acme.email})` : "none"}`,
       `Routes:  ${routes.length}`,
       `Network: ${await describeIsolation({ client }, service)}`,
+      ...(service ? describeSite(service.spec, await hasIpv6(client, service.spec)) : []),
     ];
     write(`${lines.join("\n")}\n`);
     if (certificates.length > 0) {

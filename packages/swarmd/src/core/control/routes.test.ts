@@ -1,7 +1,9 @@
 import { expect, test } from "vitest";
+import { aNode } from "../../testing/builders.ts";
 import { ControlCaller } from "../../testing/control-caller.ts";
 import { aRoutedSpec, createGatewayWorld } from "../../testing/gateway-world.ts";
 import { accountKeySecret } from "../gateway/certificate-store.ts";
+import { buildTable, GatewayFollower } from "../gateway/gateway-feed.ts";
 import { routesMax } from "./routes.ts";
 
 const refused = (text: string) => ({ ok: false, message: expect.stringContaining(text) });
@@ -60,4 +62,48 @@ test("the ACME account key cannot be read, removed or mounted", () => {
   const secrets = [{ secretId, secretName: secretId, file: { name: "key" } }];
   const spec = { ...aRoutedSpec("thief", ""), task: { container: { image: "app", secrets } } };
   expect(api.call("CreateService", { spec })).toMatchObject(refused("not found"));
+});
+
+const hash = `$2y$05$${"a".repeat(53)}`;
+
+function createWithUsers(text, api = createGatewayWorld(), routes = "a.test/admin:80 auth=users") {
+  const data = new TextEncoder().encode(text);
+  const { secret } = api.resultOf("CreateSecret", { spec: { annotations: { name: "v1" }, data } });
+  const secrets = [{ secretId: secret.id, secretName: "v1", file: { name: "users" } }];
+  const spec = { ...aRoutedSpec("shop", routes), task: { container: { image: "app", secrets } } };
+  return api.call("CreateService", { spec });
+}
+
+test.each([
+  ["ann:hunter2", "line 1 has no bcrypt, MD5 or SHA-1 hash"],
+  [`# staff\n{{hunter2}}:${hash}`, "line 2 has a name with"],
+  ["hunter2", "line 1 is not NAME:HASH"],
+  ["a\0n\0n\0", "it is not UTF-8 text"],
+  ["\r\n", "it has no users"],
+])("the users %j are rejected without quoting them", (text, why) => {
+  const outcome = createWithUsers(text);
+  expect(outcome).toMatchObject(refused(why));
+  expect(outcome.message).not.toContain("hunter2");
+});
+
+test("an older node is sent no route of a host that has a restricted one", () => {
+  const api = createGatewayWorld();
+  createWithUsers(`\ufeffann:${hash}\r\n`, api, "a.test/admin:80 auth=users,a.test:80,b.test:80");
+  const view = api.store.view();
+  expect(new GatewayFollower("edge", 0).nextMessage(buildTable(view, 0), view, 1)).toMatchObject({
+    routes: [{ host: "b.test" }],
+    routesWithOptions: [{ path: "/admin", users: [`ann:${hash}`] }, { path: "" }],
+  });
+});
+
+test("options are rejected while a proxy runs on an older node", () => {
+  const api = createGatewayWorld();
+  api.add("node", aNode({ id: "edge", description: { hostname: "old" } }));
+  expect(createWithUsers(`ann:${hash}`, api)).toMatchObject(refused("route options: old;"));
+});
+
+test("the size of all routes' users is limited", () => {
+  const users = Array.from({ length: 900 }, (_, index) => `u${index}:${hash}`).join("\n");
+  const routes = Array.from({ length: 10 }, (_, index) => `a.test/${index}:80 auth=users`);
+  expect(createWithUsers(users, undefined, routes.join())).toMatchObject(refused("exceed"));
 });

@@ -1,17 +1,30 @@
 // Validates a service's routes, and attaches the service to the gateway's network.
 import type { ServiceSpec } from "@swarmkit/proto/types";
-import { routeKey, routesOf, withGatewayNetwork } from "@swarmkit/spec/gateway";
+import {
+  formatRoute,
+  listRouteOptions,
+  type Route,
+  routeKey,
+  routesOf,
+  withGatewayNetwork,
+} from "@swarmkit/spec/gateway";
 import { type Refusal, refuse } from "../lib/outcome.ts";
+import { hostOf } from "../model/engine-support.ts";
 import {
   findGateway,
   findGatewayNetwork,
   findRouteConflict,
+  listOlderGatewayNodes,
   listRoutes,
+  toGatewayRoute,
 } from "../store/gateway.ts";
+import { findRouteUsers } from "../store/route-users.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** All routes go to a node in one message, which this keeps below gRPC's 4 MiB. */
 export const routesMax = 5000;
+/** The same message has the options and the users of every route. */
+export const optionCharactersMax: number = 512 * 1024;
 
 /** `before` is undefined for a new service. */
 export function withRoutes(
@@ -36,7 +49,10 @@ export function checkRoutes(
     return refuse("invalid-argument", `a service on the host network cannot have routes: ${why}`);
   }
   const current = view.get("service", serviceId);
-  const present = new Set((current === undefined ? [] : routesOf(current.spec)).map(routeKey));
+  const before = current === undefined ? [] : routesOf(current.spec);
+  const refusal = checkOptions(serviceId, spec, before, view);
+  if (refusal !== undefined) return refusal;
+  const present = new Set(before.map(routeKey));
   const added = routes.find((route) => !present.has(routeKey(route)));
   if (added === undefined) return undefined;
   if (findGateway(view) === undefined) {
@@ -50,6 +66,36 @@ export function checkRoutes(
   }
   if (listRoutes(view).length - present.size + routes.length <= routesMax) return undefined;
   return refuse("resource-exhausted", `a swarm can have at most ${routesMax} routes`);
+}
+
+function checkOptions(
+  serviceId: string,
+  spec: ServiceSpec,
+  before: readonly Route[],
+  view: ReadView,
+): Refusal | undefined {
+  const hasOptions = (route: Route): boolean => listRouteOptions(route).length > 0;
+  const routes = routesOf(spec).filter(hasOptions);
+  if (routes.length === 0) return undefined;
+  let size = listRoutes(view)
+    .filter((route) => route.service.id !== serviceId && hasOptions(route))
+    .map((route) => toGatewayRoute(view, route))
+    .reduce((sum, { options, users }) => sum + [...options, ...users].join().length, 0);
+  for (const route of routes) {
+    const users = route.auth === undefined ? undefined : findRouteUsers(view, route.auth, [spec]);
+    if (users?.ok === false)
+      return refuse("invalid-argument", `route ${routeKey(route)}: ${users.message}`);
+    size += [...listRouteOptions(route), ...(users?.value ?? [])].join().length;
+    if (size <= optionCharactersMax) continue;
+    const what = "the options and users of all routes";
+    return refuse("resource-exhausted", `${what} exceed ${optionCharactersMax} characters`);
+  }
+  const known = new Set(before.map(formatRoute));
+  const added = routes.find((route) => !known.has(formatRoute(route)));
+  const older = listOlderGatewayNodes(view).map(hostOf);
+  if (added === undefined || older.length === 0) return undefined;
+  const why = `these nodes run a release without route options: ${older.slice(0, 10).join(", ")}`;
+  return refuse("failed-precondition", `route ${routeKey(added)}: ${why}; upgrade them first`);
 }
 
 function isHostNetwork(view: ReadView, id: string): boolean {

@@ -12,7 +12,7 @@ import { canaryWeightPolicy, holdRecords } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";
 import type { Millis } from "../lib/time.ts";
 import { findCanaryTasks } from "../store/canaries.ts";
-import { findGatewayNetwork, findRouteOwners } from "../store/gateway.ts";
+import { findGatewayNetwork, findRouteOwners, toGatewayRoute } from "../store/gateway.ts";
 import { findHold } from "../store/holds.ts";
 import { changedKey } from "../store/records.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
@@ -35,10 +35,7 @@ export interface GatewayTable {
 }
 
 export function buildTable(view: ReadView, now: Millis): GatewayTable {
-  const routes = [...findRouteOwners(view).values()].map(({ service, ...route }) => ({
-    ...route,
-    serviceId: service.id,
-  }));
+  const routes = [...findRouteOwners(view).values()].map((route) => toGatewayRoute(view, route));
   const chooser = new CertificateChooser(view, now);
   const chosen = routes.flatMap(({ host }) => chooser.choose(host) ?? []);
   return {
@@ -101,9 +98,12 @@ export class GatewayFollower {
   nextMessage(table: GatewayTable, view: ReadView, index: number): GatewayMessage | undefined {
     if (this.isBehind(index) || !this.hasTask(view)) return undefined;
     const { canaries, networkId, routes, thumbprint } = table;
+    // Without a restricted route, its requests would go to a shorter one of the same host.
+    const hosts = new Set(routes.filter((it) => it.options.length > 0).map(({ host }) => host));
     const state = {
       networkId,
-      routes,
+      routes: routes.filter(({ host }) => !hosts.has(host)),
+      routesWithOptions: routes.filter(({ host }) => hosts.has(host)),
       canaries,
       thumbprint,
       fingerprints: [...table.certificates.keys()],

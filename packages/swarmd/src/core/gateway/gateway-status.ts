@@ -1,5 +1,4 @@
 // Describes the routes and certificates to API clients.
-import { getCodec } from "@swarmkit/proto";
 import type {
   CertificateState,
   CertificateStatus,
@@ -12,11 +11,18 @@ import {
   acmeRecords,
   type CertificateRecord,
   certificateKey,
+  listRouteOptions,
   renewalTime,
   routeKey,
 } from "@swarmkit/spec/gateway";
 import { type Millis, toTimestamp } from "../lib/time.ts";
-import { findGateway, findGatewayNetwork, findRouteOwners, listRoutes } from "../store/gateway.ts";
+import {
+  findGateway,
+  findGatewayNetwork,
+  findLastSettings,
+  findRouteOwners,
+  listRoutes,
+} from "../store/gateway.ts";
 import { findRecord } from "../store/records.ts";
 import type { ReadView } from "../store/types.ts";
 import { CertificateChooser } from "./choose-certificate.ts";
@@ -44,12 +50,15 @@ export function describeGateway(view: ReadView, now: Millis): GetGatewayResponse
     const certificate = byHost.get(route.host);
     const owner = owners.get(routeKey(route))?.service ?? service;
     return {
-      ...route,
+      host: route.host,
+      path: route.path,
+      port: route.port,
       ...(counts.get(service) ?? { healthyBackends: 0, backends: 0 }),
       serviceId: service.id,
       serviceName: service.spec.annotations.name,
       certificateId: certificate === undefined ? "" : certificateKey(certificate),
       ownerName: owner.id === service.id ? "" : owner.spec.annotations.name,
+      options: listRouteOptions(route),
     };
   });
   const certificates = [...new Map([...chooser.records, ...used])]
@@ -73,10 +82,7 @@ export function describeGateway(view: ReadView, now: Millis): GetGatewayResponse
     acme: acme && { directoryUrl: acme.directoryUrl, email: acme.email, rootsPem: acme.rootsPem },
     routes,
     certificates,
-    lastSettings:
-      gateway === undefined && acme?.lastSettings
-        ? getCodec("ProxySettings").create(JSON.parse(acme.lastSettings))
-        : undefined,
+    lastSettings: gateway === undefined ? findLastSettings(view) : undefined,
   };
 }
 

@@ -5,7 +5,8 @@ import { type ProxyState, toProxyConfig } from "./proxy-config.ts";
 
 function toHttp(routes: ProxyState["routes"], backendsOf: ProxyState["backendsOf"]) {
   return toProxyConfig({
-    routes,
+    routes: routes.map((route) => ({ options: [], users: [], ...route })),
+    trustedProxies: [],
     backendsOf,
     certificates: [],
     fallback: { chainPem: "", keyPem: "" },
@@ -68,4 +69,13 @@ test("hosts with one container port keep their own tasks", () => {
       ]),
     ),
   );
+});
+
+test("a route whose users are missing or invalid has no backends", () => {
+  const route = { host: "a.test", path: "", port: 80, serviceId: "s", options: ["auth=users"] };
+  const http = toHttp([{ ...route, users: ["{{env}}:x"] }], () => [
+    { address: "10.0.0.2", port: 80 },
+  ]);
+  expect(JSON.stringify(http)).toContain("a.test");
+  expect(JSON.stringify(http)).not.toMatch(/10\.0\.0\.2|env/);
 });

@@ -2,16 +2,22 @@
 // routes, addresses and canonical PEM go into it.
 
 import type { GatewayRoute } from "@swarmkit/proto/types";
-import { formatRoute, parseRoute } from "@swarmkit/spec/gateway";
+import { parseRoute, responderPort } from "@swarmkit/spec/gateway";
+import { findUserProblem } from "../model/htpasswd.ts";
 import type { Backend } from "./backends.ts";
 import type { KeyPair } from "./certificate-store.ts";
+import {
+  addRouters,
+  isOffloaded,
+  type RouterGroup,
+  routePriorityMax,
+  type Section,
+} from "./route-routers.ts";
 
 /** A request for this host returns the revision of the configuration in effect, in `revisionHeader`. */
 export const revisionHost = "gateway.swarmkit.invalid";
 export const revisionHeader = "x-gateway-revision";
 export const challengePath: RegExp = /^\/\.well-known\/acme-challenge\/([\w-]{1,256})$/;
-/** In each node's namespace for the gateway's network. */
-export const responderPort = 8089;
 
 export interface ProxyState {
   readonly routes: readonly GatewayRoute[];
@@ -21,12 +27,11 @@ export interface ProxyState {
   /** Served for unknown hosts. Without it, Traefik generates an RSA key on every reload. */
   readonly fallback: KeyPair;
   readonly httpsPort: number;
+  readonly trustedProxies: readonly string[];
   /** The addresses of the challenge responders to use. There are several, because a node's swarmd may be down. */
   readonly responders: readonly string[];
   readonly revision: string;
 }
-
-type Section = Record<string, object>;
 
 export function toProxyConfig(state: ProxyState): object {
   const { certificates, fallback, httpsPort, responders, revision } = state;
@@ -35,7 +40,7 @@ export function toProxyConfig(state: ProxyState): object {
   const routers: Section = {
     redirect: {
       entryPoints,
-      rule: "PathPrefix(`/`)",
+      rule: `!${isOffloaded}`,
       priority: 1,
       middlewares: ["redirect"],
       service,
@@ -43,7 +48,7 @@ export function toProxyConfig(state: ProxyState): object {
     revision: {
       entryPoints,
       rule: `Host(\`${revisionHost}\`)`,
-      priority: 3,
+      priority: routePriorityMax + 2,
       middlewares: ["revision"],
       service,
     },
@@ -52,12 +57,14 @@ export function toProxyConfig(state: ProxyState): object {
   if (responders.length > 0) {
     const rule = `PathRegexp(\`${challengePath.source}\`) && Method(\`GET\`)`;
     const middlewares = ["retryChallenge"];
-    routers["challenge"] = { entryPoints, rule, priority: 2, middlewares, service: "challenge" };
+    const router = { rule, priority: routePriorityMax + 1, middlewares, service: "challenge" };
+    routers["challenge"] = { ...router, entryPoints };
+    // The CA follows the redirect of a CDN or a load balancer to HTTPS.
+    routers["challenge-https"] = { ...router, entryPoints: ["https"], tls: {} };
     const servers = responders.map((address) => ({ url: `http://${address}:${responderPort}` }));
     services["challenge"] = { loadBalancer: { servers } };
   }
-  for (const group of groupRoutes(state)) addGroup(group, routers, services);
-  const middlewares = {
+  const middlewares: Section = {
     redirect: { redirectScheme: { scheme: "https", port: String(httpsPort), permanent: true } },
     revision: { headers: { customResponseHeaders: { [revisionHeader]: revision } } },
     // Traefik retries only a request that it has not sent, as when a task has crashed or its node is down.
@@ -65,6 +72,10 @@ export function toProxyConfig(state: ProxyState): object {
     retry: { retry: { attempts: 10 } },
     retryChallenge: { retry: { attempts: 10 } },
   };
+  for (const group of groupRoutes(state)) {
+    addRouters(group, state.trustedProxies, { routers, middlewares });
+    if (group.redirect === undefined) addServices(group, services);
+  }
   return {
     http: { routers, middlewares, ...(Object.keys(services).length > 0 && { services }) },
     tls: {
@@ -74,57 +85,46 @@ export function toProxyConfig(state: ProxyState): object {
   };
 }
 
-interface RouteGroup {
-  /** The name of Traefik's service. */
-  readonly name: string;
-  readonly path: string;
-  readonly hosts: string[];
+interface RouteGroup extends RouterGroup {
   readonly backends: readonly Backend[];
 }
 
-/** Traefik's reload time grows with the number of routers, so hosts with the same target share one. */
+/** Traefik's reload time grows with the number of routers, so hosts with the same target and options share one. */
 function groupRoutes({ routes, backendsOf }: ProxyState): Iterable<RouteGroup> {
   const groups = new Map<string, RouteGroup>();
   // During an update, the routes to one port can have different tasks.
   const variants = new Map<string, string[]>();
-  for (const { serviceId, ...text } of routes) {
+  for (const given of routes) {
     // Checked again, because the manager may be of another release.
-    const route = parseRoute(formatRoute(text));
+    const route = parseRoute(formatGatewayRoute(given));
     if (!route.ok) continue;
-    const { host, path, port } = route.value;
-    const backends = backendsOf({ ...route.value, serviceId });
+    const { host, ...shared } = route.value;
+    const users = given.users.filter((line) => findUserProblem(line) === undefined);
+    const isClosed = shared.auth !== undefined && users.length === 0;
+    const backends = isClosed ? [] : backendsOf(given);
     const [target, variant] = [
-      `${serviceId.replace(/\W/g, "_")}-${port}`,
+      `${given.serviceId.replace(/\W/g, "_")}-${shared.port}`,
       JSON.stringify(backends),
     ];
     const known = variants.get(target) ?? [];
     if (!known.includes(variant)) variants.set(target, [...known, variant]);
     const number = variants.get(target)?.indexOf(variant);
     const name = number === 0 ? target : `${target}-${number}`;
-    const group = groups.get(`${name} ${path}`) ?? { name, path, hosts: [], backends };
+    const key = `${name} ${JSON.stringify(shared)}`;
+    const id = `${host.replaceAll(".", "_")}-${groups.size}`;
+    const group = groups.get(key) ?? { ...shared, id, name, users, hosts: [], backends };
     group.hosts.push(host);
-    groups.set(`${name} ${path}`, group);
+    groups.set(key, group);
   }
   return groups.values();
 }
 
-function addGroup(
-  { name, hosts, path, backends }: RouteGroup,
-  routers: Section,
-  services: Section,
-): void {
-  const hostRule = `(${hosts.map((host) => `Host(\`${host}\`)`).join(" || ")})`;
-  const rule =
-    path === "" ? hostRule : `${hostRule} && (Path(\`${path}\`) || PathPrefix(\`${path}/\`))`;
-  // gRPC needs HTTP/2 to the task. gRPC-Web, like all other requests, uses HTTP/1.1.
-  const grpcRule = `${rule} && HeaderRegexp(\`Content-Type\`, \`^application/grpc($|[+;])\`)`;
-  const variants = [
-    { scheme: "http", rule, priority: 2 * path.length + 1 },
-    { scheme: "h2c", rule: grpcRule, priority: 2 * path.length + 2 },
-  ];
-  // Traefik gives `@` and `.` in names a meaning.
-  const pathName = path.replace(/[^a-z0-9]/g, (character) => `_${character.charCodeAt(0)}_`);
-  for (const { scheme, ...match } of variants) {
+function formatGatewayRoute({ host, options, path, port }: GatewayRoute): string {
+  return [port === 0 ? host + path : `${host}${path}:${port}`, ...options].join(" ");
+}
+
+function addServices({ name, backends }: RouteGroup, services: Section): void {
+  for (const scheme of ["http", "h2c"]) {
     const service = `${name}-${scheme}`;
     const servers = backends.map(({ address, port, weight }) => ({
       url: `${scheme}://${address}:${port}`,
@@ -132,13 +132,6 @@ function addGroup(
     }));
     services[service] = {
       loadBalancer: { passHostHeader: true, ...(servers.length > 0 && { servers }) },
-    };
-    routers[`${service}-${pathName}`] = {
-      ...match,
-      entryPoints: ["https"],
-      middlewares: ["retry"],
-      service,
-      tls: {},
     };
   }
 }

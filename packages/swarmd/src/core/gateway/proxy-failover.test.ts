@@ -4,7 +4,15 @@ import { withFailover } from "./proxy-failover.ts";
 
 function toConfig(taskCount: number) {
   return toProxyConfig({
-    routes: ["", "/a", "/ab"].map((path) => ({ host: "a.test", path, port: 80, serviceId: "s" })),
+    routes: ["", "/a", "/ab"].map((path) => ({
+      host: "a.test",
+      path,
+      port: 80,
+      serviceId: "s",
+      options: [],
+      users: [],
+    })),
+    trustedProxies: [],
     backendsOf: () =>
       Array.from({ length: taskCount }, (_, index) => ({ address: `10.0.0.${index}`, port: 80 })),
     certificates: [],

@@ -2,6 +2,7 @@ import { Allocator, type AllocatorOptions } from "../allocator/allocator.ts";
 import { KeyManager } from "../allocator/key-manager.ts";
 import { PendingNodeReaper } from "../ca/pending-node-reaper.ts";
 import { RootRotator, type RootRotatorOptions } from "../ca/root-rotator.ts";
+import { GatewayUpgrader } from "../gateway/gateway-upgrader.ts";
 import type { IdSource } from "../lib/ids.ts";
 import { ConstraintEnforcer } from "../orchestrator/constraint-enforcer/constraint-enforcer.ts";
 import { Orchestrator } from "../orchestrator/orchestrator.ts";
@@ -37,6 +38,7 @@ export function createComponents(options: ComponentOptions): readonly Component[
     new KeyManager(options),
     new PendingNodeReaper(),
     new RootRotator(options),
+    new GatewayUpgrader(),
   ];
 }
 

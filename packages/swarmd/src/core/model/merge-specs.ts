@@ -7,7 +7,7 @@ import type {
   ServiceSpec,
 } from "@swarmkit/proto/types";
 import { needsIngress, publishedPortKey, wantedNetworks } from "@swarmkit/spec";
-import { type Route, routeKey, routesOf, routesPolicy } from "@swarmkit/spec/gateway";
+import { formatRoute, type Route, routeKey, routesOf, routesPolicy } from "@swarmkit/spec/gateway";
 import { withPolicy } from "@swarmkit/spec/policies";
 import { isEqual } from "../lib/equal.ts";
 
@@ -42,10 +42,7 @@ export function addNetworks(
 export function mergeSpecs(old: ServiceSpec, next: ServiceSpec): ServiceSpec {
   const replicas = Math.max(old.replicated?.replicas ?? 0, next.replicated?.replicas ?? 0);
   return {
-    ...withRoutes(
-      addNetworks(old, networksOf(next)),
-      unite(routesOf(old), routesOf(next), routeKey),
-    ),
+    ...withRoutes(addNetworks(old, networksOf(next)), mergeRoutes(routesOf(old), routesOf(next))),
     endpoint: mergeEndpoints(old.endpoint, next.endpoint),
     replicated: old.replicated && { replicas },
   };
@@ -69,11 +66,11 @@ export function repeatChanges(
   ]);
   // The label has all routes, including those that only the held version has.
   const [oldRoutes, nextRoutes] = [routesOf(before), routesOf(after)];
-  const oldPorts = new Map(oldRoutes.map((route) => [routeKey(route), route.port]));
+  const oldTexts = new Map(oldRoutes.map((route) => [routeKey(route), formatRoute(route)]));
   const nextKeys = new Set(nextRoutes.map(routeKey));
   const routes = unite(
-    nextRoutes.filter((route) => oldPorts.get(routeKey(route)) !== route.port),
-    routesOf(base).filter((it) => nextKeys.has(routeKey(it)) || !oldPorts.has(routeKey(it))),
+    nextRoutes.filter((route) => oldTexts.get(routeKey(route)) !== formatRoute(route)),
+    routesOf(base).filter((it) => nextKeys.has(routeKey(it)) || !oldTexts.has(routeKey(it))),
     routeKey,
   );
   const replicated = isEqual(before.replicated, after.replicated)
@@ -112,6 +109,15 @@ function mergeEndpoints(
   if (ports.length === (old?.ports.length ?? 0)) return old;
   const merged = { mode: old?.mode ?? "VIP", ports };
   return needsIngress(merged) ? { mode: "VIP", ports } : merged;
+}
+
+/** A route that both versions have keeps the restrictions of either, because it leads to the tasks of both. */
+function mergeRoutes(old: readonly Route[], next: readonly Route[]): readonly Route[] {
+  const others = new Map(next.map((route) => [routeKey(route), route]));
+  return unite(old, next, routeKey).map((route) => {
+    const other = others.get(routeKey(route));
+    return (route.redirect ?? other?.redirect) === undefined ? { ...other, ...route } : route;
+  });
 }
 
 function withRoutes(spec: ServiceSpec, routes: readonly Route[]): ServiceSpec {

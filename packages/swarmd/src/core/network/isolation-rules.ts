@@ -1,7 +1,7 @@
 // The nftables rules of an isolated network, in its namespace. Each node restricts the connections that its own tasks
 // open. Tasks on a node without these rules stay unrestricted, because its DNS still gives them this network's addresses.
 import { isVersion6 } from "@swarmkit/spec/addresses";
-import { responderPort } from "../gateway/proxy-config.ts";
+import { responderPort } from "@swarmkit/spec/gateway";
 import { bare } from "./addresses.ts";
 import { holdAddress } from "./dns-standby-rules.ts";
 import { bridgeInterface } from "./kernel-network.ts";

@@ -1,20 +1,33 @@
 // The gateway's objects in the store, and which service owns each route.
-import type { Network, ProxySettings, Service, ServiceSpec } from "@swarmkit/proto/types";
+import type {
+  GatewayRoute,
+  Network,
+  Node,
+  ProxySettings,
+  Service,
+  ServiceSpec,
+} from "@swarmkit/proto/types";
+import { isWanted } from "@swarmkit/spec";
 import {
   acmeKey,
   acmeRecords,
+  gatewayIpv6Name,
   gatewayName,
   gatewayPortsOf,
   isGateway,
   isIsolated,
+  listRouteOptions,
   noAcme,
   type Route,
+  readClientConnectionsMax,
   routeKey,
   routesOf,
 } from "@swarmkit/spec/gateway";
+import { supportsRouteOptions } from "@swarmkit/spec/policies";
 import { compareTimestamps } from "../lib/time.ts";
 import { inForce } from "./in-force.ts";
 import { findRecord, putRecord } from "./records.ts";
+import { findRouteUsers } from "./route-users.ts";
 import type { ReadView, WriteTransaction } from "./types.ts";
 
 export interface OwnedRoute extends Route {
@@ -35,8 +48,25 @@ export function isIsolatedNetwork(view: ReadView, { spec }: Network): boolean {
   if (spec.annotations.name !== gatewayName) return false;
   const gateway = findGateway(view);
   if (gateway !== undefined) return isIsolated(gateway.spec);
-  const lastSettings = findRecord(view, acmeRecords, acmeKey)?.lastSettings || "{}";
-  return (JSON.parse(lastSettings) as Partial<ProxySettings>).isolated === true;
+  return findLastSettings(view)?.isolated === true;
+}
+
+/** Returns the settings from when the gateway was last disabled. Release 0.3.0 stored fewer of them. */
+export function findLastSettings(view: ReadView): ProxySettings | undefined {
+  const text = findRecord(view, acmeRecords, acmeKey)?.lastSettings;
+  const missing = { args: [], clientConnections: 0, ipv6: false, isolated: false };
+  return text ? { ...missing, ...JSON.parse(text) } : undefined;
+}
+
+/** Returns the managers, and the nodes with a proxy, that run a release without route options. */
+export function listOlderGatewayNodes(view: ReadView): readonly Node[] {
+  const serviceId = findGateway(view)?.id ?? "";
+  const proxies = view.find("task", { by: "service", serviceId }).filter(isWanted);
+  const nodes = new Set([
+    ...view.find("node", { by: "role", role: "MANAGER" }),
+    ...proxies.flatMap(({ nodeId }) => view.get("node", nodeId) ?? []),
+  ]);
+  return [...nodes].filter((node) => node.description && !supportsRouteOptions(node));
 }
 
 /** Call this when a service is removed. The gateway's settings outlive it, so that disabling it loses nothing. */
@@ -49,6 +79,11 @@ export function keepGatewaySettings(tx: WriteTransaction, { spec }: Service): vo
     httpPort: http,
     httpsPort: https,
     isolated: isIsolated(spec),
+    args: spec.task.container?.args ?? [],
+    clientConnections: readClientConnectionsMax(spec.task.container),
+    ipv6: spec.task.networks.some(
+      ({ target }) => tx.get("network", target)?.spec.annotations.name === gatewayIpv6Name,
+    ),
   };
   const acme = findRecord(tx, acmeRecords, acmeKey) ?? noAcme;
   putRecord(tx, acmeRecords, acmeKey, { ...acme, lastSettings: JSON.stringify(settings) });
@@ -74,6 +109,15 @@ export function findRouteOwners(view: ReadView): ReadonlyMap<string, OwnedRoute>
     if (!owners.has(routeKey(route))) owners.set(routeKey(route), route);
   }
   return owners;
+}
+
+/** A route that only a canary has takes its users from the canary's spec. */
+export function toGatewayRoute(view: ReadView, route: OwnedRoute): GatewayRoute {
+  const { auth, host, path, port, service } = route;
+  const specs = [service.spec, view.get("service", service.id)?.spec ?? service.spec];
+  const found = auth === undefined ? undefined : findRouteUsers(view, auth, specs);
+  const users = found?.ok ? found.value : [];
+  return { host, path, port, serviceId: service.id, options: listRouteOptions(route), users };
 }
 
 /** Returns another service's route that `spec` would newly claim for this service. */

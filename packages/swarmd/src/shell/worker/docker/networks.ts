@@ -1,6 +1,7 @@
 import type { IPAMConfig, NetworkAttachment, Task } from "@swarmkit/proto/types";
 import { driverOf, overlayDriver } from "@swarmkit/spec";
-import { isVersion6 } from "@swarmkit/spec/addresses";
+import { chooseVersion6Subnet, isVersion6 } from "@swarmkit/spec/addresses";
+import { gatewayIpv6Name } from "@swarmkit/spec/gateway";
 import { otherMarkers } from "@swarmkit/spec/labels";
 import { hasVersion4 } from "@swarmkit/spec/overlay";
 import type { EndpointSettings, NetworkCreateOptions } from "dockerode";
@@ -92,7 +93,10 @@ export function toNetworkOptions(
 function poolsOf(
   network: AttachedNetwork,
   configs: readonly IPAMConfig[] = [],
-): readonly IPAMConfig[] {
+): readonly Pick<IPAMConfig, "gateway" | "range" | "subnet">[] {
+  // Before Docker 27, the engine has no pool of IPv6 subnets.
+  if (network.name === gatewayIpv6Name && configs.length === 0)
+    return [{ subnet: chooseVersion6Subnet(gatewayIpv6Name), range: "", gateway: "" }];
   return lacksIpv4(network) ? configs.filter(({ subnet }) => isVersion6(subnet)) : configs;
 }
 

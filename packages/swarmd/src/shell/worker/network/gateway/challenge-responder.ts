@@ -3,7 +3,8 @@
 import { spawn } from "node:child_process";
 import { createServer } from "node:http";
 import type { Server } from "node:net";
-import { challengePath, responderPort } from "../../../../core/gateway/proxy-config.ts";
+import { responderPort } from "@swarmkit/spec/gateway";
+import { challengePath } from "../../../../core/gateway/proxy-config.ts";
 import { surviveFailedAccepts, trackConnections } from "../../../base/listen.ts";
 import { KernelError, namespacesDirectory } from "../kernel-tools.ts";
 

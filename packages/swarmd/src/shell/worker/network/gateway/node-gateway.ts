@@ -4,9 +4,16 @@
 import { createHash } from "node:crypto";
 import type { GatewayMessage, GatewayRoute, Task } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
-import { gatewayName, gatewayPortsOf, isGatewayTask, routeKey } from "@swarmkit/spec/gateway";
+import {
+  gatewayName,
+  gatewayPortsOf,
+  isGatewayTask,
+  readSiteSettings,
+  routeKey,
+} from "@swarmkit/spec/gateway";
 import { type Backend, weighBackends } from "../../../../core/gateway/backends.ts";
 import type { KeyPair } from "../../../../core/gateway/certificate-store.ts";
+import { toClientScript } from "../../../../core/gateway/client-rules.ts";
 import { toProxyConfig } from "../../../../core/gateway/proxy-config.ts";
 import { withFailover } from "../../../../core/gateway/proxy-failover.ts";
 import type { Millis } from "../../../../core/lib/time.ts";
@@ -21,6 +28,7 @@ import { pause } from "../../../base/pause.ts";
 import { exportKey } from "../../../tls/export-key.ts";
 import { createPrivateKey, createSelfSigned } from "../../../tls/x509.ts";
 import { type EndpointSource, ExecutorError } from "../../executor/port.ts";
+import { runInside } from "../kernel-tools.ts";
 import type { NetworkNamespace } from "../network-namespace.ts";
 import { startResponder } from "./challenge-responder.ts";
 import { GatewaySubscription } from "./gateway-subscription.ts";
@@ -45,6 +53,13 @@ interface Presence {
   readonly leave: () => void;
 }
 
+interface LocalProxy {
+  readonly task: Task;
+  /** The revision in the task's file. */
+  revision?: string | undefined;
+  hasRules?: boolean;
+}
+
 export interface NodeGatewayOptions {
   readonly clock: Clock;
   readonly log: Logger;
@@ -59,8 +74,8 @@ export class NodeGateway {
   readonly #options: NodeGatewayOptions;
   readonly #subscription: GatewaySubscription;
   readonly #lostNodes: LostNodes;
-  /** The local gateway tasks that have not stopped, and the revision in each one's file. */
-  readonly #tasks = new Map<string, { task: Task; revision?: string | undefined }>();
+  /** The local gateway tasks that have not stopped. */
+  readonly #tasks = new Map<string, LocalProxy>();
   #source: EndpointSource | undefined;
   #presence: Presence | undefined;
   #fallback: KeyPair | undefined;
@@ -84,7 +99,7 @@ export class NodeGateway {
   taskChanged(task: Task): void {
     if (!isGatewayTask(task)) return;
     if (isTerminal(task.status.state)) this.#tasks.delete(task.id);
-    else this.#tasks.set(task.id, this.#tasks.get(task.id) ?? { task });
+    else this.#tasks.set(task.id, Object.assign(this.#tasks.get(task.id) ?? {}, { task }));
     this.follow(this.#source);
   }
 
@@ -117,6 +132,7 @@ export class NodeGateway {
   async awaitServing(task: Task, signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
     const deadline = clock.now() + startMsMax;
+    await this.#applyClientRules(task);
     while (clock.now() < deadline) {
       const served = await readRevision(gatewayPortsOf(task.endpoint).http);
       if (served !== undefined && served === this.#tasks.get(task.id)?.revision) return;
@@ -172,6 +188,7 @@ export class NodeGateway {
     if (message === undefined) return;
     const draining = this.#draining ?? [];
     for (const entry of this.#tasks.values()) {
+      if (entry.task.status.state === "RUNNING") await this.#applyClientRules(entry.task);
       const { revision, text } = this.#render(message, entry.task);
       if (revision === entry.revision || !replaceConfigFile(entry.task, text)) continue;
       entry.revision = revision;
@@ -198,8 +215,21 @@ export class NodeGateway {
     void this.#lostNodes.watch({ id, namespace }, signal);
   }
 
+  /** Runs once for each proxy and process, so that a proxy that an earlier release has started gets the rules too. */
+  async #applyClientRules({ id, networks, spec }: Task): Promise<void> {
+    const { log, sandboxOf } = this.#options;
+    const addresses = networks.flatMap((attachment) => attachment.addresses);
+    const [sandbox] = addresses.flatMap((address) => sandboxOf(bare(address)) ?? []);
+    const entry = this.#tasks.get(id);
+    if (entry === undefined || entry.hasRules || sandbox === undefined) return;
+    entry.hasRules = true;
+    await runInside(sandbox, toClientScript(spec.container), "").catch((error: unknown) =>
+      log.warn("cannot limit the gateway's clients", { reason: String(error) }),
+    );
+  }
+
   #render(
-    { canaries, certificates, networkId, routes }: GatewayMessage,
+    { canaries, certificates, networkId, routes, routesWithOptions }: GatewayMessage,
     task: Task,
   ): { readonly revision: string; readonly text: string } {
     this.#fallback ??= createFallback();
@@ -220,7 +250,8 @@ export class NodeGateway {
     // No route can contain this text.
     const placeholder = "<revision>";
     const config = toProxyConfig({
-      routes,
+      routes: [...routes, ...routesWithOptions],
+      trustedProxies: readSiteSettings(task.spec.container?.args ?? []).trustedProxies,
       backendsOf,
       certificates,
       fallback: this.#fallback,
