@@ -14,6 +14,7 @@ import {
 } from "../../gateway/gateway-spec.ts";
 import { findOlderEngines, withIpv6 } from "../../gateway/ipv6-network.ts";
 import { applyIsolation } from "../../gateway/isolation.ts";
+import { describeOlderProxies } from "../../gateway/older-proxies.ts";
 import { readPem } from "../../gateway/read-pem.ts";
 import { type SiteFlags, siteFlags, withSiteFlags } from "../../gateway/site-flags.ts";
 import { findChange } from "../../service-settings/table.ts";
@@ -91,6 +92,8 @@ export const gatewayEnable: AnyCommand = defineCommand<EnableFlags>({
       ? client.call("CreateService", { spec })
       : client.call("UpdateService", { serviceId, serviceVersion: old.meta.version, spec }));
     await waitAsFlagged(context, flags, { service });
+    const gap = await describeOlderProxies(client);
+    if (gap !== undefined) context.tell(`Warning: ${gap}\n`);
   },
 });
 

@@ -8,6 +8,7 @@ import { formatTable } from "../../format/table.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { hasIpv6 } from "../../gateway/ipv6-network.ts";
 import { describeIsolation } from "../../gateway/isolation.ts";
+import { describeOlderProxies } from "../../gateway/older-proxies.ts";
 import { describeSite } from "../../gateway/site-flags.ts";
 
 export const gatewayStatus: AnyCommand = defineCommand<object>({
@@ -33,6 +34,8 @@ export const gatewayStatus: AnyCommand = defineCommand<object>({
       ...(service ? describeSite(service.spec, await hasIpv6(client, service.spec)) : []),
     ];
     write(`${lines.join("\n")}\n`);
+    const gap = await describeOlderProxies(client);
+    if (gap !== undefined) write(`\nWarning: ${gap}\n`);
     if (certificates.length > 0) {
       write(`\n${formatTable(toCertificateTable(certificates, nowMs), widthMax)}`);
     }
