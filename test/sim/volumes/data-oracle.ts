@@ -106,7 +106,8 @@ export class DataOracle {
   /** Returns the contents of an archive that replaces `old`. */
   import(stream: string, concurrentIds: readonly string[], old: Contents = []): Contents {
     const replaced = lastOf(old, stream);
-    if (replaced !== undefined) replaced.isLatest = false;
+    // The original of a move shares its last write with the copy, which this leaves alone.
+    if (replaced !== undefined && !this.#movedAway.has(old)) replaced.isLatest = false;
     const contents: Contents = [];
     this.#append(contents, stream, true, concurrentIds);
     return contents;

@@ -2,7 +2,7 @@ import { json } from "node:stream/consumers";
 import { CliError } from "../../base/errors.ts";
 import { nodeName } from "../../format/names.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { isBeingMoved, recordImport } from "../../operations/volume/volume-index.ts";
+import { inspectCopy, isBeingMoved, recordImport } from "../../operations/volume/volume-index.ts";
 import { callVolume, findVolumeNode, nodeFlag, noteOtherCopy } from "./local-volume.ts";
 
 interface Flags {
@@ -29,6 +29,8 @@ export const volumeImport: AnyCommand = defineCommand<Flags>({
     }
     const node = await findVolumeNode(context, volume, flags.node);
     await noteOtherCopy(context, volume, node);
+    // The node may not know yet that its copy was given up, and the imported data would share that fate.
+    await inspectCopy(context.client, node, volume).catch(() => undefined);
     const upload = await (await context.openLocalFiles()).readArchive(path);
     const query = flags.replace === true ? "?replace" : "";
     const { body } = await callVolume(context, {
