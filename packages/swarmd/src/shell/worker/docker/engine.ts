@@ -175,7 +175,7 @@ export class Engine {
     await this.#api.find({ tolerated: [404, 409] }, () => image().remove({ noprune: true }));
   }
 
-  async createVolume(options: Docker.VolumeCreateOptions, signal: AbortSignal): Promise<void> {
+  async createVolume(options: Docker.VolumeCreateOptions, signal?: AbortSignal): Promise<void> {
     await this.#api.call({ signal }, (abortSignal) =>
       this.#api.short.createVolume({ ...options, abortSignal }),
     );

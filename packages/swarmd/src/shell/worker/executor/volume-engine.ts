@@ -9,7 +9,7 @@ export interface VolumeEngine {
   listVolumes(prefix: string, signal?: AbortSignal): Promise<readonly string[]>;
   createVolume(
     options: { readonly Name: string; readonly Labels?: Record<string, string> },
-    signal: AbortSignal,
+    signal?: AbortSignal,
   ): Promise<void>;
   removeVolume(name: string, signal?: AbortSignal): Promise<void>;
   listContainers(labels: readonly string[], signal: AbortSignal): Promise<readonly VolumeUser[]>;

@@ -72,7 +72,8 @@ export class LocalVolumes {
   async stage(name: string, signal: AbortSignal): Promise<string> {
     await this.unstage(name, signal);
     const Name = `${name}.incoming-${randomBytes(4).toString("hex")}`;
-    await this.#engine.createVolume({ Name, Labels: { [otherMarkers.stagingFor]: name } }, signal);
+    // The engine would finish a canceled request after the caller has looked for what to remove.
+    await this.#engine.createVolume({ Name, Labels: { [otherMarkers.stagingFor]: name } });
     return Name;
   }
 
