@@ -48,11 +48,14 @@ export const releaseBugs: readonly PlantedBug[] = [
     spoil: () => replace(cronOverlapPolicy, "default", { value: "allow" }),
   },
   {
-    title: "the hold forgets that its hook has been started",
+    title: "the hold forgets that its hook has failed",
     breaks: ["one hook"],
-    seedsMax: 5,
-    config: releases,
-    spoil: () => miswrite(holdRecords, (hold) => ({ ...hold, hookId: "" })),
+    seedsMax: 30,
+    config: { ...releases, faults: { "task failures": 1000 } },
+    spoil: () =>
+      miswrite(holdRecords, (hold) =>
+        hold.stage === "hook" && hold.failure !== "" ? { ...hold, failure: "", hookId: "" } : hold,
+      ),
   },
   {
     title: "an update starts its canaries without its hook",

@@ -4,6 +4,7 @@ import { maxUnavailablePolicy } from "../../packages/spec/src/policies/index.ts"
 import { moveRecords } from "../../packages/spec/src/stateful/index.ts";
 import { RestartSupervisor } from "../../packages/swarmd/src/core/orchestrator/restart/restart-supervisor.ts";
 import { SlotRecorder } from "../../packages/swarmd/src/core/orchestrator/slot-recorder/slot-recorder.ts";
+import { VolumeLocator } from "../../packages/swarmd/src/core/records/volume-locator.ts";
 import { noFaults, type PlantedBug, replace } from "./planted-bug.ts";
 import type { RunConfig } from "./run-config.ts";
 
@@ -24,7 +25,15 @@ export const statefulBugs: readonly PlantedBug[] = [
     breaks: ["bound slot"],
     seedsMax: 30,
     config: stateful,
-    spoil: () => replace(SlotRecorder.prototype, "handle", { value: () => undefined }),
+    spoil: () => {
+      const undos = [
+        replace(SlotRecorder.prototype, "handle", { value: () => undefined }),
+        replace(VolumeLocator.prototype, "locate", { value: () => undefined }),
+      ];
+      return () => {
+        for (const undo of undos) undo();
+      };
+    },
   },
   {
     title: "the availability budget is ignored",
