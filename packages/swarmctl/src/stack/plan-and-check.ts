@@ -6,6 +6,7 @@ import { checkHolds } from "./check-holds.ts";
 import { checkOwners } from "./check-owners.ts";
 import { checkPlacement } from "./check-placement.ts";
 import { checkAliases, checkBinds, checkPlan, checkPorts } from "./check-plan.ts";
+import { checkRouteMoves } from "./check-routes.ts";
 import { checkSharedVolumes } from "./check-shared-volumes.ts";
 import { checkUnprotected } from "./check-unprotected.ts";
 import { checkVolumes } from "./check-volumes.ts";
@@ -83,6 +84,7 @@ async function findProblems(
   if (problems.count("error") > 0) return;
   checkPlan(plan, stack, present, problems);
   checkHolds(plan.services, changes.services, problems);
+  checkRouteMoves(plan.services, present, problems);
   checkVolumes(plan, stack, present, problems);
   checkSharedVolumes(plan, present, problems);
   checkPorts(input, problems);

@@ -11,6 +11,7 @@ import {
   checkVolumeSpec,
 } from "@swarmkit/spec";
 import type { Place, Problems, Stack } from "@swarmkit/spec/compose";
+import { routesOf } from "@swarmkit/spec/gateway";
 import {
   checkServicePolicies,
   findNewPolicies,
@@ -91,13 +92,23 @@ export async function compareSecrets(
 }
 
 /**
- * Strips data that validation does not need, because five configs could exceed the request limit. Only templates need
- * it, and sizes were checked on load.
+ * Strips data that validation does not need, because five configs could exceed the request limit. Only templates and
+ * the user lists of routes need it, and sizes were checked on load.
  */
 export function withoutPlainData(
   changes: readonly PlannedChange[],
 ): readonly DeepPartial<PlannedChange>[] {
+  const userListIds = new Set(
+    changes.flatMap(({ createService, updateService }) => {
+      const spec = (createService ?? updateService)?.spec;
+      const names = spec === undefined ? [] : routesOf(spec).map(({ auth }) => auth);
+      return (spec?.task.container?.secrets ?? [])
+        .filter(({ file }) => names.includes(file?.name.split("/").at(-1) ?? ""))
+        .map(({ secretId }) => secretId);
+    }),
+  );
   return changes.map((change) => {
+    if (userListIds.has(change.createdId)) return change;
     const { createSecret, createConfig, updateConfig } = change;
     const spec = (createSecret ?? createConfig)?.spec;
     if (updateConfig !== undefined) {
