@@ -312,3 +312,13 @@ test("a move onto the task's own drained node fails, and does not follow the dra
   await world.do("wait 5");
   expect(await world.do("service move db.1 h1 --no-copy")).toContain("the drain has taken over");
 });
+
+test("a drain does not move a task that has just left for the node of its other volume", async () => {
+  const { places } = await run(
+    `${create} web --volume logs:/a --volume data:/b box`,
+    sticky("db", "part-1"),
+    "service update -d web --volume part-1:/a",
+    "node drain h1 --move-volumes",
+  );
+  expect(places).toEqual(["db.1 h2", "web.1 h2"]);
+});

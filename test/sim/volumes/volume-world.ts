@@ -68,7 +68,7 @@ export class VolumeWorld extends DeployWorld implements CopyWorld {
   /** Runs a swarmctl command, or one of the events in `#happen`. Returns what was printed. */
   async do(step: string): Promise<string> {
     this.log.push(`$ ${step}`);
-    if (this.#happen(step)) return "";
+    if (this.#happen(step) || this.#namesIdPrefix(step)) return "";
     const [, slot = "", target = ""] = /^service move (\S+) (\S+) --no-copy/.exec(step) ?? [];
     const chosen = this.#listWritten(slot);
     for (const { stream } of chosen) this.oracle.permit(target, stream, true);
@@ -125,6 +125,14 @@ export class VolumeWorld extends DeployWorld implements CopyWorld {
         }
       };
     return Object.fromEntries(Object.entries(all).map(([name, one]) => [name, guard(one)]));
+  }
+
+  /** If there is no service `db`, the word can match the ID of another, which the sequence did not mean. */
+  #namesIdPrefix(step: string): boolean {
+    const services = this.view.find("service", { by: "all" });
+    const isMissing = !services.some(({ spec }) => spec.annotations.name === "db");
+    const isNamed = /^service (?!create).* db\b/.test(step);
+    return isNamed && isMissing && services.some(({ id }) => id.startsWith("db"));
   }
 
   #listWritten(key: string) {

@@ -32,6 +32,9 @@ export function beginMove(world: MoveWorld, request: MoveRecord): Partial<MoveRe
   }
   const user = slotOfService(service, request.slot);
   const group = request.skipsCopy ? undefined : findMoveGroup(locator, user, sourceId);
+  // The task has left since the drain asked. A move without volumes could take it away from those on its new node.
+  if (request.isDrain && ![sourceId, ""].includes(runsOn) && group?.volumes.length === 0)
+    return { phase: "done", sourceId, targetId: runsOn };
   const targetId = group && request.slot === 0 ? chooseTarget(world, group) : request.targetId;
   const [volumes = "", companions = ""] = [group?.volumes.join(), group?.companions.join()];
   const found = { sourceId, targetId, volumes, companions };
