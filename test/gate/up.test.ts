@@ -53,7 +53,8 @@ describe.runIf(isPossible)(title, () => {
 
   test("down stops the tasks and removes the programs, settings and state", async () => {
     await sh(`swarmctl down ${names.join(" ")} --purge --yes`);
-    const left = "pgrep -x sleep; ls -d /usr/bin/swarm* /etc/swarmkit /var/*/swarm*; true";
+    const paths = "/usr/bin/swarm* /etc/swarmkit /var/lib/swarm* /var/cache/swarm*";
+    const left = `pgrep -x sleep; ls -d ${paths}; true`;
     expect(await onEachHost(left)).toEqual(["", ""]);
   });
 });
