@@ -18,7 +18,7 @@ const isPossible =
   hasCondaProgramsFor(what, ["traefik"]) &&
   (await hasReleaseFor(what));
 
-const [member, stranger, member6, node6] = ["192.0.2.100", "192.0.2.101", "fd77::100", "fd77::1"];
+const [allowed, denied, allowed6, node6] = ["192.0.2.100", "192.0.2.101", "fd77::100", "fd77::1"];
 const { cdn, offloading, passing, source } = frontAddresses;
 const shop = "shop.example.com";
 const routes = [`${shop}:8080`];
@@ -30,14 +30,14 @@ const ctl = (...words) => lab.hosts.local.mustCtl(...words);
 const enable = (...flags) => ctl("gateway", "enable", ...flags);
 
 /** Returns the status and the first line of the body. */
-async function get(address, url, client = member, ...flags) {
+async function get(address, url, client = allowed, ...flags) {
   const roots = address === cdn || address === offloading ? "front.pem" : "root.pem";
   const more = ["--interface", client, "-w", "\n%{http_code} %{redirect_url}", ...flags];
   const lines = (await lab.pebble.curl(address, url, roots, ...more)).split("\n");
   return `${lines.at(-1).trim()} ${lines[0]}`;
 }
 
-async function until(address, url, wanted, client = member, ...flags) {
+async function until(address, url, wanted, client = allowed, ...flags) {
   const ask = () => get(address, url, client, ...flags);
   await lab.hosts.until(`${url} through ${address}`, ask, new RegExp(wanted));
 }
@@ -53,7 +53,7 @@ async function holdConnections(count, seconds) {
     let [open, settled] = [0, 0];
     const settle = () => ++settled === ${count} && console.log(open);
     for (let index = 0; index < ${count}; index++) {
-      const socket = require("net").connect({ host: "${node}", port: 443, localAddress: "${stranger}" });
+      const socket = require("net").connect({ host: "${node}", port: 443, localAddress: "${denied}" });
       socket.on("error", settle).on("connect", () => { open++; settle(); socket.on("end", () => --open || process.exit()).resume(); });
     }
     setTimeout(() => process.exit(), ${seconds * 1000});
@@ -67,7 +67,7 @@ if (isPossible) {
     const files = { one: { "daemon.json": '{"experimental": true, "ip6tables": true}' } };
     lab = await GatewayLab.start({ swarmd, files }, ["one"]);
     node = lab.addresses[0];
-    for (const address of [`${member}/32`, `${stranger}/32`, `${member6}/64`])
+    for (const address of [`${allowed}/32`, `${denied}/32`, `${allowed6}/64`])
       await lab.hosts.runOutside("ip", "addr", "add", address, "dev", "eth0", "nodad");
     await lab.hosts.runOn("one", "ip", "addr", "add", `${node6}/64`, "dev", "eth0", "nodad");
     stopHaproxy = await startHaproxy(lab);
@@ -75,7 +75,7 @@ if (isPossible) {
     const flags = ["--email", "ops@example.com", ...lab.pebble.gatewayFlags];
     await runOrThrow(process.execPath, [...old, "gateway", "enable", ...flags]);
     await ctl(..."service create --name shop -e NAME=shop --route".split(" "), routes[0], "app:1");
-    await until(node, `https://${shop}/`, `^200 shop ${member}$`);
+    await until(node, `https://${shop}/`, `^200 shop ${allowed}$`);
   });
 
   afterAll(async () => {
@@ -87,7 +87,7 @@ if (isPossible) {
 describe.runIf(isPossible)("the gateway's clients", () => {
   test("an upgrade gives the gateway a read timeout and a limit for each client", async () => {
     await expect(
-      ctl("service", "update", "shop", "--route", `${shop}:8080 allow=${member}`),
+      ctl("service", "update", "shop", "--route", `${shop}:8080 allow=${allowed}`),
     ).rejects.toThrow("invalid value");
     expect(await ctl("gateway", "status")).toContain("read timeout never");
     await lab.hosts.local.nodes[0].upgrade();
@@ -100,25 +100,25 @@ describe.runIf(isPossible)("the gateway's clients", () => {
 
   test("believes no header of an untrusted client, and logs its request", async () => {
     const forged = ["-H", "X-Forwarded-For: 10.1.1.1", "-H", "X-Forwarded-Proto: https"];
-    expect(await get(node, `https://${shop}/a`, member, ...forged)).toBe(`200 shop ${member}`);
-    expect(await get(node, `http://${shop}/`, member, ...forged)).toMatch(/^301 /);
+    expect(await get(node, `https://${shop}/a`, allowed, ...forged)).toBe(`200 shop ${allowed}`);
+    expect(await get(node, `http://${shop}/`, allowed, ...forged)).toMatch(/^301 /);
     expect(await get(cdn, `https://${shop}/`)).toBe(`200 shop ${source}`);
-    const entry = new RegExp(`"ClientHost":"${member}".*"RequestHost":"${shop}".*"/a"`);
+    const entry = new RegExp(`"ClientHost":"${allowed}".*"RequestHost":"${shop}".*"/a"`);
     await lab.hosts.until("the log", () => ctl("service", "logs", "swarmkit-gateway"), entry);
   });
 
   test("gives IPv6 clients no private address, and then their own", async () => {
-    expect(await get(`[${node6}]`, `https://${shop}/`, member6)).toBe("200 shop 192.0.0.8");
+    expect(await get(`[${node6}]`, `https://${shop}/`, allowed6)).toBe("200 shop 192.0.0.8");
     await enable("--ipv6", "--trusted-proxy", source, "--proxy-protocol");
     await lab.pebble.resolve("six.example.com", "127.0.0.1");
     await lab.pebble.resolve("six.example.com", node6);
     await addRoutes("six.example.com:8080");
-    await until(`[${node6}]`, "https://six.example.com/", `^200 shop ${member6}$`, member6);
+    await until(`[${node6}]`, "https://six.example.com/", `^200 shop ${allowed6}$`, allowed6);
   });
 
   test.each([
-    ["cdn", cdn, `${member}, ${source}`],
-    ["passing", passing, member],
+    ["cdn", cdn, `${allowed}, ${source}`],
+    ["passing", passing, allowed],
   ])("gets a certificate and the client's address behind the %s proxy", async (name, at, seen) => {
     const url = `https://${name}.example.com/`;
     await lab.pebble.resolve(`${name}.example.com`, at);
@@ -130,18 +130,18 @@ describe.runIf(isPossible)("the gateway's clients", () => {
 
 describe.runIf(isPossible)("route options", () => {
   test("admits only the allowed addresses, however they arrive", async () => {
-    await addRoutes(`${shop}/admin:8080 allow=${member} allow=fd77::/64`);
-    await until(node, `https://${shop}/admin`, "^403 ", stranger);
-    expect(await get(`[${node6}]`, `https://${shop}/admin`, member6)).toMatch(/^200 /);
-    const forged = ["-H", `X-Forwarded-For: ${member}`, "--path-as-is"];
+    await addRoutes(`${shop}/admin:8080 allow=${allowed} allow=fd77::/64`);
+    await until(node, `https://${shop}/admin`, "^403 ", denied);
+    expect(await get(`[${node6}]`, `https://${shop}/admin`, allowed6)).toMatch(/^200 /);
+    const forged = ["-H", `X-Forwarded-For: ${allowed}`, "--path-as-is"];
     const grpc = ["-H", "Content-Type: application/grpc"];
     for (const address of [node, cdn, offloading, passing]) {
       const ask = (path, ...rest) => get(address, `https://${shop}${path}`, ...rest);
-      expect(await ask("/admin/a")).toContain(`200 shop ${member}`);
-      expect(await ask("/administrator", stranger)).toContain(`200 shop ${stranger}`);
-      expect(await ask("/admin", stranger, ...grpc)).toMatch(/^403 /);
+      expect(await ask("/admin/a")).toContain(`200 shop ${allowed}`);
+      expect(await ask("/administrator", denied)).toContain(`200 shop ${denied}`);
+      expect(await ask("/admin", denied, ...grpc)).toMatch(/^403 /);
       for (const path of ["/admin", "/ADMIN/a", "//admin", "/a/../admin", "/%61dmin", "/admin%2Fa"])
-        expect(await ask(path, stranger, ...forged), path).toMatch(/^403 /);
+        expect(await ask(path, denied, ...forged), path).toMatch(/^403 /);
     }
   });
 
@@ -157,12 +157,12 @@ describe.runIf(isPossible)("route options", () => {
     await expect(addRoutes()).rejects.toThrow("the service has no secret file staff");
     await ctl("service", "update", "shop", "--secret-add", "staff", "--route", routes.join());
     const url = `https://${shop}/staff`;
-    await until(node, url, "^200 ", member, "-u", "ann:first");
+    await until(node, url, "^200 ", allowed, "-u", "ann:first");
     expect(await get(offloading, url)).toMatch(/^401 /);
     await write("second");
     await ctl("secret", "update", "staff", file);
-    await until(node, url, "^200 ", member, "-u", "ann:second");
-    expect(await get(node, url, member, "-u", "ann:first")).toMatch(/^401 /);
+    await until(node, url, "^200 ", allowed, "-u", "ann:second");
+    expect(await get(node, url, allowed, "-u", "ann:first")).toMatch(/^401 /);
   });
 
   test("redirects one host name to another", async () => {
@@ -177,6 +177,6 @@ describe.runIf(isPossible)("route options", () => {
     await ctl("gateway", "disable");
     await enable("--no-resolve-image");
     expect(await describe()).toBe(before);
-    await until(`[${node6}]`, `https://${shop}/`, `^200 shop ${member6}$`, member6);
+    await until(`[${node6}]`, `https://${shop}/`, `^200 shop ${allowed6}$`, allowed6);
   });
 });

@@ -1,4 +1,4 @@
-// A first pass over a YAML text. It builds no tree, so it can reject an oversized text quickly and in little memory.
+// Scans a YAML document before it is parsed. It builds no tree, so it can reject oversized input quickly and in little memory.
 import { CST } from "yaml";
 import { lexYaml } from "./lex-yaml.ts";
 import { depthMax } from "./size.ts";

@@ -3,7 +3,7 @@ import { readdir, readFile, stat } from "node:fs/promises";
 import { changeLinks, namespacesDirectory, notYetStatus, runInside } from "./kernel-tools.ts";
 import { listOurs, removeNamespace } from "./namespaces.ts";
 
-/** Deletes this host's VXLAN interface of that name from a namespace that is no network's. Returns false if there is none. */
+/** Deletes this host's VXLAN interface of that name from a namespace that belongs to no network. Returns false if there is none. */
 export async function removeLeftoverTunnel(iface: string): Promise<boolean> {
   const paths = await findNamespacesWith(iface);
   if (paths.length === 0) return false;
