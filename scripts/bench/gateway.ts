@@ -91,12 +91,16 @@ async function deployGateway(hosts: ContainerHosts): Promise<void> {
   const settings = "--acme-directory none --constraint node.hostname==edge --isolate=false";
   await ctl(hosts, `gateway enable --no-resolve-image ${settings}`);
   await ctl(hosts, `certificate add bench --cert ${certificate} --key ${key}`);
-  const flags = `--route ${host}:8080 --constraint node.hostname==back`;
+  // With more than one task, GET requests pass through the failover service.
+  const flags = `--replicas 2 --route ${host}:8080 --constraint node.hostname==back`;
   await ctl(hosts, `service create --name shop ${flags} nginx:1`);
 }
 
 async function deployStatic(hosts: ContainerHosts): Promise<void> {
-  const servers = [{ url: `http://${await hosts.addressOf("shop", "swarmkit-gateway")}:8080` }];
+  const addresses = await Promise.all(
+    ["shop.1", "shop.2"].map((task) => hosts.addressOf(task, "swarmkit-gateway")),
+  );
+  const servers = addresses.map((address) => ({ url: `http://${address}:8080` }));
   const pair = { certFile: "/cert.pem", keyFile: "/key.pem" };
   const config = {
     http: {
