@@ -54,4 +54,9 @@ test("a restricted path moves only while its host's shorter route is as restrict
     { web: open, admin },
   ])
     expect(await swarm.deployRoutes(routes)).toMatchObject({ exitCode: 0 });
+  expect(await swarm.run({ line: "stack rollback --yes --to 1 shop" })).toMatchObject({
+    exitCode: 1,
+    writes: [],
+    stderr: expect.stringContaining("restricted route a.test/admin moves"),
+  });
 });

@@ -9,6 +9,7 @@ import { findChanges } from "../diff/find-changes.ts";
 import type { CommandContext } from "../framework/context.ts";
 import { findLostImages } from "../history/obstacles.ts";
 import { toRestoredSpec } from "../history/restored-spec.ts";
+import { findOpenedRoutes } from "./check-routes.ts";
 import type { Line } from "./format-plan.ts";
 import { isSameRelease, specsOf } from "./judge-revisions.ts";
 import { competes } from "./list-changes.ts";
@@ -85,15 +86,20 @@ export async function planRollback(
   const removed = [...services.values()]
     .filter((one) => !names.has(nameOf(one)))
     .map((service) => ({ kind: "remove", service }) as const);
+  const written = restored.filter((step) => step.kind !== "remove");
   const lost = await findLostImages(
     context.client,
-    restored.flatMap((step) => (step.kind === "remove" ? [] : [step.spec])),
+    written.map(({ spec }) => spec),
   );
   const first = removed.filter(({ service }) =>
-    restored.some((step) => step.kind !== "remove" && competes(service, step.spec, present)),
+    written.some(({ spec }) => competes(service, spec, present)),
   );
   const steps = [...first, ...restored, ...removed.filter((step) => !first.includes(step))];
-  const reasons = [...lost.values(), ...(await findRefusals(context, steps))];
+  const opened = findOpenedRoutes(written, present.services).map(
+    ({ route, shorter }) =>
+      `while the restricted route ${route} moves, route ${shorter} would serve its requests`,
+  );
+  const reasons = [...lost.values(), ...opened, ...(await findRefusals(context, steps))];
   if (reasons.length > 0) throw refuse(reasons);
   return steps;
 }

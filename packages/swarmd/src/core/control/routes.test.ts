@@ -25,6 +25,20 @@ test("a route needs the gateway", () => {
   expect(new ControlCaller().call("CreateService", { spec })).toMatchObject(refused("enable"));
 });
 
+test.each([
+  ["a.test redirect=b.test", "b.test redirect=a.test", true],
+  ["a.test redirect=b.test,b.test redirect=c.test", "c.test redirect=a.test", true],
+  ["a.test redirect=b.test", "b.test/old redirect=a.test", true],
+  ["a.test redirect=b.test,a.test/old:80", "b.test/old redirect=a.test", false],
+  ["a.test redirect=b.test", "b.test redirect=c.test", false],
+])("redirects must not loop: %s, then %s", (first, second, loops) => {
+  const api = createGatewayWorld();
+  api.resultOf("CreateService", { spec: aRoutedSpec("first", first) });
+  expect(api.call("CreateService", { spec: aRoutedSpec("second", second) })).toMatchObject(
+    loops ? refused("lead back to it") : { ok: true },
+  );
+});
+
 test("a rollback cannot take back a route that has a new owner", () => {
   const api = createGatewayWorld();
   const old = api.resultOf("CreateService", { spec: aRoutedSpec("old", "a.test:80") }).service;

@@ -77,8 +77,9 @@ function checkOptions(
   const hasOptions = (route: Route): boolean => listRouteOptions(route).length > 0;
   const routes = routesOf(spec).filter(hasOptions);
   if (routes.length === 0) return undefined;
-  let size = listRoutes(view)
-    .filter((route) => route.service.id !== serviceId && hasOptions(route))
+  const others = listRoutes(view).filter((route) => route.service.id !== serviceId);
+  let size = others
+    .filter(hasOptions)
     .map((route) => toGatewayRoute(view, route))
     .reduce((sum, { options, users }) => sum + [...options, ...users].join().length, 0);
   for (const route of routes) {
@@ -91,11 +92,32 @@ function checkOptions(
     return refuse("resource-exhausted", `${what} exceed ${optionCharactersMax} characters`);
   }
   const known = new Set(before.map(formatRoute));
-  const added = routes.find((route) => !known.has(formatRoute(route)));
+  const changed = routes.filter((route) => !known.has(formatRoute(route)));
+  const all = [...others, ...routesOf(spec)];
+  const looping = changed.find((route) => redirectsToItself(route, all));
+  if (looping !== undefined) {
+    const why = "its redirects lead back to it; change or remove the other redirect first";
+    return refuse("invalid-argument", `route ${routeKey(looping)}: ${why}`);
+  }
+  const [added] = changed;
   const older = listOlderGatewayNodes(view).map(hostOf);
   if (added === undefined || older.length === 0) return undefined;
   const why = `these nodes run a release without route options: ${older.slice(0, 10).join(", ")}`;
   return refuse("failed-precondition", `route ${routeKey(added)}: ${why}; upgrade them first`);
+}
+
+/** Browsers cache a permanent redirect, so a loop would outlast its correction. */
+function redirectsToItself(start: Route, routes: readonly Route[]): boolean {
+  const visited = new Set<Route>();
+  let route: Route | undefined = start;
+  while (route?.redirect !== undefined && !visited.has(route)) {
+    visited.add(route);
+    const host: string = route.redirect;
+    [route] = routes
+      .filter((it) => it.host === host && `${start.path}/`.startsWith(`${it.path}/`))
+      .sort((a, b) => b.path.length - a.path.length);
+  }
+  return visited.size > 0 && route === start;
 }
 
 function isHostNetwork(view: ReadView, id: string): boolean {
