@@ -64,6 +64,25 @@ test("base64 is masked wherever the value starts in the encoded data", () => {
   );
 });
 
+test("a value is masked directly after and before another, whatever their encodings", () => {
+  const hex = (separator: string) => (text: string) =>
+    Buffer.from(text).toString("hex").replace(/..\B/g, `$&${separator}`);
+  const encode = fc.constantFrom(
+    (text: string) => Buffer.from(text).toString("base64url"),
+    (text: string) => Buffer.from(text).toString("base64"),
+    ...["", " ", ":"].map(hex),
+  );
+  const values = fc.array(fc.tuple(value, encode), { minLength: 2, maxLength: 3 });
+  fc.assert(
+    fc.property(values, fc.constantFrom("", "\n", " "), (all, separator) => {
+      const text = all.map(([one, toText]) => toText(one)).join(separator);
+      const rules = { secrets: all.map(([one]) => Buffer.from(one)) };
+      expect(leaked(maskText(text, rules))).toBe("");
+    }),
+    { numRuns: 300 },
+  );
+});
+
 test("at most two bytes are left of a value that was truncated anywhere", () => {
   fc.assert(
     fc.property(value, fc.nat(), fc.boolean(), (text, position, isSecret) => {

@@ -1,5 +1,6 @@
 // Decides which parts of secrets and environment variables are worth masking. docs/reference/security.md states the rules.
 import { fromBytes, fromText } from "../../lib/byte-text.ts";
+import { decodePercents } from "./text-views.ts";
 
 const passwordBytesMin = 4;
 /** Shorter environment values, such as `80` or `true`, occur in errors by coincidence. */
@@ -7,9 +8,17 @@ const valueBytesMin = 6;
 
 const sensitiveName = /pass|pw|secret|token|key|cred|auth|(?<![a-z])pin(?![a-z])/i;
 const trivialValue = /^(?:true|false|none|null)$/i;
-/** The password of a URL, and the value of a setting such as `password=VALUE` or `"token": "VALUE"`. */
-const embeddedPassword =
-  /:\/\/[^\t\n\r /@:]*:([^\t\n\r /@]+)@|(?:pass(?:word|wd)?|pwd|secret|token|key)["']? ?[=:] ?["']?([^\t\n\r "',;&]+)/gi;
+/** Each pattern captures a password. They are matched separately, because their matches can overlap. */
+const embeddedPasswords = [
+  // A URL.
+  /:\/\/[^\t\n\r /@:]*:([^\t\n\r /@]+)@/g,
+  // A setting such as `password=VALUE` or `"token": "VALUE"`.
+  /(?:pass(?:word|wd)?|pwd|secret|token|key)["']? ?[=:] ?["']?([^\t\n\r "',;&]+)/gi,
+  // The DSN of Go's MySQL driver, which escapes nothing. The length limit keeps the search linear.
+  /\w:(?!\/\/)([^\t\n\r "]{1,128}?)@(?:tcp[46]?\(|unix\(|\/)/g,
+  // An Authorization header.
+  /bearer ([\w.~+/=-]+)/gi,
+];
 /** Control characters, which tools escape in many ways, and template actions, which only a node can expand. */
 const separator = /[^ -~\x80-\xff]+|\{\{[^{}]*\}\}/;
 
@@ -48,8 +57,9 @@ function withLines(value: string, bytesMin: number): readonly string[] {
 }
 
 function findPasswords(value: string): readonly string[] {
-  return [...value.matchAll(embeddedPassword)]
-    .map(([, ofUrl, ofSetting]) => ofUrl ?? ofSetting ?? "")
+  return embeddedPasswords
+    .flatMap((pattern) => [...value.matchAll(pattern)])
+    .flatMap(([, password = ""]) => [password, decodePercents(password)])
     .filter((password) => password.length >= passwordBytesMin && !trivialValue.test(password));
 }
 

@@ -19,6 +19,7 @@ const escapeSequence =
 /** An incomplete escape sequence, or the replacement characters of an incomplete character, before an ellipsis. */
 const truncatedEscape =
   /(?:\\(?:x[\da-f]?|u[\da-f]{0,3})?|%[\da-f]?|(?:\xef\xbf\xbd){1,3})(?=\.\.\.)/gi;
+const percentEscape = /%([\da-f]{2})/gi;
 const controlCharacters: Readonly<Record<string, string>> = {
   a: "\x07",
   b: "\b",
@@ -60,8 +61,13 @@ export function toDecodedViews(plain: View): readonly View[] {
   // An encoded value can start anywhere in a word.
   const skip = (count: number): View =>
     count === 0 ? unwrapped : remove(unwrapped, new RegExp(`(?<![\\w+/-])[\\w+/-]{${count}}`, "g"));
-  const shifted = [0, 1, 2, 3].map(skip);
-  const encoded = [...shifted.map(decodeBase64), ...shifted.slice(0, 2).map(decodeHex)];
+  const digits = remove(unwrapped, /(?<=[\da-f]{2})[ :]/gi);
+  // The text before a value can end with an odd number of hexadecimal digits.
+  const shiftedDigits = remove(digits, /(?<![\da-f])[\da-f]/gi);
+  const encoded = [
+    ...[0, 1, 2, 3].map(skip).map(decodeBase64),
+    ...[digits, shiftedDigits].map(decodeHex),
+  ];
   return [...new Set([plain, once, twice, decodeUrl(complete), decoded, ...encoded])];
 }
 
@@ -73,6 +79,11 @@ export function toStableBytes(bytes: string): string {
 /** Applies `toStableBytes` to a view. */
 export function toStableView(view: View): View {
   return rewrite(view, unstableByte, ([, character = ""]) => character);
+}
+
+/** Decodes the URL encoding of a binary string, and keeps any other `%`. */
+export function decodePercents(bytes: string): string {
+  return bytes.replace(percentEscape, (_, digits: string) => fromHex(digits));
 }
 
 function decodeEscapes(view: View): View {
@@ -88,11 +99,11 @@ function decodeEscapes(view: View): View {
 }
 
 function decodeUrl(view: View): View {
-  return rewrite(view, /%([\da-f]{2})/gi, ([, digits = ""]) => fromHex(digits));
+  return rewrite(view, percentEscape, ([, digits = ""]) => fromHex(digits));
 }
 
 function decodeHex(view: View): View {
-  const pairs = /([\da-f]{2})[ :]?|[\da-f](?=\.\.\.)/gi;
+  const pairs = /([\da-f]{2})|[\da-f](?=\.\.\.)/gi;
   return rewrite(view, pairs, ([, digits]) => (digits === undefined ? "" : fromHex(digits)));
 }
 
