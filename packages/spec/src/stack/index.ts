@@ -8,3 +8,4 @@ export {
 export type { Dependencies, DependencyCondition } from "../policies/dependencies-type.ts";
 export { type AwaitedService, awaitedServicesOf, formatAwaited } from "./awaited-services.ts";
 export { imageLabel, restartsLabel, stackLabel, stackOf } from "./labels.ts";
+export { versionPrefixLengthMax, withoutDigest } from "./version-names.ts";

@@ -1,11 +1,11 @@
 // Secrets and configs mounted as files, and credential specs for Windows containers.
 
 import type { ConfigReference, Privileges, SecretReference } from "@swarmkit/proto/types";
+import { withoutDigest } from "@swarmkit/spec/stack";
 import { parseCredentialSpec, type WantedCredentialSpec } from "../args/credential-spec.ts";
 import { type FileReference, parseFileReferences } from "../args/file-reference.ts";
 import { detail } from "../format/details.ts";
 import { configDetails, secretDetails } from "../format/inspect-container.ts";
-import { withoutDigest } from "../stack/series.ts";
 import { findConfigs, findSecrets } from "./find-files.ts";
 import { value } from "./flags.ts";
 import { type ListSpelling, listSetting } from "./list-setting.ts";

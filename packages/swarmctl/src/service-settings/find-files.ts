@@ -1,12 +1,13 @@
 // Resolves the secrets and configs that a service references.
 
 import type { ConfigReference, FileTarget, SecretReference } from "@swarmkit/proto/types";
+import { versionPrefixLengthMax } from "@swarmkit/spec/stack";
 import type { FileReference } from "../args/file-reference.ts";
 import type { CommandContext } from "../framework/context.ts";
 import type { ObjectKind } from "../framework/define-command.ts";
 import { notFound } from "../operations/find-object.ts";
 import { type Described, nameOf } from "../stack/present.ts";
-import { findNewest, versionPrefixLengthMax } from "../stack/series.ts";
+import { findNewest } from "../stack/series.ts";
 
 /** Resolves secret names to references. Throws CliError if a secret does not exist. */
 export async function findSecrets(

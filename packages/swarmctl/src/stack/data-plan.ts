@@ -12,8 +12,8 @@ import type {
   ServiceSpec,
 } from "@swarmkit/proto/types";
 import { otherMarkers } from "@swarmkit/spec/labels";
+import { versionPrefixLengthMax } from "@swarmkit/spec/stack";
 import { nameOf } from "./present.ts";
-import { versionPrefixLengthMax } from "./series.ts";
 
 /**
  * Label with a digest that identifies a secret's data without revealing it. Configs need none, because their data is

@@ -1,15 +1,8 @@
 // The versions of a config or secret form a series. The first has the plain name, and the others have a digest of their
 // data as a suffix, as in a stack. Outside a stack, labels say which version is the newest.
 import { otherMarkers, readLabel } from "@swarmkit/spec/labels";
-import { stackOf } from "@swarmkit/spec/stack";
+import { stackOf, withoutDigest } from "@swarmkit/spec/stack";
 import { type Described, nameOf } from "../stack/present.ts";
-
-/** A name has at most 64 characters, of which a version's suffix takes 13. */
-export const versionPrefixLengthMax = 51;
-
-export function withoutDigest(name: string): string {
-  return name.replace(/-[0-9a-f]{12}$/, "");
-}
 
 export function seriesOf(object: Described): string {
   const name = nameOf(object);

@@ -5,6 +5,7 @@ import { expandContainer } from "../container/expand-container.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { maskTaskOutput } from "../model/masking/task-text.ts";
 import { taskReferences } from "../model/task-references.ts";
+import { findStoredSecrets } from "../store/stored-secrets.ts";
 import type { ReadView } from "../store/types.ts";
 import { getById } from "./find-objects.ts";
 
@@ -15,16 +16,14 @@ export function maskOutput(
   const found = getById(view, "task", taskId);
   if (!found.ok) return found;
   const task = found.value;
-  const secrets: Uint8Array[] = [];
   for (const { secretId, secretName } of taskReferences(task).secrets) {
     const spec = view.get("secret", secretId)?.spec;
     if (spec === undefined || spec.driver !== undefined) {
       const why = `the managers do not store the data of secret ${secretName}`;
       return refuse("failed-precondition", `cannot mask the output of task ${taskId}: ${why}`);
     }
-    secrets.push(spec.data);
   }
-  return succeed({ text: maskTaskOutput(text, expand(task, view), secrets) });
+  return succeed({ text: maskTaskOutput(text, expand(task, view), findStoredSecrets(task, view)) });
 }
 
 function expand(task: Task, view: ReadView): Task {

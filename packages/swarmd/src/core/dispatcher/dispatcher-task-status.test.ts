@@ -57,6 +57,18 @@ describe("task status", () => {
     expect(world.harness.commits.length).toBe(writes);
   });
 
+  it("is masked with the earlier versions of a secret, which the node does not have", () => {
+    const { world, call } = started();
+    for (const [name, text] of Object.entries({ key: "first", "key-0123456789ab": "second" })) {
+      const spec = { annotations: { name }, data: Buffer.from(text) };
+      world.harness.create("secret", getCodec("Secret").create({ id: name, spec }));
+    }
+    const container = { secrets: [{ secretId: "key-0123456789ab" }] };
+    world.harness.create("task", aTask({ id: "t", nodeId: "node-1", spec: { container } }));
+    world.report(call, "t", { state: "FAILED", err: "first is not ***" });
+    expect(world.harness.get("task", "t").status.err).toBe("*** is not ***");
+  });
+
   it("what follows quickly is merged per task and written a little later", () => {
     const { world, call } = started();
     world.report(call, "task-1", { state: "ACCEPTED" });

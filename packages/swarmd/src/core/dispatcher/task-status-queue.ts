@@ -5,9 +5,9 @@ import { type Outcome, succeed } from "../lib/outcome.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { maskReportedError } from "../model/masking/task-text.ts";
 import { isStored } from "../model/reported-status.ts";
+import { findStoredSecrets } from "../store/stored-secrets.ts";
 import type { Batch, ReadView } from "../store/types.ts";
 import { Batcher } from "./batcher.ts";
-import { secretsOf } from "./dependencies.ts";
 import type { TaskStatusInput } from "./effects.ts";
 import { statusUpdatesMax, statusWritesMax } from "./limits.ts";
 import { foreignTask } from "./refusals.ts";
@@ -78,10 +78,13 @@ export class TaskStatusQueue {
   }
 }
 
-/** Docker's agents and earlier releases do not mask their errors, and the store passes them on to every client. */
+/**
+ * Docker's agents and earlier releases do not mask their errors, no agent can mask other versions of a secret, and the
+ * store passes errors on to every client.
+ */
 function maskStatus(status: TaskStatus, task: Task, view: ReadView): TaskStatus {
   if (status.err === "") return status;
-  const secrets = secretsOf(task, view).map(({ spec }) => spec.data);
+  const secrets = findStoredSecrets(task, view);
   return { ...status, err: maskReportedError({ ...task, status }, secrets) };
 }
 
