@@ -5,6 +5,17 @@ import { Swarm } from "./user-swarm.ts";
 
 const template = (fields: string) => `--format ${fields.replace(/\w+/g, "{{.$&}}")}`;
 
+test.each(["replicated-job", "global-job"])("a failed %s shows its log", async (mode) => {
+  const swarm = new Swarm();
+  for (const agent of swarm.swarm.agents.values()) agent.isJobBroken = () => true;
+  const log = /^Last log lines of \w+ .*\n {2}cannot open/m;
+  const flags = `--name once --mode ${mode} --restart-condition none`;
+  expect(await swarm.ctl(`service create ${flags} web:1`, {}, 7)).toMatch(log);
+  expect(await swarm.ctl("job wait once", {}, 7)).toMatch(log);
+  const compose = `services: {once: {image: 'web:1', deploy: {mode: ${mode}, restart_policy: {condition: none}}}}`;
+  expect(await swarm.ctl("stack deploy shop", { "compose.yaml": compose }, 7)).toMatch(log);
+});
+
 describe("a service", () => {
   test("is held at its canary with exit code 0, and names the next commands", async () => {
     const swarm = new Swarm();

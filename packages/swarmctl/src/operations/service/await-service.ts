@@ -3,7 +3,7 @@
 import type { Service } from "@swarmkit/proto/types";
 import type { CommandContext } from "../../framework/context.ts";
 import { hasHookFailed } from "../../rollout/judge.ts";
-import { showHookLog } from "../last-log-lines.ts";
+import { showHookLog, showLastLines } from "../last-log-lines.ts";
 import { endOf, explainInterruptedWait } from "./rollout-errors.ts";
 import { ServicesWatch } from "./services-watch.ts";
 
@@ -36,6 +36,11 @@ export async function awaitServices(
     if (failure === undefined) return;
     const { verdict, watched } = failure;
     if (hasHookFailed(verdict)) await showHookLog(context, watched.id);
+    else if (verdict.kind === "failed" && watched.view?.service?.jobStatus !== undefined) {
+      // The error quotes this task.
+      const task = watched.progress.instances?.failed[0];
+      if (task !== undefined) await showLastLines(context, task);
+    }
     throw endOf(verdict, watched.name, context.timeoutMs);
   } catch (error) {
     throw explainInterruptedWait(error, names[0]);
