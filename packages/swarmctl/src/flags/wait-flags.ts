@@ -3,6 +3,7 @@ import { isCronJob } from "@swarmkit/spec/releases";
 import { describeNextRun, warnOfSchedule } from "../format/next-run.ts";
 import type { CommandContext } from "../framework/context.ts";
 import type { FlagRecords, FlagValues } from "../framework/define-command.ts";
+import { warnIfRouted } from "../operations/down-proxies.ts";
 import { tellNowhere } from "../operations/service/tell-nowhere.ts";
 
 /** Flags of commands that wait for a service to converge. */
@@ -37,6 +38,7 @@ export async function waitAsFlagged(
       context.tell(warnOfSchedule(service) + describeNextRun(service, context.now()));
     return;
   }
+  await warnIfRouted(context, [service.spec, service.previousSpec]);
   if (flags.detach !== true) {
     const { awaitService } = await import("../operations/service/await-service.ts");
     await awaitService(context, { ...awaited, service, isQuiet: flags.quiet });

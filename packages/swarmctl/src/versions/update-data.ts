@@ -16,6 +16,7 @@ import { toPrintable } from "../format/printable.ts";
 import type { CommandContext } from "../framework/context.ts";
 import { type AnyCommand, defineCommand, type FlagValues } from "../framework/define-command.ts";
 import { changeNewest } from "../operations/change-newest.ts";
+import { warnIfRouted } from "../operations/down-proxies.ts";
 import { findConfig, findSecret, findService } from "../operations/find-object.ts";
 import { awaitServices } from "../operations/service/await-service.ts";
 import { type DataKind, type DataObject, type DataStep, planData } from "../stack/data-plan.ts";
@@ -146,6 +147,10 @@ async function update(
     else if (user !== undefined) written.push(user.service);
   }
   const isQuiet = flags.quiet === true;
+  await warnIfRouted(
+    context,
+    written.map(({ spec }) => spec),
+  );
   if (flags.detach !== true) await awaitServices(context, written, { isQuiet });
   const services = await listServices();
   const removals = findObsolete(series, services, target.id).map((old) => ({

@@ -17,6 +17,7 @@ import { applyIsolation } from "../../gateway/isolation.ts";
 import { describeOlderProxies } from "../../gateway/older-proxies.ts";
 import { readPem } from "../../gateway/read-pem.ts";
 import { type SiteFlags, siteFlags, withSiteFlags } from "../../gateway/site-flags.ts";
+import { warnOfDownProxies } from "../../operations/down-proxies.ts";
 import { findChange } from "../../service-settings/table.ts";
 
 const letsEncrypt = "https://acme-v02.api.letsencrypt.org/directory";
@@ -92,6 +93,7 @@ export const gatewayEnable: AnyCommand = defineCommand<EnableFlags>({
       ? client.call("CreateService", { spec })
       : client.call("UpdateService", { serviceId, serviceVersion: old.meta.version, spec }));
     await waitAsFlagged(context, flags, { service });
+    await warnOfDownProxies(context, serviceId);
     const gap = await describeOlderProxies(client);
     if (gap !== undefined) context.tell(`Warning: ${gap}\n`);
   },

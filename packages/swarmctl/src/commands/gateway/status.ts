@@ -10,11 +10,12 @@ import { hasIpv6 } from "../../gateway/ipv6-network.ts";
 import { describeIsolation } from "../../gateway/isolation.ts";
 import { describeOlderProxies } from "../../gateway/older-proxies.ts";
 import { describeSite } from "../../gateway/site-flags.ts";
+import { warnOfDownProxies } from "../../operations/down-proxies.ts";
 
 export const gatewayStatus: AnyCommand = defineCommand<object>({
   summary: "Show the gateway's settings, nodes and certificates",
   flags: {},
-  async run({ client, nowMs, widthMax, write }) {
+  async run({ client, nowMs, tell, widthMax, write }) {
     const { acme, certificates, routes, serviceId } = await client.call("GetGateway", {});
     if (serviceId === "") return write("Gateway: disabled\n");
     const { service } = await client.call("GetService", { serviceId });
@@ -36,6 +37,7 @@ export const gatewayStatus: AnyCommand = defineCommand<object>({
     write(`${lines.join("\n")}\n`);
     const gap = await describeOlderProxies(client);
     if (gap !== undefined) write(`\nWarning: ${gap}\n`);
+    await warnOfDownProxies({ client, tell }, serviceId);
     if (certificates.length > 0) {
       write(`\n${formatTable(toCertificateTable(certificates, nowMs), widthMax)}`);
     }

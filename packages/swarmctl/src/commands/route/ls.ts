@@ -2,6 +2,7 @@ import { routeKey } from "@swarmkit/spec/gateway";
 import { type FilterKeys, filterObjects, prefixKey } from "../../filters/filter-key.ts";
 import { type ListedRoute, toRouteTable } from "../../format/gateway.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { warnOfDownProxies } from "../../operations/down-proxies.ts";
 import { type ListFlags, listFlags, writeList } from "../../output/output-flags.ts";
 
 const keys: FilterKeys<ListedRoute> = {
@@ -25,6 +26,7 @@ export const routeLs: AnyCommand = defineCommand<ListFlags>({
       objects: routes,
       makeTable: () => toRouteTable(routes, context.nowMs),
     });
+    await warnOfDownProxies(context, gateway.serviceId);
     if (gateway.serviceId === "" && all.length > 0) {
       context.tell("Warning: the gateway is disabled, so no route is served\n");
     }

@@ -10,6 +10,7 @@ import {
 } from "../../framework/define-command.ts";
 import { type MessageFlag, messageFlag, toMessage } from "../../history/messages.ts";
 import { pushImage } from "../../images/push-image.ts";
+import { warnIfRouted } from "../../operations/down-proxies.ts";
 import { warnOfNestedVolumes } from "../../operations/task/check-image-volumes.ts";
 import { applyPlan } from "../../stack/apply.ts";
 import { formatPlan } from "../../stack/format-plan.ts";
@@ -59,6 +60,7 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
         isDetached: options.isDetached,
       };
       await withRevision(context, change, () => applyPlan(context, prepared, options));
+      await warnIfRouted(context, [...specsOf(present, plan.stack), ...change.specs]);
       if (!options.isDetached) await warnOfNestedVolumes(context, change.specs);
     });
   },

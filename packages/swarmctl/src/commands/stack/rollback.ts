@@ -9,6 +9,7 @@ import { type MessageFlag, messageFlag } from "../../history/messages.ts";
 import { forceFlag, unreleasedRefusal } from "../../history/obstacles.ts";
 import { findRevision, revisionFlag } from "../../history/revision-flag.ts";
 import { changeNewest } from "../../operations/change-newest.ts";
+import { warnIfRouted } from "../../operations/down-proxies.ts";
 import { findService } from "../../operations/find-object.ts";
 import { awaitUnchanged } from "../../stack/await-unchanged.ts";
 import { DeploymentRecord } from "../../stack/deployment-record.ts";
@@ -88,6 +89,7 @@ export const stackRollback: AnyCommand = defineCommand<Flags>({
       { stack, cause, message, present, history, specs, isDetached: options.isDetached },
       () => apply(context, { steps, record, cause: `stack ${cause}` }, options).then(awaitRest),
     );
+    await warnIfRouted(context, [...specsOf(present, stack), ...specs]);
   },
 });
 

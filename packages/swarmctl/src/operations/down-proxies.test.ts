@@ -1,0 +1,32 @@
+import { expect, test } from "vitest";
+import { aNode, aService, aTask } from "../testing/builders.ts";
+import { fakeCluster } from "../testing/fake-cluster.ts";
+import { runSwarmctl } from "../testing/run-swarmctl.ts";
+
+const commands = [
+  "gateway status",
+  "gateway disable",
+  "route ls",
+  "service update --detach web --route a.test:80",
+];
+
+async function run(line, nodeState, taskState) {
+  const node = aNode("a", { description: { hostname: "a" }, status: { state: nodeState } });
+  const services = [aService("gw"), aService("web")];
+  const tasks = [aTask("gw", 0, { nodeId: node.id, status: { state: taskState } })];
+  const handlers = {
+    ...fakeCluster({ nodes: [node], services, tasks }),
+    GetGateway: () => ({ serviceId: services[0].id }),
+    RemoveService: () => ({}),
+    UpdateService: ({ spec }) => ({ service: { ...services[1], spec } }),
+  };
+  const { exitCode, stderr } = await runSwarmctl(line, { handlers });
+  expect(exitCode, stderr).toBe(0);
+  return stderr.includes("may still serve earlier routes and passwords: a;");
+}
+
+test.each(commands)("%s names a down node whose proxy was running", async (line) => {
+  expect(await run(line, "DOWN", "RUNNING")).toBe(true);
+  expect(await run(line, "DOWN", "SHUTDOWN")).toBe(false);
+  expect(await run(line, "READY", "RUNNING")).toBe(false);
+});
