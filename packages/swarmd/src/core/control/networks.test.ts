@@ -106,6 +106,16 @@ test.each([
   });
 });
 
+test.each(["none", "default"])("the name %s is reserved, but a stored network keeps it", (name) => {
+  const api = new ControlCaller();
+  const spec = aSpec({ annotations: { name } });
+  expect(api.call("CreateNetwork", { spec })).toMatchObject({ code: "permission-denied" });
+  api.add("network", getCodec("Network").create({ id: "old", spec }));
+  expect(api.call("CreateNetwork", { spec })).toMatchObject({ code: "already-exists" });
+  expect(api.resultOf("GetNetwork", { name }).network?.id).toBe("old");
+  expect(api.call("RemoveNetwork", { name }).ok).toBe(true);
+});
+
 test("a subnet belongs to one network, and to it once", () => {
   const api = new ControlCaller();
   const subnets = (name: string, ...configs: readonly string[]) => ({

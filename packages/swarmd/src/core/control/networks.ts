@@ -34,6 +34,9 @@ import { checkFreeSubnets } from "./free-subnets.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 import { selectAll } from "./select.ts";
 
+/** Engines reserve these names. Unlike `bridge` and `host`, no stored network holds them. */
+const reservedNames: ReadonlySet<string> = new Set(["default", "none"]);
+
 export function getNetwork(
   { networkId, name }: GetNetworkRequest,
   view: ReadView,
@@ -56,15 +59,21 @@ export function createNetwork(
   if (spec === undefined) return invalidArgument;
   const refusal = checkNetworkSpec(spec) ?? checkFreeSubnets(spec, tx);
   if (refusal !== undefined) return refusal;
+  const { name } = spec.annotations;
+  // A network that already has such a name is reported as a conflict, which scripts tolerate.
+  if (reservedNames.has(name) && !findNetwork(tx, "", name).ok) {
+    const why = "Docker reserves the name for a pre-defined network; choose another name";
+    return refuse("permission-denied", `network ${name} cannot be created: ${why}`);
+  }
   const present = spec.ingress ? findIngress(tx) : undefined;
   if (present !== undefined) {
-    const { name } = present.spec.annotations;
-    return refuse("already-exists", `ingress network (${name}) is already present`);
+    const holder = present.spec.annotations.name;
+    return refuse("already-exists", `ingress network (${holder}) is already present`);
   }
   const network: Network = { id: context.ids(), meta: emptyMeta, spec, pendingDelete: false };
   const created = tx.create("network", network);
   if (!created.ok && created.reason === "name-conflict") {
-    return refuse("already-exists", `network ${spec.annotations.name} already exists`);
+    return refuse("already-exists", `network ${name} already exists`);
   }
   return toOutcome(created, () => ({ network: tx.get("network", network.id) }));
 }
