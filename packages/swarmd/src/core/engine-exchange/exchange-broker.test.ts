@@ -5,6 +5,7 @@ import { ComponentHarness } from "../../testing/component-harness.ts";
 import { createIdSource } from "../lib/ids.ts";
 import { createPrng } from "../lib/prng.ts";
 import { exchangesPerNodeMax } from "../model/engine-limits.ts";
+import { standaloneLabel } from "../model/engine-support.ts";
 import type { ExchangeEffects } from "./effects.ts";
 import { ExchangeBroker } from "./exchange-broker.ts";
 import { connectMsMax, exchangesMax, openMsMax } from "./limits.ts";
@@ -95,8 +96,17 @@ describe("an exchange", () => {
     harness.advance(connectMsMax);
     expect(events).toEqual([
       "end-exchange: node host-n1 (n1) has no connection to the leader for proxying engine requests: " +
-        "try again, and if the error persists, upgrade swarmd on that node and on all managers",
+        "check that swarmd is running on that node and can reach the managers; " +
+        "if it is, upgrade swarmd on that node and on all managers",
     ]);
+  });
+
+  test("does not advise an upgrade of a node that is known to proxy requests", () => {
+    const engine = { engineVersion: "28.5", labels: { [standaloneLabel]: "true" }, plugins: [] };
+    harness.create("node", aNode({ id: "n3", description: withSwarmdVersion({ engine }, "1.0") }));
+    open("n3");
+    harness.advance(connectMsMax);
+    expect(events).toEqual([expect.stringMatching(/is running .* can reach the managers$/)]);
   });
 });
 

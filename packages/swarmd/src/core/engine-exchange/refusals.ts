@@ -3,6 +3,7 @@ import type { EngineRefusal, Node } from "@swarmkit/proto/types";
 import { carriesByGossip, swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { type ApiCode, type Refusal, refuse } from "../lib/outcome.ts";
 import { exchangesPerNodeMax } from "../model/engine-limits.ts";
+import { knowsStandalone } from "../model/engine-support.ts";
 import { exchangesMax, openMsMax } from "./limits.ts";
 
 export const exchangeUnknown: Refusal = refuse(
@@ -69,8 +70,11 @@ export function doesNotListen(node: Node): Refusal {
     const message = `${name} runs an agent that does not allow remote access to its engine`;
     return refuse("failed-precondition", `${message}: upgrade swarmd on that node`);
   }
-  const remedy =
-    "try again, and if the error persists, upgrade swarmd on that node and on all managers";
+  // A node that has just failed is still ready until its heartbeat expires.
+  const check = "check that swarmd is running on that node and can reach the managers";
+  const remedy = knowsStandalone(node)
+    ? check
+    : `${check}; if it is, upgrade swarmd on that node and on all managers`;
   return refuse(
     "unavailable",
     `${name} has no connection to the leader for proxying engine requests: ${remedy}`,

@@ -12,8 +12,17 @@ const engineless: ReadonlySet<string> = new Set(["", "process", "fake"]);
 
 /** Whether requests can be proxied to the node's engine. They cannot if it runs Docker's agent or has no engine. */
 export function hasEngine(node: Node): boolean {
+  return node.status.state === "READY" && proxiesEngine(node);
+}
+
+/** Whether requests could be proxied to the node's engine if the node were up. */
+export function isEngineDown(node: Node): boolean {
+  return node.status.state !== "READY" && proxiesEngine(node);
+}
+
+function proxiesEngine(node: Node): boolean {
   const version = node.description?.engine?.engineVersion ?? "";
-  return node.status.state === "READY" && swarmdVersionOf(node) !== "" && !engineless.has(version);
+  return swarmdVersionOf(node) !== "" && !engineless.has(version);
 }
 
 export function knowsStandalone({ description }: Node): boolean {

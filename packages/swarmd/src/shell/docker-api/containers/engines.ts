@@ -224,7 +224,8 @@ export function parseLines<T>(text: string): readonly T[] {
   return lines.map((line) => JSON.parse(line) as T);
 }
 
-function whyNot(node: Node): string {
+/** Explains why requests cannot be proxied to the node's engine. */
+export function whyNot(node: Node): string {
   const name = `node ${hostOf(node)}`;
   if (node.status.state !== "READY") return `${name} is ${node.status.state.toLowerCase()}`;
   return swarmdVersionOf(node) === ""

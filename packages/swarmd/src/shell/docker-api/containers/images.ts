@@ -6,7 +6,7 @@ import { hasEngine, hostOf } from "../../../core/model/engine-support.ts";
 import { type Answer, answerEmpty, answerPlainJson } from "../http/answer.ts";
 import { ApiProblem, toProblem } from "../http/api-problem.ts";
 import type { ApiCall, Route } from "../http/route.ts";
-import type { Engines } from "./engines.ts";
+import { type Engines, whyNot } from "./engines.ts";
 import { closeToReaders } from "./for-readers.ts";
 import {
   copyOn,
@@ -160,6 +160,9 @@ async function* pullEverywhere(
     }
   });
   for (const node of nodes) yield toLine({ id: hostOf(node), status: "Pulling" });
+  const skipped = (await engines.nodes()).filter((node) => !hasEngine(node));
+  for (const node of skipped)
+    yield toLine({ id: hostOf(node), status: `Skipped: ${whyNot(node)}` });
   const failures: object[] = [];
   for (const pulled of pulls) {
     const line = await pulled;

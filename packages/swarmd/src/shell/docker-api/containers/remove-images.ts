@@ -7,10 +7,10 @@ import {
   isRemovalRefused,
   isSameImage,
 } from "../../../core/docker-api/image-copies.ts";
-import { hostOf } from "../../../core/model/engine-support.ts";
+import { hostOf, isEngineDown } from "../../../core/model/engine-support.ts";
 import { ApiProblem, take, toProblem } from "../http/api-problem.ts";
 import { isAsked } from "../http/read-request.ts";
-import type { Engines, NodeAnswer } from "./engines.ts";
+import { type Engines, type NodeAnswer, whyNot } from "./engines.ts";
 import { type ImageCopy, imagePath, type NamedImage, resolveImage, untag } from "./image-names.ts";
 import type { PruneReport } from "./prune-report.ts";
 
@@ -27,6 +27,11 @@ export async function removeImage(connected: Engines): Promise<readonly unknown[
   const image = await resolveImage(engines, call.parameters["id"] ?? "");
   const request = { reference: image.name, isForced: isAsked(call, "force") };
   checkRemovable(image, request.isForced);
+  const down = (await engines.nodes()).filter(isEngineDown).map(whyNot).join(", ");
+  if (down !== "" && image.current.length > 0 && !request.isForced) {
+    const why = `${down}, and may still have the image; with --force, only the other nodes remove it`;
+    throw new ApiProblem(409, `conflict: unable to delete ${image.name} (must be forced) - ${why}`);
+  }
   const ranked = await Promise.all(
     image.current.map(async (copy) => {
       const use = await findUse(engines, copy);
@@ -50,8 +55,10 @@ export async function removeImage(connected: Engines): Promise<readonly unknown[
       throw new ApiProblem(status, `${message} (on node ${hostOf(copy.node)})${rest}`);
     }
   }
-  if (removed.length === 0) throw new ApiProblem(404, `No such image: ${image.name}`);
-  return withoutRepeats(removed);
+  const named = down === "" ? image.name : `${image.name} (skipped: ${down})`;
+  if (removed.length === 0) throw new ApiProblem(404, `No such image: ${named}`);
+  // The response has no field for warnings, and Docker's client prints this one as it is.
+  return withoutRepeats(down === "" ? removed : [...removed, { Untagged: named }]);
 }
 
 /** Applies the rules that no engine can apply alone. */

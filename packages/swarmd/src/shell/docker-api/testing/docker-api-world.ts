@@ -75,6 +75,10 @@ export class DockerApiWorld {
   describeImage: (image: string, registryAuth: string) => Promise<ImageDescription> = async () => {
     throw new RefusalError("unavailable", "no registry here");
   };
+  /** Answers the requests that a manager proxies to the engine of a node. */
+  exchange: ManagerApi["exchange"] = async () => {
+    throw new RefusalError("unavailable", "no engine here");
+  };
   isManager = true;
   readonly #folder = makeTempDir();
   readonly #events = new EventSource();
@@ -159,6 +163,7 @@ export class DockerApiWorld {
     describeImage: ({ image, registryAuth }: ResolveImageRequest) =>
       this.describeImage(image, registryAuth),
     measure: <T>(compute: (view: ReadView) => T) => compute(this.control.store.view()),
+    exchange: (...request: Parameters<ManagerApi["exchange"]>) => this.exchange(...request),
     logs: () => this.output(),
     watch: this.#events.watch,
     listEvents: this.#events.listEvents,

@@ -1,0 +1,68 @@
+// What a client is told when the nodes differ, or when one is down.
+import type { NodeStatus } from "@swarmkit/proto/types";
+import { swarmdVersionLabel } from "@swarmkit/spec/swarmd-version";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { standaloneLabel } from "../../../core/model/engine-support.ts";
+import { aNode } from "../../../testing/builders.ts";
+import { toBody } from "../http/proxy.ts";
+import { DockerApiWorld } from "../testing/docker-api-world.ts";
+
+let world: DockerApiWorld;
+/** The requests other than GET that engines have received. */
+let changes: string[];
+
+/** The image `app:1` of each node. */
+const images: Readonly<Record<string, object>> = {
+  old: { Id: "sha256:01", Created: "2026-01-01T00:00:00Z" },
+  new: { Id: "sha256:02", Created: "2026-02-01T00:00:00Z" },
+};
+
+function addNode(id: string, state: NodeStatus["state"] = "READY", engineVersion = "28.5.2"): void {
+  const labels = { [swarmdVersionLabel]: "1.0.0", [standaloneLabel]: "true" };
+  const description = { engine: { engineVersion, labels } };
+  world.control.add("node", aNode({ id, status: { state }, description }));
+}
+
+beforeEach(async () => {
+  changes = [];
+  world = new DockerApiWorld();
+  world.exchange = async (nodeId, { method, path }) => {
+    const reply = (value: unknown, status = 200) => {
+      return { status, headers: {}, body: toBody(JSON.stringify(value)) };
+    };
+    if (method !== "GET") changes.push(`${method} ${nodeId}`);
+    if (method === "DELETE") return reply([{ Untagged: "app:1" }]);
+    if (path.includes("/images/app%3A1/json")) return reply(images[nodeId]);
+    if (path.includes("/json?all=1")) return reply([]);
+    return path.endsWith("/json") ? reply({ message: "No such image" }, 404) : reply({});
+  };
+  addNode("new");
+  await world.open();
+});
+afterEach(() => world.close());
+
+test("pull names the nodes that it skips", async () => {
+  addNode("lost", "DOWN");
+  const { text } = await world.ask({ method: "POST", path: "/images/create?fromImage=app&tag=2" });
+  expect(text).toContain('{"id":"lost","status":"Skipped: node lost is down"}');
+  expect(text).not.toContain("error");
+});
+
+test("rmi needs force while a node is down, and then names that node", async () => {
+  const remove = (words: string) => world.ask({ method: "DELETE", path: `/images/${words}` });
+  addNode("lost", "DOWN");
+  const refusal = { status: 409, text: expect.stringContaining("node lost is down") };
+  expect(await remove("app:1")).toMatchObject(refusal);
+  expect(await remove("other")).toMatchObject({ ...refusal, status: 404 });
+  expect(changes).toEqual([]);
+  expect(JSON.parse((await remove("app:1?force=1")).text)).toEqual([
+    { Untagged: "app:1" },
+    { Untagged: "app:1 (skipped: node lost is down)" },
+  ]);
+});
+
+test("rmi ignores a node that is down and has no engine", async () => {
+  addNode("lost", "DOWN", "process");
+  const { text } = await world.ask({ method: "DELETE", path: "/images/app:1" });
+  expect(JSON.parse(text)).toEqual([{ Untagged: "app:1" }]);
+});
