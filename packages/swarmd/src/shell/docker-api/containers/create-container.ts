@@ -17,10 +17,12 @@ import { findNetwork } from "../swarm/built-in-networks.ts";
 import { chooseServiceName } from "../swarm/service-name.ts";
 import { checkName } from "./container-names.ts";
 import type { Engines } from "./engines.ts";
+import { resolveImage } from "./image-names.ts";
 import { readPlacement } from "./placement-expressions.ts";
 import { createRun } from "./runs/run-lifecycle.ts";
 import type { RunPlace } from "./runs/run-spec.ts";
 import { createStandalone, isImageMissing } from "./standalone/create-standalone.ts";
+import { warnOfRunImage } from "./standalone/provide-images.ts";
 
 export async function createContainer(engines: Engines): Promise<Answer> {
   try {
@@ -43,13 +45,13 @@ async function create(engines: Engines): Promise<Answer> {
   const { body, networks } = await resolveNetworks(engines, { ...request.body, Env, Labels });
   const container = { name, body, constraints, networks, newestField: request.newest };
   const { Id, Warnings } = (await createStandalone(engines, container)) ?? {
+    Warnings: [warnOfRun(name), warnOfRunImage(await resolveImage(engines, request.body.Image))],
     Id: await createRun(
       engines,
       name,
       { body, used: request.used },
       await placeRun(engines, body, place),
     ),
-    Warnings: [warnOfRun(name)],
   };
   return answerPlainJson({ Id, Warnings: [...request.warnings, ...warnings, ...Warnings] }, 201);
 }

@@ -66,3 +66,17 @@ test("rmi ignores a node that is down and has no engine", async () => {
   const { text } = await world.ask({ method: "DELETE", path: "/images/app:1" });
   expect(JSON.parse(text)).toEqual([{ Untagged: "app:1" }]);
 });
+
+async function createRun(body: object): Promise<readonly string[]> {
+  const path = "/containers/create?name=x";
+  const { status, text } = await world.ask({ method: "POST", path, body });
+  expect(status, text).toBe(201);
+  return JSON.parse(text).Warnings;
+}
+
+test("a container that runs as a service is warned of nodes with an outdated image", async () => {
+  addNode("old");
+  expect(await createRun({ Image: "app:1" })).toContain(
+    "this container uses the image app:1 that its node has or pulls, which is outdated on old; the current image is on new",
+  );
+});

@@ -6,7 +6,14 @@ import { type InspectedImage, isIdOf } from "../../../../core/docker-api/image-c
 import { hostOf } from "../../../../core/model/engine-support.ts";
 import { ApiProblem } from "../../http/api-problem.ts";
 import type { Engines } from "../engines.ts";
-import { copyOn, imagePath, type NamedImage, nameImage, resolveImage } from "../image-names.ts";
+import {
+  copyOn,
+  type ImageCopy,
+  imagePath,
+  type NamedImage,
+  nameImage,
+  resolveImage,
+} from "../image-names.ts";
 
 /** Maximum number of nodes that an error message names. */
 const namedNodesMax = 5;
@@ -66,8 +73,7 @@ export function checkImage(node: Node, image: NamedImage): readonly string[] {
   if (copyOn(current, node) !== undefined)
     return problem ? [`cannot check all nodes for a newer image ${name}: ${problem.message}`] : [];
   const own = copyOn(outdated, node);
-  const hosts = current.map((copy) => hostOf(copy.node)).slice(0, namedNodesMax);
-  const where = `the current image ${name} is on ${hosts.join(", ")}`;
+  const where = `the current image ${name} is on ${listHosts(current)}`;
   const here = hostOf(node);
   if (own !== undefined && own.value.Architecture !== source.value.Architecture)
     return [`${where} and is for another architecture, so this container uses the one on ${here}`];
@@ -77,4 +83,18 @@ export function checkImage(node: Node, image: NamedImage): readonly string[] {
   if (own === undefined && current.some(({ value }) => value.RepoDigests?.length))
     throw new ApiProblem(404, `No such image: ${name}: ${why}; ${remedy}`);
   throw new ApiProblem(409, `${why}; ${remedy}`);
+}
+
+/** A container that runs as a service gets its node only when it starts, and that node's agent does not compare images. */
+export function warnOfRunImage({ current, name, outdated }: NamedImage): string {
+  const rule = `this container uses the image ${name} that its node has or pulls`;
+  if (outdated.length === 0) return rule;
+  return `${rule}, which is outdated on ${listHosts(outdated)}; the current image is on ${listHosts(current)}`;
+}
+
+function listHosts(copies: readonly ImageCopy[]): string {
+  return copies
+    .slice(0, namedNodesMax)
+    .map(({ node }) => hostOf(node))
+    .join(", ");
 }
