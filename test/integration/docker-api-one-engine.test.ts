@@ -77,6 +77,15 @@ describe.runIf(isPossible)("a bind mount", () => {
     expect(await nodeOf("app-app-1")).toBe("one");
   });
 
+  test("outranks a soft constraint, with a warning", async () => {
+    for (const name of ["soft", "s"]) {
+      const words = `--name ${name} -e 'constraint:node==~two' -v $PWD:/here ${image} true`;
+      expect(await sh(`docker create ${words} 2>&1`)).toContain("soft conditions are ignored");
+      await sh(`docker start ${name}`);
+      expect(await nodeOf(name)).toBe("one");
+    }
+  });
+
   test("of a volume's directory is on the serving node", async () => {
     await occupyOne();
     await sh("docker volume create -o type=none -o o=bind -o device=$PWD/etc bound");

@@ -1,7 +1,7 @@
 import type { DeepPartial, Node } from "@swarmkit/proto/types";
 import { expect, test } from "vitest";
 import { aNode } from "../../testing/builders.ts";
-import { type ContainerNeeds, chooseNode, constrainToFiles } from "./choose-node.ts";
+import { type ContainerNeeds, chooseNode, constrainToFiles, relaxForFiles } from "./choose-node.ts";
 
 const oldLabels = { "swarmkit.ts.version": "0.2.0" };
 const labels = { ...oldLabels, "swarmkit.ts.standalone": "true" };
@@ -129,4 +129,18 @@ test.each([
 test("a container that runs as a service stays with its files in the same cases", () => {
   expect(constrainToFiles([], three)).toEqual(["node.id==three"]);
   expect(constrainToFiles(["node.hostname==one"], three)).toEqual(["node.hostname==one"]);
+});
+
+test("a soft constraint does not take a container away from its files", () => {
+  const relax = (hardConstraints: readonly string[], soft: string) =>
+    relaxForFiles({ constraints: [...hardConstraints, soft], hardConstraints }, three);
+  expect(relax(["node.id!=two"], "node.id==one")).toEqual({
+    constraints: ["node.id!=two"],
+    warnings: [expect.stringMatching(/soft conditions are ignored.* on three/)],
+  });
+  expect(relax([], "node.id!=one")).toEqual({ constraints: ["node.id!=one"], warnings: [] });
+  expect(relax(["node.id!=three"], "node.id==one")).toEqual({
+    constraints: ["node.id!=three", "node.id==one"],
+    warnings: [],
+  });
 });

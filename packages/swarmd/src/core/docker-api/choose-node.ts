@@ -18,6 +18,12 @@ export interface Located {
   readonly path?: string | undefined;
 }
 
+export interface Constraints {
+  readonly constraints: readonly string[];
+  /** The constraints that do not come from soft conditions. */
+  readonly hardConstraints: readonly string[];
+}
+
 export interface ContainerNeeds {
   readonly constraints: readonly string[];
   /** Containers that must be on the same node. */
@@ -110,9 +116,25 @@ export function chooseNode(
 
 /** Adds the constraint that keeps a container that runs as a service on the node with its files, as `chooseNode` does. */
 export function constrainToFiles(constraints: readonly string[], node: Node): readonly string[] {
+  return allows(constraints, node) ? [...constraints, `node.id==${node.id}`] : constraints;
+}
+
+/** Drops the soft constraints if only they exclude the node with the container's files, because they are preferences. */
+export function relaxForFiles(
+  { constraints, hardConstraints }: Constraints,
+  node: Node,
+): { readonly constraints: readonly string[]; readonly warnings: readonly string[] } {
+  if (allows(constraints, node) || !allows(hardConstraints, node))
+    return { constraints, warnings: [] };
+  const why = `the files of its bind mounts are on ${hostOf(node)}`;
+  const remedy = "to mount the files of another node, use a condition without ~";
+  const warning = `the container's soft conditions are ignored, because ${why}; ${remedy}`;
+  return { constraints: hardConstraints, warnings: [warning] };
+}
+
+function allows(constraints: readonly string[], node: Node): boolean {
   const parsed = parseConstraints(constraints);
-  const isAllowed = parsed.ok && nodeMatches(parsed.constraints, node);
-  return isAllowed ? [...constraints, `node.id==${node.id}`] : constraints;
+  return parsed.ok && nodeMatches(parsed.constraints, node);
 }
 
 function narrow(volume: Located, matching: readonly Node[]): Located {

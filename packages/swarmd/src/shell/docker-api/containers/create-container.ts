@@ -1,6 +1,10 @@
 // `containers/create`: validates the request, and creates a standalone container or, where none can run, a service.
 import type { Network } from "@swarmkit/proto/types";
-import { constrainToFiles } from "../../../core/docker-api/choose-node.ts";
+import {
+  type Constraints,
+  constrainToFiles,
+  relaxForFiles,
+} from "../../../core/docker-api/choose-node.ts";
 import type { CreateBody, EndpointConfig } from "../../../core/docker-api/create-body.ts";
 import { createFields } from "../../../core/docker-api/create-fields.ts";
 import {
@@ -20,8 +24,12 @@ import type { Engines } from "./engines.ts";
 import { resolveImage } from "./image-names.ts";
 import { readPlacement } from "./placement-expressions.ts";
 import { createRun } from "./runs/run-lifecycle.ts";
-import type { RunPlace } from "./runs/run-spec.ts";
-import { createStandalone, isImageMissing } from "./standalone/create-standalone.ts";
+import type { RunPlace, RunRequest } from "./runs/run-spec.ts";
+import {
+  type CreatedContainer,
+  createStandalone,
+  isImageMissing,
+} from "./standalone/create-standalone.ts";
 import { warnOfRunImage } from "./standalone/provide-images.ts";
 
 export async function createContainer(engines: Engines): Promise<Answer> {
@@ -41,25 +49,38 @@ async function create(engines: Engines): Promise<Answer> {
   const name = call.query.get("name")?.replace(/^\//, "") || chooseServiceName();
   await checkName(engines, name);
   const { place, warnings } = await readPlacement(engines, request.body);
-  const { constraints, env: Env, labels: Labels } = place;
+  const { constraints, hardConstraints, env: Env, labels: Labels } = place;
   const { body, networks } = await resolveNetworks(engines, { ...request.body, Env, Labels });
-  const container = { name, body, constraints, networks, newestField: request.newest };
-  const { Id, Warnings } = (await createStandalone(engines, container)) ?? {
-    Warnings: [warnOfRun(name), warnOfRunImage(await resolveImage(engines, request.body.Image))],
-    Id: await createRun(
-      engines,
-      name,
-      { body, used: request.used },
-      await placeRun(engines, body, place),
-    ),
+  const container = {
+    name,
+    body,
+    constraints,
+    hardConstraints,
+    networks,
+    newestField: request.newest,
   };
+  const { Id, Warnings } =
+    (await createStandalone(engines, container)) ??
+    (await createAsService(engines, name, { body, used: request.used }, place));
   return answerPlainJson({ Id, Warnings: [...request.warnings, ...warnings, ...Warnings] }, 201);
 }
 
-async function placeRun(engines: Engines, body: CreateBody, place: RunPlace): Promise<RunPlace> {
-  if (hostPaths(body.HostConfig ?? {}).length === 0) return place;
-  const node = await engines.node(engines.localNodeId);
-  return { ...place, constraints: constrainToFiles(place.constraints, node) };
+async function createAsService(
+  engines: Engines,
+  name: string,
+  request: RunRequest,
+  place: RunPlace & Constraints,
+): Promise<CreatedContainer> {
+  const { HostConfig = {}, Image = "" } = request.body;
+  const Warnings = [warnOfRun(name), warnOfRunImage(await resolveImage(engines, Image))];
+  let { constraints } = place;
+  if (hostPaths(HostConfig).length > 0) {
+    const node = await engines.node(engines.localNodeId);
+    const relaxed = relaxForFiles(place, node);
+    constraints = constrainToFiles(relaxed.constraints, node);
+    Warnings.push(...relaxed.warnings);
+  }
+  return { Id: await createRun(engines, name, request, { ...place, constraints }), Warnings };
 }
 
 function warnOfRun(name: string): string {

@@ -2,6 +2,7 @@
 
 import type { Node } from "@swarmkit/proto/types";
 import { compilePattern, listImageNames } from "@swarmkit/spec/placement";
+import type { Constraints } from "../../../core/docker-api/choose-node.ts";
 import type { CreateBody } from "../../../core/docker-api/create-body.ts";
 import { readWishes, type Wish } from "../../../core/docker-api/run-wishes.ts";
 import { hostOf } from "../../../core/model/engine-support.ts";
@@ -13,12 +14,14 @@ import type { RunPlace } from "./runs/run-spec.ts";
 export async function readPlacement(
   engines: Engines,
   { Env: env, Labels: labels }: CreateBody,
-): Promise<{ readonly place: RunPlace; readonly warnings: readonly string[] }> {
+): Promise<{ readonly place: RunPlace & Constraints; readonly warnings: readonly string[] }> {
   const read = take(readWishes(env ?? [], labels ?? {}));
   const constraints: string[] = [];
+  const hardConstraints: string[] = [];
   const warnings: string[] = [];
   for (const wish of read.wishes) {
     const found = await toConstraints(engines, wish);
+    if (!wish.isSoft) hardConstraints.push(...(found ?? []));
     if (found !== undefined) constraints.push(...found);
     else if (wish.isSoft)
       warnings.push(`no node satisfies the soft condition ${wish.key} ${wish.value}`);
@@ -30,7 +33,7 @@ export async function readPlacement(
       );
     }
   }
-  return { place: { constraints, env: read.env, labels: read.labels }, warnings };
+  return { place: { constraints, hardConstraints, env: read.env, labels: read.labels }, warnings };
 }
 
 /** Returns undefined if no node satisfies the expression. */

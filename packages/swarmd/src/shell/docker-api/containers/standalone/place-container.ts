@@ -2,7 +2,12 @@
 
 import type { Network } from "@swarmkit/proto/types";
 import { isLocal } from "@swarmkit/spec";
-import { chooseNode, type Located } from "../../../../core/docker-api/choose-node.ts";
+import {
+  type Constraints,
+  chooseNode,
+  type Located,
+  relaxForFiles,
+} from "../../../../core/docker-api/choose-node.ts";
 import type { CreateBody } from "../../../../core/docker-api/create-body.ts";
 import { isBridge } from "../../../../core/docker-api/endpoint-config.ts";
 import {
@@ -25,10 +30,9 @@ import { type ContainerRecord, createRecord, isRecent, listRecords } from "./con
 import { checkCopies } from "./volume-copies.ts";
 import { locateProject, locateVolumes } from "./volume-locations.ts";
 
-export interface NewContainer {
+export interface NewContainer extends Constraints {
   readonly name: string;
   readonly body: CreateBody;
-  readonly constraints: readonly string[];
   readonly networks: readonly Network[];
   readonly newestField: FieldVersion | undefined;
 }
@@ -52,7 +56,7 @@ export async function placeContainer(
   container: NewContainer,
   preferredIds: readonly string[],
 ): Promise<Placement | undefined> {
-  const { body, constraints, name, networks, newestField } = container;
+  const { body, name, networks, newestField } = container;
   const host = body.HostConfig ?? {};
   const project = body.Labels?.[projectLabel] ?? "";
   const [nodes, volumes, containers, links] = await Promise.all([
@@ -74,6 +78,10 @@ export async function placeContainer(
   const projectIds = isTiedToNode(facts) ? await locateProject(engines.swarm, project) : [];
   const localIds = [engines.localNodeId];
   const [path] = [...hostPaths(host), ...volumes.flatMap((volume) => volume.path ?? [])];
+  const relaxed =
+    path === undefined
+      ? undefined
+      : relaxForFiles(container, await engines.node(engines.localNodeId));
   const newVolumes = volumes.filter((it) => it.nodeIds.length === 0).map((it) => it.name);
   // Compose creates containers concurrently, and each must see where the others went.
   return await engines.memory.placements.run(async () => {
@@ -84,7 +92,7 @@ export async function placeContainer(
       it.containerId.startsWith(replacementName.exec(name)?.[1] ?? "-"),
     );
     const needs = {
-      constraints,
+      constraints: relaxed?.constraints ?? container.constraints,
       containers,
       volumes: volumes.map((it) => withUsers(it, others)).filter((it) => it.nodeIds.length > 0),
       files: path === undefined ? undefined : { name: path, nodeIds: localIds },
@@ -108,7 +116,8 @@ export async function placeContainer(
     if (node === undefined || name.length === 1) return undefined;
     const record = await createRecord(engines.detached(), { ...facts, nodeId: node.id });
     const distant = warnOfDistance(node.id, links, bridgeNodeIds);
-    return { record, others, newVolumes, warnings: [...warnings, ...distant] };
+    const all = [...(relaxed?.warnings ?? []), ...warnings, ...distant];
+    return { record, others, newVolumes, warnings: all };
   });
 }
 
