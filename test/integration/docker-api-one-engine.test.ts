@@ -185,6 +185,28 @@ describe.runIf(isPossible)("a refused request changes nothing:", () => {
     expect(await sh("docker ps --all --quiet; docker volume ls --quiet")).toBe(before);
   });
 
+  test("container create on a node with an outdated image", async () => {
+    const name = `${publicRegistry}/late:1`;
+    const old = await build("two", name, "1");
+    await build("one", name, "2");
+    await onEngine("one", `push ${name}`);
+    await sh("docker network create --driver overlay --subnet 10.57.0.0/29 small");
+    const create = (words: string) => sh(`docker create ${on("two")} ${words}`);
+    let last = await create(`--network small ${image}`);
+    await expect(async () => {
+      for (let count = 0; count < 8; count++) last = await create(`--network small ${image}`);
+    }).rejects.toThrow("cannot connect");
+    const refusals = { "--memory 1k": "memory limit", "--network small": "cannot connect" };
+    for (const [words, reason] of Object.entries(refusals)) {
+      await expect(create(`${words} ${name}`)).rejects.toThrow(reason);
+      expect(await onEngine("two", `images --quiet --no-trunc ${name}`), words).toBe(old);
+    }
+    await sh(`docker rm ${last}`);
+    const id = await create(`--network small ${name} sh -c 'echo $VERSION'`);
+    expect(await sh(`docker inspect --format '{{.Config.Image}}' ${id}`)).toBe(name);
+    expect(await sh(`docker start --attach ${id}`)).toBe("2");
+  });
+
   test("network rm and prune", async () => {
     await sh("docker network create --driver overlay used");
     await sh(`docker service create -d --no-resolve-image --replicas 0 --network used ${image}`);

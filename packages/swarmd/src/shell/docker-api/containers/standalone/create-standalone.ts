@@ -5,10 +5,11 @@ import { imageNames } from "../../../../core/docker-api/host-dependencies.ts";
 import { toProblem } from "../../http/api-problem.ts";
 import type { Engines } from "../engines.ts";
 import { copyOn, type NamedImage, resolveImage } from "../image-names.ts";
+import { detach, listAttachments } from "./attachments.ts";
 import { connectOnEngine, ensureAttachments, inspectFully } from "./container-networks.ts";
 import { confirmRecord, removeRecord, removeStaleRecords } from "./container-records.ts";
 import { type NewContainer, type Placement, placeContainer } from "./place-container.ts";
-import { checkImage, provideImage } from "./provide-images.ts";
+import { checkImage, findReplacement, provideImage, replaceImages } from "./provide-images.ts";
 import { provideVolumes } from "./provide-volumes.ts";
 import { forgetContainer } from "./standalone-lifecycle.ts";
 import { findDataNodes, recordVolumes } from "./volume-locations.ts";
@@ -73,6 +74,18 @@ async function createOnNode(
   try {
     const warnings = [...placement.warnings, ...images.flatMap((it) => checkImage(node, it))];
     await provideVolumes(engines, node, container.body.HostConfig ?? {});
+    const replacements = images.map((image) => findReplacement(node, image));
+    if (replacements.some((copy) => copy !== undefined)) {
+      // Moving a name cannot be undone while other requests use it, so the request is first tried with the image's ID.
+      const Image = replacements[0]?.value.Id ?? container.body.Image ?? "";
+      const body = { ...container.body, Image };
+      containerId = (await sendCreate(engines, node, { ...container, body })).Id;
+      await connectNetworks(engines, node, containerId, container);
+      await engines.command(node, "DELETE", `/containers/${containerId}?v=1`);
+      for (const { id } of await listAttachments(swarm, { node, containerId }))
+        await detach(swarm, id);
+      await replaceImages(engines, node, images);
+    }
     const created = await sendCreate(engines, node, container);
     containerId = created.Id;
     await confirmRecord(swarm, record, containerId);

@@ -18,7 +18,10 @@ import {
 /** Maximum number of nodes that an error message names. */
 const namedNodesMax = 5;
 
-/** Returns the image as it is afterward. The node may still lack it, for example because a pull needs credentials. */
+/**
+ * Returns the image as it is afterward. The node may still lack it, for example because a pull needs credentials. If the
+ * node has another image of that name, it has both a current and an outdated copy until `replaceImages`.
+ */
 export async function provideImage(
   engines: Engines,
   node: Node,
@@ -26,19 +29,41 @@ export async function provideImage(
 ): Promise<NamedImage> {
   const { current, name } = image;
   const [source] = current;
-  const parsed = parseImageName(name);
   if (copyOn(current, node) !== undefined) return image;
   // Without a tag, the engine would pull all tags.
-  if (source === undefined || parsed?.digest !== undefined)
+  if (source === undefined || parseImageName(name)?.digest !== undefined)
     await pull(engines, node, /[:@][^/]*$/.test(name) ? name : `${name}:latest`);
   else {
     const value =
       (await find(engines, node, source.value.Id)) ?? (await fetch(engines, node, image));
     if (value === undefined) return image;
-    if (parsed !== undefined && !isIdOf(name, source.value))
-      await nameImage(engines, [{ node, value }], formatImageName(parsed));
+    if (copyOn(image.outdated, node) !== undefined)
+      return { ...image, current: [...current, { node, value }] };
+    await nameCopy(engines, { node, value }, name);
   }
   return await resolveImage(engines, name);
+}
+
+/** Returns the copy that `provideImage` has brought to the node, if the name still means another image there. */
+export function findReplacement(node: Node, image: NamedImage): ImageCopy | undefined {
+  return copyOn(image.outdated, node) && copyOn(image.current, node);
+}
+
+export async function replaceImages(
+  engines: Engines,
+  node: Node,
+  images: readonly NamedImage[],
+): Promise<void> {
+  for (const image of images) {
+    const copy = findReplacement(node, image);
+    if (copy !== undefined) await nameCopy(engines, copy, image.name);
+  }
+}
+
+async function nameCopy(engines: Engines, copy: ImageCopy, name: string): Promise<void> {
+  const parsed = parseImageName(name);
+  if (parsed !== undefined && !isIdOf(name, copy.value))
+    await nameImage(engines, [copy], formatImageName(parsed));
 }
 
 /** Pulls by digest, because the registry may have another image under the tag. */
