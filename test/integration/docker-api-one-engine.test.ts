@@ -130,7 +130,10 @@ describe.runIf(isPossible)("an image name", () => {
   test("stays with its new image when the old one gets another name", async () => {
     const old = await build("one", "shop:live", "1");
     await build("two", "shop:next", "2");
-    await sh(`docker tag shop:next shop:live; docker tag ${old} shop:previous`);
+    await sh("docker tag shop:next shop:live");
+    // A task on this node would get any image that still has the name.
+    expect(await onEngine("one", "images --quiet shop:live")).toBe("");
+    await sh(`docker tag ${old} shop:previous`);
     expect([await versionOf("shop:live"), await versionOf("shop:previous")]).toEqual(["2", "1"]);
     await sh("docker tag shop:previous shop:live");
     expect(await versionOf("shop:live")).toBe("1");

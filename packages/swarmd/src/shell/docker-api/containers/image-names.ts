@@ -4,6 +4,7 @@
 import type { Node } from "@swarmkit/proto/types";
 import { type InspectedImage, isSameImage } from "../../../core/docker-api/image-copies.ts";
 import { hostOf } from "../../../core/model/engine-support.ts";
+import { shortIdLength } from "../../../core/model/task-dns-names.ts";
 import { ApiProblem, toProblem } from "../http/api-problem.ts";
 import type { Engines, NodeAnswer } from "./engines.ts";
 
@@ -67,13 +68,30 @@ export async function nameImage(
   }
 }
 
-/** Takes a name that has moved from the nodes that lack its new image. */
-export async function dropOutdatedName(engines: Engines, name: string): Promise<void> {
-  for (const { node, value } of (await resolveImage(engines, name)).outdated) {
-    // An engine deletes an image with its last name, whereas a single engine would keep it for a rollback.
-    const { current } = await resolveImage(engines, value.Id);
-    const isKept = current.some((copy) => copy.value.RepoTags?.join() !== name);
-    if (isKept) await untag(engines, node, name);
+/** Takes a name that has moved to `copies` from the other nodes, where tasks would still get its earlier image. */
+export async function dropOutdatedName(
+  engines: Engines,
+  copies: readonly ImageCopy[],
+  { current, name, outdated }: NamedImage,
+): Promise<void> {
+  const named = copies.map(({ value }) => value);
+  for (const copy of [...current, ...outdated]) {
+    const { node, value } = copy;
+    if (copyOn(copies, node) || named.some((it) => isSameImage(it, value))) continue;
+    try {
+      // An engine deletes an image with its last name, whereas a single engine would keep it for a rollback.
+      const same = (await resolveImage(engines, value.Id)).current;
+      if (same.every((it) => it.value.RepoTags?.join() === name)) {
+        const shortId = value.Id.replace("sha256:", "").slice(0, shortIdLength);
+        await tag(engines, copy, `${name.replace(/:[^:/]*$/, "")}:replaced-${shortId}`);
+      }
+      await removeName(engines, node, name);
+    } catch (error) {
+      const { message, status } = toProblem(error);
+      if (status === 404) continue;
+      const state = `node ${hostOf(node)} still has an earlier image named ${name}`;
+      throw new ApiProblem(status, `${state}: ${message}; repeat the command`);
+    }
   }
 }
 
@@ -105,6 +123,9 @@ async function tag(engines: Engines, { node, value }: ImageCopy, repo: string): 
 
 /** Keeps an image that containers use. A failure is ignored, because a name that remains is only outdated. */
 export async function untag(engines: Engines, node: Node, name: string): Promise<void> {
-  const path = imagePath(name, "?force=1&noprune=1");
-  await engines.command(node, "DELETE", path).catch(() => undefined);
+  await removeName(engines, node, name).catch(() => undefined);
+}
+
+async function removeName(engines: Engines, node: Node, name: string): Promise<void> {
+  await engines.command(node, "DELETE", imagePath(name, "?force=1&noprune=1"));
 }

@@ -88,7 +88,7 @@ async function readHistory(engines: Engines): Promise<Answer> {
   return answerPlainJson(await engines.ask(node, imagePath(value.Id, "/history")));
 }
 
-/** Tags the image on every node that has it, under any name. */
+/** Tags the image on every node that has it, under any name, and takes the new name from the others. */
 async function tag(engines: Engines): Promise<Answer> {
   const { query } = engines.call;
   const name = readTagName(query.get("repo") ?? "", query.get("tag") ?? "");
@@ -97,8 +97,11 @@ async function tag(engines: Engines): Promise<Answer> {
   const named = await findImage(engines);
   const { current } = await resolveImage(engines, named[0].value.Id);
   const unnamed = current.filter(({ node }) => copyOn(named, node) === undefined);
-  await nameImage(engines, [...named, ...unnamed], name);
-  await dropOutdatedName(engines.detached(), name);
+  const before = await resolveImage(engines, name);
+  if (before.problem !== undefined) throw before.problem;
+  const copies = [...named, ...unnamed];
+  await nameImage(engines, copies, name);
+  await dropOutdatedName(engines.detached(), copies, before);
   return answerEmpty(201);
 }
 

@@ -80,3 +80,23 @@ test("a container that runs as a service is warned of nodes with an outdated ima
     "this container uses the image app:1 that its node has or pulls, which is outdated on old; the current image is on new",
   );
 });
+
+test("tag changes nothing if a node does not respond, and fails if one keeps the earlier image", async () => {
+  addNode("old");
+  const { exchange } = world;
+  const tag = (failing: string) => {
+    world.exchange = async (nodeId, call, caller) => {
+      if (nodeId === "old" && call.method === failing) throw new Error("no response");
+      const isSource = nodeId === "new" && call.path.includes("/images/next/json");
+      return await exchange(
+        nodeId,
+        isSource ? { ...call, path: "/images/app%3A1/json" } : call,
+        caller,
+      );
+    };
+    return world.ask({ method: "POST", path: "/images/next/tag?repo=app&tag=1" });
+  };
+  expect((await tag("GET")).text).toContain("node old: no response");
+  expect(changes).toEqual([]);
+  expect((await tag("DELETE")).text).toContain("node old still has an earlier image named app:1");
+});
