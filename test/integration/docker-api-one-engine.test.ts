@@ -79,7 +79,7 @@ describe.runIf(isPossible)("a bind mount", () => {
 
   test("outranks a soft constraint, with a warning", async () => {
     for (const name of ["soft", "s"]) {
-      const words = `--name ${name} -e 'constraint:node==~two' -v $PWD:/here ${image} true`;
+      const words = `--name ${name} -e 'constraint:node==~two' -v $PWD/etc:/here ${image} true`;
       expect(await sh(`docker create ${words} 2>&1`)).toContain("soft conditions are ignored");
       await sh(`docker start ${name}`);
       expect(await nodeOf(name)).toBe("one");
