@@ -106,7 +106,8 @@ test.each([
   });
 });
 
-test.each(["none", "default"])("the name %s is reserved, but a stored network keeps it", (name) => {
+test("the name none is reserved, but a stored network keeps it", () => {
+  const name = "none";
   const api = new ControlCaller();
   const spec = aSpec({ annotations: { name } });
   expect(api.call("CreateNetwork", { spec })).toMatchObject({ code: "permission-denied" });

@@ -34,8 +34,8 @@ import { checkFreeSubnets } from "./free-subnets.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 import { selectAll } from "./select.ts";
 
-/** Engines reserve these names. Unlike `bridge` and `host`, no stored network holds them. */
-const reservedNames: ReadonlySet<string> = new Set(["default", "none"]);
+/** Engines have a network of this name. Unlike for `bridge` and `host`, no stored network holds the name. */
+const reservedName = "none";
 
 export function getNetwork(
   { networkId, name }: GetNetworkRequest,
@@ -60,8 +60,8 @@ export function createNetwork(
   const refusal = checkNetworkSpec(spec) ?? checkFreeSubnets(spec, tx);
   if (refusal !== undefined) return refusal;
   const { name } = spec.annotations;
-  // A network that already has such a name is reported as a conflict, which scripts tolerate.
-  if (reservedNames.has(name) && !findNetwork(tx, "", name).ok) {
+  // A network that already has the name is reported as a conflict, which scripts tolerate.
+  if (name === reservedName && !findNetwork(tx, "", name).ok) {
     const why = "Docker reserves the name for a pre-defined network; choose another name";
     return refuse("permission-denied", `network ${name} cannot be created: ${why}`);
   }
