@@ -1,0 +1,103 @@
+// Creates a task's container from its spec: pulls the image, and adds the host access, hosts file and networks.
+
+import type { Task } from "@swarmkit/proto/types";
+import { type Permission, pullPolicy, readTaskPolicy } from "@swarmkit/spec/policies";
+import type { ContainerCreateOptions } from "dockerode";
+import { memoryDirectory } from "../executor/memory-files.ts";
+import { ExecutorError, type TaskFile } from "../executor/port.ts";
+import { toContainerConfig } from "./container-config.ts";
+import type { Engine } from "./engine.ts";
+import { reasonOf } from "./engine-error.ts";
+import { type FileRules, readFileRules } from "./file-rules.ts";
+import { toHostAccess } from "./host-access.ts";
+import {
+  findPeerAddresses,
+  withHostsFile,
+  withOwnExtraHosts,
+  writeHostsFile,
+} from "./hosts-file.ts";
+import type { ImagePuller } from "./image-puller.ts";
+import type { LocalNetworks } from "./local-networks.ts";
+import { orAborted } from "./or-aborted.ts";
+import type { TaskContainer } from "./task-container.ts";
+import { leaveMovedVolumesEmpty, nameVolumes } from "./task-volumes.ts";
+
+/** Engines with an older API accept only one network when creating a container. */
+const manyNetworksApi = "1.44";
+
+export interface CreationOptions {
+  readonly engine: Engine;
+  readonly images: ImagePuller;
+  readonly networks: LocalNetworks;
+  readonly allowed: readonly Permission[];
+}
+
+interface Creation extends CreationOptions {
+  readonly task: Task;
+  readonly container: TaskContainer;
+  /** The files to mount, which have already been written. */
+  readonly files: readonly TaskFile[];
+  readonly rules: FileRules | undefined;
+}
+
+export async function createContainer(creation: Creation, signal: AbortSignal): Promise<void> {
+  const { allowed, files, images, rules, task } = creation;
+  const spec = task.spec.container;
+  if (spec === undefined) throw new Error(`task ${task.id} has no container spec`);
+  const policy = readTaskPolicy(pullPolicy, spec);
+  const ensuring = images.ensure(spec.image, spec.pullOptions?.registryAuth ?? "", policy);
+  const named = nameVolumes(leaveMovedVolumesEmpty(task), await orAborted(ensuring, signal));
+  const config = toContainerConfig(named, files, rules);
+  const HostConfig = { ...config.HostConfig, ...toHostAccess(named, allowed) };
+  try {
+    await createWithHostsFile(creation, { ...config, HostConfig }, signal);
+  } catch (error) {
+    throw hidesFiles(error) ? new ExecutorError("rejected", hiddenFiles) : error;
+  }
+}
+
+async function createWithHostsFile(
+  creation: Creation,
+  config: ContainerCreateOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  const { engine, task } = creation;
+  if (findPeerAddresses(task).length === 0)
+    return await createWithNetworks(creation, config, signal);
+  const rules = readFileRules(await engine.setup());
+  const mounted = withHostsFile(task, config, rules);
+  if (mounted !== undefined) {
+    writeHostsFile(task, rules);
+    try {
+      return await createWithNetworks(creation, mounted, signal);
+    } catch (error) {
+      // Only secrets and configs require that swarmd shares /dev/shm with the engine.
+      if (!hidesFiles(error)) throw error;
+    }
+  }
+  await createWithNetworks(creation, withOwnExtraHosts(task, config), signal);
+}
+
+async function createWithNetworks(
+  { container, engine, networks, task }: Creation,
+  config: ContainerCreateOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  const endpoints = await networks.endpoints(task, signal);
+  const hasAllNetworks = endpoints.length < 2 || (await engine.hasApi(manyNetworksApi));
+  const initial = hasAllNetworks ? endpoints : endpoints.slice(0, 1);
+  const EndpointsConfig = Object.fromEntries(initial.map(({ name, settings }) => [name, settings]));
+  const Dns = [...networks.nameServersOf(task), ...(config.HostConfig?.Dns ?? [])];
+  const HostConfig = { ...config.HostConfig, ...(Dns.length > 0 && { Dns }) };
+  const connected = { ...config, HostConfig, NetworkingConfig: { EndpointsConfig } };
+  await container.create(connected, { hasAllNetworks }, signal);
+}
+
+const hiddenFiles =
+  `the Docker Engine cannot access this node's ${memoryDirectory}, which holds secrets and configs: ` +
+  `run swarmd on the engine's host, or in a container with --volume ${memoryDirectory}:${memoryDirectory}`;
+
+/** Whether the engine failed to find a task's files, which means that it does not share swarmd's /dev/shm. */
+function hidesFiles(error: unknown): boolean {
+  return reasonOf(error).includes(`bind source path does not exist: ${memoryDirectory}/swarmkit-`);
+}

@@ -1,0 +1,173 @@
+// The lifecycle of one container: create, start, wait, stop and remove. Every operation is idempotent. The resources
+// that belong to the task, such as its files, volumes and networks, are managed by the controller.
+
+import type { ContainerCreateOptions, ContainerInspectInfo } from "dockerode";
+import type { Millis } from "../../../core/lib/time.ts";
+import { ExecutorError, type TaskExit, UnhealthyError } from "../executor/port.ts";
+import { ContainerInspector, type ContainerInspectorOptions } from "./container-inspector.ts";
+import { describeUnhealthy, toExit } from "./container-state.ts";
+import { reasonOf, refused, statusCodeOf } from "./engine-error.ts";
+import { wasStoppedByShutdown } from "./engine-shutdown.ts";
+import { adviseOnDevices } from "./host-access.ts";
+import { orAborted } from "./or-aborted.ts";
+
+/** Maximum number of start attempts. A start is retried only after a removed network has been repaired. */
+const startsMax = 5;
+
+const restartedByHand =
+  "the task's container was restarted outside the swarm: a new task will replace it";
+
+export interface TaskContainerOptions extends ContainerInspectorOptions {
+  readonly stopGraceMs: () => Millis;
+  /** Connects the missing networks of a container that has not started. Returns true if anything changed. */
+  readonly connectNetworks: (info: ContainerInspectInfo, signal: AbortSignal) => Promise<boolean>;
+  /** Runs only if the container has never been started. Throws to prevent the start. */
+  readonly beforeStart: (signal: AbortSignal) => Promise<void>;
+}
+
+export class TaskContainer {
+  readonly inspector: ContainerInspector;
+  readonly #options: TaskContainerOptions;
+  /** True if this process fully created the container and has not started it. Saves an inspection before the start. */
+  #isFresh = false;
+  /** Settles when the engine has answered the last create request, even if the caller has stopped waiting. */
+  #creating: Promise<unknown> = Promise.resolve();
+
+  constructor(options: TaskContainerOptions) {
+    this.#options = options;
+    this.inspector = new ContainerInspector(options);
+  }
+
+  /** Creates the container, or adopts that of an earlier attempt. Networks that `config` lacks are connected at start. */
+  async create(
+    config: ContainerCreateOptions,
+    { hasAllNetworks }: { readonly hasAllNetworks: boolean },
+    signal: AbortSignal,
+  ): Promise<void> {
+    signal.throwIfAborted();
+    // The request is never canceled, because the engine completes it even if the client disconnects.
+    const creating = this.#options.engine.createContainer(config);
+    this.#creating = creating.catch(() => undefined);
+    try {
+      await orAborted(creating, signal);
+      this.#isFresh = hasAllNetworks;
+    } catch (error) {
+      if (statusCodeOf(error) !== 409) throw error;
+      await this.inspector.adopt(error, signal);
+    }
+  }
+
+  /** Starts the container unless it has been started before, and waits until it is healthy. */
+  async start(signal: AbortSignal): Promise<void> {
+    const watch = this.inspector.openWatch();
+    if (!this.#isFresh) {
+      const info = await this.inspector.inspect(signal);
+      const isCreated = info.State.Status === "created";
+      // The process that created the container may have exited before connecting all networks.
+      if (isCreated) await this.#options.connectNetworks(info, signal);
+      this.#isFresh = isCreated;
+    }
+    if (this.#isFresh) await this.#startFresh(signal);
+    watch.forget();
+    await this.#waitUntilHealthy(signal);
+  }
+
+  async wait(signal: AbortSignal): Promise<TaskExit> {
+    const { socketPath } = this.#options.engine;
+    let startedAt: string | undefined;
+    return await this.inspector.watch(signal, async (info) => {
+      const exit = toExit(info);
+      if (exit !== undefined) {
+        const isInterrupted = await wasStoppedByShutdown(socketPath, info, signal);
+        return isInterrupted ? { ...exit, isInterrupted } : exit;
+      }
+      // The engine can restart a container before its exit is observed.
+      startedAt ??= info.State.StartedAt;
+      if (startedAt !== info.State.StartedAt) {
+        // This watch has consumed the start event, so no scan for stray containers would follow.
+        await this.stop(signal);
+        throw new ExecutorError("failed", restartedByHand);
+      }
+      const reason = describeUnhealthy(info);
+      if (reason !== undefined) throw new UnhealthyError(reason);
+      return undefined;
+    });
+  }
+
+  async stop(signal: AbortSignal): Promise<void> {
+    const { engine, stopGraceMs } = this.#options;
+    const id = await this.#beginStop(signal);
+    if (id !== undefined) await engine.stopContainer(id, stopGraceMs(), signal);
+  }
+
+  async kill(signal: AbortSignal): Promise<void> {
+    const id = await this.#beginStop(signal);
+    if (id !== undefined) await this.#options.engine.killContainer(id, signal);
+  }
+
+  async remove(signal: AbortSignal): Promise<void> {
+    // Wait for a pending creation, or the inspection would miss the container.
+    await orAborted(this.#creating, signal);
+    const info = await this.inspector.find(signal);
+    if (info === undefined) return;
+    if (info.State.Running) await this.stop(signal);
+    await this.#options.engine.removeContainer(info.Id, signal);
+  }
+
+  /** Stops observing the container, and returns its ID if it exists. */
+  async #beginStop(signal: AbortSignal): Promise<string | undefined> {
+    this.inspector.closeWatch();
+    const info = await this.inspector.find(signal);
+    this.inspector.invalidate();
+    return info?.Id;
+  }
+
+  async #startFresh(signal: AbortSignal): Promise<void> {
+    const { beforeStart, engine, name } = this.#options;
+    await beforeStart(signal);
+    this.inspector.invalidate();
+    // From here on, only an inspection can tell whether the container was started. The response may be lost, and a task
+    // that has since exited must not run twice.
+    this.#isFresh = false;
+    for (let start = 1; ; start++) {
+      try {
+        await engine.startContainer(name, signal);
+        return;
+      } catch (error) {
+        if (error instanceof ExecutorError && error.retryable) throw error;
+        signal.throwIfAborted();
+        const advice = adviseOnDevices(reasonOf(error));
+        if (advice !== undefined)
+          throw new ExecutorError("rejected", `${reasonOf(error)}; ${advice}`);
+        const isRepaired = start < startsMax && (await this.#repairNetworks(signal));
+        if (!isRepaired) throw refused("failed", "starting container failed", error);
+      }
+    }
+  }
+
+  /** Returns true if anything changed, so that another start may succeed. */
+  async #repairNetworks(signal: AbortSignal): Promise<boolean> {
+    const info = await this.inspector.inspect(signal);
+    return info.State.Status === "created" && (await this.#options.connectNetworks(info, signal));
+  }
+
+  async #waitUntilHealthy(signal: AbortSignal): Promise<void> {
+    const { State } = await this.inspector.inspect(signal);
+    const health = State.Health?.Status;
+    // If the container did not start, the watch below reports why.
+    if (State.Status !== "created" && health !== "starting" && health !== "unhealthy") return;
+    await this.inspector.watch(signal, async (info) => {
+      const exit = toExit(info);
+      if (exit !== undefined) {
+        const code = exit.exitCode;
+        throw new ExecutorError("failed", `task: exited (${code}) before it became healthy`);
+      }
+      const reason = describeUnhealthy(info);
+      if (reason !== undefined) {
+        await this.stop(signal);
+        throw new ExecutorError("failed", reason);
+      }
+      return info.State.Health?.Status === "starting" ? undefined : true;
+    });
+  }
+}
