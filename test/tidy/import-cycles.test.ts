@@ -1,9 +1,10 @@
-// Directories whose files must not import each other in a cycle, type-only imports included.
+// The files of a package must not import each other in a cycle, type-only imports included.
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { readFiles, type SourceFile } from "./repository.ts";
 
-const acyclic = ["core/network", "shell/docker-api", "shell/grpc/server"];
+/** `raft` is absent: its step functions are the methods of one class, spread over files that refer to its type. */
+const acyclic = ["proto", "spec", "swarmctl", "swarmd"];
 
 /** The files that can reach themselves through imports. */
 function findCyclic(files: readonly SourceFile[]): readonly string[] {
@@ -20,8 +21,8 @@ function findCyclic(files: readonly SourceFile[]): readonly string[] {
   });
 }
 
-test.each(acyclic)("%s has no import cycle", (directory) => {
-  const files = readFiles(new RegExp(`^packages/swarmd/src/${directory}/.*\\.ts$`));
+test.each(acyclic)("%s has no import cycle", (name) => {
+  const files = readFiles(new RegExp(`^packages/${name}/src/.*\\.tsx?$`));
   expect(files.length).toBeGreaterThan(5);
   expect(findCyclic(files)).toEqual([]);
 });

@@ -13,12 +13,8 @@ export type {
 } from "./convert/types.ts";
 export type { RunningStack } from "./convert/used-parts.ts";
 export type { FileAnswer, Loading } from "./load/files.ts";
-export {
-  type ComposeProject,
-  type LoadedProject,
-  loadProject,
-  type ProjectOptions,
-} from "./load/project.ts";
+export { type LoadedProject, loadProject, type ProjectOptions } from "./load/project.ts";
+export type { ComposeProject } from "./model/file.ts";
 export { formatPlace, type Place } from "./source/place.ts";
 export { type Problem, Problems } from "./source/problems.ts";
 export { readYaml } from "./source/read-yaml.ts";

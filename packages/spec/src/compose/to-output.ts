@@ -1,5 +1,5 @@
 // Formats a project for `config` the same way as Docker Compose, so that each tool can read the other's output.
-import type { ComposeProject } from "./load/project.ts";
+import type { ComposeProject } from "./model/file.ts";
 import { type Plain, writeYaml } from "./write-yaml.ts";
 
 /** Keys that are printed even with a zero value, because omitting them would change the meaning. */

@@ -12,10 +12,6 @@ const replacedIdsMax = 32;
 
 export type CopyPlace = Pick<CopyRecord, "name" | "nodeId" | "hostname">;
 
-export function isSuperseded({ state }: CopyMarker): boolean {
-  return state === "outdated" || state === "discarded";
-}
-
 /** Changes with everything that decides which copy is current. */
 export function versionOf({ dataId, generation, state }: CopyMarker): string {
   return `${dataId}/${generation}/${state}`;

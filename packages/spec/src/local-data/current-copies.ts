@@ -1,7 +1,6 @@
 // Decides which copies of a volume are current. Every function takes the records of one volume name.
-import type { CopyRecord } from "../records/volume-copies.ts";
+import type { CopyMarker, CopyRecord } from "../records/volume-copies.ts";
 import { splitList } from "../stateful/records.ts";
-import { isSuperseded } from "./copy-changes.ts";
 
 /** The newest known state of one data ID. */
 export interface CurrentCopy {
@@ -37,6 +36,10 @@ export function findCurrentCopies(
     );
     return used === undefined ? [] : { ...used, rivals };
   });
+}
+
+export function isSuperseded({ state }: CopyMarker): boolean {
+  return state === "outdated" || state === "discarded";
 }
 
 /** Returns the copy that a user of this data should use now. */

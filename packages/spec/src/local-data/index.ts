@@ -1,11 +1,5 @@
 // What the copies of a local volume mean, for the leader, the nodes and the clients alike.
-export {
-  type CopyPlace,
-  chooseCopy,
-  isSuperseded,
-  planCopyRecord,
-  versionOf,
-} from "./copy-changes.ts";
+export { type CopyPlace, chooseCopy, planCopyRecord, versionOf } from "./copy-changes.ts";
 export { type CopyStatus, findCopyStatus, type VolumeInspection } from "./copy-status.ts";
 export {
   type CurrentCopy,
@@ -14,6 +8,7 @@ export {
   followData,
   isHeldBy,
   isMoveCommitted,
+  isSuperseded,
   listGivenUp,
   withRivals,
 } from "./current-copies.ts";

@@ -1,18 +1,24 @@
 // Checks whether the data in local volumes is where its services are, and will stay there.
-import type { ServiceSpec } from "@swarmkit/proto/types";
+import type { Cluster, Node, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { readLabel } from "@swarmkit/spec/labels";
-import { withRivals } from "@swarmkit/spec/local-data";
+import { type VolumeIndex, withRivals } from "@swarmkit/spec/local-data";
 import { stickyVolumesPolicy } from "@swarmkit/spec/policies";
 import { nameSome, serviceName } from "../format/names.ts";
 import { isUnprotected, unprotectedRisk } from "../format/unprotected-volumes.ts";
-import type { ResilienceFacts } from "./check-resilience.ts";
 import type { Finding } from "./finding.ts";
 
-export function checkLocalData(facts: ResilienceFacts): readonly Finding[] {
+export interface LocalDataFacts {
+  readonly nodes: readonly Node[];
+  readonly services: readonly Service[];
+  readonly cluster?: Cluster | undefined;
+  readonly volumes?: VolumeIndex;
+}
+
+export function checkLocalData(facts: LocalDataFacts): readonly Finding[] {
   return [...checkDiverged(facts), ...checkUnprotected(facts)];
 }
 
-function checkDiverged({ volumes }: ResilienceFacts): readonly Finding[] {
+function checkDiverged({ volumes }: LocalDataFacts): readonly Finding[] {
   const names = new Set(volumes?.all.map(({ name }) => name));
   const diverged = [...names].flatMap((name) => volumes?.currentOf(name) ?? []);
   return diverged
@@ -30,7 +36,7 @@ function checkDiverged({ volumes }: ResilienceFacts): readonly Finding[] {
     });
 }
 
-function checkUnprotected({ services, nodes, cluster }: ResilienceFacts): readonly Finding[] {
+function checkUnprotected({ services, nodes, cluster }: LocalDataFacts): readonly Finding[] {
   const exposed = services.filter(
     ({ spec }) => isUnprotected(spec, nodes, cluster?.spec) && !isStickinessSet(spec),
   );

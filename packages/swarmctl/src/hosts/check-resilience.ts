@@ -1,8 +1,7 @@
 // Checks whether the swarm as a whole would survive a failure: its backups, its managers' zones, and its policies.
 
-import type { CertificateStatus, Cluster, Node, Service } from "@swarmkit/proto/types";
+import type { CertificateStatus, Node } from "@swarmkit/proto/types";
 import { readLabel } from "@swarmkit/spec/labels";
-import type { VolumeIndex } from "@swarmkit/spec/local-data";
 import {
   backupIntervalPolicy,
   findNewPolicies,
@@ -17,15 +16,11 @@ import { type BackupRecord, pressuresOf } from "@swarmkit/spec/stateful";
 import { describeProblems } from "../format/gateway.ts";
 import { nameSome, nodeName, serviceName } from "../format/names.ts";
 import { formatSpan } from "../format/time.ts";
-import { checkLocalData } from "./check-local-data.ts";
+import { checkLocalData, type LocalDataFacts } from "./check-local-data.ts";
 import type { Finding } from "./finding.ts";
 
-export interface ResilienceFacts {
-  readonly nodes: readonly Node[];
-  readonly services: readonly Service[];
-  readonly cluster?: Cluster | undefined;
+export interface ResilienceFacts extends LocalDataFacts {
   readonly backup?: BackupRecord | undefined;
-  readonly volumes?: VolumeIndex;
   readonly certificates?: readonly CertificateStatus[];
 }
 

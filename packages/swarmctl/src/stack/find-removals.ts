@@ -2,11 +2,15 @@
 // longer in the files.
 
 import { isCurrent } from "@swarmkit/spec";
+import type { Stack } from "@swarmkit/spec/compose";
+import type { DataStep } from "./data-plan.ts";
 import { type DataKind, type DataObject, isVersionOf, listDataIds } from "./data-plan.ts";
+import type { NetworkStep } from "./network-plan.ts";
 import { findNetworkUsers } from "./network-plan.ts";
-import type { PlanInput, StackPlan } from "./plan.ts";
+import type { Present } from "./present.ts";
 import { nameOf, ofStack } from "./present.ts";
 import type { ServiceStep } from "./service-plan.ts";
+import type { StackRevision } from "./stack-history.ts";
 import { listKeptDataIds } from "./stack-history.ts";
 
 export type RemovedKind = "service" | "network" | DataKind;
@@ -19,10 +23,23 @@ export interface Removal {
   readonly isOldVersion?: boolean;
 }
 
-type Input = Pick<PlanInput, "stack" | "present" | "initial" | "prunes" | "history">;
-type Steps = Pick<StackPlan, "networks" | "data" | "services">;
+export interface RemovalInput {
+  readonly stack: Stack;
+  readonly present: Present;
+  /** The swarm's state when the command started. A deployment plans again after its changes and after a conflict. */
+  readonly initial: Present;
+  /** Whether to remove objects that are no longer in the files. */
+  readonly prunes: boolean;
+  readonly history: readonly StackRevision[];
+}
 
-export function findRemovals(input: Input, steps: Steps): readonly Removal[] {
+interface Steps {
+  readonly networks: readonly NetworkStep[];
+  readonly data: readonly DataStep[];
+  readonly services: readonly ServiceStep[];
+}
+
+export function findRemovals(input: RemovalInput, steps: Steps): readonly Removal[] {
   const { stack, present, prunes } = input;
   const wanted = new Set(stack.services.map(({ name }) => name));
   const own = ofStack(present.services, stack.name);
@@ -37,7 +54,10 @@ export function findRemovals(input: Input, steps: Steps): readonly Removal[] {
 }
 
 /** Keeps networks that a service outside the stack uses. */
-function findUnusedNetworks({ stack, present }: Input, { networks }: Steps): readonly Removal[] {
+function findUnusedNetworks(
+  { stack, present }: RemovalInput,
+  { networks }: Steps,
+): readonly Removal[] {
   const wanted = new Set(networks.map((step) => step.wanted.name));
   const own = new Set(ofStack(present.services, stack.name));
   const users = findNetworkUsers({ services: present.services.filter((one) => !own.has(one)) });
@@ -46,7 +66,7 @@ function findUnusedNetworks({ stack, present }: Input, { networks }: Steps): rea
     .map((network) => ({ kind: "network", id: network.id, name: nameOf(network) }));
 }
 
-function findUnusedData(input: Input, steps: Steps): readonly Removal[] {
+function findUnusedData(input: RemovalInput, steps: Steps): readonly Removal[] {
   const { stack, present, prunes } = input;
   const used = findUsedData(input, steps);
   const recent = listKeptDataIds(input.history, isChanging(input, steps));
@@ -65,7 +85,7 @@ function findUnusedData(input: Input, steps: Steps): readonly Removal[] {
 }
 
 /** Whether the deployment changes a service, or has done so before this plan was made. */
-function isChanging({ initial, present, stack }: Input, { services }: Steps): boolean {
+function isChanging({ initial, present, stack }: RemovalInput, { services }: Steps): boolean {
   const versions = new Map(initial.services.map(({ id, specVersion }) => [id, specVersion?.index]));
   return (
     services.some(({ kind }) => kind !== "keep") ||
@@ -76,7 +96,7 @@ function isChanging({ initial, present, stack }: Input, { services }: Steps): bo
 }
 
 /** Returns the IDs of secrets and configs used by the files, current tasks, rollback specs or volumes. */
-function findUsedData({ present }: Input, { data, services }: Steps): ReadonlySet<string> {
+function findUsedData({ present }: RemovalInput, { data, services }: Steps): ReadonlySet<string> {
   const idsOf = (kind: ServiceStep["kind"]): ReadonlySet<string> =>
     new Set(
       services.flatMap((step) =>

@@ -1,6 +1,5 @@
 // Plans everything that a deployment will do, before any change is made.
 
-import type { Stack } from "@swarmkit/spec/compose";
 import {
   type Comparisons,
   type DataKind,
@@ -9,6 +8,7 @@ import {
   planData,
   type WantedData,
 } from "./data-plan.ts";
+import type { RemovalInput } from "./find-removals.ts";
 import { findRemovals, type Removal } from "./find-removals.ts";
 import { type NetworkStep, planNetworks } from "./network-plan.ts";
 import { byName, type Described, nameOf, ofStack, type Present } from "./present.ts";
@@ -20,7 +20,6 @@ import {
   type ServiceFacts,
   type ServiceStep,
 } from "./service-plan.ts";
-import type { StackRevision } from "./stack-history.ts";
 import { planVolumes, type VolumeStep } from "./volume-plan.ts";
 
 export interface StackPlan {
@@ -32,18 +31,13 @@ export interface StackPlan {
   readonly removals: readonly Removal[];
 }
 
-export interface PlanInput extends Pick<ServiceFacts, "retries" | "images" | "profiles"> {
-  readonly stack: Stack;
+export interface PlanInput
+  extends RemovalInput,
+    Pick<ServiceFacts, "retries" | "images" | "profiles"> {
   /** The project directory. */
   readonly folder: string;
-  readonly present: Present;
-  /** The swarm's state when the command started. A deployment plans again after its changes and after a conflict. */
-  readonly initial: Present;
   readonly data: readonly WantedData[];
   readonly comparisons: Comparisons;
-  /** Whether to remove objects that are no longer in the files. */
-  readonly prunes: boolean;
-  readonly history: readonly StackRevision[];
 }
 
 export function planStack(input: PlanInput): StackPlan {

@@ -1,8 +1,8 @@
 // Converts the `build` section to a `docker build` command.
 
 import { parseImageName } from "../../image-name.ts";
-import type { ComposeProject } from "../load/project.ts";
 import type { ComposeBuild } from "../model/build.ts";
+import type { ComposeProject } from "../model/file.ts";
 import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";
 import type { ServiceReport } from "./service-report.ts";

@@ -1,5 +1,5 @@
 // The reverse conversion: builds a Compose project from a running stack, for users who have no Compose file.
-import type { ComposeProject } from "../load/project.ts";
+import type { ComposeProject } from "../model/file.ts";
 import type { ComposeService } from "../model/service.ts";
 import { describeService } from "./describe-service.ts";
 import { type RunningStack, UsedParts } from "./used-parts.ts";

@@ -2,7 +2,7 @@
 import type { DeepPartial, Mount, MountConsistency } from "@swarmkit/proto/types";
 import { formatTmpfsOptions } from "../../tmpfs-options.ts";
 import { parseBytes } from "../../words/index.ts";
-import type { ComposeProject } from "../load/project.ts";
+import type { ComposeProject } from "../model/file.ts";
 import type { ComposeMount } from "../model/mounts.ts";
 import type { ComposeService } from "../model/service.ts";
 import { placeOf, writtenAs } from "../shape/origin.ts";

@@ -3,7 +3,7 @@ import type { DeepPartial, NetworkAttachmentConfig, NetworkSpec } from "@swarmki
 import { overlayDriver } from "../../networks.ts";
 import { version4Option } from "../../overlay/options.ts";
 import { isVersion6 } from "../../version6.ts";
-import type { ComposeProject } from "../load/project.ts";
+import type { ComposeProject } from "../model/file.ts";
 import type { ComposeAttachment, ComposeNetwork, ComposePool } from "../model/networks.ts";
 import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";

@@ -1,6 +1,7 @@
 // Converts a Compose project to the swarm objects that make up its stack.
 import type { ConfigSpec, SecretSpec } from "@swarmkit/proto/types";
-import type { ComposeProject, LoadedProject } from "../load/project.ts";
+import type { LoadedProject } from "../load/project.ts";
+import type { ComposeProject } from "../model/file.ts";
 import { findExtensionName } from "../shape/extensions.ts";
 import { placeOf } from "../shape/origin.ts";
 import type { Problems } from "../source/problems.ts";

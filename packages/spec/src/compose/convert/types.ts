@@ -7,7 +7,8 @@ import type {
   ServiceSpec,
   VolumeSpec,
 } from "@swarmkit/proto/types";
-import type { ComposeProject, LoadedProject } from "../load/project.ts";
+import type { LoadedProject } from "../load/project.ts";
+import type { ComposeProject } from "../model/file.ts";
 import type { ComposeService } from "../model/service.ts";
 import type { Place } from "../source/place.ts";
 import type { Problems } from "../source/problems.ts";

@@ -1,7 +1,7 @@
 // Converts cluster (CSI) volumes, which are marked with `x-cluster-spec` as in Docker.
 import type { DeepPartial, VolumeSpec } from "@swarmkit/proto/types";
 import { parseBytes } from "../../words/index.ts";
-import type { ComposeProject } from "../load/project.ts";
+import type { ComposeProject } from "../model/file.ts";
 import type { ComposeVolume } from "../model/storage.ts";
 import { placeOf } from "../shape/origin.ts";
 import type { Raw, RawMapping } from "../shape/raw.ts";

@@ -1,11 +1,11 @@
 // Checks a project for consistency, for example that every referenced object is declared.
 import { suggest } from "../../words/index.ts";
+import type { ComposeProject } from "../model/file.ts";
 import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";
 import type { Place } from "../source/place.ts";
 import type { Problems } from "../source/problems.ts";
 import { formatCycle } from "./format-cycle.ts";
-import type { ComposeProject } from "./project.ts";
 
 export function checkProject(project: ComposeProject, problems: Problems): void {
   if (project.services.size === 0 && problems.count("error") === 0) {

@@ -1,11 +1,10 @@
 // Fills in defaults the way Docker Compose does.
 import type { ComposeBuild } from "../model/build.ts";
 import type { ComposeDependency } from "../model/dependencies.ts";
-import type { ComposeFile } from "../model/file.ts";
+import type { ComposeFile, ComposeProject } from "../model/file.ts";
 import type { Attachments, ComposeNetwork } from "../model/networks.ts";
 import type { ComposeService } from "../model/service.ts";
 import { keepOrigin, placeOf, withOrigin } from "../shape/origin.ts";
-import type { ComposeProject } from "./project.ts";
 
 export function normalizeProject(model: ComposeFile & { readonly name: string }): ComposeProject {
   const { name, version, include, ...rest } = model;

@@ -1,8 +1,9 @@
 // Compose profiles: services that are enabled only when one of their profiles is active.
+
+import type { ComposeProject } from "../model/file.ts";
 import type { ComposeService } from "../model/service.ts";
 import { keepOrigin, placeOf } from "../shape/origin.ts";
 import type { Problems } from "../source/problems.ts";
-import type { ComposeProject } from "./project.ts";
 
 /** Returns the project without the services of inactive profiles. */
 export function selectServices(

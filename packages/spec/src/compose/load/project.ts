@@ -1,9 +1,6 @@
 // Loads a project from the user's options and files, ready to be printed or deployed.
 import { toServiceName } from "../convert/names.ts";
-import type { ComposeFile } from "../model/file.ts";
-import type { ComposeNetwork } from "../model/networks.ts";
-import type { ComposeService } from "../model/service.ts";
-import type { ComposeData, ComposeVolume } from "../model/storage.ts";
+import type { ComposeProject } from "../model/file.ts";
 import { interpolate } from "../source/interpolate.ts";
 import { folderOf, lastPart, resolvePath } from "../source/paths.ts";
 import type { Place } from "../source/place.ts";
@@ -31,15 +28,6 @@ export interface ProjectOptions {
   readonly keepsVariables?: boolean;
   /** The user's environment variables. */
   readonly environment: Readonly<Record<string, string | undefined>>;
-}
-
-export interface ComposeProject extends ComposeFile {
-  readonly name: string;
-  readonly services: ReadonlyMap<string, ComposeService>;
-  readonly networks: ReadonlyMap<string, ComposeNetwork>;
-  readonly volumes: ReadonlyMap<string, ComposeVolume>;
-  readonly secrets: ReadonlyMap<string, ComposeData>;
-  readonly configs: ReadonlyMap<string, ComposeData>;
 }
 
 export interface LoadedProject {

@@ -1,5 +1,6 @@
 // Reads the `env_file` and `label_file` files of services.
 import { parseVariableLines } from "../../words/index.ts";
+import type { ComposeProject } from "../model/file.ts";
 import type { EnvFileReference } from "../model/files.ts";
 import type { ComposeService } from "../model/service.ts";
 import type { Pairs } from "../shape/dictionary.ts";
@@ -9,7 +10,6 @@ import type { Lookup } from "../source/interpolate.ts";
 import type { Problems } from "../source/problems.ts";
 import type { Budget } from "../source/size.ts";
 import type { Loading } from "./files.ts";
-import type { ComposeProject } from "./project.ts";
 import { parseVariables, type VariableFile, type Variables } from "./variables.ts";
 
 interface Context {

@@ -23,6 +23,15 @@ export interface ComposeFile {
 }
 
 /** Files that are loaded as a separate project and then merged into this one. Paths are not yet resolved. */
+export interface ComposeProject extends ComposeFile {
+  readonly name: string;
+  readonly services: ReadonlyMap<string, ComposeService>;
+  readonly networks: ReadonlyMap<string, ComposeNetwork>;
+  readonly volumes: ReadonlyMap<string, ComposeVolume>;
+  readonly secrets: ReadonlyMap<string, ComposeData>;
+  readonly configs: ReadonlyMap<string, ComposeData>;
+}
+
 export interface ComposeInclude {
   readonly path: readonly string[];
   readonly project_directory?: string;

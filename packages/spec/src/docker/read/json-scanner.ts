@@ -1,5 +1,5 @@
 import { failed, type Parsed, parsed } from "../../template/parsed.ts";
-import type { JsonValue } from "./parse-json.ts";
+import type { JsonValue } from "./json-value.ts";
 
 /** Maximum nesting of arrays and objects. Docker's own requests have about ten levels. */
 const depthMax = 1000;

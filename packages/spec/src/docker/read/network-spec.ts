@@ -1,7 +1,7 @@
 import type { DeepPartial, IPAMOptions, NetworkSpec } from "@swarmkit/proto/types";
 import { version4Option } from "../../overlay/options.ts";
 import type { Parsed } from "../../template/parsed.ts";
-import type { JsonValue } from "./parse-json.ts";
+import type { JsonValue } from "./json-value.ts";
 import { readNewSpec } from "./read-spec.ts";
 import { convert, countZero, group, refuse, type Shape, since } from "./shape.ts";
 import { flag, list, text, textMap } from "./values.ts";

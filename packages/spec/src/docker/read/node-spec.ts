@@ -2,7 +2,7 @@ import type { DeepPartial, NodeSpec } from "@swarmkit/proto/types";
 import type { Parsed } from "../../template/parsed.ts";
 import { toNodeSpec } from "../node.ts";
 import { annotationFields, availabilities, toAnnotations } from "./common.ts";
-import type { JsonValue } from "./parse-json.ts";
+import type { JsonValue } from "./json-value.ts";
 import { readSpec, type SpecForm, type SpecRequest } from "./read-spec.ts";
 import { convert, group, refuse, type Shape } from "./shape.ts";
 import { wordOf } from "./values.ts";

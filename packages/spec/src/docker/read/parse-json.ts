@@ -1,20 +1,6 @@
 import { failed, type Parsed, parsed } from "../../template/parsed.ts";
 import { JsonScanner } from "./json-scanner.ts";
-
-/** Integers are `bigint`, to keep full precision. Numbers with a fraction or exponent are `number`. */
-export type JsonValue =
-  | string
-  | bigint
-  | number
-  | boolean
-  | null
-  | readonly JsonValue[]
-  | JsonObject;
-
-/** Has no prototype, so any key is safe to look up. */
-export interface JsonObject {
-  readonly [name: string]: JsonValue;
-}
+import type { JsonValue } from "./json-value.ts";
 
 /**
  * Parses a request body the way the Docker daemon does, with the same error messages. An empty body parses as `null`,
@@ -30,12 +16,4 @@ export function parseJson(text: string): Parsed<JsonValue> {
   return scanner.isAtEnd() || scanner.isAt("]") || scanner.isAt("}")
     ? result
     : failed("unexpected content after JSON");
-}
-
-export function isJsonList(value: JsonValue): value is readonly JsonValue[] {
-  return Array.isArray(value);
-}
-
-export function isJsonObject(value: JsonValue): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -2,8 +2,9 @@ import type { DeepPartial } from "@swarmkit/proto/types";
 import { failed, type Parsed, parsed } from "../../template/parsed.ts";
 import type { TemplateFields } from "../../template/template-values.ts";
 import { writeJson } from "../../template/write-json.ts";
+import type { JsonValue } from "./json-value.ts";
 import { keepStored } from "./keep-stored.ts";
-import { type JsonValue, parseJson } from "./parse-json.ts";
+import { parseJson } from "./parse-json.ts";
 import type { Problem, Shape } from "./shape.ts";
 
 export interface SpecRequest<Spec> {

@@ -1,8 +1,9 @@
 // What clients are told of a bad body, in the daemon's own words.
 import { expect, test } from "vitest";
 import type { Parsed } from "../../template/parsed.ts";
+import type { JsonValue } from "./json-value.ts";
 import { readNodeSpec } from "./node-spec.ts";
-import { type JsonValue, parseJson } from "./parse-json.ts";
+import { parseJson } from "./parse-json.ts";
 import { readConfigSpec, readSecretSpec } from "./secret-and-config-spec.ts";
 import { readServiceSpec } from "./service-spec.ts";
 import { readSwarmSpec } from "./swarm-spec.ts";

@@ -11,14 +11,9 @@ import { toNodeSpec } from "../node.ts";
 import { toConfigSpec, toSecretSpec } from "../secret-and-config.ts";
 import { toServiceSpec } from "../service-spec.ts";
 import { toSwarmSpec } from "../swarm.ts";
+import { isJsonList, isJsonObject, type JsonObject, type JsonValue } from "./json-value.ts";
 import { readNodeSpec } from "./node-spec.ts";
-import {
-  isJsonList,
-  isJsonObject,
-  type JsonObject,
-  type JsonValue,
-  parseJson,
-} from "./parse-json.ts";
+import { parseJson } from "./parse-json.ts";
 import type { SpecRequest } from "./read-spec.ts";
 import { readConfigSpec, readSecretSpec } from "./secret-and-config-spec.ts";
 import { readServiceSpec } from "./service-spec.ts";

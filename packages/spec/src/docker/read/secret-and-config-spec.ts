@@ -2,7 +2,7 @@ import type { ConfigSpec, DeepPartial, SecretSpec } from "@swarmkit/proto/types"
 import type { Parsed } from "../../template/parsed.ts";
 import { toConfigSpec, toSecretSpec } from "../secret-and-config.ts";
 import { annotationFields, driver, toAnnotations } from "./common.ts";
-import type { JsonValue } from "./parse-json.ts";
+import type { JsonValue } from "./json-value.ts";
 import { readSpec, type SpecForm, type SpecRequest } from "./read-spec.ts";
 import { convert, group, type Place, refuse } from "./shape.ts";
 import { bytes } from "./values.ts";

@@ -5,7 +5,8 @@ import { describe, expect, test } from "vitest";
 import type { Parsed } from "../../template/parsed.ts";
 import { writeJson } from "../../template/write-json.ts";
 import { toServiceSpec } from "../service-spec.ts";
-import { type JsonValue, parseJson } from "./parse-json.ts";
+import type { JsonValue } from "./json-value.ts";
+import { parseJson } from "./parse-json.ts";
 import { readServiceSpec } from "./service-spec.ts";
 
 const newest = { apiVersion: 51 };

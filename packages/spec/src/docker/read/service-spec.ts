@@ -3,7 +3,7 @@ import type { Parsed } from "../../template/parsed.ts";
 import { toServiceSpec } from "../service-spec.ts";
 import { annotationFields, port, toAnnotations } from "./common.ts";
 import { isSame } from "./is-same.ts";
-import type { JsonValue } from "./parse-json.ts";
+import type { JsonValue } from "./json-value.ts";
 import { readSpec, type SpecForm, type SpecRequest } from "./read-spec.ts";
 import {
   convert,

@@ -1,6 +1,6 @@
 // Describes the parts of a request in terms of the Docker daemon's Go types. Reading never throws: an invalid value is
 // recorded as a problem and treated as unset.
-import { isJsonObject, type JsonValue } from "./parse-json.ts";
+import { isJsonObject, type JsonValue } from "./json-value.ts";
 
 export interface Problem {
   /** The error message that clients see. */

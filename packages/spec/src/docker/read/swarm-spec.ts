@@ -2,7 +2,7 @@ import type { ClusterSpec, DeepPartial, ExternalCA } from "@swarmkit/proto/types
 import { type Parsed, parsed } from "../../template/parsed.ts";
 import { toSwarmSpec } from "../swarm.ts";
 import { annotationFields, toAnnotations } from "./common.ts";
-import type { JsonValue } from "./parse-json.ts";
+import type { JsonValue } from "./json-value.ts";
 import { readNewSpec, readSpec, type SpecForm, type SpecRequest } from "./read-spec.ts";
 import { convert, countZero, group, refuse, type Shape } from "./shape.ts";
 import {

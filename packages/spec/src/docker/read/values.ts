@@ -2,7 +2,7 @@
 import type { Duration } from "@swarmkit/proto/types";
 import { encodeUtf8 } from "../../template/utf8.ts";
 import { decodeBase64 } from "../base64.ts";
-import { isJsonList, isJsonObject, type JsonValue } from "./parse-json.ts";
+import { isJsonList, isJsonObject, type JsonValue } from "./json-value.ts";
 import { convert, type Place, refuse, refuseJson, refuseType, type Shape } from "./shape.ts";
 
 export type TextMap = Readonly<Record<string, string>>;

@@ -1,7 +1,7 @@
 import type { DeepPartial, VolumeAccessMode, VolumeSpec } from "@swarmkit/proto/types";
 import { type Parsed, parsed } from "../../template/parsed.ts";
 import { availabilities, topology } from "./common.ts";
-import type { JsonValue } from "./parse-json.ts";
+import type { JsonValue } from "./json-value.ts";
 import { readNewSpec, type SpecRequest } from "./read-spec.ts";
 import { convert, group, type Shape } from "./shape.ts";
 import { int64, list, text, textMap, texts, withIntegers, wordOf } from "./values.ts";

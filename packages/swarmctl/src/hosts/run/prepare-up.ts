@@ -16,9 +16,9 @@ import {
   type ReleaseInput,
   type ReleasePlan,
 } from "../up/plan-release.ts";
-import { findSettingObstacles, findUnknownRemovals } from "../up/plan-settings.ts";
 import { checkSurvey, findObstacles, findRemoved, type Obstacle } from "../up/preflight.ts";
 import { type ManagerAddress, reachScript, readReach } from "../up/reachability.ts";
+import { findSettingObstacles, findUnknownRemovals } from "../up/setting-obstacles.ts";
 import { isManagerNow } from "../up/survey.ts";
 import { isManager, isReachable } from "../up/swarm-node.ts";
 import { findSwarm } from "./find-swarm.ts";

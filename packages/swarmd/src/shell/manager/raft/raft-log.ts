@@ -9,7 +9,7 @@ import { SwarmdError } from "../../base/errors.ts";
 import type { Logger } from "../../base/log.ts";
 import type { DataKeys } from "../../identity/keys/data-keys.ts";
 import { LogKeys } from "./keys/log-keys.ts";
-import { resumeKeyRotation } from "./log-key-rotation.ts";
+import { type EncryptedLog, resumeKeyRotation } from "./log-key-rotation.ts";
 import { nothingToRecover, recoverAlone } from "./recovery.ts";
 import { SnapshotFiles, snapshotCorrupt } from "./snapshot/snapshot-files.ts";
 import { type OpenedWal, Wal, type WalOptions } from "./wal/wal.ts";
@@ -35,12 +35,8 @@ export interface RaftLogOptions {
 }
 
 /** A member's open persistent state. */
-export interface RaftLog {
-  readonly wal: Wal;
+export interface RaftLog extends EncryptedLog {
   readonly snapshots: SnapshotFiles;
-  readonly keys: LogKeys;
-  /** See RaftLogOptions. */
-  readonly keyRotated: () => Promise<void>;
   readonly storage: MemoryStorage;
   /** The snapshot that the host's state starts from, if any. */
   readonly snapshot: Snapshot | undefined;
