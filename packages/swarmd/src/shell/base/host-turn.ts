@@ -1,4 +1,5 @@
 import { createConnection, createServer, type Server, type Socket } from "node:net";
+import { addAbortSignal } from "node:stream";
 import type { Millis } from "../../core/lib/time.ts";
 import { listen } from "./listen.ts";
 
@@ -69,15 +70,9 @@ function collectWaiting(server: Server): ReadonlySet<Socket> {
 }
 
 async function untilEnded(path: string, signal: AbortSignal): Promise<void> {
-  const socket = createConnection(path);
-  const abort = (): void => {
-    socket.destroy();
-  };
-  signal.addEventListener("abort", abort, { once: true });
-  if (signal.aborted) abort();
+  const socket = addAbortSignal(signal, createConnection(path));
   // A refused connection means that the lock was just released.
   socket.on("error", () => undefined);
   socket.resume();
   await new Promise((resolve) => socket.once("close", resolve));
-  signal.removeEventListener("abort", abort);
 }

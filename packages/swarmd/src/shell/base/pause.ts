@@ -14,3 +14,15 @@ export function pause(clock: Clock, durationMs: Millis, signal: AbortSignal): Pr
     else signal.addEventListener("abort", end);
   });
 }
+
+/** Waits for `work`, but no longer than `durationMs` or until the signal is aborted. The work is not canceled. */
+export async function waitAtMost(
+  clock: Clock,
+  durationMs: Millis,
+  work: Promise<unknown>,
+  signal?: AbortSignal,
+): Promise<void> {
+  const over = new AbortController();
+  const either = signal === undefined ? over.signal : AbortSignal.any([signal, over.signal]);
+  await Promise.race([work, pause(clock, durationMs, either)]).finally(() => over.abort());
+}

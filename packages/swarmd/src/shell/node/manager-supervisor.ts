@@ -5,6 +5,7 @@ import type { ClusterMember } from "../../core/model/cluster-member.ts";
 import type { Clock } from "../base/clock.ts";
 import { SwarmdError } from "../base/errors.ts";
 import type { Logger } from "../base/log.ts";
+import { waitAtMost } from "../base/pause.ts";
 import type { SecurityConfig } from "../identity/security-config.ts";
 
 /** How long to wait for a worker certificate after removal from the Raft group (SwarmKit: 16 s). */
@@ -219,11 +220,7 @@ export class ManagerSupervisor {
   }
 
   async #pause(spanMs: Millis): Promise<void> {
-    const { clock } = this.#options;
-    const over = Promise.withResolvers<void>();
-    const cancel = clock.setTimer(clock.now() + spanMs, () => over.resolve());
-    await Promise.race([over.promise, this.#stopping.promise]);
-    cancel();
+    await waitAtMost(this.#options.clock, spanMs, this.#stopping.promise);
   }
 }
 

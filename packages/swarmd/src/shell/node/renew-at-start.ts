@@ -1,4 +1,6 @@
 // Renews a certificate that expired while the node was down, before the node does anything else.
+
+import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../core/lib/time.ts";
 import type { Logger } from "../base/log.ts";
 import type { IdentityKeeper } from "../identity/identity-keeper.ts";
@@ -49,7 +51,7 @@ export async function renewAtStart(options: RenewAtStartOptions): Promise<void> 
         });
       }
       toldReason = reason;
-      await new Promise((resolve) => setTimeout(resolve, pauseMs));
+      await delay(pauseMs);
     }
   }
 }

@@ -1,5 +1,7 @@
 // Joins a swarm without a join token: the node applies, logs its fingerprint and waits indefinitely for an operator.
 // The swarm's CA certificate is verified by its hash or trusted on first use.
+
+import { setTimeout as delay } from "node:timers/promises";
 import { services } from "@swarmkit/proto";
 import type { Millis } from "../../../core/lib/time.ts";
 import { SwarmdError } from "../../base/errors.ts";
@@ -47,7 +49,7 @@ export async function askToJoin(options: AskToJoinOptions): Promise<ServerIdenti
   for (;;) {
     const identity = await applicant.ask();
     if (identity !== undefined) return identity;
-    await new Promise((resolve) => setTimeout(resolve, pauseMs));
+    await delay(pauseMs);
   }
 }
 

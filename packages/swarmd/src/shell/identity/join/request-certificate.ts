@@ -1,6 +1,7 @@
 // The step shared by joining and renewal: generates a key, which never leaves this host, and obtains a certificate for
 // it from the leader.
 import { createPrivateKey as readPrivateKey } from "node:crypto";
+import { setTimeout as delay } from "node:timers/promises";
 import { services } from "@swarmkit/proto";
 import type { NodeSpecAvailability } from "@swarmkit/proto/types";
 import { SwarmdError } from "../../base/errors.ts";
@@ -86,7 +87,7 @@ async function awaitSignature(
       const message = `timed out waiting for the manager at ${client.address} to sign a certificate: check its log`;
       throw new SwarmdError("join-refused", message);
     }
-    await pause();
+    await delay(retryDelayMs);
   }
 }
 
@@ -102,13 +103,9 @@ async function untilAnswered<Answer>(
       const isPassing = error instanceof RpcError && passing.has(error.code);
       if (!isPassing || performance.now() >= giveUpAt) throw error;
     }
-    await pause();
+    await delay(retryDelayMs);
   }
 }
 
 /** Transient error codes. */
 const passing: ReadonlySet<string> = new Set(["unavailable", "aborted", "resource-exhausted"]);
-
-function pause(): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, retryDelayMs));
-}

@@ -3,6 +3,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { type Permission, pullPolicy, readTaskPolicy } from "@swarmkit/spec/policies";
 import type { ContainerCreateOptions } from "dockerode";
+import { orAborted } from "../../base/or-aborted.ts";
 import { memoryDirectory } from "../executor/memory-files.ts";
 import { ExecutorError, type TaskFile } from "../executor/port.ts";
 import { toContainerConfig } from "./container-config.ts";
@@ -18,7 +19,6 @@ import {
 } from "./hosts-file.ts";
 import type { ImagePuller } from "./image-puller.ts";
 import type { LocalNetworks } from "./local-networks.ts";
-import { orAborted } from "./or-aborted.ts";
 import type { TaskContainer } from "./task-container.ts";
 import { leaveMovedVolumesEmpty, nameVolumes } from "./task-volumes.ts";
 

@@ -3,9 +3,9 @@
 import { constants } from "node:os";
 import type { ContainerInspectInfo } from "dockerode";
 import type { Millis } from "../../../core/lib/time.ts";
+import { orAborted } from "../../base/or-aborted.ts";
 import { createAgent, createClient } from "./engine-client.ts";
 import { statusCodeOf, unreachable } from "./engine-error.ts";
-import { orAborted } from "./or-aborted.ts";
 
 /** The exit code of a process killed by a signal is this value plus the signal number. */
 const signalStatusMin = 128;

@@ -4,10 +4,10 @@ import type { Agent as HttpAgent } from "node:http";
 import { setTimeout as delay } from "node:timers/promises";
 import type Docker from "dockerode";
 import type { Millis } from "../../../core/lib/time.ts";
+import { orAborted } from "../../base/or-aborted.ts";
 import type { ExecutorError } from "../executor/port.ts";
 import { createAgent, createClient } from "./engine-client.ts";
 import { refused, statusCodeOf, unreachable } from "./engine-error.ts";
-import { orAborted } from "./or-aborted.ts";
 
 /** Maximum number of concurrent short calls. The rest queue in the HTTP agent. */
 const shortCallsMax = 32;

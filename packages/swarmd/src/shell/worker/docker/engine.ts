@@ -2,12 +2,12 @@
 import type { Timestamp } from "@swarmkit/proto/types";
 import type Docker from "dockerode";
 import type { Millis } from "../../../core/lib/time.ts";
+import { orAborted } from "../../base/or-aborted.ts";
 import { ExecutorError } from "../executor/port.ts";
 import { createAgent, createClient } from "./engine-client.ts";
 import { reasonOf, statusCodeOf, unreachable } from "./engine-error.ts";
 import type { DockerInfo, EngineSetup } from "./engine-info.ts";
 import { EngineTransport, type Tolerated } from "./engine-transport.ts";
-import { orAborted } from "./or-aborted.ts";
 import { findPullFailure } from "./pull-progress.ts";
 
 /** Added to the task's grace period. */

@@ -8,6 +8,7 @@ import { stat } from "node:fs/promises";
 import type { Task } from "@swarmkit/proto/types";
 import type { ContainerInfo, ContainerInspectInfo, NetworkInspectInfo } from "dockerode";
 import { inTurn } from "../../base/host-turn.ts";
+import { orAborted } from "../../base/or-aborted.ts";
 import { ExecutorError } from "../executor/port.ts";
 import { driverName } from "../network/engine-plugin.ts";
 import type { OverlayNetworks } from "../network/overlay-networks.ts";
@@ -25,7 +26,6 @@ import {
   toNetworkOptions,
 } from "./networks.ts";
 import { holdsSubnetOf, isPredecessor } from "./obsolete-networks.ts";
-import { orAborted } from "./or-aborted.ts";
 
 /** The first engine version that supports IPv6-only networks. */
 const ipv6OnlyEngine = 28;

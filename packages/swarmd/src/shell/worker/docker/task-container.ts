@@ -3,13 +3,13 @@
 
 import type { ContainerCreateOptions, ContainerInspectInfo } from "dockerode";
 import type { Millis } from "../../../core/lib/time.ts";
+import { orAborted } from "../../base/or-aborted.ts";
 import { ExecutorError, type TaskExit, UnhealthyError } from "../executor/port.ts";
 import { ContainerInspector, type ContainerInspectorOptions } from "./container-inspector.ts";
 import { describeUnhealthy, toExit } from "./container-state.ts";
 import { reasonOf, refused, statusCodeOf } from "./engine-error.ts";
 import { wasStoppedByShutdown } from "./engine-shutdown.ts";
 import { adviseOnDevices } from "./host-access.ts";
-import { orAborted } from "./or-aborted.ts";
 
 /** Maximum number of start attempts. A start is retried only after a removed network has been repaired. */
 const startsMax = 5;

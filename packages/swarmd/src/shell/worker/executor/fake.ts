@@ -247,12 +247,13 @@ class FakeController implements Controller {
   }
 
   async wait(signal: AbortSignal): Promise<TaskExit> {
-    const process = await this.#until(
-      (current) => current === undefined || current.state === "ended",
-      signal,
-    );
-    if (process?.exit === undefined) throw this.#gone();
-    return process.exit;
+    for (;;) {
+      signal.throwIfAborted();
+      const process = this.#process;
+      if (process === undefined) throw this.#gone();
+      if (process.exit !== undefined) return process.exit;
+      await this.#host.changed(signal);
+    }
   }
 
   async shutdown(signal: AbortSignal): Promise<void> {
@@ -313,24 +314,6 @@ class FakeController implements Controller {
       "rejected",
       `label ${fakeLabelPrefix}${name} is "${label}": expected an integer`,
     );
-  }
-
-  #until(
-    isReached: (process: FakeProcess | undefined) => boolean,
-    signal: AbortSignal,
-  ): Promise<FakeProcess | undefined> {
-    return new Promise((resolve, reject) => {
-      const settle = (): void => {
-        if (signal.aborted) reject(signal.reason);
-        else if (isReached(this.#process)) resolve(this.#process);
-        else return;
-        unwatch();
-        signal.removeEventListener("abort", settle);
-      };
-      const unwatch = this.#host.watch(settle);
-      signal.addEventListener("abort", settle);
-      settle();
-    });
   }
 
   async #pause(durationMs: Millis, signal: AbortSignal): Promise<void> {

@@ -1,7 +1,9 @@
 // Standalone containers on attachable networks. Managers represent each as a task without a service, which reserves its
 // address. The local engine chooses that address, so it may already be in use elsewhere in the swarm.
 import type { ReportContainerNamesRequest } from "@swarmkit/proto/types";
+import { addTo, removeFrom } from "../../../core/lib/keyed.ts";
 import type { Clock } from "../../base/clock.ts";
+import { orAborted } from "../../base/or-aborted.ts";
 import type { EndpointSource } from "../executor/port.ts";
 import { AttachedNames } from "./attached-names.ts";
 import type { NetworkedEngine } from "./networked-engine.ts";
@@ -109,17 +111,12 @@ export class AttachedContainers {
 
   async untilLeft(address: string, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
-    const { promise, reject, resolve } = Promise.withResolvers<void>();
-    const waiting = this.#waiting.get(address) ?? new Set();
-    this.#waiting.set(address, waiting.add(resolve));
-    const abort = (): void => reject(signal.reason);
-    signal.addEventListener("abort", abort, { once: true });
+    const { promise, resolve } = Promise.withResolvers<void>();
+    addTo(this.#waiting, address, resolve);
     try {
-      await promise;
+      await orAborted(promise, signal);
     } finally {
-      signal.removeEventListener("abort", abort);
-      waiting.delete(resolve);
-      if (waiting.size === 0) this.#waiting.delete(address);
+      removeFrom(this.#waiting, address, resolve);
     }
   }
 }

@@ -5,7 +5,7 @@ import type { Millis } from "../../../core/lib/time.ts";
 import { bare, macOf } from "../../../core/network/addresses.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import type { Clock } from "../../base/clock.ts";
-import { pause } from "../../base/pause.ts";
+import { waitAtMost } from "../../base/pause.ts";
 import type { AttachedContainers, Attachment } from "./attached-containers.ts";
 import type { SwarmDns } from "./dns/swarm-dns.ts";
 import type { JoinedPort, NetworkPorts } from "./engine-plugin.ts";
@@ -83,9 +83,7 @@ export class ContainerPorts implements NetworkPorts {
       if (plan?.localAddresses.includes(bare(address))) return plan;
       const waitMs = endAt - clock.now();
       if (waitMs <= 0) return undefined;
-      const waiting = new AbortController();
-      await Promise.race([networks.nextRound(), pause(clock, waitMs, waiting.signal)]);
-      waiting.abort();
+      await waitAtMost(clock, waitMs, networks.nextRound());
     }
   }
 

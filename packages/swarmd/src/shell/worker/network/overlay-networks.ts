@@ -15,7 +15,7 @@ import type { Clock } from "../../base/clock.ts";
 import { descriptorsMax } from "../../base/descriptors.ts";
 import type { Logger } from "../../base/log.ts";
 import type { NetworkFacts } from "../../base/metrics/metrics.ts";
-import { pause } from "../../base/pause.ts";
+import { waitAtMost } from "../../base/pause.ts";
 import type { SwarmGossip } from "../../gossip/swarm-gossip.ts";
 import type { EndpointSource, HostNetworks } from "../executor/port.ts";
 import { AttachedContainers } from "./attached-containers.ts";
@@ -131,10 +131,7 @@ export class OverlayNetworks implements HostNetworks {
 
   /** Whether this node accepts tasks with overlay networks. */
   async isOffered(): Promise<boolean> {
-    const waiting = new AbortController();
-    const late = pause(this.#options.clock, openingMsMax, waiting.signal);
-    await Promise.race([this.#opened.promise, late]);
-    waiting.abort();
+    await waitAtMost(this.#options.clock, openingMsMax, this.#opened.promise);
     return this.#isOffered;
   }
 

@@ -1,6 +1,7 @@
 // A published UDP port on this host. Each IPv6 address has its own socket, because a reply must come from the address
 // that the client sent to.
 import { createSocket, type Socket } from "node:dgram";
+import { once } from "node:events";
 import { isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
 import { sendDatagram } from "../../base/send-datagram.ts";
@@ -52,10 +53,7 @@ export class UdpPort {
       isIPv6(address) ? { type: "udp6", ipv6Only: true } : { type: "udp4" },
     );
     try {
-      await new Promise<void>((resolve, reject) => {
-        socket.once("error", reject);
-        socket.bind({ address, port: this.#port, exclusive: true }, resolve);
-      });
+      await once(socket.bind({ address, port: this.#port, exclusive: true }), "listening");
     } catch (error) {
       socket.close();
       // The address has been removed, or duplicate address detection is still running.
@@ -63,7 +61,7 @@ export class UdpPort {
       throw error;
     }
     this.#sockets.set(address, socket);
-    socket.removeAllListeners("error").on("error", () => this.#drop(address));
+    socket.on("error", () => this.#drop(address));
     if (address !== allOfIpv4) this.#answer(socket, address);
   }
 

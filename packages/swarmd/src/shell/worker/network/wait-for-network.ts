@@ -5,7 +5,7 @@ import { formatFullNetworks } from "@swarmkit/spec/placement";
 import type { Millis } from "../../../core/lib/time.ts";
 import { bare } from "../../../core/network/addresses.ts";
 import type { Clock } from "../../base/clock.ts";
-import { pause } from "../../base/pause.ts";
+import { waitAtMost } from "../../base/pause.ts";
 import { ExecutorError } from "../executor/port.ts";
 import type { KernelNetworks } from "./kernel-networks.ts";
 import type { NodeEndpoints } from "./node-endpoints.ts";
@@ -38,10 +38,7 @@ export async function waitForNetwork(
     const reason = isEncrypted(network?.options ?? {}) ? whyNoIpsec() : undefined;
     if (reason !== undefined) throw new ExecutorError("rejected", reason);
     if (clock.now() > endAt) throw new ExecutorError("unavailable", whyMissing(networkId, options));
-    const waiting = new AbortController();
-    const either = AbortSignal.any([signal, waiting.signal]);
-    await Promise.race([kernel.nextRound(), pause(clock, retryDelayMs, either)]);
-    waiting.abort();
+    await waitAtMost(clock, retryDelayMs, kernel.nextRound(), signal);
   }
 }
 

@@ -5,7 +5,7 @@ import { reportedCopiesMax } from "../../../core/volume-copy/copy-reports.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
-import { pause } from "../../base/pause.ts";
+import { waitAtMost } from "../../base/pause.ts";
 import type { VolumeMarkers } from "./volume-markers.ts";
 
 /** Starting a task changes its volumes several times, and one report covers them all. */
@@ -49,10 +49,7 @@ export class CopyReporter {
     this.#index = index;
     this.#reportedCount = undefined;
     this.#isRegistering = true;
-    const over = new AbortController();
-    const late = pause(this.#options.clock, registrationDelayMsMax, over.signal);
-    await Promise.race([this.#reportOrRetry(), late]);
-    over.abort();
+    await waitAtMost(this.#options.clock, registrationDelayMsMax, this.#reportOrRetry());
     this.#isRegistering = false;
   }
 

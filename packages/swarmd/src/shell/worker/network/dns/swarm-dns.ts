@@ -7,7 +7,7 @@ import type { EndpointMap } from "../../../../core/network/endpoint-map.ts";
 import { Names } from "../../../../core/network/names.ts";
 import type { CancelTimer, Clock } from "../../../base/clock.ts";
 import type { Logger } from "../../../base/log.ts";
-import { pause } from "../../../base/pause.ts";
+import { waitAtMost } from "../../../base/pause.ts";
 import { NameServers, type ServedNetwork } from "../name-servers.ts";
 import type { NetworkedEngine } from "../networked-engine.ts";
 import type { ProblemReports } from "../problem-reports.ts";
@@ -199,10 +199,7 @@ export class SwarmDns {
     this.#isClosed = true;
     this.#cancelSave?.();
     await last;
-    const waiting = new AbortController();
-    const late = pause(this.#options.clock, finishTimeoutMs, waiting.signal);
-    await Promise.race([this.#responder.finish(), late]);
-    waiting.abort();
+    await waitAtMost(this.#options.clock, finishTimeoutMs, this.#responder.finish());
     // Datagrams are sent in the next turn of the event loop.
     await new Promise(setImmediate);
     await this.keepOnly(new Set());
