@@ -1,6 +1,7 @@
 // Tracks which peers are in which networks. A failed peer keeps its networks for a while and rejoins them when it
 // recovers. A peer that has left is in no network.
 import { isEqual } from "../lib/equal.ts";
+import { addTo, removeFrom } from "../lib/keyed.ts";
 import type { Millis } from "../lib/time.ts";
 import type { GossipAddress } from "./wire/member-messages.ts";
 
@@ -141,11 +142,8 @@ export class Peers {
   }
 
   #place(name: string, { networks, state }: Peer, network: string): void {
-    const active = this.#active.get(network) ?? new Set();
     const isThere = state === "active" && networks.get(network)?.isLeaving === false;
-    if (isThere) active.add(name);
-    else active.delete(name);
-    if (active.size > 0) this.#active.set(network, active);
-    else this.#active.delete(network);
+    if (isThere) addTo(this.#active, network, name);
+    else removeFrom(this.#active, network, name);
   }
 }

@@ -23,21 +23,6 @@ export function instanceKey(instance: Instance): string {
   return `${instance.serviceId}/${instance.slot}/${instance.nodeId}`;
 }
 
-/** Groups tasks by `key`, preserving their order within each group. */
-export function groupTasks<Key>(
-  tasks: readonly Task[],
-  key: (task: Task) => Key,
-): ReadonlyMap<Key, readonly Task[]> {
-  const groups = new Map<Key, Task[]>();
-  for (const task of tasks) {
-    const groupKey = key(task);
-    const group = groups.get(groupKey);
-    if (group === undefined) groups.set(groupKey, [task]);
-    else group.push(task);
-  }
-  return groups;
-}
-
 /**
  * Returns all of the instance's tasks, in any state. Runs in time linear in the number of tasks in the slot or on the
  * node.

@@ -4,6 +4,7 @@ import { type KnownSetting, parseSettings, type Setting } from "@swarmkit/spec/s
 import type { Command, Option } from "commander";
 import { FileTooLarge, readBoundedFileSync } from "../base/bounded-file.ts";
 import { SwarmdError } from "../base/errors.ts";
+import { invalid } from "./flag-sources.ts";
 
 /** A file that sets every flag is about 2 kB. */
 const fileBytesMax = 1_000_000;
@@ -119,8 +120,4 @@ function readBytes(path: string): Buffer {
     const what = isMissing ? `does not exist: ${remedy}` : `cannot be read: ${reason}`;
     throw invalid(`--config-file ${path} ${what}`, error);
   }
-}
-
-function invalid(message: string, cause?: unknown): SwarmdError {
-  return new SwarmdError("flag-invalid", message, cause === undefined ? {} : { cause });
 }

@@ -4,9 +4,8 @@ import { createSecureContext } from "node:tls";
 import type { Command } from "commander";
 import { parseHostPort } from "../base/address.ts";
 import { readBoundedFileSync } from "../base/bounded-file.ts";
-import { SwarmdError } from "../base/errors.ts";
 import type { DockerApiAddress } from "../base/swarmd-flags.ts";
-import { findGroupId } from "./flag-sources.ts";
+import { findGroupId, invalid } from "./flag-sources.ts";
 
 export interface RawDockerApiFlags {
   readonly listenDockerApi: readonly string[];
@@ -122,8 +121,4 @@ function readPem(flag: string, path: string): string {
   } catch (error) {
     throw invalid(`${flag} ${path} cannot be read: ${(error as Error).message}`);
   }
-}
-
-function invalid(message: string): SwarmdError {
-  return new SwarmdError("flag-invalid", message);
 }

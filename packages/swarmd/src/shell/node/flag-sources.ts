@@ -31,6 +31,6 @@ function findInFile(flag: string, group: string): number | undefined {
   return fields === undefined ? undefined : Number(fields[2]);
 }
 
-function invalid(message: string, cause?: unknown): SwarmdError {
+export function invalid(message: string, cause?: unknown): SwarmdError {
   return new SwarmdError("flag-invalid", message, cause === undefined ? {} : { cause });
 }

@@ -19,7 +19,7 @@ import {
   type RawDockerApiFlags,
   readDockerApiFlags,
 } from "./docker-api-flags.ts";
-import { findGroupId, readTextFile, unlockKeyVariable } from "./flag-sources.ts";
+import { findGroupId, invalid, readTextFile, unlockKeyVariable } from "./flag-sources.ts";
 import { checkHostname } from "./hostname-flag.ts";
 import { resolveDataPath } from "./node-addresses.ts";
 import {
@@ -441,8 +441,4 @@ function toLogLevel(level: RawFlags["logLevel"]): LogLevel {
 
 function orUndefined(text: string): string | undefined {
   return text === "" ? undefined : text;
-}
-
-function invalid(message: string): SwarmdError {
-  return new SwarmdError("flag-invalid", message);
 }

@@ -3,6 +3,7 @@ import { forgetIdleMessages, idleMessagesMs } from "@swarmkit/proto";
 import { systemClock } from "../base/clock.ts";
 import { SwarmdError } from "../base/errors.ts";
 import { createLogger, type Logger } from "../base/log.ts";
+import { messageOf } from "../base/message-of.ts";
 import { goFirst } from "../base/priority.ts";
 import type { SwarmdFlags } from "../base/swarmd-flags.ts";
 import { setUpStandbyEverywhere } from "../worker/network/dns/standby.ts";
@@ -109,7 +110,7 @@ function fail(error: unknown, status: number): never {
 }
 
 function toLine(error: unknown): string {
-  const message = error instanceof Error ? error.message : String(error);
+  const message = messageOf(error);
   return error instanceof SwarmdError ? `${message} [${error.code}]` : message;
 }
 

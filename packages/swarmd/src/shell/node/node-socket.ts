@@ -5,6 +5,7 @@ import type { LeaveSwarmRequest, LeaveSwarmResponse } from "@swarmkit/proto/type
 import type { Outcome } from "../../core/lib/outcome.ts";
 import type { Millis } from "../../core/lib/time.ts";
 import type { Logger } from "../base/log.ts";
+import { messageOf } from "../base/message-of.ts";
 import { unwrap } from "../base/refusal-error.ts";
 import { LocalListener } from "../grpc/listen/local-listener.ts";
 import { createServer, unauthenticatedLimits } from "../grpc/server/create-server.ts";
@@ -48,7 +49,7 @@ export class NodeSocket {
       await this.#listener.listen();
       this.#listener.serve();
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       this.#options.log.warn(
         "cannot open the node socket; local commands such as leave are unavailable",
         { reason },

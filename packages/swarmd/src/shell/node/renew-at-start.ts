@@ -3,6 +3,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../core/lib/time.ts";
 import type { Logger } from "../base/log.ts";
+import { messageOf } from "../base/message-of.ts";
 import type { IdentityKeeper } from "../identity/identity-keeper.ts";
 import { isExpiredAt, type RenewalTarget } from "../identity/join/renew.ts";
 import type { NodeIdentity } from "../identity/node-identity.ts";
@@ -73,7 +74,7 @@ async function renew(options: RenewAtStartOptions): Promise<NodeIdentity> {
     if (isCertain(error)) throw error;
     const own = await issueOwn(options);
     if (own !== undefined) return own;
-    throw new NobodyAnswers(error instanceof Error ? error.message : String(error));
+    throw new NobodyAnswers(messageOf(error));
   }
 }
 

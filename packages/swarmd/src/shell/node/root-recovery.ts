@@ -3,6 +3,7 @@
 import type { ManagerFailureCode } from "../../core/agent/manager-failure.ts";
 import { SwarmdError } from "../base/errors.ts";
 import type { Logger } from "../base/log.ts";
+import { messageOf } from "../base/message-of.ts";
 import type { IdentityKeeper } from "../identity/identity-keeper.ts";
 import { fetchRoot } from "../identity/join/join.ts";
 
@@ -28,7 +29,7 @@ export async function recoverRoot(
     const isAdopted = await keeper.adoptUnprovenRoot((await fetchRoot(address)).pem);
     if (!isAdopted) foreign(foreignSwarm(address));
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     log.warn("cannot fetch the swarm's CA certificate", { address, reason });
   }
 }

@@ -5,6 +5,7 @@ import { chmodSync, lstatSync, rmSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { listen } from "../base/listen.ts";
 import type { Logger } from "../base/log.ts";
+import { messageOf } from "../base/message-of.ts";
 import { isAlive } from "../base/unix-socket.ts";
 
 export interface NodeStatus {
@@ -52,7 +53,7 @@ export class StatusSocket {
       await listen(this.#server, { path: this.#path });
       chmodSync(this.#path, socketMode);
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       this.#log.debug("cannot open the status socket", { path: this.#path, reason });
     }
   }

@@ -4,7 +4,7 @@ import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isJob, isOfThisRun, isWanted } from "@swarmkit/spec";
 import { findVersionFor } from "../../store/in-force.ts";
 import type { ReadView } from "../../store/types.ts";
-import { findInstanceTasks, groupTasks } from "../instance.ts";
+import { findInstanceTasks } from "../instance.ts";
 import { planSuperseded } from "../jobs/plan-superseded.ts";
 import { judgeNode } from "../node-fitness.ts";
 import {
@@ -26,7 +26,7 @@ export interface Place {
 /** Runs in time linear in the number of nodes and the service's tasks. */
 export function findPlaces(view: ReadView, service: Service): readonly Place[] {
   const tasks = view.find("task", { by: "service", serviceId: service.id });
-  const byNode = groupTasks(tasks, ({ nodeId }) => nodeId);
+  const byNode = Map.groupBy(tasks, ({ nodeId }) => nodeId);
   const nodes = new Map(view.find("node", { by: "all" }).map((node) => [node.id, node]));
   const nodeIds = new Set([...nodes.keys(), ...byNode.keys()]);
   return [...nodeIds].map((nodeId) => ({

@@ -2,7 +2,6 @@ import type { Service } from "@swarmkit/proto/types";
 import { completionsOf, concurrencyOf, isOfThisRun, isWanted } from "@swarmkit/spec";
 import type { Millis } from "../../lib/time.ts";
 import type { ReadView } from "../../store/types.ts";
-import { groupTasks } from "../instance.ts";
 import {
   type Addition,
   type Ending,
@@ -24,7 +23,7 @@ export function planReplicatedJob(
   findStanding: FindStanding,
 ): ServicePlan {
   const tasks = view.find("task", { by: "service", serviceId: service.id });
-  const slots = groupTasks(tasks, ({ slot }) => slot);
+  const slots = Map.groupBy(tasks, ({ slot }) => slot);
   const ended: Ending[] = [];
   /** Slots that need no new task, because their task is active or has finished for good. */
   const filled = new Set<number>();

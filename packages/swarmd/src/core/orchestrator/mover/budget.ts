@@ -7,7 +7,6 @@ import { earliest, type Millis } from "../../lib/time.ts";
 import { statusTime } from "../../model/task-time.ts";
 import { inForce } from "../../store/in-force.ts";
 import type { ReadView } from "../../store/types.ts";
-import { groupTasks } from "../instance.ts";
 import { isServing } from "../task-health.ts";
 import { isPlaced, sharesVolume } from "../update/task-places.ts";
 import { planUpdate, stopsFirst } from "../update/update-plan.ts";
@@ -45,7 +44,7 @@ export function findHeadroom(view: ReadView, service: Service, now: Millis): Hea
   const all = view.find("task", { by: "service", serviceId: service.id });
   const provenAts: Millis[] = [];
   let [moving, unavailable] = [0, 0];
-  for (const tasks of groupTasks(all, ({ slot }) => slot).values()) {
+  for (const tasks of Map.groupBy(all, ({ slot }) => slot).values()) {
     const wanted = tasks.filter(isWanted);
     const serving = wanted.filter((task) => isServing(view, task));
     const provenAt = Math.max(...serving.map((task) => provenTime(task, tasks, monitorMs)));

@@ -10,7 +10,7 @@ import { availabilityFor } from "../../model/availability.ts";
 import { listVersions } from "../../store/in-force.ts";
 import { findRecord, putRecord, removeRecord } from "../../store/records.ts";
 import type { Batch } from "../../store/types.ts";
-import { findInstanceTasks, groupTasks, instanceOf } from "../instance.ts";
+import { findInstanceTasks, instanceOf } from "../instance.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { isNodeLost, isServing } from "../task-health.ts";
 import { findHeadroom, startsFirst } from "./budget.ts";
@@ -48,7 +48,7 @@ export function drainNode(pass: DrainPass): DrainWait {
   if (!live.some(isWanted)) return { serviceIds: movedIds, until: undefined };
   const deadline = startedAt + readPolicy(drainDeadlinePolicy, node.spec);
   const isOverdue = deadline <= now;
-  const byService = groupTasks(live, ({ serviceId }) => serviceId);
+  const byService = Map.groupBy(live, ({ serviceId }) => serviceId);
   const services = [...byService.keys()].flatMap((id) => store.get("service", id) ?? []);
   const hasOnlyGlobal = services.every(({ spec }) => isGlobal(spec) && !isJob(spec));
   const times = services.map((service) => {

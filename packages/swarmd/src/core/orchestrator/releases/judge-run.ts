@@ -4,7 +4,6 @@ import { completionsOf, isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
 import type { RunRecord } from "@swarmkit/spec/releases";
 import { compareByCreation } from "../../model/task-time.ts";
 import type { ReadView } from "../../store/types.ts";
-import { groupTasks } from "../instance.ts";
 import { judgeNode } from "../node-fitness.ts";
 import { isDone, isNodeLost, mayRun } from "../task-health.ts";
 
@@ -20,7 +19,7 @@ export function judgeRun(view: ReadView, job: Service): RunVerdict | undefined {
   if (tasks.some((task) => !isDone(task) && (isWanted(task) || mayRun(view, task))))
     return undefined;
   const isByNode = isGlobal(job.spec);
-  const places = groupTasks(tasks, ({ nodeId, slot }) => (isByNode ? nodeId : slot));
+  const places = Map.groupBy(tasks, ({ nodeId, slot }) => (isByNode ? nodeId : slot));
   const isPlanned = isByNode
     ? view
         .find("node", { by: "all" })

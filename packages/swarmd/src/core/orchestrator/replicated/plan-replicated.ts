@@ -6,7 +6,6 @@ import { findHold } from "../../store/holds.ts";
 import { inForce, isPinned } from "../../store/in-force.ts";
 import { isSticky } from "../../store/slot-data.ts";
 import type { ReadView } from "../../store/types.ts";
-import { groupTasks } from "../instance.ts";
 import {
   type Addition,
   type FindStanding,
@@ -27,7 +26,7 @@ export function planReplicated(
 ): ServicePlan {
   const whole = inForce(view, service);
   const replicas = replicasOf(whole);
-  const slots = groupTasks(
+  const slots = Map.groupBy(
     view.find("task", { by: "service", serviceId: service.id }),
     ({ slot }) => slot,
   );

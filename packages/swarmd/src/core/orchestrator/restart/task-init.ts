@@ -3,7 +3,7 @@ import { isGlobal } from "@swarmkit/spec";
 import type { Millis } from "../../lib/time.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import type { Batch } from "../../store/types.ts";
-import { groupTasks, type Instance, instanceOf } from "../instance.ts";
+import { type Instance, instanceOf } from "../instance.ts";
 import { needsRestart } from "../task-health.ts";
 import { discardTask } from "../writes.ts";
 import { isOfSameRun } from "./restart-history.ts";
@@ -22,7 +22,7 @@ export interface TaskInitOptions {
 export function takeOverTasks(options: TaskInitOptions): readonly string[] {
   const { store, restarts, now } = options;
   const toRestart: string[] = [];
-  const byService = groupTasks(store.find("task", { by: "all" }), ({ serviceId }) => serviceId);
+  const byService = Map.groupBy(store.find("task", { by: "all" }), ({ serviceId }) => serviceId);
   for (const [serviceId, tasks] of byService) {
     if (serviceId === "") continue;
     const service = store.get("service", serviceId);
@@ -35,7 +35,7 @@ export function takeOverTasks(options: TaskInitOptions): readonly string[] {
       else if (task.desiredState === "READY") restarts.resumeStart(task, service, now);
     }
     // Use numeric keys where possible, since there may be 100,000 slots.
-    const byInstance = groupTasks<number | string>(tasks, ({ slot, nodeId }) =>
+    const byInstance = Map.groupBy(tasks, ({ slot, nodeId }) =>
       isGlobal(service.spec) ? nodeId : slot,
     );
     for (const history of byInstance.values()) {

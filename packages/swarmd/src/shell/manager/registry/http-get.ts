@@ -1,6 +1,7 @@
 // An HTTP request to a server that may be slow or hostile. Time and size are limited, and redirects are not followed.
 import { type IncomingHttpHeaders, request as requestPlain } from "node:http";
 import { type RequestOptions, request as requestSecure } from "node:https";
+import { messageOf } from "../../base/message-of.ts";
 import { readBody } from "../../base/read-body.ts";
 
 /** A request fails when the server sends nothing for this long. */
@@ -65,6 +66,6 @@ export function httpGet(wanted: HttpRequest, connection: HttpOptions): Promise<H
  */
 export function describeFailure(error: unknown): string {
   const [first] = error instanceof AggregateError ? error.errors : [error];
-  const message = first instanceof Error ? first.message : String(first);
+  const message = messageOf(first);
   return /:SSL routines:[^:]*:([^:]+)/.exec(message)?.[1] ?? message;
 }

@@ -7,8 +7,8 @@ import { acceptReport, describeFailure, failedReport } from "../../../core/usage
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { readBody } from "../../base/read-body.ts";
-import type { EngineCall, EngineReply } from "../api/engine-api.ts";
 import type { StoreClient } from "../store/store-client.ts";
+import type { CallNode } from "../volumes/node-volumes.ts";
 
 export const reportTimeoutMs: Millis = 3000;
 const reportBytesMax = 2 * 1024 * 1024;
@@ -16,11 +16,7 @@ const reportBytesMax = 2 * 1024 * 1024;
 export interface FetchOptions {
   readonly store: Pick<StoreClient, "view">;
   readonly clock: Clock;
-  readonly callNode: (
-    nodeId: string,
-    call: EngineCall,
-    signal: AbortSignal,
-  ) => Promise<EngineReply>;
+  readonly callNode: CallNode;
 }
 
 export interface ReportQuery {

@@ -178,7 +178,7 @@ test.each([
 test.each([
   ["has 10 MiB of free disk space and needs 12 MiB", { freeBytes: 10 * mebibyte }],
   ["differ in their userns-remap setting", { idShift: "1000.1000" }],
-  ["the response is too large", { padding: "x".repeat(100_000) }],
+  ["the response is larger than 65536 bytes", { padding: "x".repeat(100_000) }],
 ])("no data is sent to an unsuitable target: %s", async (reason, fields) => {
   const { faults, run, sent } = await prepare();
   faults.set("target stage", { fields });

@@ -12,6 +12,7 @@ import {
 } from "../../../core/volume-copy/copy-jobs.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import { MoveCopy, removePartialCopies } from "./move-copy.ts";
@@ -106,7 +107,7 @@ export class CopyService {
         finishCopy(transaction, job);
       });
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       log.warn(`move: ${job.phase} failed`, { task: job.key, error: reason });
       this.#write(attempt, (transaction) =>
         finishCopy(transaction, job, reason || "unknown error"),

@@ -2,6 +2,8 @@
 import { volumeRequestPrefix } from "@swarmkit/spec/stateful";
 import type { VolumeOperation } from "../../../core/model/volume-request.ts";
 import type { CopyEnd } from "../../../core/volume-copy/copy-jobs.ts";
+import { messageOf } from "../../base/message-of.ts";
+import { readBody } from "../../base/read-body.ts";
 import type { EngineCall, EngineReply } from "../api/engine-api.ts";
 
 export type CallNode = (
@@ -45,17 +47,11 @@ export class NodeVolumes {
       // A canceled response just ends.
       signal.throwIfAborted();
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      throw new Error(`${this.#end.hostname}: ${reason}`, { cause: error });
+      throw new Error(`${this.#end.hostname}: ${messageOf(error)}`, { cause: error });
     }
   }
 }
 
 async function readText(body: AsyncIterable<Uint8Array>): Promise<string> {
-  let bytes = Buffer.alloc(0);
-  for await (const chunk of body) {
-    bytes = Buffer.concat([bytes, chunk]);
-    if (bytes.length > responseBytesMax) throw new Error("the response is too large");
-  }
-  return bytes.toString();
+  return (await readBody(body, responseBytesMax)).toString();
 }

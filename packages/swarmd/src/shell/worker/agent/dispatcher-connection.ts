@@ -1,28 +1,19 @@
 import type {
   AssignmentsMessage,
   AssignmentsRequest,
-  AttachNetworkRequest,
-  AttachNetworkResponse,
-  AwaitDrainedRequest,
-  DetachNetworkRequest,
-  EndpointsMessage,
-  FollowEndpointsRequest,
-  FollowGatewayRequest,
-  GatewayMessage,
   HeartbeatRequest,
   HeartbeatResponse,
   JudgeLeftoversRequest,
   JudgeLeftoversResponse,
-  ReportContainerNamesRequest,
   ReportCopiesRequest,
   ReportCopiesResponse,
-  ReportDrainedRequest,
   SessionMessage,
   SessionRequest,
   UpdateTaskStatusRequest,
   UpdateVolumeStatusRequest,
 } from "@swarmkit/proto/types";
 import type { ManagerFailure, ManagerFailureCode } from "../../../core/agent/manager-failure.ts";
+import type { EndpointSource } from "../executor/port.ts";
 import type { ExchangeConnection } from "./exchange-connection.ts";
 import type { LogBrokerConnection } from "./log-broker-connection.ts";
 
@@ -30,7 +21,7 @@ import type { LogBrokerConnection } from "./log-broker-connection.ts";
  * The agent's connection to one manager. Calls reject with a `DispatcherError`. They wait as long as the session is
  * alive, which the heartbeats determine.
  */
-export interface DispatcherConnection {
+export interface DispatcherConnection extends EndpointSource {
   /** Resolves when the manager's host accepts the connection, and rejects if the connection fails. */
   readonly reached: Promise<void>;
   /** Lasts as long as the session. Aborting the signal cancels the RPC and ends the iteration. */
@@ -44,25 +35,6 @@ export interface DispatcherConnection {
   judgeLeftovers(request: JudgeLeftoversRequest): Promise<JudgeLeftoversResponse>;
   /** Reports all local volumes of this node. Managers without this RPC return `unimplemented`. */
   reportCopies(request: ReportCopiesRequest): Promise<ReportCopiesResponse>;
-  /** Streams the endpoints of the node's overlay networks. Managers without this RPC return `unimplemented`. */
-  followEndpoints(
-    request: FollowEndpointsRequest,
-    signal: AbortSignal,
-  ): AsyncIterable<EndpointsMessage>;
-  /** Streams the configuration of the gateway's proxy. */
-  followGateway(request: FollowGatewayRequest, signal: AbortSignal): AsyncIterable<GatewayMessage>;
-  /** Allocates an endpoint for a standalone container. */
-  attachNetwork(request: AttachNetworkRequest): Promise<AttachNetworkResponse>;
-  detachNetwork(request: DetachNetworkRequest): Promise<void>;
-  /** Publishes the DNS names of a container that was created through the Docker API. */
-  reportContainerNames(request: ReportContainerNamesRequest): Promise<void>;
-  /**
-   * Reports tasks to which this node no longer routes new connections. Managers without this RPC return
-   * `unimplemented`.
-   */
-  reportDrained(request: ReportDrainedRequest): Promise<void>;
-  /** Resolves when no node routes new connections to a local task. Managers without this RPC return `unimplemented`. */
-  awaitDrained(request: AwaitDrainedRequest): Promise<void>;
   readonly logs: LogBrokerConnection;
   /** Proxied Docker Engine requests. Managers without these RPCs return `unimplemented`. */
   readonly exchanges: ExchangeConnection;

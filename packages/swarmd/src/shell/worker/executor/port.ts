@@ -77,8 +77,9 @@ export type OutputStream = "LOG_STREAM_STDOUT" | "LOG_STREAM_STDERR";
 /** A timestamped log entry: a line including its newline, or part of a long line. */
 export type OutputPiece = Pick<LogMessage, "timestamp" | "stream" | "data" | "attrs">;
 
-/** The manager RPCs that overlay networks use. */
+/** The manager RPCs that overlay networks use. Managers that lack one of them return `unimplemented`. */
 export interface EndpointSource {
+  /** Streams the endpoints of the node's overlay networks. */
   followEndpoints(
     request: FollowEndpointsRequest,
     signal: AbortSignal,

@@ -13,6 +13,7 @@ import {
 import { dirname } from "node:path";
 import { listen } from "../../base/listen.ts";
 import { messageOf } from "../../base/message-of.ts";
+import { readBody } from "../../base/read-body.ts";
 
 /** The driver's name in the engine, and the name of its socket. */
 export const driverName = "swarmkit";
@@ -128,7 +129,7 @@ async function answer(
 ): Promise<void> {
   response.setHeader("content-type", "application/vnd.docker.plugins.v1.2+json");
   try {
-    const text = await readBody(request);
+    const text = (await readBody(request, bodyBytesMax, "request")).toString();
     const name = (request.url ?? "").replace(/^\//, "");
     const handle = Object.hasOwn(handlers, name) ? handlers[name] : undefined;
     if (handle === undefined) throw new Error(`unknown method ${name}`);
@@ -137,17 +138,6 @@ async function answer(
     const Err = messageOf(error);
     response.writeHead(500).end(JSON.stringify({ Err }));
   }
-}
-
-async function readBody(request: IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = [];
-  let length = 0;
-  for await (const chunk of request as AsyncIterable<Buffer>) {
-    length += chunk.length;
-    if (length > bodyBytesMax) throw new Error(`the request is larger than ${bodyBytesMax} bytes`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString("utf8");
 }
 
 /** A manually started swarmd takes the socket over from swarmd-standby.socket. */

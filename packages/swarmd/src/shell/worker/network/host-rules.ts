@@ -14,6 +14,7 @@ import {
 } from "../../../core/network/routing-rules.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import {
   changeFirewall,
   changeIpv6Rules,
@@ -86,7 +87,7 @@ export class HostRules {
       await changeForwarding(forwardsMesh);
       problems.clear(problemKey);
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       log.warn("cannot update the iptables rules for published ports", { reason });
       problems.set(problemKey, {
         why: `cannot update the iptables rules for published ports: ${reason}`,

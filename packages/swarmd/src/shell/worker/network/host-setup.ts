@@ -5,6 +5,7 @@ import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 import { type Turn, takeTurn } from "../../base/host-turn.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import type { SwarmDns } from "./dns/swarm-dns.ts";
 import { driverName, EnginePlugin, type NetworkPorts, pluginDirectory } from "./engine-plugin.ts";
@@ -69,7 +70,7 @@ export class HostSetup {
     try {
       return await this.#setUp(ports, hadNetworks);
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       if (!signal.aborted) log.info("overlay networks are unavailable on this node", { reason });
       await this.closeDriver();
       await dns.close({ isUsed: true });

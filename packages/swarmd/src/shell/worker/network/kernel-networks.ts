@@ -6,6 +6,7 @@ import type { MeshPlan } from "../../../core/network/mesh.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import type { SwarmDns } from "./dns/swarm-dns.ts";
 import { DriftCheck } from "./drift-check.ts";
@@ -211,7 +212,7 @@ export class KernelNetworks {
       await work();
       return true;
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       this.#options.log.warn("cannot configure a network; retrying", { network, reason });
       this.#newFailures.set(network, reason);
       this.#failureCount += 1;

@@ -3,6 +3,7 @@ import { execFile } from "node:child_process";
 import { isVersion6 } from "@swarmkit/spec/addresses";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { StaleFlows } from "../../../core/network/udp-flows.ts";
+import { messageOf } from "../../base/message-of.ts";
 import { ToolShell } from "./tool-shell.ts";
 
 const toolTimeoutMs: Millis = 30_000;
@@ -214,6 +215,14 @@ function within(
   return ["nsenter", [`--net=${namespacesDirectory}/${namespace}`, "--", program, ...words]];
 }
 
+/** Returns the command that runs Node.js in a namespace, because a running process cannot enter one. */
+export function nodeWithin(
+  namespace: string,
+  ...words: readonly string[]
+): [string, readonly string[]] {
+  return within({ namespace }, process.execPath, words);
+}
+
 /** Runs a tool through the persistent shell, for the frequent changes that endpoints cause. */
 async function change(
   program: string,
@@ -223,8 +232,7 @@ async function change(
 ): Promise<void> {
   const lines = input.map((line) => `${line}\n`).join("");
   const { complaint, status } = await shell.run(program, words, lines).catch((cause: unknown) => {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new KernelError(`${program}: ${reason}`, { cause });
+    throw new KernelError(`${program}: ${messageOf(cause)}`, { cause });
   });
   if (status === 0 || (mayFail && status < signalStatusMin)) return;
   throw new KernelError(`${program}: ${complaint || `exit status ${status}`}`);

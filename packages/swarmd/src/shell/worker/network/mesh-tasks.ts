@@ -1,6 +1,7 @@
 // Probes local tasks in the routing mesh for source IP preservation: finds the address at which the host reaches each
 // container, and checks that it replies to external clients on that path.
 import { execFile } from "node:child_process";
+import { promisify } from "node:util";
 import type { Task } from "@swarmkit/proto/types";
 import { formatSubnet, parseSubnet } from "@swarmkit/spec";
 import type { NetworkProblem } from "@swarmkit/spec/overlay";
@@ -12,7 +13,8 @@ import { meshLink, meshMarks, probeAddress } from "../../../core/network/mesh-ru
 import type { OwnTasks } from "../../../core/network/mesh-source-ip.ts";
 import { namespaceOf } from "../../../core/network/network-plan.ts";
 import type { Logger } from "../../base/log.ts";
-import { hasTable, namespacesDirectory, readKernel } from "./kernel-tools.ts";
+import { messageOf } from "../../base/message-of.ts";
+import { hasTable, nodeWithin, readKernel } from "./kernel-tools.ts";
 import type { ProblemReports } from "./problem-reports.ts";
 import { restoreClientAddresses } from "./udp-flows.ts";
 
@@ -127,8 +129,9 @@ export class MeshTasks {
       } catch (error) {
         this.#hasFailed = true;
         // The engine may be down. The previous results stay in effect until the next probe.
-        const reason = error instanceof Error ? error.message : String(error);
-        this.#options.log.debug("cannot probe this node's tasks in the routing mesh", { reason });
+        this.#options.log.debug("cannot probe this node's tasks in the routing mesh", {
+          reason: messageOf(error),
+        });
       }
     }
     this.#isLooking = false;
@@ -217,18 +220,7 @@ async function askTasks(
   addresses: readonly string[],
 ): Promise<ReadonlySet<string>> {
   if (addresses.length === 0) return new Set();
-  const inside = [
-    `--net=${namespacesDirectory}/${namespace}`,
-    "--",
-    process.execPath,
-    "-e",
-    program,
-  ];
-  const output = await new Promise<string>((resolve, reject) => {
-    execFile("nsenter", [...inside, probeAddress, ...addresses], (error, answered) => {
-      if (error === null) resolve(answered);
-      else reject(error);
-    });
-  });
-  return new Set(output.split("\n").filter((line) => line !== ""));
+  const command = nodeWithin(namespace, "-e", program, probeAddress, ...addresses);
+  const { stdout } = await promisify(execFile)(...command);
+  return new Set(stdout.split("\n").filter((line) => line !== ""));
 }

@@ -3,6 +3,7 @@
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import { ExecutorError } from "../executor/port.ts";
 import { driverName } from "./engine-plugin.ts";
@@ -68,7 +69,6 @@ export async function repairEngine(
     if (addresses.length === 0) return;
     log.warn("restored the missing network interfaces of containers", { addresses });
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    log.info("cannot clean up the Docker Engine's networks", { reason });
+    log.info("cannot clean up the Docker Engine's networks", { reason: messageOf(error) });
   }
 }

@@ -1,4 +1,5 @@
 import { execFile } from "node:child_process";
+import { promisify } from "node:util";
 import type { TakenPorts } from "@swarmkit/spec/overlay";
 
 /** Matches `tcp LISTEN 0 128 [::]:22 [::]:* users:(("sshd",pid=718,fd=3))`. Kernel sockets have no `users` field. */
@@ -30,9 +31,6 @@ export function readListeners(output: string, ports: ReadonlySet<string>): Taken
 /** Returns undefined if `ss` fails. */
 function listListeners(): Promise<string | undefined> {
   const options = { maxBuffer: 64 * 1024 * 1024, timeout: 10_000 };
-  return new Promise((resolve) => {
-    execFile("ss", ["-Hlntup"], options, (error, output) => {
-      resolve(error === null ? output : undefined);
-    });
-  });
+  const listing = promisify(execFile)("ss", ["-Hlntup"], options);
+  return listing.then(({ stdout }) => stdout).catch(() => undefined);
 }

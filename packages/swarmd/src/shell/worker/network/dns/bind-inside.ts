@@ -5,7 +5,7 @@ import type { Socket } from "node:dgram";
 import { readdir, readFile, stat } from "node:fs/promises";
 import type { Server } from "node:net";
 import type { Millis } from "../../../../core/lib/time.ts";
-import { KernelError, namespacesDirectory } from "../kernel-tools.ts";
+import { KernelError, namespacesDirectory, nodeWithin } from "../kernel-tools.ts";
 
 const port = 53;
 const childTimeoutMs: Millis = 20_000;
@@ -51,8 +51,7 @@ export async function bindInside(namespace: string, address: string): Promise<In
 }
 
 function bindByChild(namespace: string, address: string): Promise<InsideSockets> {
-  const words = [`--net=${namespacesDirectory}/${namespace}`, "--"];
-  const child = spawn("nsenter", [...words, process.execPath, "-e", program, address], {
+  const child = spawn(...nodeWithin(namespace, "-e", program, address), {
     stdio: ["ignore", "ignore", "pipe", "ipc"],
   });
   const errors: Buffer[] = [];

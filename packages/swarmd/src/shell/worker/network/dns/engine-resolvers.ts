@@ -8,7 +8,7 @@ import { engineResolverPort } from "../../../../core/network/dns-redirect-rules.
 import type { Clock } from "../../../base/clock.ts";
 import { Semaphore } from "../../../base/semaphore.ts";
 import { sendDatagram } from "../../../base/send-datagram.ts";
-import { namespacesDirectory } from "../kernel-tools.ts";
+import { nodeWithin } from "../kernel-tools.ts";
 import { isFailure, isTruncated, type Transport, withId, withLength } from "./dns-message.ts";
 import type { RedirectedContainer } from "./redirected-container.ts";
 
@@ -141,10 +141,9 @@ export class EngineResolvers {
 }
 
 function exchangeByTcp(query: Buffer, route: EngineRoute): Promise<Buffer | undefined> {
-  const enter = [`--net=${namespacesDirectory}/${route.namespace}`, "--"];
-  const words = [...enter, process.execPath, "-e", tcpProgram, route.address];
+  const command = nodeWithin(route.namespace, "-e", tcpProgram, route.address);
   return new Promise((resolve) => {
-    const child = execFile("nsenter", words, { encoding: "buffer" }, (error, response) =>
+    const child = execFile(...command, { encoding: "buffer" }, (error, response) =>
       resolve(error === null && response.length >= 2 ? response : undefined),
     );
     child.stdin?.on("error", () => undefined).end(withLength(query));

@@ -6,7 +6,7 @@ import type { Server } from "node:net";
 import { responderPort } from "@swarmkit/spec/gateway";
 import { challengePath } from "../../../../core/gateway/proxy-config.ts";
 import { surviveFailedAccepts, trackConnections } from "../../../base/listen.ts";
-import { KernelError, namespacesDirectory } from "../kernel-tools.ts";
+import { KernelError, nodeWithin } from "../kernel-tools.ts";
 
 /** Node cannot enter a namespace, so a child binds the socket, passes it back and exits. */
 const program = `
@@ -42,8 +42,7 @@ export async function startResponder(
 }
 
 function listenInside(namespace: string, address: string): Promise<Server> {
-  const command = [`--net=${namespacesDirectory}/${namespace}`, "--", process.execPath];
-  const child = spawn("nsenter", [...command, "-e", program, address], {
+  const child = spawn(...nodeWithin(namespace, "-e", program, address), {
     stdio: ["ignore", "ignore", "ignore", "ipc"],
     timeout: 20_000,
   });

@@ -2,7 +2,7 @@
 // node's kernel refuses: the answer needs neither a running swarmd nor a particular release.
 import { type ChildProcess, spawn } from "node:child_process";
 import { probeIntervalMs, silentRoundsMax } from "../../../../core/network/silent-nodes.ts";
-import { KernelError, namespacesDirectory } from "../kernel-tools.ts";
+import { KernelError, nodeWithin } from "../kernel-tools.ts";
 
 const discardPort = 9;
 
@@ -27,8 +27,7 @@ export class ProbeProcess {
 
   /** The process runs until `close` is called or the signal is aborted. */
   constructor(namespace: string, signal: AbortSignal) {
-    const command = [`--net=${namespacesDirectory}/${namespace}`, "--", process.execPath];
-    this.#child = spawn("nsenter", [...command, "--max-semi-space-size=1", "-e", program], {
+    this.#child = spawn(...nodeWithin(namespace, "--max-semi-space-size=1", "-e", program), {
       stdio: ["ignore", "ignore", "ignore", "ipc"],
       signal,
     });
