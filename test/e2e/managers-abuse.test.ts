@@ -2,8 +2,8 @@
 import { rmSync } from "node:fs";
 import { expect, test } from "vitest";
 import { silentLogger } from "../../packages/swarmd/src/shell/base/log.ts";
-import { KeyStore } from "../../packages/swarmd/src/shell/identity/keys/key-store.ts";
 import { statePaths } from "../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";
+import { openKeyStore } from "../../packages/swarmd/src/shell/identity/testing/open-key-store.ts";
 import { openRaftLog } from "../../packages/swarmd/src/shell/manager/raft/raft-log.ts";
 import { segmentBytesDefault } from "../../packages/swarmd/src/shell/manager/raft/wal/wal.ts";
 import { systemWalFiles } from "../../packages/swarmd/src/shell/manager/raft/wal/wal-files.ts";
@@ -66,7 +66,7 @@ async function raftIdOf(swarm: ManagersWorld, { name }: LocalNode): Promise<stri
 /** As a kill leaves it right after joining: the log is there, and nothing in it. */
 async function emptyLog(node: LocalNode, raftId: string): Promise<void> {
   const { nodeKey, snapshots, wal } = statePaths(node.stateDirectory);
-  const { dataKeys } = await KeyStore.openExisting(nodeKey);
+  const { dataKeys } = await openKeyStore(nodeKey);
   if (dataKeys === undefined) throw new Error(`${node.name} has no key for a log`);
   for (const path of [snapshots, wal]) rmSync(path, { recursive: true });
   const log = await openRaftLog({

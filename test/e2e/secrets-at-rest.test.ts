@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parseUnlockKey } from "../../packages/swarmd/src/core/model/unlock-key.ts";
 import { findCluster } from "../../packages/swarmd/src/core/store/find-cluster.ts";
-import { KeyStore } from "../../packages/swarmd/src/shell/identity/keys/key-store.ts";
 import { statePaths } from "../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";
+import { openKeyStore } from "../../packages/swarmd/src/shell/identity/testing/open-key-store.ts";
 import { ControlCaller } from "../../scripts/lib/swarm/control-caller.ts";
 import type { LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";
 import { findSecrets, type Place, readPlaces, type Secret } from "../lib/base/secret-search.ts";
@@ -202,7 +202,7 @@ async function readStoredSecrets(
   for (const node of nodes) {
     const { nodeKey } = statePaths(node.stateDirectory);
     if (!existsSync(nodeKey)) continue;
-    const keys = await KeyStore.openExisting(nodeKey, parseUnlockKey(unlockKey));
+    const keys = await openKeyStore(nodeKey, parseUnlockKey(unlockKey));
     secrets.push({ name: `private key of ${node.name}`, value: scalarOf(keys.privateKeyPem) });
     if (keys.dataKeys === undefined) continue;
     secrets.push({ name: `data key of ${node.name}`, value: keys.dataKeys.current });

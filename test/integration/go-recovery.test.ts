@@ -10,12 +10,12 @@ import { createPrng } from "../../packages/swarmd/src/core/lib/prng.ts";
 import { schemas, tableNames } from "../../packages/swarmd/src/core/store/schema.ts";
 import { silentLogger } from "../../packages/swarmd/src/shell/base/log.ts";
 import type { DataKeys } from "../../packages/swarmd/src/shell/identity/keys/data-keys.ts";
-import { KeyStore } from "../../packages/swarmd/src/shell/identity/keys/key-store.ts";
 import { openStateDir } from "../../packages/swarmd/src/shell/identity/state-dir/state-dir.ts";
 import {
   type StatePaths,
   statePaths,
 } from "../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";
+import { openKeyStore } from "../../packages/swarmd/src/shell/identity/testing/open-key-store.ts";
 import { writeBackup } from "../../packages/swarmd/src/shell/manager/backup/backup-writer.ts";
 import { prepareRestore } from "../../packages/swarmd/src/shell/manager/backup/restore.ts";
 import { encodeConfChange } from "../../packages/swarmd/src/shell/manager/raft/conf-change-codec.ts";
@@ -49,7 +49,7 @@ async function found(): Promise<StatePaths> {
 }
 
 async function loadKeys(paths: StatePaths): Promise<DataKeys> {
-  return await (await KeyStore.openExisting(paths.nodeKey)).loadDataKeys({ create: false });
+  return await (await openKeyStore(paths.nodeKey)).loadDataKeys({ create: false });
 }
 
 async function openLog(paths: StatePaths, forceNewCluster: boolean): Promise<RaftLog> {

@@ -12,6 +12,7 @@ import { parseUnlockKey } from "../../packages/swarmd/src/core/model/unlock-key.
 import type { AppliedEntry } from "../../packages/swarmd/src/core/replica/replica-host.ts";
 import { KeyStore } from "../../packages/swarmd/src/shell/identity/keys/key-store.ts";
 import { statePaths } from "../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";
+import { openKeyStore } from "../../packages/swarmd/src/shell/identity/testing/open-key-store.ts";
 import {
   openLeader,
   RecordingHost,
@@ -56,10 +57,10 @@ test.runIf(isRunnable)(
     const { nodeKey } = statePaths(engine.swarmDirectory);
     await expect(KeyStore.open(nodeKey)).rejects.toMatchObject({ code: "node-locked" });
     const unlockKey = parseUnlockKey(text);
-    const before = (await KeyStore.openExisting(nodeKey, unlockKey)).dataKeys?.current;
+    const before = (await openKeyStore(nodeKey, unlockKey)).dataKeys?.current;
     const host = await takeOver({ unlockKey, rotatesDataKey: true });
     expect(host.configNames()).toEqual(["first0", "first1", "first2"]);
-    const { dataKeys } = await KeyStore.openExisting(nodeKey, unlockKey);
+    const { dataKeys } = await openKeyStore(nodeKey, unlockKey);
     expect(dataKeys?.pending).toBeUndefined();
     expect(dataKeys?.current).not.toEqual(before);
 
@@ -78,7 +79,7 @@ interface TakeOver {
 async function takeOver({ unlockKey, rotatesDataKey = false }: TakeOver = {}): Promise<StoreHost> {
   const paths = statePaths(engine.swarmDirectory);
   const host = new StoreHost();
-  const keyStore = await KeyStore.openExisting(paths.nodeKey, unlockKey);
+  const keyStore = await openKeyStore(paths.nodeKey, unlockKey);
   const keys = await keyStore.loadDataKeys({ create: false });
   const policy = { snapshotIntervalEntries: 5, slowFollowerEntries: 2, segmentBytes: 8192 };
   const rotated = Promise.withResolvers<void>();

@@ -9,9 +9,9 @@ import { tableNames } from "../../packages/swarmd/src/core/store/schema.ts";
 import { type Clock, systemClock } from "../../packages/swarmd/src/shell/base/clock.ts";
 import { silentLogger } from "../../packages/swarmd/src/shell/base/log.ts";
 import { unwrap } from "../../packages/swarmd/src/shell/base/refusal-error.ts";
-import { KeyStore } from "../../packages/swarmd/src/shell/identity/keys/key-store.ts";
 import { loadNodeCredentials } from "../../packages/swarmd/src/shell/identity/node-identity.ts";
 import { statePaths } from "../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";
+import { openKeyStore } from "../../packages/swarmd/src/shell/identity/testing/open-key-store.ts";
 import { readBackup } from "../../packages/swarmd/src/shell/manager/backup/backup-reader.ts";
 import { prepareRestore } from "../../packages/swarmd/src/shell/manager/backup/restore.ts";
 import { LogKeys } from "../../packages/swarmd/src/shell/manager/raft/keys/log-keys.ts";
@@ -63,7 +63,7 @@ test.each(samples)(
   async ({ commit, report }) => {
     const { paths } = await unpack(commit);
     // The log starts at the first entry, so it would hide an unreadable snapshot.
-    const { dataKeys: keys } = await KeyStore.openExisting(paths.nodeKey, undefined);
+    const { dataKeys: keys } = await openKeyStore(paths.nodeKey, undefined);
     const files = keys && new SnapshotFiles(systemWalFiles, paths.snapshots, new LogKeys(keys));
     expect((await files?.load())?.snapshot).toBeDefined();
     await expectAllObjects(paths.root, report);
@@ -142,8 +142,8 @@ test.each(samples)(
     const { path } = await unpack(commit);
     const unlockKey = parseUnlockKey(report.unlockKey);
     const keyFile = join(path, sampleFiles.lockedKey);
-    await expect(KeyStore.openExisting(keyFile, undefined)).rejects.toThrow(/unlock/);
-    expect((await KeyStore.openExisting(keyFile, unlockKey)).dataKeys).toBeDefined();
+    await expect(openKeyStore(keyFile, undefined)).rejects.toThrow(/unlock/);
+    expect((await openKeyStore(keyFile, unlockKey)).dataKeys).toBeDefined();
     const { isLocked, store } = await readBackup(join(path, sampleFiles.lockedBackup), unlockKey);
     expect(isLocked).toBe(true);
     expect(toPlain(store.secrets)).toMatchObject([{ spec: { data: "test data" } }]);

@@ -5,11 +5,9 @@ import { getCodec, services } from "../../../packages/proto/src/index.ts";
 import { bare } from "../../../packages/swarmd/src/core/network/addresses.ts";
 import { EndpointMap } from "../../../packages/swarmd/src/core/network/endpoint-map.ts";
 import { toKnownNeighbors } from "../../../packages/swarmd/src/core/network/kernel-network.ts";
-import {
-  type NetworkPlan,
-  planNetworks,
-} from "../../../packages/swarmd/src/core/network/network-plan.ts";
+import type { NetworkPlan } from "../../../packages/swarmd/src/core/network/network-plan.ts";
 import { RpcClient } from "../../../packages/swarmd/src/shell/grpc/client/client.ts";
+import { planNetworks } from "../../../packages/swarmd/src/testing/endpoint-world.ts";
 import { seededRandom } from "../../../scripts/lib/base/random.ts";
 import { describeError, waitUntil } from "../../../scripts/lib/base/run.ts";
 import { ContainerHosts } from "../../../scripts/lib/hosts/container-hosts.ts";

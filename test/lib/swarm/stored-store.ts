@@ -3,8 +3,8 @@
 import { isEqual } from "../../../packages/swarmd/src/core/lib/equal.ts";
 import { tableNames } from "../../../packages/swarmd/src/core/store/schema.ts";
 import type { ReadView, TableName } from "../../../packages/swarmd/src/core/store/types.ts";
-import { KeyStore } from "../../../packages/swarmd/src/shell/identity/keys/key-store.ts";
 import { statePaths } from "../../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";
+import { openKeyStore } from "../../../packages/swarmd/src/shell/identity/testing/open-key-store.ts";
 import { LogKeys } from "../../../packages/swarmd/src/shell/manager/raft/keys/log-keys.ts";
 import { readStoredState } from "../../../packages/swarmd/src/shell/manager/raft/stored-state.ts";
 import { segmentBytesDefault } from "../../../packages/swarmd/src/shell/manager/raft/wal/wal.ts";
@@ -50,7 +50,7 @@ export async function openStore(
   unlockKey?: Uint8Array,
 ): Promise<ReadView> {
   const { nodeKey, wal, snapshots } = statePaths(stateDirectory);
-  const { dataKeys } = await KeyStore.openExisting(nodeKey, unlockKey);
+  const { dataKeys } = await openKeyStore(nodeKey, unlockKey);
   if (dataKeys === undefined) throw new Error(`${stateDirectory} has no key for a log`);
   return await readStoredState({
     files: systemWalFiles,

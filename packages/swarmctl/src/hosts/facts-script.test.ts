@@ -74,7 +74,6 @@ test.each(plainShells)("%s %s takes odd answers as they are", (...shell) => {
   expect(facts).toMatchObject({
     swarmdVersion: "0.1.0-rc.1",
     freeBytes: 100 * 1024,
-    totalBytes: 1000 * 1024,
     addresses: [{ address: "10.0.0.1", interface: "eth0@if3" }],
     clockMs: undefined,
   });

@@ -44,7 +44,6 @@ bounded() {
 
 report_system() {
   report_file hostname /proc/sys/kernel/hostname
-  report_file kernel /proc/sys/kernel/osrelease
   has uname && report machine "$(uname -m)"
   has getconf && report word-bits "$(getconf LONG_BIT)"
   for file in /etc/os-release /usr/lib/os-release; do

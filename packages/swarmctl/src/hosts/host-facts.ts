@@ -27,7 +27,6 @@ export interface HostFacts {
   readonly architecture?: string | undefined;
   /** For example, `Debian GNU/Linux 12 (bookworm)`. */
   readonly systemName?: string | undefined;
-  readonly kernel?: string | undefined;
   /** The host's time when it responded, with a resolution of one second. */
   readonly clockMs?: number | undefined;
   readonly userId?: number | undefined;
@@ -63,7 +62,6 @@ export interface HostFacts {
   readonly freeBytes?: number | undefined;
   /** The mount point of that file system. */
   readonly mountPoint?: string | undefined;
-  readonly totalBytes?: number | undefined;
   readonly memoryBytes?: number | undefined;
   readonly hasRsync?: boolean | undefined;
   /** Missing programs that overlay networks require. */
@@ -91,7 +89,6 @@ export function readHostFacts(output: string): HostFacts {
     hostname: all("hostname")[0] || undefined,
     architecture: toArchitecture(all("machine")[0], all("word-bits")[0]),
     systemName: readSetting(all("os-release"), "PRETTY_NAME"),
-    kernel: all("kernel")[0] || undefined,
     clockMs: toNumber(all("clock")[0], 1000),
     userId,
     canBeRoot: userId === 0 ? true : toSwitch(all("sudo")[0]),
@@ -164,16 +161,12 @@ function readFailure(line: string | undefined): SwarmdFailure | undefined {
 }
 
 /** Parses a line of `df -P -k`. The file system name may contain spaces. */
-function readDisk(
-  line: string | undefined,
-): Pick<HostFacts, "freeBytes" | "mountPoint" | "totalBytes"> {
-  const [, total, free, mountPoint] =
-    /\s(\d+)\s+\d+\s+(-?\d+)\s+(?:\d+%|-)\s+(.+)$/.exec(line ?? "") ?? [];
+function readDisk(line: string | undefined): Pick<HostFacts, "freeBytes" | "mountPoint"> {
+  const [, free, mountPoint] = /\s\d+\s+\d+\s+(-?\d+)\s+(?:\d+%|-)\s+(.+)$/.exec(line ?? "") ?? [];
   return {
     mountPoint,
     // The value is negative when only the space reserved for root is left.
     freeBytes: free?.startsWith("-") ? 0 : toNumber(free, kibibyte),
-    totalBytes: toNumber(total, kibibyte),
   };
 }
 

@@ -10,7 +10,6 @@ import { reportProblems } from "./report-problems.ts";
 export interface StackFiles {
   readonly compose: Compose;
   readonly loaded: LoadedProject;
-  readonly problems: InstanceType<Compose["Problems"]>;
 }
 
 /** Reports every problem in the files, then throws CliError if they are unusable. */
@@ -38,7 +37,7 @@ export async function loadStackFiles(
   reportProblems(context, problems, { isStrict: flags.strict });
   // If loading failed, `reportProblems` has already thrown.
   if (loaded === undefined) throw new Error("no project was loaded, but no problem was reported");
-  return { compose, loaded, problems };
+  return { compose, loaded };
 }
 
 async function carryOut<T>(

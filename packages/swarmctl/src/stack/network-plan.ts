@@ -74,7 +74,7 @@ function listWanted({ networks, services }: Stack): readonly StackNetwork[] {
  * Returns the Compose keys in which a network differs from a spec. A network that the stack does not own may have
  * additional settings.
  */
-export function findNetworkChanges(
+function findNetworkChanges(
   network: Network,
   spec: NetworkSpec,
   isOwn: boolean,

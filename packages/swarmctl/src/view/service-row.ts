@@ -42,7 +42,7 @@ export function toServiceRow(
     ownerId: ownerIdOf(spec) ?? "",
     latestRunId,
     mode: toMode(spec),
-    image: imageOf(spec),
+    image: formatRelease(spec.task.container?.image ?? ""),
     health: findHealth(service, counts, slots),
     counts,
     ports: (endpoint?.ports ?? []).map(
@@ -67,10 +67,6 @@ function toMode(spec: ServiceSpec): ServiceSummary["mode"] {
   if (isCronJob(spec)) return "cron";
   const mode = isGlobal(spec) ? "global" : "replicated";
   return isJob(spec) ? `${mode}-job` : mode;
-}
-
-function imageOf(spec: ServiceSpec | undefined): string {
-  return formatRelease(spec?.task.container?.image ?? "");
 }
 
 function toCounts({ replicated, replicatedJob }: ServiceSpec, slots: SlotCounts): ServiceCounts {
@@ -121,7 +117,6 @@ function toRollout(
     message,
     updated: running - outdated,
     outdated,
-    previousImage: imageOf(service.previousSpec),
     startedAt: toMs(startedAt),
     completedAt: toMs(completedAt),
   };

@@ -21,7 +21,7 @@ const settledMs = 60_000;
 const scheduleDelayMsMin = 60_000;
 
 /** Worst first. An `unstable` slot runs after recent crashes. The task of a `dead` one has failed and is not replaced. */
-export const troubles = ["failing", "unstable", "dead"] as const;
+const troubles = ["failing", "unstable", "dead"] as const;
 
 type Condition = (typeof troubles)[number] | "starting" | "completed" | "ready" | "idle";
 

@@ -79,7 +79,6 @@ export interface RolloutSummary {
   /** Running tasks of the current version, and of earlier ones. */
   readonly updated: number;
   readonly outdated: number;
-  readonly previousImage: string;
   readonly startedAt: number;
   readonly completedAt: number;
 }

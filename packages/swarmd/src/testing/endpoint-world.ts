@@ -8,6 +8,12 @@ import type {
   EndpointsMessage,
 } from "@swarmkit/proto/types";
 import { EndpointMap } from "../core/network/endpoint-map.ts";
+import {
+  addressesOf,
+  type NetworkPlan,
+  planNetwork,
+  sortById,
+} from "../core/network/network-plan.ts";
 
 /** Network `x1` with addresses from 10.0.1.0/24. */
 export function aCarriedNetwork(init: DeepPartial<CarriedNetwork> = {}): CarriedNetwork {
@@ -44,4 +50,11 @@ export function aMapOf(message: DeepPartial<EndpointsMessage>): EndpointMap {
   const map = new EndpointMap();
   map.take(getCodec("EndpointsMessage").create({ isComplete: true, ...message }));
   return map;
+}
+
+/** Plans a node's networks, sorted by ID. Networks in which the node has no endpoint yet are omitted. */
+export function planNetworks(map: EndpointMap, nodeId: string): readonly NetworkPlan[] {
+  return sortById([...map.networks.values()]).flatMap(
+    (network) => planNetwork(map, { network, nodeId, toAddresses: addressesOf(network) }) ?? [],
+  );
 }

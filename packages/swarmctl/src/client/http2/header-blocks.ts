@@ -9,7 +9,6 @@ const blockBytesMax = 64 * 1024;
 const framesMax = 64;
 
 export interface ReceivedHeaders {
-  readonly streamId: number;
   readonly headers: Headers;
   /** Whether the headers end the stream. */
   readonly isLast: boolean;
@@ -42,7 +41,7 @@ export class HeaderBlocks {
     this.#open = isWhole ? undefined : open;
     if (!isWhole) return undefined;
     const isLast = (open.first.flags & flags.endStream) !== 0;
-    return { streamId: frame.streamId, headers: this.#decode(open.parts), isLast };
+    return { headers: this.#decode(open.parts), isLast };
   }
 
   #decode(parts: readonly Buffer[]): Headers {

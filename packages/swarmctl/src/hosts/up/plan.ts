@@ -47,7 +47,7 @@ export interface PlanInput {
 }
 
 /** The node label for a host's zone. Services can be spread across its values. */
-export const zoneLabel = "zone";
+const zoneLabel = "zone";
 
 export function planUp({ hosts, nodes, managerCount, context }: PlanInput): UpPlan {
   const swarmId = context?.swarmId ?? findSwarmId(hosts);

@@ -24,7 +24,7 @@ import type { ReadView } from "../store/types.ts";
 /** All routes go to a node in one message, which this keeps below gRPC's 4 MiB. */
 export const routesMax = 5000;
 /** The same message has the options and the users of every route. */
-export const optionCharactersMax: number = 512 * 1024;
+const optionCharactersMax: number = 512 * 1024;
 
 /** `before` is undefined for a new service. */
 export function withRoutes(

@@ -61,7 +61,7 @@ export function readLabels(filters: Filters, key = "label"): Readonly<Record<str
   return Object.fromEntries((filters.get(key) ?? []).map(splitLabel));
 }
 
-export function splitLabel(text: string): readonly [key: string, value: string] {
+function splitLabel(text: string): readonly [key: string, value: string] {
   const at = text.indexOf("=");
   return at === -1 ? [text, ""] : [text.slice(0, at), text.slice(at + 1)];
 }

@@ -1,7 +1,7 @@
 import type { EndpointsMessage } from "@swarmkit/proto/types";
 
 /** Maximum number of endpoints, and of services, per message. Keeps messages far below the size limit. */
-export const recordsMax = 5000;
+const recordsMax = 5000;
 
 /** Splits a message of any size into a sequence of bounded parts. */
 export function splitMessage(message: EndpointsMessage): readonly EndpointsMessage[] {

@@ -162,10 +162,6 @@ export class GossipMember {
     return this.networks.peers.size > 0;
   }
 
-  get hasBroadcasts(): boolean {
-    return this.#broadcasts.size > 0;
-  }
-
   nextDeadline(): Millis {
     const timers = [...this.#timers].flatMap(([name, at]) =>
       name === "gossip" && !this.#hasAnyBroadcasts() ? [] : [at],

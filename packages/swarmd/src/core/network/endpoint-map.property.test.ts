@@ -2,12 +2,12 @@
 import { getCodec } from "@swarmkit/proto";
 import type { CarriedEndpoint, CarriedService, EndpointsMessage } from "@swarmkit/proto/types";
 import { expect, test } from "vitest";
+import { planNetworks } from "../../testing/endpoint-world.ts";
 import { createPrng, type Prng } from "../lib/prng.ts";
 import { bare } from "./addresses.ts";
 import { EndpointMap } from "./endpoint-map.ts";
 import { listKnownNames } from "./known-names.ts";
 import { Names } from "./names.ts";
-import { planNetworks } from "./network-plan.ts";
 import { NetworkPlanner } from "./network-planner.ts";
 
 const seeds = [...Array(40).keys()];

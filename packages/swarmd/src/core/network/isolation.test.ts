@@ -7,12 +7,12 @@ import {
   aMapOf,
   aNodePlace,
   aTaskPlace,
+  planNetworks,
 } from "../../testing/endpoint-world.ts";
 import { createGatewayWorld } from "../../testing/gateway-world.ts";
 import { findGateway, findGatewayNetwork, isIsolatedNetwork } from "../store/gateway.ts";
 import { isolationScript } from "./isolation-rules.ts";
 import { Names } from "./names.ts";
-import { planNetworks } from "./network-plan.ts";
 
 /** `web` and `api` share the network `web_default`, which DNS searches after the gateway's. */
 function aMap(isolated: boolean) {

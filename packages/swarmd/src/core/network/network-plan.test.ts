@@ -5,8 +5,9 @@ import {
   aMapOf,
   aNodePlace,
   aTaskPlace,
+  planNetworks,
 } from "../../testing/endpoint-world.ts";
-import { chooseEngineRange, planNetworks, withoutForeign } from "./network-plan.ts";
+import { chooseEngineRange, withoutForeign } from "./network-plan.ts";
 
 const own = aNodePlace("n1", "10.0.1.2/24");
 const other = aNodePlace("n2", "10.0.1.3/24", "192.0.2.2");

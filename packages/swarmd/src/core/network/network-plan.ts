@@ -88,13 +88,6 @@ export interface EndpointAddresses {
   readonly neighbors: readonly Neighbor[];
 }
 
-/** Plans a node's networks, sorted by ID. Networks in which the node has no endpoint yet are omitted. */
-export function planNetworks(map: EndpointMap, nodeId: string): readonly NetworkPlan[] {
-  return sortById([...map.networks.values()]).flatMap(
-    (network) => planNetwork(map, { network, nodeId, toAddresses: addressesOf(network) }) ?? [],
-  );
-}
-
 export interface PlannedNetwork {
   readonly network: CarriedNetwork;
   readonly nodeId: string;

@@ -4,7 +4,7 @@ import { closeSync, createReadStream, openSync, readSync } from "node:fs";
 import { buffer } from "node:stream/consumers";
 
 /** The limit for certificates, keys and the settings of other programs. */
-export const hostFileBytesMax: number = 16 * 2 ** 20;
+const hostFileBytesMax: number = 16 * 2 ** 20;
 
 export class FileTooLarge extends Error {
   constructor(bytesMax: number) {

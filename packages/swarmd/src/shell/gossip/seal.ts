@@ -6,7 +6,7 @@ const version = 1;
 const nonceBytes = 12;
 const tagBytes = 16;
 /** The number of bytes that encryption adds to a packet. */
-export const sealBytes: number = 1 + nonceBytes + tagBytes;
+const sealBytes: number = 1 + nonceBytes + tagBytes;
 
 /** A TCP message starts with this type and its length, both of which are authenticated. */
 const streamType = 10;

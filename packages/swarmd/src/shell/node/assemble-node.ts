@@ -60,7 +60,6 @@ export interface NodeParts {
   readonly storagePlugins: StoragePlugins;
   readonly security: SecurityConfig;
   readonly keeper: IdentityKeeper;
-  readonly remotes: Remotes;
   readonly route: ManagerRoute;
   readonly renewer: CertificateRenewer;
   readonly updates: SessionUpdates;
@@ -111,7 +110,7 @@ export async function assembleNode(options: AssemblyOptions): Promise<NodeParts>
   const updates = new SessionUpdates({ security, keeper, renewer, remotes, log });
   const parts = { route, renewer, storagePlugins, updates };
   const supervisor = createSupervisor(options, parts);
-  return { ...parts, paths, security, executor, keeper, remotes, removal, supervisor };
+  return { ...parts, paths, security, executor, keeper, removal, supervisor };
 }
 
 function createSupervisor(

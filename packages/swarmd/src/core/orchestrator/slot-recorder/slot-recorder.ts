@@ -18,7 +18,7 @@ import { findDataNode, recordDataNode } from "../../store/slot-data.ts";
 import type { Batch, Commit, StoreEvent } from "../../store/types.ts";
 
 /** A removed service's volumes stay on their nodes, and so do its records, up to this number. */
-export const unusedRecordsMax = 10_000;
+const unusedRecordsMax = 10_000;
 
 export class SlotRecorder implements Component {
   readonly name = "slot-recorder";

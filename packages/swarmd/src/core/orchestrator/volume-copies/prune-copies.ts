@@ -7,7 +7,7 @@ import { listRecords } from "../../store/records.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
 
 /** A removed host may rejoin with its data, so its records are kept, up to this number. */
-export const lostCopiesMax = 10_000;
+const lostCopiesMax = 10_000;
 
 /** Returns the names of all volumes. */
 export function pruneAllCopies(store: Batch): ReadonlySet<string> {

@@ -3,6 +3,7 @@ import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { makeTempDir } from "../../manager/raft/testing/temp-dir.ts";
+import { openKeyStore } from "../testing/open-key-store.ts";
 import { parseKeyFile } from "./key-file.ts";
 import { KeyStore } from "./key-store.ts";
 
@@ -39,7 +40,7 @@ const hexOf = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? []
 
 /** What the file says, as another process would find it. */
 async function reopened(withKey?: Uint8Array): Promise<KeyStore> {
-  return KeyStore.openExisting(path, withKey);
+  return openKeyStore(path, withKey);
 }
 
 describe("keys in clear", () => {
@@ -71,9 +72,6 @@ describe("keys in clear", () => {
     await expect(store.loadDataKeys({ create: false })).rejects.toMatchObject({
       code: "key-file-invalid",
       message: expect.stringContaining("no raft-dek header"),
-    });
-    await expect(KeyStore.openExisting(`${path}x`)).rejects.toMatchObject({
-      code: "key-file-invalid",
     });
     expect(await KeyStore.open(`${path}x`)).toBeUndefined();
   });

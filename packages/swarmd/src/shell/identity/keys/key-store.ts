@@ -36,13 +36,6 @@ export class KeyStore {
     return new KeyStore(path, decodeNodeKeys(keyFile, unlockKey, path));
   }
 
-  /** Like `open`, but rejects with `key-file-invalid` if the file does not exist. */
-  static async openExisting(path: string, unlockKey?: Uint8Array | undefined): Promise<KeyStore> {
-    const store = await KeyStore.open(path, unlockKey);
-    if (store === undefined) throw withoutDataKey(path, "it does not exist");
-    return store;
-  }
-
   /** Writes a new key file for a new private key, replacing any existing file. */
   static async create(
     path: string,
@@ -87,7 +80,7 @@ export class KeyStore {
   async loadDataKeys(options: { readonly create: boolean }): Promise<DataKeys> {
     const { dataKeys } = this.#keys;
     if (dataKeys !== undefined) return dataKeys;
-    if (!options.create) throw withoutDataKey(this.#path, "it has no raft-dek header");
+    if (!options.create) throw withoutDataKey(this.#path);
     const created: DataKeys = { current: drawKey() };
     await this.#change((keys) => ({ ...keys, dataKeys: created }));
     return created;
@@ -147,10 +140,10 @@ function drawKey(): Uint8Array {
   return new Uint8Array(randomBytes(dataKeyBytes));
 }
 
-function withoutDataKey(path: string, what: string): SwarmdError {
+function withoutDataKey(path: string): SwarmdError {
   return new SwarmdError(
     "key-file-invalid",
-    `the key file ${path} has no key for the Raft log: ${what}; restore it from a backup, ` +
+    `the key file ${path} has no key for the Raft log: it has no raft-dek header; restore it from a backup, ` +
       "or remove the node from the swarm and rejoin it with an empty state directory",
   );
 }

@@ -16,9 +16,9 @@ import { formatId, idEntropyBytes } from "../../../core/lib/ids.ts";
 import { createCluster } from "../../../core/model/new-cluster.ts";
 import { silentLogger } from "../../base/log.ts";
 import { bootstrapSwarm } from "../../identity/bootstrap.ts";
-import { KeyStore } from "../../identity/keys/key-store.ts";
 import { loadNodeCredentials } from "../../identity/node-identity.ts";
 import { openStateDir, type StateDir } from "../../identity/state-dir/state-dir.ts";
+import { openKeyStore } from "../../identity/testing/open-key-store.ts";
 import { LogKeys } from "../raft/keys/log-keys.ts";
 import { openRaftLog, type RaftLog } from "../raft/raft-log.ts";
 import { readStoredState } from "../raft/stored-state.ts";
@@ -84,7 +84,7 @@ async function writeFile(file: string, store: StoreSnapshot, key?: Uint8Array): 
 const directories = () => ({ wal: state.paths.wal, snapshots: state.paths.snapshots });
 
 async function openLog(key?: Uint8Array): Promise<RaftLog> {
-  const store = await KeyStore.openExisting(state.paths.nodeKey, key);
+  const store = await openKeyStore(state.paths.nodeKey, key);
   return await openRaftLog({
     files: systemWalFiles,
     directories: directories(),
@@ -97,7 +97,7 @@ async function openLog(key?: Uint8Array): Promise<RaftLog> {
 }
 
 async function readCluster(): Promise<Cluster | undefined> {
-  const store = await KeyStore.openExisting(state.paths.nodeKey);
+  const store = await openKeyStore(state.paths.nodeKey);
   const keys = new LogKeys(await store.loadDataKeys({ create: false }));
   const where = { files: systemWalFiles, directories: directories(), segmentBytes };
   const view = await readStoredState({ ...where, keys });

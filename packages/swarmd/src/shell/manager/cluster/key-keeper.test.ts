@@ -7,6 +7,7 @@ import { managerKeySubsystem } from "../../../core/model/unlock-key.ts";
 import { aCluster } from "../../../testing/builders.ts";
 import { type Logger, silentLogger } from "../../base/log.ts";
 import { KeyStore } from "../../identity/keys/key-store.ts";
+import { openKeyStore } from "../../identity/testing/open-key-store.ts";
 import { makeTempDir } from "../raft/testing/temp-dir.ts";
 import { KeyKeeper } from "./key-keeper.ts";
 
@@ -75,7 +76,7 @@ test("locking encrypts the key file, and replaces what was on disk in clear", as
   expect(keys.unlockKey).toEqual({ key, version: 9 });
   expect(rotations).toEqual([keys.dataKeys?.pending]);
   expect(renewals).toHaveLength(1);
-  const onDisk = await KeyStore.openExisting(path, key);
+  const onDisk = await openKeyStore(path, key);
   expect(onDisk.dataKeys).toEqual({ current: first, pending: rotations[0] });
   await keeper.keyRotated();
   await keeper.settled();
@@ -93,7 +94,7 @@ test("another key and unlocking rewrite the file only", async () => {
     expect(keys.unlockKey).toEqual({ key: unlockKey, version });
   }
   expect([rotations, renewals]).toEqual([[], []]);
-  expect((await KeyStore.openExisting(path)).dataKeys).toEqual(keys.dataKeys);
+  expect((await openKeyStore(path)).dataKeys).toEqual(keys.dataKeys);
 });
 
 test("the newest of several clusters counts, also when they come at once", async () => {
@@ -119,7 +120,7 @@ test("a rotation that was asked for before a restart begins with the log", async
   await first.keeper.settled();
   // The process ended before the log was told.
   expect([first.rotations, first.keys.needsRotation]).toEqual([[], true]);
-  const second = await makeKeeper(await KeyStore.openExisting(path, key));
+  const second = await makeKeeper(await openKeyStore(path, key));
   start(second);
   await second.keeper.settled();
   expect(second.rotations).toEqual([second.keys.dataKeys?.pending]);
@@ -163,5 +164,5 @@ test("a file that cannot be written is told, and the next cluster tries again", 
   mkdirSync(directory.path);
   keeper.handleCluster(lockedBy(key, 6));
   await keeper.settled();
-  expect((await KeyStore.openExisting(path, key)).unlockKey.version).toBe(6);
+  expect((await openKeyStore(path, key)).unlockKey.version).toBe(6);
 });

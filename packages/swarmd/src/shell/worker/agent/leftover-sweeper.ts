@@ -11,7 +11,7 @@ import type { DispatcherConnection } from "./dispatcher-connection.ts";
 
 /** Milliseconds between scans, with and without tasks of other nodes on the host. */
 export const lookIntervalMs: Millis = 10_000;
-export const idleLookIntervalMs: Millis = 60_000;
+const idleLookIntervalMs: Millis = 60_000;
 /** The manager's limit on tasks per request. */
 const questionTasksMax = 1000;
 

@@ -215,8 +215,8 @@ export class Engine {
   }
 
   /** Creates a network unless the name is in use. Concurrent requests can create duplicates. */
-  async createNetwork(options: Docker.NetworkCreateOptions, signal?: AbortSignal): Promise<void> {
-    await this.#api.find({ signal, tolerated: [409] }, (abortSignal) =>
+  async createNetwork(options: Docker.NetworkCreateOptions): Promise<void> {
+    await this.#api.find({ tolerated: [409] }, (abortSignal) =>
       this.#api.short.createNetwork({ ...options, abortSignal }),
     );
   }

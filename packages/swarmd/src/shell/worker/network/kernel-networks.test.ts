@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
-import { planNetworks } from "../../../core/network/network-plan.ts";
 import {
   aCarriedNetwork,
   aCarriedService,
   aMapOf,
   aNodePlace,
   aTaskPlace,
+  planNetworks,
 } from "../../../testing/endpoint-world.ts";
 import type { WantedNetworks } from "./kernel-networks.ts";
 import { FakeHost } from "./testing/fake-host.ts";

@@ -1,7 +1,11 @@
 import type { CarriedEndpoint, CarriedNetwork } from "@swarmkit/proto/types";
 import { expect, test } from "vitest";
-import { planNetworks } from "../../../core/network/network-plan.ts";
-import { aCarriedNetwork, aMapOf, aNodePlace } from "../../../testing/endpoint-world.ts";
+import {
+  aCarriedNetwork,
+  aMapOf,
+  aNodePlace,
+  planNetworks,
+} from "../../../testing/endpoint-world.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
 import { waitForNetwork } from "./wait-for-network.ts";
 

@@ -73,7 +73,7 @@ export function canHoldTasks(
 }
 
 /** Whether systemd manages this host, and therefore the root cgroups. */
-export function hasSystemd(): boolean {
+function hasSystemd(): boolean {
   return existsSync("/run/systemd/system");
 }
 
