@@ -45,15 +45,15 @@ export function formatTable(given: Table, widthMax: number = Infinity): string {
   let narrower = table;
   const leaveOutSpares = (table.spares ?? []).map((name) => (from: Table) => leaveOut(from, name));
   for (const step of [shortenCells, ...leaveOutSpares]) {
-    if (isWithin(lines, widthMax)) return join(lines);
+    if (isWithin(lines, widthMax)) return joinLines(lines);
     narrower = step(narrower);
     lines = toLines(narrower);
   }
   const errorIndex = table.columns.indexOf("Error");
-  if (errorIndex === -1 || isWithin(lines, widthMax)) return join(lines);
+  if (errorIndex === -1 || isWithin(lines, widthMax)) return joinLines(lines);
   const errors = ["", "", ...table.rows.map((row) => toPrintable(row[errorIndex] ?? ""))];
   const others = toLines(leaveOut(narrower, "Error"));
-  return join(
+  return joinLines(
     others.flatMap((line, index) => (errors[index] ? [line, `  ${errors[index]}`] : line)),
   );
 }
@@ -74,7 +74,7 @@ export function isWithin(lines: readonly string[], widthMax: number): boolean {
   return lines.every((line) => countCharacters(line) <= widthMax);
 }
 
-function join(lines: readonly string[]): string {
+export function joinLines(lines: readonly string[]): string {
   return lines.map((line) => `${line}\n`).join("");
 }
 

@@ -11,7 +11,7 @@ import {
   type TemplateValue,
 } from "@swarmkit/spec/template";
 import { toPrintable, toPrintableLines } from "../printable.ts";
-import { alignCells, isWithin, shortenId, type TableLayout } from "../table.ts";
+import { alignCells, isWithin, joinLines, shortenId, type TableLayout } from "../table.ts";
 import type { Row, Rows } from "./row.ts";
 
 export interface RowsOptions {
@@ -37,13 +37,13 @@ export function formatRows(
   const dots = rows.map((row) => toDot(row, clean));
   const texts = parseEach(dots, format.value);
   if (!texts.ok) return texts;
-  if (!isTable) return parsed(texts.value.map((text) => `${text}\n`).join(""));
+  if (!isTable) return parsed(joinLines(texts.value));
   const heading = formatHeading(template, headings);
   const lines = align([...heading, ...texts.value], layout);
-  if (isWithin(lines, widthMax)) return parsed(join(lines));
+  if (isWithin(lines, widthMax)) return parsed(joinLines(lines));
   const shorter = parseEach(dots.map(withShortId), format.value);
   if (!shorter.ok) return shorter;
-  return parsed(join(align([...heading, ...shorter.value], narrowLayout)));
+  return parsed(joinLines(align([...heading, ...shorter.value], narrowLayout)));
 }
 
 /** Omits the header if the template fails on the headings, for example because it compares numbers. */
@@ -81,8 +81,4 @@ function align(texts: readonly string[], cells: TableLayout): readonly string[] 
     lines.map((line) => line.split("\t")),
     cells,
   );
-}
-
-function join(lines: readonly string[]): string {
-  return lines.map((line) => `${line}\n`).join("");
 }

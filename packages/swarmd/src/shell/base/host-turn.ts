@@ -1,7 +1,7 @@
-import { createConnection, createServer, type Server, type Socket } from "node:net";
+import { createConnection, createServer, type Socket } from "node:net";
 import { addAbortSignal } from "node:stream";
 import type { Millis } from "../../core/lib/time.ts";
-import { listen } from "./listen.ts";
+import { listen, trackConnections } from "./listen.ts";
 
 /** A process that holds the lock this long is assumed to be suspended or not to be swarmd. */
 const turnMsMax: Millis = 30_000;
@@ -35,18 +35,13 @@ export interface Turn {
 export async function takeTurn(name: string, signal: AbortSignal): Promise<Turn | undefined> {
   const path = `\0swarmd-${name}`;
   for (let attempt = 0; attempt < attemptsMax && !signal.aborted; attempt++) {
-    const server = createServer();
-    const waiting = collectWaiting(server);
+    const server = createServer(keepWaiter);
+    const end = trackConnections(server);
     try {
       await listen(server, { path });
       // The lock must not keep the process alive.
       server.unref();
-      return {
-        end: () => {
-          server.close();
-          for (const socket of waiting) socket.destroy();
-        },
-      };
+      return { end };
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "EADDRINUSE") return undefined;
     }
@@ -55,18 +50,11 @@ export async function takeTurn(name: string, signal: AbortSignal): Promise<Turn 
   return undefined;
 }
 
-/** Tracks the waiters, which stay connected until the lock is released. */
-function collectWaiting(server: Server): ReadonlySet<Socket> {
-  const waiting = new Set<Socket>();
-  server.on("connection", (socket) => {
-    waiting.add(socket);
-    // The waiter gave up.
-    socket.on("error", () => undefined);
-    socket.on("close", () => waiting.delete(socket));
-    socket.resume();
-    socket.unref();
-  });
-  return waiting;
+/** A waiter stays connected until the lock is released, or until it gives up. */
+function keepWaiter(socket: Socket): void {
+  socket.on("error", () => undefined);
+  socket.resume();
+  socket.unref();
 }
 
 async function untilEnded(path: string, signal: AbortSignal): Promise<void> {

@@ -7,6 +7,7 @@ import type { CertificateDetails } from "../../core/ca/expired-certificate.ts";
 import type { CertificateFacts } from "../../core/ca/renewal.ts";
 import type { UnlockKey } from "../../core/model/unlock-key.ts";
 import { atomicWrite, readFileIfAny, syncDirectory } from "../base/atomic-file.ts";
+import { toText } from "../base/bytes-to-text.ts";
 import { SwarmdError } from "../base/errors.ts";
 import { isIssuedUnder, splitPem } from "../tls/certificate-chain.ts";
 import { readSubject } from "../tls/certificate-fields.ts";
@@ -204,10 +205,6 @@ function belongsToKey(certificatePem: string, keyPem: string): boolean {
   } catch {
     return false;
   }
-}
-
-function toText(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString("utf8");
 }
 
 function parse(pem: string, path: string): X509Certificate {

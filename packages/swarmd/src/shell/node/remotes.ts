@@ -1,4 +1,6 @@
 // The managers known to this node, stored in `state.json` in SwarmKit's format.
+
+import { isDeepStrictEqual } from "node:util";
 import type { Peer, WeightedPeer } from "@swarmkit/proto/types";
 import type { Prng } from "../../core/lib/prng.ts";
 import { isUnspecifiedHost, parseHostPort } from "../base/address.ts";
@@ -84,7 +86,7 @@ export class Remotes {
     const dialable = peers.filter(({ addr }) => isDialable(addr));
     if (dialable.length === 0) return;
     const next = new Map(dialable.slice(0, peersMax).map(({ nodeId, addr }) => [nodeId, addr]));
-    if (isSame(this.#addresses, next) && !this.#isUnsaved) return;
+    if (isDeepStrictEqual(this.#addresses, next) && !this.#isUnsaved) return;
     this.#isUnsaved = false;
     this.#addresses = next;
     const stored = [...next].sort(([left], [right]) => (left < right ? -1 : 1));
@@ -127,8 +129,4 @@ function parse(text: string, path: string): readonly StoredPeer[] {
       },
     );
   }
-}
-
-function isSame(left: ReadonlyMap<string, string>, right: ReadonlyMap<string, string>): boolean {
-  return left.size === right.size && [...left].every(([id, address]) => right.get(id) === address);
 }

@@ -1,4 +1,5 @@
 // The subset of MessagePack that Docker's gossip uses. It does not distinguish strings from byte arrays.
+import { fromBytes, toBytes } from "../../lib/byte-text.ts";
 
 export type Packed = number | boolean | null | Uint8Array | readonly Packed[] | PackedMap;
 export type PackedMap = { readonly [key: string]: Packed };
@@ -119,7 +120,7 @@ export class PackedReader {
     const entries: [string, Packed][] = [];
     for (let count = 0; count < length; count += 1) {
       const key = this.#read(depth + 1);
-      const name = key instanceof Uint8Array ? toText(key) : "";
+      const name = key instanceof Uint8Array ? fromBytes(key) : "";
       entries.push([name, this.#read(depth + 1)]);
     }
     return Object.fromEntries(entries);
@@ -142,7 +143,7 @@ export class PackedRecord {
   }
 
   text(name: string): string {
-    return toText(this.bytes(name));
+    return fromBytes(this.bytes(name));
   }
 
   bytes(name: string): Uint8Array {
@@ -175,13 +176,13 @@ export function packRecord(
   record: Readonly<Record<string, number | boolean | string | Uint8Array>>,
 ): Uint8Array {
   const entries = Object.entries(record);
-  const parts = entries.flatMap(([key, value]) => [...packBytes(fromText(key)), ...pack(value)]);
+  const parts = entries.flatMap(([key, value]) => [...packBytes(toBytes(key)), ...pack(value)]);
   return joinBytes([Uint8Array.of(0x80 | entries.length), ...parts]);
 }
 
 function pack(value: number | boolean | string | Uint8Array): readonly Uint8Array[] {
   if (typeof value === "boolean") return [Uint8Array.of(value ? 0xc3 : 0xc2)];
-  if (typeof value === "string") return packBytes(fromText(value));
+  if (typeof value === "string") return packBytes(toBytes(value));
   if (typeof value !== "number") return packBytes(value);
   return [value < 0x80 ? Uint8Array.of(value) : withNumber(0xce, value)];
 }
@@ -196,15 +197,6 @@ function withNumber(type: number, value: number): Uint8Array {
   packed[0] = type;
   new DataView(packed.buffer).setUint32(1, value);
   return packed;
-}
-
-/** Names are ASCII. Any other bytes survive a round trip unchanged. */
-function toText(bytes: Uint8Array): string {
-  return String.fromCharCode(...bytes);
-}
-
-function fromText(text: string): Uint8Array {
-  return Uint8Array.from(text, (character) => character.charCodeAt(0));
 }
 
 export function joinBytes(parts: readonly Uint8Array[]): Uint8Array {

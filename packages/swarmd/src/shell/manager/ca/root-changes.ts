@@ -9,6 +9,7 @@ import type { AuthorityDemand, RootPlan } from "../../../core/control/root-chang
 import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { normalizePem } from "../../../core/model/pem.ts";
+import { toText } from "../../base/bytes-to-text.ts";
 import type { Logger } from "../../base/log.ts";
 import { exportKey } from "../../tls/export-key.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
@@ -106,8 +107,4 @@ export class RootChanges {
 function refuseDemand({ whose }: AuthorityDemand): Outcome<never> {
   const message = `there must be at least one valid, reachable external CA corresponding to the ${whose} CA certificate`;
   return refuse("invalid-argument", message);
-}
-
-function toText(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString("utf8");
 }

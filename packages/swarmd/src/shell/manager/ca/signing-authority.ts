@@ -6,6 +6,7 @@ import { toCertificateRole } from "../../../core/ca/certificates.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { signingUrlsOf } from "../../../core/model/external-authorities.ts";
 import { signingRootOf } from "../../../core/model/root-certificate.ts";
+import { toText } from "../../base/bytes-to-text.ts";
 import { isIssuedUnder } from "../../tls/certificate-chain.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
 import { type Authority, issueLeaf, rootCommonName } from "../../tls/x509.ts";
@@ -91,8 +92,4 @@ export class SigningAuthority {
     const others = toText(rootRotation?.crossSignedCaCert ?? new Uint8Array());
     return Buffer.from(`${leafPem.trimEnd()}\n${others}`);
   }
-}
-
-function toText(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString("utf8");
 }

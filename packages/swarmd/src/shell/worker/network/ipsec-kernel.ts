@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { EncryptionKey } from "@swarmkit/proto/types";
 import {
   type IpsecPlan,
@@ -32,7 +33,7 @@ export class IpsecKernel {
     }
     const last = this.#last;
     const rules = plan === undefined ? removeIpsecRules : ipsecRules(plan);
-    if (last !== undefined && rules === this.#lastRules && isSame(last, lines)) return;
+    if (last !== undefined && rules === this.#lastRules && isDeepStrictEqual(last, lines)) return;
     this.#last = undefined;
     // Install the rules first, so that no unencrypted traffic leaves in the meantime.
     if (last === undefined || rules !== this.#lastRules) await changeRules(rules);
@@ -73,8 +74,4 @@ export async function findWhyNoIpsec(): Promise<string | undefined> {
 function toCommand(what: string, how: string): string {
   const verb = what.startsWith("policy") ? " update " : " add ";
   return `xfrm ${what.replace(" ", verb)} ${how}`;
-}
-
-function isSame(left: ReadonlyMap<string, string>, right: ReadonlyMap<string, string>): boolean {
-  return left.size === right.size && [...left].every(([what, how]) => right.get(what) === how);
 }
