@@ -99,6 +99,24 @@ export function* readFields(message: Uint8Array): Generator<WireField> {
   }
 }
 
+/**
+ * Reads a message whose fields are numbered from 1, with one reader for each. An absent field is undefined, and an
+ * unknown field is an error that names `what`.
+ */
+export function readMessage<const Values extends readonly unknown[]>(
+  message: Uint8Array,
+  what: string,
+  readers: { readonly [Index in keyof Values]: (field: WireField) => Values[Index] },
+): Partial<Values> {
+  const values: unknown[] = [];
+  for (const field of readFields(message)) {
+    const read = readers[field.field - 1];
+    if (read === undefined) throw new WireError(`unknown field ${field.field} in ${what}`);
+    values[field.field - 1] = read(field);
+  }
+  return values as unknown as Partial<Values>;
+}
+
 /** Returns the field as a safe integer. */
 export function toNumber(field: WireField): number {
   if (field.bytes !== undefined) throw new WireError(`field ${field.field} is not a number`);

@@ -6,7 +6,7 @@
 import { xsalsa20poly1305 } from "@noble/ciphers/salsa.js";
 import { drawBytes } from "../../base/draw-bytes.ts";
 import { SwarmdError } from "../../base/errors.ts";
-import { readFields, toBytes, toNumber, WireError, WireWriter } from "../../base/wire.ts";
+import { readMessage, toBytes, toNumber, WireError, WireWriter } from "../../base/wire.ts";
 
 /** Length of a data encryption key. */
 export const dataKeyBytes = 32;
@@ -78,15 +78,12 @@ export interface SealedRecord {
 
 /** Parses a record. Throws a WireError. */
 export function parseSealed(sealed: Uint8Array): SealedRecord {
-  let algorithm = 0;
-  let data: Uint8Array = new Uint8Array();
-  let nonce: Uint8Array = new Uint8Array();
-  for (const field of readFields(sealed)) {
-    if (field.field === 1) algorithm = toNumber(field);
-    else if (field.field === 2) data = toBytes(field);
-    else if (field.field === 3) nonce = toBytes(field);
-    else throw new WireError(`unknown field ${field.field} in an encrypted record`);
-  }
+  const readers = [toNumber, toBytes, toBytes] as const;
+  const [algorithm = 0, data = new Uint8Array(), nonce = new Uint8Array()] = readMessage(
+    sealed,
+    "an encrypted record",
+    readers,
+  );
   return { algorithm, data, nonce };
 }
 

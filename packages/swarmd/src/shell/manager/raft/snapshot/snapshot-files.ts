@@ -7,10 +7,11 @@ import type { Snapshot, SnapshotMetadata } from "@swarmkit/raft";
 import { toDiskError } from "../../../base/disk-error.ts";
 import { SwarmdError } from "../../../base/errors.ts";
 import type { Logger } from "../../../base/log.ts";
-import { readFields, toBytes, toNumber, WireError, WireWriter } from "../../../base/wire.ts";
+import type { WireField } from "../../../base/wire.ts";
+import { readMessage, toBytes, toNumber, WireError, WireWriter } from "../../../base/wire.ts";
 import type { LogKeys } from "../keys/log-keys.ts";
 import { crc32cInSlices } from "../keys/sliced-encryption.ts";
-import { decodeConfState, encodeConfState } from "../wal/log-codec.ts";
+import { encodeConfState, toConfState } from "../wal/log-codec.ts";
 import type { WalFiles } from "../wal/wal-files.ts";
 import { formatNumberPair } from "../wal/wal-segment-name.ts";
 
@@ -192,15 +193,10 @@ async function decodeSnapshotFile(
   path: string,
 ): Promise<Snapshot | undefined> {
   try {
-    const outer = { crc: 0, body: new Uint8Array() as Uint8Array };
-    for (const field of readFields(bytes)) {
-      if (field.field === 1) outer.crc = toNumber(field);
-      else if (field.field === 2) outer.body = toBytes(field);
-      else return undefined;
-    }
-    if (outer.body.length === 0) return undefined;
-    if ((await crc32cInSlices([outer.body])) !== outer.crc) return undefined;
-    return await decodeSnapshot(outer.body, keys, path);
+    const [crc = 0, body] = readMessage(bytes, "a snapshot file", [toNumber, toBytes]);
+    if (body === undefined || body.length === 0) return undefined;
+    if ((await crc32cInSlices([body])) !== crc) return undefined;
+    return await decodeSnapshot(body, keys, path);
   } catch (error) {
     if (error instanceof WireError) return undefined;
     throw error;
@@ -208,28 +204,19 @@ async function decodeSnapshotFile(
 }
 
 async function decodeSnapshot(body: Uint8Array, keys: LogKeys, path: string): Promise<Snapshot> {
-  let sealed: Uint8Array | undefined;
-  let metadata: SnapshotMetadata | undefined;
-  for (const field of readFields(body)) {
-    if (field.field === 1) sealed = toBytes(field);
-    else if (field.field === 2) metadata = decodeMetadata(toBytes(field));
-    else throw new WireError(`unknown field ${field.field} in a snapshot`);
-  }
+  const [sealed, metadata] = readMessage(body, "a snapshot", [toBytes, toMetadata]);
   if (metadata === undefined) throw new WireError("a snapshot has no metadata");
   const what = `the Raft snapshot ${path}`;
   const data = sealed === undefined ? new Uint8Array() : await keys.unsealInSlices(sealed, what);
   return { data, metadata };
 }
 
-function decodeMetadata(bytes: Uint8Array): SnapshotMetadata {
-  let confState: SnapshotMetadata["confState"] = { voters: [] };
-  let index = 0;
-  let term = 0;
-  for (const field of readFields(bytes)) {
-    if (field.field === 1) confState = decodeConfState(toBytes(field));
-    else if (field.field === 2) index = toNumber(field);
-    else if (field.field === 3) term = toNumber(field);
-    else throw new WireError(`unknown field ${field.field} in snapshot metadata`);
-  }
+function toMetadata(field: WireField): SnapshotMetadata {
+  const readers = [toConfState, toNumber, toNumber] as const;
+  const [confState = { voters: [] }, index = 0, term = 0] = readMessage(
+    toBytes(field),
+    "snapshot metadata",
+    readers,
+  );
   return { confState, index, term };
 }

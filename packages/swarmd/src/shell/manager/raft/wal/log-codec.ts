@@ -3,7 +3,16 @@
  * through it twice. A test checks that it matches the generic codec.
  */
 import type { ConfState, Entry, EntryType, HardState } from "@swarmkit/raft";
-import { readFields, toBytes, toId, toNumber, WireError, WireWriter } from "../../../base/wire.ts";
+import type { WireField } from "../../../base/wire.ts";
+import {
+  readFields,
+  readMessage,
+  toBytes,
+  toId,
+  toNumber,
+  WireError,
+  WireWriter,
+} from "../../../base/wire.ts";
 
 /** A snapshot's position, as stored in its log record. */
 export interface SnapshotPosition {
@@ -28,17 +37,9 @@ export function encodeEntry(entry: Entry, data: Uint8Array): Uint8Array {
 
 /** Returns the entry with `data` in its stored form. Throws a WireError. */
 export function decodeEntry(bytes: Uint8Array): Entry {
-  let type: EntryType | undefined = "normal";
-  let term = 0;
-  let index = 0;
-  let data: Uint8Array | undefined;
-  for (const field of readFields(bytes)) {
-    if (field.field === 1) type = entryTypes[toNumber(field)];
-    else if (field.field === 2) term = toNumber(field);
-    else if (field.field === 3) index = toNumber(field);
-    else if (field.field === 4) data = toBytes(field);
-    else throw new WireError(`unknown field ${field.field} in an entry`);
-  }
+  const readers = [toNumber, toNumber, toNumber, toBytes] as const;
+  const [typeNumber = 0, term = 0, index = 0, data] = readMessage(bytes, "an entry", readers);
+  const type = entryTypes[typeNumber];
   if (type === undefined) throw new WireError("an entry has an unknown type");
   if (data === undefined) throw new WireError("an entry has no data");
   if (index === 0) throw new WireError("an entry has no index");
@@ -56,15 +57,8 @@ export function encodeHardState(state: HardState): Uint8Array {
 
 /** Decodes a raftpb.HardState. Throws a WireError. */
 export function decodeHardState(bytes: Uint8Array): HardState {
-  let term = 0;
-  let vote = "0";
-  let commit = 0;
-  for (const field of readFields(bytes)) {
-    if (field.field === 1) term = toNumber(field);
-    else if (field.field === 2) vote = toId(field);
-    else if (field.field === 3) commit = toNumber(field);
-    else throw new WireError(`unknown field ${field.field} in a hard state`);
-  }
+  const readers = [toNumber, toId, toNumber] as const;
+  const [term = 0, vote = "0", commit = 0] = readMessage(bytes, "a hard state", readers);
   return { term, vote: vote === "0" ? undefined : vote, commit };
 }
 
@@ -77,15 +71,8 @@ export function encodeSnapshotPosition(position: SnapshotPosition): Uint8Array {
 
 /** Decodes a walpb.Snapshot. Throws a WireError. */
 export function decodeSnapshotPosition(bytes: Uint8Array): SnapshotPosition {
-  let index = 0;
-  let term = 0;
-  let confState: ConfState | undefined;
-  for (const field of readFields(bytes)) {
-    if (field.field === 1) index = toNumber(field);
-    else if (field.field === 2) term = toNumber(field);
-    else if (field.field === 3) confState = decodeConfState(toBytes(field));
-    else throw new WireError(`unknown field ${field.field} in a snapshot record`);
-  }
+  const readers = [toNumber, toNumber, toConfState] as const;
+  const [index = 0, term = 0, confState] = readMessage(bytes, "a snapshot record", readers);
   return { index, term, confState };
 }
 
@@ -114,6 +101,10 @@ export function decodeConfState(bytes: Uint8Array): ConfState {
     }
   }
   return { voters: [], ...lists, ...(autoLeave ? { autoLeave } : {}) };
+}
+
+export function toConfState(field: WireField): ConfState {
+  return decodeConfState(toBytes(field));
 }
 
 type ConfStateList = "voters" | "learners" | "votersOutgoing" | "learnersNext";

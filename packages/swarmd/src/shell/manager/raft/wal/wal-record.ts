@@ -5,7 +5,7 @@
  * Every word is therefore aligned and never crosses a disk sector.
  */
 import { crc32c } from "../../../base/crc32c.ts";
-import { readFields, toBytes, toNumber, WireError, WireWriter } from "../../../base/wire.ts";
+import { readMessage, toBytes, toNumber, WireError, WireWriter } from "../../../base/wire.ts";
 
 /** The types of records. */
 export const recordTypes = { metadata: 1, entry: 2, state: 3, crc: 4, snapshot: 5 } as const;
@@ -87,15 +87,7 @@ export function parseFrameWord(low: number, high: number): FrameWord | undefined
 
 /** Decodes a frame's payload. Throws a WireError if it is not a record. */
 export function decodeRecord(payload: Uint8Array): StoredRecord {
-  let type = 0;
-  let crc = 0;
-  let data: Uint8Array | undefined;
-  for (const field of readFields(payload)) {
-    if (field.field === 1) type = toNumber(field);
-    else if (field.field === 2) crc = toNumber(field);
-    else if (field.field === 3) data = toBytes(field);
-    else throw new WireError(`unknown field ${field.field} in a record`);
-  }
+  const [type = 0, crc = 0, data] = readMessage(payload, "a record", [toNumber, toNumber, toBytes]);
   if (!isRecordType(type)) throw new WireError(`unknown record type ${type}`);
   if (crc > 0xffffffff) throw new WireError("a checksum has more than 32 bits");
   if ((data === undefined) !== (type === recordTypes.crc)) {
