@@ -3,15 +3,17 @@
 
 import { isCurrent } from "@swarmkit/spec";
 import type { Stack } from "@swarmkit/spec/compose";
-import type { DataStep } from "./data-plan.ts";
-import { type DataKind, type DataObject, isVersionOf, listDataIds } from "./data-plan.ts";
-import type { NetworkStep } from "./network-plan.ts";
-import { findNetworkUsers } from "./network-plan.ts";
-import type { Present } from "./present.ts";
-import { nameOf, ofStack } from "./present.ts";
+import {
+  type DataKind,
+  type DataObject,
+  type DataStep,
+  isVersionOf,
+  listDataIds,
+} from "./data-plan.ts";
+import { findNetworkUsers, type NetworkStep } from "./network-plan.ts";
+import { nameOf, ofStack, type Present } from "./present.ts";
 import type { ServiceStep } from "./service-plan.ts";
-import type { StackRevision } from "./stack-history.ts";
-import { listKeptDataIds } from "./stack-history.ts";
+import { listKeptDataIds, type StackRevision } from "./stack-history.ts";
 
 export type RemovedKind = "service" | "network" | DataKind;
 

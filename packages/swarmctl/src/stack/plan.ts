@@ -8,8 +8,7 @@ import {
   planData,
   type WantedData,
 } from "./data-plan.ts";
-import type { RemovalInput } from "./find-removals.ts";
-import { findRemovals, type Removal } from "./find-removals.ts";
+import { findRemovals, type Removal, type RemovalInput } from "./find-removals.ts";
 import { type NetworkStep, planNetworks } from "./network-plan.ts";
 import { byName, type Described, nameOf, ofStack, type Present } from "./present.ts";
 import { numberOf, seriesOf } from "./series.ts";

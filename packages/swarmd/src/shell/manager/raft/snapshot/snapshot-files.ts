@@ -7,8 +7,14 @@ import type { Snapshot, SnapshotMetadata } from "@swarmkit/raft";
 import { toDiskError } from "../../../base/disk-error.ts";
 import { SwarmdError } from "../../../base/errors.ts";
 import type { Logger } from "../../../base/log.ts";
-import type { WireField } from "../../../base/wire.ts";
-import { readMessage, toBytes, toNumber, WireError, WireWriter } from "../../../base/wire.ts";
+import {
+  readMessage,
+  toBytes,
+  toNumber,
+  WireError,
+  type WireField,
+  WireWriter,
+} from "../../../base/wire.ts";
 import type { LogKeys } from "../keys/log-keys.ts";
 import { crc32cInSlices } from "../keys/sliced-encryption.ts";
 import { encodeConfState, toConfState } from "../wal/log-codec.ts";

@@ -3,7 +3,6 @@
  * through it twice. A test checks that it matches the generic codec.
  */
 import type { ConfState, Entry, EntryType, HardState } from "@swarmkit/raft";
-import type { WireField } from "../../../base/wire.ts";
 import {
   readFields,
   readMessage,
@@ -11,6 +10,7 @@ import {
   toId,
   toNumber,
   WireError,
+  type WireField,
   WireWriter,
 } from "../../../base/wire.ts";
 
