@@ -1,7 +1,11 @@
 // docs/reference/policies.md lists every policy. Run vitest with -u to regenerate its tables.
 import { globSync } from "node:fs";
 import { expect, test } from "vitest";
-import { type Policy, policyTables } from "../../packages/spec/src/policies/index.ts";
+import {
+  type LeaderFeature,
+  type Policy,
+  policyTables,
+} from "../../packages/spec/src/policies/index.ts";
 import { flagName } from "../../packages/swarmctl/src/framework/define-command.ts";
 import { readText } from "./repository.ts";
 
@@ -12,24 +16,19 @@ const commands: Record<string, string> = {
   cluster: "`cluster update`",
 };
 
-function toRow({
-  label,
-  flag,
-  type,
-  summary,
-  protectsData,
-  controlsReleases,
-  restrictsPlacement,
-  controlsReplicas,
-  modes,
-}: Policy): string {
+const purposes: Readonly<Partial<Record<LeaderFeature, string>>> = {
+  stateful: "protects data",
+  "volume-index": "protects data",
+  releases: "controls releases",
+  autoscale: "controls replicas",
+  placement: "restricts placement",
+};
+
+function toRow({ label, flag, type, summary, leaderFeature, modes }: Policy): string {
   const value = (type.placeholder ?? "true|false").replaceAll("|", " or ");
   const notes = [
     modes && `${modes.join(" and ").replaceAll("Job", "-job")} services only`,
-    protectsData && "protects data",
-    controlsReleases && "controls releases",
-    controlsReplicas && "controls replicas",
-    restrictsPlacement && "restricts placement",
+    leaderFeature && (purposes[leaderFeature] ?? `requires the feature ${leaderFeature}`),
   ];
   const description = [summary, ...notes.filter(Boolean)].join("; ");
   return `| \`${label}\` | \`${flagName(flag)}\` | ${value} | ${description} |\n`;

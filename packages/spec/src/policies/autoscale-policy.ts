@@ -13,7 +13,7 @@ export const autoscalePolicy: Policy<Autoscale | "off"> = definePolicy<Autoscale
   type: autoscaleType,
   default: "off",
   modes: ["replicated"],
-  controlsReplicas: true,
+  leaderFeature: "autoscale",
 });
 
 /** Usage within this fraction of the target changes nothing. */

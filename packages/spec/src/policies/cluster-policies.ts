@@ -104,8 +104,7 @@ export const defaultStickyVolumesPolicy: Policy<boolean> = definePolicy({
   summary: "apply --sticky-volumes to the services with local volumes that do not set it",
   type: booleanType,
   default: false,
-  protectsData: true,
-  needsVolumeIndex: true,
+  leaderFeature: "volume-index",
 });
 
 export const clusterPolicies: readonly Policy[] = [

@@ -39,7 +39,7 @@ export const cronPolicy: Policy<string> = definePolicy({
   type: expressionType,
   default: noSchedule,
   modes: ["replicated"],
-  controlsReleases: true,
+  leaderFeature: "releases",
 });
 
 export const cronZonePolicy: Policy<string> = definePolicy({

@@ -38,7 +38,6 @@ export {
   findUnawareManagers,
   imagesFeature,
   indexesVolumes,
-  leaderFeatures,
   pullsFirst,
   requiredFeature,
   statefulFeature,
@@ -58,7 +57,15 @@ export {
   permissions,
 } from "./node-features.ts";
 export { drainDeadlinePolicy, moveVolumesPolicy, nodePolicies } from "./node-policies.ts";
-export { type Labeled, type Policy, readPolicy, showPolicy, withPolicy } from "./policy.ts";
+export {
+  type Labeled,
+  type LeaderFeature,
+  leaderFeatures,
+  type Policy,
+  readPolicy,
+  showPolicy,
+  withPolicy,
+} from "./policy.ts";
 export { parsePublicKeys } from "./public-keys-type.ts";
 export {
   maxUnavailablePolicy,

@@ -4,26 +4,12 @@ import type { ClusterSpec, Node } from "@swarmkit/proto/types";
 import { refuse, type SpecRefusal } from "../checks/refusal.ts";
 import { readLabel, reportedLabels } from "../labels.ts";
 import { mixedManagersPolicy } from "./cluster-policies.ts";
-import { type Policy, readPolicy } from "./policy.ts";
+import { type LeaderFeature, type Policy, readPolicy } from "./policy.ts";
 
-/** The values that this release reports in the `features` engine label, a comma-separated list. */
-export const statefulFeature = "stateful";
-export const imagesFeature = "images";
-const releasesFeature = "releases";
-const placementFeature = "placement";
-const autoscaleFeature = "autoscale";
-export const volumeIndexFeature = "volume-index";
-const routeOptionsFeature = "route-options";
-
-export const leaderFeatures: readonly string[] = [
-  statefulFeature,
-  imagesFeature,
-  releasesFeature,
-  placementFeature,
-  autoscaleFeature,
-  volumeIndexFeature,
-  routeOptionsFeature,
-];
+export const statefulFeature: LeaderFeature = "stateful";
+export const imagesFeature: LeaderFeature = "images";
+export const volumeIndexFeature: LeaderFeature = "volume-index";
+const routeOptionsFeature: LeaderFeature = "route-options";
 
 /** Whether the node can enforce the policies as a leader, and copy volumes as an agent. */
 export function supportsStateful(node: Node): boolean {
@@ -66,18 +52,8 @@ export function findUnawareManagers(
 }
 
 /** Returns the feature that every manager must have for the policy to be accepted. */
-export function requiredFeature({
-  controlsReleases,
-  controlsReplicas,
-  needsVolumeIndex,
-  protectsData,
-  restrictsPlacement,
-}: Policy): string | undefined {
-  if (needsVolumeIndex === true) return volumeIndexFeature;
-  if (controlsReplicas === true) return autoscaleFeature;
-  if (restrictsPlacement === true) return placementFeature;
-  if (controlsReleases === true) return releasesFeature;
-  return protectsData === true ? statefulFeature : undefined;
+export function requiredFeature({ leaderFeature }: Policy): LeaderFeature | undefined {
+  return leaderFeature;
 }
 
 /** `policies` are the ones that a request sets. */

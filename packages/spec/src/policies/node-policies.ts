@@ -18,7 +18,7 @@ export const moveVolumesPolicy: Policy<boolean> = definePolicy({
   summary: "move local volumes together with their tasks",
   type: booleanType,
   default: false,
-  protectsData: true,
+  leaderFeature: "stateful",
 });
 
 export const nodePolicies: readonly Policy[] = [drainDeadlinePolicy, moveVolumesPolicy];

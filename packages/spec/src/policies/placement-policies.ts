@@ -39,7 +39,7 @@ export const affinityPolicy: Policy<readonly AffinityRule[]> = definePolicy<
   type: { placeholder: "rule", isList: true, parse: parseAffinity, format: formatAffinity },
   default: [],
   modes: scheduledModes,
-  restrictsPlacement: true,
+  leaderFeature: "placement",
 });
 
 export const zoneMaxPolicy: Policy<Share> = definePolicy({
@@ -49,7 +49,7 @@ export const zoneMaxPolicy: Policy<Share> = definePolicy({
   type: shareOrZeroType,
   default: { amount: 0, isPercent: false },
   modes: scheduledModes,
-  restrictsPlacement: true,
+  leaderFeature: "placement",
 });
 
 export const autoRebalancePolicy: Policy<boolean> = definePolicy({

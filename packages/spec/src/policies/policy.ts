@@ -5,6 +5,19 @@ import type { ServiceMode } from "../service-mode.ts";
 import type { Parsed } from "../words/parsed.ts";
 import type { NodeFeature } from "./node-features.ts";
 
+/** The values that this release reports in the `features` engine label, a comma-separated list. */
+export const leaderFeatures = [
+  "stateful",
+  "images",
+  "releases",
+  "placement",
+  "autoscale",
+  "volume-index",
+  "route-options",
+] as const;
+
+export type LeaderFeature = (typeof leaderFeatures)[number];
+
 export interface PolicyType<T> {
   /** Stands for the value in help. Undefined for a boolean, whose flag takes no value. */
   readonly placeholder: string | undefined;
@@ -39,16 +52,11 @@ interface PolicyRecord<T> {
   readonly overridesSwarm?: boolean;
   /** The service modes that support the policy. All of them by default. */
   readonly modes?: readonly ServiceMode[];
-  /** True if a leader that ignores the policy could lose or corrupt data. */
-  readonly protectsData?: boolean;
-  /** True if only a leader that keeps the index of volume copies knows the policy. */
-  readonly needsVolumeIndex?: boolean;
-  /** True if a leader that ignores the policy would release an unproven version, or skip scheduled runs. */
-  readonly controlsReleases?: boolean;
-  /** True if a leader that ignores the policy would put tasks where they must not run. */
-  readonly restrictsPlacement?: boolean;
-  /** True if a leader that ignores the policy would leave a service with too few replicas. */
-  readonly controlsReplicas?: boolean;
+  /**
+   * The feature that every manager must have. Set it if a leader that ignores the policy would do harm, such as losing
+   * data, releasing an unproven version or placing tasks where they must not run.
+   */
+  readonly leaderFeature?: LeaderFeature;
   /** For a policy that nodes apply to containers: what a node needs for a value other than the default. */
   requires?(value: T): NodeFeature;
 }

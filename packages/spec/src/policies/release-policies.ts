@@ -38,7 +38,7 @@ export const canaryPolicy: Policy<Share> = definePolicy({
   type: shareOrZeroType,
   default: { amount: 0, isPercent: false },
   modes: ["replicated", "global"],
-  controlsReleases: true,
+  leaderFeature: "releases",
 });
 
 export const promoteAfterPolicy: Policy<number> = definePolicy({
@@ -66,7 +66,7 @@ export const preDeployPolicy: Policy<string> = definePolicy({
   type: commandType,
   default: "",
   modes: ["replicated", "global"],
-  controlsReleases: true,
+  leaderFeature: "releases",
 });
 
 export const preDeployTimeoutPolicy: Policy<number> = definePolicy({

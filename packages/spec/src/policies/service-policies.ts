@@ -53,7 +53,7 @@ export const stickyVolumesPolicy: Policy<boolean> = definePolicy({
   default: false,
   overridesSwarm: true,
   modes: ["replicated"],
-  protectsData: true,
+  leaderFeature: "stateful",
 });
 
 export const maxUnavailablePolicy: Policy<Budget> = definePolicy<Budget>({
@@ -73,7 +73,7 @@ export const replaceAfterPolicy: Policy<number> = definePolicy({
   type: durationOrNever(),
   default: 0,
   modes: ["replicated"],
-  protectsData: true,
+  leaderFeature: "stateful",
 });
 
 export const routesPolicy: Policy<readonly Route[]> = definePolicy<readonly Route[]>({

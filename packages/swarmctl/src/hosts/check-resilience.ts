@@ -7,7 +7,6 @@ import {
   findNewPolicies,
   findUnawareManagers,
   readPolicy,
-  requiredFeature,
   servicePolicies,
   signatureKeysPolicy,
   storesImages,
@@ -109,7 +108,9 @@ function checkZones({ nodes, services }: ResilienceFacts): readonly Finding[] {
 function checkPolicies({ nodes, services }: ResilienceFacts): readonly Finding[] {
   const unaware = findUnawareManagers(nodes);
   const exposed = services.filter(({ spec }) =>
-    findNewPolicies(servicePolicies, spec, undefined).some(({ protectsData }) => protectsData),
+    findNewPolicies(servicePolicies, spec, undefined).some(
+      ({ leaderFeature }) => leaderFeature === "stateful",
+    ),
   );
   if (unaware.length === 0 || exposed.length === 0) return [];
   return [
@@ -125,7 +126,7 @@ function checkPolicies({ nodes, services }: ResilienceFacts): readonly Finding[]
 
 function checkNewerPolicies({ nodes, services }: ResilienceFacts): readonly Finding[] {
   return servicePolicies.flatMap((policy): readonly Finding[] => {
-    const feature = policy.protectsData === true ? undefined : requiredFeature(policy);
+    const feature = policy.leaderFeature === "stateful" ? undefined : policy.leaderFeature;
     const unaware = feature === undefined ? [] : findUnawareManagers(nodes, feature);
     if (unaware.length === 0) return [];
     const exposed = services.filter(
