@@ -11,6 +11,7 @@ const SCALARS: ReadonlySet<string> = new Set(
 /** Rejects a schema that the codecs cannot handle or that lacks documentation. */
 export function checkSchema(schema: Schema): void {
   checkNames(schema);
+  checkMethodNames(schema);
   checkForms(schema);
   checkScalars(schema);
   checkComments(schema);
@@ -25,6 +26,15 @@ function checkNames(schema: Schema): void {
   for (const { name, fullName } of [...schema.messages, ...schema.enums]) {
     if (seen.has(name))
       throw new Error(`${fullName}: the name ${name} is already used by another type`);
+    seen.add(name);
+  }
+}
+
+/** Servers and clients identify an RPC by its name alone. */
+function checkMethodNames({ services }: Schema): void {
+  const seen = new Set<string>();
+  for (const { name, path } of services.flatMap(({ methods }) => methods)) {
+    if (seen.has(name)) throw new Error(`${path}: another service has an RPC named ${name}`);
     seen.add(name);
   }
 }

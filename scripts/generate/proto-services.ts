@@ -6,11 +6,20 @@ import { formatComment } from "./proto-types.ts";
 export function formatServices(schema: Schema): string {
   const types = schema.services.map(formatServiceType).join("");
   const tables = schema.services.map(formatService).join("");
+  const byName = schema.services.flatMap((service) =>
+    service.methods.map(
+      ({ name }) => `  readonly ${name}: Services["${service.name}"]["${name}"];\n`,
+    ),
+  );
   return `import type { Method } from "../src/method.ts";
 
 /** All services, by name. */
 export interface Services {
 ${types}}
+
+/** The methods of all services, by name. */
+export interface Rpcs {
+${byName.join("")}}
 
 /** The path, message types, streaming mode and authorization rule of every method. */
 export const services: Services = {
@@ -22,7 +31,7 @@ function formatServiceType(service: SchemaService): string {
   const methods = service.methods.map(
     (method) =>
       `${formatComment(method.comment, "    ")}    readonly ${method.name}: Method<` +
-      `"${method.request}", "${method.response}">;\n`,
+      `"${method.request}", "${method.response}", ${method.isClientStreaming}, ${method.isServerStreaming}>;\n`,
   );
   return `${formatComment(service.comment, "  ")}  readonly ${service.name}: {\n${methods.join("")}  };\n`;
 }

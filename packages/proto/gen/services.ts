@@ -13,14 +13,14 @@ export interface Services {
      * if the request was rejected or evicted. In that case, call Apply again: it returns PERMISSION_DENIED for a
      * rejected request. Returns RESOURCE_EXHAUSTED if too many requests are pending.
      */
-    readonly Apply: Method<"ApplyRequest", "ApplyResponse">;
+    readonly Apply: Method<"ApplyRequest", "ApplyResponse", false, false>;
     /**
      * Renews an expired certificate for the same key. The CSR's signature proves that the client holds the key.
      * NodeCA.NodeCertificateStatus returns the new certificate once it is issued. Returns NOT_FOUND if the node
      * was removed, FAILED_PRECONDITION if the certificate expired too long ago, and PERMISSION_DENIED if it is
      * not the node's latest certificate or belongs to another swarm.
      */
-    readonly RenewExpired: Method<"RenewExpiredRequest", "RenewExpiredResponse">;
+    readonly RenewExpired: Method<"RenewExpiredRequest", "RenewExpiredResponse", false, false>;
   };
   /** Exports the swarm's state, including keys and secrets. Restricted to managers and the control socket. */
   readonly Backup: {
@@ -29,40 +29,40 @@ export interface Services {
      * The first chunk has `info`, the following chunks have `data`, and the last has `end`. A stream without
      * `end` is incomplete.
      */
-    readonly SaveSnapshot: Method<"SaveSnapshotRequest", "SnapshotChunk">;
+    readonly SaveSnapshot: Method<"SaveSnapshotRequest", "SnapshotChunk", false, true>;
   };
   /** Transfers blobs. Every manager serves this locally. */
   readonly Blobs: {
     /** Reports how much of each blob this manager has, and protects the blobs from garbage collection for an hour. */
-    readonly FindBlobs: Method<"FindBlobsRequest", "FindBlobsResponse">;
+    readonly FindBlobs: Method<"FindBlobsRequest", "FindBlobsResponse", false, false>;
     /**
      * Lists the pushed images with a blob that no manager has, as after a restore. Lists none if a manager that may have
      * the blob does not respond.
      */
-    readonly FindMissingImages: Method<"FindMissingImagesRequest", "FindMissingImagesResponse">;
+    readonly FindMissingImages: Method<"FindMissingImagesRequest", "FindMissingImagesResponse", false, false>;
     /**
      * Uploads a blob, or the rest of one. The first message has `head`, and the others have `data`. Returns ABORTED if
      * the offset is not what this manager has, DATA_LOSS if the data does not match the digest, and
      * FAILED_PRECONDITION if the disk is too full.
      */
-    readonly PushBlob: Method<"PushBlobRequest", "PushBlobResponse">;
+    readonly PushBlob: Method<"PushBlobRequest", "PushBlobResponse", true, false>;
     /** Makes this manager copy the blobs that it lacks from other managers. Returns when it has all of them on disk. */
-    readonly ReplicateBlobs: Method<"ReplicateBlobsRequest", "ReplicateBlobsResponse">;
+    readonly ReplicateBlobs: Method<"ReplicateBlobsRequest", "ReplicateBlobsResponse", false, false>;
     /**
      * Downloads a blob. Returns NOT_FOUND if this manager lacks it, and PERMISSION_DENIED to a worker that has no task
      * with the image.
      */
-    readonly FetchBlob: Method<"FetchBlobRequest", "BlobData">;
+    readonly FetchBlob: Method<"FetchBlobRequest", "BlobData", false, true>;
   };
   /** Serves the root CA certificate to joining nodes and the unlock key to managers. */
   readonly CA: {
     /** Returns the root CA certificate. The client verifies it against the digest in its join token. */
-    readonly GetRootCACertificate: Method<"GetRootCACertificateRequest", "GetRootCACertificateResponse">;
+    readonly GetRootCACertificate: Method<"GetRootCACertificateRequest", "GetRootCACertificateResponse", false, false>;
     /**
      * Returns the key with which a manager encrypts its own keys. The key is empty unless autolock is
      * enabled.
      */
-    readonly GetUnlockKey: Method<"GetUnlockKeyRequest", "GetUnlockKeyResponse">;
+    readonly GetUnlockKey: Method<"GetUnlockKeyRequest", "GetUnlockKeyResponse", false, false>;
   };
   /** Lets a node publish the DNS names of its attached containers. */
   readonly ContainerNames: {
@@ -70,7 +70,7 @@ export interface Services {
      * Returns NOT_FOUND unless AttachContainer created the task for the calling node, and INVALID_ARGUMENT for more than
      * 64 names.
      */
-    readonly ReportContainerNames: Method<"ReportContainerNamesRequest", "ReportContainerNamesResponse">;
+    readonly ReportContainerNames: Method<"ReportContainerNamesRequest", "ReportContainerNamesResponse", false, false>;
   };
   /** A client API, served by the leader. */
   readonly Containers: {
@@ -79,7 +79,7 @@ export interface Services {
      * no longer exists. The network need not be attachable. Repeating the request returns the same task. Returns
      * RESOURCE_EXHAUSTED if the node already has 1,000 attachments.
      */
-    readonly AttachContainer: Method<"AttachContainerRequest", "AttachContainerResponse">;
+    readonly AttachContainer: Method<"AttachContainerRequest", "AttachContainerResponse", false, false>;
   };
   /**
    * Manages the swarm and its objects. A manager forwards requests from its control socket to the
@@ -87,109 +87,109 @@ export interface Services {
    */
   readonly Control: {
     /** Returns a node, including its Raft membership status. */
-    readonly GetNode: Method<"GetNodeRequest", "GetNodeResponse">;
+    readonly GetNode: Method<"GetNodeRequest", "GetNodeResponse", false, false>;
     /** Lists the nodes that match the filters, including their Raft membership status. */
-    readonly ListNodes: Method<"ListNodesRequest", "ListNodesResponse">;
+    readonly ListNodes: Method<"ListNodesRequest", "ListNodesResponse", false, false>;
     /**
      * Replaces a node's spec. Fails if the update would demote the last manager or cause a loss of
      * quorum.
      */
-    readonly UpdateNode: Method<"UpdateNodeRequest", "UpdateNodeResponse">;
+    readonly UpdateNode: Method<"UpdateNodeRequest", "UpdateNodeResponse", false, false>;
     /**
      * Permanently removes a node and rejects its certificate from then on. A manager must be demoted
      * first. Removing a node that is still up requires `force`.
      */
-    readonly RemoveNode: Method<"RemoveNodeRequest", "RemoveNodeResponse">;
+    readonly RemoveNode: Method<"RemoveNodeRequest", "RemoveNodeResponse", false, false>;
     /** Returns a task by ID. */
-    readonly GetTask: Method<"GetTaskRequest", "GetTaskResponse">;
+    readonly GetTask: Method<"GetTaskRequest", "GetTaskResponse", false, false>;
     /** Lists the tasks that match the filters. */
-    readonly ListTasks: Method<"ListTasksRequest", "ListTasksResponse">;
+    readonly ListTasks: Method<"ListTasksRequest", "ListTasksResponse", false, false>;
     /** Deletes a task immediately, even if it is running. */
-    readonly RemoveTask: Method<"RemoveTaskRequest", "RemoveTaskResponse">;
+    readonly RemoveTask: Method<"RemoveTaskRequest", "RemoveTaskResponse", false, false>;
     /** Returns a service by ID. */
-    readonly GetService: Method<"GetServiceRequest", "GetServiceResponse">;
+    readonly GetService: Method<"GetServiceRequest", "GetServiceResponse", false, false>;
     /** Lists the services that match the filters. */
-    readonly ListServices: Method<"ListServicesRequest", "ListServicesResponse">;
+    readonly ListServices: Method<"ListServicesRequest", "ListServicesResponse", false, false>;
     /** Creates a service. Its tasks are created asynchronously. */
-    readonly CreateService: Method<"CreateServiceRequest", "CreateServiceResponse">;
+    readonly CreateService: Method<"CreateServiceRequest", "CreateServiceResponse", false, false>;
     /**
      * Replaces a service's spec and saves the current spec for rollback. The name and mode are
      * immutable.
      */
-    readonly UpdateService: Method<"UpdateServiceRequest", "UpdateServiceResponse">;
+    readonly UpdateService: Method<"UpdateServiceRequest", "UpdateServiceResponse", false, false>;
     /** Deletes a service. Its tasks are removed asynchronously. */
-    readonly RemoveService: Method<"RemoveServiceRequest", "RemoveServiceResponse">;
+    readonly RemoveService: Method<"RemoveServiceRequest", "RemoveServiceResponse", false, false>;
     /** Returns the number of desired, running and completed tasks for each service. */
-    readonly ListServiceStatuses: Method<"ListServiceStatusesRequest", "ListServiceStatusesResponse">;
+    readonly ListServiceStatuses: Method<"ListServiceStatusesRequest", "ListServiceStatusesResponse", false, false>;
     /** Returns a network by ID or name. */
-    readonly GetNetwork: Method<"GetNetworkRequest", "GetNetworkResponse">;
+    readonly GetNetwork: Method<"GetNetworkRequest", "GetNetworkResponse", false, false>;
     /** Lists the networks that match the filters. */
-    readonly ListNetworks: Method<"ListNetworksRequest", "ListNetworksResponse">;
+    readonly ListNetworks: Method<"ListNetworksRequest", "ListNetworksResponse", false, false>;
     /** Creates a network. Networks are immutable. */
-    readonly CreateNetwork: Method<"CreateNetworkRequest", "CreateNetworkResponse">;
+    readonly CreateNetwork: Method<"CreateNetworkRequest", "CreateNetworkResponse", false, false>;
     /** Deletes a network. Fails if the network is in use. */
-    readonly RemoveNetwork: Method<"RemoveNetworkRequest", "RemoveNetworkResponse">;
+    readonly RemoveNetwork: Method<"RemoveNetworkRequest", "RemoveNetworkResponse", false, false>;
     /** Returns the cluster object. Sensitive fields are redacted, except for the join tokens. */
-    readonly GetCluster: Method<"GetClusterRequest", "GetClusterResponse">;
+    readonly GetCluster: Method<"GetClusterRequest", "GetClusterResponse", false, false>;
     /**
      * Lists the cluster objects that match the filters. Sensitive fields are redacted, except for the
      * join tokens.
      */
-    readonly ListClusters: Method<"ListClustersRequest", "ListClustersResponse">;
+    readonly ListClusters: Method<"ListClustersRequest", "ListClustersResponse", false, false>;
     /**
      * Replaces the cluster spec and rotates the requested tokens and keys. Changing the CA
      * configuration can start a root CA rotation.
      */
-    readonly UpdateCluster: Method<"UpdateClusterRequest", "UpdateClusterResponse">;
+    readonly UpdateCluster: Method<"UpdateClusterRequest", "UpdateClusterResponse", false, false>;
     /** Returns a secret with its data redacted. */
-    readonly GetSecret: Method<"GetSecretRequest", "GetSecretResponse">;
+    readonly GetSecret: Method<"GetSecretRequest", "GetSecretResponse", false, false>;
     /** Updates a secret's labels. Any other change is rejected. */
-    readonly UpdateSecret: Method<"UpdateSecretRequest", "UpdateSecretResponse">;
+    readonly UpdateSecret: Method<"UpdateSecretRequest", "UpdateSecretResponse", false, false>;
     /** Lists the secrets that match the filters, with their data redacted. */
-    readonly ListSecrets: Method<"ListSecretsRequest", "ListSecretsResponse">;
+    readonly ListSecrets: Method<"ListSecretsRequest", "ListSecretsResponse", false, false>;
     /** Creates a secret. The response omits the secret's data. */
-    readonly CreateSecret: Method<"CreateSecretRequest", "CreateSecretResponse">;
+    readonly CreateSecret: Method<"CreateSecretRequest", "CreateSecretResponse", false, false>;
     /** Deletes a secret. Fails if a service uses it. */
-    readonly RemoveSecret: Method<"RemoveSecretRequest", "RemoveSecretResponse">;
+    readonly RemoveSecret: Method<"RemoveSecretRequest", "RemoveSecretResponse", false, false>;
     /** Returns a config, including its data. */
-    readonly GetConfig: Method<"GetConfigRequest", "GetConfigResponse">;
+    readonly GetConfig: Method<"GetConfigRequest", "GetConfigResponse", false, false>;
     /** Updates a config's labels. Any other change is rejected. */
-    readonly UpdateConfig: Method<"UpdateConfigRequest", "UpdateConfigResponse">;
+    readonly UpdateConfig: Method<"UpdateConfigRequest", "UpdateConfigResponse", false, false>;
     /** Lists the configs that match the filters, including their data. */
-    readonly ListConfigs: Method<"ListConfigsRequest", "ListConfigsResponse">;
+    readonly ListConfigs: Method<"ListConfigsRequest", "ListConfigsResponse", false, false>;
     /** Creates a config. */
-    readonly CreateConfig: Method<"CreateConfigRequest", "CreateConfigResponse">;
+    readonly CreateConfig: Method<"CreateConfigRequest", "CreateConfigResponse", false, false>;
     /** Deletes a config. Fails if a service uses it. */
-    readonly RemoveConfig: Method<"RemoveConfigRequest", "RemoveConfigResponse">;
+    readonly RemoveConfig: Method<"RemoveConfigRequest", "RemoveConfigResponse", false, false>;
     /** Returns an extension by ID. */
-    readonly GetExtension: Method<"GetExtensionRequest", "GetExtensionResponse">;
+    readonly GetExtension: Method<"GetExtensionRequest", "GetExtensionResponse", false, false>;
     /** Creates an extension, which registers a resource kind. */
-    readonly CreateExtension: Method<"CreateExtensionRequest", "CreateExtensionResponse">;
+    readonly CreateExtension: Method<"CreateExtensionRequest", "CreateExtensionResponse", false, false>;
     /** Deletes an extension. Fails if a resource uses it. */
-    readonly RemoveExtension: Method<"RemoveExtensionRequest", "RemoveExtensionResponse">;
+    readonly RemoveExtension: Method<"RemoveExtensionRequest", "RemoveExtensionResponse", false, false>;
     /** Returns a resource by ID. */
-    readonly GetResource: Method<"GetResourceRequest", "GetResourceResponse">;
+    readonly GetResource: Method<"GetResourceRequest", "GetResourceResponse", false, false>;
     /** Replaces a resource's annotations or payload. The name is immutable. */
-    readonly UpdateResource: Method<"UpdateResourceRequest", "UpdateResourceResponse">;
+    readonly UpdateResource: Method<"UpdateResourceRequest", "UpdateResourceResponse", false, false>;
     /** Lists the resources that match the filters. */
-    readonly ListResources: Method<"ListResourcesRequest", "ListResourcesResponse">;
+    readonly ListResources: Method<"ListResourcesRequest", "ListResourcesResponse", false, false>;
     /** Creates a resource. An extension must have registered its kind. */
-    readonly CreateResource: Method<"CreateResourceRequest", "CreateResourceResponse">;
+    readonly CreateResource: Method<"CreateResourceRequest", "CreateResourceResponse", false, false>;
     /** Deletes a resource. */
-    readonly RemoveResource: Method<"RemoveResourceRequest", "RemoveResourceResponse">;
+    readonly RemoveResource: Method<"RemoveResourceRequest", "RemoveResourceResponse", false, false>;
     /** Creates a volume object. The CSI plugin provisions the volume asynchronously. */
-    readonly CreateVolume: Method<"CreateVolumeRequest", "CreateVolumeResponse">;
+    readonly CreateVolume: Method<"CreateVolumeRequest", "CreateVolumeResponse", false, false>;
     /** Returns a volume by ID. */
-    readonly GetVolume: Method<"GetVolumeRequest", "GetVolumeResponse">;
+    readonly GetVolume: Method<"GetVolumeRequest", "GetVolumeResponse", false, false>;
     /** Updates a volume's labels and availability. Any other change is rejected. */
-    readonly UpdateVolume: Method<"UpdateVolumeRequest", "UpdateVolumeResponse">;
+    readonly UpdateVolume: Method<"UpdateVolumeRequest", "UpdateVolumeResponse", false, false>;
     /** Lists the volumes that match the filters. */
-    readonly ListVolumes: Method<"ListVolumesRequest", "ListVolumesResponse">;
+    readonly ListVolumes: Method<"ListVolumesRequest", "ListVolumesResponse", false, false>;
     /**
      * Deletes a volume that no node is using. With `force`, deletes the object immediately without
      * calling the CSI plugin.
      */
-    readonly RemoveVolume: Method<"RemoveVolumeRequest", "RemoveVolumeResponse">;
+    readonly RemoveVolume: Method<"RemoveVolumeRequest", "RemoveVolumeResponse", false, false>;
   };
   /** Connects agents to the leader. Every RPC except Session requires a session ID. */
   readonly Dispatcher: {
@@ -197,20 +197,20 @@ export interface Services {
      * Registers an agent and streams the swarm state that the agent needs, resending it in full on
      * every change. The session is closed when the stream closes.
      */
-    readonly Session: Method<"SessionRequest", "SessionMessage">;
+    readonly Session: Method<"SessionRequest", "SessionMessage", false, true>;
     /** Reports to the leader that the node is alive. */
-    readonly Heartbeat: Method<"HeartbeatRequest", "HeartbeatResponse">;
+    readonly Heartbeat: Method<"HeartbeatRequest", "HeartbeatResponse", false, false>;
     /** Reports task statuses. The whole request is rejected if it includes a task of another node. */
-    readonly UpdateTaskStatus: Method<"UpdateTaskStatusRequest", "UpdateTaskStatusResponse">;
+    readonly UpdateTaskStatus: Method<"UpdateTaskStatusRequest", "UpdateTaskStatusResponse", false, false>;
     /** Reports that the node has unpublished volumes. */
-    readonly UpdateVolumeStatus: Method<"UpdateVolumeStatusRequest", "UpdateVolumeStatusResponse">;
+    readonly UpdateVolumeStatus: Method<"UpdateVolumeStatusRequest", "UpdateVolumeStatusResponse", false, false>;
     /**
      * Streams the node's full task list in each message. Used by older agents that do not support
      * Assignments.
      */
-    readonly Tasks: Method<"TasksRequest", "TasksMessage">;
+    readonly Tasks: Method<"TasksRequest", "TasksMessage", false, true>;
     /** Streams the node's assignments: first the complete set, then incremental changes. */
-    readonly Assignments: Method<"AssignmentsRequest", "AssignmentsMessage">;
+    readonly Assignments: Method<"AssignmentsRequest", "AssignmentsMessage", false, true>;
   };
   /**
    * Tracks when a stopping task no longer receives new connections and can safely be stopped. Requests are
@@ -218,12 +218,12 @@ export interface Services {
    */
   readonly Drains: {
     /** Reports that the calling node no longer routes new connections to these tasks. */
-    readonly ReportDrained: Method<"ReportDrainedRequest", "ReportDrainedResponse">;
+    readonly ReportDrained: Method<"ReportDrainedRequest", "ReportDrainedResponse", false, false>;
     /**
      * Returns once no node routes new connections to the task. Returns NOT_FOUND if the task belongs to another
      * node or is not being stopped.
      */
-    readonly AwaitDrained: Method<"AwaitDrainedRequest", "AwaitDrainedResponse">;
+    readonly AwaitDrained: Method<"AwaitDrainedRequest", "AwaitDrainedResponse", false, false>;
   };
   /** A client API, served by the leader. */
   readonly DryRun: {
@@ -232,7 +232,7 @@ export interface Services {
      * sees the accepted changes before it. Versions in the requests are ignored. Returns INVALID_ARGUMENT for
      * more than 20,000 changes.
      */
-    readonly CheckChanges: Method<"CheckChangesRequest", "CheckChangesResponse">;
+    readonly CheckChanges: Method<"CheckChangesRequest", "CheckChangesResponse", false, false>;
   };
   /** Served by every manager from its local replica of the store. */
   readonly Endpoints: {
@@ -240,23 +240,23 @@ export interface Services {
      * Streams the state of the networks that the calling node is attached to: a full snapshot, then incremental
      * updates. Waits for the manager's replica to reach the requested index, and returns UNAVAILABLE on timeout.
      */
-    readonly FollowEndpoints: Method<"FollowEndpointsRequest", "EndpointsMessage">;
+    readonly FollowEndpoints: Method<"FollowEndpointsRequest", "EndpointsMessage", false, true>;
   };
   /** Called by nodes and served by the leader. */
   readonly EngineExchanges: {
     /** Notifies a node of each exchange addressed to it. The node opens a separate stream for each one. */
-    readonly ListenExchanges: Method<"ListenExchangesRequest", "ExchangeNotice">;
+    readonly ListenExchanges: Method<"ListenExchangesRequest", "ExchangeNotice", false, true>;
     /**
      * Carries one exchange between the leader and the node. The node's first message has `exchange_id`, and
      * closing its side of the stream ends the response. Returns NOT_FOUND if the exchange has finished or belongs
      * to another node.
      */
-    readonly AnswerExchange: Method<"EngineAnswer", "EngineRequest">;
+    readonly AnswerExchange: Method<"EngineAnswer", "EngineRequest", true, true>;
   };
   /** Forwards a client's request from a manager to the leader, which pairs it with the node's stream. */
   readonly EngineRelay: {
     /** Same as Engines.CallEngine. */
-    readonly RequestExchange: Method<"EngineRequest", "EngineAnswer">;
+    readonly RequestExchange: Method<"EngineRequest", "EngineAnswer", true, true>;
   };
   /** A client API, available on any manager. */
   readonly Engines: {
@@ -269,28 +269,28 @@ export interface Services {
      * UNAVAILABLE if the node is down or disconnects, PERMISSION_DENIED for a request that nodes do not allow,
      * and RESOURCE_EXHAUSTED if too many exchanges are in progress.
      */
-    readonly CallEngine: Method<"EngineRequest", "EngineAnswer">;
+    readonly CallEngine: Method<"EngineRequest", "EngineAnswer", true, true>;
   };
   /** A client API. Each manager serves it from its own replica, so it works without a quorum. */
   readonly Events: {
     /** Returns one page of the events that match all filters. */
-    readonly ListEvents: Method<"ListEventsRequest", "ListEventsResponse">;
+    readonly ListEvents: Method<"ListEventsRequest", "ListEventsResponse", false, false>;
   };
   /** Served by the leader. No response contains a private key. */
   readonly Gateway: {
     /** Returns the ACME settings, the routes and the certificates. */
-    readonly GetGateway: Method<"GetGatewayRequest", "GetGatewayResponse">;
+    readonly GetGateway: Method<"GetGatewayRequest", "GetGatewayResponse", false, false>;
     /** Replaces the ACME settings. The first call creates the account key, which never changes. */
-    readonly ConfigureAcme: Method<"ConfigureAcmeRequest", "ConfigureAcmeResponse">;
+    readonly ConfigureAcme: Method<"ConfigureAcmeRequest", "ConfigureAcmeResponse", false, false>;
     /**
      * Stores a certificate, or replaces the uploaded certificate with the same name. Returns INVALID_ARGUMENT if the
      * proxy could not serve it.
      */
-    readonly AddCertificate: Method<"AddCertificateRequest", "AddCertificateResponse">;
+    readonly AddCertificate: Method<"AddCertificateRequest", "AddCertificateResponse", false, false>;
     /** Deletes an uploaded certificate and its key. */
-    readonly RemoveCertificate: Method<"RemoveCertificateRequest", "RemoveCertificateResponse">;
+    readonly RemoveCertificate: Method<"RemoveCertificateRequest", "RemoveCertificateResponse", false, false>;
     /** Orders a host's certificate now, regardless of its age and of any back-off. */
-    readonly RenewCertificate: Method<"RenewCertificateRequest", "RenewCertificateResponse">;
+    readonly RenewCertificate: Method<"RenewCertificateRequest", "RenewCertificateResponse", false, false>;
   };
   /** Served by every manager from its local replica of the store. */
   readonly GatewayNodes: {
@@ -298,12 +298,12 @@ export interface Services {
      * Streams the proxy's configuration, including private keys. Returns NOT_FOUND unless the calling node has a
      * gateway task. Waits for the manager's replica to reach the requested index, and returns UNAVAILABLE on timeout.
      */
-    readonly FollowGateway: Method<"FollowGatewayRequest", "GatewayMessage">;
+    readonly FollowGateway: Method<"FollowGatewayRequest", "GatewayMessage", false, true>;
   };
   /** Reports whether a manager's service is available. */
   readonly Health: {
     /** Returns the current status immediately. Fails with NOT_FOUND for an unknown service name. */
-    readonly Check: Method<"HealthCheckRequest", "HealthCheckResponse">;
+    readonly Check: Method<"HealthCheckRequest", "HealthCheckResponse", false, false>;
   };
   /** Queries registries on behalf of clients. Every manager serves this locally. */
   readonly Images: {
@@ -312,7 +312,7 @@ export interface Services {
      * Returns INVALID_ARGUMENT for an invalid reference, NOT_FOUND if the registry has no such image,
      * FAILED_PRECONDITION if it requires different credentials, and UNAVAILABLE if it gives no usable response.
      */
-    readonly ResolveImage: Method<"ResolveImageRequest", "ResolveImageResponse">;
+    readonly ResolveImage: Method<"ResolveImageRequest", "ResolveImageResponse", false, false>;
   };
   /** Lets a node ask about tasks that other nodes started on the same host. */
   readonly Leftovers: {
@@ -320,16 +320,16 @@ export interface Services {
      * Returns the tasks that must be stopped, and the nodes that are unknown because they belong to another swarm
      * or were removed long ago. Returns INVALID_ARGUMENT for more than 1,000 tasks.
      */
-    readonly JudgeLeftovers: Method<"JudgeLeftoversRequest", "JudgeLeftoversResponse">;
+    readonly JudgeLeftovers: Method<"JudgeLeftoversRequest", "JudgeLeftoversResponse", false, false>;
   };
   /** A client API, served by the leader. */
   readonly Lists: {
     /** Counts the tasks of every service. */
-    readonly CountTasks: Method<"CountTasksRequest", "CountTasksResponse">;
+    readonly CountTasks: Method<"CountTasksRequest", "CountTasksResponse", false, false>;
     /** Lists services sorted by name. */
-    readonly ListServicesInPages: Method<"ListServicesInPagesRequest", "ServicePage">;
+    readonly ListServicesInPages: Method<"ListServicesInPagesRequest", "ServicePage", false, true>;
     /** Lists tasks in display order: by service name, then by slot, then newest first. */
-    readonly ListTasksInPages: Method<"ListTasksInPagesRequest", "TaskPage">;
+    readonly ListTasksInPages: Method<"ListTasksInPagesRequest", "TaskPage", false, true>;
   };
   /** Served by every node, including workers, and only on a Unix socket next to the control socket. */
   readonly LocalNode: {
@@ -338,7 +338,7 @@ export interface Services {
      * responds and exits. Returns FAILED_PRECONDITION for a manager without `force`, or if the node is already
      * leaving.
      */
-    readonly LeaveSwarm: Method<"LeaveSwarmRequest", "LeaveSwarmResponse">;
+    readonly LeaveSwarm: Method<"LeaveSwarmRequest", "LeaveSwarmResponse", false, false>;
   };
   /** Distributes log subscriptions to agents and receives their logs. */
   readonly LogBroker: {
@@ -346,9 +346,9 @@ export interface Services {
      * Streams the existing and new subscriptions that apply to the node. A subscription is sent again
      * when it is closed.
      */
-    readonly ListenSubscriptions: Method<"ListenSubscriptionsRequest", "SubscriptionMessage">;
+    readonly ListenSubscriptions: Method<"ListenSubscriptionsRequest", "SubscriptionMessage", false, true>;
     /** Receives the logs for one subscription. */
-    readonly PublishLogs: Method<"PublishLogsMessage", "PublishLogsResponse">;
+    readonly PublishLogs: Method<"PublishLogsMessage", "PublishLogsResponse", true, false>;
   };
   /** Serves task logs to clients. */
   readonly Logs: {
@@ -356,7 +356,7 @@ export interface Services {
      * Streams logs until all nodes have finished, or indefinitely if `follow` is set. If some logs
      * could not be retrieved, the stream closes with an error that reports them.
      */
-    readonly SubscribeLogs: Method<"SubscribeLogsRequest", "SubscribeLogsMessage">;
+    readonly SubscribeLogs: Method<"SubscribeLogsRequest", "SubscribeLogsMessage", false, true>;
   };
   /** Issues node certificates. */
   readonly NodeCA: {
@@ -365,19 +365,19 @@ export interface Services {
      * asynchronously. A client that presents a certificate renews it. Otherwise, the join token
      * admits the client as a new node.
      */
-    readonly IssueNodeCertificate: Method<"IssueNodeCertificateRequest", "IssueNodeCertificateResponse">;
+    readonly IssueNodeCertificate: Method<"IssueNodeCertificateRequest", "IssueNodeCertificateResponse", false, false>;
     /** Blocks until the certificate has been issued or the request has been rejected. */
-    readonly NodeCertificateStatus: Method<"NodeCertificateStatusRequest", "NodeCertificateStatusResponse">;
+    readonly NodeCertificateStatus: Method<"NodeCertificateStatusRequest", "NodeCertificateStatusResponse", false, false>;
   };
   /** A client API, served by the leader. */
   readonly Placements: {
     /** Starts to move tasks to better nodes. A resource of kind swarmkit.ts.rebalance has each service's progress. */
-    readonly Rebalance: Method<"RebalanceRequest", "RebalanceResponse">;
+    readonly Rebalance: Method<"RebalanceRequest", "RebalanceResponse", false, false>;
     /**
      * Applies the changes to a copy of the store, and runs the leader's components on it as if every task started.
      * Returns the error of the first change that would be rejected, and RESOURCE_EXHAUSTED if too many plans are running.
      */
-    readonly PlanChanges: Method<"PlanChangesRequest", "PlanChangesResponse">;
+    readonly PlanChanges: Method<"PlanChangesRequest", "PlanChangesResponse", false, false>;
   };
   /** Changes the set of pushed images. Served by the leader. */
   readonly PushedImages: {
@@ -385,24 +385,24 @@ export interface Services {
      * Names an image whose blobs have been uploaded to any manager. Responds once, after a majority of the managers has
      * the blobs. Returns FAILED_PRECONDITION if they cannot get them, or if no node can run the image.
      */
-    readonly CommitImage: Method<"CommitImageRequest", "CommitImageResponse">;
+    readonly CommitImage: Method<"CommitImageRequest", "CommitImageResponse", false, true>;
     /**
      * Removes a name, and its image unless it has another name. With only a digest, removes all names of the image.
      * Returns FAILED_PRECONDITION if a service runs the image or would roll back to it.
      */
-    readonly RemoveImage: Method<"RemoveImageRequest", "RemoveImageResponse">;
+    readonly RemoveImage: Method<"RemoveImageRequest", "RemoveImageResponse", false, false>;
   };
   /** Transports Raft messages between members. Requests are never forwarded to another manager. */
   readonly Raft: {
     /** Receives one Raft message. */
-    readonly ProcessRaftMessage: Method<"ProcessRaftMessageRequest", "ProcessRaftMessageResponse">;
+    readonly ProcessRaftMessage: Method<"ProcessRaftMessageRequest", "ProcessRaftMessageResponse", false, false>;
     /**
      * Receives one Raft message, which may be split into chunks that differ only in their snapshot
      * data. Peers open a new stream for each message.
      */
-    readonly StreamRaftMessage: Method<"StreamRaftMessageRequest", "StreamRaftMessageResponse">;
+    readonly StreamRaftMessage: Method<"StreamRaftMessageRequest", "StreamRaftMessageResponse", true, false>;
     /** Returns a member's address. Used by a manager that receives a message from an unknown member. */
-    readonly ResolveAddress: Method<"ResolveAddressRequest", "ResolveAddressResponse">;
+    readonly ResolveAddress: Method<"ResolveAddressRequest", "ResolveAddressResponse", false, false>;
   };
   /** Receives messages from another member. Never forwarded to another manager. */
   readonly RaftLink: {
@@ -412,7 +412,7 @@ export interface Services {
      * ALREADY_EXISTS if another host is running as the same member. Snapshots are sent separately so that they do
      * not block other messages.
      */
-    readonly Link: Method<"RaftLinkRequest", "RaftLinkResponse">;
+    readonly Link: Method<"RaftLinkRequest", "RaftLinkResponse", true, true>;
   };
   /** Adds managers to the Raft group and removes them. Only the leader can handle these requests. */
   readonly RaftMembership: {
@@ -420,39 +420,39 @@ export interface Services {
      * Adds the caller as a member and returns once the change is committed. From then on, the member
      * counts toward the quorum.
      */
-    readonly Join: Method<"JoinRequest", "JoinResponse">;
+    readonly Join: Method<"JoinRequest", "JoinResponse", false, false>;
     /** Removes a member, provided that the remaining members still have a quorum. */
-    readonly Leave: Method<"LeaveRequest", "LeaveResponse">;
+    readonly Leave: Method<"LeaveRequest", "LeaveResponse", false, false>;
   };
   /** A client API, served by the leader. A request that does not fit the service's state returns FAILED_PRECONDITION. */
   readonly Releases: {
     /** Stops replacing tasks. Until the update is resumed, new tasks use the previous spec. */
-    readonly PauseUpdate: Method<"PauseUpdateRequest", "ReleaseResponse">;
+    readonly PauseUpdate: Method<"PauseUpdateRequest", "ReleaseResponse", false, false>;
     /** Continues an update that the user or a failed task has paused, or that StageService holds. It does not promote canaries. */
-    readonly ResumeUpdate: Method<"ResumeUpdateRequest", "ReleaseResponse">;
+    readonly ResumeUpdate: Method<"ResumeUpdateRequest", "ReleaseResponse", false, false>;
     /** Lets an update continue beyond its canaries. */
-    readonly PromoteUpdate: Method<"PromoteUpdateRequest", "ReleaseResponse">;
+    readonly PromoteUpdate: Method<"PromoteUpdateRequest", "ReleaseResponse", false, false>;
     /** Like UpdateService or CreateService, but skips the pre-deploy hook and the canaries, and does not run a job again. */
-    readonly RestoreService: Method<"RestoreServiceRequest", "ReleaseResponse">;
+    readonly RestoreService: Method<"RestoreServiceRequest", "ReleaseResponse", false, false>;
     /**
      * Like UpdateService or CreateService, but an update that has a pre-deploy hook stays held after the hook has succeeded,
      * until ResumeUpdate. A stack's services go on together in this way, or not at all.
      */
-    readonly StageService: Method<"StageServiceRequest", "ReleaseResponse">;
+    readonly StageService: Method<"StageServiceRequest", "ReleaseResponse", false, false>;
     /** Starts a run of a cron job now, and returns the run. */
-    readonly RunJob: Method<"RunJobRequest", "ReleaseResponse">;
+    readonly RunJob: Method<"RunJobRequest", "ReleaseResponse", false, false>;
     /**
      * Masks a task's secrets and environment values in an excerpt of its log, which a client prints when a release fails.
      * Returns FAILED_PRECONDITION if a secret was removed or comes from a driver.
      */
-    readonly MaskOutput: Method<"MaskOutputRequest", "MaskOutputResponse">;
+    readonly MaskOutput: Method<"MaskOutputRequest", "MaskOutputResponse", false, false>;
   };
   /** Allocates network attachments for standalone containers. */
   readonly ResourceAllocator: {
     /** Creates a network attachment on the caller's node. The network must be attachable. */
-    readonly AttachNetwork: Method<"AttachNetworkRequest", "AttachNetworkResponse">;
+    readonly AttachNetwork: Method<"AttachNetworkRequest", "AttachNetworkResponse", false, false>;
     /** Removes a network attachment from the caller's node. */
-    readonly DetachNetwork: Method<"DetachNetworkRequest", "DetachNetworkResponse">;
+    readonly DetachNetwork: Method<"DetachNetworkRequest", "DetachNetworkResponse", false, false>;
   };
   /** A client API, available on any manager and served by the leader. */
   readonly Usage: {
@@ -463,7 +463,7 @@ export interface Services {
      * Returns INVALID_ARGUMENT for more than an hour of history, and RESOURCE_EXHAUSTED if the response would have
      * more than 20,000 rows or too many history requests are in progress.
      */
-    readonly GetUsage: Method<"GetUsageRequest", "GetUsageResponse">;
+    readonly GetUsage: Method<"GetUsageRequest", "GetUsageResponse", false, false>;
   };
   /** Lets a node report its local volumes. */
   readonly VolumeCopies: {
@@ -471,7 +471,7 @@ export interface Services {
      * Replaces what the managers know about the calling node's volumes. A node that has volumes calls this before it
      * opens a session, and after every change. Returns INVALID_ARGUMENT for more than 5,000 volumes.
      */
-    readonly ReportCopies: Method<"ReportCopiesRequest", "ReportCopiesResponse">;
+    readonly ReportCopies: Method<"ReportCopiesRequest", "ReportCopiesResponse", false, false>;
   };
   /** Streams changes to the store. */
   readonly Watch: {
@@ -479,8 +479,122 @@ export interface Services {
      * Sends an empty message once the watch is established, then one message for each transaction
      * that contains matching changes.
      */
-    readonly Watch: Method<"WatchRequest", "WatchMessage">;
+    readonly Watch: Method<"WatchRequest", "WatchMessage", false, true>;
   };
+}
+
+/** The methods of all services, by name. */
+export interface Rpcs {
+  readonly Apply: Services["Admission"]["Apply"];
+  readonly RenewExpired: Services["Admission"]["RenewExpired"];
+  readonly SaveSnapshot: Services["Backup"]["SaveSnapshot"];
+  readonly FindBlobs: Services["Blobs"]["FindBlobs"];
+  readonly FindMissingImages: Services["Blobs"]["FindMissingImages"];
+  readonly PushBlob: Services["Blobs"]["PushBlob"];
+  readonly ReplicateBlobs: Services["Blobs"]["ReplicateBlobs"];
+  readonly FetchBlob: Services["Blobs"]["FetchBlob"];
+  readonly GetRootCACertificate: Services["CA"]["GetRootCACertificate"];
+  readonly GetUnlockKey: Services["CA"]["GetUnlockKey"];
+  readonly ReportContainerNames: Services["ContainerNames"]["ReportContainerNames"];
+  readonly AttachContainer: Services["Containers"]["AttachContainer"];
+  readonly GetNode: Services["Control"]["GetNode"];
+  readonly ListNodes: Services["Control"]["ListNodes"];
+  readonly UpdateNode: Services["Control"]["UpdateNode"];
+  readonly RemoveNode: Services["Control"]["RemoveNode"];
+  readonly GetTask: Services["Control"]["GetTask"];
+  readonly ListTasks: Services["Control"]["ListTasks"];
+  readonly RemoveTask: Services["Control"]["RemoveTask"];
+  readonly GetService: Services["Control"]["GetService"];
+  readonly ListServices: Services["Control"]["ListServices"];
+  readonly CreateService: Services["Control"]["CreateService"];
+  readonly UpdateService: Services["Control"]["UpdateService"];
+  readonly RemoveService: Services["Control"]["RemoveService"];
+  readonly ListServiceStatuses: Services["Control"]["ListServiceStatuses"];
+  readonly GetNetwork: Services["Control"]["GetNetwork"];
+  readonly ListNetworks: Services["Control"]["ListNetworks"];
+  readonly CreateNetwork: Services["Control"]["CreateNetwork"];
+  readonly RemoveNetwork: Services["Control"]["RemoveNetwork"];
+  readonly GetCluster: Services["Control"]["GetCluster"];
+  readonly ListClusters: Services["Control"]["ListClusters"];
+  readonly UpdateCluster: Services["Control"]["UpdateCluster"];
+  readonly GetSecret: Services["Control"]["GetSecret"];
+  readonly UpdateSecret: Services["Control"]["UpdateSecret"];
+  readonly ListSecrets: Services["Control"]["ListSecrets"];
+  readonly CreateSecret: Services["Control"]["CreateSecret"];
+  readonly RemoveSecret: Services["Control"]["RemoveSecret"];
+  readonly GetConfig: Services["Control"]["GetConfig"];
+  readonly UpdateConfig: Services["Control"]["UpdateConfig"];
+  readonly ListConfigs: Services["Control"]["ListConfigs"];
+  readonly CreateConfig: Services["Control"]["CreateConfig"];
+  readonly RemoveConfig: Services["Control"]["RemoveConfig"];
+  readonly GetExtension: Services["Control"]["GetExtension"];
+  readonly CreateExtension: Services["Control"]["CreateExtension"];
+  readonly RemoveExtension: Services["Control"]["RemoveExtension"];
+  readonly GetResource: Services["Control"]["GetResource"];
+  readonly UpdateResource: Services["Control"]["UpdateResource"];
+  readonly ListResources: Services["Control"]["ListResources"];
+  readonly CreateResource: Services["Control"]["CreateResource"];
+  readonly RemoveResource: Services["Control"]["RemoveResource"];
+  readonly CreateVolume: Services["Control"]["CreateVolume"];
+  readonly GetVolume: Services["Control"]["GetVolume"];
+  readonly UpdateVolume: Services["Control"]["UpdateVolume"];
+  readonly ListVolumes: Services["Control"]["ListVolumes"];
+  readonly RemoveVolume: Services["Control"]["RemoveVolume"];
+  readonly Session: Services["Dispatcher"]["Session"];
+  readonly Heartbeat: Services["Dispatcher"]["Heartbeat"];
+  readonly UpdateTaskStatus: Services["Dispatcher"]["UpdateTaskStatus"];
+  readonly UpdateVolumeStatus: Services["Dispatcher"]["UpdateVolumeStatus"];
+  readonly Tasks: Services["Dispatcher"]["Tasks"];
+  readonly Assignments: Services["Dispatcher"]["Assignments"];
+  readonly ReportDrained: Services["Drains"]["ReportDrained"];
+  readonly AwaitDrained: Services["Drains"]["AwaitDrained"];
+  readonly CheckChanges: Services["DryRun"]["CheckChanges"];
+  readonly FollowEndpoints: Services["Endpoints"]["FollowEndpoints"];
+  readonly ListenExchanges: Services["EngineExchanges"]["ListenExchanges"];
+  readonly AnswerExchange: Services["EngineExchanges"]["AnswerExchange"];
+  readonly RequestExchange: Services["EngineRelay"]["RequestExchange"];
+  readonly CallEngine: Services["Engines"]["CallEngine"];
+  readonly ListEvents: Services["Events"]["ListEvents"];
+  readonly GetGateway: Services["Gateway"]["GetGateway"];
+  readonly ConfigureAcme: Services["Gateway"]["ConfigureAcme"];
+  readonly AddCertificate: Services["Gateway"]["AddCertificate"];
+  readonly RemoveCertificate: Services["Gateway"]["RemoveCertificate"];
+  readonly RenewCertificate: Services["Gateway"]["RenewCertificate"];
+  readonly FollowGateway: Services["GatewayNodes"]["FollowGateway"];
+  readonly Check: Services["Health"]["Check"];
+  readonly ResolveImage: Services["Images"]["ResolveImage"];
+  readonly JudgeLeftovers: Services["Leftovers"]["JudgeLeftovers"];
+  readonly CountTasks: Services["Lists"]["CountTasks"];
+  readonly ListServicesInPages: Services["Lists"]["ListServicesInPages"];
+  readonly ListTasksInPages: Services["Lists"]["ListTasksInPages"];
+  readonly LeaveSwarm: Services["LocalNode"]["LeaveSwarm"];
+  readonly ListenSubscriptions: Services["LogBroker"]["ListenSubscriptions"];
+  readonly PublishLogs: Services["LogBroker"]["PublishLogs"];
+  readonly SubscribeLogs: Services["Logs"]["SubscribeLogs"];
+  readonly IssueNodeCertificate: Services["NodeCA"]["IssueNodeCertificate"];
+  readonly NodeCertificateStatus: Services["NodeCA"]["NodeCertificateStatus"];
+  readonly Rebalance: Services["Placements"]["Rebalance"];
+  readonly PlanChanges: Services["Placements"]["PlanChanges"];
+  readonly CommitImage: Services["PushedImages"]["CommitImage"];
+  readonly RemoveImage: Services["PushedImages"]["RemoveImage"];
+  readonly ProcessRaftMessage: Services["Raft"]["ProcessRaftMessage"];
+  readonly StreamRaftMessage: Services["Raft"]["StreamRaftMessage"];
+  readonly ResolveAddress: Services["Raft"]["ResolveAddress"];
+  readonly Link: Services["RaftLink"]["Link"];
+  readonly Join: Services["RaftMembership"]["Join"];
+  readonly Leave: Services["RaftMembership"]["Leave"];
+  readonly PauseUpdate: Services["Releases"]["PauseUpdate"];
+  readonly ResumeUpdate: Services["Releases"]["ResumeUpdate"];
+  readonly PromoteUpdate: Services["Releases"]["PromoteUpdate"];
+  readonly RestoreService: Services["Releases"]["RestoreService"];
+  readonly StageService: Services["Releases"]["StageService"];
+  readonly RunJob: Services["Releases"]["RunJob"];
+  readonly MaskOutput: Services["Releases"]["MaskOutput"];
+  readonly AttachNetwork: Services["ResourceAllocator"]["AttachNetwork"];
+  readonly DetachNetwork: Services["ResourceAllocator"]["DetachNetwork"];
+  readonly GetUsage: Services["Usage"]["GetUsage"];
+  readonly ReportCopies: Services["VolumeCopies"]["ReportCopies"];
+  readonly Watch: Services["Watch"]["Watch"];
 }
 
 /** The path, message types, streaming mode and authorization rule of every method. */

@@ -1,4 +1,4 @@
-export type { Services } from "../gen/services.ts";
+export type { Rpcs, Services } from "../gen/services.ts";
 export { services } from "../gen/services.ts";
 export type * from "../gen/types.ts";
 export { type Codec, getCodec } from "./codec.ts";
@@ -12,6 +12,14 @@ export {
   readHpackField,
 } from "./hpack.ts";
 export type { Authorization, Method } from "./method.ts";
+export {
+  type RpcName,
+  type RpcRequest,
+  type RpcResponse,
+  rpcs,
+  type ServerStreamingRpc,
+  type UnaryRpc,
+} from "./rpcs.ts";
 export {
   type GrpcMethod,
   type GrpcServiceDefinition,

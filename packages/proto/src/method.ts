@@ -12,13 +12,15 @@ export interface Authorization {
 export interface Method<
   Request extends MessageName = MessageName,
   Response extends MessageName = MessageName,
+  ClientStreaming extends boolean = boolean,
+  ServerStreaming extends boolean = boolean,
 > {
   /** For example `/docker.swarmkit.v1.Control/GetNode`. */
   readonly path: string;
   readonly request: Request;
   readonly response: Response;
-  readonly clientStreaming: boolean;
-  readonly serverStreaming: boolean;
+  readonly clientStreaming: ClientStreaming;
+  readonly serverStreaming: ServerStreaming;
   readonly isDeprecated: boolean;
   readonly authorization: Authorization;
 }

@@ -1,4 +1,4 @@
-import type { Services } from "@swarmkit/proto";
+import type { RpcRequest, RpcResponse, UnaryRpc } from "@swarmkit/proto";
 import type {
   CommitImageRequest,
   DeepPartial,
@@ -6,7 +6,6 @@ import type {
   LeaveSwarmResponse,
   ListServicesInPagesRequest,
   ListTasksInPagesRequest,
-  MessageTypes,
   PushBlobHead,
   ServicePage,
   SnapshotChunk,
@@ -19,28 +18,10 @@ import type {
 import type { EngineCall, EngineReply } from "./engine-call.ts";
 import type { NodeStatus } from "./node-status.ts";
 
-/**
- * SwarmKit's Control API, the CA service's one user-facing call, and swarmd's extensions: dry runs, images
- * and task counts.
- */
-type Methods = Services["Control"] &
-  Pick<Services["CA"], "GetUnlockKey"> &
-  Services["DryRun"] &
-  Services["Events"] &
-  Services["Images"] &
-  Pick<Services["Blobs"], "FindBlobs" | "FindMissingImages"> &
-  Services["Gateway"] &
-  Services["Placements"] &
-  Services["Releases"] &
-  Services["Usage"] &
-  Pick<Services["PushedImages"], "RemoveImage"> &
-  Pick<Services["Lists"], "CountTasks">;
-
-/** The RPCs that a manager serves on its control socket. */
-export type ManagerMethod = keyof Methods;
-
-export type ManagerRequest<Name extends ManagerMethod> = MessageTypes[Methods[Name]["request"]];
-export type ManagerResponse<Name extends ManagerMethod> = MessageTypes[Methods[Name]["response"]];
+/** The RPCs that `call` can make. */
+export type ManagerMethod = UnaryRpc;
+export type ManagerRequest<Name extends ManagerMethod> = RpcRequest<Name>;
+export type ManagerResponse<Name extends ManagerMethod> = RpcResponse<Name>;
 
 /** The interface through which commands talk to a manager. `cancel` interrupts a stream even while it is idle. */
 export interface ControlClient {

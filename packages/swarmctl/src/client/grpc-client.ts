@@ -1,6 +1,6 @@
 // A minimal gRPC client for the control API over a Unix socket. A full gRPC library would take longer to load than most
 // commands take to run.
-import { type Codec, getCodec, type Method, services } from "@swarmkit/proto";
+import { type Codec, getCodec, type Method, rpcs, services } from "@swarmkit/proto";
 import type { DeepPartial, MessageName, MessageTypes } from "@swarmkit/proto/types";
 import { version } from "../base/version.ts";
 import { type ConnectOptions, openConnection } from "./connection.ts";
@@ -9,7 +9,6 @@ import { readEngineReply, toEngineRequests } from "./engine-call.ts";
 import type { Http2Connection } from "./http2/http2-connection.ts";
 import { keepAwake } from "./keep-awake.ts";
 import { leaveSwarm } from "./leave-swarm.ts";
-import { findMethod } from "./methods.ts";
 import { readNodeStatus } from "./node-status.ts";
 import { callStream, type StreamCall } from "./stream-call.ts";
 import { callUnary } from "./unary-call.ts";
@@ -31,7 +30,7 @@ export function createGrpcClient(options: ClientOptions): ControlClient {
   const { socketPath, timeoutMs, signal, replyBytesMax = defaultReplyBytesMax } = options;
   const { close, open } = shareConnection(options);
   const call = async (name: ManagerMethod, request: object): Promise<unknown> => {
-    const method = findMethod(name);
+    const method = rpcs[name];
     const requestCodec = getCodec<MessageName>(method.request);
     const message = requestCodec.encode(requestCodec.create(request));
     const reply = await callUnary(await open(), {

@@ -1,7 +1,7 @@
 // A fake manager client that responds through the test's handlers and records every request.
 import { buffer } from "node:stream/consumers";
 import { zstdDecompressSync } from "node:zlib";
-import { type Codec, getCodec } from "@swarmkit/proto";
+import { type Codec, getCodec, rpcs } from "@swarmkit/proto";
 import type {
   CommitImageRequest,
   DeepPartial,
@@ -25,7 +25,6 @@ import type {
   ManagerResponse,
 } from "../client/control-client.ts";
 import type { EngineCall, EngineReply } from "../client/engine-call.ts";
-import { findMethod } from "../client/methods.ts";
 import type { NodeStatus } from "../client/node-status.ts";
 import { RpcError } from "../client/rpc-error.ts";
 
@@ -82,7 +81,7 @@ export function fakeClient(handlers: Handlers): FakeClient {
   const calls: Call[] = [];
   let isClosed = false;
   const call = async (name: ManagerMethod, parts: object): Promise<unknown> => {
-    const method = findMethod(name);
+    const method = rpcs[name];
     const request = transfer(getCodec<MessageName>(method.request), parts);
     calls.push({ method: name, request });
     const handler = handlers[name] as ((request: object) => object) | undefined;

@@ -12,10 +12,9 @@ import {
   status,
   type UntypedServiceImplementation,
 } from "@grpc/grpc-js";
-import { getCodec, grpcServiceDefinition, services } from "@swarmkit/proto";
+import { getCodec, grpcServiceDefinition, rpcs, services } from "@swarmkit/proto";
 import type { MessageName, SubscribeLogsRequest } from "@swarmkit/proto/types";
 import type { ManagerMethod } from "../client/control-client.ts";
-import { findMethod } from "../client/methods.ts";
 import { RpcError } from "../client/rpc-error.ts";
 import type { ControlHandlers, Handlers } from "./fake-client.ts";
 import { testCertificate, testKey } from "./test-certificate.ts";
@@ -114,7 +113,7 @@ function addLogs(server: Server, subscribeLogs: NonNullable<Handlers["subscribeL
 
 function implement(handlers: ControlHandlers): UntypedServiceImplementation {
   const entries = Object.entries(handlers).map(([name, handler]) => {
-    const method = findMethod(name as ManagerMethod);
+    const method = rpcs[name as ManagerMethod];
     const handle = handler as (request: unknown) => object;
     return [
       name,
