@@ -106,6 +106,8 @@ export const layers: readonly Layer[] = [
   component("scheduler"),
   component("usage", `${core}/engine-exchange`),
   component("volume-copy", `${core}/container`),
+  // Redacts the objects of the Control API and the Docker API.
+  component("access", `${core}/control`, `${core}/docker-api`),
   // The only layer that knows which components run on the leader.
   component(
     "leader",

@@ -42,7 +42,7 @@ export const areas: Readonly<Record<string, Area>> = {
   orchestration: area(
     `application control-api cron-times in-force service-* shop* stack-failures stack-release
      task-why`,
-    core("control dispatcher leader log-broker orchestrator plan scheduler"),
+    core("access control dispatcher leader log-broker orchestrator plan scheduler"),
     shell("manager/api manager/leader manager/services"),
     spec("checks cron placement policies releases"),
     swarmctl("commands/job commands/service operations rollout service-settings"),

@@ -14,17 +14,6 @@ import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import { fakeClient, type Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { type Run, runSwarmctl } from "../../../packages/swarmctl/src/testing/run-swarmctl.ts";
 import { checkChange } from "../../../packages/swarmd/src/core/control/check-change.ts";
-import { controlHandlers } from "../../../packages/swarmd/src/core/control/handlers.ts";
-import { maskOutput } from "../../../packages/swarmd/src/core/control/mask-output.ts";
-import { rebalance } from "../../../packages/swarmd/src/core/control/rebalance.ts";
-import {
-  pauseUpdate,
-  promoteUpdate,
-  restoreService,
-  resumeUpdate,
-  runJob,
-  stageService,
-} from "../../../packages/swarmd/src/core/control/releases.ts";
 import { type Outcome, succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { createPrng, type Prng } from "../../../packages/swarmd/src/core/lib/prng.ts";
 import {
@@ -34,7 +23,9 @@ import {
 import type { Commit, ReadView } from "../../../packages/swarmd/src/core/store/types.ts";
 import { compileFilter } from "../../../packages/swarmd/src/core/watch/event-filter.ts";
 import { toWatchMessage } from "../../../packages/swarmd/src/core/watch/watch-message.ts";
+import { rpcTable } from "../../../packages/swarmd/src/shell/manager/api/rpc-table.ts";
 import { aCluster, aNode } from "../../../packages/swarmd/src/testing/builders.ts";
+import { asLocal } from "../../../packages/swarmd/src/testing/control-caller.ts";
 import { SwarmWorld } from "../../../packages/swarmd/src/testing/swarm-world.ts";
 
 export interface Command {
@@ -75,16 +66,6 @@ interface Process {
 
 /** A task with this command runs briefly and then exits with an error. */
 export const crashingCommand = "false";
-const releaseHandlers = {
-  MaskOutput: { kind: "read", run: maskOutput },
-  PauseUpdate: { kind: "write", run: pauseUpdate },
-  PromoteUpdate: { kind: "write", run: promoteUpdate },
-  Rebalance: { kind: "write", run: rebalance },
-  RestoreService: { kind: "write", run: restoreService },
-  ResumeUpdate: { kind: "write", run: resumeUpdate },
-  StageService: { kind: "write", run: stageService },
-  RunJob: { kind: "write", run: runJob },
-};
 const stepMs = 1000;
 const commandMsMax = 3_600_000;
 
@@ -238,20 +219,21 @@ export class DeployWorld {
 
   #toHandlers({ lacksDryRun = false }: Command, writes: string[]): Handlers {
     const { swarm } = this;
-    const control = Object.entries({ ...controlHandlers, ...releaseHandlers }).map(
-      ([method, handler]) => {
-        const run = handler.run as (...parts: readonly unknown[]) => Outcome<object>;
-        const answer = (request: object): object => {
-          if (handler.kind === "read")
-            return unwrap(run(request, swarm.view, swarm.controlContext()));
-          const response = unwrap(swarm.write((tx) => run(request, tx, swarm.controlContext())));
-          writes.push(method);
-          swarm.settle();
-          return response;
-        };
-        return [method, answer];
-      },
-    );
+    const control = Object.entries(rpcTable).flatMap(([method, handler]) => {
+      if (handler.kind === "shell") return [];
+      const run = handler.run as (...parts: readonly unknown[]) => Outcome<object>;
+      const answer = (request: object): object => {
+        if (handler.kind === "read")
+          return unwrap(run(request, swarm.view, asLocal(swarm.controlContext())));
+        const response = unwrap(
+          swarm.write((tx) => run(request, tx, asLocal(swarm.controlContext()))),
+        );
+        writes.push(method);
+        swarm.settle();
+        return response;
+      };
+      return [[method, answer]];
+    });
     const dryRun: Handlers = {
       CheckChanges: (request) => this.#checkChanges(request),
       PlanChanges: ({ changes, serviceIds }) => unwrap(this.swarm.plan(changes, serviceIds)),

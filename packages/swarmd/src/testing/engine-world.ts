@@ -19,8 +19,8 @@ import {
 } from "../shell/grpc/testing/test-managers.ts";
 import { EngineApi, type EngineCaller } from "../shell/manager/api/engine-api.ts";
 import { ExchangeApi } from "../shell/manager/api/exchange-api.ts";
-import { addEngineService, addExchangeService } from "../shell/manager/services/engine-service.ts";
 import { StoreClient } from "../shell/manager/store/store-client.ts";
+import { addApis } from "../shell/manager/testing/add-apis.ts";
 import { dialDispatcher } from "../shell/worker/agent/dispatcher-client.ts";
 import { EngineExchanges } from "../shell/worker/agent/engine-exchanges.ts";
 import { aNode } from "./builders.ts";
@@ -123,8 +123,7 @@ async function startEngineManager(nodeId: string, log: Logger): Promise<WorldMan
     nodeId,
     add: (server, options) => {
       engines ??= new EngineApi({ exchanges, leader: options.leader, authorization, log });
-      addExchangeService(server, exchanges, { ...options, log });
-      addEngineService(server, engines, { gate: options.gate, log });
+      addApis(server, { engines, exchanges }, { ...options, log });
     },
   });
   if (engines === undefined) throw new Error("the manager has no services");

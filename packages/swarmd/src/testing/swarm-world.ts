@@ -6,7 +6,7 @@ import { getCodec } from "@swarmkit/proto";
 import type { PlanChangesResponse, PlannedChange, StoreSnapshot } from "@swarmkit/proto/types";
 import { Autoscaler } from "../core/autoscale/autoscaler.ts";
 import type { ControlContext } from "../core/control/context.ts";
-import { controlHandlers } from "../core/control/handlers.ts";
+import { removeNode } from "../core/control/node-removal.ts";
 import { Dispatcher } from "../core/dispatcher/dispatcher.ts";
 import type { DispatcherEffect } from "../core/dispatcher/effects.ts";
 import { createComponents } from "../core/leader/components.ts";
@@ -160,11 +160,7 @@ export class SwarmWorld {
 
   removeNode(nodeId: string): Outcome<unknown> {
     const request = { nodeId, force: true };
-    const { run } = controlHandlers.RemoveNode as Extract<
-      typeof controlHandlers.RemoveNode,
-      { kind: "write" }
-    >;
-    return this.write((transaction) => run(request, transaction, this.controlContext()));
+    return this.write((transaction) => removeNode(request, transaction, this.controlContext()));
   }
 
   batch(run: (store: Batch) => void): void {

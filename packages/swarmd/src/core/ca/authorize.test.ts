@@ -46,7 +46,7 @@ describe("forwarded calls", () => {
         nodeId: "worker1",
         role: "swarm-worker",
         address: "10.0.0.9:1",
-        isLocal: false,
+        principal: { kind: "node", nodeId: "worker1", isManager: false },
         forwardedBy: "manager2",
       },
     });
@@ -61,7 +61,12 @@ describe("forwarded calls", () => {
     const forwarded = { ...direct, isForwarded: true, address: "10.0.0.9:1" };
     expect(authorize(open, manager, forwarded, context)).toEqual({
       ok: true,
-      value: { nodeId: "", role: undefined, address: "10.0.0.9:1", isLocal: false },
+      value: {
+        nodeId: "",
+        role: undefined,
+        address: "10.0.0.9:1",
+        principal: { kind: "node", nodeId: "", isManager: false },
+      },
     });
     expect(authorize(anyNode, manager, forwarded, context).ok).toBe(false);
   });
@@ -79,10 +84,38 @@ describe("forwarded calls", () => {
   });
 });
 
+describe("a principal that the sender names", () => {
+  const user = { kind: "user", name: "ci", role: "viewer" } as const;
+
+  test("replaces a manager's identity, so that a user never acts as a node", () => {
+    const decision = authorize(
+      managersOnly,
+      aPeer("swarm-manager"),
+      { ...direct, principal: user },
+      context,
+    );
+    expect(decision).toMatchObject({ value: { principal: user, nodeId: "", role: undefined } });
+  });
+
+  test.each([user, { kind: "local" } as const])("gives a worker nothing: $kind", (principal) => {
+    const named = { ...direct, principal };
+    const worker = aPeer("swarm-worker");
+    expect(authorize(managersOnly, worker, named, context).ok).toBe(false);
+    expect(authorize(anyNode, worker, named, context)).toEqual(
+      authorize(anyNode, worker, direct, context),
+    );
+  });
+});
+
 describe("direct calls", () => {
   test("the control socket acts as this manager", () => {
     const local: Peer = { kind: "local", address: "self:4242" };
-    const expected = { nodeId: "self", role: "swarm-manager", address: "self:4242", isLocal: true };
+    const expected = {
+      nodeId: "self",
+      role: "swarm-manager",
+      address: "self:4242",
+      principal: { kind: "local" },
+    };
     expect(authorize(managersOnly, local, direct, context)).toEqual({ ok: true, value: expected });
   });
 

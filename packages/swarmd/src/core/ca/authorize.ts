@@ -1,5 +1,12 @@
-// Identifies and authorizes the caller of every RPC. The rules come from the generated RPC table.
+// Identifies the caller of every RPC, and enforces the certificate roles that the .proto files require.
+// `core/access/decide.ts` then applies the rules for the caller's principal.
 import type { Outcome } from "../lib/outcome.ts";
+import {
+  type LocalPrincipal,
+  localPrincipal,
+  type Principal,
+  type UserPrincipal,
+} from "../model/principal.ts";
 
 /** The two organizational units that a node certificate can have. */
 export type CertificateRole = "swarm-manager" | "swarm-worker";
@@ -19,6 +26,14 @@ export type Peer =
   | { readonly kind: "anonymous"; readonly address: string }
   | { readonly kind: "node"; readonly address: string; readonly certificate: CertificateIdentity };
 
+/**
+ * A user that this manager has authenticated. A user is never the `Peer` of a gRPC connection: calls on those are
+ * forwarded as bytes, which cannot be redacted.
+ */
+export interface UserPeer extends UserPrincipal {
+  readonly address: string;
+}
+
 /** Metadata with which a manager that forwards a request identifies the original caller. */
 export interface ForwardedMetadata {
   /** True if `forwarded_cert` has the single value "true". */
@@ -27,6 +42,8 @@ export interface ForwardedMetadata {
   readonly organization: string;
   readonly roles: readonly string[];
   readonly address: string;
+  /** Set if the sender forwards the request under its own certificate, for a client that has none. */
+  readonly principal?: LocalPrincipal | UserPrincipal;
 }
 
 export interface AuthorizationRule {
@@ -50,12 +67,12 @@ export interface AuthorizationContext {
 
 /** The caller's identity, as passed to a handler. */
 export interface Caller {
-  /** Empty if the caller has no certificate. */
+  readonly principal: Principal;
+  /** The node as which the caller acts. Empty for a user, and for a node without a certificate. */
   readonly nodeId: string;
   readonly role: CertificateRole | undefined;
   /** The remote address. For a forwarded request, this is the original caller's address. */
   readonly address: string;
-  readonly isLocal: boolean;
   /** The ID of the manager that forwarded the request. */
   readonly forwardedBy?: string;
 }
@@ -68,32 +85,39 @@ export interface Caller {
  */
 export function authorize(
   rule: AuthorizationRule,
-  peer: Peer,
+  peer: Peer | UserPeer,
   forwarded: ForwardedMetadata,
   context: AuthorizationContext,
 ): Outcome<Caller> {
-  if (peer.kind === "local") {
-    const { address } = peer;
-    return allowed({ nodeId: context.nodeId, role: "swarm-manager", address, isLocal: true });
-  }
-  if (forwarded.isForwarded) return authorizeForwarded(rule, peer, forwarded, context);
-  const anonymous = { nodeId: "", role: undefined, address: peer.address, isLocal: false } as const;
-  if (peer.kind === "anonymous") {
-    return rule.insecure ? allowed(anonymous) : denied("no client certificates in request");
-  }
   const { address } = peer;
+  if (peer.kind === "local") {
+    return allowed({
+      principal: localPrincipal,
+      nodeId: context.nodeId,
+      role: "swarm-manager",
+      address,
+    });
+  }
+  if (peer.kind === "user") return allowed(asUser(peer, address));
+  if (forwarded.isForwarded) return authorizeForwarded(rule, peer, forwarded, context);
+  if (peer.kind === "anonymous") {
+    return rule.insecure
+      ? allowed(asAnonymous(address))
+      : denied("no client certificates in request");
+  }
   const certificate = withCurrentRole(peer.certificate, context);
   const refusal = checkCertificate(rule, certificate, context);
   if (refusal === undefined) {
-    return allowed({
-      nodeId: certificate.nodeId,
-      role: roleOf(certificate),
-      address,
-      isLocal: false,
-    });
+    const caller = asNode(certificate, address);
+    const { principal } = forwarded;
+    // Only a manager may name a principal, and no principal has more rights than a manager.
+    if (principal === undefined || caller.role !== "swarm-manager") return allowed(caller);
+    return allowed(
+      principal.kind === "user" ? asUser(principal, address) : { ...caller, principal },
+    );
   }
   // Methods that allow anonymous callers treat an unacceptable certificate as no certificate.
-  return rule.insecure ? allowed(anonymous) : denied(refusal);
+  return rule.insecure ? allowed(asAnonymous(address)) : denied(refusal);
 }
 
 function authorizeForwarded(
@@ -110,18 +134,18 @@ function authorizeForwarded(
   // it had been removed.
   if (refusal !== undefined) return denied(refusal);
   const { address, nodeId, organization, roles } = forwarded;
-  const anonymous = { nodeId: "", role: undefined, address, isLocal: false } as const;
   if (nodeId === "" || organization === "" || roles.length === 0) {
-    return rule.insecure ? allowed(anonymous) : denied("missing information in forwarded request");
+    return rule.insecure
+      ? allowed(asAnonymous(address))
+      : denied("missing information in forwarded request");
   }
   const certificate = withCurrentRole({ nodeId, organization, roles }, context);
   // Unlike in SwarmKit, the blacklist also applies to forwarded identities.
   const forwardedRefusal = checkCertificate(rule, certificate, context);
   if (forwardedRefusal === undefined) {
-    const role = roleOf(certificate);
-    return allowed({ nodeId, role, address, isLocal: false, forwardedBy: forwarder.nodeId });
+    return allowed({ ...asNode(certificate, address), forwardedBy: forwarder.nodeId });
   }
-  return rule.insecure ? allowed(anonymous) : denied(forwardedRefusal);
+  return rule.insecure ? allowed(asAnonymous(address)) : denied(forwardedRefusal);
 }
 
 /** Replaces the manager role with the worker role if the node has been demoted. */
@@ -151,8 +175,23 @@ function checkCertificate(
   return undefined;
 }
 
-function roleOf(certificate: CertificateIdentity): CertificateRole {
-  return certificate.roles.includes("swarm-manager") ? "swarm-manager" : "swarm-worker";
+function asNode({ nodeId, roles }: CertificateIdentity, address: string): Caller {
+  const isManager = roles.includes("swarm-manager");
+  const role = isManager ? "swarm-manager" : "swarm-worker";
+  return { principal: { kind: "node", nodeId, isManager }, nodeId, role, address };
+}
+
+function asAnonymous(address: string): Caller {
+  return {
+    principal: { kind: "node", nodeId: "", isManager: false },
+    nodeId: "",
+    role: undefined,
+    address,
+  };
+}
+
+function asUser({ name, role }: UserPrincipal, address: string): Caller {
+  return { principal: { kind: "user", name, role }, nodeId: "", role: undefined, address };
 }
 
 function allowed(caller: Caller): Outcome<Caller> {

@@ -9,7 +9,12 @@ import type { Caller } from "./authorize.ts";
 import { isAwaitingSignature, isIssuanceSettled, requestCertificate } from "./certificates.ts";
 
 const joinTokens = { worker: "worker-token", manager: "manager-token" };
-const anonymous: Caller = { nodeId: "", role: undefined, address: "10.0.0.1:1", isLocal: false };
+const anonymous: Caller = {
+  nodeId: "",
+  role: undefined,
+  address: "10.0.0.1:1",
+  principal: { kind: "node", nodeId: "", isManager: false },
+};
 let store: MemoryStore;
 let index = 0;
 

@@ -3,6 +3,7 @@ import type { IdSource } from "../lib/ids.ts";
 import type { Outcome, Refusal } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import type { ClusterMember } from "../model/cluster-member.ts";
+import type { Principal } from "../model/principal.ts";
 import type { FoundSignatures } from "./image-signatures.ts";
 import type { CheckRoot } from "./root-change.ts";
 
@@ -26,6 +27,13 @@ export interface ControlContext {
   readonly driverRefusal?: Refusal | undefined;
   /** The signatures of a service's image. Undefined if none were required. */
   readonly signatures?: Outcome<FoundSignatures> | undefined;
+}
+
+/** The context of one request. */
+export interface RequestContext extends ControlContext {
+  readonly principal: Principal;
+  /** The node as which the caller acts. Empty for a user. */
+  readonly nodeId: string;
 }
 
 /** Work that must be done before a request's transaction, because it is too slow to run inside one. */

@@ -21,7 +21,7 @@ export async function awaitChange<T>(
           { kind: "service", action, filters: [{ id: watched.serviceId }] },
         ];
   // The watch sends its first message immediately, before any change.
-  for await (const _ of swarm.watch({ entries })) {
+  for await (const _ of swarm.stream("Watch", { entries })) {
     const found = await check();
     if (found !== undefined) return found;
   }

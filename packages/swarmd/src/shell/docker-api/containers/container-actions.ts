@@ -13,7 +13,6 @@ import {
   locateContainer,
   placeOfRun,
 } from "./find-container.ts";
-import { closeToReaders, logQueryFor, parserFor } from "./for-readers.ts";
 import { type ContainerPlace, forwardTo, inspectContainer, pathOf } from "./inspected-container.ts";
 import { attachToRun, waitForRun } from "./runs/attach.ts";
 import { inspectRestingRun, lacksContainer } from "./runs/resting-runs.ts";
@@ -42,19 +41,17 @@ interface Action {
   readonly onEngine?: (engines: Engines, container: EngineContainer) => Promise<Answer>;
   /** By default, the request applies to the run's current container. */
   readonly onRun?: (engines: Engines, run: Service) => Promise<Answer>;
-  /** True if the response exposes the container's files, environment or arguments. */
-  readonly isSensitive?: true;
 }
 
 const actions: readonly Action[] = [
-  { method: "GET", name: "json", onEngine: inspect, onRun: inspectRun, isSensitive: true },
+  { method: "GET", name: "json", onEngine: inspect, onRun: inspectRun },
   { method: "GET", name: "logs", onEngine: readLogs },
-  { method: "GET", name: "top", isSensitive: true },
+  { method: "GET", name: "top" },
   { method: "GET", name: "stats" },
   { method: "GET", name: "changes", onEngine: listChanges },
-  { method: "GET", name: "export", isSensitive: true },
-  { method: "GET", name: "archive", onEngine: copyFiles, isSensitive: true },
-  { method: "HEAD", name: "archive", isSensitive: true },
+  { method: "GET", name: "export" },
+  { method: "GET", name: "archive", onEngine: copyFiles },
+  { method: "HEAD", name: "archive" },
   { method: "PUT", name: "archive", onEngine: copyFiles },
   {
     method: "POST",
@@ -91,10 +88,7 @@ export function actionRoutes(open: (call: ApiCall) => Engines): readonly Route[]
     method: action.method,
     path: action.name === "" ? "/containers/{id...}" : `/containers/{id...}/${action.name}`,
     ...(action.name === "attach" && { isUpgradable: true as const }),
-    answer: (call) => {
-      if (action.isSensitive) closeToReaders(call);
-      return perform(open(call), action);
-    },
+    answer: (call) => perform(open(call), action),
   }));
 }
 
@@ -151,13 +145,16 @@ async function inspectRun(engines: Engines, run: Service): Promise<Answer> {
 }
 
 async function readLogs(engines: Engines, place: ContainerPlace): Promise<Answer> {
-  return await forwardTo(engines.with({ query: logQueryFor(engines.call) }), place, "logs");
+  const query = new URLSearchParams(engines.call.redaction.logQuery(engines.call.query));
+  return await forwardTo(engines.with({ query }), place, "logs");
 }
 
 async function listChanges(engines: Engines, place: ContainerPlace): Promise<Answer> {
   const { call } = engines;
-  if (!call.isReadOnly) return await forwardTo(engines, place, "changes");
-  return answerPlainJson(await engines.ask(place.node, pathOf(place, "changes"), parserFor(call)));
+  if (call.redaction.isEmpty) return await forwardTo(engines, place, "changes");
+  return answerPlainJson(
+    await engines.ask(place.node, pathOf(place, "changes"), call.redaction.parse),
+  );
 }
 
 /** Records the node of the exec instance, because the client's next requests carry only its ID. */

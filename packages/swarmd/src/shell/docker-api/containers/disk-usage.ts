@@ -4,7 +4,6 @@ import { type Answer, answerPlainJson } from "../http/answer.ts";
 import { isAsked } from "../http/read-request.ts";
 import type { ApiCall, Route } from "../http/route.ts";
 import type { Engines } from "./engines.ts";
-import { parserFor } from "./for-readers.ts";
 import { type ListedImage, mergeImages, sum } from "./images.ts";
 import { type LocalVolume, mergeVolumes } from "./volumes.ts";
 
@@ -27,7 +26,7 @@ async function measureDisks(engines: Engines): Promise<Answer> {
   const { call } = engines;
   const { answers } = await engines
     .with({ version: Math.min(call.version, summariesSince - 1) })
-    .askAll<EngineUsage>(`/system/df?${call.query}`, parserFor(call));
+    .askAll<EngineUsage>(`/system/df?${call.query}`, call.redaction.parse);
   const parts = answers.map(({ value }) => value);
   const usage = {
     LayersSize: sum(parts.map(({ LayersSize = 0 }) => LayersSize)),

@@ -4,6 +4,7 @@ import type { Node } from "@swarmkit/proto/types";
 import type { ClusterEvent } from "../../../core/docker-api/events.ts";
 import { fromTimestamp, type Millis } from "../../../core/lib/time.ts";
 import { hasEngine, hostOf } from "../../../core/model/engine-support.ts";
+import { localPrincipal } from "../../../core/model/principal.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
@@ -58,7 +59,6 @@ export class EngineEvents {
   }
 
   async #follow(signal: AbortSignal): Promise<void> {
-    const peer = { kind: "local", address: "docker-api" } as const;
     const engines = new Map<string, FollowedEngine>();
     // Include the events that occur before the connection to an engine is established.
     let wantedFrom = Date.now();
@@ -66,7 +66,7 @@ export class EngineEvents {
       const askedAt = Date.now();
       const manager = this.#options.manager();
       if (manager !== undefined) {
-        const swarm = new SwarmClient(manager, { origin: { peer, signal }, isReadOnly: false });
+        const swarm = new SwarmClient(manager, { principal: localPrincipal, signal });
         const nodes = await swarm.call("ListNodes").then(
           (list) => list.nodes,
           () => [],

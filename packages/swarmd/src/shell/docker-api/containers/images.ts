@@ -7,7 +7,6 @@ import { type Answer, answerEmpty, answerPlainJson } from "../http/answer.ts";
 import { ApiProblem, toProblem } from "../http/api-problem.ts";
 import type { ApiCall, Route } from "../http/route.ts";
 import { type Engines, whyNot } from "./engines.ts";
-import { closeToReaders } from "./for-readers.ts";
 import {
   copyOn,
   dropOutdatedName,
@@ -77,13 +76,11 @@ export function sum(numbers: readonly number[]): number {
 }
 
 async function inspect(engines: Engines): Promise<Answer> {
-  closeToReaders(engines.call);
   const [{ value }] = await findImage(engines);
   return answerPlainJson(value);
 }
 
 async function readHistory(engines: Engines): Promise<Answer> {
-  closeToReaders(engines.call);
   const [{ node, value }] = await findImage(engines);
   return answerPlainJson(await engines.ask(node, imagePath(value.Id, "/history")));
 }

@@ -9,7 +9,6 @@ import { isAsked } from "../http/read-request.ts";
 import { noneNetwork } from "../swarm/built-in-networks.ts";
 import type { Engines, NodeAnswer } from "./engines.ts";
 import { findContainer } from "./find-container.ts";
-import { filtersFor, parserFor } from "./for-readers.ts";
 import { inspectContainer, serviceLabel } from "./inspected-container.ts";
 import type { ListedContainer } from "./listed-container.ts";
 import { listRestingRuns } from "./runs/resting-runs.ts";
@@ -58,7 +57,7 @@ async function listOnEngines(
   const path = `/containers/json?${query}`;
   const { answers, problems } = await engines.askAll<readonly ListedContainer[]>(
     path,
-    parserFor(call),
+    call.redaction.parse,
   );
   const invalid = problems.find(({ status }) => status === 400);
   if (answers.length === 0 && invalid !== undefined) throw invalid;
@@ -72,7 +71,9 @@ async function listOnEngines(
 
 async function toEngineFilters({ call, swarm }: Engines, filters: Filters): Promise<object> {
   const converted = new Map(
-    [...filtersFor(call, filters)].filter(([key]) => !["node", ...orderKeys].includes(key)),
+    [...call.redaction.containerFilters(filters)].filter(
+      ([key]) => !["node", ...orderKeys].includes(key),
+    ),
   );
   const idPrefixes = filters.get("network");
   if (idPrefixes !== undefined) {

@@ -13,7 +13,6 @@ import type { ApiCall, Route } from "../http/route.ts";
 import { findObject } from "../swarm/find-object.ts";
 import { convertSpec, readSpec } from "../swarm/read-spec.ts";
 import type { Engines, NodeAnswer } from "./engines.ts";
-import { withoutOptions } from "./for-readers.ts";
 import { askable, sum } from "./images.ts";
 import { findServiceData, forgetCopies } from "./standalone/volume-copies.ts";
 import { findDataNodes, findVolumeUsers, forgetVolume } from "./standalone/volume-locations.ts";
@@ -101,7 +100,7 @@ export function mergeVolumes(
     const usage = first.UsageData && {
       UsageData: { Size: total("Size"), RefCount: total("RefCount") },
     };
-    return withoutOptions({ ...first, ...usage }, call);
+    return call.redaction.volume({ ...first, ...usage });
   });
 }
 
@@ -167,11 +166,11 @@ async function inspectVolume(engines: Engines): Promise<Answer> {
   const path = `/volumes/${encodeURIComponent(volume)}`;
   if (node !== undefined) {
     const found = await engines.ask<LocalVolume>(node, path);
-    return answerPlainJson(withoutOptions(nameByNode(found, node), call));
+    return answerPlainJson(call.redaction.volume(nameByNode(found, node)));
   }
   const { answers } = await engines.askAll<LocalVolume>(path);
   const [local] = answers;
-  if (local !== undefined) return answerPlainJson(withoutOptions(local.value, call));
+  if (local !== undefined) return answerPlainJson(call.redaction.volume(local.value));
   return answerJson(toDockerVolume(await findShared(engines, name)));
 }
 

@@ -12,7 +12,6 @@ import { readJsonText } from "../http/read-request.ts";
 import type { ApiCall, Route } from "../http/route.ts";
 import type { DockerApiNode } from "../swarm/context.ts";
 import { callEngine } from "../swarm/local-engine.ts";
-import { closeToReaders, filtersFor, logQueryFor, parserFor } from "./for-readers.ts";
 
 /**
  * The routes that a worker's engine serves. Removing volumes is not among them, because only a manager knows which hold
@@ -25,21 +24,14 @@ const served: readonly RegExp[] = [
   /^GET \/(volumes|networks|events|system\/df)\b/,
 ];
 
-/** The responses that read-only clients get, either unchanged or redacted. All others are denied. */
-const forReaders: Readonly<Record<string, "stream" | "redact">> = {
-  "/containers/json": "redact",
-  "/containers/{id...}/changes": "redact",
-  "/containers/{id...}/logs": "stream",
-  "/containers/{id...}/stats": "stream",
-  "/events": "stream",
-  "/exec/{id}/json": "stream",
-  "/images/json": "stream",
-  "/networks": "redact",
-  "/networks/{id}": "redact",
-  "/system/df": "redact",
-  "/volumes": "redact",
-  "/volumes/{id...}": "redact",
-};
+/** The responses that are never redacted, because they are streams or hold no paths or driver options. */
+const unparsed: ReadonlySet<string> = new Set([
+  "/containers/{id...}/logs",
+  "/containers/{id...}/stats",
+  "/events",
+  "/exec/{id}/json",
+  "/images/json",
+]);
 
 /** The node's role is checked for each request, because it can change. */
 export function withWorkerAnswer(node: DockerApiNode, route: Route): Route {
@@ -52,25 +44,24 @@ export function withWorkerAnswer(node: DockerApiNode, route: Route): Route {
 }
 
 async function passOn(node: DockerApiNode, route: Route, received: ApiCall): Promise<Answer> {
-  const treatment = forReaders[route.path];
-  if (treatment === undefined) closeToReaders(received);
   const call = route.path === "/containers/create" ? await checkCreate(received) : received;
   const named = route.path.replace(/\{id\.*\}/, () =>
     encodeURIComponent(call.parameters["id"] ?? ""),
   );
   const { path } = take(readEngineRequest(route.method, `${named}?${queryOf(route, call)}`));
   const reply = await callEngine(node, call, toEngineCall(call, path));
-  if (!call.isReadOnly || treatment === "stream" || reply.status !== 200) return toAnswer(reply);
-  const value = parserFor(call)(await readText(reply));
+  if (call.redaction.isEmpty || unparsed.has(route.path) || reply.status !== 200)
+    return toAnswer(reply);
+  const value = call.redaction.parse(await readText(reply));
   // Driver options can contain passwords, and their place in a response depends on the API version.
   const text = JSON.stringify(value, (key, it: unknown) => (key === "Options" ? null : it));
   return answerPlainJson(JSON.parse(text));
 }
 
 function queryOf({ path }: Route, call: ApiCall): URLSearchParams {
-  const query = logQueryFor(call);
+  const query = new URLSearchParams(call.redaction.logQuery(call.query));
   if (path !== "/containers/json") return query;
-  const filters = filtersFor(call, take(readFilters(query.get("filters"))));
+  const filters = call.redaction.containerFilters(take(readFilters(query.get("filters"))));
   query.set("filters", JSON.stringify(Object.fromEntries(filters)));
   return query;
 }

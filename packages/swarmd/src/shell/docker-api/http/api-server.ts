@@ -10,9 +10,12 @@ import { createServer as createTlsServer } from "node:https";
 import type { Socket } from "node:net";
 import { pipeline } from "node:stream/promises";
 import type { SecureContextOptions } from "node:tls";
+import { decide, readOnlyUser } from "../../../core/access/decide.ts";
+import { findRouteAction } from "../../../core/access/route-actions.ts";
 import { newestVersion, readVersion, splitVersion } from "../../../core/docker-api/versions.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Millis } from "../../../core/lib/time.ts";
+import { localPrincipal } from "../../../core/model/principal.ts";
 import type { Logger } from "../../base/log.ts";
 import { version as softwareVersion } from "../../base/version.ts";
 import type { Answer } from "./answer.ts";
@@ -37,8 +40,6 @@ const usualLimits: ApiServerLimits = {
   headersMsMax: 10_000,
   restMsMax: 2000,
 };
-/** Methods that read-only clients may use. */
-const harmless: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS"]);
 /** The same limit as Docker Engine. dockerode repeats a service's whole spec in the query string. */
 const headerBytesMax = 1024 * 1024;
 /** Read-only clients send no specs, and are trusted less. */
@@ -49,7 +50,7 @@ export interface ApiServerOptions {
   readonly routes: readonly Route[];
   /** TLS certificates, for a TCP listener. */
   readonly tls?: SecureContextOptions | undefined;
-  /** Rejects all methods that can change state. */
+  /** Gives every client the viewer role. */
   readonly isReadOnly: boolean;
   /** Plugins that must approve each request. */
   readonly authorization?: AuthorizationPlugins | undefined;
@@ -183,15 +184,15 @@ export class ApiServer {
     const version = take(readVersion(asked));
     checkAge(found, version);
     response.setHeader("Docker-Experimental", "false");
-    const { isReadOnly } = this.#options;
-    if (isReadOnly && !harmless.has(route.method)) {
-      throw new ApiProblem(403, `${route.method} ${route.path}: this socket is read-only`);
-    }
+    const principal = this.#options.isReadOnly ? readOnlyUser : localPrincipal;
+    const redaction = take(
+      decide(principal, findRouteAction(route.method, route.path, url.pathname)),
+    );
     const { body: bodyLimits } = this.#limits;
     const received = { request, bodyLimits, ...caller, ...judged.body };
     const query = url.searchParams;
     return await judged.see(
-      await route.answer({ version, parameters, query, isReadOnly, ...received }),
+      await route.answer({ version, parameters, query, principal, redaction, ...received }),
     );
   }
 

@@ -1,5 +1,7 @@
 import type { IncomingMessage } from "node:http";
+import type { Redaction } from "../../../core/access/redaction.ts";
 import type { Millis } from "../../../core/lib/time.ts";
+import type { LocalPrincipal, UserPrincipal } from "../../../core/model/principal.ts";
 import type { Answer } from "./answer.ts";
 
 export interface BodyLimits {
@@ -18,8 +20,9 @@ export interface ApiCall {
   readonly request: IncomingMessage;
   /** Undefined selects the default limits. */
   readonly bodyLimits?: BodyLimits | undefined;
-  /** Read-only clients cannot see secrets, environment variables or tokens. */
-  readonly isReadOnly: boolean;
+  readonly principal: LocalPrincipal | UserPrincipal;
+  /** Apply this to what an engine returns. The manager's responses are already redacted. */
+  readonly redaction: Redaction;
   /** The body, if it was already read for the authorization plugins. */
   readonly text?: string;
   /** Set if the client requested an upgrade to a bidirectional stream. */

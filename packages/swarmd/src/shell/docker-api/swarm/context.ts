@@ -25,7 +25,7 @@ export interface NodeFacts {
 }
 
 /** Returns a client for one request. Docker clients match the error message exactly. */
-export function openSwarm(node: DockerApiNode, { isReadOnly, signal }: ApiCall): SwarmClient {
+export function openSwarm(node: DockerApiNode, call: ApiCall): SwarmClient {
   const manager = node.manager();
   if (manager === undefined) {
     const remedy =
@@ -33,6 +33,5 @@ export function openSwarm(node: DockerApiNode, { isReadOnly, signal }: ApiCall):
     const rule = "Worker nodes can't be used to view or modify cluster state.";
     throw new ApiProblem(503, `This node is not a swarm manager. ${rule} ${remedy}`);
   }
-  const peer = { kind: "local", address: "docker-api" } as const;
-  return new SwarmClient(manager, { origin: { peer, signal }, isReadOnly });
+  return new SwarmClient(manager, call);
 }

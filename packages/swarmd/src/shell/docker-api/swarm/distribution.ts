@@ -10,8 +10,6 @@ export function distributionRoutes(node: DockerApiNode): readonly Route[] {
       method: "GET",
       path: "/distribution/{name...}/json",
       answer: async (call) => {
-        if (call.isReadOnly)
-          throw new ApiProblem(403, "registry lookups are not allowed on the read-only socket");
         const header = call.request.headers["x-registry-auth"];
         const registryAuth = typeof header === "string" ? header : "";
         const image = call.parameters["name"] ?? "";

@@ -1,11 +1,11 @@
 import { getCodec } from "@swarmkit/proto";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { unredacted } from "../../../core/access/redaction.ts";
 import type { ClusterEvent } from "../../../core/docker-api/events.ts";
 import { readFilters } from "../../../core/docker-api/filters.ts";
 import { aService } from "../../../testing/builders.ts";
 import { systemClock } from "../../base/clock.ts";
 import { silentLogger } from "../../base/log.ts";
-import type { ManagerApi } from "../../manager/api/manager-api.ts";
 import { EventSource } from "../testing/event-source.ts";
 import { EventFeed, type EventSpan, type WantedPast } from "./event-feed.ts";
 
@@ -23,7 +23,7 @@ beforeEach(() => {
   feed = new EventFeed({
     clock: systemClock,
     log: silentLogger,
-    manager: () => source as unknown as ManagerApi,
+    manager: () => source.manager,
     listenToEngines: () => () => undefined,
   });
   closing = new AbortController();
@@ -52,7 +52,7 @@ function read(
   const outcome = readFilters(filters);
   if (!outcome.ok) throw new Error(outcome.message);
   return feed.read(
-    { filters: outcome.value, isReadOnly: false },
+    { filters: outcome.value, redaction: unredacted },
     options.past,
     options.signal ?? closing.signal,
   );

@@ -1,7 +1,6 @@
 // Broadcasts swarm events to subscribers, after replaying past ones for requests with `since`.
-import { getCodec } from "@swarmkit/proto";
 import type { WatchMessage } from "@swarmkit/proto/types";
-import { hideDigests } from "../../../core/docker-api/content-digests.ts";
+import type { Redaction } from "../../../core/access/redaction.ts";
 import {
   type ClusterEvent,
   eventKinds,
@@ -16,12 +15,14 @@ import {
   type Millis,
   toTimestamp,
 } from "../../../core/lib/time.ts";
+import { localPrincipal } from "../../../core/model/principal.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import type { ManagerApi } from "../../manager/api/manager-api.ts";
 import { readPastEvents } from "./past-events.ts";
+import { SwarmClient } from "./swarm-client.ts";
 
 /** Maximum queued events per subscriber. A slower subscriber is disconnected. */
 const waitingEventsMax = 1024;
@@ -44,7 +45,7 @@ export interface WantedPast extends EventSpan {
 /** Which events a client gets. */
 export interface EventSelection {
   readonly filters: Filters;
-  readonly isReadOnly: boolean;
+  readonly redaction: Redaction;
 }
 
 interface QueuedEvent {
@@ -89,13 +90,12 @@ export class EventFeed {
 
   /** Returns when the manager stops or restores a snapshot. Events covered by the snapshot are not broadcast. */
   async #followOne(manager: ManagerApi | undefined, signal: AbortSignal): Promise<void> {
-    const request = getCodec("WatchRequest").create({
-      entries: eventKinds.map((kind) => ({ kind, action: anyAction as never })),
-      includeOldObject: true,
-    });
-    const peer = { kind: "local", address: "docker-api" } as const;
+    if (manager === undefined) return;
+    // All subscribers share this watch, so each event is redacted as it is delivered.
+    const swarm = new SwarmClient(manager, { principal: localPrincipal, signal });
+    const entries = eventKinds.map((kind) => ({ kind, action: anyAction }));
     try {
-      const changes = manager?.watch(request, { peer, signal, deadlineMs: Infinity }) ?? [];
+      const changes = swarm.stream("Watch", { entries, includeOldObject: true });
       for await (const message of changes) this.#publishAll(message);
     } catch (error) {
       this.#options.log.debug("swarm events may have been missed", { reason: messageOf(error) });
@@ -122,7 +122,7 @@ export class EventFeed {
     const leave = isEngineWanted ? this.#options.listenToEngines() : undefined;
     try {
       if (past !== undefined) {
-        const told = await this.#findPast(reader, past);
+        const told = await this.#findPast(reader, past, signal);
         const others = isEngineWanted ? await this.#askEngines(past, pastUntil) : [];
         const events = [...told, ...others.filter((event) => isWanted(event, filters))];
         const lines = events
@@ -148,19 +148,22 @@ export class EventFeed {
 
   publish(event: ClusterEvent, version: number = Infinity): void {
     const line = writeEvent(event);
-    const hidden = hideInEvent(event);
-    const hiddenLine = hidden === event ? line : writeEvent(hidden);
     for (const reader of this.#readers) {
-      if (reader.isReadOnly) this.#tell(reader, hidden, { line: hiddenLine, version });
-      else this.#tell(reader, event, { line, version });
+      const shown = reader.redaction.event(event);
+      this.#tell(reader, shown, { line: shown === event ? line : writeEvent(shown), version });
     }
   }
 
-  async #findPast(reader: Reader, span: EventSpan): Promise<readonly ClusterEvent[]> {
+  async #findPast(
+    reader: Reader,
+    span: EventSpan,
+    signal: AbortSignal,
+  ): Promise<readonly ClusterEvent[]> {
     const manager = this.#options.manager();
     if (manager === undefined) return [];
-    const { events, version } = await readPastEvents(manager, span, (event) => {
-      const shown = reader.isReadOnly ? hideInEvent(event) : event;
+    const swarm = new SwarmClient(manager, { principal: localPrincipal, signal });
+    const { events, version } = await readPastEvents(swarm, span, (event) => {
+      const shown = reader.redaction.event(event);
       return isWanted(shown, reader.filters) ? shown : undefined;
     });
     reader.pastVersion = version;
@@ -196,13 +199,6 @@ export class EventFeed {
     if (reader.waiting.push(queued) > waitingEventsMax) this.#readers.delete(reader);
     reader.wake();
   }
-}
-
-/** Applied before the filters, which would otherwise confirm a guessed digest. */
-function hideInEvent(event: ClusterEvent): ClusterEvent {
-  const { attributes, type } = event;
-  if (type !== "secret" && type !== "config") return event;
-  return { ...event, attributes: { ...attributes, name: hideDigests(attributes["name"] ?? "") } };
 }
 
 /** Event types that come from engines. */

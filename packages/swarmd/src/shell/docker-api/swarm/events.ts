@@ -42,7 +42,7 @@ export function eventRoutes(
           : undefined;
         const signal =
           until === undefined ? call.signal : AbortSignal.any([call.signal, endAt(until)]);
-        const lines = feed.read({ filters, isReadOnly: call.isReadOnly }, past, signal);
+        const lines = feed.read({ filters, redaction: call.redaction }, past, signal);
         const contentType = chooseContentType(call);
         const body = contentType === jsonSequence ? toSequence(lines) : lines;
         return { status: 200, contentType, body };

@@ -38,11 +38,11 @@ const lookups: { readonly [Kind in keyof Sought]: Lookup<Sought[Kind]> } = {
   },
   secret: {
     byId: async (swarm, secretId) => (await swarm.call("GetSecret", { secretId })).secret,
-    select: (swarm, filters) => swarm.listSecrets(filters),
+    select: async (swarm, filters) => (await swarm.call("ListSecrets", { filters })).secrets,
   },
   config: {
     byId: async (swarm, configId) => (await swarm.call("GetConfig", { configId })).config,
-    select: (swarm, filters) => swarm.listConfigs(filters),
+    select: async (swarm, filters) => (await swarm.call("ListConfigs", { filters })).configs,
   },
   network: {
     byId: async (swarm, networkId) => (await swarm.call("GetNetwork", { networkId })).network,

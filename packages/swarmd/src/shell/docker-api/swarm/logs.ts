@@ -1,4 +1,4 @@
-import type { Service, SubscribeLogsMessage } from "@swarmkit/proto/types";
+import type { LogSubscriptionOptions, Service, SubscribeLogsMessage } from "@swarmkit/proto/types";
 import { RefusalError } from "../../base/refusal-error.ts";
 import type { Answer } from "../http/answer.ts";
 import { ApiProblem } from "../http/api-problem.ts";
@@ -44,7 +44,7 @@ function answerLogs(
   { container }: Service["spec"]["task"],
 ): Answer {
   const isRaw = container?.tty === true;
-  const messages = swarm.logs({ selector, options: readOptions(call) });
+  const messages = swarm.stream("SubscribeLogs", { selector, options: readOptions(call) });
   const line = {
     timestamps: isAsked(call, "timestamps"),
     details: isAsked(call, "details"),
@@ -54,11 +54,11 @@ function answerLogs(
   return {
     status: 200,
     contentType: `application/vnd.docker.${kind}-stream`,
-    body: writeLines(call.isReadOnly ? withoutAttributes(messages) : messages, line),
+    body: writeLines(messages, line),
   };
 }
 
-function readOptions(call: ApiCall): Parameters<SwarmClient["logs"]>[0]["options"] {
+function readOptions(call: ApiCall): LogSubscriptionOptions {
   const streams = [
     ...(isAsked(call, "stdout") ? (["LOG_STREAM_STDOUT"] as const) : []),
     ...(isAsked(call, "stderr") ? (["LOG_STREAM_STDERR"] as const) : []),
@@ -87,15 +87,6 @@ function readMoment(text: string): { readonly since?: { seconds: number; nanos: 
   const [, seconds, fraction = ""] = /^(\d{1,12})(?:\.(\d{1,9}))?$/.exec(text) ?? [];
   if (seconds === undefined) throw new ApiProblem(400, `invalid value for since: ${text}`);
   return { since: { seconds: Number(seconds), nanos: Number(fraction.padEnd(9, "0")) } };
-}
-
-/** Attributes come from log options, and can hold environment variables (`--log-opt env=NAME`). */
-async function* withoutAttributes(
-  batches: AsyncIterable<SubscribeLogsMessage>,
-): AsyncGenerator<SubscribeLogsMessage, void, undefined> {
-  for await (const { messages } of batches) {
-    yield { messages: messages.map((message) => ({ ...message, attrs: [] })) };
-  }
 }
 
 async function* writeLines(

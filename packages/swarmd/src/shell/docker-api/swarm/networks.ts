@@ -1,8 +1,7 @@
-import type { Network, NetworkSpec } from "@swarmkit/proto/types";
+import type { CreateNetworkResponse, Network, NetworkSpec } from "@swarmkit/proto/types";
 import { driverOf, isPredefined } from "@swarmkit/spec";
 import { readNetworkSpec, toDockerNetwork } from "@swarmkit/spec/docker";
 import { type TemplateValue, writeJson } from "@swarmkit/spec/template";
-import type { ControlResponse } from "../../../core/control/handlers.ts";
 import { isNetworkUnused } from "../../../core/control/networks.ts";
 import { isBuiltInNetwork } from "../../../core/docker-api/endpoint-config.ts";
 import {
@@ -204,7 +203,7 @@ async function removeUnused(
 async function createNetwork(
   swarm: SwarmClient,
   spec: NetworkSpec,
-): Promise<ControlResponse<"CreateNetwork">> {
+): Promise<CreateNetworkResponse> {
   const { name } = spec.annotations;
   if (name !== "" && isBuiltInNetwork(name))
     throw new ApiProblem(403, `${name} is a pre-defined network and cannot be created`);

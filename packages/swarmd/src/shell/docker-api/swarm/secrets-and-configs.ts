@@ -21,7 +21,7 @@ export function secretRoutes(node: DockerApiNode): readonly Route[] {
       path: "/secrets",
       answer: async (call) => {
         const filters = readDataFilters(call);
-        const secrets = await openSwarm(node, call).listSecrets(filters);
+        const { secrets } = await openSwarm(node, call).call("ListSecrets", { filters });
         return answerList(secrets, toDockerSecret);
       },
     },
@@ -73,7 +73,7 @@ export function configRoutes(node: DockerApiNode): readonly Route[] {
       path: "/configs",
       answer: async (call) => {
         const filters = readDataFilters(call);
-        const configs = await openSwarm(node, call).listConfigs(filters);
+        const { configs } = await openSwarm(node, call).call("ListConfigs", { filters });
         return answerList(configs, toDockerConfig);
       },
     },

@@ -82,7 +82,10 @@ async function resolveImage(
     return { image: known, warnings: [] };
   if (call.version >= resolvingSince) return { image, warnings: [] };
   try {
-    return { image: (await swarm.resolveImage({ image, registryAuth })).image, warnings: [] };
+    return {
+      image: (await swarm.call("ResolveImage", { image, registryAuth })).image,
+      warnings: [],
+    };
   } catch (error) {
     const reason = messageOf(error);
     const effect =

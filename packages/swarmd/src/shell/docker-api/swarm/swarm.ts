@@ -22,7 +22,7 @@ export function swarmRoutes(node: DockerApiNode): readonly Route[] {
       method: "GET",
       path: "/swarm/unlockkey",
       answer: async (call) => {
-        const key = await openSwarm(node, call).unlockKey();
+        const { unlockKey: key } = await openSwarm(node, call).call("GetUnlockKey");
         const isLocked = key.length > 0;
         return answerJson({ entries: { UnlockKey: isLocked ? formatUnlockKey(key) : "" } });
       },

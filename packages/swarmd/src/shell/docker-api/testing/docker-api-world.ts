@@ -1,22 +1,17 @@
 // Test fixture: the Docker API on temporary sockets, backed by an in-memory store, with an HTTP client.
 import { type IncomingHttpHeaders, request } from "node:http";
 import { join } from "node:path";
-import type {
-  ResolveImageRequest,
-  SubscribeLogsMessage,
-  WatchMessage,
-} from "@swarmkit/proto/types";
-import type { ControlMethod, ControlRequest } from "../../../core/control/handlers.ts";
+import { getCodec } from "@swarmkit/proto";
+import type { SubscribeLogsMessage, WatchMessage } from "@swarmkit/proto/types";
 import { succeed } from "../../../core/lib/outcome.ts";
-import type { ReadView } from "../../../core/store/types.ts";
 import { aCluster, aNode } from "../../../testing/builders.ts";
 import { ControlCaller } from "../../../testing/control-caller.ts";
 import { systemClock } from "../../base/clock.ts";
 import { silentLogger } from "../../base/log.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
-import type { ManagerApi } from "../../manager/api/manager-api.ts";
 import { makeTempDir } from "../../manager/raft/testing/temp-dir.ts";
 import type { ImageDescription } from "../../manager/registry/registry-client.ts";
+import { managerWith } from "../../manager/testing/add-apis.ts";
 import { DockerApi } from "../docker-api.ts";
 import type { AuthorizationPlugins } from "../http/authorization.ts";
 import type { DockerApiNode } from "../swarm/context.ts";
@@ -153,19 +148,31 @@ export class DockerApiWorld {
     return JSON.parse(text);
   }
 
-  readonly #manager = {
-    call: async (method: ControlMethod, request: ControlRequest<ControlMethod>) =>
-      this.control.call(method, request as never),
-    unlockKey: async () => succeed({ unlockKey: new Uint8Array(), version: { index: 0 } }),
-    resolveImage: async ({ image }: { readonly image: string }) => ({
-      image: `${image}@${testDigest}`,
-    }),
-    describeImage: ({ image, registryAuth }: ResolveImageRequest) =>
-      this.describeImage(image, registryAuth),
-    measure: <T>(compute: (view: ReadView) => T) => compute(this.control.store.view()),
-    exchange: (...request: Parameters<ManagerApi["exchange"]>) => this.exchange(...request),
-    logs: () => this.output(),
-    watch: this.#events.watch,
-    listEvents: this.#events.listEvents,
-  } as unknown as ManagerApi;
+  readonly #manager = managerWith(
+    {
+      control: {
+        read: async (run, request) => run(request, this.control.store.view(), this.control.context),
+        write: async (run, request) =>
+          this.control.write((tx) => run(request, tx, this.control.context)),
+      },
+      ca: {
+        getUnlockKey: async () => succeed({ unlockKey: new Uint8Array(), version: { index: 0 } }),
+      },
+      images: {
+        resolve: async ({ image }) =>
+          getCodec("ResolveImageResponse").create({ image: `${image}@${testDigest}` }),
+        describe: ({ image, registryAuth }) => this.describeImage(image, registryAuth),
+      },
+      engines: { exchange: (...request) => this.exchange(...request) },
+      logs: {
+        subscribe: () => iterate(this.output()),
+      },
+      ...this.#events.apis,
+    },
+    () => this.control.store.view(),
+  );
+}
+
+async function* iterate<T>(values: AsyncIterable<T>): AsyncGenerator<T, void, undefined> {
+  yield* values;
 }

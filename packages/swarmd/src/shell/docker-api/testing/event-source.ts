@@ -1,11 +1,13 @@
 // Test fixture: publishes changes to a watch stream and a real event history, as a manager does.
 import { PassThrough } from "node:stream";
-import type { ListEventsRequest, ListEventsResponse, WatchMessage } from "@swarmkit/proto/types";
+import type { WatchMessage } from "@swarmkit/proto/types";
 import { tableNames } from "../../../core/store/schema.ts";
 import type { StoreEvent } from "../../../core/store/types.ts";
 import { ControlCaller } from "../../../testing/control-caller.ts";
 import { silentLogger } from "../../base/log.ts";
 import { EventApi } from "../../manager/api/event-api.ts";
+import type { ManagerApi } from "../../manager/api/manager-api.ts";
+import { type FakeApis, managerWith } from "../../manager/testing/add-apis.ts";
 
 export class EventSource {
   readonly #changes = new PassThrough({ objectMode: true });
@@ -18,10 +20,14 @@ export class EventSource {
   });
   #index = 0;
 
-  readonly watch = (): AsyncIterable<WatchMessage> => this.#changes;
-
-  readonly listEvents = (request: ListEventsRequest): Promise<ListEventsResponse> =>
-    this.#history.list(request);
+  readonly apis: FakeApis = {
+    watches: {
+      watch: () =>
+        this.#changes[Symbol.asyncIterator]() as AsyncGenerator<WatchMessage, void, undefined>,
+    },
+    events: this.#history,
+  };
+  readonly manager: ManagerApi = managerWith(this.apis, () => this.#view);
 
   publish(message: WatchMessage): void {
     this.#index += 1;

@@ -1,12 +1,15 @@
-// The metadata with which a forwarding manager identifies the original client. Names and semantics are SwarmKit's.
+// The metadata with which a forwarding manager identifies the original client. Names and semantics are SwarmKit's,
+// except for the keys that name a user.
 import type { OutgoingHttpHeaders } from "node:http2";
 import { Metadata } from "@grpc/grpc-js";
-import type { Caller, ForwardedMetadata, Peer } from "../../../core/ca/authorize.ts";
+import type { Caller, ForwardedMetadata, Peer, UserPeer } from "../../../core/ca/authorize.ts";
 
 /** Holds the address of the client on whose behalf the call was forwarded. */
 const redirectKey = "redirect";
 /** The redirect value for a client on the control socket. */
 const localRedirect = "@";
+const userKey = "swarmkit-user";
+const userRoleKey = "swarmkit-user-role";
 
 /** Keys that only a manager may set. They are neither trusted nor forwarded when they come from other clients. */
 const ownKeys: ReadonlySet<string> = new Set([
@@ -16,6 +19,8 @@ const ownKeys: ReadonlySet<string> = new Set([
   "forwarded_cert_org",
   "forwarded_cert_ou",
   "remote_addr",
+  userKey,
+  userRoleKey,
 ]);
 
 /** Headers that belong to the connection or to HTTP rather than to the call. */
@@ -44,12 +49,19 @@ export const notForwarded: ForwardedMetadata = {
   address: "",
 };
 
+const forwardedForLocal: ForwardedMetadata = { ...notForwarded, principal: { kind: "local" } };
+
 /** Reads the original client from a call's metadata. Whether to trust it depends on the sender. */
 export function readForwarded(metadata: Pick<Metadata, "get">): ForwardedMetadata {
   const texts = (key: string): readonly string[] => metadata.get(key).map(String);
   const flag = texts("forwarded_cert");
-  if (flag.length !== 1 || flag[0] !== "true") return notForwarded;
   const first = (key: string): string => texts(key)[0] ?? "";
+  if (flag.length !== 1 || flag[0] !== "true") {
+    if (first(redirectKey) !== localRedirect) return notForwarded;
+    const [name] = texts(userKey);
+    if (name === undefined) return forwardedForLocal;
+    return { ...notForwarded, principal: { kind: "user", name, role: first(userRoleKey) } };
+  }
   return {
     isForwarded: true,
     nodeId: first("forwarded_cert_cn"),
@@ -86,9 +98,15 @@ export function toForwarded(
  * The leader sees this manager's certificate. That is correct for the control socket, because access to it grants
  * control of this manager. Every other client must be identified. A client without a valid certificate (`caller` has no
  * node ID) is sent with empty fields, because it would otherwise inherit this manager's privileges.
+ *
+ * An older leader ignores the name of a user and sees only this manager, so a user's request must already have been
+ * allowed here, and its response must be redacted here.
  */
-export function nameCaller(peer: Peer, caller: Caller): OutgoingHttpHeaders {
+export function nameCaller(peer: Peer | UserPeer, caller: Caller): OutgoingHttpHeaders {
   if (peer.kind === "local") return { [redirectKey]: localRedirect };
+  if (peer.kind === "user") {
+    return { [redirectKey]: localRedirect, [userKey]: peer.name, [userRoleKey]: peer.role };
+  }
   const isNamed = peer.kind === "node" && caller.nodeId !== "";
   const { nodeId, organization, roles } = isNamed ? peer.certificate : notForwarded;
   return {

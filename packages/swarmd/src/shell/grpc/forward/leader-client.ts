@@ -7,8 +7,9 @@ import {
   authorize,
   type Caller,
   type Peer,
+  type UserPeer,
 } from "../../../core/ca/authorize.ts";
-import { type Outcome, type Refusal, refuse, succeed } from "../../../core/lib/outcome.ts";
+import { type Refusal, refuse } from "../../../core/lib/outcome.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import { drained } from "../drained.ts";
 import { fromStatus, StatusError } from "../rpc-error.ts";
@@ -20,7 +21,7 @@ import { type CallerOutput, createRelay } from "./relay.ts";
 
 /** The client, as identified by the protocol that it uses. */
 export interface Origin {
-  readonly peer: Peer;
+  readonly peer: Peer | UserPeer;
   /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
   /** The client's wall-clock deadline, or Infinity for none. */
@@ -54,19 +55,16 @@ export class LeaderClient {
     this.#context = context;
   }
 
-  /** Makes a unary call. `serve` handles it if this manager is the leader. */
-  async call<Answer>(
-    call: LeaderCall,
-    serve: () => Promise<Outcome<Answer>>,
-  ): Promise<Outcome<Answer>> {
+  /** Makes a unary call. `serve` handles it if this manager is the leader. Throws a `RefusalError` if it is rejected. */
+  async call<Answer>(call: LeaderCall, serve: () => Promise<Answer> | Answer): Promise<Answer> {
     const answers: Answer[] = [];
     const sink = { write: (answer: Answer) => answers.push(answer) > 0, once: () => undefined };
-    const refusal = await this.#ask(call, sink, async (send) => send(unwrap(await serve())));
-    if (refusal !== undefined) return refusal;
+    const refusal = await this.#ask(call, sink, async (send) => send(await serve()));
+    if (refusal !== undefined) throw new RefusalError(refusal.code, refusal.message);
     const [answer] = answers;
     if (answer === undefined)
-      return refuse("internal", "the leader's response contains no message");
-    return succeed(answer);
+      throw new RefusalError("internal", "the leader's response contains no message");
+    return answer;
   }
 
   /** Makes a server-streaming call. The stream throws a `RefusalError` if the call is rejected. */
@@ -159,7 +157,11 @@ export class LeaderClient {
 }
 
 /** Authorizes the client and returns its identity. Throws a `RefusalError` if the call is not allowed. */
-export function identify(method: Method, peer: Peer, context: AuthorizationContext): Caller {
+export function identify(
+  method: Method,
+  peer: Origin["peer"],
+  context: AuthorizationContext,
+): Caller {
   return unwrap(authorize(method.authorization, peer, notForwarded, context));
 }
 

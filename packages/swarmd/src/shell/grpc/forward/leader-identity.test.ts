@@ -23,11 +23,13 @@ describe("who the leader sees", () => {
     forwarded_cert_org: "cluster1",
     forwarded_cert_ou: "swarm-manager",
     remote_addr: "10.0.0.9:9",
+    "swarmkit-user": "ci",
+    "swarmkit-user-role": "viewer",
   };
-  const anonymous = { nodeId: "", isLocal: false };
-  const worker = { nodeId: "node1", role: "swarm-worker", isLocal: false };
-  const manager = { nodeId: "caller1", role: "swarm-manager", isLocal: false };
-  const proxy = { nodeId: "manager2", role: "swarm-manager", isLocal: false };
+  const anonymous = { nodeId: "", principal: { kind: "node" } };
+  const worker = { nodeId: "node1", role: "swarm-worker", principal: { kind: "node" } };
+  const manager = { nodeId: "caller1", role: "swarm-manager", principal: { kind: "node" } };
+  const proxy = { nodeId: "manager2", role: "swarm-manager", principal: { kind: "local" } };
   const certificates = {
     worker: aLeaf(),
     manager: aLeaf({ nodeId: "caller1", role: "swarm-manager" }),

@@ -192,7 +192,7 @@ function identify(
 ): Caller {
   const peer = gate.peerOf(address);
   if (peer === undefined) throw new RpcError("unavailable", "the connection was closed");
-  const isDirect = headers["forwarded_cert"] === undefined;
+  const isDirect = headers["forwarded_cert"] === undefined && headers["redirect"] === undefined;
   const forwarded = isDirect ? notForwarded : readForwarded(new HeaderMetadata(headers));
   const decision = authorize(method.authorization, peer, forwarded, gate.context);
   if (!decision.ok) throw new RpcError(decision.code, decision.message);

@@ -1,17 +1,12 @@
 // Binds plain handlers to gRPC. Clients are authorized before a handler runs, refusals become statuses, and handlers
 // see only plain values.
-import type {
-  Server,
-  ServiceDefinition,
-  UntypedHandleCall,
-  UntypedServiceImplementation,
-} from "@grpc/grpc-js";
+import type { Server, UntypedHandleCall } from "@grpc/grpc-js";
 import { grpcServiceDefinition, type Method, type Services, services } from "@swarmkit/proto";
 import type { MessageTypes } from "@swarmkit/proto/types";
 import type { Logger } from "../../base/log.ts";
 import type { LeaderRoute } from "../forward/leader-route.ts";
 import { RpcError } from "../rpc-error.ts";
-import { type AnyHandler, bindCall } from "./bound-call.ts";
+import { type AnyHandler, type Binding, bindCall } from "./bound-call.ts";
 import type { CallContext, Gate } from "./call-context.ts";
 import { addQuickCall } from "./quick-call.ts";
 
@@ -44,22 +39,12 @@ export type BidiHandler<Request, Response> = (
   send: (message: Response) => void,
 ) => Promise<void>;
 
-/** The client-streaming methods. The service table records this only in its values, not in its types. */
-type ClientStreaming =
-  | "PublishLogs"
-  | "StreamRaftMessage"
-  | "Link"
-  | "CallEngine"
-  | "RequestExchange"
-  | "AnswerExchange"
-  | "PushBlob";
-
 type MessageOf<Name> = Name extends keyof MessageTypes ? MessageTypes[Name] : never;
 
 /** The handlers of a service. Omitted methods return UNIMPLEMENTED to authorized clients. */
 export type ServiceHandlers<Name extends keyof Services> = {
   readonly [M in keyof Services[Name]]?: Services[Name][M] extends Method<infer Q, infer R>
-    ? M extends ClientStreaming
+    ? Services[Name][M]["clientStreaming"] extends true
       ? ClientStreamHandler<MessageOf<Q>, MessageOf<R>> | BidiHandler<MessageOf<Q>, MessageOf<R>>
       : UnaryHandler<MessageOf<Q>, MessageOf<R>> | StreamHandler<MessageOf<Q>, MessageOf<R>>
     : never;
@@ -79,18 +64,27 @@ export function addService<Name extends keyof Services>(
   },
 ): void {
   const service: Readonly<Record<string, Method>> = services[name];
-  const implementation: UntypedServiceImplementation = {};
   const atOnce: ReadonlySet<unknown> = new Set(options.atOnce);
   const handlerOf = handlers as Readonly<Record<string, AnyHandler | undefined>>;
   for (const [methodName, method] of Object.entries(service)) {
     const handler = handlerOf[methodName] ?? refuseUnbuilt(method);
-    const binding = { method, handler, ...options };
-    if (!method.clientStreaming && !method.serverStreaming) {
-      addQuickCall(server, binding, { isAtOnce: atOnce.has(methodName) });
-    }
-    implementation[methodName] = bindCall(binding) as UntypedHandleCall;
+    addMethod(server, { method, handler, ...options }, { isAtOnce: atOnce.has(methodName) });
   }
-  server.addService(passBytes(grpcServiceDefinition(service)), implementation);
+}
+
+/** Adds one method to a server. */
+export function addMethod(
+  server: Server,
+  binding: Binding,
+  options: { readonly isAtOnce: boolean },
+): void {
+  const { method } = binding;
+  if (!method.clientStreaming && !method.serverStreaming) addQuickCall(server, binding, options);
+  // The library would answer any client's malformed request with an internal error and no reason. Decoding therefore
+  // waits until the client is authorized and the call is known to be served here.
+  const requestDeserialize = (bytes: Buffer): Buffer => bytes;
+  const definition = { ...grpcServiceDefinition({ method }).method, requestDeserialize };
+  server.addService({ method: definition }, { method: bindCall(binding) as UntypedHandleCall });
 }
 
 /** The library's default response would reveal to unauthorized clients which methods are implemented. */
@@ -98,17 +92,4 @@ function refuseUnbuilt({ path }: Method): AnyHandler {
   return () => {
     throw new RpcError("unimplemented", `${path} is not implemented in this version of swarmd`);
   };
-}
-
-/**
- * Defers decoding until the client is authorized and the call is known to be served here. The library would answer any
- * client's malformed request with an internal error and no reason.
- */
-function passBytes(definition: ServiceDefinition): ServiceDefinition {
-  const requestDeserialize = (bytes: Buffer): Buffer => bytes;
-  const methods = Object.entries(definition).map(([name, method]) => [
-    name,
-    { ...method, requestDeserialize },
-  ]);
-  return Object.fromEntries(methods);
 }

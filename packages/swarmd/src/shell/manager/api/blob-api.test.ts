@@ -17,7 +17,12 @@ import { BlobApi } from "./blob-api.ts";
 const content = randomBytes(600_000);
 const hex = createHash("sha256").update(content).digest("hex");
 const blob = { digest: `sha256:${hex}`, size: content.length };
-const manager = { nodeId: "a", role: "swarm-manager", address: "", isLocal: false } as const;
+const manager = {
+  nodeId: "a",
+  role: "swarm-manager",
+  address: "",
+  principal: { kind: "node", nodeId: "a", isManager: true },
+} as const;
 
 let directory: ReturnType<typeof makeTempDir>;
 let files: BlobFiles;

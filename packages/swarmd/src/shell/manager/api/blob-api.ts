@@ -105,7 +105,7 @@ export class BlobApi {
     caller: Caller,
   ): AsyncGenerator<BlobData, void, undefined> {
     const { files, keeper, view } = this.#options;
-    const isManager = caller.isLocal || caller.role === "swarm-manager";
+    const isManager = caller.role === "swarm-manager";
     if (!isManager && !mayWorkerRead(view(), caller.nodeId, imageDigest, digest)) {
       throw new RefusalError("permission-denied", "the node has no task with this image");
     }

@@ -1,15 +1,19 @@
-import { getCodec } from "@swarmkit/proto";
+import { getCodec, type RpcRequest, type UnaryRpc } from "@swarmkit/proto";
 import { beforeEach, expect, test } from "vitest";
-import { refuse } from "../../../core/lib/outcome.ts";
+import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { ReplicatedStore } from "../../../core/replica/replicated-store.ts";
 import { aCluster, aNode } from "../../../testing/builders.ts";
-import { aControlContext } from "../../../testing/control-caller.ts";
+import { aControlContext, localCaller } from "../../../testing/control-caller.ts";
 import { createLedStore } from "../../../testing/led-store.ts";
 import type { ManualLog } from "../../../testing/manual-log.ts";
 import { systemClock } from "../../base/clock.ts";
+import { RefusalError } from "../../base/refusal-error.ts";
 import { StoreClient } from "../store/store-client.ts";
+import type { Apis } from "./apis.ts";
 import { ControlApi } from "./control-api.ts";
 import { ImageApi } from "./image-api.ts";
+import { runRow } from "./rpc.ts";
+import { rpcTable, type TableRpc } from "./rpc-table.ts";
 
 let log: ManualLog;
 let store: ReplicatedStore;
@@ -43,6 +47,32 @@ beforeEach(() => {
   });
 });
 
+/** Runs a row of the RPC table. */
+async function call<Name extends TableRpc & UnaryRpc>(
+  name: Name,
+  request: RpcRequest<Name>,
+): Promise<Outcome<unknown>> {
+  const context = {
+    caller: localCaller,
+    signal: new AbortController().signal,
+    drained: async () => undefined,
+  };
+  try {
+    return succeed(
+      await runRow(
+        rpcTable[name as TableRpc],
+        { control: api } as Apis,
+        request,
+        context,
+        () => undefined,
+      ),
+    );
+  } catch (error) {
+    if (!(error instanceof RefusalError)) throw error;
+    return refuse(error.code, error.message);
+  }
+}
+
 /** The outcome of a call, while the log commits and a quorum confirms the lead. */
 async function outcomeOf<T>(call: Promise<T>): Promise<T> {
   let isOver = false;
@@ -58,7 +88,7 @@ async function outcomeOf<T>(call: Promise<T>): Promise<T> {
 }
 
 test("a read is answered once a quorum has confirmed the lead", async () => {
-  const answer = api.call("GetNode", { nodeId: "worker1" });
+  const answer = call("GetNode", { nodeId: "worker1" });
   expect(log.reads).toHaveLength(1);
   log.confirmRead(store);
   expect(await answer).toMatchObject({ ok: true, value: { node: { id: "worker1" } } });
@@ -67,19 +97,19 @@ test("a read is answered once a quorum has confirmed the lead", async () => {
 test("a write is answered with what was committed", async () => {
   const spec = { annotations: { name: "motd" }, data: Buffer.from("hello") };
   const request = getCodec("CreateConfigRequest").create({ spec });
-  const answer = await outcomeOf(api.call("CreateConfig", request));
+  const answer = await outcomeOf(call("CreateConfig", request));
   expect(answer).toMatchObject({ ok: true, value: { config: { spec } } });
   expect(asked).toEqual([]);
 });
 
 test("a refusal is an outcome", async () => {
-  const answer = await outcomeOf(api.call("GetNode", { nodeId: "nobody" }));
+  const answer = await outcomeOf(call("GetNode", { nodeId: "nobody" }));
   expect(answer).toEqual(refuse("not-found", "node nobody not found"));
 });
 
 test("a manager that does not lead says so, and does nothing", async () => {
   log.isLeader = false;
-  const answer = await api.call("RemoveNode", { nodeId: "worker1", force: true });
+  const answer = await call("RemoveNode", { nodeId: "worker1", force: true });
   expect(answer).toMatchObject({ ok: false, code: "not-leader" });
   expect(store.view().get("node", "worker1")).toBeDefined();
 });
@@ -88,10 +118,10 @@ test("the driver of a new secret is looked for beforehand, and only if it has on
   const { create } = getCodec("CreateSecretRequest");
   const annotations = { name: "password" };
   const driven = create({ spec: { annotations, driver: { name: "vault" } } });
-  const refused = await outcomeOf(api.call("CreateSecret", driven));
+  const refused = await outcomeOf(call("CreateSecret", driven));
   expect(refused).toEqual(refuse("invalid-argument", "there is no driver vault here"));
   const plain = create({ spec: { annotations, data: Buffer.from("secret") } });
-  expect((await outcomeOf(api.call("CreateSecret", plain))).ok).toBe(true);
+  expect((await outcomeOf(call("CreateSecret", plain))).ok).toBe(true);
   expect(asked).toEqual(["vault"]);
 });
 
@@ -102,7 +132,7 @@ test("the root certificate is prepared before an update of the cluster", async (
     clusterVersion: store.view().get("cluster", "cluster1")?.meta.version,
     spec: { ...cluster.spec, caConfig: { forceRotate: 1 } },
   });
-  const answer = await outcomeOf(api.call("UpdateCluster", request));
+  const answer = await outcomeOf(call("UpdateCluster", request));
   expect(answer).toEqual(refuse("internal", "no root can be made here"));
   expect(asked).toEqual(["root"]);
 });
@@ -128,7 +158,7 @@ test("a long dry run lets writes through, and one past the limit is refused", as
   const order: string[] = [];
   const dryRun = api.checkChanges(request(1000)).then(() => order.push("dry run"));
   log.confirmRead(store);
-  await outcomeOf(api.call("RemoveNode", { nodeId: "worker1", force: true }));
+  await outcomeOf(call("RemoveNode", { nodeId: "worker1", force: true }));
   order.push("write");
   await dryRun;
   expect(order).toEqual(["write", "dry run"]);

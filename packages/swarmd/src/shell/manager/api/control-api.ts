@@ -1,4 +1,5 @@
-// The Control API, independent of the protocol. Runs the core's handlers on the replicated store.
+// Runs the core's handlers on the replicated store. A "not-leader" refusal means that nothing was done and another
+// manager must be tried.
 
 import { setImmediate } from "node:timers/promises";
 import { getCodec } from "@swarmkit/proto";
@@ -9,15 +10,14 @@ import type {
   RefusedChange,
   Service,
 } from "@swarmkit/proto/types";
+import type { Caller } from "../../../core/ca/authorize.ts";
 import { checkChange } from "../../../core/control/check-change.ts";
-import type { ControlContext, Need, Prepared } from "../../../core/control/context.ts";
-import {
-  type ControlHandler,
-  type ControlMethod,
-  type ControlRequest,
-  type ControlResponse,
-  controlHandlers,
-} from "../../../core/control/handlers.ts";
+import type {
+  ControlContext,
+  Need,
+  Prepared,
+  RequestContext,
+} from "../../../core/control/context.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { ReadView, WriteTransaction } from "../../../core/store/types.ts";
 import type { SecretProvider } from "../../plugins/secret-provider.ts";
@@ -68,39 +68,28 @@ export class ControlApi {
     this.#options = options;
   }
 
-  /**
-   * Handles a request on this manager. A "not-leader" refusal means that nothing was done and another manager must be
-   * tried. Requests are complete messages, as created by the codecs.
-   */
-  async call<M extends ControlMethod>(
-    method: M,
-    request: ControlRequest<M>,
-  ): Promise<Outcome<ControlResponse<M>>> {
-    const handler: ControlHandler<M> = controlHandlers[method];
-    if (handler.kind === "read") return await this.read(handler.run, request);
-    return await this.write(handler.run, request, handler.needs?.(request));
-  }
-
   /** Runs a handler on the committed state, after a quorum has confirmed the leadership. */
   async read<Request, Response>(
-    run: (request: Request, view: ReadView, context: ControlContext) => Outcome<Response>,
+    run: (request: Request, view: ReadView, context: RequestContext) => Outcome<Response>,
     request: Request,
+    { nodeId, principal }: Caller,
   ): Promise<Outcome<Response>> {
     const { context, store } = this.#options;
     const fresh = await store.readFresh();
-    return fresh.ok ? run(request, fresh.value, context()) : fresh;
+    return fresh.ok ? run(request, fresh.value, { ...context(), nodeId, principal }) : fresh;
   }
 
   /** Runs a handler in a transaction, after the preparation that it needs. */
   async write<Request, Response>(
-    run: (request: Request, tx: WriteTransaction, context: ControlContext) => Outcome<Response>,
+    run: (request: Request, tx: WriteTransaction, context: RequestContext) => Outcome<Response>,
     request: Request,
+    { nodeId, principal }: Caller,
     need?: Need,
   ): Promise<Outcome<Response>> {
     const { context, store } = this.#options;
     const prepared = need === undefined ? {} : await this.#prepare(need);
     return await store.write((transaction) =>
-      run(request, transaction, { ...context(), ...prepared }),
+      run(request, transaction, { ...context(), ...prepared, nodeId, principal }),
     );
   }
 

@@ -16,7 +16,7 @@ const caller: Caller = {
   nodeId: "worker1",
   role: "swarm-worker",
   address: "[fd00::7]:50000",
-  isLocal: false,
+  principal: { kind: "node", nodeId: "worker1", isManager: false },
 };
 
 let log: ManualLog;

@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { readOnlyUser } from "../../../core/access/decide.ts";
 import { EngineWorld } from "../../../testing/engine-world.ts";
 import type { EngineCall, EngineReply } from "./engine-api.ts";
 
@@ -233,3 +234,24 @@ describe.each([0, 1] as const)("a body, with manager %s as the leader,", (leader
     await closed.promise;
   });
 });
+
+test.each([0, 1] as const)(
+  "a viewer can only read, with manager %s as the leader",
+  async (leader) => {
+    world = await EngineWorld.start(leader);
+    world.startAgent();
+    const received: unknown[] = [];
+    world.engine.on("request", ({ url }, response) => {
+      received.push(url);
+      response.end("[]");
+    });
+    const viewer = { ...world.user, peer: { ...readOnlyUser, address: "docker-api" } };
+    const askAsViewer = (method: string, path: string): Promise<EngineReply> =>
+      world.managers[0].engines.exchange("worker1", { method, path, headers: {} }, viewer);
+    for (const path of ["/containers/web/stop", "/containers/web/exec", "/exec/e1/resize"]) {
+      await expect(askAsViewer("POST", path)).rejects.toMatchObject({ code: "permission-denied" });
+    }
+    expect(await read((await askAsViewer("GET", "/containers/json")).body)).toBe("[]");
+    expect(received).toEqual(["/containers/json"]);
+  },
+);

@@ -7,9 +7,11 @@ import type {
   EngineRequest,
   EngineRequestHead,
 } from "@swarmkit/proto/types";
-import type { AuthorizationContext } from "../../../core/ca/authorize.ts";
+import { decide } from "../../../core/access/decide.ts";
+import type { AuthorizationContext, Caller } from "../../../core/ca/authorize.ts";
 import { headCharactersMax, pieceBytesMax } from "../../../core/model/engine-limits.ts";
 import { readEngineRequest } from "../../../core/model/engine-request.ts";
+import type { Principal } from "../../../core/model/principal.ts";
 import { Interruption } from "../../base/interruption.ts";
 import type { Logger } from "../../base/log.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
@@ -17,6 +19,7 @@ import { splitBytes } from "../../base/split-bytes.ts";
 import { identify, LeaderClient, type Origin } from "../../grpc/forward/leader-client.ts";
 import type { LeaderRoute } from "../../grpc/forward/leader-route.ts";
 import type { ExchangeApi } from "./exchange-api.ts";
+import type { Call } from "./rpc.ts";
 
 /** The client of a proxied request. Aborting the signal cancels the request. */
 export interface EngineCaller extends Origin {
@@ -76,20 +79,29 @@ export class EngineApi {
    * Proxies a request to a node's engine and resolves when the response headers arrive. Otherwise throws a
    * `RefusalError`: "not-found" for an unknown node, "failed-precondition" if its engine is unreachable, "unavailable"
    * if it is down, "permission-denied" for a request that nodes do not allow, or "resource-exhausted" for too many
-   * requests.
+   * requests. The reply is not redacted, so the caller must apply the principal's `Redaction` to what it passes on.
    */
   async exchange(nodeId: string, call: EngineCall, caller: EngineCaller): Promise<EngineReply> {
-    return await callNode(nodeId, call, (requests) => this.relay(requests, caller));
+    return await callNode(nodeId, call, (requests) => this.#relay(requests, caller));
   }
 
-  /** Like `exchange`, but with wire messages. */
-  async *relay(
+  /** Serves the CallEngine RPC. */
+  serve(
+    requests: AsyncIterable<EngineRequest>,
+    { caller, signal }: Call,
+  ): AsyncIterable<EngineAnswer> {
+    const socket = caller.principal.kind === "local" ? "control socket" : "port for nodes";
+    const peer = toPeer(caller, this.#options.authorization.organization);
+    return this.#relay(requests, { peer, socket, signal, deadlineMs: Infinity });
+  }
+
+  async *#relay(
     requests: AsyncIterable<EngineRequest>,
     caller: EngineCaller,
   ): AsyncGenerator<EngineAnswer, void, undefined> {
     const { authorization, exchanges } = this.#options;
     const method = services.EngineRelay.RequestExchange;
-    identify(method, caller.peer, authorization);
+    const { principal } = identify(method, caller.peer, authorization);
     const rest = requests[Symbol.asyncIterator]();
     const first = await rest.next();
     if (first.done || first.value.head === undefined) {
@@ -98,10 +110,14 @@ export class EngineApi {
         "the first message of a request must contain its headers",
       );
     }
-    this.#note(first.value.head, caller);
+    this.#admit(first.value.head, principal, caller);
+    // Only managers may call RequestExchange, so this manager makes the call for the user whom it has just admitted.
+    const { address, kind } = caller.peer;
+    const origin: Origin =
+      kind === "user" ? { ...caller, peer: { kind: "local", address } } : caller;
     try {
       yield* this.#leader.converse<EngineRequest, EngineAnswer>(
-        { method, requests: prepend(first.value, rest), origin: caller },
+        { method, requests: prepend(first.value, rest), origin },
         (messages, signal) => exchanges.request(messages, signal),
       );
     } catch (error) {
@@ -113,14 +129,17 @@ export class EngineApi {
   }
 
   /**
-   * Rejects requests that no node allows, and logs who makes a change. The content is never logged, because it may
+   * Rejects requests that no node allows or that the principal may not make, and logs who makes a change. The content is never logged, because it may
    * contain secrets.
    */
-  #note(
+  #admit(
     { nodeId, method, path, headers }: EngineRequestHead,
+    principal: Principal,
     { peer, socket }: EngineCaller,
   ): void {
     const { isChange, name, target } = unwrap(readEngineRequest(method, path));
+    const isRead = !isChange && (method === "GET" || method === "HEAD");
+    unwrap(decide(principal, { verb: isRead ? "read" : "exec", resource: "engine", name }));
     const length = [path, ...Object.entries(headers).flat()].join("").length;
     if (length > headCharactersMax) {
       const message = `the path and headers are ${length} characters long: the limit is ${headCharactersMax}`;
@@ -131,6 +150,16 @@ export class EngineApi {
     const fields = { socket, user, address: peer.address, request: name, target, nodeId };
     this.#options.log.info("proxying a user request to a node's engine", fields);
   }
+}
+
+/** Rebuilds the peer from the authorized client. */
+function toPeer(
+  { address, nodeId, principal, role }: Caller,
+  organization: string,
+): Origin["peer"] {
+  if (principal.kind !== "node") return { ...principal, address };
+  const roles = role === undefined ? [] : [role];
+  return { kind: "node", address, certificate: { nodeId, roles, organization } };
 }
 
 /** Converts a request to wire messages, passes them to `relay`, and converts the response back. */

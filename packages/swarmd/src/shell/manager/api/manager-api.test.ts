@@ -1,21 +1,25 @@
 // Callers that speak another protocol than gRPC, with a manager that leads and with one that does not.
-import { getCodec } from "@swarmkit/proto";
+import { getCodec, rpcs } from "@swarmkit/proto";
 import type { SubscribeLogsMessage } from "@swarmkit/proto/types";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { Peer } from "../../../core/ca/authorize.ts";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { readOnlyUser } from "../../../core/access/decide.ts";
+import type { Caller, Peer } from "../../../core/ca/authorize.ts";
 import { refuse, succeed } from "../../../core/lib/outcome.ts";
+import type { Principal } from "../../../core/model/principal.ts";
+import { aService } from "../../../testing/builders.ts";
 import { silentLogger } from "../../base/log.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
-import type { Origin } from "../../grpc/forward/leader-client.ts";
+import { LeaderClient, type Origin } from "../../grpc/forward/leader-client.ts";
+import { addService } from "../../grpc/server/service.ts";
 import {
   removedNodeId,
   startManager,
   type TestManager,
   testOrganization,
 } from "../../grpc/testing/test-managers.ts";
-import { addControlService } from "../services/control-service.ts";
-import { addLogServices } from "../services/log-service.ts";
-import { ManagerApi, type ManagerApiParts } from "./manager-api.ts";
+import { addRpcs } from "../services/add-services.ts";
+import type { Apis } from "./apis.ts";
+import { ManagerApi } from "./manager-api.ts";
 
 /** What managers answer, with their own name in it. */
 class Parts {
@@ -28,22 +32,25 @@ class Parts {
     this.#name = name;
   }
 
-  readonly control = {
-    call: async (_: "GetNode", { nodeId }: { readonly nodeId: string }) => {
-      this.count += 1;
-      if (nodeId === "nobody") return refuse("not-found", "node nobody not found");
-      return succeed({ node: getCodec("Node").create({ id: this.#name }) });
-    },
-  } as unknown as ManagerApiParts["control"];
+  /** The principal of each call that this manager has answered. */
+  readonly principals: Principal[] = [];
 
-  readonly logs = { subscribe: () => this.output() };
+  readonly apis = {
+    control: {
+      read: async (_: unknown, { nodeId }: { readonly nodeId?: string }, { principal }: Caller) => {
+        this.count += 1;
+        this.principals.push(principal);
+        if (nodeId === "nobody") return refuse("not-found", "node nobody not found");
+        if (nodeId === undefined) return succeed({ services: [aService({ spec })] });
+        return succeed({ node: getCodec("Node").create({ id: this.#name }) });
+      },
+    },
+    logs: { subscribe: () => this.output() },
+  } as unknown as Apis;
 }
 
-/** Parts that every manager asks for itself. */
-const notAsked = {} as Pick<
-  ManagerApiParts,
-  "attachments" | "certificates" | "engines" | "images" | "view"
->;
+const spec = { task: { container: { image: "shop", env: ["PASSWORD=hush"] } } };
+const viewer = { ...readOnlyUser, address: "docker-api" };
 const user: Peer = { kind: "local", address: "@" };
 const request = getCodec("SubscribeLogsRequest").create();
 
@@ -54,25 +61,18 @@ let caller: AbortController;
 
 beforeEach(async () => {
   parts = [new Parts("first"), new Parts("second")];
-  const start = (nodeId: string, { control, logs }: Parts): Promise<TestManager> =>
+  const start = (nodeId: string, { apis }: Parts): Promise<TestManager> =>
     startManager({
       nodeId,
-      add: (server, options) => {
-        const all = { ...options, log: silentLogger };
-        addControlService(server, control as never, all);
-        addLogServices(server, logs as never, all);
-      },
+      add: (server, options) => addRpcs(server, apis, { ...options, log: silentLogger }),
     });
   managers = [await start("manager1", parts[0]), await start("manager2", parts[1])];
   const [first, second] = managers;
   second.route.setLeader("self");
   caller = new AbortController();
   api = new ManagerApi({
-    control: parts[0].control,
-    logs: parts[0].logs,
-    watches: { watch: async function* () {} },
-    events: { list: () => Promise.reject(new Error("not requested")) },
-    ...notAsked,
+    apis: parts[0].apis,
+    view: () => expect.fail("not requested"),
     leader: first.route,
     authorization: {
       organization: testOrganization,
@@ -87,7 +87,7 @@ afterEach(() => {
   for (const manager of managers) manager.kill();
 });
 
-function from(peer: Peer = user): Origin {
+function from(peer: Origin["peer"] = user): Origin {
   return { peer, signal: caller.signal, deadlineMs: Infinity };
 }
 
@@ -100,13 +100,27 @@ describe.each(["self", "other"] as const)("with the leader being %s", (where) =>
 
   test("a call is answered by the leader", async () => {
     const answer = await api.call("GetNode", { nodeId: "any" }, from());
-    expect(answer).toMatchObject({ ok: true, value: { node: { id: ["first", "second"][index] } } });
+    expect(answer).toMatchObject({ node: { id: ["first", "second"][index] } });
     expect(parts.map(({ count }) => count)).toEqual(where === "self" ? [1, 0] : [0, 1]);
   });
 
-  test("a refusal is an outcome", async () => {
-    const answer = await api.call("GetNode", { nodeId: "nobody" }, from());
-    expect(answer).toEqual(refuse("not-found", "node nobody not found"));
+  test("a refusal keeps its code and message", async () => {
+    const answer = api.call("GetNode", { nodeId: "nobody" }, from());
+    await expect(answer).rejects.toMatchObject({
+      code: "not-found",
+      message: "node nobody not found",
+    });
+  });
+
+  test("the handler receives the principal", async () => {
+    for (const peer of [user, viewer]) await api.call("GetNode", { nodeId: "any" }, from(peer));
+    expect(parts[index].principals).toEqual([{ kind: "local" }, readOnlyUser]);
+  });
+
+  test("only a viewer's response is redacted", async () => {
+    const envOf = async (peer: Origin["peer"]) =>
+      (await api.call("ListServices", {}, from(peer))).services[0]?.spec.task.container?.env;
+    expect([await envOf(user), await envOf(viewer)]).toEqual([["PASSWORD=hush"], []]);
   });
 
   test("output comes whole, and then the warning that some is missing", async () => {
@@ -119,7 +133,7 @@ describe.each(["self", "other"] as const)("with the leader being %s", (where) =>
     };
     const numbers: unknown[] = [];
     const readAll = async (): Promise<void> => {
-      for await (const { messages } of api.logs(request, from()))
+      for await (const { messages } of api.stream("SubscribeLogs", request, from()))
         numbers.push(messages[0]?.data[0]);
     };
     await expect(readAll()).rejects.toMatchObject({
@@ -142,7 +156,7 @@ describe.each(["self", "other"] as const)("with the leader being %s", (where) =>
         ended.resolve();
       }
     };
-    for await (const _ of api.logs(request, from())) break;
+    for await (const _ of api.stream("SubscribeLogs", request, from())) break;
     await ended.promise;
   });
 
@@ -153,13 +167,13 @@ describe.each(["self", "other"] as const)("with the leader being %s", (where) =>
       roles: ["swarm-worker"],
     };
     const worker: Peer = { kind: "node", address: "192.0.2.1:1", certificate };
-    const answer = await api.call("GetNode", { nodeId: "any" }, from(worker));
-    expect(answer).toMatchObject({ ok: false, code: "permission-denied" });
+    const answer = api.call("GetNode", { nodeId: "any" }, from(worker));
+    await expect(answer).rejects.toMatchObject({ code: "permission-denied" });
     const anonymous: Peer = { kind: "anonymous", address: "192.0.2.1:2" };
-    const logs = api.logs(request, from(anonymous))[Symbol.asyncIterator]();
+    const logs = api.stream("SubscribeLogs", request, from(anonymous))[Symbol.asyncIterator]();
     await expect(logs.next()).rejects.toMatchObject({ code: "permission-denied" });
     const watch = getCodec("WatchRequest").create();
-    const changes = api.watch(watch, from(worker))[Symbol.asyncIterator]();
+    const changes = api.stream("Watch", watch, from(worker))[Symbol.asyncIterator]();
     await expect(changes.next()).rejects.toMatchObject({ code: "permission-denied" });
     expect(parts.map(({ count }) => count)).toEqual([0, 0]);
   });
@@ -168,5 +182,45 @@ describe.each(["self", "other"] as const)("with the leader being %s", (where) =>
 test("a call waits until there is a leader", async () => {
   const answer = api.call("GetNode", { nodeId: "any" }, from());
   managers[0].route.setLeader(managers[1].member);
-  expect(await answer).toMatchObject({ ok: true, value: { node: { id: "second" } } });
+  expect(await answer).toMatchObject({ node: { id: "second" } });
+});
+
+test("a viewer gains nothing under an older leader, which knows no users", async () => {
+  const removed: string[] = [];
+  const handlers = {
+    ListServices: () => ({ services: [aService({ spec })] }),
+    RemoveService: ({ serviceId }: { readonly serviceId: string }) => {
+      removed.push(serviceId);
+      return {};
+    },
+  };
+  const older = await startManager({
+    nodeId: "manager3",
+    add: (server, { gate }) => addService(server, "Control", handlers, { gate, log: silentLogger }),
+  });
+  onTestFinished(() => older.kill());
+  managers[0].route.setLeader(older.member);
+  const { services } = await api.call("ListServices", {}, from(viewer));
+  expect(services[0]?.spec.task.container).toMatchObject({ image: "shop", env: [] });
+  const removal = api.call("RemoveService", { serviceId: "viewer's" }, from(viewer));
+  await expect(removal).rejects.toMatchObject({ code: "permission-denied" });
+  await api.call("RemoveService", { serviceId: "root's" }, from());
+  expect(removed).toEqual(["root's"]);
+});
+
+test("the leader checks a forwarded user again, and refuses a role that it does not know", async () => {
+  managers[0].route.setLeader(managers[1].member);
+  const context = {
+    organization: testOrganization,
+    nodeId: "manager1",
+    isBlacklisted: () => false,
+  };
+  const call = {
+    method: rpcs.GetNode,
+    request: { nodeId: "any" },
+    origin: from({ ...viewer, role: "auditor" }),
+  };
+  const answer = new LeaderClient(managers[0].route, context).call(call, () => undefined);
+  await expect(answer).rejects.toThrow("GetNode: the role auditor is unknown to this manager");
+  expect(parts[1].count).toBe(0);
 });

@@ -1,55 +1,34 @@
-// All user requests to a manager, independent of the protocol and of which manager is the leader.
-//
-// The gRPC services do not use this class. They call its components directly and forward requests to the leader without
-// decoding them.
-import { type Method, services } from "@swarmkit/proto";
-import type {
-  AttachContainerRequest,
-  AttachContainerResponse,
-  GetUnlockKeyResponse,
-  ListEventsRequest,
-  ListEventsResponse,
-  ResolveImageRequest,
-  ResolveImageResponse,
-  SubscribeLogsMessage,
-  SubscribeLogsRequest,
-  WatchMessage,
-  WatchRequest,
-} from "@swarmkit/proto/types";
-import type { AuthorizationContext } from "../../../core/ca/authorize.ts";
-import type {
-  ControlMethod,
-  ControlRequest,
-  ControlResponse,
-} from "../../../core/control/handlers.ts";
-import type { Outcome } from "../../../core/lib/outcome.ts";
+// Runs the RPC table for clients that do not use gRPC. It authorizes each call, forwards it to the leader if necessary,
+// and redacts the results. All of that happens on this manager, so it also holds under a leader of an older release.
+import {
+  type RpcRequest,
+  type RpcResponse,
+  rpcs,
+  type ServerStreamingRpc,
+  type UnaryRpc,
+} from "@swarmkit/proto";
+import type { ResolveImageRequest } from "@swarmkit/proto/types";
+import { decide } from "../../../core/access/decide.ts";
+import type { Redaction } from "../../../core/access/redaction.ts";
+import type { AuthorizationContext, Caller } from "../../../core/ca/authorize.ts";
 import type { ReadView } from "../../../core/store/types.ts";
+import { unwrap } from "../../base/refusal-error.ts";
 import { identify, LeaderClient, type Origin } from "../../grpc/forward/leader-client.ts";
 import type { LeaderRoute } from "../../grpc/forward/leader-route.ts";
 import type { ImageDescription } from "../registry/registry-client.ts";
-import type { AttachmentApi } from "./attachment-api.ts";
-import type { CaApi } from "./ca-api.ts";
-import type { ControlApi } from "./control-api.ts";
-import type { EngineApi, EngineCall, EngineCaller, EngineReply } from "./engine-api.ts";
-import type { EventApi } from "./event-api.ts";
-import type { ImageApi } from "./image-api.ts";
-import type { LogApi } from "./log-api.ts";
-import type { WatchApi } from "./watch-api.ts";
+import type { Apis } from "./apis.ts";
+import type { EngineCall, EngineCaller, EngineReply } from "./engine-api.ts";
+import { runRow, toAction } from "./rpc.ts";
+import { rpcTable, type TableRpc } from "./rpc-table.ts";
 
 export interface ManagerApiParts {
-  readonly attachments: Pick<AttachmentApi, "attachContainer">;
-  readonly certificates: Pick<CaApi, "getUnlockKey">;
-  readonly control: Pick<ControlApi, "call">;
-  readonly engines: Pick<EngineApi, "exchange">;
-  readonly events: Pick<EventApi, "list">;
-  readonly images: Pick<ImageApi, "describe" | "resolve">;
-  readonly logs: Pick<LogApi, "subscribe">;
-  readonly watches: Pick<WatchApi, "watch">;
+  readonly apis: Apis;
   readonly view: () => ReadView;
   readonly leader: LeaderRoute;
   readonly authorization: AuthorizationContext;
 }
 
+/** Requests are complete messages, as created by the codecs. All methods throw a `RefusalError` if they are rejected. */
 export class ManagerApi {
   readonly #parts: ManagerApiParts;
   readonly #leader: LeaderClient;
@@ -59,77 +38,69 @@ export class ManagerApi {
     this.#leader = new LeaderClient(parts.leader, parts.authorization);
   }
 
-  /** Calls the Control API. The request is a complete message, as created by the codecs. */
-  call<M extends ControlMethod>(
-    method: M,
-    request: ControlRequest<M>,
-    caller: Origin,
-  ): Promise<Outcome<ControlResponse<M>>> {
-    const call = { method: services.Control[method], request, origin: caller };
-    return this.#leader.call(call, () => this.#parts.control.call(method, request));
+  async call<Name extends TableRpc & UnaryRpc>(
+    name: Name,
+    request: RpcRequest<Name>,
+    origin: Origin,
+  ): Promise<RpcResponse<Name>> {
+    const { call, redact, serve } = this.#open<RpcResponse<Name>>(name, request, origin);
+    const run = () => serve(origin.signal) as Promise<RpcResponse<Name>>;
+    return redact(
+      await (rpcTable[name].runsOn === "leader" ? this.#leader.call(call, run) : run()),
+    );
   }
 
-  attachContainer(
-    request: AttachContainerRequest,
-    caller: Origin,
-  ): Promise<Outcome<AttachContainerResponse>> {
-    const call = { method: services.Containers.AttachContainer, request, origin: caller };
-    return this.#leader.call(call, () => this.#parts.attachments.attachContainer(request));
+  async *stream<Name extends TableRpc & ServerStreamingRpc>(
+    name: Name,
+    request: RpcRequest<Name>,
+    origin: Origin,
+  ): AsyncGenerator<RpcResponse<Name>, void, undefined> {
+    const { call, redact, serve } = this.#open<RpcResponse<Name>>(name, request, origin);
+    const run = (signal: AbortSignal) => serve(signal) as AsyncIterable<RpcResponse<Name>>;
+    const messages =
+      rpcTable[name].runsOn === "leader" ? this.#leader.stream(call, run) : run(origin.signal);
+    for await (const message of messages) yield redact(message);
   }
 
-  /** Returns the unlock key, which is empty if autolock is disabled. */
-  unlockKey(caller: Origin): Promise<Outcome<GetUnlockKeyResponse>> {
-    const call = { method: services.CA.GetUnlockKey, request: {}, origin: caller };
-    return this.#leader.call(call, () => this.#parts.certificates.getUnlockKey());
-  }
-
-  /** Resolves an image reference. Each manager queries the registry itself; see `ImageApi`. */
-  async resolveImage(request: ResolveImageRequest, caller: Origin): Promise<ResolveImageResponse> {
-    this.#identify(services.Images.ResolveImage, caller);
-    return await this.#parts.images.resolve(request, caller.signal);
-  }
-
-  async describeImage(request: ResolveImageRequest, caller: Origin): Promise<ImageDescription> {
-    this.#identify(services.Images.ResolveImage, caller);
-    return await this.#parts.images.describe(request, caller.signal);
+  /** Like ResolveImage, but returns more than that RPC's response can hold. */
+  async describeImage(request: ResolveImageRequest, origin: Origin): Promise<ImageDescription> {
+    this.#admit("ResolveImage", origin);
+    return await this.#parts.apis.images.describe(request, origin.signal);
   }
 
   /** Proxies a request to a node's Docker Engine; see `EngineApi`. */
   exchange(nodeId: string, call: EngineCall, caller: EngineCaller): Promise<EngineReply> {
-    return this.#parts.engines.exchange(nodeId, call, caller);
+    return this.#parts.apis.engines.exchange(nodeId, call, caller);
   }
 
-  /** Computes statistics from this manager's own copy of the store, which may lag behind the leader's. */
-  measure<T>(compute: (view: ReadView) => T, caller: Origin): T {
-    this.#identify(services.Control.ListTasks, caller);
+  /** Computes statistics from this manager's own copy of the store, which is not redacted and may lag behind. */
+  measure<T>(compute: (view: ReadView) => T, origin: Origin): T {
+    this.#admit("ListTasks", origin);
     return compute(this.#parts.view());
   }
 
-  /** Streams task logs. Ends with a `RefusalError` if the request is rejected or some logs are missing. */
-  logs(request: SubscribeLogsRequest, caller: Origin): AsyncIterable<SubscribeLogsMessage> {
-    const call = { method: services.Logs.SubscribeLogs, request, origin: caller };
-    return this.#leader.stream(call, (signal) => this.#parts.logs.subscribe(request, signal));
+  #admit(
+    name: TableRpc,
+    { peer }: Origin,
+  ): { readonly caller: Caller; readonly redaction: Redaction } {
+    const caller = identify(rpcs[name], peer, this.#parts.authorization);
+    return { caller, redaction: unwrap(decide(caller.principal, toAction(name, rpcTable[name]))) };
   }
 
-  /** Streams changes to the store; see `WatchApi`. Each manager serves these itself. */
-  async *watch(
-    request: WatchRequest,
-    caller: Origin,
-  ): AsyncGenerator<WatchMessage, void, undefined> {
-    this.#identify(services.Watch.Watch, caller);
-    yield* this.#parts.watches.watch(request, caller.signal);
-  }
-
-  /** Searches this manager's event history; see `EventApi`. */
-  async listEvents(
-    request: ListEventsRequest,
-    caller: Pick<Origin, "peer">,
-  ): Promise<ListEventsResponse> {
-    this.#identify(services.Events.ListEvents, caller);
-    return await this.#parts.events.list(request);
-  }
-
-  #identify(method: Method, { peer }: Pick<Origin, "peer">): void {
-    identify(method, peer, this.#parts.authorization);
+  /** Authorizes a call, and prepares both to forward it and to serve it here. */
+  #open<Response>(name: TableRpc, original: object, origin: Origin) {
+    const { caller, redaction } = this.#admit(name, origin);
+    const method = rpcs[name];
+    const request = redaction.request(method.request, original);
+    const send = (): never => {
+      throw new Error(`${name} sends its messages to a node, which requires gRPC`);
+    };
+    const drained = (): Promise<void> => Promise.resolve();
+    return {
+      call: { method, request, origin },
+      serve: (signal: AbortSignal) =>
+        runRow(rpcTable[name], this.#parts.apis, request, { caller, signal, drained }, send),
+      redact: (response: Response) => redaction.response(method.response, response, original),
+    };
   }
 }

@@ -13,7 +13,7 @@ import { createInjector } from "../../grpc/server/injector.ts";
 import { BackupApi, backupsMax, type FreshState } from "../api/backup-api.ts";
 import { readBackup } from "../backup/backup-reader.ts";
 import { makeTempDir } from "../raft/testing/temp-dir.ts";
-import { addBackupService } from "./backup-service.ts";
+import { addApis } from "../testing/add-apis.ts";
 
 const wallNowMs = 1_700_000_000_000;
 
@@ -42,7 +42,7 @@ beforeEach(async () => {
   const context = { organization: "cluster", nodeId: "manager", isBlacklisted: () => false };
   const backups = new BackupApi({ takeState: async () => state(), wallNow: () => wallNowMs });
   const gate = { context, peerOf: () => peer };
-  addBackupService(grpc, backups, { gate, log: silentLogger });
+  addApis(grpc, { backups }, { gate, log: silentLogger });
   const inject = createInjector(grpc, silentLogger);
   server = createServer((socket) => inject(socket));
   const path = join(directory.path, "sock");

@@ -17,7 +17,7 @@ import {
 } from "../../grpc/testing/test-managers.ts";
 import { CaApi } from "../api/ca-api.ts";
 import { StoreClient } from "../store/store-client.ts";
-import { addCaServices } from "./ca-service.ts";
+import { addApis } from "../testing/add-apis.ts";
 
 const timeoutMs = 5000;
 
@@ -38,7 +38,7 @@ beforeEach(async () => {
   ca = new CaApi({ store: new StoreClient(store, systemClock), ids: () => "id" });
   manager = await startManager({
     nodeId: "manager1",
-    add: (server, options) => addCaServices(server, ca, { ...options, log: silentLogger }),
+    add: (server, options) => addApis(server, { ca }, { ...options, log: silentLogger }),
   });
   ca.start();
   manager.route.setLeader("self");

@@ -16,7 +16,7 @@ import {
 } from "../../grpc/testing/test-managers.ts";
 import { DispatcherApi } from "../api/dispatcher-api.ts";
 import { StoreClient } from "../store/store-client.ts";
-import { addDispatcherService } from "./dispatcher-service.ts";
+import { addApis } from "../testing/add-apis.ts";
 
 let log: ManualLog;
 let store: ReplicatedStore;
@@ -47,8 +47,7 @@ beforeEach(async () => {
   store.onCommit((commit) => dispatcher.handle(commit));
   manager = await startManager({
     nodeId: "manager1",
-    add: (server, options) =>
-      addDispatcherService(server, dispatcher, { ...options, log: silentLogger }),
+    add: (server, options) => addApis(server, { dispatcher }, { ...options, log: silentLogger }),
   });
   dispatcher.start();
   manager.route.setLeader("self");

@@ -21,7 +21,7 @@ import { FakeExecutor } from "../../worker/executor/fake.ts";
 import type { OutputPiece } from "../../worker/executor/port.ts";
 import { LogApi } from "../api/log-api.ts";
 import { StoreClient } from "../store/store-client.ts";
-import { addLogServices } from "./log-service.ts";
+import { addApis } from "../testing/add-apis.ts";
 
 /** Size of a piece of output, and how many a talkative task has. */
 const pieceBytes = 16 * 1024;
@@ -75,7 +75,7 @@ beforeEach(async () => {
     ids: createIdSource(createPrng(1)),
   });
   const add: Parameters<typeof startManager>[0]["add"] = (server, options) =>
-    addLogServices(server, logs, { ...options, log: silentLogger });
+    addApis(server, { logs }, { ...options, log: silentLogger });
   leader = await startManager({ nodeId: "manager1", add });
   other = await startManager({ nodeId: "manager2", add });
   logs.start();

@@ -56,18 +56,22 @@ export class ManagerListeners {
   }
 
   /** Starts serving other nodes. `address` is this manager's advertised address. */
-  serve(services: Omit<ManagerServices, "health">, address: string): void {
+  serve(services: ManagerServices, address: string): void {
     const local = { kind: "local", address } as const;
     addServices(
       this.#grpc.local,
-      { isRemote: false, peerOf: () => local },
-      { ...services, health: this.#health.local },
+      { isRemote: false, peerOf: () => local, health: this.#health.local },
+      services,
     );
     for (const server of [this.#grpc.remote, this.#grpc.unauthenticated]) {
       addServices(
         server,
-        { isRemote: true, peerOf: (peerAddress) => this.#remote.peerOf(peerAddress) },
-        { ...services, health: this.#health.remote },
+        {
+          isRemote: true,
+          peerOf: (peerAddress) => this.#remote.peerOf(peerAddress),
+          health: this.#health.remote,
+        },
+        services,
       );
     }
     this.#health.remote.set("Raft", "SERVING");

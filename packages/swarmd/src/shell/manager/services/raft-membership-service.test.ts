@@ -10,9 +10,9 @@ import { RpcClient, type Trust } from "../../grpc/client/client.ts";
 import type { Gate } from "../../grpc/server/call-context.ts";
 import { type MemberChange, MembershipApi } from "../api/membership-api.ts";
 import { joinRaft } from "../membership/raft-join.ts";
+import { addApis } from "../testing/add-apis.ts";
 import { issueIdentity, PeerServer } from "../transport/testing/peer-server.ts";
 import { HealthService } from "./health-service.ts";
-import { addRaftMembershipService } from "./raft-membership-service.ts";
 
 const { Join, Leave } = services.RaftMembership;
 const timeoutMs = 4000;
@@ -206,7 +206,7 @@ function addMembership(server: Server, gate: Gate): void {
   const trust = (): Trust => trustOf("node1");
   const prng = createPrng(7);
   const api = new MembershipApi({ log: silentLogger, control, prng, trust });
-  addRaftMembershipService(server, api, { gate, log: silentLogger });
+  addApis(server, { members: api }, { gate, log: silentLogger });
 }
 
 function join(addr: string) {

@@ -9,8 +9,8 @@ import { silentLogger } from "../../base/log.ts";
 import { RpcClient } from "../../grpc/client/client.ts";
 import { startManager } from "../../grpc/testing/test-managers.ts";
 import { WatchApi } from "../api/watch-api.ts";
+import { addApis } from "../testing/add-apis.ts";
 import { RealManagers } from "../testing/real-managers.ts";
-import { addWatchService } from "./watch-service.ts";
 
 const { Control, Watch } = services;
 const limits = { timeoutMs: 10_000 };
@@ -131,7 +131,7 @@ test("a reader that is too slow is sent away, and the others go on", async () =>
   });
   const manager = await startManager({
     nodeId: "manager1",
-    add: (server, { gate }) => addWatchService(server, watches, { gate, log: silentLogger }),
+    add: (server, { gate }) => addApis(server, { watches }, { gate, log: silentLogger }),
   });
   const client = new RpcClient(manager.localAddress, { kind: "local" });
   const tasks = { entries: [{ kind: "task", action: 7 }] };

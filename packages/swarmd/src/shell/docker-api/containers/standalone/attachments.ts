@@ -55,7 +55,7 @@ export async function attach(
 ): Promise<Task> {
   if (address !== "") await reclaimAddress(engines, network, address);
   const request = { nodeId: node.id, containerId, networkId: network.id, address };
-  const taskId = await engines.swarm.attachContainer(request);
+  const { taskId } = await engines.swarm.call("AttachContainer", request);
   const deadline = AbortSignal.timeout(attachMsMax);
   const { swarm } = engines.with({ signal: AbortSignal.any([engines.call.signal, deadline]) });
   let reason = `node ${hostOf(node)} did not respond`;

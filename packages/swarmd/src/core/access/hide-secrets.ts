@@ -1,56 +1,117 @@
-// Redacts the data that read-only clients must not see.
+// Removes environment variables, config data, driver options, content digests and join tokens from RPC responses.
 import type {
   Annotations,
   Cluster,
   Config,
   Driver,
   FileTarget,
+  MessageName,
+  MessageTypes,
   Mount,
   Secret,
   Service,
   ServiceSpec,
+  Object as StoreObject,
   Task,
   TaskSpec,
   Volume,
 } from "@swarmkit/proto/types";
-import { type CommonFilters, matchesLabels } from "../../../core/control/select.ts";
-import { hideDigests, withoutDigests } from "../../../core/docker-api/content-digests.ts";
-import { hideDriverOptions } from "../../../core/model/driver-options.ts";
+import { type CommonFilters, matchesLabels } from "../control/select.ts";
+import { hideDigests, withoutDigests } from "../docker-api/content-digests.ts";
+import { hideDriverOptions } from "../model/driver-options.ts";
 import {
   maskQuotedError,
   maskReportedError,
   withoutHealthOutput,
-} from "../../../core/model/masking/task-text.ts";
+} from "../model/masking/task-text.ts";
 
-type Hide = (value: never) => unknown;
+type Rule<Message> = (response: Message, request: FilteredRequest) => Message;
 
-/** Redaction rules by response field. */
-const rules: Readonly<Record<string, Hide>> = {
-  service: hideInService,
-  services: hideInAll(hideInService),
-  task: hideInTask,
-  tasks: hideInAll(hideInTask),
-  secret: hideInSecret,
-  secrets: hideInAll(hideInSecret),
-  config: hideInConfig,
-  configs: hideInAll(hideInConfig),
-  volume: hideInVolume,
-  volumes: hideInAll(hideInVolume),
-  cluster: hideInCluster,
-  clusters: hideInAll(hideInCluster),
+interface FilteredRequest {
+  readonly filters?: Partial<CommonFilters> | undefined;
+}
+
+const unchanged = <Message>(response: Message): Message => response;
+
+/** The rule for each response. A principal who must not see secrets cannot call an RPC whose response has none. */
+const rules: { readonly [Type in MessageName]?: Rule<MessageTypes[Type]> } = {
+  GetClusterResponse: hideInObject,
+  GetConfigResponse: hideInObject,
+  GetSecretResponse: hideInObject,
+  GetServiceResponse: hideInObject,
+  GetTaskResponse: hideInObject,
+  GetVolumeResponse: hideInObject,
+  ListClustersResponse: ({ clusters }) => ({ clusters: clusters.map(hideInCluster) }),
+  ListConfigsResponse: ({ configs }, { filters = {} }) => ({
+    configs: configs.map(hideInConfig).filter((config) => matchesDataFilters(config, filters)),
+  }),
+  ListSecretsResponse: ({ secrets }, { filters = {} }) => ({
+    secrets: secrets.map(hideInSecret).filter((secret) => matchesDataFilters(secret, filters)),
+  }),
+  ListServicesResponse: ({ services }) => ({ services: services.map(hideInService) }),
+  ListTasksResponse: ({ tasks }) => ({ tasks: tasks.map(hideInTask) }),
+  ListVolumesResponse: ({ volumes }) => ({ volumes: volumes.map(hideInVolume) }),
+  // Attributes come from log options, and can hold environment variables (`--log-opt env=NAME`).
+  SubscribeLogsMessage: ({ messages }) => ({
+    messages: messages.map((message) => ({ ...message, attrs: [] })),
+  }),
+  WatchMessage: ({ events, version }) => ({
+    version,
+    events: events.map(({ action, object, oldObject }) => ({
+      action,
+      object: object && hideInObject(object),
+      oldObject: oldObject && hideInObject(oldObject),
+    })),
+  }),
+  GetNetworkResponse: unchanged,
+  GetNodeResponse: unchanged,
+  ListNetworksResponse: unchanged,
+  ListNodesResponse: unchanged,
+  ListResourcesResponse: unchanged,
+  ListServiceStatusesResponse: unchanged,
 };
 
-/** Returns a Control API response without environment variables, config data, content digests and join tokens. */
-export function hideSecrets<Answer extends object>(answer: Answer): Answer {
-  const entries = Object.entries(answer).map(([field, value]) => {
-    const hide = value === undefined ? undefined : rules[field];
-    return [field, hide === undefined ? value : hide(value as never)];
-  });
-  return Object.fromEntries(entries) as Answer;
+export function canHideSecrets(type: MessageName): boolean {
+  return rules[type] !== undefined;
+}
+
+export function hideSecrets<Response>(
+  type: MessageName,
+  response: Response,
+  request: object,
+): Response {
+  const rule = rules[type] as Rule<Response> | undefined;
+  if (rule === undefined) throw new Error(`no rule hides the secrets in ${type}`);
+  return rule(response, request);
+}
+
+/** Removes the filters that would match a hidden digest. The rules for lists apply them to the redacted objects. */
+export function withoutSecretFilters<Request>(type: MessageName, request: Request): Request {
+  if (type === "ListSecretsRequest" || type === "ListConfigsRequest")
+    return { ...request, filters: undefined };
+  if (type !== "WatchRequest") return request;
+  const entries = (request as MessageTypes[typeof type]).entries.map((entry) =>
+    entry.kind === "secret" || entry.kind === "config" ? { ...entry, filters: [] } : entry,
+  );
+  return { ...request, entries };
+}
+
+/** Redacts a message that holds one object in a field named after its type. */
+function hideInObject<Holder extends StoreObject>(holder: Holder): Holder {
+  const { cluster, config, secret, service, task, volume } = holder;
+  return {
+    ...holder,
+    ...(cluster && { cluster: hideInCluster(cluster) }),
+    ...(config && { config: hideInConfig(config) }),
+    ...(secret && { secret: hideInSecret(secret) }),
+    ...(service && { service: hideInService(service) }),
+    ...(task && { task: hideInTask(task) }),
+    ...(volume && { volume: hideInVolume(volume) }),
+  };
 }
 
 /** The Control API's filter for secrets and configs, for objects whose digests are already hidden. */
-export function matchesDataFilters(
+function matchesDataFilters(
   { id, spec }: { readonly id: string; readonly spec: { readonly annotations: Annotations } },
   { idPrefixes = [], labels = {}, namePrefixes = [], names = [] }: Partial<CommonFilters>,
 ): boolean {
@@ -62,10 +123,6 @@ export function matchesDataFilters(
   ];
   const isSelected = matches.length === 0 || matches.includes(true);
   return isSelected && matchesLabels(spec.annotations.labels, labels);
-}
-
-function hideInAll<T>(hide: (value: T) => T): (values: readonly T[]) => readonly T[] {
-  return (values) => values.map(hide);
 }
 
 function hideInService(service: Service): Service {

@@ -1,0 +1,46 @@
+// The vocabulary of access rules: what a request does, and to what.
+import type { MessageName } from "@swarmkit/proto/types";
+
+export type Verb =
+  /** Reads data from which secrets can be removed. */
+  | "read"
+  /** Reads data that is secret or cannot be redacted, or that would confirm a guessed secret. */
+  | "reveal"
+  | "create"
+  | "update"
+  | "delete"
+  /** Sends arbitrary requests to a node's engine, including those that run commands. */
+  | "exec"
+  /** Takes part in the swarm as a node. No user may do this, because the handlers trust the caller's node ID. */
+  | "participate";
+
+export type ResourceType =
+  | "cluster"
+  | "config"
+  | "container"
+  /** A node's Docker Engine as a whole. */
+  | "engine"
+  | "event"
+  | "gateway"
+  | "image"
+  | "log"
+  | "network"
+  | "node"
+  /** The store's `Resource` objects, and the extensions that define their kinds. */
+  | "record"
+  | "registry"
+  | "secret"
+  | "service"
+  | "task"
+  | "unlock-key"
+  | "usage"
+  | "volume";
+
+export interface Action {
+  readonly verb: Verb;
+  readonly resource: ResourceType;
+  /** Names the request in a refusal. */
+  readonly name: string;
+  /** The message that an RPC returns. Undefined for an HTTP request, whose handler applies the redaction. */
+  readonly response?: MessageName;
+}

@@ -1,0 +1,46 @@
+import type { GatewayApi } from "../gateway/gateway-api.ts";
+import type { GatewayStreams } from "../gateway/gateway-streams.ts";
+import type { AdmissionApi } from "./admission-api.ts";
+import type { BackupApi } from "./backup-api.ts";
+import type { BlobApi } from "./blob-api.ts";
+import type { CaApi } from "./ca-api.ts";
+import type { ControlApi } from "./control-api.ts";
+import type { DispatcherApi } from "./dispatcher-api.ts";
+import type { DrainApi } from "./drain-api.ts";
+import type { EndpointApi } from "./endpoint-api.ts";
+import type { EngineApi } from "./engine-api.ts";
+import type { EventApi } from "./event-api.ts";
+import type { ExchangeApi } from "./exchange-api.ts";
+import type { ImageApi } from "./image-api.ts";
+import type { ListApi } from "./list-api.ts";
+import type { LogApi } from "./log-api.ts";
+import type { MembershipApi } from "./membership-api.ts";
+import type { PlanApi } from "./plan-api.ts";
+import type { PushedImageApi } from "./pushed-image-api.ts";
+import type { UsageApi } from "./usage-api.ts";
+import type { WatchApi } from "./watch-api.ts";
+
+/** The components that the handlers in the RPC table use. */
+export interface Apis {
+  readonly admission: AdmissionApi;
+  readonly backups: BackupApi;
+  readonly blobs: BlobApi;
+  readonly ca: CaApi;
+  readonly control: ControlApi;
+  readonly dispatcher: DispatcherApi;
+  readonly drains: DrainApi;
+  readonly endpoints: EndpointApi;
+  readonly engines: EngineApi;
+  readonly events: EventApi;
+  readonly exchanges: ExchangeApi;
+  readonly gateway: GatewayApi;
+  readonly gatewayStreams: GatewayStreams;
+  readonly images: ImageApi;
+  readonly lists: ListApi;
+  readonly logs: LogApi;
+  readonly members: MembershipApi;
+  readonly plans: PlanApi;
+  readonly pushedImages: PushedImageApi;
+  readonly usage: UsageApi;
+  readonly watches: WatchApi;
+}

@@ -1,0 +1,322 @@
+// Every RPC of a manager: its verb and resource, where it runs, and its handler. The gRPC binding and `ManagerApi` are
+// both built from this table. Requests are decoded messages, with defaults filled in for omitted fields.
+import type { RpcName, Services } from "@swarmkit/proto";
+import type { ServiceSpec } from "@swarmkit/proto/types";
+import {
+  attachContainer,
+  attachNetwork,
+  detachNetwork,
+  reportContainerNames,
+} from "../../../core/control/attachments.ts";
+import { updateCluster } from "../../../core/control/cluster-update.ts";
+import { getCluster, listClusters } from "../../../core/control/clusters.ts";
+import type { Need } from "../../../core/control/context.ts";
+import {
+  createExtension,
+  getExtension,
+  removeExtension,
+} from "../../../core/control/extensions.ts";
+import { maskOutput } from "../../../core/control/mask-output.ts";
+import {
+  createNetwork,
+  getNetwork,
+  listNetworks,
+  removeNetwork,
+} from "../../../core/control/networks.ts";
+import { removeNode } from "../../../core/control/node-removal.ts";
+import { getNode, listNodes, updateNode } from "../../../core/control/nodes.ts";
+import { rebalance } from "../../../core/control/rebalance.ts";
+import {
+  pauseUpdate,
+  promoteUpdate,
+  restoreService,
+  resumeUpdate,
+  runJob,
+  stageService,
+} from "../../../core/control/releases.ts";
+import {
+  createResource,
+  getResource,
+  listResources,
+  removeResource,
+  updateResource,
+} from "../../../core/control/resources.ts";
+import {
+  createConfig,
+  createSecret,
+  getConfig,
+  getSecret,
+  listConfigs,
+  listSecrets,
+  removeConfig,
+  removeSecret,
+  updateConfig,
+  updateSecret,
+} from "../../../core/control/secrets-and-configs.ts";
+import { listServiceStatuses } from "../../../core/control/service-statuses.ts";
+import {
+  createService,
+  getService,
+  listServices,
+  removeService,
+  updateService,
+} from "../../../core/control/services.ts";
+import { getTask, listTasks, removeTask } from "../../../core/control/tasks.ts";
+import {
+  createVolume,
+  getVolume,
+  listVolumes,
+  removeVolume,
+  updateVolume,
+} from "../../../core/control/volumes.ts";
+import { judgeLeftovers } from "../../../core/dispatcher/leftovers.ts";
+import { reportCopies } from "../../../core/volume-copy/copy-reports.ts";
+import { unwrap } from "../../base/refusal-error.ts";
+import { inTransaction, inView, onAnyManager, onLeader, type Row } from "./rpc.ts";
+
+/** Raft and health checks belong to a listener, and `LocalNode` is served without a manager. */
+export type TableRpc = Exclude<
+  RpcName,
+  keyof (Services["Health"] & Services["LocalNode"] & Services["Raft"] & Services["RaftLink"])
+>;
+
+export type RpcTable = { readonly [Name in TableRpc]: Row<Name> };
+
+export const rpcTable: RpcTable = {
+  // The swarm and its nodes.
+  GetCluster: inView("read", "cluster", getCluster),
+  ListClusters: inView("read", "cluster", listClusters),
+  UpdateCluster: inTransaction("update", "cluster", updateCluster, (request) => ({
+    kind: "root",
+    request,
+  })),
+  GetUnlockKey: onLeader("reveal", "unlock-key", ({ ca }) => ca.getUnlockKey().then(unwrap)),
+  SaveSnapshot: onLeader("reveal", "cluster", ({ backups }) => backups.save()),
+  GetNode: inView("read", "node", getNode),
+  ListNodes: inView("read", "node", listNodes),
+  UpdateNode: inTransaction("update", "node", updateNode),
+  RemoveNode: inTransaction("delete", "node", removeNode),
+
+  // Services and tasks.
+  GetService: inView("read", "service", getService),
+  ListServices: inView("read", "service", listServices),
+  ListServiceStatuses: inView("read", "service", listServiceStatuses),
+  ListServicesInPages: onLeader("read", "service", ({ lists }, request) =>
+    lists.listServices(request),
+  ),
+  CreateService: inTransaction("create", "service", createService, needSignatures),
+  UpdateService: inTransaction("update", "service", updateService, (request) =>
+    request.rollback === "PREVIOUS" ? undefined : needSignatures(request),
+  ),
+  RestoreService: inTransaction("update", "service", restoreService, needSignatures),
+  StageService: inTransaction("update", "service", stageService, needSignatures),
+  PauseUpdate: inTransaction("update", "service", pauseUpdate),
+  ResumeUpdate: inTransaction("update", "service", resumeUpdate),
+  PromoteUpdate: inTransaction("update", "service", promoteUpdate),
+  RunJob: inTransaction("update", "service", runJob),
+  Rebalance: inTransaction("update", "service", rebalance),
+  RemoveService: inTransaction("delete", "service", removeService),
+  GetTask: inView("read", "task", getTask),
+  ListTasks: inView("read", "task", listTasks),
+  ListTasksInPages: onLeader("read", "task", ({ lists }, request) => lists.listTasks(request)),
+  CountTasks: onLeader("read", "task", ({ lists }) => lists.countTasks().then(unwrap)),
+  RemoveTask: inTransaction("delete", "task", removeTask),
+  // A dry run changes nothing, but its errors are those of a change.
+  CheckChanges: onLeader("update", "service", ({ control }, request) =>
+    control.checkChanges(request).then(unwrap),
+  ),
+  PlanChanges: onLeader("update", "service", ({ plans }, request, { signal }) =>
+    plans.plan(request, signal).then(unwrap),
+  ),
+
+  // Networks and the gateway.
+  GetNetwork: inView("read", "network", getNetwork),
+  ListNetworks: inView("read", "network", listNetworks),
+  CreateNetwork: inTransaction("create", "network", createNetwork),
+  RemoveNetwork: inTransaction("delete", "network", removeNetwork),
+  AttachContainer: inTransaction("update", "network", attachContainer),
+  GetGateway: onLeader("read", "gateway", ({ gateway }) => gateway.get()),
+  ConfigureAcme: onLeader("update", "gateway", ({ gateway }, request) =>
+    gateway.configureAcme(request),
+  ),
+  AddCertificate: onLeader("create", "gateway", ({ gateway }, request) =>
+    gateway.addCertificate(request),
+  ),
+  RenewCertificate: onLeader("update", "gateway", ({ gateway }, request) =>
+    gateway.renewCertificate(request),
+  ),
+  RemoveCertificate: onLeader("delete", "gateway", ({ gateway }, request) =>
+    gateway.removeCertificate(request),
+  ),
+
+  // Secrets, configs, volumes and records.
+  GetSecret: inView("read", "secret", getSecret),
+  ListSecrets: inView("read", "secret", listSecrets),
+  CreateSecret: inTransaction(
+    "create",
+    "secret",
+    createSecret,
+    ({ spec }) => spec?.driver && { kind: "driver", driver: spec.driver },
+  ),
+  UpdateSecret: inTransaction("update", "secret", updateSecret),
+  RemoveSecret: inTransaction("delete", "secret", removeSecret),
+  MaskOutput: inView("reveal", "secret", maskOutput),
+  GetConfig: inView("read", "config", getConfig),
+  ListConfigs: inView("read", "config", listConfigs),
+  CreateConfig: inTransaction("create", "config", createConfig),
+  UpdateConfig: inTransaction("update", "config", updateConfig),
+  RemoveConfig: inTransaction("delete", "config", removeConfig),
+  GetVolume: inView("read", "volume", getVolume),
+  ListVolumes: inView("read", "volume", listVolumes),
+  CreateVolume: inTransaction("create", "volume", createVolume),
+  UpdateVolume: inTransaction("update", "volume", updateVolume),
+  RemoveVolume: inTransaction("delete", "volume", removeVolume),
+  GetExtension: inView("read", "record", getExtension),
+  CreateExtension: inTransaction("create", "record", createExtension),
+  RemoveExtension: inTransaction("delete", "record", removeExtension),
+  GetResource: inView("read", "record", getResource),
+  ListResources: inView("read", "record", listResources),
+  CreateResource: inTransaction("create", "record", createResource),
+  UpdateResource: inTransaction("update", "record", updateResource),
+  RemoveResource: inTransaction("delete", "record", removeResource),
+
+  // Images.
+  ResolveImage: onAnyManager("reveal", "registry", ({ images }, request, { signal }) =>
+    images.resolve(request, signal),
+  ),
+  FindBlobs: onAnyManager("read", "image", ({ blobs }, request) => blobs.find(request)),
+  FindMissingImages: onAnyManager("read", "image", ({ blobs }) => blobs.findMissingImages()),
+  PushBlob: onAnyManager("create", "image", ({ blobs }, requests) => blobs.push(requests)),
+  CommitImage: onLeader("create", "image", async function* ({ pushedImages }, request) {
+    yield await pushedImages.commit(request);
+  }),
+  RemoveImage: onLeader("delete", "image", ({ pushedImages }, request) =>
+    pushedImages.remove(request),
+  ),
+
+  // Events, logs, usage and engines.
+  Watch: onAnyManager("read", "event", ({ watches }, request, { signal }) =>
+    watches.watch(request, signal),
+  ),
+  ListEvents: onAnyManager("read", "event", ({ events }, request) => events.list(request)),
+  SubscribeLogs: onLeader("read", "log", ({ logs }, request, { signal }) =>
+    logs.subscribe(request, signal),
+  ),
+  GetUsage: onLeader("read", "usage", ({ usage }, request) => usage.get(request)),
+  // The manager that knows the client logs the request, and then calls RequestExchange.
+  CallEngine: onAnyManager("exec", "engine", ({ engines }, requests, call) =>
+    engines.serve(requests, call),
+  ),
+
+  // Nodes: joining and certificates.
+  GetRootCACertificate: onLeader("participate", "cluster", ({ ca }) =>
+    unwrap(ca.getRootCertificate()),
+  ),
+  IssueNodeCertificate: onLeader("participate", "node", ({ ca }, request, { caller }) =>
+    ca.issue(request, caller).then(unwrap),
+  ),
+  NodeCertificateStatus: onLeader("participate", "node", ({ ca }, request, { signal }) =>
+    ca.getStatus(request, signal).then(unwrap),
+  ),
+  Apply: onLeader("participate", "node", ({ admission }, request, { caller }) =>
+    admission.apply(request, caller).then(unwrap),
+  ),
+  RenewExpired: onLeader("participate", "node", ({ admission }, request) =>
+    admission.renewExpired(request).then(unwrap),
+  ),
+  Join: onLeader("participate", "cluster", ({ members }, request, { caller }) =>
+    members.join(request, caller).then(unwrap),
+  ),
+  Leave: onLeader("participate", "cluster", ({ members }, request) =>
+    members.leave(request).then(unwrap),
+  ),
+
+  // Nodes: sessions and reports.
+  Session: onLeader("participate", "node", ({ dispatcher }, request, { caller, signal }, send) =>
+    dispatcher.session(request, { caller, signal, send }),
+  ),
+  Heartbeat: onLeader(
+    "participate",
+    "node",
+    ({ dispatcher }, request, { caller }) => unwrap(dispatcher.heartbeat(request, caller)),
+    { isSynchronous: true },
+  ),
+  Assignments: onLeader(
+    "participate",
+    "task",
+    ({ dispatcher }, request, { caller, signal }, send) =>
+      dispatcher.assignments(request, { caller, signal, send }),
+  ),
+  Tasks: onLeader("participate", "task", ({ dispatcher }, request, { caller, signal }, send) =>
+    dispatcher.tasks(request, { caller, signal, send }),
+  ),
+  UpdateTaskStatus: onLeader("participate", "task", ({ dispatcher }, request, { caller }) =>
+    unwrap(dispatcher.updateTaskStatus(request, caller)),
+  ),
+  UpdateVolumeStatus: onLeader("participate", "volume", ({ dispatcher }, request, { caller }) =>
+    unwrap(dispatcher.updateVolumeStatus(request, caller)),
+  ),
+  ReportCopies: inTransaction("participate", "volume", (request, tx, { nodeId }) =>
+    reportCopies(request, tx, nodeId),
+  ),
+  JudgeLeftovers: inView("participate", "task", judgeLeftovers),
+
+  // Nodes: networks.
+  AttachNetwork: inTransaction("participate", "network", attachNetwork),
+  DetachNetwork: inTransaction("participate", "network", (request, tx, { nodeId }) =>
+    detachNetwork(request, tx, nodeId),
+  ),
+  ReportContainerNames: inTransaction("participate", "network", (request, tx, { nodeId }) =>
+    reportContainerNames(request, tx, nodeId),
+  ),
+  FollowEndpoints: onAnyManager(
+    "participate",
+    "network",
+    ({ endpoints }, request, { caller, signal }) =>
+      endpoints.follow(caller.nodeId, request, signal),
+  ),
+  FollowGateway: onAnyManager(
+    "participate",
+    "gateway",
+    ({ gatewayStreams }, request, { caller, signal }) =>
+      gatewayStreams.follow(caller.nodeId, request, signal),
+  ),
+  ReportDrained: onLeader("participate", "task", ({ drains }, request, { caller }) => {
+    drains.report(caller.nodeId, request);
+    return {};
+  }),
+  AwaitDrained: onLeader("participate", "task", ({ drains }, request, { caller }) =>
+    drains.wait(caller.nodeId, request).then(() => ({})),
+  ),
+
+  // Nodes: images, logs and engines.
+  FetchBlob: onAnyManager("participate", "image", ({ blobs }, request, { caller }) =>
+    blobs.fetch(request, caller),
+  ),
+  ReplicateBlobs: onAnyManager("participate", "image", ({ blobs }, request) =>
+    blobs.replicate(request),
+  ),
+  ListenSubscriptions: onLeader("participate", "log", ({ logs }, _, { caller, signal }, send) =>
+    logs.listen(caller.nodeId, signal, send),
+  ),
+  PublishLogs: onLeader("participate", "log", ({ logs }, messages, { caller }) =>
+    logs.publish(caller.nodeId, messages).then(() => ({})),
+  ),
+  RequestExchange: onLeader("participate", "engine", ({ exchanges }, requests, { signal }) =>
+    exchanges.request(requests, signal),
+  ),
+  ListenExchanges: onLeader("participate", "engine", ({ exchanges }, _, { caller, signal }, send) =>
+    exchanges.listen(caller.nodeId, signal, send),
+  ),
+  AnswerExchange: onLeader("participate", "engine", ({ exchanges }, answers, call, send) =>
+    exchanges.answer(call.caller.nodeId, answers, call, send),
+  ),
+};
+
+function needSignatures(request: {
+  readonly spec?: ServiceSpec | undefined;
+  readonly serviceId?: string;
+}): Need | undefined {
+  const { spec, serviceId = "" } = request;
+  return spec && { kind: "signatures", spec, serviceId };
+}

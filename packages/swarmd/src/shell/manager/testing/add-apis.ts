@@ -1,0 +1,28 @@
+import type { Server } from "@grpc/grpc-js";
+import type { ReadView } from "../../../core/store/types.ts";
+import type { Apis } from "../api/apis.ts";
+import { ManagerApi } from "../api/manager-api.ts";
+import { addRpcs } from "../services/add-services.ts";
+
+/** Serves the RPC table with only some of its components. A call that needs another one fails. */
+export function addApis(
+  server: Server,
+  apis: Partial<Apis>,
+  options: Parameters<typeof addRpcs>[2],
+): void {
+  addRpcs(server, apis as Apis, options);
+}
+
+export type FakeApis = { readonly [Name in keyof Apis]?: Partial<Apis[Name]> };
+
+/** Returns the API of a leader that has only the given components and methods. */
+export function managerWith(apis: FakeApis, view: () => ReadView): ManagerApi {
+  const leader = {
+    leader: { kind: "self" },
+    leaderlessSinceMs: undefined,
+    now: Date.now,
+    changed: async () => undefined,
+  } as const;
+  const authorization = { organization: "cluster1", nodeId: "node1", isBlacklisted: () => false };
+  return new ManagerApi({ apis: apis as Apis, view, leader, authorization });
+}
