@@ -9,6 +9,7 @@ import { ControlCaller } from "../../../testing/control-caller.ts";
 import { systemClock } from "../../base/clock.ts";
 import { silentLogger } from "../../base/log.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
+import type { EngineApi } from "../../manager/api/engine-api.ts";
 import { makeTempDir } from "../../manager/raft/testing/temp-dir.ts";
 import type { ImageDescription } from "../../manager/registry/registry-client.ts";
 import { managerWith } from "../../manager/testing/add-apis.ts";
@@ -71,7 +72,7 @@ export class DockerApiWorld {
     throw new RefusalError("unavailable", "no registry here");
   };
   /** Answers the requests that a manager proxies to the engine of a node. */
-  exchange: ManagerApi["exchange"] = async () => {
+  exchange: EngineApi["exchange"] = async () => {
     throw new RefusalError("unavailable", "no engine here");
   };
   isManager = true;

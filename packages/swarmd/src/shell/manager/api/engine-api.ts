@@ -18,8 +18,8 @@ import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import { splitBytes } from "../../base/split-bytes.ts";
 import { identify, LeaderClient, type Origin } from "../../grpc/forward/leader-client.ts";
 import type { LeaderRoute } from "../../grpc/forward/leader-route.ts";
+import type { Call } from "./call.ts";
 import type { ExchangeApi } from "./exchange-api.ts";
-import type { Call } from "./rpc.ts";
 
 /** The client of a proxied request. Aborting the signal cancels the request. */
 export interface EngineCaller extends Origin {

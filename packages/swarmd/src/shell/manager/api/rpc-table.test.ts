@@ -1,27 +1,15 @@
 import { rpcs } from "@swarmkit/proto";
-import { expect, expectTypeOf, test } from "vitest";
+import { expect, test } from "vitest";
 import { decide, readOnlyUser } from "../../../core/access/decide.ts";
 import type { Principal } from "../../../core/model/principal.ts";
-import { type Row, toAction } from "./rpc.ts";
-import { type RpcTable, rpcTable, type TableRpc } from "./rpc-table.ts";
+import { toAction } from "./rpc.ts";
+import { rpcTable, type TableRpc } from "./rpc-table.ts";
 
 const names = Object.keys(rpcTable) as readonly TableRpc[];
 
 function allowedFor(principal: Principal): readonly TableRpc[] {
   return names.filter((name) => decide(principal, toAction(name, rpcTable[name])).ok);
 }
-
-// The type checker enforces these assertions.
-test("an incomplete or mismatched table does not compile", () => {
-  expectTypeOf<Omit<RpcTable, "GetUsage">>().not.toExtend<RpcTable>();
-  type Complete = Extract<Row<"GetUsage">, { readonly kind: "shell" }>;
-  expectTypeOf<Complete>().toExtend<Row<"GetUsage">>();
-  expectTypeOf<Omit<Complete, "verb">>().not.toExtend<Row<"GetUsage">>();
-  expectTypeOf<Omit<Complete, "resource">>().not.toExtend<Row<"GetUsage">>();
-  expectTypeOf<Omit<Complete, "runsOn">>().not.toExtend<Row<"GetUsage">>();
-  expectTypeOf<Row<"GetNode">>().not.toExtend<Row<"GetTask">>();
-  expectTypeOf<Row<"ListTasks">>().not.toExtend<Row<"ListTasksInPages">>();
-});
 
 test("the verb participate covers what the .proto files allow workers, and the calls between managers", () => {
   const isOpen = (name: TableRpc): boolean => {

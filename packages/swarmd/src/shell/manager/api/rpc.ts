@@ -1,21 +1,12 @@
 // The rows of the RPC table, and the functions that build and run them. Nothing here depends on the client's protocol.
 import { type RpcName, type RpcRequest, type RpcResponse, type Rpcs, rpcs } from "@swarmkit/proto";
 import type { Action, ResourceType, Verb } from "../../../core/access/action.ts";
-import type { Caller } from "../../../core/ca/authorize.ts";
 import type { Need, RequestContext } from "../../../core/control/context.ts";
 import type { Outcome } from "../../../core/lib/outcome.ts";
 import type { ReadView, WriteTransaction } from "../../../core/store/types.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import type { Apis } from "./apis.ts";
-
-/** A call whose client has been authorized. */
-export interface Call {
-  readonly caller: Caller;
-  /** Aborted when the client disconnects. */
-  readonly signal: AbortSignal;
-  /** Resolves when the client has read most of the messages that a handler has sent. */
-  readonly drained: () => Promise<void>;
-}
+import type { Call } from "./call.ts";
 
 /** Rejects a request by throwing a `RefusalError`. A stream's handler yields its messages, or else calls `send`. */
 type Handler<Input, Result, Message> = (
