@@ -21,6 +21,8 @@ export type SwarmdErrorCode =
   | "disk-failed"
   /** Docker Engine is unreachable or incompatible. */
   | "engine-unreachable"
+  /** `--executor` names another executor than the one that runs the node's tasks. */
+  | "executor-in-use"
   /** The swarm requires FIPS mode, which this build does not support. */
   | "fips-required"
   /** A flag has an invalid value, or flags conflict. */

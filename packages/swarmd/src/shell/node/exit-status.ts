@@ -18,6 +18,7 @@ const lasting: ReadonlySet<SwarmdErrorCode> = new Set<SwarmdErrorCode>([
   "backup-invalid",
   "backup-locked",
   "backup-unsupported",
+  "executor-in-use",
   "fips-required",
   "flag-invalid",
   "join-token-invalid",

@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { getCodec } from "@swarmkit/proto";
-import type { LeaveSwarmRequest, LeaveSwarmResponse } from "@swarmkit/proto/types";
+import type { LeaveSwarmRequest, LeaveSwarmResponse, Task } from "@swarmkit/proto/types";
 import { formatId, idEntropyBytes } from "../../core/lib/ids.ts";
 import type { Outcome } from "../../core/lib/outcome.ts";
 import type { NodeCondition } from "../../core/model/service-report.ts";
@@ -26,6 +26,7 @@ import type { ManagerApi } from "../manager/api/manager-api.ts";
 import { prepareStateDir } from "../manager/backup/prepare-state-dir.ts";
 import type { Manager } from "../manager/manager.ts";
 import type { Agent } from "../worker/agent/agent.ts";
+import { Journal } from "../worker/agent/journal.ts";
 import { chooseExecutor } from "../worker/choose-executor.ts";
 import type { Executor } from "../worker/executor/port.ts";
 import { createExecutorFactory } from "../worker/executor-factory.ts";
@@ -85,7 +86,8 @@ export class SwarmNode {
     await this.#status.open();
     const { paths } = this.#stateDir;
     const factory = createExecutorFactory(flags, paths, { gossip: this.#gossip, log });
-    this.#executor = await chooseExecutor(flags, factory, { paths, log });
+    const loadTasks = (): Promise<readonly Task[]> => Journal.readTasks(journalPath(paths), log);
+    this.#executor = await chooseExecutor(flags, factory, { paths, log, loadTasks });
     const parts = await this.#enterSwarm(paths);
     await this.#takeCommands(parts);
     const { nodeId, role } = parts.security.identity;

@@ -1,13 +1,16 @@
 // What runs a node's tasks, by what the user says, what an engine answers, and what the node used before.
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { getCodec } from "@swarmkit/proto";
+import type { TaskState } from "@swarmkit/proto/types";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { silentLogger } from "../base/log.ts";
 import type { ExecutorKind, SwarmdFlags } from "../base/swarmd-flags.ts";
 import { openStateDir } from "../identity/state-dir/state-dir.ts";
 import type { StatePaths } from "../identity/state-dir/state-paths.ts";
 import { parseFlags } from "../node/flags.ts";
+import { Journal } from "./agent/journal.ts";
 import { chooseExecutor } from "./choose-executor.ts";
 import type { Executor } from "./executor/port.ts";
 
@@ -75,7 +78,8 @@ async function choose(isEngineUp: boolean | "hangs", ...argv: readonly string[])
     fake: () => anExecutor("fake"),
   };
   const warn = (message: string, fields?: object) => void warnings.push({ message, ...fields });
-  const options = { paths, log: { ...silentLogger, warn }, answerLimitMs: 1 };
+  const loadTasks = () => Journal.readTasks(join(paths.worker, "tasks"), silentLogger);
+  const options = { paths, log: { ...silentLogger, warn }, loadTasks, answerLimitMs: 1 };
   return (await chooseExecutor(flags(...argv), factory, options)).kind;
 }
 
@@ -136,4 +140,27 @@ test("an engine that was named and is not there is refused", async () => {
 test("a flag changes the choice", async () => {
   await choose(true);
   expect(await choose(true, "--executor", "process")).toBe("process");
+  expect(existsSync(join(paths.worker, "tasks"))).toBe(false);
+});
+
+async function recordTask(state: TaskState): Promise<void> {
+  const journal = await Journal.open(join(paths.worker, "tasks"), silentLogger);
+  const task = getCodec("Task").create({ id: "t1", spec: { container: {} }, status: { state } });
+  journal.put({ task, isAssigned: true });
+  await journal.flush();
+}
+
+test.each([
+  ["docker", "process"],
+  ["process", "docker"],
+  ["docker", "fake"],
+])("%s does not change to %s until its tasks have stopped", async (before, after) => {
+  await choose(true, "--executor", before);
+  await recordTask("RUNNING");
+  const refusal = { code: "executor-in-use", message: expect.stringContaining("node drain") };
+  await expect(choose(true, "--executor", after)).rejects.toMatchObject(refusal);
+  expect(await choose(true)).toBe(before);
+  expect(await choose(true, "--executor", before)).toBe(before);
+  await recordTask("SHUTDOWN");
+  expect(await choose(true, "--executor", after)).toBe(after);
 });

@@ -1,5 +1,8 @@
 // Chooses the executor for this node's tasks: containers, unless the user asked for processes.
 import { join } from "node:path";
+import type { Task } from "@swarmkit/proto/types";
+import { mayBeRunning } from "@swarmkit/spec";
+import { isGatewayTask } from "@swarmkit/spec/gateway";
 import type { Millis } from "../../core/lib/time.ts";
 import { atomicWrite, readFileIfAny } from "../base/atomic-file.ts";
 import { SwarmdError } from "../base/errors.ts";
@@ -21,6 +24,8 @@ const processRemedy =
 export interface ChooseOptions {
   readonly paths: StatePaths;
   readonly log: Logger;
+  /** Loads the tasks in the journal. */
+  readonly loadTasks: () => Promise<readonly Task[]>;
   /** How long startup waits for the engine. The default is 15 seconds. */
   readonly answerLimitMs?: Millis;
 }
@@ -43,7 +48,7 @@ interface Choice {
 /**
  * Applies `--executor`. `auto` means the executor chosen explicitly on an earlier start, or else docker. Rejects with
  * `engine-unreachable` if docker is requested explicitly for the first time on this node and the engine does not
- * respond.
+ * respond, and with `executor-in-use` if another executor still runs tasks.
  */
 export async function chooseExecutor(
   flags: SwarmdFlags,
@@ -53,6 +58,7 @@ export async function chooseExecutor(
   const path = join(options.paths.worker, "executor");
   const before = await readFileIfAny(path);
   const kept = before === undefined ? undefined : parseChoice(Buffer.from(before).toString("utf8"));
+  if (kept !== undefined) await checkChange(kept.kind, flags.executor, options);
   const executor = await select(flags, factory, { ...options, kept });
   const isSame = flags.executor === "auto" && executor.kind === kept?.kind;
   const isAsked = isSame ? kept.isAsked : flags.executor !== "auto";
@@ -60,6 +66,25 @@ export async function chooseExecutor(
     await atomicWrite(path, formatChoice({ kind: executor.kind, isAsked }), executorFileMode);
   }
   return executor;
+}
+
+/** An executor cannot see the tasks of another, so they would keep running while the swarm replaces them. */
+async function checkChange(
+  before: ExecutorKind,
+  after: SwarmdFlags["executor"],
+  { loadTasks }: ChooseOptions,
+): Promise<void> {
+  // Fake tasks do not outlive swarmd.
+  if (after === "auto" || after === before || before === "fake") return;
+  const running = (await loadTasks()).filter(mayBeRunning);
+  if (running.length === 0) return;
+  const more = running.some(isGatewayTask)
+    ? "exclude the node with 'swarmctl gateway enable --constraint', "
+    : "";
+  const why = `${running.length} of this node's tasks would keep running unmanaged`;
+  const remedy = `start swarmd with --executor ${before}, run 'swarmctl node drain NODE' on a manager, ${more}and then change the executor`;
+  const message = `cannot change the executor from ${before} to ${after}: ${why}; ${remedy}`;
+  throw new SwarmdError("executor-in-use", message);
 }
 
 async function select(

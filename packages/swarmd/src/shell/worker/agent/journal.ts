@@ -3,8 +3,10 @@
 // Files are not synced. Writes survive a process crash, which is the case that must not lose a task. A power failure
 // can lose the latest states, but those can be recovered from the engine, its container labels and the manager's next
 // assignments. A torn file is detected by its checksum and moved aside.
+import { existsSync } from "node:fs";
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import type { Task } from "@swarmkit/proto/types";
 import type { StoredTask } from "../../../core/agent/worker.ts";
 import { isFileName } from "../../base/file-name.ts";
 import type { Logger } from "../../base/log.ts";
@@ -37,6 +39,12 @@ export class Journal {
     // Tasks contain environment variables, so only the owner may read them.
     await mkdir(directory, { recursive: true, mode: 0o700 });
     return new Journal(directory, log);
+  }
+
+  /** Does not create the journal, whose existence tells that the node has been in a swarm. */
+  static async readTasks(directory: string, log: Logger): Promise<readonly Task[]> {
+    if (!existsSync(directory)) return [];
+    return (await new Journal(directory, log).load()).map(({ task }) => task);
   }
 
   /** Loads all tasks, sorted by ID. Unreadable files are logged and moved aside, never deleted. */
