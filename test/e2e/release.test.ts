@@ -1,8 +1,15 @@
 // Unpacks a release and runs its programs on the bundled Node.js.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readdirSync, readFileSync, readlinkSync, symlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import {
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { run, runOrThrow } from "../../scripts/lib/base/run.ts";
 import { skip } from "../../scripts/lib/base/skip.ts";
@@ -15,6 +22,7 @@ import { makeDebianPackage } from "../../scripts/release/debian-package.ts";
 import { makeExecutable } from "../../scripts/release/executable.ts";
 import type { TreeFile } from "../../scripts/release/install-tree.ts";
 import { readManifest } from "../../scripts/release/manifest.ts";
+import { makeProgramPackage } from "../../scripts/release/npm-package.ts";
 import { ownArchitecture } from "../../scripts/release/pinned-node.ts";
 import { readTree } from "../../scripts/release/read-tree.ts";
 
@@ -139,4 +147,20 @@ test("the self-extracting file runs both programs, unpacks once, and reports cor
   writeFileSync(at("swarmctl"), makeExecutable(archive.subarray(0, 100)));
   expect((await start("swarmctl")).stderr).toContain("this file is corrupt");
   expect(readdirSync(at("cache/swarmkit"))).toHaveLength(1);
+});
+
+test("the launchers of the archive and the npm package keep --env-file from Node", async () => {
+  const program = tree.filter(({ path }) => path === "lib/swarmkit/swarmctl.cjs");
+  const node = { path: "node_modules/node-linux-x/bin/node", mode: 0o755 };
+  const data = Buffer.from(`#!/bin/sh\nexec "${folder.path}/prefix/lib/swarmkit/node" "$@"\n`);
+  for (const file of makeProgramPackage([...program, { ...node, data }], readManifest())) {
+    const path = join(folder.path, "npm", file.path);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, file.data, { mode: file.mode });
+  }
+  for (const prefix of ["prefix", "npm"]) {
+    const launcher = join(folder.path, prefix, "bin/swarmctl");
+    const { stdout } = await runOrThrow(launcher, ["--version", "--env-file", "/no/such/file"]);
+    expect(stdout).toBe(`swarmctl swarmkit ${version}\n`);
+  }
 });
