@@ -1,5 +1,9 @@
 import { getCodec } from "@swarmkit/proto";
+import { gatewayName } from "@swarmkit/spec/gateway";
+import { serviceMarkers } from "@swarmkit/spec/labels";
 import { expect, test } from "vitest";
+import { startSwarmdStep } from "../hosts/down/down-steps.ts";
+import { factMark } from "../hosts/facts-script.ts";
 import { aNode, aTask } from "../testing/builders.ts";
 import { fakeCluster } from "../testing/fake-cluster.ts";
 import { FakeSwarmHosts } from "../testing/fake-swarm-hosts.ts";
@@ -109,6 +113,70 @@ test.each([
     step.script.includes("node ps") ? answer : await access.run(target, step);
   const hosts = { ...access, run };
   expect((await runSwarmctl("down w1 -H ssh://m1 --yes", { hosts })).stderr).toContain(text);
+});
+
+test("a context that names a worker is refused, unless a manager leaves too", async () => {
+  const swarm = new FakeSwarmHosts(1, 1);
+  const options = { hosts: swarm.access, environment: { SWARM_HOST: "ssh://w1" } };
+  const { exitCode, stderr } = await runSwarmctl("down w1 --yes", options);
+  expect([exitCode, listChanges(swarm)]).toEqual([1, []]);
+  expect(stderr).toContain("w1: cannot list nodes: cannot reach a manager: this node is a worker;");
+  expect(await runSwarmctl("down m1 w1 --yes", options)).toMatchObject({ exitCode: 0 });
+});
+
+test.each(["READY", "DOWN"] as const)("a host that has left but is listed as %s", async (state) => {
+  const swarm = new FakeSwarmHosts(1, 1);
+  Object.assign(swarm.member("w1"), { state, facts: { identity: "no", certificate: undefined } });
+  const { stderr } = await runSwarmctl("down w1 -H ssh://m1 --yes", { hosts: swarm.access });
+  expect(stderr).toMatch(/The swarm still lists .*: swarmctl node remove --force w1\n/);
+  const whole = await runSwarmctl("down m1 w1 --yes", { hosts: swarm.access });
+  expect([whole.exitCode, whole.stderr.includes("node remove")]).toEqual([0, false]);
+});
+
+test("a stopped manager is told to start, and what --force deletes", async () => {
+  const swarm = new FakeSwarmHosts(1, 0);
+  swarm.member("m1").pid = 0;
+  const refused = await runSwarmctl("down m1 --yes", { hosts: swarm.access });
+  expect(refused.stderr).toMatch(
+    /systemctl start swarmd.*--force, which deletes the Raft state on m1/,
+  );
+  const { stderr } = await runSwarmctl("down m1 --yes --force", { hosts: swarm.access });
+  expect(stderr).toContain("Warning: this deletes the Raft state on m1");
+  expect(stderr).toMatch(/If another manager exists.*--role worker m1 && swarmctl node remove/);
+});
+
+test("a stopped swarmd is started before the drain", async () => {
+  const swarm = new FakeSwarmHosts(1, 2);
+  swarm.member("w1").pid = 0;
+  await runSwarmctl("down w1 w2 -H ssh://m1 --yes", { hosts: swarm.access });
+  const order = swarm.scripts.filter(
+    ([, script]) => script === startSwarmdStep.script || script.includes("availability drain"),
+  );
+  expect(order.map(([host]) => host)).toEqual(["w1", "m1"]);
+});
+
+test.each([
+  ["container db.1.x", "run this on that host: docker stop db.1.x"],
+  ["containers-unknown yes", "cannot check whether task containers are still running"],
+])("a host forgets its executor, and reports %s", async (fact, text) => {
+  const { access } = new FakeSwarmHosts(1, 1);
+  const run: typeof access.run = async (target, step) =>
+    step.script.includes('rm -f "$folder/worker/executor"')
+      ? { exitCode: 0, output: `${factMark}${fact}\n`, errors: "" }
+      : await access.run(target, step);
+  const { stderr } = await runSwarmctl("down w1 -H ssh://m1 --yes", { hosts: { ...access, run } });
+  expect(stderr).toContain(text);
+});
+
+test("the drain does not wait for the gateway's proxy", async () => {
+  const swarm = new FakeSwarmHosts(1, 1);
+  const task = aRunningTask();
+  const labels = { [serviceMarkers.gateway]: "" };
+  swarm.tasks = [
+    { ...task, serviceAnnotations: { ...task.serviceAnnotations, name: gatewayName, labels } },
+  ];
+  const { stderr } = await runSwarmctl("down w1 -H ssh://m1 --yes", { hosts: swarm.access });
+  expect(stderr).toBe("w1: removed\n");
 });
 
 function aRunningTask() {

@@ -7,7 +7,7 @@ import { formatTable } from "../format/table.ts";
 import { placeName } from "../format/task-event.ts";
 import type { CommandContext } from "../framework/context.ts";
 import { type AnyCommand, defineCommand, type FlagValues } from "../framework/define-command.ts";
-import { describeDown, findObstacle, planDown } from "../hosts/down/plan-down.ts";
+import { type DownPlan, describeDown, findObstacle, planDown } from "../hosts/down/plan-down.ts";
 import type { DownManager } from "../hosts/run/down-manager.ts";
 import { DownRun } from "../hosts/run/down-run.ts";
 import { findDownManager } from "../hosts/run/find-down-manager.ts";
@@ -17,7 +17,7 @@ import { type InventoryFlag, inventoryFlag, loadHosts } from "../hosts/run/load-
 import { Progress } from "../hosts/run/progress.ts";
 import { surveyHosts } from "../hosts/run/survey-hosts.ts";
 import type { DesiredHost } from "../hosts/up/desired-host.ts";
-import type { SurveyedHost } from "../hosts/up/survey.ts";
+import { isManagerNow, type SurveyedHost } from "../hosts/up/survey.ts";
 
 interface Flags extends InventoryFlag, YesFlag {
   readonly purge: boolean;
@@ -33,7 +33,7 @@ export const downCommand: AnyCommand = defineCommand<Flags>({
     purge: { kind: "switch", summary: "also delete the state directory and all its contents" },
     force: {
       kind: "switch",
-      summary: "remove the hosts without draining them if no manager responds",
+      summary: "if no manager responds, skip the drain and delete the Raft state of managers",
     },
   },
   async run(context, { more, flags }) {
@@ -56,7 +56,7 @@ export const downCommand: AnyCommand = defineCommand<Flags>({
     progress.close();
     const isForced = helper === undefined && flags.force === true;
     printFailures(context, search.failures);
-    if (search.failures.length > 0 && !isForced) throw noManager();
+    if (search.failures.length > 0 && !isForced) throw noManager(hosts);
     const plan = planDown(hosts, nodes);
     const obstacle = findObstacle(plan);
     if (obstacle !== undefined)
@@ -68,7 +68,7 @@ export const downCommand: AnyCommand = defineCommand<Flags>({
     const run = new DownRun(context, runner, { plan, helper, purges, isForced });
     await run.run();
     progress.close();
-    report(context, run, hosts);
+    report(context, run, plan);
   },
 });
 
@@ -97,11 +97,19 @@ function printFailures({ tell }: CommandContext, failures: readonly Failure[]): 
   }
 }
 
-function noManager(): CliError {
+/** Returns what managers lose by leaving without a demotion, or undefined if the hosts are all workers. */
+function describeLoss(hosts: readonly SurveyedHost[]): string | undefined {
+  const names = hosts.filter(isManagerNow).map(({ wanted }) => wanted.name);
+  if (names.length === 0) return undefined;
+  return `deletes the Raft state on ${names.join(", ")}, and with it all services and secrets unless another manager has a copy`;
+}
+
+function noManager(hosts: readonly SurveyedHost[]): CliError {
+  const loss = describeLoss(hosts);
   return new CliError("failed", {
     what: "nothing was changed",
     why: "no manager responded, so the hosts cannot be drained and their volumes cannot be checked",
-    remedy: "add --host ssh://ANOTHER-MANAGER, or add --force if the swarm no longer exists",
+    remedy: `run 'systemctl start swarmd' on any manager where it is stopped, or add --host ssh://ANOTHER-MANAGER; if the swarm no longer exists, add --force${loss === undefined ? "" : `, which ${loss}`}`,
   });
 }
 
@@ -112,6 +120,8 @@ function warnOfSkippedDrain({ tell }: CommandContext, hosts: readonly SurveyedHo
   tell(
     `Warning: no manager was found for ${names}, so tasks will stop without a drain, and local volumes were not checked; if the swarm still exists, add --host ssh://MANAGER\n`,
   );
+  const loss = describeLoss(hosts);
+  if (loss !== undefined) tell(`Warning: this ${loss}\n`);
 }
 
 async function warnOfLocalData(
@@ -124,6 +134,7 @@ async function warnOfLocalData(
       facts.certificate ? [[facts.certificate.nodeId, wanted.name]] : [],
     ),
   );
+  if (names.size === 0) return;
   const tasks = await helper.loadTasks([...names.keys()]).catch((error: unknown) => {
     if (!(error instanceof HostError)) throw error;
     const { what, why, remedy } = error.details;
@@ -154,7 +165,7 @@ async function askFirst({ confirm }: CommandContext, question: string): Promise<
 function report(
   { tell, widthMax, write }: CommandContext,
   { failures, listed, removed }: DownRun,
-  hosts: readonly SurveyedHost[],
+  { hosts, staying }: DownPlan,
 ): void {
   const rows = hosts.map((host) => [
     host.wanted.name,
@@ -163,9 +174,15 @@ function report(
   ]);
   write(formatTable({ columns: ["Host", "Status", "Version"], rows }, widthMax));
   if (listed.length > 0) {
-    const names = listed.join(" ");
+    const commands = [
+      ...listed.flatMap(({ id, isManager }) =>
+        isManager ? [`swarmctl node update --role worker ${id}`] : [],
+      ),
+      `swarmctl node remove --force ${listed.map(({ id }) => id).join(" ")}`,
+    ];
+    const lead = staying === undefined ? "If another manager exists, it" : "The swarm";
     tell(
-      `To remove them from the node list, run this on a manager: swarmctl node remove ${names}\n`,
+      `${lead} still lists removed hosts as nodes. To remove them, run this on a manager: ${commands.join(" && ")}\n`,
     );
   }
   if (failures.length === 0) return;

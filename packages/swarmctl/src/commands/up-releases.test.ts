@@ -92,6 +92,7 @@ test.each([
   [{ version: "0.10.0" }, "add --upgrade to downgrade to 0.3.0"],
   [{ build: "other" }, "another build of swarmd 0.3.0"],
   [{ runs: "0.1.0" }, "has not been restarted"],
+  [{ "up-edited": "yes" }, "since /etc/swarmkit/swarmd.conf changed"],
   [both, "/usr/local/bin/swarmd hides the Debian package 0.3.0"],
   [{ rsync: "no" }, "rsync is not installed"],
 ])("without --upgrade, a host with %j gets the warning %j", async (host, text) => {
@@ -102,6 +103,14 @@ test.each([
     cell: host.runs ?? host.version ?? "0.3.0",
   });
   expect(stderr.match(/^Warning: .*/gm)).toEqual(text ? [expect.stringContaining(text)] : null);
+});
+
+test("only --upgrade restarts swarmd into another release", async () => {
+  const [host, flags] = [{ version: "0.1.0", runs: "0.3.0" }, "--setting log-level=debug"];
+  const stderr = expect.stringContaining("0.3.0 is running, but the files of 0.1.0 are installed");
+  expect(await up(flags, host)).toMatchObject({ exitCode: 1, sent: [], stderr });
+  const upgraded = await up(`${flags} --upgrade`, host);
+  expect(upgraded).toMatchObject({ exitCode: 0, sent: ["tar.gz", "restart"] });
 });
 
 test("every step back in a sorted list of versions is a downgrade", () => {

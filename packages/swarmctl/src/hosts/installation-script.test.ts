@@ -2,15 +2,18 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
+import { reportContainersScript } from "./down/down-steps.ts";
 import { readFactLines } from "./fact-lines.ts";
 import { factMark } from "./facts-script.ts";
 import { findSwarmdFunction, isStaleFunction } from "./installation-script.ts";
 import { findOwnPackage, readPackage } from "./run/host-package.ts";
+import { settingsFile } from "./up/host-files.ts";
 import { readInstalledFiles, reportFilesScript } from "./up/release-files.ts";
-import { restartFunction } from "./up/swarmd-steps.ts";
+import { removeJoinSettingsStep, restartFunction } from "./up/swarmd-steps.ts";
 
 const paths = ["bin/swarmd", "lib/swarmkit/node", "lib/swarmkit/swarmd.cjs"];
 let prefix: string;
@@ -58,6 +61,32 @@ test.each([
   const ExecMainStartTimestamp = new Date(Date.now() + offsetMs).toUTCString();
   const script = `${isStaleFunction}find_swarmd && is_stale && echo stale`;
   expect(sh({ MainPID: swarmd.pid, ExecMainStartTimestamp }, script)).toBe(answer);
+});
+
+test("a manual edit of the settings counts as unread, but removing the join token does not", () => {
+  const script = `${isStaleFunction}printf 'join-token = x\\n' >conf
+touch -d '1 minute ago' conf
+${removeJoinSettingsStep.script.replaceAll(settingsFile, "conf")}cat conf
+is_after_start "$(stat -c %Y conf)" || echo read
+echo 'log-level = debug' >>conf
+is_after_start "$(stat -c %Y conf)" && echo unread`;
+  const ExecMainStartTimestamp = new Date(Date.now() - 30_000).toUTCString();
+  expect(sh({ ExecMainStartTimestamp }, script)).toBe("read\nunread");
+});
+
+test.each([
+  ["echo db.1.x; echo web.2.y", `${factMark}container db.1.x\n${factMark}container web.2.y`],
+  ["true", ""],
+  ["return 127", `${factMark}containers-unknown yes`],
+])("the remaining containers are reported if docker does: %s", async (docker, output) => {
+  const engine = createServer().listen(join(prefix, "engine"));
+  onTestFinished(() => void engine.close());
+  await once(engine, "listening");
+  const script = `set -eu
+read_setting() { echo unix://${prefix}/engine; }
+timeout() { [ "$4" = unix://${prefix}/engine ] && { ${docker}; }; }
+${reportContainersScript}`;
+  expect(sh({}, script)).toBe(output);
 });
 
 const noEngine = "worker; cannot run tasks until Docker Engine is reachable";

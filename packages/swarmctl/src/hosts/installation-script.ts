@@ -17,8 +17,15 @@ export const findSwarmdFunction: string = `find_swarmd() {
 }
 `;
 
-/** Defines `is_stale`, which succeeds if the running swarmd was not started from the files that `find_swarmd` found. */
-export const isStaleFunction: string = `is_stale() {
+/**
+ * Defines `is_stale`, which succeeds if the running swarmd was not started from the files that `find_swarmd` found, and
+ * `is_after_start`, which compares a Unix time with swarmd's start. A time in the future comes from a wrong clock.
+ */
+export const isStaleFunction: string = `is_after_start() {
+  started=$(TZ=UTC systemctl show -p ExecMainStartTimestamp --value swarmd.service)
+  [ -n "$started" ] && [ "$1" -gt "$(date -d "$started" +%s)" ] && [ "$1" -le "$(date +%s)" ]
+}
+is_stale() {
   process=/proc/$(systemctl show -p MainPID --value swarmd.service)
   [ -e "$process/cmdline" ] && [ "$process" != /proc/ ] || return 1
   case $(readlink "$process/exe") in *"/node (deleted)") return 0 ;; esac
@@ -28,10 +35,8 @@ export const isStaleFunction: string = `is_stale() {
       [ ! "$loaded" -ef "$code" ] && return 0
   else code=$program
   fi
-  started=$(TZ=UTC systemctl show -p ExecMainStartTimestamp --value swarmd.service)
-  # Packages set the mtime, so only the ctime tells when a file arrived. One in the future comes from a wrong clock.
-  changed=$(stat -c %Z "$code")
-  [ -n "$started" ] && [ "$changed" -gt "$(date -d "$started" +%s)" ] && [ "$changed" -le "$(date +%s)" ]
+  # Packages set the mtime, so only the ctime tells when a file arrived.
+  is_after_start "$(stat -c %Z "$code")"
 }
 `;
 

@@ -1,6 +1,7 @@
 // A swarm of in-memory hosts for testing the sequencing and decisions of `up`. The scripts themselves are tested on
 // real hosts.
 
+import type { Task } from "@swarmkit/proto/types";
 import { swarmdVersionLabel } from "@swarmkit/spec/swarmd-version";
 import type { HostAccess } from "../framework/host-access.ts";
 import { factMark } from "../hosts/facts-script.ts";
@@ -66,6 +67,8 @@ export class FakeSwarmHosts {
   readonly scripts: (readonly [host: string, script: string])[] = [];
   /** Called on each restart. If it returns a result, that result is used and the settings are not changed. */
   onRestart: (member: FakeMember, settings: string) => SshAnswer | undefined = () => undefined;
+  /** The tasks that the managers list. */
+  tasks: readonly Task[] = [];
   canListNodes: () => boolean = () => true;
   readonly access: HostAccess = {
     ...noHosts,
@@ -96,6 +99,8 @@ export class FakeSwarmHosts {
     if (step.script.endsWith(surveyScript)) return succeed(tellSurvey(member));
     if (step === statusStep) return succeed(tellStatus(member));
     if (step === nodesStep) return this.#listNodes(member);
+    if (step.script.includes("node ps"))
+      return succeed(this.tasks.map((task) => `${JSON.stringify(task)}\n`).join(""));
     if (step.script.includes("restart_swarmd")) return this.#restart(member, step);
     const dead = this.members.filter(({ pid }) => pid === 0);
     const asked = dead.filter(({ address }) => step.script.includes(` ${address}:4242`));
@@ -112,13 +117,17 @@ export class FakeSwarmHosts {
     return succeed(tellStatus(member));
   }
 
-  #listNodes({ pid }: FakeMember): SshAnswer {
+  #listNodes({ pid, role }: FakeMember): SshAnswer {
+    if (role === "worker") {
+      const error = { what: "cannot reach a manager", why: "this node is a worker" };
+      return { exitCode: 6, output: "", errors: JSON.stringify({ error }) };
+    }
     if (pid === 0 || !this.canListNodes()) return { exitCode: 6, output: "", errors: "no leader" };
     const nodes = this.members.map(({ address, name, role, state, version }, index) => ({
       id: name,
       spec: { annotations: { labels: {} }, desiredRole: role.toUpperCase() },
-      status: { state },
-      description: { engine: { labels: { [swarmdVersionLabel]: version } } },
+      status: { state, addr: address },
+      description: { hostname: name, engine: { labels: { [swarmdVersionLabel]: version } } },
       ...(role === "manager" && {
         managerStatus: {
           addr: `${address}:4242`,

@@ -2,6 +2,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { formatShellLine } from "@swarmkit/spec/words";
 import { readFactLines } from "../fact-lines.ts";
 import { factMark } from "../facts-script.ts";
+import { toKind } from "../installation.ts";
 import { findSwarmdFunction } from "../installation-script.ts";
 import { beginScript, dpkgFunction, type Step } from "../up/steps.ts";
 
@@ -13,6 +14,9 @@ export function drainStep(nodeIds: readonly string[]): Step {
   const names = formatShellLine(nodeIds);
   return { script: `${beginScript}swarmctl node update --availability drain ${names} >&2\n` };
 }
+
+/** A stopped swarmd cannot stop its tasks or report that it has. */
+export const startSwarmdStep: Step = { script: `${beginScript}systemctl start swarmd.service\n` };
 
 /** Lists the tasks of the nodes. */
 export function tasksStep(nodeIds: readonly string[]): Step {
@@ -38,6 +42,17 @@ export function removeNodesStep(nodeIds: readonly string[]): Step {
   return { script: `${beginScript}swarmctl node remove --force ${names} >&2\n` };
 }
 
+/** Only names the containers, because they may belong to another node that uses the same engine. */
+export const reportContainersScript: string = `engine=$(read_setting engine-addr)
+engine=\${engine#unix://}
+engine=\${engine:-/var/run/docker.sock}
+if [ -S "$engine" ]; then
+  names=$(timeout 10 docker -H "unix://$engine" ps --filter label=com.docker.swarm.task --format '{{.Names}}' </dev/null) ||
+    echo "${factMark}containers-unknown yes"
+  for name in $names; do echo "${factMark}container $name"; done
+fi
+`;
+
 export interface LeaveOptions {
   /** Leave the swarm even if the node is a manager. */
   readonly isForced: boolean;
@@ -62,7 +77,8 @@ if [ -e "$folder/certificates/swarm-node.crt" ]; then
   done
 fi
 systemctl disable --now swarmd.service >&2 2>/dev/null || true
-if dpkg-query --show swarmkit >/dev/null 2>&1; then run_dpkg --purge swarmkit || fail "$why"; fi
+rm -f "$folder/worker/executor"
+${reportContainersScript}if dpkg-query --show swarmkit >/dev/null 2>&1; then run_dpkg --purge swarmkit || fail "$why"; fi
 for prefix in /usr/local /usr; do
   cd $prefix
   if [ -e lib/swarmkit/files.txt ]; then xargs rm -f <lib/swarmkit/files.txt; fi
@@ -77,7 +93,24 @@ ${purges ? 'rm -rf "$folder" /var/cache/swarmkit\n' : ""}if find_swarmd; then ec
   return { script };
 }
 
-/** Returns the path of a swarmd that `leaveStep` could not uninstall. */
-export function readRemainingProgram(output: string): string | undefined {
-  return readFactLines(output)("remains")[0];
+/** Describes what `leaveStep` has left on the host. */
+export function describeRemains(output: string): readonly string[] {
+  const all = readFactLines(output);
+  const texts = all("remains").map((program) => {
+    const remedy =
+      toKind(program) === "npm" ? "run 'npm uninstall --global swarmkit'" : "delete it";
+    return `swarmd is disabled, but ${program} is still installed; ${remedy} on that host`;
+  });
+  if (all("container").length > 0) {
+    const command = formatShellLine(["docker", "stop", ...all("container")]);
+    texts.push(
+      `task containers are still running; to stop them, run this on that host: ${command}`,
+    );
+  }
+  if (all("containers-unknown").length > 0) {
+    texts.push(
+      "cannot check whether task containers are still running; run 'docker ps' on that host",
+    );
+  }
+  return texts;
 }

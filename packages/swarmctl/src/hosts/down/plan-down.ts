@@ -9,6 +9,8 @@ export interface DownPlan {
   readonly hosts: readonly SurveyedHost[];
   /** The nodes that remain in the swarm, or undefined if no manager could be reached. */
   readonly staying: readonly Node[] | undefined;
+  /** The nodes that the swarm still lists for hosts that have already left it. */
+  readonly former: readonly Node[];
   /** Whether these hosts are the swarm's last nodes. */
   readonly endsSwarm: boolean;
 }
@@ -18,8 +20,25 @@ export function planDown(
   nodes: readonly Node[] | undefined,
 ): DownPlan {
   const leaving = new Set(hosts.map(({ facts }) => facts.certificate?.nodeId));
-  const staying = nodes?.filter(({ id }) => !leaving.has(id));
-  return { hosts, staying, endsSwarm: staying?.length === 0 };
+  const others = nodes?.filter(({ id }) => !leaving.has(id));
+  const former = others?.filter((node) => isFormerNode(node, hosts)) ?? [];
+  // A former manager still counts toward the quorum.
+  const staying = others?.filter((node) => isManager(node) || !former.includes(node));
+  return { hosts, staying, former, endsSwarm: staying?.length === 0 };
+}
+
+/** A host that has left has no node ID, so only its name remains, and its address until the node is marked DOWN. */
+export function isFormerNode(
+  { description, status }: Node,
+  hosts: readonly SurveyedHost[],
+): boolean {
+  return hosts.some(
+    ({ address, facts }) =>
+      facts.certificate === undefined &&
+      facts.hostname !== undefined &&
+      facts.hostname === description?.hostname &&
+      (status.state === "DOWN" || status.addr === address),
+  );
 }
 
 /**

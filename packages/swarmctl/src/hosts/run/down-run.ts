@@ -1,10 +1,11 @@
 // Removes hosts from their swarm: drains them, demotes managers one at a time, and finally removes the nodes from what
 // remains of the swarm.
+import { isGatewayTask } from "@swarmkit/spec/gateway";
 import { inTurns } from "../../base/in-turns.ts";
-import { leaveStep, readRemainingProgram } from "../down/down-steps.ts";
+import { describeRemains, leaveStep, startSwarmdStep } from "../down/down-steps.ts";
 import type { DownPlan } from "../down/plan-down.ts";
-import { toKind } from "../installation.ts";
 import { isManagerNow, type SurveyedHost } from "../up/survey.ts";
+import { isManager } from "../up/swarm-node.ts";
 import type { DownManager } from "./down-manager.ts";
 import type { Failure } from "./host-error.ts";
 import type { HostRunner, RunContext } from "./host-runner.ts";
@@ -27,8 +28,8 @@ export class DownRun {
   readonly #context: RunContext;
   readonly #options: DownOptions;
   readonly #runner: HostRunner;
-  /** The IDs of nodes that left but are still listed in the swarm. */
-  readonly listed: string[] = [];
+  /** The nodes that left but are still listed in the swarm. */
+  readonly listed: { readonly id: string; readonly isManager: boolean }[] = [];
   /** The hosts that have left. */
   readonly removed: Set<SurveyedHost> = new Set();
 
@@ -46,6 +47,8 @@ export class DownRun {
     const { plan, helper } = this.#options;
     const members = plan.hosts.filter(({ facts }) => facts.certificate !== undefined);
     if (helper !== undefined && !plan.endsSwarm && members.length > 0) {
+      await inTurns(members, hostsAtOnceMax, (host) => this.#startIfStopped(host));
+      if (this.failures.length > 0) return;
       await this.#runner.guard(helper.name, () => this.#release(helper, members));
       if (this.failures.length > 0) return;
     }
@@ -59,6 +62,13 @@ export class DownRun {
     if (!plan.endsSwarm) await this.#removeNodes(helper, members, last);
     const hasFailed = this.failures.some(({ host }) => host === last?.wanted.name);
     if (last !== undefined && !hasFailed) await this.#leave(last);
+  }
+
+  async #startIfStopped({ facts, wanted }: SurveyedHost): Promise<void> {
+    if (facts.swarmdState === "active") return;
+    const runner = this.#runner;
+    runner.progress.say(wanted.name, "starting swarmd, so that it can stop its tasks");
+    await runner.guard(wanted.name, () => runner.run(wanted, "start swarmd", startSwarmdStep));
   }
 
   /** Drains the nodes and demotes the managers among them. */
@@ -82,7 +92,10 @@ export class DownRun {
     const endMs = this.#context.now() + drainMsMax;
     for (;;) {
       const tasks = await helper.loadTasks(members.map(nodeIdOf));
-      const running = tasks.filter(({ status }) => status.state === "RUNNING");
+      // A drain does not stop the gateway's proxy.
+      const running = tasks.filter(
+        (task) => task.status.state === "RUNNING" && !isGatewayTask(task),
+      );
       const busy = members.filter((host) =>
         running.some(({ nodeId }) => nodeId === nodeIdOf(host)),
       );
@@ -99,12 +112,19 @@ export class DownRun {
     const failed = new Set(this.failures.map(({ host }) => host));
     const left = members.filter((host) => host !== last && !failed.has(host.wanted.name));
     const nodeIds = left.map(nodeIdOf);
-    if (helper === undefined) return void this.listed.push(...nodeIds);
+    if (helper === undefined) {
+      this.listed.push(
+        ...left.map((host) => ({ id: nodeIdOf(host), isManager: isManagerNow(host) })),
+      );
+      return;
+    }
+    const { former } = this.#options.plan;
+    this.listed.push(...former.map((node) => ({ id: node.id, isManager: isManager(node) })));
     if (left.length > 0) await this.#runner.guard(helper.name, () => helper.remove(nodeIds));
     if (last === undefined) return;
     await this.#runner.guard(last.wanted.name, async () => {
       await helper.demote(nodeIdOf(last));
-      this.listed.push(nodeIdOf(last));
+      this.listed.push({ id: nodeIdOf(last), isManager: false });
     });
   }
 
@@ -114,18 +134,13 @@ export class DownRun {
     const { name } = host.wanted;
     await this.#runner.guard(name, async () => {
       const step = leaveStep({ isForced: isForced || plan.endsSwarm, purges });
-      const program = readRemainingProgram(await this.#runner.run(host.wanted, "leave", step));
+      const remains = describeRemains(await this.#runner.run(host.wanted, "leave", step));
       this.removed.add(host);
       progress.say(name, "removed");
-      if (program !== undefined) progress.say(name, describeRemaining(program));
+      for (const text of remains) progress.say(name, text);
       progress.finish(name);
     });
   }
-}
-
-function describeRemaining(program: string): string {
-  const remedy = toKind(program) === "npm" ? "run 'npm uninstall --global swarmkit'" : "delete it";
-  return `swarmd is disabled, but ${program} is still installed; ${remedy} on that host`;
 }
 
 function nodeIdOf({ facts }: SurveyedHost): string {

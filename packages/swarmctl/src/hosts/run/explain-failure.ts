@@ -17,6 +17,17 @@ export function explainFailure(
 ): FailureDetails {
   if (answer.exitCode === 255) return explainSshEnd(answer.errors, target).parts;
   const lines = answer.errors.split(/\r?\n/).filter((line) => line.trim() !== "");
-  const why = lines.at(-1)?.trim() ?? `exit code ${answer.exitCode} and no message`;
+  const last = lines.at(-1)?.trim() ?? `exit code ${answer.exitCode} and no message`;
+  const why = readJsonError(last) ?? last;
   return { what: `cannot ${step}`, why, remedy: "fix the error, then run the command again" };
+}
+
+/** With `--format json`, swarmctl prints its error as JSON. Its remedy is omitted, because it is meant for local use. */
+function readJsonError(line: string): string | undefined {
+  try {
+    const { what, why } = (JSON.parse(line) as { readonly error: Partial<FailureDetails> }).error;
+    return what && why ? `${what}: ${why}` : what;
+  } catch {
+    return undefined;
+  }
 }

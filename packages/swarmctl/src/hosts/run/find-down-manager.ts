@@ -3,6 +3,7 @@ import type { Node } from "@swarmkit/proto/types";
 import { inTurns } from "../../base/in-turns.ts";
 import { defaultPlace } from "../../contexts/find-place.ts";
 import type { CommandContext } from "../../framework/context.ts";
+import { isFormerNode } from "../down/plan-down.ts";
 import type { DesiredHost } from "../up/desired-host.ts";
 import { isManagerNow, type SurveyedHost } from "../up/survey.ts";
 import { type DownManager, managerAtSocket, managerOnHost } from "./down-manager.ts";
@@ -28,24 +29,27 @@ export async function findDownManager(
   }: { readonly hosts: readonly SurveyedHost[]; readonly others: readonly DesiredHost[] },
 ): Promise<ManagerSearch> {
   const ids = new Set(hosts.flatMap(({ facts }) => facts.certificate?.nodeId ?? []));
-  if (ids.size === 0) return { failures: [] };
+  const isOwn = (node: Node): boolean =>
+    ids.size > 0 ? ids.has(node.id) : isFormerNode(node, hosts);
   const onHost = (host: DesiredHost): DownManager => managerOnHost(runner, host);
+  const managers = hosts.filter(isManagerNow);
   const groups = [
     others.map(onHost),
-    await findContextManager(context, runner, hosts),
-    hosts.filter(isManagerNow).map(({ wanted }) => onHost(wanted)),
+    await findContextManager(context, runner, managers),
+    managers.map(({ wanted }) => onHost(wanted)),
   ];
   const failures: Failure[] = [];
   for (const group of groups) {
     const answers = await inTurns(group, hostsAtOnceMax, ask);
-    const found = answers.find(({ nodes }) => nodes?.some(({ id }) => ids.has(id)));
+    const found = answers.find(({ nodes }) => nodes?.some(isOwn));
     if (found !== undefined) return found;
     // Workers never list nodes, so a group has failed only if none of its hosts does.
     if (answers.every(({ nodes }) => nodes === undefined)) {
       failures.push(...answers.flatMap((answer) => answer.failures));
     }
   }
-  return { failures };
+  // Hosts that are in no swarm need no manager.
+  return { failures: ids.size > 0 ? failures : [] };
 }
 
 async function ask(manager: DownManager): Promise<ManagerSearch> {
@@ -57,7 +61,7 @@ async function ask(manager: DownManager): Promise<ManagerSearch> {
   }
 }
 
-/** Returns the current context's manager, unless it is being removed. */
+/** Returns the current context's host, unless it is one of the `leaving` managers. A worker fails when it is asked. */
 async function findContextManager(
   context: CommandContext,
   runner: HostRunner,

@@ -11,6 +11,11 @@ import { checkInstalledFiles } from "../check-installation.ts";
 import type { DesiredHost } from "../up/desired-host.ts";
 import { type HostPlan, planUp, type UpPlan } from "../up/plan.ts";
 import {
+  changesExecutor,
+  describeKeptExecutor,
+  findExecutorObstacles,
+} from "../up/plan-executor.ts";
+import {
   findReleaseObstacles,
   planRelease,
   type ReleaseInput,
@@ -22,6 +27,7 @@ import { findSettingObstacles, findUnknownRemovals } from "../up/setting-obstacl
 import { isManagerNow } from "../up/survey.ts";
 import { isManager, isReachable } from "../up/swarm-node.ts";
 import { findSwarm } from "./find-swarm.ts";
+import { HostError } from "./host-error.ts";
 import type { HostRunner } from "./host-runner.ts";
 import type { Progress } from "./progress.ts";
 import { checkInterruption, hostsAtOnceMax, surveyHosts } from "./survey-hosts.ts";
@@ -75,8 +81,29 @@ export async function prepareUp(
   printWarnings(context, releases);
   refuse(context, wanted, obstacles);
   checkCount(managerCount, request.managerCount);
-  const packages = await loadPackages(releases);
-  return { plan, releases, packages, swarm: found.context?.manager ?? toAccess(runner, plan) };
+  const swarm = found.context?.manager ?? toAccess(runner, plan);
+  const busy = await findBusyExecutors(swarm, plan);
+  progress.close();
+  refuse(context, wanted, busy);
+  return { plan, releases, packages: await loadPackages(releases), swarm };
+}
+
+async function findBusyExecutors(swarm: SwarmAccess, plan: UpPlan): Promise<readonly Obstacle[]> {
+  const changing = plan.hosts.filter(changesExecutor);
+  if (changing.length === 0) return [];
+  try {
+    const nodeIds = changing.flatMap(({ host }) => host.facts.certificate?.nodeId ?? []);
+    const tasks = await swarm.loadTasks(nodeIds);
+    return changing.flatMap((host) => findExecutorObstacles(host, tasks));
+  } catch (error) {
+    if (!(error instanceof HostError)) throw error;
+    return changing.map(({ host }) => ({
+      host: host.wanted.name,
+      what: "the executor cannot change while the node's tasks are unknown",
+      why: `${swarm.name}: ${error.details.what}: ${error.details.why}`,
+      remedy: "start the managers with their previous executor first",
+    }));
+  }
 }
 
 function checkCount(found: number, count = 1): void {
@@ -159,19 +186,25 @@ async function findUnreached(
 const ownUnitWarning =
   "the settings are not applied: its swarmd.service unit does not read /etc/swarmkit/swarmd.conf; change the flags in that unit";
 
+const editedWarning =
+  "swarmd has not been restarted since /etc/swarmkit/swarmd.conf changed, so some settings may not be in effect; run 'systemctl restart swarmd' on that host";
+
 /** Prints non-blocking problems, each once with all the hosts that it affects. */
 function printWarnings(
   { tell }: CommandContext,
   releases: ReadonlyMap<HostPlan, ReleasePlan>,
 ): void {
   const alike = new Map<string, string[]>();
-  for (const [{ host }, { action, hint, offered }] of releases) {
+  for (const [plan, { action, hint, offered }] of releases) {
+    const { host, starts } = plan;
     // Installing the Debian package removes the archive that hides it, and restores its files.
     const isRepaired = action === "replace" && offered?.format === "deb";
     const texts = [...checkSurvey(host), ...(isRepaired ? [] : checkInstalledFiles(host.facts))]
       .filter(({ weight }) => weight === "limits")
       .map(({ what, why, remedy }) => `${what}: ${why}; ${remedy}`);
-    if (hint !== undefined) texts.push(hint);
+    texts.push(...[hint, describeKeptExecutor(plan)].filter((text) => text !== undefined));
+    if (host.isEdited && !host.hasOwnUnit && !starts && action === "keep")
+      texts.push(editedWarning);
     if (host.hasOwnUnit && host.wanted.settings.size > 0) texts.push(ownUnitWarning);
     for (const text of texts) alike.set(text, [...(alike.get(text) ?? []), host.wanted.name]);
   }

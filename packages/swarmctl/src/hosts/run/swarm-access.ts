@@ -1,10 +1,11 @@
 // How `up` talks to the swarm: through a manager among its hosts, or through the manager of the current context.
-import type { Node } from "@swarmkit/proto/types";
+import type { Node, Task } from "@swarmkit/proto/types";
 import { CliError } from "../../base/errors.ts";
 import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { findNode } from "../../operations/find-object.ts";
 import { changeNode } from "../../operations/node/change-node.ts";
+import { readTasks, tasksStep } from "../down/down-steps.ts";
 import type { DesiredHost, Role } from "../up/desired-host.ts";
 import { changeNodesStep, type NodeChange, nodesStep, tokenStep } from "../up/steps.ts";
 import { readNodes } from "../up/swarm-node.ts";
@@ -19,6 +20,7 @@ export interface SwarmAccess {
   /** The name under which failures are reported. */
   readonly name: string;
   loadNodes(): Promise<readonly Node[]>;
+  loadTasks(nodeIds: readonly string[]): Promise<readonly Task[]>;
   loadToken(role: Role): Promise<string>;
   changeNodes(changes: readonly NodeChange[]): Promise<void>;
 }
@@ -58,6 +60,12 @@ export class ManagerHosts implements SwarmAccess {
     );
   }
 
+  async loadTasks(nodeIds: readonly string[]): Promise<readonly Task[]> {
+    // Finds a manager that responds.
+    await this.loadNodes();
+    return readTasks(await this.#runner.run(this.#current, "list tasks", tasksStep(nodeIds)));
+  }
+
   async loadToken(role: Role): Promise<string> {
     const output = await this.#runner.run(this.#current, "read the join token", tokenStep(role));
     return /^SWMTKN-.*$/m.exec(output)?.[0] ?? "";
@@ -88,6 +96,11 @@ export class ContextManager implements SwarmAccess {
 
   async loadNodes(): Promise<readonly Node[]> {
     return (await toHostError(this.#context.client.call("ListNodes", {}))).nodes;
+  }
+
+  async loadTasks(nodeIds: readonly string[]): Promise<readonly Task[]> {
+    const call = this.#context.client.call("ListTasks", { filters: { nodeIds } });
+    return (await toHostError(call)).tasks;
   }
 
   async loadToken(role: Role): Promise<string> {

@@ -109,10 +109,20 @@ function describeOtherRelease(
 /** Finds the reasons why the host cannot get the files that its plan requires. */
 export function findReleaseObstacles(
   host: SurveyedHost,
-  { action, offered }: ReleasePlan,
+  { action, after, before, offered }: ReleasePlan,
 ): readonly Obstacle[] {
-  if (action !== "install" && action !== "replace") return [];
   const { name } = host.wanted;
+  if (action === "keep" && before !== undefined && after !== undefined && before !== after) {
+    return [
+      {
+        host: name,
+        what: "a restart would change the release",
+        why: `swarmd ${before} is running, but the files of ${after} are installed`,
+        remedy: `add --upgrade, or run 'systemctl restart swarmd' on that host if you want ${after}`,
+      },
+    ];
+  }
+  if (action !== "install" && action !== "replace") return [];
   if (offered === undefined) {
     const { architecture = "its CPU architecture" } = host.facts;
     return [

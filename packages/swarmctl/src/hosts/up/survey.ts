@@ -39,10 +39,12 @@ if [ -r $file ]; then
   report up-digest "$digest"
   report up-confirmed-digest "$(sha256sum <$file)"
   report up-settings "$(base64 <$file | tr -d '\\n')"
+  is_after_start "$(stat -L -c %Y $file)" && report up-edited yes
 fi
 [ -e ${pendingFile} ] && report up-unconfirmed yes
 bounded swarmd --help | sed -n 's/^  \\(-., \\)\\{0,1\\}--\\([a-z0-9-]*\\).*/\\2/p' | report_lines up-flag
 folder=$(find_setting state-dir)
+report_file up-executor "\${folder:-/var/lib/swarmd}/worker/executor"
 grep -q ENCRYPTED "\${folder:-/var/lib/swarmd}/certificates/swarm-node.key" &&
   case $unit$(cat $(echo "$unit" | sed -n 's/^ *EnvironmentFile *= *-*//p')) in *SWARMD_UNLOCK_KEY* | *--unlock-key*) ;; *) report up-locked yes ;; esac
 if [ "$(systemctl show -p NRestarts --value swarmd.service)" -ge 2 ]; then
@@ -79,6 +81,10 @@ export interface SurveyedHost {
   readonly hasJoinSettings: boolean;
   /** Whether a settings change was interrupted, so it is unknown which settings swarmd is running with. */
   readonly isUnconfirmed: boolean;
+  /** Whether the settings file was modified after swarmd last started. */
+  readonly isEdited: boolean;
+  /** The executor that swarmd last used, and whether `auto` keeps it because the user chose it. */
+  readonly executor: { readonly kind: string; readonly isAsked: boolean } | undefined;
   readonly isUnfinished: boolean;
   readonly isCrashing: boolean;
   /** Whether swarmd needs an unlock key to start, and its unit provides none. */
@@ -104,6 +110,7 @@ export function readSurvey(wanted: DesiredHost, output: string, nowMs: number): 
   const has = (key: string): boolean => all(key).length > 0;
   const facts = readHostFacts(output);
   const file = readSettingsFile(all);
+  const [kind, asked] = all("up-executor")[0]?.split(" ") ?? [];
   const chosen = chooseAddress({
     addresses: facts.addresses ?? [],
     connection: all("up-connection")[0] ?? "",
@@ -117,6 +124,8 @@ export function readSurvey(wanted: DesiredHost, output: string, nowMs: number): 
     settingsDigest: all("up-digest")[0] ?? "",
     confirmedDigest: all("up-confirmed-digest")[0] ?? "",
     isUnconfirmed: has("up-unconfirmed"),
+    isEdited: has("up-edited"),
+    executor: kind ? { kind, isAsked: asked !== undefined } : undefined,
     isUnfinished: has("up-unfinished"),
     isCrashing: has("up-crashing"),
     isLocked: has("up-locked"),

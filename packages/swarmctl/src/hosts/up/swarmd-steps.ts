@@ -162,8 +162,14 @@ export interface StartOptions {
   readonly health: HealthCheck;
 }
 
-/** Removes the join settings, so that the token cannot be read from the host. */
-const removeJoinSettingsScript = `sed -i -e '/^join-/d' -e ${formatShellLine([`/^${joinComment}$/d`])} ${settingsFile}\n`;
+/**
+ * Removes the join settings, so that the token cannot be read from the host. Keeps the mtime, which tells whether swarmd
+ * has read the file.
+ */
+const removeJoinSettingsScript = `modified=$(stat -L -c %Y ${settingsFile})
+sed -i -e '/^join-/d' -e ${formatShellLine([`/^${joinComment}$/d`])} ${settingsFile}
+touch -d "@$modified" ${settingsFile}
+`;
 
 /** Cleans up a host that joined during a run that was then interrupted. */
 export const removeJoinSettingsStep: Step = { script: beginScript + removeJoinSettingsScript };

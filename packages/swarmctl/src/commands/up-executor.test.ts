@@ -1,0 +1,37 @@
+// Tests how `up` changes a node's executor.
+import { getCodec } from "@swarmkit/proto";
+import type { TaskState } from "@swarmkit/proto/types";
+import { expect, test } from "vitest";
+import { aTask } from "../testing/builders.ts";
+import { FakeSwarmHosts } from "../testing/fake-swarm-hosts.ts";
+import { runSwarmctl } from "../testing/run-swarmctl.ts";
+
+async function up(flags: string, executor: string, state: TaskState = "RUNNING") {
+  const swarm = new FakeSwarmHosts(1, 1);
+  swarm.member("w1").facts = { "up-executor": executor };
+  const task = aTask("db", 1, { nodeId: "w1", spec: { container: {} }, status: { state } });
+  swarm.tasks = [getCodec("Task").create(task)];
+  const result = await runSwarmctl(`up m1 w1 ${flags}`, { hosts: swarm.access });
+  return { ...result, restarts: swarm.restarts };
+}
+
+test.each([
+  ["docker", "--setting executor=process"],
+  ["docker", "--setting executor=process --dry-run"],
+  ["process asked", "--setting executor=docker"],
+])("a node that runs tasks with %s refuses %s", async (executor, flags) => {
+  const stderr = expect.stringMatching(/w1: the executor cannot change.*swarmctl node drain w1/);
+  expect(await up(flags, executor)).toMatchObject({ exitCode: 1, restarts: [], stderr });
+  expect(await up(flags, executor, "SHUTDOWN")).toMatchObject({ exitCode: 0 });
+});
+
+test.each([
+  ["process asked", "--setting-rm executor", true],
+  ["process asked", "--setting executor=auto", true],
+  ["process asked", "--setting executor=process", false],
+  ["process asked", "--setting log-level=debug", false],
+  ["docker asked", "--setting-rm executor", false],
+])("with %s, %s warns that the executor stays: %s", async (executor, flags, warns) => {
+  const { exitCode, stderr } = await up(flags, executor);
+  expect([exitCode, stderr.includes("w1: swarmd keeps the")]).toEqual([0, warns]);
+});
