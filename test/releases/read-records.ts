@@ -1,6 +1,7 @@
 // Decodes the records of every kind with the product's own readers. The test runs this file in the working tree, and
 // record.ts runs it in a checkout of the release, where the imports resolve to that release's code.
 import { getCodec, type Resource } from "../../packages/proto/src/index.ts";
+import { listRecords } from "../../packages/proto/src/records.ts";
 import { autoscaleRecords } from "../../packages/spec/src/autoscale/index.ts";
 import * as gateway from "../../packages/spec/src/gateway/index.ts";
 import { imageRecords, parseBlobs, tagRecords } from "../../packages/spec/src/images/index.ts";
@@ -9,7 +10,6 @@ import { rebalanceRecords } from "../../packages/spec/src/placement/index.ts";
 import { copyRecords } from "../../packages/spec/src/records/index.ts";
 import * as releases from "../../packages/spec/src/releases/index.ts";
 import * as stateful from "../../packages/spec/src/stateful/index.ts";
-import { listRecords } from "../../packages/swarmctl/src/client/records.ts";
 import { DeploymentRecord } from "../../packages/swarmctl/src/stack/deployment-record.ts";
 import { loadStackHistory } from "../../packages/swarmctl/src/stack/stack-history.ts";
 import { listResources } from "../../packages/swarmd/src/core/control/resources.ts";

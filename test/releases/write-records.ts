@@ -5,6 +5,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { type ListEventsResponse, type Method, services } from "../../packages/proto/src/index.ts";
+import { createRecord } from "../../packages/proto/src/records.ts";
 import { autoscaleRecords } from "../../packages/spec/src/autoscale/index.ts";
 import {
   type Blob,
@@ -14,11 +15,9 @@ import {
   tagKey,
   tagRecords,
 } from "../../packages/spec/src/images/index.ts";
-import { resourceKinds } from "../../packages/spec/src/labels.ts";
 import { planCopyRecord } from "../../packages/spec/src/local-data/index.ts";
 import { copyKey, copyRecords } from "../../packages/spec/src/records/index.ts";
 import * as stateful from "../../packages/spec/src/stateful/index.ts";
-import { createRecord } from "../../packages/swarmctl/src/client/records.ts";
 import { DeploymentRecord } from "../../packages/swarmctl/src/stack/deployment-record.ts";
 import * as containers from "../../packages/swarmd/src/shell/docker-api/containers/standalone/container-records.ts";
 import { recordVolumes } from "../../packages/swarmd/src/shell/docker-api/containers/standalone/volume-locations.ts";
@@ -147,10 +146,6 @@ async function writeDirectly({ control }: RunningRelease): Promise<void> {
   // `stack deploy` stored one too, but a deployment record can be read only by comparing it with its intent.
   await new DeploymentRecord({ client } as never, "claimed", "intent").claim();
 
-  // The Docker API registers its kinds after an error that only its own client throws.
-  for (const name of [resourceKinds.container, resourceKinds.volumeLocation]) {
-    await control.must("CreateExtension", { annotations: { name } });
-  }
   const facts = {
     name: "Standalone",
     nodeId,
@@ -173,9 +168,8 @@ function toClient(control: ControlCaller): never {
   const call = async (method: ControlMethod, request: object): Promise<unknown> => {
     const end = await control.call(method, request);
     if (end.kind === "ok") return end.value;
-    // The writers register their kind without checking for it first.
-    if (end.kind === "refused" && end.status === "ALREADY_EXISTS") return {};
-    throw new Error(`${method} failed: ${end.message}`);
+    const status = end.kind === "refused" ? end.status : "UNKNOWN";
+    throw Object.assign(new Error(`${method} failed: ${end.message}`), { status });
   };
   return { call } as never;
 }

@@ -197,7 +197,7 @@ const planted: readonly (readonly [string, string, string])[] = [
   [
     "a view that imports the client",
     "packages/swarmctl/src/view/x.ts",
-    'import "../client/records.ts";',
+    'import "../client/control-client.ts";',
   ],
   [
     "a parser of swarmctl that imports lazily",

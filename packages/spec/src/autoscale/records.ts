@@ -1,5 +1,5 @@
 import { resourceKinds } from "../labels.ts";
-import { defineRecordKind, type RecordKind } from "../stateful/record-kind.ts";
+import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
 
 export interface AutoscaleStatus {
   /**

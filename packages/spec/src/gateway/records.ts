@@ -1,7 +1,7 @@
 // What the store records about the gateway's certificates. The keys are in internal secrets. Times are wall-clock
 // milliseconds.
 import { resourceKinds } from "../labels.ts";
-import { defineRecordKind, type RecordKind } from "../stateful/record-kind.ts";
+import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
 
 /** The swarm's ACME account. There is one record, under `acmeKey`. */
 export interface AcmeRecord {

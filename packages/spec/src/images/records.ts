@@ -1,6 +1,6 @@
 // The store's records of pushed images. Times are Unix milliseconds.
 import { resourceKinds } from "../labels.ts";
-import { defineRecordKind, type RecordKind } from "../stateful/record-kind.ts";
+import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
 import { type Blob, isDigest } from "./manifest.ts";
 
 /** Keyed by the digest of the manifest. */

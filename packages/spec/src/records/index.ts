@@ -1,4 +1,11 @@
-// The kinds of records that are stored as resources.
+// How records are defined, and the kinds that belong to no other module of this package.
+export {
+  type ContainerFields,
+  containerRecords,
+  deploymentRecords,
+  locationRecords,
+} from "./client-records.ts";
+export { defineRecordKind, escapeKey, type RecordKind } from "./record-kind.ts";
 export {
   blankMarker,
   type CopyMarker,

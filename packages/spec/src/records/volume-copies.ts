@@ -1,7 +1,7 @@
 // The marker that each copy of a local volume has on its node, and the managers' index of those markers.
 // docs/inside/stateful.md explains the model.
 import { resourceKinds } from "../labels.ts";
-import { defineRecordKind, type RecordKind } from "../stateful/record-kind.ts";
+import { defineRecordKind, escapeKey, type RecordKind } from "./record-kind.ts";
 
 export const copyStates = [
   /** Nothing has been written to the volume, apart from the image's files for a task that only reads it. */
@@ -87,9 +87,8 @@ export const copyRecords: RecordKind<CopyRecord> = defineRecordKind<CopyRecord>(
   { ...blankMarker, name: "", nodeId: "", hostname: "", presence: "reported", basedOn: "" },
 );
 
-/** Resource names ignore case, whereas volume names do not. */
 export function copyKeyPrefix(name: string): string {
-  return `${name.replaceAll(/[A-Z^]/g, "^$&")}/`;
+  return `${escapeKey(name)}/`;
 }
 
 export function copyKey({ name, nodeId }: Pick<CopyRecord, "name" | "nodeId">): string {

@@ -2,7 +2,7 @@
 // update status says the same in a form that every client shows and every manager obeys.
 import type { Service, UpdateStatus } from "@swarmkit/proto/types";
 import { resourceKinds } from "../labels.ts";
-import { defineRecordKind, type RecordKind } from "../stateful/record-kind.ts";
+import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
 import { isUpdatePaused } from "../update-state.ts";
 
 /**

@@ -4,7 +4,7 @@
 import type { Any, Resource, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { resourceKinds, serviceMarkers } from "../labels.ts";
 import { canaryWeightPolicy } from "../policies/release-policies.ts";
-import { defineRecordKind, type RecordKind } from "../stateful/record-kind.ts";
+import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
 import { findHoldReason, hasCanaries } from "./holds.ts";
 import { readSpecPayload, toSpecPayload } from "./versions.ts";
 

@@ -3,7 +3,7 @@
 import { formatTime } from "../docker/time.ts";
 import { readLabel, resourceKinds, serviceMarkers } from "../labels.ts";
 import type { Labeled } from "../policies/policy.ts";
-import { defineRecordKind, type RecordKind } from "../stateful/record-kind.ts";
+import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
 
 export type RunTrigger = "schedule" | "manual" | "hook";
 

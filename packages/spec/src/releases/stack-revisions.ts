@@ -1,7 +1,7 @@
 // The records of a stack's history. Clients write them, and the leader reads them to keep their images.
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { resourceKinds } from "../labels.ts";
-import { defineRecordKind, type RecordKind } from "../stateful/record-kind.ts";
+import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
 import type { Revision, RevisionOutcome } from "./revisions.ts";
 
 /** This many successful deployments of a stack keep their images, configs and secrets. */

@@ -1,4 +1,6 @@
 // Stateful services and maintenance: what the leader records, and how clients read it.
+
+export { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
 export {
   hasStickyVolumes,
   isLocalVolume,
@@ -13,7 +15,6 @@ export {
   volumeRequestPrefix,
 } from "./local-volumes.ts";
 export { type Pressure, pressures, pressuresOf } from "./pressure.ts";
-export { defineRecordKind, type RecordKind } from "./record-kind.ts";
 export {
   type BackupRecord,
   backupKey,

@@ -1,6 +1,6 @@
 // The records of stateful services, drains and scheduled backups. Times are Unix milliseconds.
 import { resourceKinds } from "../labels.ts";
-import { defineRecordKind, type RecordKind } from "./record-kind.ts";
+import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
 
 /** The key of a slot's records. It uses the service's name, so that a recreated service finds its volumes again. */
 export function slotKey(serviceName: string, slot: number): string {

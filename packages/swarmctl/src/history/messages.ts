@@ -1,9 +1,10 @@
 // The messages with which users describe revisions.
+
+import { createRecord, findRecord, removeRecord } from "@swarmkit/proto/records";
 import type { Service } from "@swarmkit/proto/types";
 import { digestRevision, messageRecords, revisionKey } from "@swarmkit/spec/releases";
 import { accept } from "@swarmkit/spec/words";
 import type { ControlClient } from "../client/control-client.ts";
-import { createRecord, listRecords, removeRecord } from "../client/records.ts";
 import { RpcError } from "../client/rpc-error.ts";
 import { toPrintable } from "../format/printable.ts";
 import type { CommandContext } from "../framework/context.ts";
@@ -66,7 +67,7 @@ export async function writeMessage(
   const number = history.findLast(({ spec }) => spec && digestRevision(spec) === digest)?.number;
   if (number === undefined) return;
   const key = revisionKey(service.id, number);
-  for (const { resource } of await listRecords(client, messageRecords, key))
-    await removeRecord(client, resource);
+  const old = await findRecord(client, messageRecords, key);
+  if (old !== undefined) await removeRecord(client, old.resource);
   await createRecord(client, messageRecords, key, { number, digest, message });
 }

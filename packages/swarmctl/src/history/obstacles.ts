@@ -1,9 +1,10 @@
 // Finds what keeps a revision from being restored.
+
+import { listRecords } from "@swarmkit/proto/records";
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { wantedNetworks } from "@swarmkit/spec";
 import { findPushedDigest, imageRecords } from "@swarmkit/spec/images";
 import type { ControlClient } from "../client/control-client.ts";
-import { listRecords } from "../client/records.ts";
 import { ignoring } from "../client/rpc-error.ts";
 import { formatPinnedImage } from "../format/images.ts";
 import type { SwitchFlag } from "../framework/define-command.ts";

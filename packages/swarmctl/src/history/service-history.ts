@@ -1,5 +1,6 @@
 // Reads a service's revisions, and describes how each differs from the one before it.
 
+import { listRecordsOf } from "@swarmkit/proto/records";
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import {
   describeCurrent,
@@ -11,7 +12,6 @@ import {
   revisionRecords,
 } from "@swarmkit/spec/releases";
 import type { ControlClient } from "../client/control-client.ts";
-import { listRecordsOf } from "../client/records.ts";
 import { findChanges } from "../diff/find-changes.ts";
 import { formatRelease } from "../format/images.ts";
 

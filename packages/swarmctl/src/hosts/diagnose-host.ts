@@ -1,9 +1,10 @@
 // Diagnoses this host for `doctor`, using its shell, its swarmd, the managers that swarmd knows, and the swarm state.
+
+import { findRecord } from "@swarmkit/proto/records";
 import { isGateway } from "@swarmkit/spec/gateway";
 import { backupKey, backupRecords } from "@swarmkit/spec/stateful";
 import { CliError } from "../base/errors.ts";
 import type { NodeStatus } from "../client/node-status.ts";
-import { listRecords } from "../client/records.ts";
 import { RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "../framework/context.ts";
 import type { ManagerProbe } from "../framework/world.ts";
@@ -110,9 +111,9 @@ async function querySwarm({ client, pause }: DiagnosisContext): Promise<SwarmSna
 
 async function readSwarm(client: DiagnosisContext["client"]): Promise<SwarmSnapshot> {
   const { index, nodes, services } = await loadVolumeIndex(client);
-  const [{ clusters }, [backup]] = await Promise.all([
+  const [{ clusters }, backup] = await Promise.all([
     client.call("ListClusters", {}),
-    listRecords(client, backupRecords, backupKey),
+    findRecord(client, backupRecords, backupKey),
   ]);
   // Asked only if there is a gateway, because earlier releases do not have the RPC.
   const hasGateway = services.some(({ spec }) => isGateway(spec.annotations));

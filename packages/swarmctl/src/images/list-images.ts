@@ -1,4 +1,6 @@
 // Reads the swarm's pushed images.
+
+import { listRecords } from "@swarmkit/proto/records";
 import {
   findUsers,
   imageRecords,
@@ -8,7 +10,6 @@ import {
 } from "@swarmkit/spec/images";
 import { stackRecords } from "@swarmkit/spec/releases";
 import type { ControlClient } from "../client/control-client.ts";
-import { listRecords } from "../client/records.ts";
 import type { ListedImage } from "../format/images.ts";
 import type { CommandContext } from "../framework/context.ts";
 

@@ -12,6 +12,8 @@ export async function changeNewest<Seen, Result>(
   steps: {
     readonly look: () => Promise<Seen>;
     readonly write: (newest: Seen) => Promise<Result>;
+    /** Defaults to version conflicts. */
+    readonly isRace?: (error: unknown) => boolean;
   },
 ): Promise<Result> {
   let newest = seen;
@@ -19,7 +21,7 @@ export async function changeNewest<Seen, Result>(
     try {
       return await steps.write(newest);
     } catch (error) {
-      if (attempt === attemptsMax || !isOutOfSequence(error)) throw error;
+      if (attempt === attemptsMax || !(steps.isRace ?? isOutOfSequence)(error)) throw error;
     }
     newest = await steps.look();
   }

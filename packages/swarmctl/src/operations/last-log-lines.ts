@@ -1,10 +1,10 @@
 // Shows the end of a failed task's log, next to the error that reports it.
 
+import { listRecordsOf } from "@swarmkit/proto/records";
 import type { Task } from "@swarmkit/proto/types";
 import { runRecords } from "@swarmkit/spec/releases";
 import { CliError } from "../base/errors.ts";
 import { TimedIterator } from "../base/timed-iterator.ts";
-import { listRecordsOf } from "../client/records.ts";
 import { isUnknownCall, RpcError } from "../client/rpc-error.ts";
 import { toPrintable } from "../format/printable.ts";
 import { newestFirst } from "../format/time.ts";

@@ -1,5 +1,5 @@
+import { listRecords } from "@swarmkit/proto/records";
 import { autoscaleRecords } from "@swarmkit/spec/autoscale";
-import { listRecords } from "../client/records.ts";
 import { RpcError } from "../client/rpc-error.ts";
 import { describeTrouble, isPassing } from "../client/trouble.ts";
 import type { CommandContext } from "../framework/context.ts";

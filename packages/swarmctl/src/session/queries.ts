@@ -1,8 +1,9 @@
 // Answers the session's queries with the operations that the commands use.
+
+import { findRecord } from "@swarmkit/proto/records";
 import { autoscaleRecords, describeLastScaling } from "@swarmkit/spec/autoscale";
 import { routeKey } from "@swarmkit/spec/gateway";
 import { CliError } from "../base/errors.ts";
-import { listRecords } from "../client/records.ts";
 import { isUnknownCall } from "../client/rpc-error.ts";
 import { describeTrouble } from "../client/trouble.ts";
 import { describeProblems, stateOf } from "../format/gateway.ts";
@@ -74,7 +75,7 @@ export const queries: Handlers = {
   describe: async (context, reference) => ({ text: await describeObject(context, reference) }),
 
   async autoscaling({ client, nowMs }, { serviceId }) {
-    const record = (await listRecords(client, autoscaleRecords, serviceId))[0]?.record;
+    const record = (await findRecord(client, autoscaleRecords, serviceId))?.record;
     if (record === undefined || record.scaledAt === 0) return { text: record?.message ?? "" };
     return {
       text: `${record.message}; ${describeLastScaling(record)} (${formatRelative(record.scaledAt, nowMs)})`,

@@ -3,20 +3,14 @@
 // deployment blocks no other.
 
 import { createHash } from "node:crypto";
-import type { Resource } from "@swarmkit/proto/types";
-import { resourceKinds } from "@swarmkit/spec/labels";
+import { findRecord, putRecord, removeRecord } from "@swarmkit/proto/records";
+import { deploymentRecords } from "@swarmkit/spec/records";
 import { CliError } from "../base/errors.ts";
-import { removeRecord } from "../client/records.ts";
-import { hasStatus, ignoring, isOutOfSequence } from "../client/rpc-error.ts";
+import { hasStatus, isOutOfSequence } from "../client/rpc-error.ts";
 import type { CommandContext } from "../framework/context.ts";
+import { changeNewest } from "../operations/change-newest.ts";
 import { digestOf } from "./data-plan.ts";
 import type { PlanInput } from "./plan.ts";
-
-const kind = resourceKinds.deployment;
-const digestLabel = "digest";
-
-/** Maximum attempts to write the record when racing with other deployments. */
-const attemptsMax = 10;
 
 /** Equal for deployments of identical files. */
 export function toIntent({ stack, data, present, prunes }: PlanInput): unknown {
@@ -39,43 +33,29 @@ export class DeploymentRecord {
 
   /** Makes this deployment the stack's newest. */
   async claim(): Promise<void> {
-    for (let attempt = 1; ; attempt += 1) {
-      try {
-        return await this.#write(await findRecord(this.#context, this.#stack));
-      } catch (error) {
-        const isRace = isOutOfSequence(error) || hasStatus(error, "ALREADY_EXISTS", "NOT_FOUND");
-        if (!isRace || attempt === attemptsMax) throw error;
-      }
-    }
+    const [{ client }, stack, digest] = [this.#context, this.#stack, this.#digest];
+    const look = () => findRecord(client, deploymentRecords, stack);
+    await changeNewest(await look(), {
+      look,
+      write: async (old) => {
+        if (old?.record.digest === digest) return;
+        await putRecord(client, deploymentRecords, stack, { digest }, old?.resource);
+      },
+      isRace: (error) => isOutOfSequence(error) || hasStatus(error, "ALREADY_EXISTS", "NOT_FOUND"),
+    });
   }
 
   /** Throws CliError if a newer deployment or `stack rm` has superseded this one. */
   async check(): Promise<void> {
-    const record = await findRecord(this.#context, this.#stack);
-    if (record?.annotations.labels[digestLabel] === this.#digest) return;
+    const stored = await findRecord(this.#context.client, deploymentRecords, this.#stack);
+    if (stored?.record.digest === this.#digest) return;
     throw new CliError("conflict", {
       what: `the deployment of stack ${this.#stack} was stopped`,
-      why: record
+      why: stored
         ? "it was superseded by another deployment with different files"
         : "the stack was removed",
       remedy: "deploy again to apply your files",
     });
-  }
-
-  async #write(record: Resource | undefined): Promise<void> {
-    const { client } = this.#context;
-    const annotations = { name: recordName(this.#stack), labels: { [digestLabel]: this.#digest } };
-    if (record === undefined) {
-      await registerKind(this.#context);
-      await client.call("CreateResource", { kind, annotations });
-    } else if (record.annotations.labels[digestLabel] !== this.#digest) {
-      const { id: resourceId, meta } = record;
-      await client.call("UpdateResource", {
-        resourceId,
-        resourceVersion: meta.version,
-        annotations,
-      });
-    }
   }
 }
 
@@ -84,23 +64,6 @@ export async function removeDeploymentRecord(
   context: CommandContext,
   stack: string,
 ): Promise<void> {
-  const record = await findRecord(context, stack);
-  if (record !== undefined) await removeRecord(context.client, record);
-}
-
-async function findRecord(context: CommandContext, stack: string): Promise<Resource | undefined> {
-  const filters = { names: [recordName(stack)] };
-  return (await context.client.call("ListResources", { filters })).resources[0];
-}
-
-/** Resources of all kinds share one namespace. */
-function recordName(stack: string): string {
-  return `${kind}.${stack}`;
-}
-
-async function registerKind({ client }: CommandContext): Promise<void> {
-  const description = "The newest deployment of each stack";
-  await client
-    .call("CreateExtension", { annotations: { name: kind }, description })
-    .catch(ignoring("ALREADY_EXISTS"));
+  const stored = await findRecord(context.client, deploymentRecords, stack);
+  if (stored !== undefined) await removeRecord(context.client, stored.resource);
 }

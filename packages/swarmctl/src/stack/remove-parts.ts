@@ -1,7 +1,8 @@
 // Removes the objects of a stack.
+
+import { listRecords } from "@swarmkit/proto/records";
 import { runRecords } from "@swarmkit/spec/releases";
 import { CliError } from "../base/errors.ts";
-import { listRecords } from "../client/records.ts";
 import { RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "../framework/context.ts";
 import { awaitGone } from "./await-gone.ts";

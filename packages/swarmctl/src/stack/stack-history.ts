@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { getCodec } from "@swarmkit/proto";
+import { createRecord, listRecordsOf, removeRecord, updateRecord } from "@swarmkit/proto/records";
 import type { Any, Network, Resource, ServiceSpec } from "@swarmkit/proto/types";
 import { wantedNetworks } from "@swarmkit/spec";
 import {
@@ -16,7 +17,6 @@ import {
   withoutCredentials,
 } from "@swarmkit/spec/releases";
 import type { ControlClient } from "../client/control-client.ts";
-import { createRecord, listRecordsOf, removeRecord } from "../client/records.ts";
 import { listDataIds } from "./data-plan.ts";
 
 /** Compressed. Keeps a whole history within one response. */
@@ -82,19 +82,13 @@ export async function addRevision(
 
 /** Writes nothing if the revision's record is unchanged. */
 export async function saveRevision(
-  { client, networks, stack }: HistoryTarget,
+  { client, networks }: HistoryTarget,
   { networkNames, resource, specs, ...revision }: StackRevision,
 ): Promise<void> {
   const record = { ...revision, images: specs ? formatImageUses(specs) : revision.images };
   if (isDeepStrictEqual(record, stackRecords.read(resource))) return;
-  const { annotations, id: resourceId, meta } = resource;
-  const { labels } = stackRecords.write(revisionKey(stack, record.number), record);
-  await client.call("UpdateResource", {
-    resourceId,
-    resourceVersion: meta.version,
-    annotations: { ...annotations, labels: { ...annotations.labels, ...labels } },
-    payload: specs && encode(specs, networks, networkNames),
-  });
+  const payload = specs && encode(specs, networks, networkNames);
+  await updateRecord(client, stackRecords, resource, record, payload);
 }
 
 export async function removeStackHistory(client: ControlClient, stack: string): Promise<void> {

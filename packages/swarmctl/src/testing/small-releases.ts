@@ -5,6 +5,7 @@ import { getCodec } from "@swarmkit/proto";
 import type { Any } from "@swarmkit/proto/types";
 import { resourceKinds } from "@swarmkit/spec/labels";
 import { newRebalance, rebalanceRecords } from "@swarmkit/spec/placement";
+import type { RecordKind } from "@swarmkit/spec/records";
 import {
   cronPolicy,
   cronRecords,
@@ -19,7 +20,6 @@ import {
   toRevisionPayload,
 } from "@swarmkit/spec/releases";
 import { stackLabel } from "@swarmkit/spec/stack";
-import type { RecordKind } from "@swarmkit/spec/stateful";
 import { aService, testNowMs } from "./builders.ts";
 import type { Handlers } from "./fake-client.ts";
 import { fakeCluster } from "./fake-cluster.ts";

@@ -50,8 +50,9 @@ export function storingCluster(initial: Objects): Handlers {
     RemoveConfig: ({ configId }) => remove(tables.configs, configId),
     CreateExtension: () => ({}),
     ListResources: ({ filters }) => ({
-      resources: resources.filter(({ annotations: { name = "" } = {}, kind }) =>
-        filters?.kind ? kind === filters.kind : filters?.names.includes(name),
+      resources: resources.filter(
+        ({ annotations: { name = "" } = {}, kind }) =>
+          kind === filters?.kind && (filters?.names.length === 0 || filters?.names.includes(name)),
       ),
     }),
     CreateResource: (request) => ({ resource: create(resources, request as Stored) }),

@@ -1,6 +1,6 @@
+import { findRecord } from "@swarmkit/proto/records";
 import type { Service } from "@swarmkit/proto/types";
 import { cronRecords, type RunRecord } from "@swarmkit/spec/releases";
-import { listRecords } from "../../client/records.ts";
 import { type FilterKeys, filterObjects, prefixKey } from "../../filters/filter-key.ts";
 import {
   describeSkip,
@@ -80,7 +80,7 @@ async function listRuns(
     }),
   );
   await writeList(context, flags, { objects, makeTable: () => toRunTable(runs, nowMs) });
-  const [cron] = await listRecords(client, cronRecords, service.id);
+  const cron = await findRecord(client, cronRecords, service.id);
   tellSkip(context, flags, cron && describeSkip(service.spec.annotations.name, cron.record, nowMs));
   tellWarnings(context, flags, [service]);
 }

@@ -1,3 +1,4 @@
+import { listRecords, removeRecord } from "@swarmkit/proto/records";
 import type { Node, NodeSpec } from "@swarmkit/proto/types";
 import {
   drainDeadlinePolicy,
@@ -7,7 +8,6 @@ import {
 } from "@swarmkit/spec/policies";
 import { isMoveOver, moveRecords } from "@swarmkit/spec/stateful";
 import { usageError } from "../../base/errors.ts";
-import { listRecords, removeRecord } from "../../client/records.ts";
 import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../flags/dry-run.ts";
 import { applyPolicyFlags, policyFlags } from "../../flags/policy-flags.ts";
 import type { CommandContext } from "../../framework/context.ts";

@@ -1,6 +1,6 @@
+import { findRecord } from "@swarmkit/proto/records";
 import type { Service } from "@swarmkit/proto/types";
 import { autoscaleOf, autoscaleRecords, describeLastScaling } from "@swarmkit/spec/autoscale";
-import { listRecords } from "../../client/records.ts";
 import { type Detail, detail } from "../../format/details.ts";
 import { formatRelative } from "../../format/time.ts";
 import type { CommandContext } from "../../framework/context.ts";
@@ -11,7 +11,7 @@ export async function loadAutoscaleStatus(
   { id, spec }: Service,
 ): Promise<readonly Detail[]> {
   if (autoscaleOf(spec) === undefined) return [];
-  const record = (await listRecords(client, autoscaleRecords, id))[0]?.record;
+  const record = (await findRecord(client, autoscaleRecords, id))?.record;
   const status = detail(
     0,
     "Autoscaler",

@@ -1,3 +1,4 @@
+import { findRecord, putRecord } from "@swarmkit/proto/records";
 import type { Resource, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { listVolumeMounts } from "@swarmkit/spec/local-data";
@@ -12,7 +13,6 @@ import {
 } from "@swarmkit/spec/stateful";
 import { CliError, usageError } from "../../base/errors.ts";
 import type { ControlClient } from "../../client/control-client.ts";
-import { createRecord, listRecords } from "../../client/records.ts";
 import { type WaitFlags, waitFlags } from "../../flags/wait-flags.ts";
 import { describeMove, describeOldCopies } from "../../format/moves.ts";
 import { type NamesById, nameSome } from "../../format/names.ts";
@@ -72,8 +72,7 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
     const { serviceId, slot } = task;
     const request = { ...newMove, serviceId, slot, targetId: target.id, skipsCopy };
     // If the earlier record were removed first, a drain could put its own move in between.
-    if (earlier === undefined) await createRecord(client, moveRecords, key, request);
-    else await replaceMove(client, earlier, key, request);
+    await putRecord(client, moveRecords, key, request, earlier);
     if (flags.detach === true) return;
     await awaitMove(context, {
       key,
@@ -152,25 +151,12 @@ async function warnOfLeftData(
 }
 
 async function findEarlierMove(client: ControlClient, key: string): Promise<Resource | undefined> {
-  const [earlier] = await listRecords(client, moveRecords, key);
+  const earlier = await findRecord(client, moveRecords, key);
   if (earlier === undefined || isMoveOver(earlier.record)) return earlier?.resource;
   throw new CliError("conflict", {
     what: `cannot move ${key}`,
     why: "it is already being moved",
     remedy: "wait for that move to finish",
-  });
-}
-
-async function replaceMove(
-  client: ControlClient,
-  { id, meta }: Resource,
-  key: string,
-  move: MoveRecord,
-): Promise<void> {
-  await client.call("UpdateResource", {
-    resourceId: id,
-    resourceVersion: meta.version,
-    annotations: moveRecords.write(key, move),
   });
 }
 
@@ -183,7 +169,7 @@ interface Awaited {
 async function awaitMove(context: CommandContext, awaited: Awaited): Promise<void> {
   const { key, nodeNames, isQuiet } = awaited;
   const move = await poll<MoveRecord>(context, { operation: "the move", isQuiet }, async () => {
-    const [stored] = await listRecords(context.client, moveRecords, key);
+    const stored = await findRecord(context.client, moveRecords, key);
     const record = stored?.record ?? { ...newMove, phase: "failed", error: "it was canceled" };
     // A slot has one record, which a drain replaces as soon as this move has left the task on its node.
     if (record.isDrain) throw describeTakeover(key);
@@ -238,7 +224,7 @@ async function locateData(
 /** The record's version decides the race with the leader, so the message is always true. */
 async function cancel({ connectAgain }: CommandContext, key: string): Promise<CliError> {
   const client = connectAgain();
-  const look = async () => (await listRecords(client, moveRecords, key))[0];
+  const look = () => findRecord(client, moveRecords, key);
   try {
     const isCanceled = await changeNewest(await look(), {
       look,
@@ -248,7 +234,7 @@ async function cancel({ connectAgain }: CommandContext, key: string): Promise<Cl
         const isLate = ["syncing", "synced", "starting", "done"].includes(stored.record.phase);
         if (isLate || stored.record.returnReason !== "") return false;
         const canceled = { ...stored.record, error: "it was canceled" };
-        await replaceMove(client, stored.resource, key, canceled);
+        await putRecord(client, moveRecords, key, canceled, stored.resource);
         return true;
       },
     });

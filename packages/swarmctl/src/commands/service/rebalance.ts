@@ -1,3 +1,4 @@
+import { listRecords } from "@swarmkit/proto/records";
 import type { Service } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
 import {
@@ -8,7 +9,6 @@ import {
 } from "@swarmkit/spec/placement";
 import { isCronJob } from "@swarmkit/spec/releases";
 import { CliError, usageError } from "../../base/errors.ts";
-import { listRecords } from "../../client/records.ts";
 import { type DryRunFlags, dryRunFlags, exitAsFlagged, isDryRun } from "../../flags/dry-run.ts";
 import { type WaitFlags, waitFlags } from "../../flags/wait-flags.ts";
 import { toPrintable } from "../../format/printable.ts";

@@ -1,4 +1,6 @@
 // `volume rm --node`, which removes a volume from one node's engine.
+
+import { removeRecord, type Stored } from "@swarmkit/proto/records";
 import type { Node } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { isHeldBy, withRivals } from "@swarmkit/spec/local-data";
@@ -6,7 +8,6 @@ import type { CopyRecord } from "@swarmkit/spec/records";
 import type { SlotRecord } from "@swarmkit/spec/stateful";
 import { CliError } from "../../base/errors.ts";
 import type { ControlClient } from "../../client/control-client.ts";
-import { removeRecord, type Stored } from "../../client/records.ts";
 import type { EngineContainer } from "../../format/local-volumes.ts";
 import { nodeName } from "../../format/names.ts";
 import type { CommandContext } from "../../framework/context.ts";

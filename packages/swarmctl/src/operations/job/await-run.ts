@@ -1,6 +1,6 @@
+import { findRecord } from "@swarmkit/proto/records";
 import { findHookObstacle, type RunRecord, runKey, runRecords } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
-import { listRecords } from "../../client/records.ts";
 import { describeResult } from "../../format/jobs.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { showRunLog } from "../last-log-lines.ts";
@@ -35,7 +35,7 @@ export async function awaitRun(
 
 async function check({ client }: CommandContext, awaited: RunName): Promise<PollResult<RunRecord>> {
   const { name, serviceId } = awaited;
-  const [stored] = await listRecords(client, runRecords, runKey(awaited));
+  const stored = await findRecord(client, runRecords, runKey(awaited));
   if (stored === undefined) {
     const why = "a user removed it, or newer runs took its place in the history";
     throw new CliError("conflict", {

@@ -1,4 +1,6 @@
 // Resolves the argument of a job command, which names a cron job, a service with a hook, one run, or an ordinary job.
+
+import { listRecordsOf } from "@swarmkit/proto/records";
 import type { Service } from "@swarmkit/proto/types";
 import { isJob } from "@swarmkit/spec";
 import { readPolicy } from "@swarmkit/spec/policies";
@@ -10,7 +12,6 @@ import {
   runRecords,
 } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
-import { listRecordsOf } from "../../client/records.ts";
 import type { CommandContext } from "../../framework/context.ts";
 
 /** Whether the service is a job that a user has created, which has no runs. */

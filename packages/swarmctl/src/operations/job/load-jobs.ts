@@ -1,7 +1,7 @@
+import { listRecords } from "@swarmkit/proto/records";
 import type { Service } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
 import { cronRecords, isCronJob, runRecords } from "@swarmkit/spec/releases";
-import { listRecords } from "../../client/records.ts";
 import {
   describeCronJob,
   describePlainJob,

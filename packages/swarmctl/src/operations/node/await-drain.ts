@@ -1,5 +1,6 @@
 // Waits until drained nodes have no tasks and their volumes have moved, and shows what the drain is waiting for.
 
+import { listRecords, type Stored } from "@swarmkit/proto/records";
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { isGatewayTask } from "@swarmkit/spec/gateway";
@@ -15,7 +16,6 @@ import {
   splitList,
 } from "@swarmkit/spec/stateful";
 import { CliError } from "../../base/errors.ts";
-import { listRecords, type Stored } from "../../client/records.ts";
 import { describeWait, isOccupying } from "../../format/drain.ts";
 import { describeMove, describeOldCopies } from "../../format/moves.ts";
 import { nodeName } from "../../format/names.ts";

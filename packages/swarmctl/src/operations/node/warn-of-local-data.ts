@@ -1,10 +1,11 @@
 // Warns about the local data that a drain leaves on a node.
+
+import { listRecords } from "@swarmkit/proto/records";
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isWanted } from "@swarmkit/spec";
 import { listVolumeMounts, slotOfService } from "@swarmkit/spec/local-data";
 import { isCronJob } from "@swarmkit/spec/releases";
 import { localVolumesOf, slotRecords } from "@swarmkit/spec/stateful";
-import { listRecords } from "../../client/records.ts";
 import { warnOfDrain } from "../../format/drain.ts";
 import { nodeName } from "../../format/names.ts";
 import { listSharedSources, warnOfUncopied } from "../../format/uncopied-mounts.ts";

@@ -1,10 +1,10 @@
 // Resolves a service's image to a digest and finds the registry credentials that nodes pull it with.
 
+import { findRecord } from "@swarmkit/proto/records";
 import type { ContainerSpec, Placement, Platform, ServiceSpec } from "@swarmkit/proto/types";
 import { defaultPlacement, isSameTag, parseImageName } from "@swarmkit/spec";
 import { isPushedImage, tagKey, tagRecords, toPushedName } from "@swarmkit/spec/images";
 import { CliError } from "../../base/errors.ts";
-import { listRecords } from "../../client/records.ts";
 import { RpcError } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { changeContainer, changeTask } from "./change-spec.ts";
@@ -75,7 +75,7 @@ async function needsLookup(
   if (name === undefined || image.includes("@") || flags.isLocal === true) return false;
   if (isPushedImage(image)) return true;
   try {
-    return (await listRecords(context.client, tagRecords, tagKey(name))).length > 0;
+    return (await findRecord(context.client, tagRecords, tagKey(name))) !== undefined;
   } catch (error) {
     // Managers that cannot store images do not know the method, or the kind of record.
     const statuses = ["UNIMPLEMENTED", "INVALID_ARGUMENT"];

@@ -1,6 +1,6 @@
+import { findRecord } from "@swarmkit/proto/records";
 import type { Service, Task } from "@swarmkit/proto/types";
 import { moveMarkerOf, moveRecords, slotKey } from "@swarmkit/spec/stateful";
-import { listRecords } from "../../client/records.ts";
 import { explainTask, type TaskExplanation, type TaskFacts } from "../../format/explain-task.ts";
 import { placeOf } from "../../format/predecessor.ts";
 import type { CommandContext } from "../../framework/context.ts";
@@ -29,14 +29,10 @@ export async function loadExplanation(
   facts: ServiceFacts,
 ): Promise<TaskExplanation> {
   const siblings = facts.tasks.filter((other) => placeOf(other) === placeOf(task));
-  const move = siblings.some((other) => moveMarkerOf(other) !== undefined)
-    ? await listRecords(
-        context.client,
-        moveRecords,
-        slotKey(task.serviceAnnotations.name, task.slot),
-      )
-    : [];
-  return explainTask(task, { ...facts, siblings, move: move[0]?.record });
+  const isMoving = siblings.some((other) => moveMarkerOf(other) !== undefined);
+  const key = slotKey(task.serviceAnnotations.name, task.slot);
+  const move = isMoving ? await findRecord(context.client, moveRecords, key) : undefined;
+  return explainTask(task, { ...facts, siblings, move: move?.record });
 }
 
 /** Returns undefined for a removed service, whose tasks can briefly outlive it. */

@@ -1,6 +1,7 @@
 // Reads and corrects the managers' index of the copies of local volumes.
 import { randomUUID } from "node:crypto";
 import { json } from "node:stream/consumers";
+import { findRecord, listRecords, putRecord } from "@swarmkit/proto/records";
 import type { Node, Service } from "@swarmkit/proto/types";
 import {
   listGivenUp,
@@ -12,7 +13,6 @@ import { hasFeature, indexesVolumes } from "@swarmkit/spec/policies";
 import { type CopyRecord, copyKey, copyRecords } from "@swarmkit/spec/records";
 import { isMoveOver, moveRecords, splitList, volumeRequestPrefix } from "@swarmkit/spec/stateful";
 import type { ControlClient } from "../../client/control-client.ts";
-import { createRecord, listRecords } from "../../client/records.ts";
 import { ignoring } from "../../client/rpc-error.ts";
 import { toRefusal } from "../ask-engine.ts";
 import { changeNewest } from "../change-newest.ts";
@@ -88,20 +88,15 @@ export async function changeCopy(
   change: (old: CopyRecord | undefined) => CopyRecord | undefined,
 ): Promise<void> {
   const key = copyKey(place);
-  const look = async () => (await listRecords(client, copyRecords, key))[0];
+  const look = () => findRecord(client, copyRecords, key);
   await changeNewest(await look(), {
     look,
     write: async (stored) => {
       const record = change(stored?.record);
       if (record === undefined) return;
-      if (stored === undefined) return await createRecord(client, copyRecords, key, record);
-      await client
-        .call("UpdateResource", {
-          resourceId: stored.resource.id,
-          resourceVersion: stored.resource.meta.version,
-          annotations: copyRecords.write(key, record),
-        })
-        .catch(record.presence === "missing" ? ignoring("NOT_FOUND") : undefined);
+      await putRecord(client, copyRecords, key, record, stored?.resource).catch(
+        record.presence === "missing" ? ignoring("NOT_FOUND") : undefined,
+      );
     },
   });
 }

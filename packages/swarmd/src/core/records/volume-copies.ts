@@ -1,8 +1,8 @@
 // Reads and writes the index of the copies of local volumes.
 import type { Node, Resource } from "@swarmkit/proto/types";
 import { type CopyPlace, type CurrentCopy, findCurrentCopies } from "@swarmkit/spec/local-data";
+import type { RecordKind } from "@swarmkit/spec/records";
 import { type CopyRecord, copyKey, copyKeyPrefix, copyRecords } from "@swarmkit/spec/records";
-import type { RecordKind } from "@swarmkit/spec/stateful";
 import { hostOf } from "../model/engine-support.ts";
 import { putRecord, removeRecord } from "../store/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";

@@ -1,6 +1,6 @@
 // Reads and writes the typed records that are stored as resources.
 import type { Any, Resource } from "@swarmkit/proto/types";
-import type { RecordKind } from "@swarmkit/spec/stateful";
+import type { RecordKind } from "@swarmkit/spec/records";
 import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
 import { emptyAnnotations, emptyMeta } from "../model/empty.ts";

@@ -1,8 +1,11 @@
 // The swarm's index of standalone containers. A record reserves a name in the whole swarm, and says which node has the
 // container, even while that node is down. The engine is the source of truth: a record whose name the engine does not
 // know is stale, for example after `--rm`, and is deleted when it is noticed.
+
+import * as stored from "@swarmkit/proto/records";
 import type { Node, Resource } from "@swarmkit/proto/types";
-import { resourceKinds } from "@swarmkit/spec/labels";
+import { type ContainerFields, containerRecords, escapeKey } from "@swarmkit/spec/records";
+import { splitList } from "@swarmkit/spec/stateful";
 import { fromTimestamp, type Millis } from "../../../../core/lib/time.ts";
 import { hasEngine, hostOf } from "../../../../core/model/engine-support.ts";
 import { shortIdLength } from "../../../../core/model/task-dns-names.ts";
@@ -10,7 +13,6 @@ import { ApiProblem } from "../../http/api-problem.ts";
 import type { SwarmClient } from "../../swarm/swarm-client.ts";
 import type { Engines } from "../engines.ts";
 import type { ListedContainer } from "../listed-container.ts";
-import { listLabel, ResourceTable } from "./resources.ts";
 
 /** What placement needs to know about a container. */
 export interface ContainerFacts {
@@ -35,10 +37,17 @@ export interface ContainerRecord extends ContainerFacts {
 const reservationMs: Millis = 120_000;
 
 const idPrefix = new RegExp(`^[0-9a-f]{${shortIdLength},64}$`);
-const table = new ResourceTable(resourceKinds.container, "Containers created by the Docker API");
 
-export async function listRecords(swarm: SwarmClient): Promise<readonly ContainerRecord[]> {
-  return (await table.list(swarm)).map(toRecord);
+export async function listRecords(
+  swarm: SwarmClient,
+  filter?: stored.RecordFilter<ContainerFields>,
+): Promise<readonly ContainerRecord[]> {
+  const all = await stored.listRecords(swarm, containerRecords, filter);
+  return all.map(({ resource }) => toRecord(resource));
+}
+
+async function findByName(swarm: SwarmClient, name: string): Promise<ContainerRecord | undefined> {
+  return (await listRecords(swarm, { key: escapeKey(name) }))[0];
 }
 
 /** Finds a record by name, ID or short ID. Ignores the records of nodes that have left the swarm. */
@@ -48,11 +57,11 @@ export async function findRecord(
 ): Promise<ContainerRecord | undefined> {
   const { swarm } = engines;
   const isFullId = /^[0-9a-f]{64}$/.test(word);
-  const [byId] = isFullId ? await table.list(swarm, { container: word }) : [];
-  const exact = byId ?? (await table.find(swarm, word));
+  const [byId] = isFullId ? await listRecords(swarm, { fields: { container: word } }) : [];
+  const exact = byId ?? (await findByName(swarm, word));
   const isSought = exact === undefined && !isFullId && idPrefix.test(word);
   const similar = isSought ? await listRecords(swarm) : [];
-  const record = exact ? toRecord(exact) : similar.find((it) => it.containerId.startsWith(word));
+  const record = exact ?? similar.find((it) => it.containerId.startsWith(word));
   return record && (await nodeOf(engines, record)) && record;
 }
 
@@ -62,17 +71,19 @@ export async function createRecord(
   facts: ContainerFacts,
 ): Promise<ContainerRecord> {
   const { bridgeIds, hostPorts, name, nodeId, project, volumes } = facts;
-  const resource = await table.create(swarm, name, {
+  const fields = {
     name,
     node: nodeId,
     ports: hostPorts.join(","),
     volumes: volumes.join(","),
     bridges: bridgeIds.join(","),
     project,
-  });
+  };
+  const resource = await stored
+    .createRecord(swarm, containerRecords, escapeKey(name), fields)
+    .catch(stored.ignoreTaken);
   if (resource !== undefined) return toRecord(resource);
-  const holder = await table.find(swarm, name);
-  throw nameConflict(name, holder === undefined ? "" : toRecord(holder).containerId);
+  throw nameConflict(name, (await findByName(swarm, name))?.containerId ?? "");
 }
 
 export async function confirmRecord(
@@ -80,18 +91,17 @@ export async function confirmRecord(
   { resource }: ContainerRecord,
   containerId: string,
 ): Promise<void> {
-  await table.update(swarm, resource, { container: containerId });
+  await stored.updateRecord(swarm, containerRecords, resource, { container: containerId });
 }
 
 export async function removeRecord(swarm: SwarmClient, record: ContainerRecord): Promise<void> {
-  await table.remove(swarm, record.resource);
+  await stored.removeRecord(swarm, record.resource);
 }
 
 /** Deletes the record of this name if it is stale, and otherwise throws Docker's conflict error. */
 export async function ensureNameIsFree(engines: Engines, name: string): Promise<void> {
-  const resource = await table.find(engines.swarm, name);
-  if (resource === undefined) return;
-  const record = toRecord(resource);
+  const record = await findByName(engines.swarm, name);
+  if (record === undefined) return;
   const node = await nodeOf(engines, record);
   if (node !== undefined && !hasEngine(node)) {
     const remedy = `start that node, or remove it with 'docker node rm ${hostOf(node)}'`;
@@ -144,14 +154,22 @@ async function nodeOf(engines: Engines, { nodeId }: ContainerRecord): Promise<No
 }
 
 function toRecord(resource: Resource): ContainerRecord {
-  const { container = "", name = "", node = "", project = "" } = resource.annotations.labels;
+  const {
+    bridges,
+    container = "",
+    name,
+    node,
+    ports,
+    project,
+    volumes,
+  } = containerRecords.read(resource);
   return {
     name,
     nodeId: node,
     containerId: container,
-    hostPorts: listLabel(resource, "ports"),
-    volumes: listLabel(resource, "volumes"),
-    bridgeIds: listLabel(resource, "bridges"),
+    hostPorts: splitList(ports),
+    volumes: splitList(volumes),
+    bridgeIds: splitList(bridges),
     project,
     resource,
   };

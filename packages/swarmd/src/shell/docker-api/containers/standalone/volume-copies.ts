@@ -1,6 +1,13 @@
 // Reads and updates the index of volume copies for standalone containers, which the scheduler and the agent never see.
 import { randomUUID } from "node:crypto";
 import { posix } from "node:path";
+import {
+  createRecord,
+  findRecord,
+  ignoreTaken,
+  listRecords,
+  updateRecord,
+} from "@swarmkit/proto/records";
 import type { Node, Resource } from "@swarmkit/proto/types";
 import {
   listVolumeMounts,
@@ -22,7 +29,6 @@ import { hasEngine, hostOf } from "../../../../core/model/engine-support.ts";
 import { RefusalError } from "../../../base/refusal-error.ts";
 import { ApiProblem } from "../../http/api-problem.ts";
 import type { Engines } from "../engines.ts";
-import { ResourceTable } from "./resources.ts";
 
 export interface ContainerMounts {
   readonly Name: string;
@@ -40,18 +46,13 @@ interface ContainerMount {
 /** An anonymous volume exists on one node only, so it needs no record. */
 export const anonymousVolumeName: RegExp = /^[0-9a-f]{64}$/;
 
-const table = new ResourceTable(copyRecords.kind, copyRecords.description, { isEscaped: true });
-
 /** Loads the records of one volume, or of all. Empty under an older leader, whose records would be outdated. */
 export async function loadIndex(engines: Engines, name?: string): Promise<VolumeIndex> {
   const { swarm } = engines;
-  const prefix = copyRecords.namePrefix + (name === undefined ? "" : copyKeyPrefix(name));
-  const { resources } = await swarm.call("ListResources", { filters: { namePrefixes: [prefix] } });
-  if (resources.length === 0 || !(await isIndexed(engines))) return new VolumeIndex([], []);
-  return new VolumeIndex(
-    resources.map(copyRecords.read),
-    (await swarm.call("ListServices")).services,
-  );
+  const keyPrefix = name === undefined ? "" : copyKeyPrefix(name);
+  const copies = (await listRecords(swarm, copyRecords, { keyPrefix })).map(({ record }) => record);
+  if (copies.length === 0 || !(await isIndexed(engines))) return new VolumeIndex([], []);
+  return new VolumeIndex(copies, (await swarm.call("ListServices")).services);
 }
 
 /** Returns the copies that may be the only ones with some data of a service, for one volume or for all. */
@@ -106,10 +107,10 @@ export async function checkCopies(
     const copy = index.find(name, node.id);
     const status = copy && index.statusOf(copy);
     if (status !== "outdated" && status !== "discarded") continue;
-    const resource = await table.find(engines.swarm, copyKey({ name, nodeId: node.id }));
-    const changedAt = resource?.meta.updatedAt && fromTimestamp(resource.meta.updatedAt);
+    const stored = await findRecord(engines.swarm, copyRecords, copyKey({ name, nodeId: node.id }));
+    const changedAt = stored?.resource.meta.updatedAt;
     // A later container is here because of a constraint, and its creation has warned about that.
-    if (Date.parse(info.Created) >= (changedAt ?? 0)) continue;
+    if (Date.parse(info.Created) >= (changedAt ? fromTimestamp(changedAt) : 0)) continue;
     const what = `volume ${name} on ${hostOf(node)} is ${status}, and its current copy is elsewhere`;
     throw new ApiProblem(
       409,
@@ -129,7 +130,7 @@ export async function claimCopies(
   await checkCopies(engines, node, info);
   for (const { Name: name = "", RW: isWritable } of mounts) {
     const place = { name, nodeId: node.id, hostname: hostOf(node) };
-    const resource = await table.find(engines.swarm, copyKey(place));
+    const stored = await findRecord(engines.swarm, copyRecords, copyKey(place));
     const index = await loadIndex(engines, name);
     const old = index.find(name, node.id);
     const status = old && index.statusOf(old);
@@ -143,7 +144,7 @@ export async function claimCopies(
       usedBy: info.Name.replace(/^\//, ""),
       usedAt: Date.now(),
     });
-    await store(engines, record, resource);
+    await store(engines, record, stored?.resource);
   }
 }
 
@@ -162,11 +163,10 @@ export async function forgetCopies(
   for (const nodeId of anonymousVolumeName.test(name) ? [] : nodeIds) {
     // The node's own report of the removal can come first, but changes the record only once.
     for (const _ of [1, 2]) {
-      const resource = await table.find(engines.swarm, copyKey({ name, nodeId }));
-      const removed =
-        resource &&
-        ({ ...copyRecords.read(resource), presence: "missing", serviceId: "" } as const);
-      if (removed === undefined || (await store(engines, removed, resource))) break;
+      const old = await findRecord(engines.swarm, copyRecords, copyKey({ name, nodeId }));
+      if (old === undefined) break;
+      const removed = { ...old.record, presence: "missing", serviceId: "" } as const;
+      if (await store(engines, removed, old.resource)) break;
     }
   }
 }
@@ -177,11 +177,12 @@ async function store(
   record: CopyRecord,
   resource: Resource | undefined,
 ): Promise<boolean> {
-  const { labels } = copyRecords.write(copyKey(record), record);
-  if (resource === undefined)
-    return (await table.create(swarm, copyKey(record), labels)) !== undefined;
+  if (resource === undefined) {
+    const created = createRecord(swarm, copyRecords, copyKey(record), record);
+    return (await created.catch(ignoreTaken)) !== undefined;
+  }
   try {
-    await table.update(swarm, resource, labels);
+    await updateRecord(swarm, copyRecords, resource, record);
     return true;
   } catch (error) {
     if (error instanceof RefusalError && ["invalid-argument", "not-found"].includes(error.code))

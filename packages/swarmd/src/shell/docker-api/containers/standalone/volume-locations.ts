@@ -2,8 +2,15 @@
 // store records on which nodes containers have used it. That record outlives the containers, and the index of copies
 // tells where its data is now.
 
+import {
+  createRecord,
+  findRecord,
+  ignoreTaken,
+  listRecords,
+  removeRecord,
+  updateRecord,
+} from "@swarmkit/proto/records";
 import type { Node } from "@swarmkit/proto/types";
-import { resourceKinds } from "@swarmkit/spec/labels";
 import {
   type CurrentCopy,
   followData,
@@ -11,6 +18,8 @@ import {
   withRivals,
 } from "@swarmkit/spec/local-data";
 import { hasFeature } from "@swarmkit/spec/policies";
+import { escapeKey, locationRecords } from "@swarmkit/spec/records";
+import { splitList } from "@swarmkit/spec/stateful";
 import type { Located } from "../../../../core/docker-api/choose-node.ts";
 import {
   boundPath,
@@ -22,10 +31,7 @@ import { ApiProblem } from "../../http/api-problem.ts";
 import type { SwarmClient } from "../../swarm/swarm-client.ts";
 import type { Engines } from "../engines.ts";
 import type { ContainerFacts } from "./container-records.ts";
-import { listLabel, ResourceTable } from "./resources.ts";
 import { anonymousVolumeName, loadIndex } from "./volume-copies.ts";
-
-const table = new ResourceTable(resourceKinds.volumeLocation, "Nodes that have a volume's data");
 
 /** Omits volumes whose data is not on a node. A volume that does not exist yet has no nodes. */
 export async function locateVolumes(
@@ -98,8 +104,8 @@ function locateCopies(
 
 /** Returns the nodes on which containers have used the volume, in the order of first use. */
 export async function findDataNodes(engines: Engines, name: string): Promise<readonly Node[]> {
-  const resource = await table.find(engines.swarm, name);
-  const nodeIds = resource === undefined ? [] : listLabel(resource, "nodes");
+  const stored = await findRecord(engines.swarm, locationRecords, escapeKey(name));
+  const nodeIds = splitList(stored?.record.nodes ?? "");
   const nodes = await Promise.all(nodeIds.map((id) => engines.findNode(id)));
   return nodes.filter((node) => node !== undefined);
 }
@@ -118,7 +124,8 @@ export async function findVolumeUsers(
 /** Returns the nodes that have the volumes of a Compose project. */
 export async function locateProject(swarm: SwarmClient, project: string): Promise<string[]> {
   if (project === "") return [];
-  return (await table.list(swarm, { project })).flatMap((it) => listLabel(it, "nodes"));
+  const stored = await listRecords(swarm, locationRecords, { fields: { project } });
+  return stored.flatMap(({ record }) => splitList(record.nodes));
 }
 
 export async function recordVolumes(
@@ -126,11 +133,12 @@ export async function recordVolumes(
   { nodeId, project, volumes }: ContainerFacts,
 ): Promise<void> {
   for (const name of volumes.filter((volume) => !anonymousVolumeName.test(volume))) {
-    const created = await table.create(swarm, name, { nodes: nodeId, project });
-    const resource = created ?? (await table.find(swarm, name));
-    const nodeIds = resource === undefined ? [] : listLabel(resource, "nodes");
-    if (resource === undefined || nodeIds.includes(nodeId)) continue;
-    await table.update(swarm, resource, { nodes: [...nodeIds, nodeId].join(",") });
+    const [key, first] = [escapeKey(name), { nodes: nodeId, project }];
+    if (await createRecord(swarm, locationRecords, key, first).catch(ignoreTaken)) continue;
+    const stored = await findRecord(swarm, locationRecords, key);
+    if (stored === undefined || splitList(stored.record.nodes).includes(nodeId)) continue;
+    const nodes = [...splitList(stored.record.nodes), nodeId].join(",");
+    await updateRecord(swarm, locationRecords, stored.resource, { nodes });
   }
 }
 
@@ -140,9 +148,10 @@ export async function forgetVolume(
   name: string,
   nodeIds: readonly string[],
 ): Promise<void> {
-  const resource = anonymousVolumeName.test(name) ? undefined : await table.find(swarm, name);
-  if (resource === undefined) return;
-  const remaining = listLabel(resource, "nodes").filter((id) => !nodeIds.includes(id));
-  if (remaining.length === 0) await table.remove(swarm, resource);
-  else await table.update(swarm, resource, { nodes: remaining.join(",") });
+  if (anonymousVolumeName.test(name)) return;
+  const stored = await findRecord(swarm, locationRecords, escapeKey(name));
+  if (stored === undefined) return;
+  const remaining = splitList(stored.record.nodes).filter((id) => !nodeIds.includes(id));
+  if (remaining.length === 0) await removeRecord(swarm, stored.resource);
+  else await updateRecord(swarm, locationRecords, stored.resource, { nodes: remaining.join(",") });
 }
