@@ -310,6 +310,7 @@ export const layers: readonly Layer[] = [
       "@grpc/grpc-js",
       "@swarmkit/proto",
       "@swarmkit/raft",
+      spec,
       "node:",
     ],
   },

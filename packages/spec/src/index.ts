@@ -1,3 +1,4 @@
+export { backOffDelayMs } from "./back-off.ts";
 export { checkClusterSpec } from "./checks/cluster-spec.ts";
 export { checkContainerChange } from "./checks/container-change.ts";
 export { publishedPortKey } from "./checks/endpoint-spec.ts";

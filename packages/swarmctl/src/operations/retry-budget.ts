@@ -1,12 +1,12 @@
 // Retry policy for streaming commands. When a stream is interrupted, for example by a manager restart, the command
 // reconnects for a limited time.
+import { backOffDelayMs } from "@swarmkit/spec";
 import { interrupted } from "../client/call-errors.ts";
 import { describeTrouble, isPassing } from "../client/trouble.ts";
 import type { CommandContext } from "../framework/context.ts";
 import { defaultTimeoutMs } from "../framework/global-flags.ts";
 
-const firstDelayMs = 100;
-const delayMsMax = 1000;
+const retryDelays = { firstMs: 100, maxMs: 1000 };
 /**
  * A stream that stayed open this long was healthy even if it was idle, because a manager without a leader rejects
  * requests within 10 s.
@@ -58,7 +58,7 @@ export class RetryBudget {
       const leftSeconds = Math.ceil((this.#endMs - now()) / 1000);
       say(`Connection interrupted: ${describeTrouble(error)}; retrying for ${leftSeconds} s`);
     }
-    await pause(Math.min(firstDelayMs * 2 ** (this.#failures - 1), delayMsMax), signal);
+    await pause(backOffDelayMs(retryDelays, this.#failures - 1), signal);
     if (signal.aborted) throw interrupted();
     this.#beganMs = now();
   }

@@ -1,4 +1,5 @@
 // The page's end of the WebSocket: authenticates, matches replies to calls, and reconnects.
+import { backOffDelayMs } from "@swarmkit/spec";
 import type { Outcome } from "../../view/session.ts";
 import type { Connection } from "../../view/summaries.ts";
 import {
@@ -11,9 +12,7 @@ import {
   tooManyCalls,
 } from "./messages.ts";
 
-/** The delay doubles after each failed attempt. */
-const retryDelayMsMin = 250;
-const retryDelayMsMax = 4000;
+const retryDelays = { firstMs: 250, maxMs: 4000 };
 
 export interface ChannelOptions {
   /** Such as `ws://127.0.0.1:8080/socket`. */
@@ -43,7 +42,7 @@ export class Channel {
   #connection: Connection = { state: "connecting", message: "" };
   #info: ServerInfo | undefined;
   #lastId = 0;
-  #retryDelayMs = retryDelayMsMin;
+  #failures = 0;
   #retry: ReturnType<typeof setTimeout> | undefined;
 
   constructor(options: ChannelOptions) {
@@ -94,10 +93,11 @@ export class Channel {
     socket.onmessage = ({ data }) => void this.#receive(JSON.parse(data));
     socket.onclose = ({ code }) => {
       if (code === closeCodes.wrongKey) return this.#lose(refused);
+      const delayMs = backOffDelayMs(retryDelays, this.#failures);
       this.#retry = setTimeout(() => {
         this.#socket = this.#connect();
-      }, this.#retryDelayMs);
-      this.#retryDelayMs = Math.min(2 * this.#retryDelayMs, retryDelayMsMax);
+      }, delayMs);
+      this.#failures += 1;
       this.#lose(lost);
     };
     return socket;
@@ -108,7 +108,7 @@ export class Channel {
       case "welcome":
         this.#info = message.info;
         this.#connection = { state: "live", message: "" };
-        this.#retryDelayMs = retryDelayMsMin;
+        this.#failures = 0;
         for (const [id, { call }] of this.#calls) this.send({ type: "call", id, call });
         return;
       case "data":

@@ -1,11 +1,10 @@
+import { backOffDelayMs } from "@swarmkit/spec";
 import type { Prng } from "../lib/prng.ts";
 import type { Millis } from "../lib/time.ts";
 
-/** Initial backoff step (SwarmKit: 100 ms). */
-const reconnectBackoffMsStep = 100;
-
-/** Maximum backoff (SwarmKit: 8 s). */
-const reconnectBackoffMsMax = 8000;
+/** As in SwarmKit, each bound is twice the previous one plus this step, up to the maximum. */
+const stepMs = 100;
+const boundMsMax = 8000;
 
 /** A heartbeat period longer than this indicates a swarm with thousands of nodes. */
 export const crowdPeriodMs: Millis = 6000;
@@ -18,7 +17,8 @@ const crowdSpread = 0.25;
 /** Exponential backoff with jitter: each delay is random, below a bound that grows with every consecutive failure. */
 export class ReconnectBackoff {
   readonly #prng: Prng;
-  #bound: Millis = 0;
+  #baseMs: Millis = 0;
+  #failures = 0;
 
   constructor(prng: Prng) {
     this.#prng = prng;
@@ -26,12 +26,15 @@ export class ReconnectBackoff {
 
   /** Resets the backoff once a session is established with the given heartbeat period. */
   reset(heartbeatPeriodMs: Millis): void {
-    this.#bound = heartbeatPeriodMs > crowdPeriodMs ? (heartbeatPeriodMs * crowdSpread) / 2 : 0;
+    this.#failures = 0;
+    this.#baseMs = heartbeatPeriodMs > crowdPeriodMs ? (heartbeatPeriodMs * crowdSpread) / 2 : 0;
   }
 
   /** Returns the delay before the next attempt. */
   nextDelayMs(): Millis {
-    this.#bound = Math.min(reconnectBackoffMsStep + 2 * this.#bound, reconnectBackoffMsMax);
-    return this.#prng() * this.#bound;
+    this.#failures += 1;
+    // The sum of the bound and the step doubles each time.
+    const sums = { firstMs: this.#baseMs + stepMs, maxMs: boundMsMax + stepMs };
+    return this.#prng() * (backOffDelayMs(sums, this.#failures) - stepMs);
   }
 }

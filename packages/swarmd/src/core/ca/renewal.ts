@@ -1,5 +1,7 @@
 // Decides when a node renews its certificate. The shell sends the request and reports the result.
+
 import type { NodeRole } from "@swarmkit/proto/types";
+import { backOffDelayMs } from "@swarmkit/spec";
 import type { Prng } from "../lib/prng.ts";
 import type { Millis } from "../lib/time.ts";
 
@@ -25,8 +27,8 @@ export const coalesceMs: Millis = 500;
 export const renewalPauseMsMin: Millis = 60_000;
 /** SwarmKit's backoff after a renewal that failed or did not return the expected role. */
 export const renewalBackoffMsMin: Millis = 5000;
-const renewalBackoffFactor = 5;
 export const renewalBackoffMsMax: Millis = 3_600_000;
+const retryDelays = { firstMs: renewalBackoffMsMin, maxMs: renewalBackoffMsMax, factor: 5 };
 
 /** Returns a uniformly random time between 50% and 80% of the validity period (swarmkit ca/certificates.go). */
 export function renewalTime({ notBefore, notAfter }: CertificateFacts, prng: Prng): Millis {
@@ -43,7 +45,7 @@ export class RenewalSchedule {
   #told: { readonly role: NodeRole; readonly isReady: boolean } | undefined;
   /** True if a renewal is due regardless of the certificate's age. */
   #isForced = false;
-  #backoffMs: Millis | undefined;
+  #failures = 0;
   #renewAt: Millis;
 
   constructor(facts: CertificateFacts, options: { readonly prng: Prng }) {
@@ -68,7 +70,7 @@ export class RenewalSchedule {
   /** Schedules a renewal as soon as possible. */
   force(now: Millis): void {
     this.#isForced = true;
-    this.#backoffMs = undefined;
+    this.#failures = 0;
     this.#plan(now + coalesceMs);
   }
 
@@ -82,7 +84,7 @@ export class RenewalSchedule {
       this.#renewAt = Math.max(this.#renewAt, now + renewalPauseMsMin);
     } else if (hasNewRole) {
       // The expected role changed again while the request was in flight.
-      this.#backoffMs = undefined;
+      this.#failures = 0;
       this.#renewAt = now + coalesceMs;
     } else {
       this.#backOff(now);
@@ -109,15 +111,13 @@ export class RenewalSchedule {
   /** Returns to age-based renewal, unless a forced renewal or a role change is pending. */
   #settle(): void {
     if (this.#isForced || this.#lacksRole) return;
-    this.#backoffMs = undefined;
+    this.#failures = 0;
     this.#renewAt = renewalTime(this.#facts, this.#prng);
   }
 
   #backOff(now: Millis): void {
-    const next =
-      (this.#backoffMs ?? renewalBackoffMsMin / renewalBackoffFactor) * renewalBackoffFactor;
-    this.#backoffMs = Math.min(next, renewalBackoffMsMax);
-    this.#renewAt = now + this.#backoffMs;
+    this.#renewAt = now + backOffDelayMs(retryDelays, this.#failures);
+    this.#failures += 1;
   }
 
   /** Moves the renewal earlier, but never later. */

@@ -1,4 +1,5 @@
 // Records the progress of an order. Each step is committed before the leader contacts the CA again.
+import { backOffDelayMs } from "@swarmkit/spec";
 import {
   acmeKey,
   acmeRecords,
@@ -21,10 +22,9 @@ import { explainFailure, type OrderFailure } from "./explain-failure.ts";
 
 const minuteMs = 60_000;
 /** Doubling from here makes four attempts in the first hour. Let's Encrypt allows five failures per host and hour. */
-const backOffMsMin: Millis = 5 * minuteMs;
-const backOffMsMax: Millis = 6 * 60 * minuteMs;
+const attemptDelays = { firstMs: 5 * minuteMs, maxMs: 6 * 60 * minuteMs };
 /** Let's Encrypt issues one duplicate certificate every 34 hours. */
-const holdMsMax: Millis = 48 * 60 * minuteMs;
+const holdDelays = { firstMs: attemptDelays.firstMs, maxMs: 48 * 60 * minuteMs, factor: 4 };
 const retryAfterMsMax: Millis = 7 * 24 * 60 * minuteMs;
 /** How long all orders wait when the CA is unreachable or limits the rate. */
 const pauseMs: Millis = minuteMs;
@@ -51,11 +51,10 @@ export function beginAttempt(
       ? { orderUrl: "", keyPem: newKeyPem }
       : { orderUrl: record.orderUrl, keyPem: storedKey };
   if (storedKey === undefined) putInternalSecret(tx, secret, newKeyPem);
-  const backOffMs = Math.min(backOffMsMin * 2 ** record.attempts, backOffMsMax);
   changeOrder(tx, host, {
     acmeRevision: revision,
     attempts: record.attempts + 1,
-    nextAttemptAt: now + backOffMs,
+    nextAttemptAt: now + backOffDelayMs(attemptDelays, record.attempts),
     isOrdering: true,
     orderUrl: attempt.orderUrl,
   });
@@ -79,7 +78,7 @@ export function recordSuccess(
   const last = findOrder(tx, host);
   const earlyRenewals = isRecalled(last) ? last.earlyRenewals + 1 : 0;
   // A backdated certificate is due at once, and so is one that the CA recalls. Neither must become a loop.
-  const holdMs = Math.min(backOffMsMin * 4 ** earlyRenewals, holdMsMax);
+  const holdMs = backOffDelayMs(holdDelays, earlyRenewals);
   const nextAttemptAt = now + Math.min(holdMs, Math.round((certificate.notAfter - now) / 2));
   const { acmeRevision } = last;
   putCertificate(

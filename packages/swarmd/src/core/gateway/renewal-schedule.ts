@@ -1,5 +1,6 @@
 // Decides when the leader checks each certificate's renewal information (RFC 9773, section 4.3). The schedule is not
 // stored, because that would cost a Raft write per check. A new leader checks every certificate once.
+import { backOffDelayMs } from "@swarmkit/spec";
 import type { CertificateRecord } from "@swarmkit/spec/gateway";
 import type { Millis } from "../lib/time.ts";
 import type { RenewalInfo } from "./renewal-window.ts";
@@ -83,7 +84,7 @@ function findDelays(
     case "refused":
       return { delayMs: intervalMsDefault, pauseMs: gapMs };
     case "outage": {
-      const delayMs = Math.min(intervalMsMin * 2 ** outages, intervalMsDefault);
+      const delayMs = backOffDelayMs({ firstMs: intervalMsMin, maxMs: intervalMsDefault }, outages);
       return { delayMs, pauseMs: limit(result.retryAfterMs ?? 0) };
     }
     case "unsupported":

@@ -1,6 +1,6 @@
 // Restart back-off: the first restart is immediate, and each further consecutive crash doubles the delay.
 import type { Service, Task } from "@swarmkit/proto/types";
-import { restartDelay } from "@swarmkit/spec";
+import { backOffDelayMs, restartDelay } from "@swarmkit/spec";
 import { readPolicy } from "@swarmkit/spec/policies";
 import {
   type BackOff,
@@ -43,9 +43,9 @@ export function planBackOff(
   const earlier = isReset ? 0 : last.crashes;
   if (!isCrash) return { crashes: earlier, delayMs: 0 };
   if (earlier === 0) return { crashes: 1, delayMs: 0 };
-  const plainMs = Math.max(baseDelayMsMin, restartDelay(task)) * 2 ** (earlier - 1);
+  const firstMs = Math.max(baseDelayMsMin, restartDelay(task));
   // At the limit the jitter can only shorten the delay, so the limit is never exceeded.
-  const centerMs = Math.min(plainMs, delayMsMax / (1 + jitterShare));
+  const centerMs = backOffDelayMs({ firstMs, maxMs: delayMsMax / (1 + jitterShare) }, earlier - 1);
   return {
     crashes: earlier + 1,
     delayMs: Math.round(centerMs * (1 + jitterShare * toUnitRange(successor.id))),

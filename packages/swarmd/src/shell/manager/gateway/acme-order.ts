@@ -1,6 +1,8 @@
 // Takes one order from wherever it stands to a certificate (RFC 8555, sections 7.4 and 7.5). Every gateway node can
 // answer any HTTP-01 challenge of the account, so there is nothing to set up for one.
+
 import { createPrivateKey } from "node:crypto";
+import { backOffDelayMs } from "@swarmkit/spec";
 import type { Attempt } from "../../../core/gateway/order-steps.ts";
 import { mayRejectReplacement } from "../../../core/gateway/renewal-window.ts";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -20,8 +22,7 @@ import {
 } from "./acme-http.ts";
 import type { AcmeSession } from "./acme-session.ts";
 
-const pollMsMin: Millis = 250;
-const pollMsMax: Millis = 10_000;
+const pollDelays = { firstMs: 250, maxMs: 10_000 };
 /** After this long, the attempt fails and the next one continues the order. */
 const waitMsMax: Millis = 120_000;
 
@@ -117,15 +118,12 @@ async function poll<T extends { readonly status: string }>(
   status: string,
 ): Promise<T> {
   const deadline = clock.now() + waitMsMax;
-  for (let delayMs = pollMsMin; clock.now() < deadline; delayMs *= 2) {
+  for (let count = 0; clock.now() < deadline; count += 1) {
     const response: AcmeResponse = await session.post(url);
     const resource = readJson<T>(response);
     if (resource.status !== status) return resource;
-    await pause(
-      clock,
-      Math.min(Math.max(delayMs, retryAfterMsOf(response) ?? 0), pollMsMax),
-      signal,
-    );
+    const requestedMs = Math.min(retryAfterMsOf(response) ?? 0, pollDelays.maxMs);
+    await pause(clock, Math.max(backOffDelayMs(pollDelays, count), requestedMs), signal);
   }
   throw unreachable(`the order is still ${status} after ${waitMsMax / 1000} s`);
 }

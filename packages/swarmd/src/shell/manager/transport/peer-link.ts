@@ -2,10 +2,12 @@
 //
 // Messages are not queued for long, because Raft resends what it still needs once it learns of a loss. They are queued
 // while connecting and dropped while disconnected, and Raft is notified of any loss.
+
 import type { ClientHttp2Session } from "node:http2";
 import { status } from "@grpc/grpc-js";
 import { services } from "@swarmkit/proto";
 import type { Message, RaftId, SnapshotMessage } from "@swarmkit/raft";
+import { backOffDelayMs } from "@swarmkit/spec";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
@@ -25,8 +27,7 @@ export const queuedMessagesMax = 4096;
 const connectTimeoutMs: Millis = 3000;
 
 /** Reconnection backoff. It starts short, because a restarting manager is back within a second. */
-const backoffMsMin: Millis = 50;
-const backoffMsMax: Millis = 1000;
+const reconnectDelays = { firstMs: 50, maxMs: 1000 };
 
 /** Timeout for each snapshot chunk and for the final response, in milliseconds. */
 const snapshotTimeoutMs: Millis = 10_000;
@@ -103,7 +104,7 @@ export class PeerLink {
   readonly #queue: Message[] = [];
   #address: string;
   #state: State = { kind: "stopped" };
-  #backoffMs: Millis = 0;
+  #failures = 0;
   #attemptedAtMs: Millis = 0;
   #activeSinceMs: Millis | undefined;
   #isSendingSnapshot = false;
@@ -181,8 +182,8 @@ export class PeerLink {
   nudge(): void {
     if (this.#state.kind !== "waiting") return;
     this.#state.cancel();
-    this.#backoffMs = 0;
-    const delayMs = this.#attemptedAtMs + backoffMsMin - this.#options.clock.now();
+    this.#failures = 0;
+    const delayMs = this.#attemptedAtMs + reconnectDelays.firstMs - this.#options.clock.now();
     if (delayMs <= 0) this.#connect();
     else this.#wait(delayMs);
   }
@@ -198,7 +199,7 @@ export class PeerLink {
   reconnect(): void {
     if (this.#state.kind === "stopped") return;
     this.#leave().catch(() => undefined);
-    this.#backoffMs = 0;
+    this.#failures = 0;
     this.#connect();
   }
 
@@ -288,7 +289,7 @@ export class PeerLink {
   }
 
   #noteSuccess(): void {
-    this.#backoffMs = 0;
+    this.#failures = 0;
     if (this.#activeSinceMs !== undefined) return;
     this.#setActive(this.#options.clock.now());
     if (this.#isOutageKnown) this.#tell("reconnected to a manager");
@@ -314,8 +315,8 @@ export class PeerLink {
     this.#setActive(undefined);
     this.#queue.length = 0;
     this.#tellOutage(reason);
-    this.#wait(this.#backoffMs === 0 ? backoffMsMin : this.#backoffMs);
-    this.#backoffMs = Math.min(Math.max(backoffMsMin, this.#backoffMs) * 2, backoffMsMax);
+    this.#wait(backOffDelayMs(reconnectDelays, this.#failures));
+    this.#failures += 1;
     this.#options.unreachable(hasEnded);
     this.#options.lost();
   }

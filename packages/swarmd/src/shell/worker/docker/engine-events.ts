@@ -1,7 +1,9 @@
 // One event stream for all containers. Events only trigger an inspection and are never the source of truth. All
 // watchers are notified after each reconnect, since events may have been missed. They are also notified periodically,
 // because a busy engine silently drops events.
+
 import { createInterface } from "node:readline";
+import { backOffDelayMs } from "@swarmkit/spec";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
@@ -14,8 +16,7 @@ const lookAgainDelayMs = 2000;
 /** Interval between inspections of containers without events, in milliseconds. */
 export const unaskedLookMs = 300_000;
 
-const reconnectDelayMsMin = 100;
-const reconnectDelayMsMax = 5000;
+const reconnectDelays = { firstMs: 100, maxMs: 5000 };
 
 /** Selects the events to follow, and maps each to the key by which its container is watched. */
 export interface EventSubject {
@@ -60,7 +61,7 @@ export class EngineEvents {
   #startListener: (() => void) | undefined;
   #anyListener: ((key: string | undefined) => void) | undefined;
   #cancelLook: CancelTimer | undefined;
-  #delayMs = reconnectDelayMsMin;
+  #failures = 0;
   /** True once the outage has been logged. */
   #isAway = false;
 
@@ -136,8 +137,8 @@ export class EngineEvents {
         this.#tellOnce("cannot read the Docker Engine's event stream", { error: String(error) });
       }
       engine.connectionLost();
-      await pause(clock, this.#delayMs, signal);
-      this.#delayMs = Math.min(2 * this.#delayMs, reconnectDelayMsMax);
+      await pause(clock, backOffDelayMs(reconnectDelays, this.#failures), signal);
+      this.#failures += 1;
     }
   }
 
@@ -151,7 +152,7 @@ export class EngineEvents {
 
   async #read(stream: NodeJS.ReadableStream): Promise<void> {
     this.#isAway = false;
-    this.#delayMs = reconnectDelayMsMin;
+    this.#failures = 0;
     this.#hintAll();
     // A chunk can hold part of a line or several lines.
     for await (const line of createInterface({ input: stream })) {

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Readable } from "node:stream";
 import type { ContainerStatus, PortStatus, Task } from "@swarmkit/proto/types";
+import { backOffDelayMs } from "@swarmkit/spec";
 import type { Millis } from "../../../core/lib/time.ts";
 import { stopGraceMs } from "../../../core/model/stop-grace.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
@@ -263,9 +264,9 @@ export class ProcessController implements Controller {
 
   /** Kills the task's remaining processes and waits for the last of its output. */
   async #clear(signal: AbortSignal): Promise<void> {
-    for (let pauseMs = 10; !this.#processes.end(); pauseMs = Math.min(2 * pauseMs, 1000)) {
+    for (let count = 0; !this.#processes.end(); count += 1) {
       signal.throwIfAborted();
-      await pause(this.#clock, pauseMs, signal);
+      await pause(this.#clock, backOffDelayMs({ firstMs: 10, maxMs: 1000 }, count), signal);
     }
     removeFiles(this.#task);
   }
