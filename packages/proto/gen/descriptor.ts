@@ -1394,6 +1394,16 @@ export const messages: Readonly<Record<string, string>> = {
   PluginDescription: `docker.swarmkit.v1.PluginDescription
 1 type string
 2 name string`,
+  PluginPrivilege: `plugin.Privilege
+1 name string
+2 description string
+3 value string repeated`,
+  PluginSpec: `plugin.Spec
+1 name string
+2 remote string
+3 privileges PluginPrivilege repeated
+4 disabled bool
+5 env string repeated`,
   PortConfig: `docker.swarmkit.v1.PortConfig
 1 name string
 2 protocol PortConfigProtocol

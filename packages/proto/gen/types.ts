@@ -2710,6 +2710,22 @@ export interface PluginDescription extends Message {
   readonly name: string;
 }
 
+/** A permission that the user has granted to the plugin. */
+export interface PluginPrivilege extends Message {
+  readonly name: string;
+  readonly description: string;
+  readonly value: readonly string[];
+}
+
+/** The plugin to install on each node. */
+export interface PluginSpec extends Message {
+  readonly name: string;
+  readonly remote: string;
+  readonly privileges: readonly PluginPrivilege[];
+  readonly disabled: boolean;
+  readonly env: readonly string[];
+}
+
 /** A published port of a service. */
 export interface PortConfig extends Message {
   readonly name: string;
@@ -4456,6 +4472,8 @@ export interface MessageTypes {
   readonly PlannedTask: PlannedTask;
   readonly Platform: Platform;
   readonly PluginDescription: PluginDescription;
+  readonly PluginPrivilege: PluginPrivilege;
+  readonly PluginSpec: PluginSpec;
   readonly PortConfig: PortConfig;
   readonly PortStatus: PortStatus;
   readonly Privileges: Privileges;
