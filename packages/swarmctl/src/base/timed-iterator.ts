@@ -12,17 +12,17 @@ export class TimedIterator<T> {
     this.#pause = pause;
   }
 
-  /** Returns the next value, or undefined on a timeout. Infinity disables the timeout. */
-  async next(delayMs: number): Promise<IteratorResult<T, void> | undefined> {
+  /** Returns the next value, or undefined on a timeout. Without `delayMs`, it sets no timer. */
+  async next(delayMs?: number): Promise<IteratorResult<T, void> | undefined> {
     this.#pending ??= this.#iterator.next();
     const over = new AbortController();
-    const expiry = this.#pause(delayMs, over.signal).then(() => undefined);
+    const timers = delayMs === undefined ? [] : [this.#pause(delayMs, over.signal)];
     try {
-      const result = await Promise.race([this.#pending, expiry]);
+      const result = (await Promise.race([this.#pending, ...timers])) ?? undefined;
       if (result !== undefined) this.#pending = undefined;
       return result;
     } finally {
-      over.abort();
+      if (timers.length > 0) over.abort();
     }
   }
 

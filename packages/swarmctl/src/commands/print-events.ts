@@ -108,7 +108,7 @@ export async function printWatch(
   const { entries, isSelected } = await toWatch(context, selection);
   const nodeNames = isJson ? new Map() : await loadNodeNames(context);
   const resumeFrom = afterVersion === undefined ? undefined : { index: afterVersion };
-  for await (const { events, version } of followEvents(context, { entries, resumeFrom })) {
+  await followEvents(context, { entries, resumeFrom }, async ({ events, version }) => {
     for (const event of events.filter(isSelected)) {
       const resource = event.object?.resource;
       if (resource?.kind === autoscaleRecords.kind) {
@@ -119,7 +119,7 @@ export async function printWatch(
         );
       }
     }
-  }
+  });
 }
 
 function printRecorded(

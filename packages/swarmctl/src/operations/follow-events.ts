@@ -2,38 +2,41 @@ import type { DeepPartial, WatchMessage, WatchRequest } from "@swarmkit/proto/ty
 import { RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "../framework/context.ts";
 import { RetryBudget } from "./retry-budget.ts";
+import { WatchClosed, watchSwarm } from "./watch-swarm.ts";
 
 /** Resumes after the last version when the watch is interrupted. Warns if it cannot resume without a gap. */
-export async function* followEvents(
+export async function followEvents(
   context: CommandContext,
-  request: DeepPartial<WatchRequest>,
-): AsyncGenerator<WatchMessage, void, undefined> {
-  let { resumeFrom } = request;
-  let hasGap = false;
-  let retries: RetryBudget | undefined;
-  for (;;) {
-    try {
-      for await (const message of context.client.watch({ ...request, resumeFrom })) {
-        if (hasGap)
-          context.tell(
-            "Some events may be missing: the manager cannot resume from the last event\n",
-          );
-        hasGap = false;
-        retries ??= new RetryBudget(context);
-        retries.succeeded();
-        resumeFrom = message.version ?? resumeFrom;
-        yield message;
-      }
-      return;
-    } catch (error) {
-      // Do not retry if the very first connection fails.
-      if (retries === undefined) throw error;
-      if (isCompacted(error)) resumeFrom = undefined;
-      else await retries.backOff(error);
+  { entries, resumeFrom: version }: DeepPartial<WatchRequest>,
+  receive: (message: WatchMessage) => Promise<void>,
+): Promise<void> {
+  const budget = new RetryBudget(context);
+  // A failure of the very first connection, or of `receive`, is not retried.
+  let mayRetry = false;
+  const backOff = async (error: unknown): Promise<void> => {
+    if (!mayRetry || error instanceof WatchClosed) throw error;
+    if (isCompacted(error)) version = undefined;
+    else await budget.backOff(error);
+  };
+  await watchSwarm(context, {
+    entries,
+    resumeFrom: () => version,
+    retries: { succeeded: () => budget.succeeded(), backOff },
+    list: async (first) => first,
+    async follow(next, _deadlineMs, first) {
       // Go SwarmKit managers do not always send a version.
-      hasGap = resumeFrom === undefined;
-    }
-  }
+      if (first !== undefined && mayRetry && version === undefined)
+        context.tell("Some events may be missing: the manager cannot resume from the last event\n");
+      for (let message = first; message !== undefined; message = await next()) {
+        version = message.version ?? version;
+        mayRetry = false;
+        await receive(message);
+        mayRetry = true;
+      }
+    },
+  }).catch((error: unknown) => {
+    if (!(error instanceof WatchClosed)) throw error;
+  });
 }
 
 /** Whether the log was compacted past the version. Go SwarmKit managers signal this only in the message text. */

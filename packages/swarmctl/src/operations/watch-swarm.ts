@@ -1,4 +1,4 @@
-// Waits for a state of the swarm: starts a watch, lists the objects, follows the events, and starts over if the stream is interrupted.
+// Follows the swarm: starts a watch, lists the objects, follows the events, and starts over if the stream is interrupted.
 
 import type { DeepPartial } from "@swarmkit/proto";
 import type { WatchMessage, WatchRequest } from "@swarmkit/proto/types";
@@ -11,42 +11,52 @@ import { RetryBudget } from "./retry-budget.ts";
 export const watchActions = { create: 1, update: 2, remove: 4, all: 7 } as const;
 
 /** Returns the next message, or undefined if none has arrived by `untilMs`. */
-export type NextMessage = (untilMs: number) => Promise<WatchMessage | undefined>;
+export type NextMessage = (untilMs?: number) => Promise<WatchMessage | undefined>;
 
-interface Watch<Listed, Result> {
-  readonly entries: readonly DeepPartial<WatchRequest["entries"][number]>[];
+/** Thrown by `NextMessage` if the manager has closed the stream without an error. */
+export class WatchClosed extends RpcError {}
+
+interface Watch<Listed, Result> extends DeepPartial<Pick<WatchRequest, "entries">> {
+  /** Returns the version after which the next stream starts. */
+  readonly resumeFrom?: () => DeepPartial<WatchRequest>["resumeFrom"];
   /** Prints a line about a lost connection. Defaults to stderr. */
   readonly say?: (line: string) => void;
-  /** Runs once the watch is established, so that no later change is missed. */
-  readonly list: () => Promise<Listed>;
+  /** Replaces the default policy, which retries until --timeout expires. */
+  readonly retries?: Pick<RetryBudget, "succeeded" | "backOff">;
+  /** Runs once the watch is established, so that no later change is missed. `first` is the message that says so. */
+  readonly list: (first: WatchMessage | undefined) => Promise<Listed>;
   /** `deadlineMs` is when --timeout expires. */
   readonly follow: (next: NextMessage, deadlineMs: number, listed: Listed) => Promise<Result>;
 }
 
 export async function watchSwarm<Listed, Result>(
   context: CommandContext,
-  { entries, say, list, follow }: Watch<Listed, Result>,
+  { entries, resumeFrom, say, list, follow, ...watch }: Watch<Listed, Result>,
 ): Promise<Result> {
-  const { client, now, pause, timeoutMs = Infinity } = context;
+  const { client, now, pause, signal, timeoutMs = Infinity } = context;
   const deadlineMs = now() + timeoutMs;
-  const retries = new RetryBudget(context, { deadlineMs, ...(say && { say }) });
+  const retries = watch.retries ?? new RetryBudget(context, { deadlineMs, ...(say && { say }) });
   for (;;) {
-    const messages = new TimedIterator(client.watch({ entries }), pause);
+    const over = new AbortController();
+    const request = { entries, resumeFrom: resumeFrom?.() };
+    const stream = client.watch(request, AbortSignal.any([signal, over.signal]));
+    const messages = new TimedIterator(stream, pause);
     const next: NextMessage = async (untilMs) => {
-      const result = await messages.next(untilMs - now());
-      if (result?.done === true) throw new RpcError("UNAVAILABLE", "the watch stream closed");
+      const result = await messages.next(untilMs === undefined ? undefined : untilMs - now());
+      if (result?.done === true) throw new WatchClosed("UNAVAILABLE", "the watch stream closed");
       return result?.value;
     };
     try {
-      // The first message confirms that the watch is established.
-      await messages.next(Infinity);
-      const listed = await list();
-      retries.succeeded();
-      return await follow(next, deadlineMs, listed);
+      try {
+        const listed = await list((await messages.next())?.value ?? undefined);
+        retries.succeeded();
+        return await follow(next, deadlineMs, listed);
+      } finally {
+        messages.close();
+        over.abort();
+      }
     } catch (error) {
       await retries.backOff(error);
-    } finally {
-      messages.close();
     }
   }
 }

@@ -1,72 +1,49 @@
 import { listRecords } from "@swarmkit/proto/records";
 import { autoscaleRecords } from "@swarmkit/spec/autoscale";
-import { RpcError } from "../client/rpc-error.ts";
+import { hasStatus } from "../client/rpc-error.ts";
 import { describeTrouble, isPassing } from "../client/trouble.ts";
 import type { CommandContext } from "../framework/context.ts";
-import { watchActions } from "../operations/watch-swarm.ts";
+import { type NextMessage, watchActions, watchSwarm } from "../operations/watch-swarm.ts";
 import type { ListedSwarm, ViewStore } from "../view/store.ts";
 import { withCancel } from "./scope.ts";
 
+const kinds = ["node", "service", "task", autoscaleRecords.kind];
 const retryDelayMs = 1000;
 const managersDelayMs = 1000;
 
 /** Resolves after the first load, or rejects if that fails. The feed continues until the context's signal is aborted. */
 export async function startFeed(context: CommandContext, store: ViewStore): Promise<void> {
-  const loaded = Promise.withResolvers<void>();
-  const first = follow(context, store, loaded.resolve);
-  await Promise.race([loaded.promise, first.then((error) => Promise.reject(error))]);
-  void first.then((error) => reconnect(context, store, error));
-}
-
-async function reconnect(
-  context: CommandContext,
-  store: ViewStore,
-  firstError: unknown,
-): Promise<void> {
   const { pause, signal } = context;
-  for (let error = firstError; !signal.aborted; error = await follow(context, store)) {
-    const isTransient =
-      isPassing(error) || (error instanceof RpcError && error.status === "DEADLINE_EXCEEDED");
-    store.setConnection({
-      state: isTransient ? "reconnecting" : "failed",
-      message: describeTrouble(error),
-    });
-    if (!isTransient) return;
-    await pause(retryDelayMs, signal);
-    if (signal.aborted) return;
-  }
+  const loaded = Promise.withResolvers<void>();
+  let isLoaded = false;
+  const succeeded = (): void => {
+    isLoaded = true;
+    loaded.resolve();
+  };
+  // Unlike a command, a user interface retries for as long as it is open.
+  const backOff = async (error: unknown): Promise<void> => {
+    if (!isLoaded || signal.aborted) throw error;
+    const isTransient = isPassing(error) || hasStatus(error, "DEADLINE_EXCEEDED");
+    const message = describeTrouble(error);
+    store.setConnection({ state: isTransient ? "reconnecting" : "failed", message });
+    if (isTransient) await pause(retryDelayMs, signal);
+    if (!isTransient || signal.aborted) throw error;
+  };
+  watchSwarm(context, {
+    entries: kinds.map((kind) => ({ kind, action: watchActions.all })),
+    retries: { succeeded, backOff },
+    list: async () => store.reset(await listSwarm(context)),
+    async follow(next) {
+      const over = new AbortController();
+      const managers = pollManagers(withCancel(context, over.signal), store);
+      await Promise.race([applyEvents(next, store), managers]).finally(() => over.abort());
+    },
+  }).catch(loaded.reject);
+  await loaded.promise;
 }
 
-/** Follows one watch stream, and returns the error that stopped it. */
-async function follow(
-  parent: CommandContext,
-  store: ViewStore,
-  onLoad?: () => void,
-): Promise<unknown> {
-  const over = new AbortController();
-  const context = withCancel(parent, over.signal);
-  const stopped = Promise.withResolvers<unknown>();
-  const entries = ["node", "service", "task", autoscaleRecords.kind].map((kind) => ({
-    kind,
-    action: watchActions.all,
-  }));
-  const watch = async (): Promise<never> => {
-    let isLoaded = false;
-    for await (const message of context.client.watch({ entries })) {
-      if (context.signal.aborted) break;
-      // The first message confirms that the watch is established, so no change after the list is missed.
-      if (!isLoaded) {
-        store.reset(await listSwarm(context));
-        isLoaded = true;
-        onLoad?.();
-        pollManagers(context, store).catch(stopped.resolve);
-      }
-      store.apply(message);
-    }
-    throw new RpcError("UNAVAILABLE", "the watch stream closed");
-  };
-  watch().catch(stopped.resolve);
-  return await stopped.promise.finally(() => over.abort());
+async function applyEvents(next: NextMessage, store: ViewStore): Promise<void> {
+  for (let message = await next(); message; message = await next()) store.apply(message);
 }
 
 async function listSwarm({ client }: CommandContext): Promise<ListedSwarm> {

@@ -53,6 +53,21 @@ test("a permanent failure keeps the last rows and says why", async () => {
   expect([mirror.connection.message, mirror.tasks.rows.size]).toEqual(["not a manager", 1]);
 });
 
+test("an interrupted watch is opened again, and the swarm is listed again", async () => {
+  let watches = 0;
+  const { mirror, until } = await open({
+    async *watch() {
+      watches += 1;
+      yield {};
+      if (watches > 1) await new Promise(() => undefined);
+    },
+    ListTasks: () => ({ tasks: [aTask("web", watches)] }),
+  });
+  await until(({ connection }) => connection.state === "reconnecting");
+  await until(({ tasks }) => tasks.rows.get("taskweb2"));
+  expect([mirror.connection.state, mirror.tasks.rows.size]).toEqual(["live", 1]);
+});
+
 test("an unreachable manager is noticed without an event", async () => {
   const { until } = await open({
     ListNodes: ({ filters }) => ({
