@@ -4,10 +4,13 @@ import type { Task } from "../../packages/proto/src/index.ts";
 import { type UsageCounters, usagePathPrefix } from "../../packages/swarmd/src/core/model/usage.ts";
 import { systemClock } from "../../packages/swarmd/src/shell/base/clock.ts";
 import { silentLogger } from "../../packages/swarmd/src/shell/base/log.ts";
-import type { ExchangeTargets } from "../../packages/swarmd/src/shell/worker/agent/engine-exchanges.ts";
+import {
+  type ExchangeTarget,
+  readOnlyTarget,
+} from "../../packages/swarmd/src/shell/worker/agent/exchange-target.ts";
 import { UsageSampler } from "../../packages/swarmd/src/shell/worker/usage/usage-sampler.ts";
 
-export function simulateUsage(tasks: () => readonly Task[]): ExchangeTargets {
+export function simulateUsage(tasks: () => readonly Task[]): readonly ExchangeTarget[] {
   const sampler = new UsageSampler({
     executor: {
       readUsage: async (running) => ({ counters: new Map(running.map(({ id }) => [id, read()])) }),
@@ -18,7 +21,7 @@ export function simulateUsage(tasks: () => readonly Task[]): ExchangeTargets {
     log: silentLogger,
   });
   sampler.start();
-  return new Map([[usagePathPrefix, (query) => sampler.serve(query)]]);
+  return [readOnlyTarget(usagePathPrefix, (query) => sampler.serve(query))];
 }
 
 function read(): UsageCounters {

@@ -9,6 +9,7 @@ import type { SwarmGossip } from "../gossip/swarm-gossip.ts";
 import { fetchBlob } from "../grpc/client/fetch-blob.ts";
 import { NodePlugins } from "../plugins/csi/node-plugins.ts";
 import { Agent } from "../worker/agent/agent.ts";
+import { readOnlyTarget } from "../worker/agent/exchange-target.ts";
 import { Journal } from "../worker/agent/journal.ts";
 import { PressureGauge } from "../worker/agent/pressure-gauge.ts";
 import type { UsageSampler } from "../worker/usage/usage-sampler.ts";
@@ -64,7 +65,7 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
       const { identity } = security;
       return condition.hear(describeNode(executor, { identity, flags, storage, gauge }));
     },
-    exchangeTargets: new Map([[usagePathPrefix, (query) => options.usage.serve(query)]]),
+    exchangeTargets: [readOnlyTarget(usagePathPrefix, (query) => options.usage.serve(query))],
     callForVolume: (request) => storage.perform(request),
     log,
     observer: {

@@ -14,8 +14,9 @@ import type { NodeVolumeRequest } from "../../plugins/csi/node-plugins.ts";
 import type { Executor } from "../executor/port.ts";
 import { createNodeVolumes, type NodeVolumes } from "../volumes/node-volumes.ts";
 import { ControllerRunner } from "./controller-runner.ts";
-import type { ConnectDispatcher } from "./dispatcher-connection.ts";
-import { EngineExchanges, type ExchangeTargets } from "./engine-exchanges.ts";
+import type { ConnectDispatcher, DispatcherConnection } from "./dispatcher-connection.ts";
+import { EngineExchanges } from "./engine-exchanges.ts";
+import type { ExchangeTarget } from "./exchange-target.ts";
 import type { AgentJournal } from "./journal.ts";
 import { LeftoverSweeper } from "./leftover-sweeper.ts";
 import { LogSender } from "./log-sender.ts";
@@ -41,9 +42,20 @@ export interface AgentOptions {
    * Mounts or unmounts a cluster volume through a storage plugin. Never rejects. If omitted, no volumes are mounted.
    */
   readonly callForVolume?: (request: NodeVolumeRequest) => Promise<ResourceOutcome>;
-  readonly exchangeTargets?: ExchangeTargets;
+  readonly exchangeTargets?: readonly ExchangeTarget[];
   readonly log: Logger;
   readonly observer?: AgentObserver;
+}
+
+/** A part of the node that works through the manager of the current session. */
+interface SessionService {
+  /** A node has one stream of each kind, so this is called only if no other machine has the same node ID. */
+  began?(connection: DispatcherConnection): void;
+  /** Called instead of `began` if another machine has. */
+  spare?(): void;
+  /** Called for each session message, when the executor knows its node ID. */
+  observe?(connection: DispatcherConnection, message: SessionMessage): void;
+  lost(): void;
 }
 
 const noPlugins: ResourceOutcome = { ok: false, message: "this node has no storage plugins" };
@@ -57,6 +69,7 @@ export class Agent {
   readonly #exchanges: EngineExchanges;
   readonly #sweeper: LeftoverSweeper;
   readonly #local: NodeVolumes | undefined;
+  readonly #services: readonly SessionService[];
   readonly #timer: DeadlineTimer;
   readonly #stopping = new AbortController();
   readonly #left = Promise.withResolvers<void>();
@@ -87,12 +100,12 @@ export class Agent {
     });
     this.#logs = new LogSender({ executor, clock, log, tasks: () => core.tasks() });
     this.#exchanges = new EngineExchanges({
-      targets: options.exchangeTargets,
+      targets: [...(options.exchangeTargets ?? []), ...(this.#local ? [this.#local.target] : [])],
       socketPath: executor.engineSocket,
-      volumes: this.#local?.volumes,
       clock,
       log,
     });
+    this.#services = this.#listServices();
     this.#timer = new DeadlineTimer(clock, {
       nextDeadline: () => core.nextDeadline(),
       tick: () => this.#step({ type: "tick" }),
@@ -144,6 +157,25 @@ export class Agent {
     const [engine, signal] = [executor.volumeEngine, this.#stopping.signal];
     const [tasks, hostname] = [() => this.tasks(), () => this.#hostname];
     return engine && createNodeVolumes({ engine, tasks, hostname, clock, log, signal });
+  }
+
+  #listServices(): readonly SessionService[] {
+    const [logs, exchanges, sweeper] = [this.#logs, this.#exchanges, this.#sweeper];
+    const [reporter, { executor }] = [this.#local?.reporter, this.#options];
+    return [
+      { began: (manager) => logs.sessionBegan(manager.logs), lost: () => logs.sessionLost() },
+      {
+        began: (manager) => exchanges.sessionBegan(manager.exchanges),
+        lost: () => exchanges.sessionLost(),
+      },
+      { observe: (manager) => sweeper.follow(manager), lost: () => sweeper.sessionLost() },
+      { spare: () => reporter?.disconnected(), lost: () => reporter?.disconnected() },
+      {
+        observe: (manager, { networkBootstrapKeys }) =>
+          executor.networks?.follow(manager, networkBootstrapKeys),
+        lost: () => executor.networks?.sourceLost(),
+      },
+    ];
   }
 
   #step(input: AgentInput): void {
@@ -199,18 +231,13 @@ export class Agent {
         observer?.registered?.(effect.sessionId);
         break;
       case "observe":
-        // The executor now knows its node ID, so it can identify the tasks of other nodes.
-        this.#sweeper.follow(this.#connections.connection);
-        this.#follow(effect.message);
+        for (const service of this.#services)
+          service.observe?.(this.#connections.connection, effect.message);
         observer?.sessionMessage?.(effect.message);
         break;
       case "close":
         this.#connections.close(effect);
-        this.#logs.sessionLost();
-        this.#exchanges.sessionLost();
-        this.#sweeper.sessionLost();
-        this.#local?.reporter.disconnected();
-        this.#options.executor.networks?.sourceLost();
+        for (const service of this.#services) service.lost();
         break;
       case "session-failed":
         this.#logFailure(effect.message);
@@ -228,20 +255,16 @@ export class Agent {
     const { log } = this.#options;
     this.#lastFailure = "";
     log.info("registered with a manager", { sessionId });
-    if (isSpareSessionId(sessionId)) {
+    const isSpare = isSpareSessionId(sessionId);
+    if (isSpare) {
       const what = "another machine has the same node ID and runs this node's tasks";
       const remedy = "if this state directory is a copy, empty it and join the swarm again";
       log.warn(`${what}: ${remedy}`);
-      this.#local?.reporter.disconnected();
-      return;
     }
-    // A node has one log stream and one engine proxy stream. With a duplicate node ID, the other machine keeps them.
-    this.#logs.sessionBegan(this.#connections.connection.logs);
-    this.#exchanges.sessionBegan(this.#connections.connection.exchanges);
-  }
-
-  #follow({ networkBootstrapKeys }: SessionMessage): void {
-    this.#options.executor.networks?.follow(this.#connections.connection, networkBootstrapKeys);
+    for (const service of this.#services) {
+      if (isSpare) service.spare?.();
+      else service.began?.(this.#connections.connection);
+    }
   }
 
   /** If the drain cannot be confirmed, the core proceeds after a timeout. */

@@ -1,7 +1,6 @@
-// Proxies allowed requests from the managers to this host's Docker Engine, or serves them from its local volumes or
-// another target. Failures here never close the dispatcher session.
+// Proxies allowed requests from the managers to this host's Docker Engine, or serves them from another target, such
+// as its local volumes. Failures here never close the dispatcher session.
 
-import { Readable } from "node:stream";
 import type { EngineRefusal, EngineRequest, EngineRequestHead } from "@swarmkit/proto/types";
 import { exchangesPerNodeMax, pieceBytesMax } from "../../../core/model/engine-limits.ts";
 import { readEngineRequest } from "../../../core/model/engine-request.ts";
@@ -11,19 +10,14 @@ import { followStream } from "../../base/follow-stream.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { splitBytes } from "../../base/split-bytes.ts";
-import type { LocalVolumes } from "../volumes/local-volumes.ts";
-import { VolumeConnection } from "../volumes/volume-connection.ts";
 import { EngineConnection } from "./engine-connection.ts";
 import type { ExchangeConnection, ExchangeLine } from "./exchange-connection.ts";
-
-/** Read-only endpoints that swarmd serves to the leader, by path prefix. Each maps the rest of the path to a body. */
-export type ExchangeTargets = ReadonlyMap<string, (rest: string) => Uint8Array>;
+import type { ExchangeTarget, TargetConnection } from "./exchange-target.ts";
 
 export interface EngineExchangesOptions {
-  readonly targets?: ExchangeTargets | undefined;
+  readonly targets?: readonly ExchangeTarget[];
   /** The engine's Unix socket. Undefined if the node has no engine. */
   readonly socketPath: string | undefined;
-  readonly volumes?: LocalVolumes | undefined;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -33,7 +27,7 @@ export class EngineExchanges {
   /** The abort controllers of the requests in progress. */
   readonly #exchanges = new Map<string, AbortController>();
   #abort = new AbortController();
-  #cleanUp: Promise<void> | undefined;
+  #prepared: Promise<unknown> | undefined;
 
   constructor(options: EngineExchangesOptions) {
     this.#options = options;
@@ -42,8 +36,8 @@ export class EngineExchanges {
   /** Starts listening for requests on a new session. */
   sessionBegan(connection: ExchangeConnection): void {
     this.#abort = new AbortController();
-    const { socketPath, targets } = this.#options;
-    if (socketPath !== undefined || targets !== undefined)
+    const { socketPath, targets = [] } = this.#options;
+    if (socketPath !== undefined || targets.length > 0)
       void this.#listen(connection, this.#abort.signal);
   }
 
@@ -59,14 +53,9 @@ export class EngineExchanges {
   }
 
   async #listen(connection: ExchangeConnection, signal: AbortSignal): Promise<void> {
-    const { clock, log, volumes } = this.#options;
-    // No transfer outlives swarmd, so the partial copies from before its start are useless.
-    this.#cleanUp ??= volumes?.unstage(undefined).catch((error: unknown) => {
-      log.warn("cannot remove the partial copies of interrupted transfers", {
-        error: String(error),
-      });
-    });
-    await this.#cleanUp;
+    const { clock, log, targets = [] } = this.#options;
+    this.#prepared ??= Promise.all(targets.map((target) => target.prepare?.()));
+    await this.#prepared;
     await followStream({
       clock,
       signal,
@@ -83,7 +72,7 @@ export class EngineExchanges {
   }
 
   async #take(connection: ExchangeConnection, exchangeId: string): Promise<void> {
-    const { socketPath, targets, volumes, log } = this.#options;
+    const { log } = this.#options;
     const abort = new AbortController();
     const { signal } = abort;
     this.#exchanges.set(exchangeId, abort);
@@ -92,7 +81,7 @@ export class EngineExchanges {
       line = await connection.open(signal);
       await line.send({ exchangeId });
       const isBusy = this.#exchanges.size > exchangesPerNodeMax;
-      await answer(line, { socketPath, targets, volumes, signal, isBusy });
+      await answer(line, { ...this.#options, signal, isBusy });
     } catch (error) {
       // The client or the manager has disconnected.
       log.debug("a proxied Docker Engine request was interrupted", { error: String(error) });
@@ -103,12 +92,7 @@ export class EngineExchanges {
   }
 }
 
-type Connection = Pick<VolumeConnection, "response" | "write" | "end">;
-
-interface Place {
-  readonly socketPath: string | undefined;
-  readonly targets: ExchangeTargets | undefined;
-  readonly volumes: LocalVolumes | undefined;
+interface Place extends EngineExchangesOptions {
   readonly signal: AbortSignal;
   readonly isBusy: boolean;
 }
@@ -136,38 +120,30 @@ async function answer(line: ExchangeLine, place: Place): Promise<void> {
 
 function connect(
   head: EngineRequestHead,
-  { socketPath, targets, volumes, signal, isBusy }: Place,
-): Connection | EngineRefusal {
+  { socketPath, targets = [], signal, isBusy }: Place,
+): TargetConnection | EngineRefusal {
   if (isBusy)
     return {
       reason: "NODE_BUSY",
       message: "too many concurrent requests to this node's Docker Engine",
     };
-  for (const [prefix, serve] of targets ?? []) {
-    if (head.method === "GET" && head.path.startsWith(prefix))
-      return respondWith(serve(head.path.slice(prefix.length)));
+  for (const target of targets) {
+    const connection = target.connect(head, signal);
+    if (connection !== undefined) return connection;
   }
   if (socketPath === undefined)
     return { reason: "NOT_LET_THROUGH", message: "this node has no Docker Engine" };
   const action = readEngineRequest(head.method, head.path);
   if (!action.ok) return { reason: "NOT_LET_THROUGH", message: action.message };
-  const { path, target: name, volumeOperation } = action.value;
-  if (volumeOperation === undefined) return new EngineConnection(socketPath, head, path, signal);
-  if (volumes === undefined)
+  if (action.value.volumeOperation !== undefined)
     return { reason: "NOT_LET_THROUGH", message: "this node has no volumes" };
-  const query = new URLSearchParams(path.split("?")[1]);
-  return new VolumeConnection(volumeOperation, { volumes, name, query, signal });
-}
-
-function respondWith(body: Uint8Array): Connection {
-  const response = Promise.resolve({ status: 200, headers: {}, output: Readable.from([body]) });
-  return { response, write: async () => {}, end: async () => {} };
+  return new EngineConnection(socketPath, head, action.value.path, signal);
 }
 
 /** Forwards the client's data to the engine until the stream closes. */
 async function feed(
   requests: AsyncIterator<EngineRequest>,
-  engine: Connection | undefined,
+  engine: TargetConnection | undefined,
 ): Promise<void> {
   for (let next = await requests.next(); !next.done; next = await requests.next()) {
     const { data, end } = next.value;
@@ -178,7 +154,7 @@ async function feed(
 }
 
 /** Sends the engine's response, or an error if there is none. */
-async function passOn(engine: Connection, line: ExchangeLine): Promise<void> {
+async function passOn(engine: TargetConnection, line: ExchangeLine): Promise<void> {
   try {
     const { status, headers, output } = await engine.response;
     await line.send({ head: { status, headers } });

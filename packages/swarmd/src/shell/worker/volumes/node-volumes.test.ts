@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import { planCopyRecord } from "@swarmkit/spec/local-data";
+import { volumeRequestPrefix } from "@swarmkit/spec/stateful";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { toClaimsLabel } from "../../../core/model/volume-claims.ts";
 import { listCopies, putCopy } from "../../../core/records/volume-copies.ts";
@@ -15,7 +16,6 @@ import { ManualClock } from "../../../testing/manual-clock.ts";
 import { markerPath } from "./marker-file.ts";
 import { createNodeVolumes } from "./node-volumes.ts";
 import { sweepIntervalMs } from "./staging-sweeper.ts";
-import { VolumeConnection } from "./volume-connection.ts";
 
 const { signal } = new AbortController();
 const place = { name: "data", nodeId: "node-1", hostname: "one" };
@@ -84,13 +84,9 @@ async function run(task) {
 }
 
 async function request(operation, query) {
-  const options = {
-    volumes: node.volumes,
-    name: "data",
-    query: new URLSearchParams(query),
-    signal,
-  };
-  const { status, output } = await new VolumeConnection(operation, options).response;
+  const path = `${volumeRequestPrefix}data/${operation}?${new URLSearchParams(query)}`;
+  const head = { nodeId: "", method: "POST", path, headers: {} };
+  const { status, output } = await node.target.connect(head, signal).response;
   return { status, ...JSON.parse(await text(output)) };
 }
 

@@ -5,10 +5,12 @@ import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import type { VolumeGuard } from "../agent/controller-runner.ts";
+import type { ExchangeTarget } from "../agent/exchange-target.ts";
 import type { VolumeEngine } from "../executor/volume-engine.ts";
 import { CopyReporter } from "./copy-reporter.ts";
 import { LocalVolumes } from "./local-volumes.ts";
 import { sweepAfterMove, sweepAfterWithdrawal } from "./staging-sweeper.ts";
+import { volumeTarget } from "./volume-connection.ts";
 import { isTrackedVolume } from "./volume-markers.ts";
 
 /** A job's volumes move without a held task, so nothing tells this node that such a move has failed. */
@@ -24,7 +26,7 @@ export interface NodeVolumesOptions {
 }
 
 export interface NodeVolumes {
-  readonly volumes: LocalVolumes;
+  readonly target: ExchangeTarget;
   readonly reporter: CopyReporter;
   readonly guard: VolumeGuard;
   /** Called when a volume may have changed, or without a name when any may have. */
@@ -47,7 +49,7 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
   /** The held tasks for which the engine has created volumes, until they start. */
   const unstarted = new Set<string>();
   return {
-    volumes,
+    target: volumeTarget(volumes, log),
     reporter,
     guard: {
       prepare: async (task, callSignal, create, remove) => {

@@ -1,7 +1,11 @@
-// Serves one request for a local volume. To the agent it looks like a request to the engine.
+// Serves the managers' requests for local volumes. To the agent each looks like a request to the engine.
 import { PassThrough, Readable } from "node:stream";
+import { readEngineRequest } from "../../../core/model/engine-request.ts";
 import type { VolumeOperation } from "../../../core/model/volume-request.ts";
+import type { Logger } from "../../base/log.ts";
 import { drained } from "../../grpc/drained.ts";
+import type { ExchangeTarget, TargetConnection } from "../agent/exchange-target.ts";
+import type { LocalVolumes } from "./local-volumes.ts";
 import { freeze, handover, inspect } from "./marker-requests.ts";
 import { exportVolume, importVolume } from "./volume-archives.ts";
 import * as checks from "./volume-checks.ts";
@@ -34,13 +38,28 @@ const handlers: Readonly<
   handover,
 };
 
-interface VolumeResponse {
-  readonly status: number;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly output: Readable;
+type VolumeResponse = Awaited<TargetConnection["response"]>;
+
+export function volumeTarget(volumes: LocalVolumes, log: Logger): ExchangeTarget {
+  return {
+    // No transfer outlives swarmd, so the partial copies from before its start are useless.
+    prepare: () =>
+      volumes.unstage(undefined).catch((error: unknown) => {
+        log.warn("cannot remove the partial copies of interrupted transfers", {
+          error: String(error),
+        });
+      }),
+    connect(head, signal) {
+      const action = readEngineRequest(head.method, head.path);
+      if (!action.ok || action.value.volumeOperation === undefined) return undefined;
+      const { path, target: name, volumeOperation } = action.value;
+      const query = new URLSearchParams(path.split("?")[1]);
+      return new VolumeConnection(volumeOperation, { volumes, name, query, signal });
+    },
+  };
 }
 
-export class VolumeConnection {
+export class VolumeConnection implements TargetConnection {
   readonly response: Promise<VolumeResponse>;
   readonly #body = new PassThrough();
   readonly #signal: AbortSignal;

@@ -1,0 +1,33 @@
+import { Readable } from "node:stream";
+import type { EngineRequestHead } from "@swarmkit/proto/types";
+import type { EngineResponse } from "./engine-connection.ts";
+
+/** One request in progress. */
+export interface TargetConnection {
+  readonly response: Promise<Omit<EngineResponse, "input">>;
+  write(data: Uint8Array): Promise<void>;
+  end(): Promise<void>;
+}
+
+/** Requests from the managers that swarmd serves itself, instead of the engine. */
+export interface ExchangeTarget {
+  /** Runs once, before the first request. Never rejects. */
+  prepare?(): Promise<void>;
+  /** Returns undefined if the request is for another target. */
+  connect(head: EngineRequestHead, signal: AbortSignal): TargetConnection | undefined;
+}
+
+/** A read-only endpoint. `serve` maps the rest of the path to a body. */
+export function readOnlyTarget(
+  prefix: string,
+  serve: (rest: string) => Uint8Array,
+): ExchangeTarget {
+  return {
+    connect({ method, path }) {
+      if (method !== "GET" || !path.startsWith(prefix)) return undefined;
+      const output = Readable.from([serve(path.slice(prefix.length))]);
+      const response = Promise.resolve({ status: 200, headers: {}, output });
+      return { response, write: async () => {}, end: async () => {} };
+    },
+  };
+}
