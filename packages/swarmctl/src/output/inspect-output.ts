@@ -7,10 +7,11 @@ import { CliError, usageError } from "../base/errors.ts";
 import { formatJson } from "../format/json.ts";
 import type { CommandContext } from "../framework/context.ts";
 import type {
-  CommandInput,
+  AnyCommand,
+  AnyFlag,
   FlagRecords,
   FlagValues,
-  SwitchFlag,
+  ObjectKind,
 } from "../framework/define-command.ts";
 
 /** Flags of commands that print a report rather than a swarm object. */
@@ -37,12 +38,12 @@ export async function writeReport(
   write(flags.format === "json" ? formatJson(object) : await makeText());
 }
 
-export interface InspectFlags {
+interface InspectFlags {
   /** `text`, `json`, or a template. */
   readonly format: string;
 }
 
-export const inspectFlags: FlagRecords<InspectFlags> = {
+const inspectFlags: FlagRecords<InspectFlags> = {
   format: {
     kind: "value",
     short: "f",
@@ -60,45 +61,64 @@ function parseFormat(text: string): Parsed<string> {
   return refuse("it is not a known format or a template", "choose text, json, or '{{json .}}'");
 }
 
-export interface PrettyFlag {
-  readonly pretty: boolean;
-}
-
 /** Accepted for compatibility with Docker. Text is already the default format. */
-export const prettyFlag: { readonly pretty: SwitchFlag } = {
-  pretty: { kind: "switch", summary: "same as --format text", isHidden: true },
-};
+const pretty: AnyFlag = { kind: "switch", summary: "same as --format text", isHidden: true };
 
-/** How to look up and print one kind of object. */
-export interface Inspection<T> {
-  readonly find: (wanted: string) => Promise<T>;
-  readonly makeText: (object: T) => string | Promise<string>;
+/** How to look up and print one kind of object. `Values` are the command's own flags. */
+interface Inspection<T, Values> {
+  readonly kind: ObjectKind;
+  readonly summary: string;
+  /** Whether Docker's command has --pretty. */
+  readonly hasPretty?: boolean;
+  readonly flags?: FlagRecords<Values>;
+  readonly find: (context: CommandContext, wanted: string) => T | Promise<T>;
+  readonly makeText: (
+    object: T,
+    context: CommandContext,
+    flags: FlagValues<Values>,
+  ) => string | Promise<string>;
   /** Extra fields appended to the JSON output. */
-  readonly more?: (object: T) => Promise<object>;
+  readonly more?: (object: T, context: CommandContext) => Promise<object>;
   /** Converts the object to its Docker API form. */
   readonly toDocker: (docker: typeof DockerObjects, object: T) => TemplateValue;
 }
 
+type Flags<Values> = FlagValues<Values> & FlagValues<InspectFlags & { readonly pretty: boolean }>;
+
+export function defineInspect<T extends object, Values = object>(
+  inspection: Inspection<T, Values>,
+): AnyCommand {
+  const { kind, summary, hasPretty } = inspection;
+  return {
+    summary,
+    argument: { name: kind, completes: kind, isVariadic: true },
+    flags: { ...inspectFlags, ...(hasPretty && { pretty }), ...inspection.flags },
+    run: (context, { names, flags }) =>
+      inspectAll(context, names, flags as Flags<Values>, inspection),
+  };
+}
+
 /** Prints every named object. A failure for one object does not stop the others. */
-export async function inspectAll<T extends object>(
+async function inspectAll<T extends object, Values>(
   context: CommandContext,
-  { names, flags }: CommandInput<InspectFlags & PrettyFlag>,
-  inspection: Inspection<T>,
+  names: readonly string[],
+  flags: Flags<Values>,
+  inspection: Inspection<T, Values>,
 ): Promise<void> {
-  const { format = "text", pretty } = flags;
-  if (pretty === true && format !== "text") {
+  const { format = "text" } = flags;
+  if (flags.pretty === true && format !== "text") {
     throw usageError(
       "--pretty and --format cannot be used together",
       "both set the output format",
       "omit one of them",
     );
   }
-  const print = await choosePrinter(format, inspection);
+  const print = await choosePrinter(context, flags, inspection);
   const errors: CliError[] = [];
   let separator = "";
   for (const wanted of names) {
     try {
-      const text = await print(await inspection.find(wanted), wanted);
+      const text = await print(await inspection.find(context, wanted), wanted);
       context.write(separator + text);
       if (format === "text") separator = "\n";
     } catch (error) {
@@ -111,13 +131,15 @@ export async function inspectAll<T extends object>(
 
 type Printer<T> = (object: T, name: string) => string | Promise<string>;
 
-async function choosePrinter<T extends object>(
-  format: string,
-  { makeText, more, toDocker }: Inspection<T>,
+async function choosePrinter<T extends object, Values>(
+  context: CommandContext,
+  flags: Flags<Values>,
+  { makeText, more, toDocker }: Inspection<T, Values>,
 ): Promise<Printer<T>> {
-  if (format === "text") return makeText;
+  const { format = "text" } = flags;
+  if (format === "text") return (object) => makeText(object, context, flags);
   if (format === "json") {
-    return async (object) => formatJson({ ...object, ...(await more?.(object)) });
+    return async (object) => formatJson({ ...object, ...(await more?.(object, context)) });
   }
   // Loaded lazily, because most commands need neither module.
   const [template, docker] = await Promise.all([

@@ -1,29 +1,20 @@
 import type { TemplateValue } from "@swarmkit/spec/template";
 import { detail, formatDetails } from "../../format/details.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import {
-  type InspectFlags,
-  inspectAll,
-  inspectFlags,
-  type PrettyFlag,
-  prettyFlag,
-} from "../../output/inspect-output.ts";
+import type { AnyCommand } from "../../framework/define-command.ts";
+import { defineInspect } from "../../output/inspect-output.ts";
 import { findContext, type NamedContext } from "./find-contexts.ts";
 
-export const contextInspect: AnyCommand = defineCommand<InspectFlags & PrettyFlag>({
+export const contextInspect: AnyCommand = defineInspect({
+  kind: "context",
   summary: "Show details of contexts",
-  argument: { name: "context", completes: "context", isVariadic: true },
-  flags: { ...inspectFlags, ...prettyFlag },
-  run: (context, input) =>
-    inspectAll(context, input, {
-      find: async (wanted) => findContext(context, wanted),
-      makeText: formatContext,
-      toDocker: (_, { name, host, description }) =>
-        group({
-          Name: name,
-          Metadata: group({ Description: description }),
-          Endpoints: group({ docker: group({ Host: host }) }),
-        }),
+  hasPretty: true,
+  find: findContext,
+  makeText: formatContext,
+  toDocker: (_, { name, host, description }) =>
+    group({
+      Name: name,
+      Metadata: group({ Description: description }),
+      Endpoints: group({ docker: group({ Host: host }) }),
     }),
 });
 

@@ -1,22 +1,13 @@
 import { formatSecret } from "../../format/secrets-and-configs.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import type { AnyCommand } from "../../framework/define-command.ts";
 import { findSecret } from "../../operations/find-object.ts";
-import {
-  type InspectFlags,
-  inspectAll,
-  inspectFlags,
-  type PrettyFlag,
-  prettyFlag,
-} from "../../output/inspect-output.ts";
+import { defineInspect } from "../../output/inspect-output.ts";
 
-export const secretInspect: AnyCommand = defineCommand<InspectFlags & PrettyFlag>({
+export const secretInspect: AnyCommand = defineInspect({
+  kind: "secret",
   summary: "Show details of secrets, without their data",
-  argument: { name: "secret", completes: "secret", isVariadic: true },
-  flags: { ...inspectFlags, ...prettyFlag },
-  run: (context, input) =>
-    inspectAll(context, input, {
-      find: (wanted) => findSecret(context, wanted),
-      makeText: formatSecret,
-      toDocker: ({ toDockerSecret }, secret) => toDockerSecret(secret),
-    }),
+  hasPretty: true,
+  find: findSecret,
+  makeText: formatSecret,
+  toDocker: ({ toDockerSecret }, secret) => toDockerSecret(secret),
 });

@@ -3,44 +3,32 @@ import { countTasks, insertDefaults } from "@swarmkit/spec";
 import { formatDetails, reasonDetails } from "../../format/details.ts";
 import { findPortProblems } from "../../format/taken-ports.ts";
 import type { CommandContext } from "../../framework/context.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import type { AnyCommand } from "../../framework/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
 import { toNodeNames } from "../../operations/load-names.ts";
 import { withNetworkNames } from "../../operations/service/network-names.ts";
 import { formatTasksBelow } from "../../output/format-tasks-below.ts";
-import {
-  type InspectFlags,
-  inspectAll,
-  inspectFlags,
-  type PrettyFlag,
-  prettyFlag,
-} from "../../output/inspect-output.ts";
+import { defineInspect } from "../../output/inspect-output.ts";
 import { allTasksFlag } from "../../output/output-flags.ts";
 import { formatService } from "../../service-settings/format-service.ts";
 import { loadAutoscaleStatus } from "./autoscale-status.ts";
 
-interface Flags extends InspectFlags, PrettyFlag {
-  readonly all: boolean;
-}
-
-export const serviceInspect: AnyCommand = defineCommand<Flags>({
+export const serviceInspect: AnyCommand = defineInspect<Service, { readonly all: boolean }>({
+  kind: "service",
   summary: "Show details of services and their tasks",
-  argument: { name: "service", completes: "service", isVariadic: true },
-  flags: { ...inspectFlags, ...prettyFlag, all: allTasksFlag },
-  run: (context, input) =>
-    inspectAll(context, input, {
-      find: (wanted) => findService(context, wanted),
-      makeText: (service) => formatWithTasks(context, service, input.flags.all),
-      // `docker service inspect` also fills in the defaults.
-      toDocker: ({ toDockerService }, service) =>
-        toDockerService({ ...service, spec: insertDefaults(service.spec) }),
-    }),
+  hasPretty: true,
+  flags: { all: allTasksFlag },
+  find: findService,
+  makeText: formatWithTasks,
+  // `docker service inspect` also fills in the defaults.
+  toDocker: ({ toDockerService }, service) =>
+    toDockerService({ ...service, spec: insertDefaults(service.spec) }),
 });
 
 async function formatWithTasks(
-  context: CommandContext,
   service: Service,
-  all: boolean | undefined,
+  context: CommandContext,
+  { all }: { readonly all?: boolean | undefined },
 ): Promise<string> {
   const filters = { serviceIds: [service.id] };
   const [{ tasks }, { nodes }, shown, autoscale] = await Promise.all([

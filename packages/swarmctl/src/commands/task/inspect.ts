@@ -3,24 +3,20 @@ import { formatTask } from "../../format/inspect-task.ts";
 import { formatTable } from "../../format/table.ts";
 import { toSlotTable } from "../../format/task-table.ts";
 import type { CommandContext } from "../../framework/context.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import type { AnyCommand } from "../../framework/define-command.ts";
 import { findTask } from "../../operations/find-object.ts";
 import { loadNodeNames, loadServiceNames } from "../../operations/load-names.ts";
-import { type InspectFlags, inspectAll, inspectFlags } from "../../output/inspect-output.ts";
+import { defineInspect } from "../../output/inspect-output.ts";
 
-export const taskInspect: AnyCommand = defineCommand<InspectFlags>({
+export const taskInspect: AnyCommand = defineInspect({
+  kind: "task",
   summary: "Show details of tasks and the history of their slots",
-  argument: { name: "task", completes: "task", isVariadic: true },
-  flags: inspectFlags,
-  run: (context, input) =>
-    inspectAll(context, input, {
-      find: (wanted) => findTask(context, wanted),
-      makeText: (task) => formatWithParents(context, task),
-      toDocker: ({ toDockerTask }, task) => toDockerTask(task),
-    }),
+  find: findTask,
+  makeText: formatWithParents,
+  toDocker: ({ toDockerTask }, task) => toDockerTask(task),
 });
 
-async function formatWithParents(context: CommandContext, task: Task): Promise<string> {
+async function formatWithParents(task: Task, context: CommandContext): Promise<string> {
   const filters = { serviceIds: [task.serviceId] };
   const [{ tasks }, serviceNames, nodeNames] = await Promise.all([
     context.client.call("ListTasks", { filters }),
