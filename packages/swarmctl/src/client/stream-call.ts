@@ -1,7 +1,10 @@
 // A gRPC call with a streaming response. A slow reader applies backpressure to the manager.
+
+import { FrameDecoder } from "@swarmkit/proto";
 import { type Call, exchange } from "./exchange.ts";
-import { FrameSplitter } from "./frame.ts";
+import { splitMessages } from "./frame.ts";
 import type { Http2Connection } from "./http2/http2-connection.ts";
+import { RpcError } from "./rpc-error.ts";
 
 /**
  * Like a unary call, but the size limit applies to each message and the timeout to each read, so a slow reader never
@@ -17,9 +20,13 @@ export async function* callStream(
   connection: Http2Connection,
   call: StreamCall,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const splitter = new FrameSplitter(call.replyBytesMax);
+  const max = call.replyBytesMax;
+  const decoder = new FrameDecoder({ messageBytesMax: max });
+  const tellTooLarge = (bytes: number): string =>
+    `a message is ${bytes} bytes, and the limit is ${max}`;
   for await (const piece of exchange(connection, { ...call, limited: "each wait" })) {
-    yield* splitter.push(piece);
+    yield* splitMessages(decoder, piece, tellTooLarge);
   }
-  splitter.finish();
+  if (!decoder.isAtBoundary)
+    throw new RpcError("INTERNAL", "the response ended in the middle of a message");
 }
