@@ -1,0 +1,28 @@
+// Mechanisms that must have one implementation.
+import { expect, test } from "vitest";
+import { resourceKinds } from "../../packages/spec/src/labels.ts";
+import { readFiles } from "./repository.ts";
+
+const sources = readFiles(/^packages\/\w+\/src\/(?!.*(?:\.test\.tsx?$|testing\/)).*\.tsx?$/);
+
+function findFiles(pattern: RegExp): readonly string[] {
+  return sources.filter(({ text }) => pattern.test(text)).map(({ path }) => path);
+}
+
+test("one module calls the resource RPCs", () => {
+  const call = /\(\s*"(?:(?:Create|Update|Remove|List)Resources?|CreateExtension)"/;
+  expect(findFiles(call)).toEqual(["packages/proto/src/records.ts"]);
+});
+
+test("every resource kind has one record definition", () => {
+  const definition = /defineRecordKind(?:<\w+>)?\(\s*resourceKinds\.(\w+)/g;
+  const defined = sources.flatMap(({ text }) => [...text.matchAll(definition)].map((it) => it[1]));
+  expect(defined.toSorted()).toEqual(Object.keys(resourceKinds).toSorted());
+});
+
+test("one loop in swarmctl opens watches", () => {
+  // A scope only passes the call on.
+  expect(findFiles(/(?<!=> )\bclient\.watch\(/)).toEqual([
+    "packages/swarmctl/src/operations/watch-swarm.ts",
+  ]);
+});
