@@ -8,7 +8,6 @@ import { parseUnlockKey } from "../../packages/swarmd/src/core/model/unlock-key.
 import { tableNames } from "../../packages/swarmd/src/core/store/schema.ts";
 import { type Clock, systemClock } from "../../packages/swarmd/src/shell/base/clock.ts";
 import { silentLogger } from "../../packages/swarmd/src/shell/base/log.ts";
-import { unwrap } from "../../packages/swarmd/src/shell/base/refusal-error.ts";
 import { loadNodeCredentials } from "../../packages/swarmd/src/shell/identity/node-identity.ts";
 import { statePaths } from "../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";
 import { openKeyStore } from "../../packages/swarmd/src/shell/identity/testing/open-key-store.ts";
@@ -97,16 +96,18 @@ test.each(samples)(
     const peer = { kind: "local", address: "" } as const;
     const origin = { peer, signal: new AbortController().signal, deadlineMs: Infinity };
     const spec = { annotations: { name: "new" }, data: Buffer.from("test data") };
-    unwrap(
-      await api.call("CreateConfig", getCodec("CreateConfigRequest").create({ spec }), origin),
-    );
+    await api.call("CreateConfig", getCodec("CreateConfigRequest").create({ spec }), origin);
 
     const list = getCodec("ListServicesRequest").create({});
-    const { services } = unwrap(await api.call("ListServices", list, origin));
+    const { services } = await api.call("ListServices", list, origin);
     expect(services.map(({ id }) => ({ id }))).toEqual(
       expect.arrayContaining(reported(report, "service").map(({ id }) => ({ id }))),
     );
-    const { events } = await api.listEvents(getCodec("ListEventsRequest").create({}), origin);
+    const { events } = await api.call(
+      "ListEvents",
+      getCodec("ListEventsRequest").create({}),
+      origin,
+    );
     expect(toPlain(events.slice(0, report.events.length))).toMatchObject(report.events);
     expect(events).toContainEqual(expect.objectContaining({ kind: "config", name: "new" }));
     expect(fatal).toEqual([]);
