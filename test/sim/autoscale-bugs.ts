@@ -14,6 +14,7 @@ export const autoscaling: Partial<RunConfig> = {
   rotationsCount: 0,
   hasServices: false,
   hasAutoscaling: true,
+  hasMaintenance: false,
   faultsMs: loadMs,
 };
 

@@ -64,7 +64,12 @@ function taskOf(number: number): Task {
 
 function componentsOf() {
   const randomBytes = (length: number) => new Uint8Array(length).fill(7);
-  return createComponents({ ids: countingIds("new-"), randomBytes, readRoot: () => undefined });
+  return createComponents({
+    ids: countingIds("new-"),
+    randomBytes,
+    readRoot: () => undefined,
+    findCertificateExpiry: () => undefined,
+  });
 }
 
 /** A swarm whose leader has begun. */

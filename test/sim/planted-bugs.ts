@@ -27,6 +27,7 @@ import type { Random } from "./engine/random.ts";
 import type { MakeManager } from "./machine/cluster.ts";
 import { type Recovered, SimDisk } from "./machine/disk.ts";
 import { SimManager } from "./machine/manager.ts";
+import { maintenanceBugs } from "./maintenance-bugs.ts";
 import { placementBugs } from "./placement-bugs.ts";
 import { crowded, noFaults, type PlantedBug, replace } from "./planted-bug.ts";
 import { releaseBugs } from "./release-bugs.ts";
@@ -193,7 +194,8 @@ function waitWithUnplaced(): () => void {
   return replace(UpdateSlots.prototype, "enqueue", { value });
 }
 
-export const plantedBugs: readonly PlantedBug[] = [
+const bugs: readonly PlantedBug[] = [
+  ...maintenanceBugs,
   ...agentBugs,
   ...statefulBugs,
   ...releaseBugs,
@@ -441,3 +443,9 @@ export const plantedBugs: readonly PlantedBug[] = [
     spoil: () => replace(TaskReaper.prototype, "handle", { value: () => undefined }),
   },
 ];
+
+/** The maintenance phase would only slow down the search for a bug that does not ask for it. */
+export const plantedBugs: readonly PlantedBug[] = bugs.map((bug) => ({
+  ...bug,
+  config: { hasMaintenance: false, ...bug.config },
+}));

@@ -57,6 +57,8 @@ export interface RunConfig {
   readonly hasPlacements: boolean;
   /** Whether there is an autoscaled service. Never drawn, because its load needs a much longer run. */
   readonly hasAutoscaling: boolean;
+  /** Whether the run ends with the phase in maintenance.ts. */
+  readonly hasMaintenance: boolean;
   /** The number of root CA rotations during the fault phase. */
   readonly rotationsCount: number;
   readonly snapshotIntervalEntries: number;
@@ -120,6 +122,7 @@ export function drawConfig(seed: number, forced: Partial<RunConfig> = {}): RunCo
     hasReleases: new Random(seed, "has releases").chance(0.3),
     hasPlacements: new Random(seed, "has placements").chance(0.3),
     hasAutoscaling: false,
+    hasMaintenance: new Random(seed, "has maintenance").chance(0.25),
     rotationsCount: new Random(seed, "rotations").pick([0, 0, 1, 2]),
     snapshotIntervalEntries: random.pick([10, 20, 50, 200]),
     keptEntries: random.pick([0, 0, 5, 20, 100]),

@@ -21,6 +21,7 @@ import { Releases } from "./machine/releases.ts";
 import { findRootTrouble } from "./machine/roots.ts";
 import { findServiceTrouble } from "./machine/services.ts";
 import { findVolumeTrouble } from "./machine/volumes.ts";
+import { Maintenance } from "./maintenance.ts";
 import { RunFailure } from "./report.ts";
 import { drawConfig, healingMsMax, type RunConfig } from "./run-config.ts";
 
@@ -110,6 +111,7 @@ class Simulation {
       this.#suffer();
       const healingMs = this.#heal();
       this.#finish();
+      if (this.#config.hasMaintenance) this.#maintain();
       return this.#result(healingMs);
     } catch (error) {
       const { nowMs, steps, trace } = this.#world;
@@ -199,6 +201,17 @@ class Simulation {
     }
     if (this.#placements !== undefined) this.#rebalanceTwice(this.#placements);
     if (this.#config.hasServices || this.#config.hasAutoscaling) this.#removeAll();
+  }
+
+  #maintain(): void {
+    new Maintenance({
+      world: this.#world,
+      cluster: this.#cluster,
+      checks: this.#checks,
+      faults: this.#faults,
+      seed: this.#config.seed,
+      findManagerTrouble: () => this.#findManagerTrouble(),
+    }).run();
   }
 
   #rebalanceTwice(placements: Placements): void {
@@ -350,7 +363,7 @@ class Simulation {
     const { managers, operator } = this.#cluster;
     const view = leader.view();
     for (const { epoch, nodeId, raftId } of managers) {
-      if (epoch === 0) continue;
+      if (epoch === 0 || this.#checks.downNodes.removed.has(nodeId)) continue;
       const expected = operator.wantedManagers.has(raftId) ? "MANAGER" : "WORKER";
       const role = view.get("node", nodeId)?.role;
       if (role !== expected) return `the role of ${nodeId} is ${role}`;

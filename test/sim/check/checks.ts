@@ -7,8 +7,11 @@ import type { Commit } from "../../../packages/swarmd/src/core/store/types.ts";
 import { LocalDisks } from "../machine/local-disks.ts";
 import type { SimManager } from "../machine/manager.ts";
 import { checkAutoscaling } from "./autoscale-check.ts";
+import { BackupCheck } from "./backup-check.ts";
 import { checkBudgets } from "./budget-check.ts";
 import { CronCheck } from "./cron-check.ts";
+import { DownNodeCheck } from "./down-node-check.ts";
+import { checkImages } from "./image-check.ts";
 import { LogCheck } from "./log-check.ts";
 import { checkPlacement } from "./placement-check.ts";
 import { ReleaseCheck } from "./release-check.ts";
@@ -23,17 +26,25 @@ export class Checks {
   readonly store: StoreCheck;
   readonly disks: LocalDisks = new LocalDisks();
   readonly releases: ReleaseCheck = new ReleaseCheck();
+  readonly backups: BackupCheck = new BackupCheck();
+  readonly downNodes: DownNodeCheck = new DownNodeCheck();
   readonly #crons = new CronCheck();
 
   /** The index of the newest commit on any manager. */
   #lastIndex = 0;
+  #skippedMs = 0;
   readonly #now: () => number;
   readonly #forgettable: { readonly index: number; readonly sinceMs: number }[] = [];
 
   /** `now` returns the simulation time, without clock skew. */
   constructor(now: () => number) {
     this.#now = now;
-    this.store = new StoreCheck(new TaskCheck(now));
+    this.store = new StoreCheck(new TaskCheck(() => now() + this.#skippedMs));
+  }
+
+  /** Time that all clocks skip counts toward a leader's timeouts. */
+  sawSkip(spanMs: number): void {
+    this.#skippedMs += spanMs;
   }
 
   sawStart(manager: SimManager, storage: MemoryStorage, snapshot: Snapshot | undefined): void {
@@ -57,6 +68,9 @@ export class Checks {
     checkBudgets(commit, manager.view());
     checkPlacement(commit, manager.view());
     checkAutoscaling(commit, this.#now());
+    checkImages(commit, manager.view());
+    this.backups.take(commit);
+    this.downNodes.take(commit);
     this.#crons.take(commit);
     this.releases.take(commit);
     for (const { object, table } of commit.events) {

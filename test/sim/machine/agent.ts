@@ -65,6 +65,7 @@ export class SimAgent implements Endpoint {
   #root = firstRoot;
   #isRenewing = false;
   #room: Room = "all";
+  #labels: Readonly<Record<string, string>> = {};
   readonly #link: AgentLink;
   #core: AgentCore;
 
@@ -143,6 +144,12 @@ export class SimAgent implements Endpoint {
     if (this.isUp) this.#step({ type: "outdated" });
   }
 
+  /** Sets the engine's additional labels. */
+  setLabels(labels: Readonly<Record<string, string>>): void {
+    this.#labels = labels;
+    if (this.isUp) this.#step({ type: "outdated" });
+  }
+
   pause(untilMs: number): void {
     this.pausedUntilMs = untilMs;
   }
@@ -166,7 +173,7 @@ export class SimAgent implements Endpoint {
           description: {
             tlsInfo,
             engine: {
-              labels: { ...features, zone: zoneOf(this.name) },
+              labels: { ...features, ...this.#labels, zone: zoneOf(this.name) },
               plugins: [{ type: "Network", name: "overlay" }],
             },
             resources: resourcesOf(this.name, this.#room),

@@ -1,5 +1,6 @@
 // Creates and tracks the machines of a run, and initializes the swarm.
 import type { ClusterFounding } from "../../../packages/swarmd/src/core/model/new-cluster.ts";
+import { testEpoch } from "../../../packages/swarmd/src/testing/builders.ts";
 import type { Checks } from "../check/checks.ts";
 import type { History } from "../check/history.ts";
 import { type Endpoint, Network } from "../engine/network.ts";
@@ -7,6 +8,7 @@ import { Random } from "../engine/random.ts";
 import type { World } from "../engine/world.ts";
 import type { RunConfig } from "../run-config.ts";
 import { SimAgent } from "./agent.ts";
+import { Authority } from "./authority.ts";
 import { SimClient } from "./client.ts";
 import type { SimManager, SimManagerOptions } from "./manager.ts";
 import { Operator } from "./operator.ts";
@@ -36,6 +38,7 @@ const founding: ClusterFounding = {
 export class Cluster {
   readonly network: Network;
   readonly storage: Storage;
+  readonly authority: Authority;
   readonly managers: SimManager[] = [];
   readonly agents: SimAgent[] = [];
   readonly clients: SimClient[] = [];
@@ -44,6 +47,7 @@ export class Cluster {
   readonly #random: Random;
   readonly #byRaftId = new Map<string, SimManager>();
   #lastAddress = -1;
+  #skippedMs = 0;
 
   constructor(options: ClusterOptions) {
     const { world, config } = options;
@@ -51,6 +55,8 @@ export class Cluster {
     this.#random = new Random(config.seed, "cluster");
     this.network = new Network(world, new Random(config.seed, "network"));
     this.storage = new Storage(world, new Random(config.seed, "storage"));
+    const now = (): number => testEpoch + world.nowMs + this.#skippedMs;
+    this.authority = new Authority(world, new Random(config.seed, "authority"), now);
     this.operator = new Operator(this, world, config, this.#takeAddress());
     this.#makeManager(founding).start();
   }
@@ -73,6 +79,18 @@ export class Cluster {
     return this.managers.find((manager) => manager.isUp && manager.core.isLeading);
   }
 
+  /** Moves every clock forward, without simulating the time in between. */
+  skipTime(spanMs: number): void {
+    const { checks, world } = this.#options;
+    world.note("clocks", "skip", spanMs);
+    checks.sawSkip(spanMs);
+    this.#skippedMs += spanMs;
+    for (const { clock, timers } of [...this.managers, ...this.agents]) {
+      clock.jump(spanMs, world.nowMs);
+      timers.rearm();
+    }
+  }
+
   /** Adds a machine for a new manager. It starts after it has requested to join. */
   addManager(): SimManager {
     return this.#makeManager(undefined);
@@ -88,7 +106,7 @@ export class Cluster {
       address: this.#takeAddress(),
       nodeId,
       disks: this.#options.checks.disks,
-      skewMs: this.#random.between(-30_000, 30_000),
+      skewMs: this.#skippedMs + this.#random.between(-30_000, 30_000),
       managers: () => this.known(),
     });
     this.agents.push(agent);
@@ -128,6 +146,7 @@ export class Cluster {
       world,
       network: this.network,
       storage: this.storage,
+      authority: this.authority,
       checks,
       seed: config.seed,
       address: this.#takeAddress(),
@@ -135,7 +154,7 @@ export class Cluster {
       founding: foundingOrJoin,
       snapshotIntervalEntries: config.snapshotIntervalEntries,
       keptEntries: config.keptEntries,
-      skewMs: this.#random.between(-30_000, 30_000),
+      skewMs: this.#skippedMs + this.#random.between(-30_000, 30_000),
       findManager: (id) => this.#byRaftId.get(id),
     });
     this.managers.push(manager);

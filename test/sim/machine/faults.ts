@@ -63,9 +63,9 @@ export class Faults implements Endpoint {
     this.#random = new Random(config.seed, this.name);
   }
 
-  start(): void {
+  start(durationMs: number = this.#config.faultsMs): void {
     this.#isOn = true;
-    this.#endsAtMs = this.#world.nowMs + this.#config.faultsMs;
+    this.#endsAtMs = this.#world.nowMs + durationMs;
     this.#setNetwork();
     for (const name of Object.keys(this.#config.faults)) this.#scheduleNext(name as FaultName);
   }

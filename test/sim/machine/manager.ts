@@ -8,8 +8,6 @@ import {
   type Message,
 } from "../../../packages/raft/src/index.ts";
 import { Allocator } from "../../../packages/swarmd/src/core/allocator/allocator.ts";
-import type { UsageQuery } from "../../../packages/swarmd/src/core/autoscale/autoscaler.ts";
-import type { JobResult } from "../../../packages/swarmd/src/core/csi/volume-results.ts";
 import type { EndpointFollower } from "../../../packages/swarmd/src/core/endpoints/endpoint-follower.ts";
 import type { IdSource } from "../../../packages/swarmd/src/core/lib/ids.ts";
 import { ManagerCore } from "../../../packages/swarmd/src/core/manager/manager-core.ts";
@@ -26,19 +24,21 @@ import { LocalClock } from "../engine/local-clock.ts";
 import type { Endpoint, Network } from "../engine/network.ts";
 import { Random } from "../engine/random.ts";
 import { Violation, type World } from "../engine/world.ts";
-import { AutoscaleHost } from "./autoscale-host.ts";
+import type { Authority } from "./authority.ts";
+import { BlobHost } from "./blob-host.ts";
 import type { Call, Reply } from "./calls.ts";
 import { codec } from "./codec.ts";
 import { CopyHost, type RunningCopy } from "./copy-host.ts";
 import { SimDisk } from "./disk.ts";
 import { type AgentStream, DispatcherHost, type StreamMessage } from "./dispatcher-host.ts";
 import { EndpointHost } from "./endpoint-host.ts";
+import type { AnyJobHost } from "./job-host.ts";
+import { createJobHosts } from "./job-hosts.ts";
 import { LogHost } from "./log-host.ts";
 import { PeerLinks } from "./peer-links.ts";
 import { readRoot } from "./roots.ts";
-import type { Storage, StorageCall } from "./storage.ts";
+import type { Storage } from "./storage.ts";
 import { Timers } from "./timers.ts";
-import { VolumeHost } from "./volume-host.ts";
 import { WatchedReplica } from "./watched-replica.ts";
 
 export interface SimManagerOptions {
@@ -46,6 +46,7 @@ export interface SimManagerOptions {
   readonly network: Network;
   readonly checks: Checks;
   readonly storage: Storage;
+  readonly authority: Authority;
   readonly seed: number;
   readonly address: number;
   readonly raftId: string;
@@ -72,8 +73,8 @@ export class SimManager implements Endpoint {
   readonly disk: SimDisk;
   readonly timers: Timers;
   dispatcher: DispatcherHost;
-  #volumes: VolumeHost;
-  #autoscale: AutoscaleHost;
+  readonly blobs: BlobHost;
+  #jobs: readonly AnyJobHost[] = [];
   readonly #copies: CopyHost;
   #endpoints: EndpointHost;
   readonly links: PeerLinks;
@@ -101,8 +102,7 @@ export class SimManager implements Endpoint {
     this.timers = new Timers(options.world, this, this.clock);
     this.disk = this.createDisk(new Random(options.seed, `${this.name} disk`));
     this.dispatcher = new DispatcherHost(this);
-    this.#volumes = new VolumeHost(this);
-    this.#autoscale = new AutoscaleHost(this);
+    this.blobs = new BlobHost(this);
     this.#endpoints = new EndpointHost(this);
     this.#copies = new CopyHost(this, new Random(options.seed, `${this.name} copies`));
     this.links = new PeerLinks(this);
@@ -164,8 +164,7 @@ export class SimManager implements Endpoint {
     checks.sawStart(this, storage, snapshot);
     this.#storage = storage;
     this.dispatcher = new DispatcherHost(this);
-    this.#volumes = new VolumeHost(this);
-    this.#autoscale = new AutoscaleHost(this);
+    this.#jobs = createJobHosts(this);
     this.#endpoints = new EndpointHost(this);
     this.#core = this.createCore(founding);
     this.#replica = this.createReplica({
@@ -188,6 +187,7 @@ export class SimManager implements Endpoint {
       isSnapshotUseful: () => false,
     });
     this.#log = new LogHost(this, machine);
+    this.blobs.start();
     this.#replica.start();
     this.timers.arm("tick", this.now() + tickMs * this.random.next());
     this.#settle();
@@ -231,6 +231,11 @@ export class SimManager implements Endpoint {
     return isHandled;
   }
 
+  /** Runs an action as a step of this process, unless it exits first. */
+  later(delayMs: number, label: string, action: () => void): void {
+    this.options.world.post(delayMs, this, "later", label, action);
+  }
+
   /** Processes pending work. Call it after invoking the core or replica directly. */
   afterStep(): void {
     if (this.isUp) this.#settle();
@@ -257,6 +262,7 @@ export class SimManager implements Endpoint {
       ids: this.ids,
       randomBytes: (length) => new Uint8Array(length),
       readRoot,
+      findCertificateExpiry: () => undefined,
       now: () => this.now(),
       founding,
       isReachable: (raftId) => this.links.isReachable(raftId),
@@ -265,8 +271,7 @@ export class SimManager implements Endpoint {
           this.allocator = undefined;
           this.options.world.note(this.name, "leads", this.replica.lastIndex());
           this.dispatcher.start();
-          this.#volumes.start();
-          this.#autoscale.autoscaler.start(this.now());
+          for (const host of this.#jobs) host.start();
         },
         componentsStarted: (components) => {
           this.allocator = components.find((component) => component instanceof Allocator);
@@ -274,9 +279,8 @@ export class SimManager implements Endpoint {
         leadLost: () => {
           this.options.world.note(this.name, "leads no more");
           this.dispatcher.stop();
-          this.#volumes.stop();
+          for (const host of this.#jobs) host.stop();
           this.#copies.stop();
-          this.#autoscale.autoscaler.stop();
         },
         neverFounded: () => {
           throw new Violation("founding", `${this.name} leads a log without a cluster object`);
@@ -284,8 +288,8 @@ export class SimManager implements Endpoint {
         committed: (commit) => {
           this.options.checks.sawCommit(this, commit);
           this.dispatcher.handle(commit);
-          this.#volumes.handle(commit);
-          this.#autoscale.autoscaler.handle(commit, this.now());
+          for (const host of this.#jobs) host.handle(commit);
+          this.blobs.handle(commit);
           this.#copies.handle(commit);
           this.#endpoints.handle(commit);
         },
@@ -400,12 +404,11 @@ export class SimManager implements Endpoint {
       case "endpoints-changed":
         this.#endpoints.tell(first as EndpointFollower);
         return true;
-      case "storage-answered":
-        return this.#volumes.answered(first as StorageCall, second as JobResult);
+      case "later":
+        (second as () => void)();
+        return true;
       case "copy-finished":
         return this.#copies.finish(first as RunningCopy);
-      case "usage-answered":
-        return this.#autoscale.answer(first as UsageQuery);
       case "removed":
         this.retire();
         return true;
@@ -423,9 +426,9 @@ export class SimManager implements Endpoint {
       this.core.tickRaft();
       this.#log?.tick();
     } else if (name === "core") this.core.tick();
-    else if (name === "volumes") this.#volumes.tick();
-    else if (name === "autoscale") this.#autoscale.tick();
-    else this.dispatcher.tick();
+    else if (name === "dispatcher") this.dispatcher.tick();
+    else if (name === "blobs") this.blobs.tick();
+    else this.#jobs.find((host) => host.name === name)?.tick();
     return true;
   }
 
@@ -443,8 +446,8 @@ export class SimManager implements Endpoint {
     if (!this.isUp) return;
     this.timers.arm("core", this.core.nextDeadline());
     this.timers.arm("dispatcher", this.dispatcher.nextDeadline());
-    this.timers.arm("volumes", this.#volumes.nextDeadline());
-    this.timers.arm("autoscale", this.#autoscale.autoscaler.nextDeadline());
+    for (const host of this.#jobs) this.timers.arm(host.name, host.nextDeadline());
+    this.timers.arm("blobs", this.blobs.nextDeadline());
   }
 
   /** Bootstraps a new Raft group with an entry that adds this manager as its first member. */

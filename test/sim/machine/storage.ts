@@ -8,16 +8,15 @@ import { isForManyNodes } from "../../../packages/swarmd/src/core/model/storage-
 import type { EventTarget } from "../engine/event-queue.ts";
 import type { Random } from "../engine/random.ts";
 import { Violation, type World } from "../engine/world.ts";
+import type { JobRun } from "./job-host.ts";
 
 /** The plugin name. */
 export const storageDriver = "disks";
 
 /** A call in flight from a leader to its plugin. */
 export interface StorageCall {
-  readonly caller: EventTarget;
   readonly call: VolumeCall;
-  /** Whether the leader has canceled the call. */
-  isGivenUp: boolean;
+  readonly run: JobRun<JobResult>;
 }
 
 interface Disk {
@@ -44,15 +43,15 @@ export class Storage implements EventTarget {
     this.#random = random;
   }
 
-  /** Responds with a "storage-answered" event that carries the call and a JobResult. */
   ask(call: StorageCall): void {
     this.#world.post(this.#random.between(1, 400), this, "call", call);
   }
 
   handle(kind: string, first: unknown): boolean {
-    const call = first as StorageCall;
-    if (kind !== "call" || call.isGivenUp) return false;
-    this.#world.post(1, call.caller, "storage-answered", call, this.#answer(call.call));
+    const { call, run } = first as StorageCall;
+    if (kind !== "call" || run.isCanceled) return false;
+    const result = this.#answer(call);
+    run.finish(1, () => result);
     return true;
   }
 

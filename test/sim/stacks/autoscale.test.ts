@@ -25,7 +25,7 @@ class LoadedSwarm extends Swarm {
       demand === undefined
         ? { error: "the nodes do not respond" }
         : { tasks: spreadLoad(this.view, this.service.id, demand * 0.05), unavailable: [] };
-    autoscaler.finish(autoscaler.tick(now), result, now);
+    for (const query of autoscaler.tick(now)) autoscaler.finished(query, result, now);
   };
 
   get service(): Service {

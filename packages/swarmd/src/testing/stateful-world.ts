@@ -103,5 +103,6 @@ function createLeader(idPrefix: string): readonly Participant[] {
     ids: countingIds(idPrefix),
     randomBytes: (length) => new Uint8Array(length),
     readRoot: () => undefined,
+    findCertificateExpiry: () => undefined,
   });
 }

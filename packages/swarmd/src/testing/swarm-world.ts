@@ -4,12 +4,14 @@
 
 import { getCodec } from "@swarmkit/proto";
 import type { PlanChangesResponse, PlannedChange, StoreSnapshot } from "@swarmkit/proto/types";
-import { Autoscaler } from "../core/autoscale/autoscaler.ts";
+import { Autoscaler, type UsageQuery } from "../core/autoscale/autoscaler.ts";
+import type { UsageResult } from "../core/autoscale/observe.ts";
 import type { ControlContext } from "../core/control/context.ts";
 import { removeNode } from "../core/control/node-removal.ts";
 import { Dispatcher } from "../core/dispatcher/dispatcher.ts";
 import type { DispatcherEffect } from "../core/dispatcher/effects.ts";
 import { createComponents } from "../core/leader/components.ts";
+import { LeaderJobs } from "../core/leader/leader-jobs.ts";
 import { createIdSource, type IdSource } from "../core/lib/ids.ts";
 import { type Outcome, refuse } from "../core/lib/outcome.ts";
 import type { Prng } from "../core/lib/prng.ts";
@@ -35,10 +37,16 @@ const roundsMax = 20_000;
 export class SwarmWorld {
   readonly agents: Map<string, FakeAgent> = new Map();
   /** Follows the commits. A test that has a load ticks it and answers its queries. */
-  readonly autoscaler: Autoscaler = new Autoscaler({
-    view: () => this.view,
-    batch: (run) => this.batch(run),
-  });
+  readonly autoscaler: LeaderJobs<UsageQuery, UsageResult> = new LeaderJobs(
+    {
+      view: () => this.view,
+      batch: (run) => {
+        this.batch(run);
+        return true;
+      },
+    },
+    () => new Autoscaler(),
+  );
   now: Millis = testEpoch;
   readonly #store = new MemoryStore({ encodeAction: getCodec("StoreAction").encode });
   readonly #prng: Prng;
@@ -111,7 +119,12 @@ export class SwarmWorld {
     this.#queue = [];
     const randomBytes = (length: number): Uint8Array => this.#randomBytes(length);
     const readRoot = (): undefined => undefined;
-    this.#components = createComponents({ ids: this.#ids, randomBytes, readRoot });
+    this.#components = createComponents({
+      ids: this.#ids,
+      randomBytes,
+      readRoot,
+      findCertificateExpiry: () => undefined,
+    });
     this.#dispatcher = new Dispatcher({ ids: this.#ids, prng: this.#prng, leaderId: "leader" });
     this.batch((store) => this.#dispatcher?.start(store, this.now));
     this.autoscaler.stop();

@@ -6,93 +6,74 @@ import type { Service } from "@swarmkit/proto/types";
 import { autoscaleOf, autoscaleRecords } from "@swarmkit/spec/autoscale";
 import type { Millis } from "../lib/time.ts";
 import { inForce } from "../store/in-force.ts";
+import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
 import { listRecords, removeRecord } from "../store/records.ts";
-import type { Batch, Commit, ReadView } from "../store/types.ts";
+import type { Batch, Commit, ReadView, StoreEvent } from "../store/types.ts";
 import { evaluate, type Trackers } from "./evaluate.ts";
 import { toUsage, type UsageResult } from "./observe.ts";
 import { evaluationIntervalMs, Stabilizer } from "./stabilizer.ts";
 import { StallDetector } from "./stall-detector.ts";
 
-export interface AutoscalerStore {
-  /** Returns the committed state. */
-  view(): ReadView;
-  /** Does nothing if this manager is not the leader. */
-  batch(run: (batch: Batch) => void): void;
-}
-
-/** Asks the host for the usage of these services' tasks. The host must answer with `finish`, even after a failure. */
+/** Asks the host for the usage of these services' tasks. */
 export interface UsageQuery {
   readonly serviceIds: readonly string[];
 }
 
-export class Autoscaler {
-  readonly #store: AutoscalerStore;
+export class Autoscaler implements JobPlanner<UsageQuery, UsageResult> {
   /** By the ID of each autoscaled service. */
   readonly #trackers = new Map<string, Trackers>();
-  #isLeading = false;
   #dueAt: Millis = 0;
-  #query: UsageQuery | undefined;
+  #isQuerying = false;
 
-  constructor(store: AutoscalerStore) {
-    this.#store = store;
+  concerns({ table }: StoreEvent): boolean {
+    return table === "service";
   }
 
-  /** Called when this manager becomes the leader. */
-  start(now: Millis): void {
-    this.#isLeading = true;
-    const view = this.#store.view();
-    for (const service of view.find("service", { by: "all" })) {
-      if (this.#isAutoscaled(service)) this.#track(service.id, now);
+  start({ committed, now, store }: JobWorld): readonly UsageQuery[] {
+    for (const service of committed.find("service", { by: "all" })) {
+      if (isAutoscaled(committed, service)) this.#track(service.id, now);
     }
-    for (const id of listRecords(view, autoscaleRecords).keys()) {
-      if (!this.#trackers.has(id)) this.#forget(id);
+    for (const id of listRecords(committed, autoscaleRecords).keys()) {
+      if (!this.#trackers.has(id)) this.#forget(id, store);
     }
+    return [];
   }
 
-  stop(): void {
-    this.#isLeading = false;
-    this.#trackers.clear();
-    this.#query = undefined;
-  }
-
-  handle({ events }: Commit, now: Millis): void {
-    if (!this.#isLeading) return;
+  handle({ events }: Commit, { committed, now, store }: JobWorld): readonly UsageQuery[] {
     for (const { kind, object, table } of events) {
       if (table !== "service") continue;
-      if (kind !== "remove" && this.#isAutoscaled(object)) this.#track(object.id, now);
-      else if (this.#trackers.has(object.id)) this.#forget(object.id);
+      if (kind !== "remove" && isAutoscaled(committed, object)) this.#track(object.id, now);
+      else if (this.#trackers.has(object.id)) this.#forget(object.id, store);
     }
+    return [];
   }
 
   /** Undefined while no service autoscales, and while a query is pending. */
   nextDeadline(): Millis | undefined {
-    return this.#trackers.size > 0 && this.#query === undefined ? this.#dueAt : undefined;
+    return this.#trackers.size > 0 && !this.#isQuerying ? this.#dueAt : undefined;
   }
 
-  /** Called at the deadline. */
-  tick(now: Millis): UsageQuery {
+  tick({ now }: JobWorld): readonly UsageQuery[] {
     this.#dueAt = now + evaluationIntervalMs;
-    this.#query = { serviceIds: [...this.#trackers.keys()] };
-    return this.#query;
+    this.#isQuerying = true;
+    return [{ serviceIds: [...this.#trackers.keys()] }];
   }
 
-  /** Ignores the answer to a query from an earlier leadership term, and one that is too late to be current. */
-  finish(query: UsageQuery, result: UsageResult, now: Millis): void {
-    if (query !== this.#query) return;
-    this.#query = undefined;
-    if (now > this.#dueAt) return;
+  /** Ignores an answer that is too late to be current. */
+  finished(
+    query: UsageQuery,
+    result: UsageResult,
+    { now, store }: JobWorld,
+  ): readonly UsageQuery[] {
+    this.#isQuerying = false;
+    if (now > this.#dueAt) return [];
     const usage = toUsage(result);
-    this.#store.batch((batch) => {
-      for (const id of query.serviceIds) {
-        const trackers = this.#trackers.get(id);
-        if (trackers !== undefined)
-          batch.update((tx) => evaluate(tx, id, { ...trackers, usage, now }));
-      }
-    });
-  }
-
-  #isAutoscaled(service: Service): boolean {
-    return autoscaleOf(inForce(this.#store.view(), service).spec) !== undefined;
+    for (const id of query.serviceIds) {
+      const trackers = this.#trackers.get(id);
+      if (trackers !== undefined)
+        store.update((tx) => evaluate(tx, id, { ...trackers, usage, now }));
+    }
+    return [];
   }
 
   #track(id: string, now: Millis): void {
@@ -102,8 +83,12 @@ export class Autoscaler {
       this.#trackers.set(id, { stabilizer: new Stabilizer(), stallDetector: new StallDetector() });
   }
 
-  #forget(id: string): void {
+  #forget(id: string, store: Batch): void {
     this.#trackers.delete(id);
-    this.#store.batch((batch) => batch.update((tx) => removeRecord(tx, autoscaleRecords, id)));
+    store.update((tx) => removeRecord(tx, autoscaleRecords, id));
   }
+}
+
+function isAutoscaled(view: ReadView, service: Service): boolean {
+  return autoscaleOf(inForce(view, service).spec) !== undefined;
 }

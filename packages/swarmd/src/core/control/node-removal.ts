@@ -14,6 +14,8 @@ import { pruneBlacklist } from "./blacklist.ts";
 import type { ControlContext } from "./context.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 
+type RemovalContext = Pick<ControlContext, "findCertificateExpiry" | "members" | "now">;
+
 /**
  * Removes a node in one transaction: blacklists its certificate, marks its non-terminal tasks ORPHANED (no agent will
  * report on them again), and deletes the node object.
@@ -21,7 +23,7 @@ import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 export function removeNode(
   request: RemoveNodeRequest,
   tx: WriteTransaction,
-  context: ControlContext,
+  context: RemovalContext,
 ): Outcome<RemoveNodeResponse> {
   if (request.nodeId === "") return invalidArgument;
   const node = tx.get("node", request.nodeId);
@@ -48,7 +50,7 @@ export function removeNode(
 function checkRemovable(
   node: Node,
   { force }: RemoveNodeRequest,
-  { members }: ControlContext,
+  { members }: RemovalContext,
 ): Refusal | undefined {
   const isMember = members.some(({ nodeId }) => nodeId === node.id);
   if (node.spec.desiredRole === "MANAGER" && isMember) {
@@ -66,7 +68,7 @@ function checkRemovable(
  * The entry never expires if the certificate's expiry is unknown. A pending node has no certificate, but is blacklisted
  * temporarily so that it learns that it was rejected.
  */
-function toBlacklisted(node: Node, context: ControlContext): BlacklistedCertificate {
+function toBlacklisted(node: Node, context: RemovalContext): BlacklistedCertificate {
   const { certificate } = node;
   if (isPendingNode(node)) return { expiry: toTimestamp(context.now) };
   if (certificate.certificate.length === 0) return {};
@@ -74,7 +76,7 @@ function toBlacklisted(node: Node, context: ControlContext): BlacklistedCertific
   return expiry === undefined ? {} : { expiry: toTimestamp(expiry) };
 }
 
-function orphanTasks(nodeId: string, tx: WriteTransaction, { now }: ControlContext): WriteResult {
+function orphanTasks(nodeId: string, tx: WriteTransaction, { now }: RemovalContext): WriteResult {
   const writes = tx
     .find("task", { by: "node", nodeId })
     .filter(({ status }) => compareTaskStates(status.state, "COMPLETE") < 0)

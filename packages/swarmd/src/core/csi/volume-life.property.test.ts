@@ -9,7 +9,8 @@ import { ComponentHarness, type Participant } from "../../testing/component-harn
 import { markUnpublished } from "../dispatcher/volume-writes.ts";
 import { volumeRetryDelayMsMax } from "../model/volume-retry.ts";
 import { Scheduler } from "../scheduler/scheduler.ts";
-import { type VolumeCall, VolumeManager, type VolumeWorld } from "./volume-manager.ts";
+import type { JobWorld } from "../store/job-planner.ts";
+import { type VolumeCall, VolumeManager } from "./volume-manager.ts";
 
 const nodeIds = ["a", "b", "c"];
 const sources = ["alone", "shared", "group:pool"];
@@ -108,7 +109,7 @@ class World {
     const manager = new VolumeManager();
     this.#manager = manager;
     const run = (calls: readonly VolumeCall[]): void => void this.#calls.push(...calls);
-    const world = (store: VolumeWorld["store"]): VolumeWorld => ({
+    const world = (store: JobWorld["store"]): JobWorld => ({
       committed: this.#harness.view,
       store,
       now: this.#harness.now,
@@ -182,7 +183,7 @@ class World {
       : ({ ok: false, message: "no" } as const);
     this.#harness.batch((store) => {
       const world = { committed: this.#harness.view, store, now: this.#harness.now };
-      this.#calls.push(...this.#manager.finished(call.volume.id, result, world));
+      this.#calls.push(...this.#manager.finished(call, result, world));
     });
     this.#harness.settle();
   }

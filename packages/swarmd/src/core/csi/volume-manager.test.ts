@@ -4,13 +4,9 @@ import { describe, expect, test } from "vitest";
 import { aNode, aVolume, testEpoch } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
 import { volumeRetryDelayMsMax } from "../model/volume-retry.ts";
+import type { JobWorld } from "../store/job-planner.ts";
 import type { Batch } from "../store/types.ts";
-import {
-  type VolumeCall,
-  VolumeManager,
-  type VolumeWorld,
-  volumeCallsMax,
-} from "./volume-manager.ts";
+import { type VolumeCall, VolumeManager, volumeCallsMax } from "./volume-manager.ts";
 import type { JobResult } from "./volume-results.ts";
 
 /** A manager on a store that commits at once, with a record of the calls that it wants made. */
@@ -18,6 +14,8 @@ class World {
   readonly manager = new VolumeManager();
   readonly harness: ComponentHarness;
   #calls: VolumeCall[] = [];
+  /** The latest call for each volume. */
+  readonly #latest = new Map<string, VolumeCall>();
 
   constructor(...volumes: readonly Volume[]) {
     this.harness = new ComponentHarness([
@@ -46,8 +44,10 @@ class World {
   }
 
   finish(result: JobResult, volumeId = "volume-1"): void {
+    const call = this.#latest.get(volumeId);
+    if (call === undefined) throw new Error(`there is no call for ${volumeId}`);
     this.harness.batch((store) =>
-      this.#record(this.manager.finished(volumeId, result, this.#world(store))),
+      this.#record(this.manager.finished(call, result, this.#world(store))),
     );
     this.harness.settle();
   }
@@ -62,9 +62,10 @@ class World {
 
   #record(calls: readonly VolumeCall[]): void {
     this.#calls.push(...calls);
+    for (const call of calls) this.#latest.set(call.volume.id, call);
   }
 
-  #world(store: Batch): VolumeWorld {
+  #world(store: Batch): JobWorld {
     return { committed: this.harness.view, store, now: this.harness.now };
   }
 }

@@ -11,12 +11,20 @@ import { isEqual } from "../lib/equal.ts";
 import { earliest, type Millis } from "../lib/time.ts";
 import { isPluginNamed } from "../model/plugin-name.ts";
 import { volumeRetryDelayMs } from "../model/volume-retry.ts";
-import type { Batch, Commit, ReadView } from "../store/types.ts";
+import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
+import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
 import { jobKey, jobsOf, type VolumeJob } from "./volume-jobs.ts";
 import { type JobResult, writeResult } from "./volume-results.ts";
 
 /** Maximum number of concurrent calls across all plugins. Each volume has at most one in flight, as plugins expect. */
 export const volumeCallsMax = 16;
+
+/**
+ * How long a new leader waits before calling plugins, which cannot distinguish a deposed leader's calls from its
+ * successor's. A partitioned leader steps down and cancels its calls within two election timeouts. This is the
+ * lock-delay from Burrows, "The Chubby lock service", §2.4.
+ */
+export const lockDelayMs: Millis = 2_000;
 
 /** A plugin call for the shell to make. The shell reports the result with `finished`. */
 export interface VolumeCall {
@@ -28,23 +36,16 @@ export interface VolumeCall {
   readonly secrets: ReadonlyMap<string, Uint8Array>;
 }
 
-/** The committed state, the latest state and the current time. */
-export interface VolumeWorld {
-  readonly committed: ReadView;
-  readonly store: Batch;
-  readonly now: Millis;
-}
-
 interface Failure {
   readonly count: number;
   readonly retryAt: Millis;
 }
 
 /** Runs on the leader. A new instance is created for each leadership term. */
-export class VolumeManager {
+export class VolumeManager implements JobPlanner<VolumeCall, JobResult> {
   /** Volumes that may have pending work. */
   readonly #open = new Set<string>();
-  readonly #running = new Map<string, VolumeJob>();
+  readonly #running = new Set<string>();
   /** The failures of each open volume's jobs. */
   readonly #failures = new Map<string, Map<string, Failure>>();
   /**
@@ -63,13 +64,17 @@ export class VolumeManager {
     this.#lockedUntil = lockedUntil;
   }
 
-  start(world: VolumeWorld): readonly VolumeCall[] {
+  concerns({ table }: StoreEvent): boolean {
+    return table === "volume" || table === "node";
+  }
+
+  start(world: JobWorld): readonly VolumeCall[] {
     for (const node of world.committed.find("node", { by: "all" })) this.#learnNode(node);
     for (const { id } of world.committed.find("volume", { by: "all" })) this.#open.add(id);
     return this.#advance(world);
   }
 
-  handle({ events }: Commit, world: VolumeWorld): readonly VolumeCall[] {
+  handle({ events }: Commit, world: JobWorld): readonly VolumeCall[] {
     for (const event of events) {
       if (event.table === "volume") this.#open.add(event.object.id);
       else if (event.table !== "node") continue;
@@ -79,10 +84,9 @@ export class VolumeManager {
     return this.#open.size === 0 ? [] : this.#advance(world);
   }
 
-  finished(volumeId: string, result: JobResult, world: VolumeWorld): readonly VolumeCall[] {
-    const job = this.#running.get(volumeId);
+  finished({ job, volume }: VolumeCall, result: JobResult, world: JobWorld): readonly VolumeCall[] {
+    const volumeId = volume.id;
     this.#running.delete(volumeId);
-    if (job === undefined) return [];
     const failures = this.#failures.get(volumeId) ?? new Map<string, Failure>();
     if (result.ok) {
       failures.delete(jobKey(job));
@@ -96,7 +100,7 @@ export class VolumeManager {
     return this.#advance(world);
   }
 
-  tick(world: VolumeWorld): readonly VolumeCall[] {
+  tick(world: JobWorld): readonly VolumeCall[] {
     return this.#advance(world);
   }
 
@@ -120,7 +124,7 @@ export class VolumeManager {
   }
 
   /** Drops a node's plugin IDs once the node is removed and no volume is published to it. */
-  #forgetNode(nodeId: string, { store }: VolumeWorld): void {
+  #forgetNode(nodeId: string, { store }: JobWorld): void {
     if (store.get("node", nodeId) !== undefined) return;
     const isNeeded = store
       .find("volume", { by: "all" })
@@ -128,7 +132,7 @@ export class VolumeManager {
     if (!isNeeded) this.#plugins.delete(nodeId);
   }
 
-  #advance(world: VolumeWorld): readonly VolumeCall[] {
+  #advance(world: JobWorld): readonly VolumeCall[] {
     if (world.now >= (this.#lockedUntil ?? 0)) this.#lockedUntil = undefined;
     const calls: VolumeCall[] = [];
     for (const id of this.#open) {
@@ -138,7 +142,7 @@ export class VolumeManager {
       const job = this.#nextJob(id, volume, world);
       if (job === undefined || volume === undefined) continue;
       if (this.#lockedUntil !== undefined && job.kind !== "create") continue;
-      this.#running.set(id, job);
+      this.#running.add(id);
       calls.push(this.#toCall(job, volume, world.store));
     }
     return calls;
@@ -147,7 +151,7 @@ export class VolumeManager {
   #nextJob(
     id: string,
     newest: Volume | undefined,
-    { committed, now }: VolumeWorld,
+    { committed, now }: JobWorld,
   ): VolumeJob | undefined {
     const volume = committed.get("volume", id);
     const committedJobs = volume === undefined ? [] : jobsOf(volume);

@@ -40,10 +40,13 @@ export class RenewalSchedule {
   /** By fingerprint. */
   #entries = new Map<string, Entry>();
   #pausedUntil: Millis = 0;
+  /** Cached, because the deadline is read after every commit. */
+  #first: Entry | undefined;
 
   /** Replaces the certificates. A new one is due at once. */
   watch(certificates: readonly CertificateRecord[]): void {
     const known = this.#entries;
+    this.#first = undefined;
     this.#entries = new Map(
       certificates.map((certificate) => [
         certificate.fingerprint,
@@ -54,10 +57,11 @@ export class RenewalSchedule {
 
   /** Returns the check that is due first. */
   next(): Check | undefined {
-    let first: Entry | undefined;
-    for (const entry of this.#entries.values()) {
-      if (first === undefined || entry.at < first.at) first = entry;
+    if (this.#first === undefined) {
+      for (const entry of this.#entries.values())
+        if (this.#first === undefined || entry.at < this.#first.at) this.#first = entry;
     }
+    const first = this.#first;
     return first && { certificate: first.certificate, at: Math.max(first.at, this.#pausedUntil) };
   }
 
@@ -65,6 +69,7 @@ export class RenewalSchedule {
     const entry = this.#entries.get(certificate.fingerprint);
     const { delayMs, pauseMs } = findDelays(result, entry?.outages ?? 0);
     this.#pausedUntil = now + pauseMs;
+    this.#first = undefined;
     if (entry === undefined) return;
     const outages = result.kind === "outage" ? entry.outages + 1 : 0;
     this.#entries.set(certificate.fingerprint, { certificate, at: now + delayMs, outages });

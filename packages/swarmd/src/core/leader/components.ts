@@ -2,7 +2,9 @@ import { Allocator, type AllocatorOptions } from "../allocator/allocator.ts";
 import { KeyManager } from "../allocator/key-manager.ts";
 import { PendingNodeReaper } from "../ca/pending-node-reaper.ts";
 import { RootRotator, type RootRotatorOptions } from "../ca/root-rotator.ts";
+import { DownNodeReaper, type DownNodeReaperOptions } from "../control/down-node-reaper.ts";
 import { GatewayUpgrader } from "../gateway/gateway-upgrader.ts";
+import { ImageCollector } from "../images/image-collector.ts";
 import type { IdSource } from "../lib/ids.ts";
 import { ConstraintEnforcer } from "../orchestrator/constraint-enforcer/constraint-enforcer.ts";
 import { Orchestrator } from "../orchestrator/orchestrator.ts";
@@ -21,6 +23,7 @@ import type { Component } from "../store/component.ts";
 
 export interface ComponentOptions
   extends AllocatorOptions,
+    DownNodeReaperOptions,
     RebalancerOptions,
     ReleaseManagerOptions,
     RootRotatorOptions {
@@ -39,6 +42,8 @@ export function createComponents(options: ComponentOptions): readonly Component[
     new PendingNodeReaper(),
     new RootRotator(options),
     new GatewayUpgrader(),
+    new DownNodeReaper(options),
+    new ImageCollector(),
   ];
 }
 

@@ -56,9 +56,11 @@ export class LeaderLoop {
     return this.#waiting.length === 0;
   }
 
-  /** Passes a commit to every started component. */
+  /** Passes a commit to every started component that it concerns. */
   handle(commit: Commit, now: Millis): void {
     for (const component of this.#begun) {
+      if (component.concerns && !commit.events.some((event) => component.concerns?.(event)))
+        continue;
       this.#run(now, (batch) => component.handle(commit, batch, now));
     }
   }

@@ -11,7 +11,12 @@ import { createComponents } from "./components.ts";
 function aSwarm(subnet: string): ComponentHarness {
   const randomBytes = (length: number) => new Uint8Array(length).fill(7);
   const harness = new ComponentHarness(
-    createComponents({ ids: countingIds("task-"), randomBytes, readRoot: () => undefined }),
+    createComponents({
+      ids: countingIds("task-"),
+      randomBytes,
+      readRoot: () => undefined,
+      findCertificateExpiry: () => undefined,
+    }),
   );
   const spec = { annotations: { name: "net" }, ipam: { configs: [{ subnet }] } };
   harness.create("cluster", aCluster());

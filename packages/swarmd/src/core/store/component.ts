@@ -1,7 +1,7 @@
 // The contract between a leader and its components. It is defined alongside the store because the state and its commits
 // are all that the components share.
 import type { Millis } from "../lib/time.ts";
-import type { Batch, Commit } from "./types.ts";
+import type { Batch, Commit, StoreEvent } from "./types.ts";
 
 /**
  * A control loop that runs on the leader, such as the orchestrator, allocator or scheduler. Components are created for
@@ -16,6 +16,8 @@ import type { Batch, Commit } from "./types.ts";
  */
 export interface Component {
   readonly name: string;
+  /** Lets the runner skip the commits that contain no such event. */
+  concerns?(event: StoreEvent): boolean;
   /** Loads the whole state and resumes the previous leader's work. */
   start(store: Batch, now: Millis): void;
   /** Handles a commit. The commit only indicates what to check, and decisions must be based on `store`. */

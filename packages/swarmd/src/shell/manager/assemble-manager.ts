@@ -9,6 +9,7 @@ import { DeadlineTimer } from "../base/deadline-timer.ts";
 import { readHostSubnets } from "../base/host-subnets.ts";
 import type { Trust } from "../grpc/client/client.ts";
 import { LeaderConnections } from "../grpc/forward/leader-route.ts";
+import { findCertificateExpiry } from "../identity/node-identity.ts";
 import { SecretProvider } from "../plugins/secret-provider.ts";
 import { readRoot } from "../tls/root-certificate.ts";
 import { EndpointApi } from "./api/endpoint-api.ts";
@@ -150,6 +151,9 @@ function createCore(options: ManagerOptions, links: ManagerLinks): ManagerCore {
     ids,
     randomBytes,
     readRoot,
+    findCertificateExpiry,
+    downNodeRemoved: (nodeId) =>
+      options.log.info("removed a node that has been down for too long", { nodeId }),
     wallNow: Date.now,
     // Other executors have no overlay networks.
     readHostSubnets: ["auto", "docker"].includes(options.flags.executor)

@@ -4,13 +4,14 @@ import { join } from "node:path";
 import { zstdCompressSync } from "node:zlib";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Caller } from "../../../core/ca/authorize.ts";
+import { leaseMs } from "../../../core/images/blob-replication.ts";
 import { recordImage } from "../../../core/images/pushed-images.ts";
 import { createLedStore } from "../../../testing/led-store.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
 import { silentLogger } from "../../base/log.ts";
 import type { RefusalError } from "../../base/refusal-error.ts";
 import { BlobFiles } from "../images/blob-files.ts";
-import { BlobKeeper, leaseMs } from "../images/blob-keeper.ts";
+import { BlobKeeper } from "../images/blob-keeper.ts";
 import { makeTempDir } from "../raft/testing/temp-dir.ts";
 import { BlobApi } from "./blob-api.ts";
 

@@ -47,18 +47,13 @@ interface Authorization {
 export interface OrderOptions extends Attempt {
   readonly session: AcmeSession;
   readonly host: string;
-  /** The ID of the certificate that the order renews (RFC 9773). */
-  readonly replaces: string | undefined;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** Stores the URL of a new order. */
-  readonly ordered: (url: string) => Promise<void>;
 }
 
 /** Returns the PEM chain. Throws an `AcmeError` if the CA does not issue it. */
-export async function runOrder(options: OrderOptions): Promise<string> {
-  const { host, keyPem, session } = options;
-  const url = options.orderUrl || (await createOrder(options));
+export async function completeOrder(options: OrderOptions): Promise<string> {
+  const { host, keyPem, orderUrl: url, session } = options;
   let order = readJson<Order>(await session.post(url));
   if (order.status === "pending" || order.status === "invalid") {
     for (const authorization of order.authorizations) await authorize(options, authorization);
@@ -76,23 +71,22 @@ export async function runOrder(options: OrderOptions): Promise<string> {
   throw new AcmeError(toFailure(order.error ?? { detail: `the order is ${order.status}` }));
 }
 
-async function createOrder(options: OrderOptions): Promise<string> {
-  const url = locationOf(await postOrder(options));
-  await options.ordered(url);
-  return url;
-}
-
-async function postOrder({ host, replaces, session }: OrderOptions): Promise<AcmeResponse> {
+/** Returns the order's URL. `replaces` is the ID of the certificate that the order renews (RFC 9773). */
+export async function createOrder(
+  session: AcmeSession,
+  host: string,
+  replaces: string | undefined,
+): Promise<string> {
   const { newOrder, renewalInfo } = session.directory;
   const identifiers = [{ type: "dns", value: host }];
   if (replaces !== undefined && renewalInfo !== undefined) {
     try {
-      return await session.post(newOrder, { identifiers, replaces });
+      return locationOf(await session.post(newOrder, { identifiers, replaces }));
     } catch (error) {
       if (!(error instanceof AcmeError && mayRejectReplacement(error.failure))) throw error;
     }
   }
-  return session.post(newOrder, { identifiers });
+  return locationOf(await session.post(newOrder, { identifiers }));
 }
 
 async function authorize(options: OrderOptions, url: string): Promise<void> {

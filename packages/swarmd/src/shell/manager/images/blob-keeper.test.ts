@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { once } from "node:events";
 import type { BlobData, FetchBlobRequest } from "@swarmkit/proto/types";
 import { expect, onTestFinished, test } from "vitest";
+import { retryMs } from "../../../core/images/blob-replication.ts";
 import { recordImage, removeImage } from "../../../core/images/pushed-images.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
 import { SoloLeader } from "../../../testing/solo-leader.ts";
@@ -10,7 +11,7 @@ import { RefusalError } from "../../base/refusal-error.ts";
 import type { CallContext } from "../../grpc/server/call-context.ts";
 import { makeTempDir } from "../raft/testing/temp-dir.ts";
 import { BlobFiles } from "./blob-files.ts";
-import { BlobKeeper, retryMs } from "./blob-keeper.ts";
+import { BlobKeeper } from "./blob-keeper.ts";
 import { managerTrust, startBlobServer } from "./testing/blob-server.ts";
 
 const texts = ["base layer", "old layer", "new layer"];

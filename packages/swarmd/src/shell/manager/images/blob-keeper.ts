@@ -1,21 +1,13 @@
 // Keeps this manager's blobs in line with the store: copies the missing ones from other managers, and deletes those that
-// no image needs. It has no timer while there are no images.
-import { type Blob, imageRecords, parseBlobs } from "@swarmkit/spec/images";
-import { listBlobs } from "../../../core/images/pushed-images.ts";
-import type { Millis } from "../../../core/lib/time.ts";
-import { changedKey } from "../../../core/store/records.ts";
+// no image needs.
+import type { Blob } from "@swarmkit/spec/images";
+import { type BlobPass, BlobReplication } from "../../../core/images/blob-replication.ts";
 import type { Commit, ReadView } from "../../../core/store/types.ts";
-import type { CancelTimer, Clock } from "../../base/clock.ts";
+import type { Clock } from "../../base/clock.ts";
+import { DeadlineTimer } from "../../base/deadline-timer.ts";
 import type { Logger } from "../../base/log.ts";
 import { type BlobHolder, fetchBlob } from "../../grpc/client/fetch-blob.ts";
 import type { BlobFiles } from "./blob-files.ts";
-
-/** How long the blobs of an unfinished push are kept. */
-export const leaseMs: Millis = 60 * 60_000;
-/** A pass is repeated this soon if a blob is missing. */
-export const retryMs: Millis = 10_000;
-/** The interval between passes otherwise. They also notice a snapshot from the leader, which has no events. */
-const passIntervalMs: Millis = 5 * 60_000;
 
 export interface BlobKeeperOptions {
   readonly files: BlobFiles;
@@ -29,38 +21,33 @@ export interface BlobKeeperOptions {
 
 export class BlobKeeper {
   readonly #options: BlobKeeperOptions;
-  /** When each protected blob may be deleted, by digest. */
-  readonly #leases = new Map<string, Millis>();
-  #cancelTimer: CancelTimer | undefined;
-  #state: "stopped" | "idle" | "running" | "outdated" = "stopped";
+  readonly #replication: BlobReplication;
+  readonly #timer: DeadlineTimer;
   #isFailing = false;
 
   constructor(options: BlobKeeperOptions) {
+    const { clock, signal, view } = options;
     this.#options = options;
-    options.signal.addEventListener("abort", () => this.#cancelTimer?.(), { once: true });
+    this.#replication = new BlobReplication(view);
+    this.#timer = new DeadlineTimer(clock, {
+      nextDeadline: () => (signal.aborted ? undefined : this.#replication.nextDeadline()),
+      tick: () => this.wake(),
+    });
+    signal.addEventListener("abort", () => this.#timer.cancel(), { once: true });
   }
 
-  /** The store may be behind at first, so every blob gets a lease. */
   async start(): Promise<void> {
-    for (const digest of await this.#options.files.list()) this.lease(digest);
-    this.#state = "idle";
-    this.wake();
+    const { clock, files } = this.#options;
+    this.#run(this.#replication.start(await files.list(), clock.now()));
   }
 
-  handle({ events }: Commit): void {
-    for (const event of events) {
-      if (event.table !== "resource" || changedKey(event, imageRecords) === undefined) continue;
-      // From here on, the record protects its blobs, and removing it frees them at once.
-      if (event.kind !== "remove")
-        for (const { digest } of parseBlobs(imageRecords.read(event.object)))
-          this.#leases.delete(digest);
-      this.wake();
-    }
+  handle(commit: Commit): void {
+    this.#run(this.#replication.handle(commit, this.#options.clock.now()));
   }
 
   lease(digest: string): void {
-    this.#leases.set(digest, this.#options.clock.now() + leaseMs);
-    if (this.#state === "idle" && this.#cancelTimer === undefined) this.#arm(passIntervalMs);
+    this.#replication.lease(digest, this.#options.clock.now());
+    this.#timer.arm();
   }
 
   /** Resolves when the blob is on this manager's disk. */
@@ -71,45 +58,32 @@ export class BlobKeeper {
     );
   }
 
-  /** Starts a pass, or schedules another after the current one. */
   wake(): void {
-    if (this.#state === "running") this.#state = "outdated";
-    if (this.#state === "idle") void this.#run();
+    this.#run(this.#replication.wake(this.#options.clock.now()));
   }
 
-  async #run(): Promise<void> {
-    const { log, signal } = this.#options;
-    this.#state = "running";
-    this.#cancelTimer?.();
-    this.#cancelTimer = undefined;
-    const failure = await this.#pass().catch((error: unknown) => error);
+  #run(pass: BlobPass | undefined): void {
+    this.#timer.arm();
+    if (pass !== undefined) void this.#perform(pass);
+  }
+
+  async #perform(pass: BlobPass): Promise<void> {
+    const { clock, log, signal } = this.#options;
+    const failure = await this.#pass(pass).catch((error: unknown) => error);
     if (signal.aborted) return;
     if (failure !== undefined && !this.#isFailing) {
       log.warn("this manager lacks a part of a pushed image; retrying", { error: String(failure) });
     }
     this.#isFailing = failure !== undefined;
-    this.#finishPass();
-  }
-
-  #finishPass(): void {
-    const isOutdated = this.#state === "outdated";
-    this.#state = "idle";
-    if (isOutdated) this.wake();
-    else if (this.#isFailing) this.#arm(retryMs);
-    else if (this.#leases.size > 0 || listBlobs(this.#options.view()).size > 0)
-      this.#arm(passIntervalMs);
+    this.#run(this.#replication.finished(!this.#isFailing, clock.now()));
   }
 
   /** Deletes first, which makes room. Returns the last error, because one lost blob must not hold up the others. */
-  async #pass(): Promise<unknown> {
-    const { clock, files, signal, view } = this.#options;
-    for (const [digest, endsAt] of this.#leases)
-      if (endsAt <= clock.now()) this.#leases.delete(digest);
-    const needed = listBlobs(view());
-    for (const digest of (await files.list()).filter(
-      (other) => !needed.has(other) && !this.#leases.has(other),
-    )) {
-      await files.remove(digest, () => this.#leases.has(digest) || listBlobs(view()).has(digest));
+  async #pass(needed: BlobPass): Promise<unknown> {
+    const { files, signal } = this.#options;
+    for (const digest of await files.list()) {
+      const isKept = (): boolean => needed.has(digest) || !this.#replication.isGarbage(digest);
+      if (!isKept()) await files.remove(digest, isKept);
     }
     let failure: unknown;
     for (const [digest, size] of needed) {
@@ -119,11 +93,5 @@ export class BlobKeeper {
       });
     }
     return failure;
-  }
-
-  #arm(delayMs: Millis): void {
-    const { clock, signal } = this.#options;
-    if (!signal.aborted)
-      this.#cancelTimer = clock.setTimer(clock.now() + delayMs, () => this.wake());
   }
 }

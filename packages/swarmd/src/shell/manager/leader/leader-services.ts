@@ -1,14 +1,21 @@
-// The services that only the leader provides, such as the dispatcher, the log broker and the CA.
+// The services that only the leader provides, such as the dispatcher, the log broker and the CA. Each one
+// performs I/O. Logic that needs only the store and a timer is a component (core/leader/components.ts).
 
+import { Autoscaler } from "../../../core/autoscale/autoscaler.ts";
+import { BackupSchedule } from "../../../core/backup/backup-schedule.ts";
+import { lockDelayMs, VolumeManager } from "../../../core/csi/volume-manager.ts";
+import { CertificateOrders } from "../../../core/gateway/certificate-orders.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Prng } from "../../../core/lib/prng.ts";
 import type { Commit } from "../../../core/store/types.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
 import type { SecurityConfig } from "../../identity/security-config.ts";
-import { callController } from "../../plugins/csi/controller-plugins.ts";
 import type { StoragePlugins } from "../../plugins/csi/storage-plugins.ts";
+import { exportKey } from "../../tls/export-key.ts";
+import { createPrivateKey } from "../../tls/x509.ts";
 import { BackupApi } from "../api/backup-api.ts";
 import { CaApi } from "../api/ca-api.ts";
 import { DispatcherApi, type DispatcherApiOptions } from "../api/dispatcher-api.ts";
@@ -17,16 +24,14 @@ import { callNode, type EngineCall, type EngineReply } from "../api/engine-api.t
 import { ExchangeApi } from "../api/exchange-api.ts";
 import { LogApi } from "../api/log-api.ts";
 import { UsageApi } from "../api/usage-api.ts";
-import { BackupSchedule } from "../backup/backup-schedule.ts";
+import { createBackupSaver } from "../backup/scheduled-backups.ts";
 import { CertificateSigner } from "../ca/certificate-signer.ts";
-import { CertificateOrders } from "../gateway/certificate-orders.ts";
-import { ImageCollector } from "../images/image-collector.ts";
+import { AcmeClient } from "../gateway/acme-client.ts";
 import type { ServiceFacts } from "../service-facts.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import { CopyService } from "../volumes/copy-service.ts";
-import { AutoscaleService } from "./autoscale-service.ts";
-import { DownNodeReaper } from "./down-node-reaper.ts";
-import { VolumeService } from "./volume-service.ts";
+import { JobRunner } from "./job-runner.ts";
+import { performVolumeCall } from "./volume-calls.ts";
 
 /** Starts and stops with each period of leadership, and receives every commit in between. */
 interface LeaderService {
@@ -61,7 +66,7 @@ export class LeaderServices implements LeaderService {
   readonly #all: readonly LeaderService[];
 
   constructor(options: LeaderServicesOptions) {
-    const { store, security, clock, ids, log, storagePlugins } = options;
+    const { store, security, clock, ids, log } = options;
     const { nodeId } = security.identity;
     this.dispatcher = new DispatcherApi({ ...options, nodeId });
     this.logs = new LogApi({ store, clock, ids });
@@ -82,24 +87,11 @@ export class LeaderServices implements LeaderService {
       wallNow: Date.now,
       identity: () => security.identity,
     });
-    const volumes = new VolumeService({
-      store,
-      clock,
-      log,
-      callPlugin: (call, signal) => callController(call, storagePlugins, signal),
-    });
     const { dispatcher, logs, exchanges, ca, drains } = this;
     const copies = new CopyService({ store, clock, log, callNode: callOverExchange });
     this.backups = new BackupApi({ takeState: options.facts.takeState, wallNow: Date.now });
-    const schedule = new BackupSchedule({
-      store,
-      clock,
-      log,
-      nodeId,
-      save: () => this.backups.save(),
-      defaultDirectory: options.backupDirectory,
-    });
-    const reaper = new DownNodeReaper({ store, clock, log, context: options.facts.controlContext });
+    const acme = new AcmeClient({ store, clock, log, wallNow: Date.now, environment: process.env });
+    const createKey = (): string => exportKey(createPrivateKey());
     this.#all = [
       dispatcher,
       logs,
@@ -109,12 +101,29 @@ export class LeaderServices implements LeaderService {
       signer,
       ca,
       drains,
-      volumes,
-      schedule,
-      reaper,
-      new AutoscaleService(store, clock, this.usage),
-      new ImageCollector(store, clock),
-      new CertificateOrders({ store, clock, log, wallNow: Date.now, environment: process.env }),
+      new JobRunner(
+        options,
+        (now) => new VolumeManager(now + lockDelayMs),
+        (call, signal) => performVolumeCall(options, call, signal),
+      ),
+      new JobRunner(
+        options,
+        () => new BackupSchedule(),
+        createBackupSaver({ ...options, nodeId, save: () => this.backups.save() }),
+      ),
+      new JobRunner(
+        options,
+        () => new Autoscaler(),
+        ({ serviceIds }) =>
+          this.usage
+            .get({ serviceIds, withTasks: true })
+            .catch((error: unknown) => ({ error: messageOf(error) })),
+      ),
+      new JobRunner(
+        options,
+        () => new CertificateOrders({ wallNow: Date.now, createKey }),
+        (job, signal) => acme.perform(job, signal),
+      ),
     ];
   }
 

@@ -3,13 +3,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { backupKey, backupRecords } from "@swarmkit/spec/stateful";
 import { beforeEach, expect, test } from "vitest";
+import { BackupSchedule } from "../../../core/backup/backup-schedule.ts";
 import { findRecord } from "../../../core/store/records.ts";
-import type { WriteTransaction } from "../../../core/store/types.ts";
+import type { Batch } from "../../../core/store/types.ts";
 import { aCluster } from "../../../testing/builders.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
 import { StatefulWorld, toPolicyLabels } from "../../../testing/stateful-world.ts";
 import { silentLogger } from "../../base/log.ts";
-import { BackupSchedule, type BackupScheduleOptions } from "./backup-schedule.ts";
+import { JobRunner } from "../leader/job-runner.ts";
+import { createBackupSaver } from "./scheduled-backups.ts";
 
 const [minute, hour] = [60_000, 3_600_000];
 
@@ -17,12 +19,15 @@ let directory: string;
 let clock: ManualClock;
 let harness: StatefulWorld["harness"];
 let failure: Error | undefined;
+let savingMs: number;
 let attempt: PromiseWithResolvers<void>;
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "backups-"));
   clock = new ManualClock();
   failure = undefined;
+  savingMs = 0;
+  attempt = Promise.withResolvers();
   ({ harness } = new StatefulWorld(1));
   const labels = toPolicyLabels({ "backup-interval": "1h", "backup-keep": "2" });
   const { id, spec } = aCluster({ spec: { annotations: { name: "default", labels } } });
@@ -30,36 +35,33 @@ beforeEach(() => {
   return () => rmSync(directory, { recursive: true });
 });
 
-function startLeader(nodeId: string): BackupSchedule {
-  const update = (change: (transaction: WriteTransaction) => void): void => {
-    harness.change(change);
-    attempt.resolve();
-  };
+function startLeader(nodeId: string) {
   const store = {
     view: () => harness.view,
-    batch: (fill: (batch: object) => void) => fill({ update }),
-  };
-  const schedule = new BackupSchedule({
-    store: store as unknown as BackupScheduleOptions["store"],
-    async *save() {
-      if (failure) throw failure;
-      yield { data: Buffer.from("state") };
+    batch: (run: (batch: Batch) => void) => {
+      harness.batch(run);
+      if (harness.inFlightCount > 0) attempt.resolve();
+      return true;
     },
-    defaultDirectory: directory,
-    nodeId,
-    clock,
-    log: silentLogger,
-  });
+  };
+  async function* save() {
+    clock.advance(savingMs);
+    if (failure) throw failure;
+    yield { data: Buffer.from("state") };
+  }
+  const saver = createBackupSaver({ save, backupDirectory: directory, nodeId, log: silentLogger });
+  const schedule = new JobRunner({ store, clock }, () => new BackupSchedule(), saver);
   schedule.start();
   return schedule;
 }
 
-/** Advances the clock to the next attempt. Returns how long that took, and the attempt's record. */
+/** Advances the clock to the next attempt, unless one is running. Returns how long that took, and the attempt's record. */
 async function awaitAttempt() {
-  attempt = Promise.withResolvers();
-  const waitMs = Math.max(0, (clock.nextTimer() ?? Number.NaN) - clock.now());
+  const waitMs = (clock.nextTimer() ?? clock.now()) - clock.now();
   clock.advance(waitMs);
   await attempt.promise;
+  attempt = Promise.withResolvers();
+  harness.settle();
   return { waitMs, ...findRecord(harness.view, backupRecords, backupKey) };
 }
 
@@ -87,4 +89,11 @@ test("a failure keeps the latest backup and its record, and is retried after a m
   expect(readdirSync(directory)).toHaveLength(1);
   failure = undefined;
   expect(await awaitAttempt()).toMatchObject({ waitMs: minute, error: "" });
+});
+
+test("a slow backup is not repeated while its record is being committed", async () => {
+  savingMs = 2 * minute;
+  startLeader("m1");
+  await awaitAttempt();
+  expect(await awaitAttempt()).toMatchObject({ waitMs: hour - savingMs });
 });

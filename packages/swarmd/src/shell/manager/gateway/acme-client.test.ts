@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
 import { gatewayLabels, gatewayName } from "@swarmkit/spec/gateway";
 import { expect, onTestFinished, test } from "vitest";
+import { CertificateOrders } from "../../../core/gateway/certificate-orders.ts";
 import { findOrder } from "../../../core/gateway/order-steps.ts";
 import { renewCertificate } from "../../../core/gateway/requests.ts";
 import { aService, aTask } from "../../../testing/builders.ts";
@@ -11,11 +12,12 @@ import { SoloLeader } from "../../../testing/solo-leader.ts";
 import { silentLogger } from "../../base/log.ts";
 import { keyIdentifier } from "../../tls/certificate-fields.ts";
 import { toPem } from "../../tls/der.ts";
-import { createRootAuthority } from "../../tls/x509.ts";
+import { exportKey } from "../../tls/export-key.ts";
+import { createPrivateKey, createRootAuthority } from "../../tls/x509.ts";
+import { JobRunner } from "../leader/job-runner.ts";
 import type { MockAnswer } from "../registry/testing/mock-registry.ts";
-import { CertificateOrders } from "./certificate-orders.ts";
+import { AcmeClient } from "./acme-client.ts";
 import { GatewayApi } from "./gateway-api.ts";
-import { RenewalChecks } from "./renewal-checks.ts";
 import { certificateIdOf, fetchRenewalInfo } from "./renewal-info.ts";
 import {
   aProblem,
@@ -47,7 +49,19 @@ async function prepare(
   await new GatewayApi(store, wallNow).configureAcme({ acme });
   const warned = Promise.withResolvers<string>();
   const log = { ...silentLogger, warn: warned.resolve };
-  const orders = new CertificateOrders({ store, clock, log, wallNow, environment: {} });
+  const client = new AcmeClient({ store, clock, log, wallNow, environment: {} });
+  const createKey = () => exportKey(createPrivateKey());
+  const jobs: Promise<unknown>[] = [];
+  const orders = new JobRunner(
+    { store, clock },
+    () => new CertificateOrders({ wallNow, createKey }),
+    (job, signal) => {
+      const result = client.perform(job, signal);
+      jobs.push(result);
+      return result;
+    },
+  );
+  leader.subscribe(orders);
   onTestFinished(() => orders.stop());
   const order = () => findOrder(store.view(), host);
   /** Fires each timer as soon as it is set, until the next attempt has recorded its outcome. */
@@ -62,7 +76,7 @@ async function prepare(
     }
   };
   orders.start();
-  return { attempt, ca, clock, leader, order, orders, wallNow, warned: warned.promise };
+  return { attempt, ca, clock, jobs, leader, order, orders, wallNow, warned: warned.promise };
 }
 
 const at =
@@ -157,12 +171,19 @@ test("an order stops when leadership is lost, and the next leader completes it",
 });
 
 test("a certificate that the store refuses is downloaded again, not ordered again", async () => {
-  const { attempt, ca, clock, leader, warned } = await prepare((path) => {
+  const { attempt, ca, clock, leader, order } = await prepare((path) => {
     leader.isStopped = path === "/certificate" && ca.count(path) === 1;
     return undefined;
   });
+  const refused = Promise.withResolvers<void>();
+  const propose = leader.propose.bind(leader);
+  leader.propose = (data) => {
+    if (leader.isStopped) refused.resolve();
+    return propose(data);
+  };
   clock.advance(0);
-  expect(await warned).toBe("cannot record a certificate order");
+  await refused.promise;
+  expect(order()).toMatchObject({ isOrdering: true, fingerprint: "" });
   leader.isStopped = false;
   expect(await attempt()).toMatchObject({ problem: "", fingerprint: ca.fingerprint() });
   expect(["/new-order", "/certificate"].map(ca.count)).toEqual([1, 2]);
@@ -190,7 +211,6 @@ test("a certificate's ID is its authority's key identifier and its DER serial nu
 async function prepareRenewal(fault: Fault, hasRenewalInfo = true) {
   const world = await prepare(fault, { hasRenewalInfo });
   await world.attempt();
-  world.leader.subscribe(world.orders);
   return { ...world, id: certificateIdOf(world.ca.chain()) };
 }
 
@@ -200,31 +220,21 @@ function aWindow(startDays: number, endDays: number): MockAnswer {
 }
 
 test("the window is checked as often as the CA asks, without a write if it fits the plan", async () => {
-  const { ca, clock, id, leader, order, orders, wallNow } = await prepareRenewal((path) =>
+  const { ca, clock, id, jobs, leader, orders } = await prepareRenewal((path) =>
     path.startsWith("/renewal-info/") ? aWindow(59, 61) : undefined,
   );
-  orders.stop();
-  const stopping = new AbortController();
-  const [{ store }, { signal }, writes] = [leader, stopping, leader.entries.length];
-  const checks = new RenewalChecks({
-    store,
-    clock,
-    log: silentLogger,
-    wallNow,
-    environment: {},
-    signal,
-  });
-  checks.watch([order()]);
-  for (const delayMs of [0, 120_000]) {
+  const writes = leader.entries.length;
+  for (const delayMs of [100, 120_000]) {
     clock.advance(delayMs);
-    expect(await clock.untilTimer()).toBe(120_000);
+    await Promise.all(jobs);
+    expect(clock.nextTimer()).toBe(clock.now() + 120_000);
   }
   expect([ca.count(`/renewal-info/${id}`), ca.count("/"), leader.entries.length]).toEqual([
     2,
     2,
     writes,
   ]);
-  stopping.abort();
+  orders.stop();
   expect(clock.nextTimer()).toBeUndefined();
 });
 

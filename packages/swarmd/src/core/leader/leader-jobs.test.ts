@@ -2,7 +2,8 @@ import { getCodec } from "@swarmkit/proto";
 import { expect, test } from "vitest";
 import { aTask, aVolume } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
-import { LeaderVolumes, lockDelayMs } from "./leader-volumes.ts";
+import { lockDelayMs, VolumeManager } from "../csi/volume-manager.ts";
+import { LeaderJobs } from "./leader-jobs.ts";
 
 const failure = { ok: false, message: "disk full" } as const;
 
@@ -10,13 +11,16 @@ const failure = { ok: false, message: "disk full" } as const;
 class World {
   isLeading = true;
   readonly harness = new ComponentHarness([]);
-  readonly volumes = new LeaderVolumes({
-    view: () => this.harness.view,
-    batch: (run) => {
-      if (this.isLeading) this.harness.batch(run);
-      return this.isLeading;
+  readonly volumes = new LeaderJobs(
+    {
+      view: () => this.harness.view,
+      batch: (run) => {
+        if (this.isLeading) this.harness.batch(run);
+        return this.isLeading;
+      },
     },
-  });
+    (now) => new VolumeManager(now + lockDelayMs),
+  );
 
   constructor() {
     this.harness.create("volume", aVolume({ volumeInfo: undefined }));
@@ -32,10 +36,10 @@ test("each time of leading asks for the calls anew, and knows nothing of earlier
   const [first] = volumes.start(now);
   if (first === undefined) throw new Error("nothing was asked for");
   volumes.stop();
-  expect(volumes.finished(first, failure, now)).toBeUndefined();
+  expect(volumes.finished(first, failure, now)).toEqual([]);
   const [second] = volumes.start(now);
   expect(second?.job).toEqual(first.job);
-  expect(volumes.finished(first, failure, now)).toBeUndefined();
+  expect(volumes.finished(first, failure, now)).toEqual([]);
   expect(volumes.nextDeadline()).toBe(now + lockDelayMs);
 });
 

@@ -1,0 +1,37 @@
+// The leader's requests to the ACME server, and their results.
+import type { AcmeRecord, CertificateRecord } from "@swarmkit/spec/gateway";
+import type { ParsedCertificate } from "./certificate-store.ts";
+import type { OrderFailure } from "./explain-failure.ts";
+import type { Attempt } from "./order-steps.ts";
+import type { CheckResult } from "./renewal-schedule.ts";
+
+/** Orders that overlap in time share one such object, and with it a session. */
+export interface AcmeAccount {
+  readonly acme: AcmeRecord;
+  readonly keyPem: string;
+}
+
+/** Creates an order if `orderUrl` is empty, and otherwise completes it. */
+export interface OrderJob extends Attempt {
+  readonly kind: "order";
+  readonly host: string;
+  readonly account: AcmeAccount;
+  /** The chain of the certificate that a new order replaces. */
+  readonly predecessorPem: string | undefined;
+}
+
+/** Asks when to renew a certificate. */
+export interface CheckJob {
+  readonly kind: "check";
+  readonly acme: AcmeRecord;
+  readonly certificate: CertificateRecord;
+  readonly chainPem: string | undefined;
+}
+
+export type OrderResult =
+  | { readonly kind: "created"; readonly orderUrl: string }
+  | { readonly kind: "issued"; readonly certificate: ParsedCertificate }
+  | { readonly kind: "failed"; readonly failure: OrderFailure };
+
+export type CertificateJob = OrderJob | CheckJob;
+export type CertificateResult = OrderResult | CheckResult;

@@ -1,0 +1,147 @@
+// Orders and renews the gateway's certificates. Reads routes and the gateway's tasks, and writes the certificate
+// records. It has no deadline until the swarm has an ACME account or a route.
+import { certificateKey, certificateRecords } from "@swarmkit/spec/gateway";
+import { earliest, type Millis } from "../lib/time.ts";
+import { readInternalSecret } from "../store/internal-secrets.ts";
+import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
+import { findResource } from "../store/records.ts";
+import type { Batch, Commit, StoreEvent } from "../store/types.ts";
+import type {
+  AcmeAccount,
+  CertificateJob,
+  CertificateResult,
+  CheckJob,
+  OrderJob,
+  OrderResult,
+} from "./certificate-jobs.ts";
+import { accountKeySecret, deleteCertificate, findAcme, readKeyPair } from "./certificate-store.ts";
+import { concernsGateway } from "./gateway-feed.ts";
+import { beginAttempt, recordFailure, recordOrder, recordSuccess } from "./order-steps.ts";
+import { planOrders } from "./plan-orders.ts";
+import { type CheckResult, RenewalSchedule } from "./renewal-schedule.ts";
+import { findPredecessor, recordRenewalInfo } from "./renewal-window.ts";
+
+const ordersMax = 4;
+/** Groups the commits of a deployment into one plan. */
+const gatherMs: Millis = 100;
+/** Expiry is in wall-clock time, which can jump while a timer waits. */
+const sleepMsMax: Millis = 10 * 60_000;
+
+export interface CertificateOrdersOptions {
+  readonly wallNow: () => Millis;
+  /** Returns a new private key in PEM format. */
+  readonly createKey: () => string;
+}
+
+export class CertificateOrders implements JobPlanner<CertificateJob, CertificateResult> {
+  readonly #options: CertificateOrdersOptions;
+  /** The hosts whose order is in progress. */
+  readonly #hosts = new Set<string>();
+  /** Jobs that wait for the previous step's commit, so that the next leader can continue whatever they start. */
+  readonly #held = new Set<OrderJob>();
+  #account: AcmeAccount | undefined;
+  #planAt: Millis | undefined;
+  /** The schedule holds for one revision of the ACME settings. */
+  #checks = { revision: 0, schedule: new RenewalSchedule() };
+  #isChecking = false;
+
+  constructor(options: CertificateOrdersOptions) {
+    this.#options = options;
+  }
+
+  concerns(event: StoreEvent): boolean {
+    return concernsGateway(event);
+  }
+
+  start({ now, store }: JobWorld): readonly CertificateJob[] {
+    if (findAcme(store).thumbprint !== "") this.#planAt = now;
+    return [];
+  }
+
+  handle(_commit: Commit, world: JobWorld): readonly CertificateJob[] {
+    this.#planAt = earliest([this.#planAt, world.now + gatherMs]);
+    const jobs = [...this.#held].filter(({ host }) => isCommitted(host, world));
+    for (const job of jobs) this.#held.delete(job);
+    return jobs;
+  }
+
+  tick({ now, store }: JobWorld): readonly CertificateJob[] {
+    if ((this.#planAt ?? Infinity) <= now) this.#plan(store, now);
+    const check = this.#checks.schedule.next();
+    if (this.#isChecking || check === undefined || now < check.at) return [];
+    this.#isChecking = true;
+    const { certificate } = check;
+    const chainPem = readKeyPair(store, certificateKey(certificate))?.chainPem;
+    return [{ kind: "check", acme: findAcme(store), certificate, chainPem }];
+  }
+
+  finished(job: CertificateJob, result: CertificateResult, world: JobWorld): readonly never[] {
+    if (job.kind === "check") this.#recordCheck(job, result as CheckResult, world);
+    else this.#recordStep(job, result as OrderResult, world.store);
+    return [];
+  }
+
+  nextDeadline(): Millis | undefined {
+    const checkAt = this.#isChecking ? undefined : this.#checks.schedule.next()?.at;
+    return earliest([this.#planAt, checkAt]);
+  }
+
+  #plan(store: Batch, now: Millis): void {
+    const wallNow = this.#options.wallNow();
+    const { dueHosts, nextAt, obsoleteKeys, renewable } = planOrders(store, wallNow);
+    const acme = findAcme(store);
+    const { revision } = acme;
+    if (this.#checks.revision !== revision)
+      this.#checks = { revision, schedule: new RenewalSchedule() };
+    this.#checks.schedule.watch(renewable);
+    for (const key of obsoleteKeys) store.update((tx) => deleteCertificate(tx, key));
+    const waiting = dueHosts.filter((host) => !this.#hosts.has(host));
+    for (const host of waiting.slice(0, ordersMax - this.#hosts.size)) {
+      if (this.#hosts.size === 0 || this.#account?.acme.revision !== revision)
+        this.#account = { acme, keyPem: readInternalSecret(store, accountKeySecret) ?? "" };
+      this.#begin(host, this.#account, store);
+    }
+    this.#planAt = nextAt === undefined ? undefined : now + Math.min(nextAt - wallNow, sleepMsMax);
+  }
+
+  #begin(host: string, account: AcmeAccount, store: Batch): void {
+    const { createKey, wallNow } = this.#options;
+    const predecessorPem = findPredecessor(store, host);
+    this.#hosts.add(host);
+    store.update((tx) => {
+      const attempt = beginAttempt(tx, host, { now: wallNow(), newKeyPem: createKey() });
+      this.#held.add({ kind: "order", host, account, predecessorPem, ...attempt });
+    });
+  }
+
+  /** The commit of each write triggers the next step or plan. */
+  #recordStep(job: OrderJob, result: OrderResult, store: Batch): void {
+    const { account, host } = job;
+    const { directoryUrl } = account.acme;
+    const now = this.#options.wallNow();
+    store.update((tx) => {
+      if (result.kind === "created") recordOrder(tx, host, result.orderUrl);
+      else if (result.kind === "failed") recordFailure(tx, host, result.failure, now);
+      else recordSuccess(tx, host, { certificate: result.certificate, directoryUrl, now });
+    });
+    if (result.kind === "created") this.#held.add({ ...job, orderUrl: result.orderUrl });
+    else this.#hosts.delete(host);
+  }
+
+  #recordCheck({ acme, certificate }: CheckJob, result: CheckResult, world: JobWorld): void {
+    const { revision, schedule } = this.#checks;
+    const { wallNow } = this.#options;
+    this.#isChecking = false;
+    if (acme.revision === revision) schedule.record(certificate, result, world.now);
+    if (result.kind === "answered")
+      world.store.update((tx) => recordRenewalInfo(tx, certificate, result.info, wallNow()));
+  }
+}
+
+function isCommitted(name: string, { committed, store }: JobWorld): boolean {
+  const key = certificateKey({ name, isUploaded: false });
+  const [old, latest] = [committed, store].map((view) =>
+    findResource(view, certificateRecords, key),
+  );
+  return old?.meta.version.index === latest?.meta.version.index;
+}

@@ -1,0 +1,118 @@
+// The swarm's only ACME client. It runs on the leader, and performs the jobs of core/gateway/certificate-orders.ts.
+import { createPrivateKey } from "node:crypto";
+import { renewalTime } from "@swarmkit/spec/gateway";
+import type {
+  AcmeAccount,
+  CertificateJob,
+  CertificateResult,
+  CheckJob,
+  OrderJob,
+  OrderResult,
+} from "../../../core/gateway/certificate-jobs.ts";
+import { explainFailure, quoteMessage } from "../../../core/gateway/explain-failure.ts";
+import type { CheckResult } from "../../../core/gateway/renewal-schedule.ts";
+import { applyRenewalInfo } from "../../../core/gateway/renewal-window.ts";
+import type { Millis } from "../../../core/lib/time.ts";
+import type { Clock } from "../../base/clock.ts";
+import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
+import type { StoreClient } from "../store/store-client.ts";
+import { AcmeError, readDirectory } from "./acme-http.ts";
+import { completeOrder, createOrder } from "./acme-order.ts";
+import { AcmeSession } from "./acme-session.ts";
+import type { Environment } from "./outbound-proxy.ts";
+import { readCertificate } from "./read-certificate.ts";
+import { certificateIdOf, fetchRenewalInfo } from "./renewal-info.ts";
+
+const directoryAgeMsMax: Millis = 60 * 60_000;
+
+export interface AcmeClientOptions {
+  readonly store: Pick<StoreClient, "view">;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly wallNow: () => Millis;
+  /** Holds the proxy settings. */
+  readonly environment: Environment;
+}
+
+export class AcmeClient {
+  readonly #options: AcmeClientOptions;
+  readonly #sessions = new WeakMap<AcmeAccount, Promise<AcmeSession>>();
+  #directory: { revision: number; renewalInfo: string | undefined; expiresAt: Millis } | undefined;
+
+  constructor(options: AcmeClientOptions) {
+    this.#options = options;
+  }
+
+  perform(job: CertificateJob, signal: AbortSignal): Promise<CertificateResult> {
+    if (job.kind === "check") return this.#check(job, signal);
+    return this.#order(job, signal).catch((error: unknown) => {
+      // Anything else is a response that does not follow the protocol.
+      const failure =
+        error instanceof AcmeError ? error.failure : { type: "malformed", detail: String(error) };
+      const fields = { host: job.host, reason: explainFailure(job.host, failure) };
+      if (!signal.aborted) this.#options.log.warn("cannot obtain a certificate", fields);
+      return { kind: "failed", failure };
+    });
+  }
+
+  async #order(job: OrderJob, signal: AbortSignal): Promise<OrderResult> {
+    const { clock, environment, log, wallNow } = this.#options;
+    const { account, host, keyPem, orderUrl } = job;
+    const accountKey = createPrivateKey(account.keyPem);
+    const opened =
+      this.#sessions.get(account) ??
+      AcmeSession.open({ acme: account.acme, accountKey, environment, signal });
+    this.#sessions.set(account, opened);
+    const session = await opened;
+    if (orderUrl === "") {
+      const replaces = certificateIdOf(job.predecessorPem);
+      return { kind: "created", orderUrl: await createOrder(session, host, replaces) };
+    }
+    const chainPem = await completeOrder({ orderUrl, keyPem, session, host, clock, signal });
+    const read = readCertificate({ chainPem, keyPem }, wallNow());
+    if (!read.ok) throw new AcmeError({ type: "badCertificate", detail: read.message });
+    const { certificate } = read.value;
+    const expires = new Date(certificate.notAfter).toISOString();
+    log.info("obtained a certificate", { host, expires });
+    return { kind: "issued", certificate };
+  }
+
+  async #check(job: CheckJob, signal: AbortSignal): Promise<CheckResult> {
+    const { log, store, wallNow } = this.#options;
+    const host = job.certificate.name;
+    const result = await this.#fetch(job, signal).catch((error: unknown): CheckResult => {
+      const retryAfterMs = error instanceof AcmeError ? error.failure.retryAfterMs : undefined;
+      return { kind: "outage", reason: messageOf(error), retryAfterMs };
+    });
+    if ("reason" in result && !signal.aborted) {
+      const reason = quoteMessage(result.reason);
+      log.warn("cannot check when to renew a certificate", { host, reason });
+    }
+    const record =
+      "info" in result && applyRenewalInfo(store.view(), job.certificate, result.info, wallNow());
+    if (record) {
+      log.info("the CA suggested when to renew a certificate", {
+        host,
+        renewal: new Date(record.renewAt || renewalTime(record)).toISOString(),
+        ...(record.explanationUrl !== "" && { explanation: record.explanationUrl }),
+      });
+    }
+    return result;
+  }
+
+  async #fetch({ acme, chainPem }: CheckJob, signal: AbortSignal): Promise<CheckResult> {
+    const { clock, environment } = this.#options;
+    const { revision } = acme;
+    const connection = { acme, environment, signal };
+    if (this.#directory?.revision !== revision || this.#directory.expiresAt <= clock.now()) {
+      const { renewalInfo } = await readDirectory(connection);
+      this.#directory = { revision, renewalInfo, expiresAt: clock.now() + directoryAgeMsMax };
+    }
+    const { renewalInfo } = this.#directory;
+    if (renewalInfo === undefined) return { kind: "unsupported" };
+    const id = certificateIdOf(chainPem);
+    if (id !== undefined) return fetchRenewalInfo(connection, renewalInfo, id);
+    return { kind: "refused", reason: "the certificate has no authority key identifier" };
+  }
+}
