@@ -7,8 +7,9 @@ import type {
   PortConfig,
   Topology,
 } from "@swarmkit/proto/types";
-import { convert, type Field, group, type Shape } from "./shape.ts";
-import { int64, type TextMap, text, textMap, uint32, withIntegers, wordOf } from "./values.ts";
+import { message } from "./message.ts";
+import { convert, type Field, type Shape } from "./shape.ts";
+import { int64, type TextMap, text, textMap, uint32, wordOf } from "./values.ts";
 
 /** The fields of every named spec. */
 export const annotationFields: { readonly Name: Field<string>; readonly Labels: Field<TextMap> } = {
@@ -23,58 +24,38 @@ export function toAnnotations(given: {
   return { name: given.Name, labels: given.Labels };
 }
 
-function driverOf(goType: string): Shape<DeepPartial<Driver>> {
-  return convert(group(goType, { Name: text, Options: textMap }), ({ Name, Options }) => ({
-    name: Name,
-    options: Options,
-  }));
-}
+const driverFields = { name: text, options: textMap };
+export const driver: Shape<DeepPartial<Driver>> = message("swarm.Driver", driverFields);
+export const mountDriver: Shape<DeepPartial<Driver>> = message("mount.Driver", driverFields);
 
-export const driver: Shape<DeepPartial<Driver>> = driverOf("swarm.Driver");
-export const mountDriver: Shape<DeepPartial<Driver>> = driverOf("mount.Driver");
-
-const portFields = group("swarm.PortConfig", {
-  Name: text,
-  Protocol: wordOf(
+/** Unknown values fall back to the defaults: protocol TCP and publish mode ingress. */
+export const port: Shape<DeepPartial<PortConfig>> = message("swarm.PortConfig", {
+  name: text,
+  protocol: wordOf(
     { tcp: "TCP", udp: "UDP", sctp: "SCTP" },
     { goType: "swarm.PortConfigProtocol", anyCase: true },
   ),
-  TargetPort: uint32,
-  PublishedPort: uint32,
-  PublishMode: wordOf(
+  targetPort: uint32,
+  publishedPort: uint32,
+  publishMode: wordOf(
     { ingress: "INGRESS", host: "HOST" },
     { goType: "swarm.PortConfigPublishMode", anyCase: true },
   ),
 });
 
-/** Unknown values fall back to the defaults: protocol TCP and publish mode ingress. */
-export const port: Shape<DeepPartial<PortConfig>> = convert(portFields, (given) => ({
-  name: given.Name,
-  protocol: given.Protocol,
-  targetPort: given.TargetPort,
-  publishedPort: given.PublishedPort,
-  publishMode: given.PublishMode,
-}));
-
-const genericResourceFields = group("swarm.GenericResource", {
-  NamedResourceSpec: group("swarm.NamedGenericResource", { Kind: text, Value: text }),
-  DiscreteResourceSpec: group("swarm.DiscreteGenericResource", { Kind: text, Value: int64 }),
+const genericResourceFields = message<DeepPartial<GenericResource>>("swarm.GenericResource", {
+  namedResourceSpec: message("swarm.NamedGenericResource", { kind: text, value: text }),
+  discreteResourceSpec: message("swarm.DiscreteGenericResource", { kind: text, value: int64 }),
 });
 
 export const genericResource: Shape<DeepPartial<GenericResource>> = convert(
   genericResourceFields,
-  ({ NamedResourceSpec: named, DiscreteResourceSpec: discrete }) => {
-    if (discrete !== undefined) {
-      const { Kind: kind, Value: value } = discrete;
-      return { discreteResourceSpec: { kind, ...withIntegers({ value }) } };
-    }
-    return { namedResourceSpec: named && { kind: named.Kind, value: named.Value } };
-  },
+  ({ namedResourceSpec, discreteResourceSpec }) =>
+    discreteResourceSpec === undefined ? { namedResourceSpec } : { discreteResourceSpec },
 );
 
-export const topology: Shape<DeepPartial<Topology>> = convert(
-  group("volume.Topology", { Segments: textMap }),
-  ({ Segments }) => ({ segments: Segments }),
-);
+export const topology: Shape<DeepPartial<Topology>> = message("volume.Topology", {
+  segments: textMap,
+});
 
 export const availabilities = { active: "ACTIVE", pause: "PAUSE", drain: "DRAIN" } as const;

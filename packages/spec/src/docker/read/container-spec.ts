@@ -1,5 +1,11 @@
-import type { ContainerSpec, DeepPartial, HealthConfig } from "@swarmkit/proto/types";
+import type {
+  ContainerSpec,
+  ContainerSpecUlimit,
+  DeepPartial,
+  HealthConfig,
+} from "@swarmkit/proto/types";
 import { configReference, secretReference } from "./file-references.ts";
+import { message, named } from "./message.ts";
 import { mount } from "./mount.ts";
 import { privileges } from "./privileges.ts";
 import { convert, countZero, group, type Shape, since } from "./shape.ts";
@@ -13,7 +19,6 @@ import {
   text,
   textMap,
   texts,
-  withIntegers,
   wordOf,
 } from "./values.ts";
 
@@ -36,80 +41,46 @@ const healthcheck: Shape<DeepPartial<HealthConfig>> = convert(healthcheckFields,
   retries: given.Retries,
 }));
 
-const ulimitFields = group("units.Ulimit", { Name: text, Hard: int64, Soft: int64 });
-
-const containerFields = group("swarm.ContainerSpec", {
-  Image: text,
-  Labels: textMap,
-  Command: texts,
-  Args: texts,
-  Hostname: text,
-  Env: texts,
-  Dir: text,
-  User: text,
-  Groups: texts,
-  Privileges: privileges,
-  Init: countZero(flag),
-  StopSignal: text,
-  TTY: flag,
-  OpenStdin: flag,
-  ReadOnly: flag,
-  Mounts: list(mount),
-  StopGracePeriod: countZero(duration),
-  Healthcheck: healthcheck,
-  Hosts: texts,
-  DNSConfig: group("swarm.DNSConfig", { Nameservers: texts, Search: texts, Options: texts }),
-  Secrets: list(secretReference, "[]*swarm.SecretReference"),
-  Configs: list(configReference, "[]*swarm.ConfigReference"),
-  Isolation: wordOf(
-    { default: "ISOLATION_DEFAULT", process: "ISOLATION_PROCESS", hyperv: "ISOLATION_HYPERV" },
-    { goType: "container.Isolation", anyCase: true },
-  ),
-  Sysctls: since(40, textMap),
-  CapabilityAdd: since(41, texts),
-  CapabilityDrop: since(41, texts),
-  Ulimits: since(41, list(ulimitFields, "[]*units.Ulimit")),
-  OomScoreAdj: since(46, int64),
+const ulimit = message<DeepPartial<ContainerSpecUlimit>>("units.Ulimit", {
+  name: text,
+  hard: int64,
+  soft: int64,
 });
 
 /** Excludes the PID limit, which Docker's API groups with the resource limits. */
-export const containerSpec: Shape<DeepPartial<ContainerSpec>> = convert(
-  containerFields,
-  (given) => ({
-    image: given.Image,
-    labels: given.Labels,
-    command: given.Command,
-    args: given.Args,
-    hostname: given.Hostname,
-    env: given.Env,
-    dir: given.Dir,
-    user: given.User,
-    groups: given.Groups,
-    privileges: given.Privileges,
-    init: given.Init === undefined ? undefined : { value: given.Init },
-    stopSignal: given.StopSignal,
-    tty: given.TTY,
-    openStdin: given.OpenStdin,
-    readOnly: given.ReadOnly,
-    mounts: given.Mounts,
-    stopGracePeriod: given.StopGracePeriod,
-    healthcheck: given.Healthcheck,
-    hosts: given.Hosts,
-    dnsConfig: given.DNSConfig && {
-      nameservers: given.DNSConfig.Nameservers,
-      search: given.DNSConfig.Search,
-      options: given.DNSConfig.Options,
-    },
-    secrets: given.Secrets,
-    configs: given.Configs,
-    isolation: given.Isolation,
-    sysctls: given.Sysctls,
-    capabilityAdd: given.CapabilityAdd,
-    capabilityDrop: given.CapabilityDrop,
-    ulimits: given.Ulimits?.map(({ Name, Hard, Soft }) => ({
-      name: Name,
-      ...withIntegers({ hard: Hard, soft: Soft }),
-    })),
-    ...withIntegers({ oomScoreAdj: given.OomScoreAdj }),
-  }),
-);
+export const containerSpec: Shape<DeepPartial<ContainerSpec>> = message("swarm.ContainerSpec", {
+  image: text,
+  labels: textMap,
+  command: texts,
+  args: texts,
+  hostname: text,
+  env: texts,
+  dir: text,
+  user: text,
+  groups: texts,
+  privileges,
+  init: convert(flag, (value) => ({ value })),
+  stopSignal: text,
+  tty: named("TTY", flag),
+  openStdin: flag,
+  readOnly: flag,
+  mounts: list(mount),
+  stopGracePeriod: countZero(duration),
+  healthcheck,
+  hosts: texts,
+  dnsConfig: named(
+    "DNSConfig",
+    message("swarm.DNSConfig", { nameservers: texts, search: texts, options: texts }),
+  ),
+  secrets: list(secretReference, "[]*swarm.SecretReference"),
+  configs: list(configReference, "[]*swarm.ConfigReference"),
+  isolation: wordOf(
+    { default: "ISOLATION_DEFAULT", process: "ISOLATION_PROCESS", hyperv: "ISOLATION_HYPERV" },
+    { goType: "container.Isolation", anyCase: true },
+  ),
+  sysctls: since(40, textMap),
+  capabilityAdd: since(41, texts),
+  capabilityDrop: since(41, texts),
+  ulimits: since(41, list(ulimit, "[]*units.Ulimit")),
+  oomScoreAdj: since(46, int64),
+});

@@ -4,46 +4,45 @@ import type {
   FileTarget,
   SecretReference,
 } from "@swarmkit/proto/types";
-import { convert, group, refuse, type Shape, since } from "./shape.ts";
+import { message, named } from "./message.ts";
+import { convert, refuse, type Shape, since } from "./shape.ts";
 import { fileMode, text } from "./values.ts";
 
 function fileOf(goType: string): Shape<DeepPartial<FileTarget>> {
-  const fields = group(goType, { Name: text, UID: text, GID: text, Mode: fileMode });
-  return convert(fields, ({ Name, UID, GID, Mode }) => ({
-    name: Name,
-    uid: UID,
-    gid: GID,
-    mode: Mode,
-  }));
+  return message(goType, {
+    name: text,
+    uid: named("UID", text),
+    gid: named("GID", text),
+    mode: fileMode,
+  });
 }
 
-const secretFields = group("swarm.SecretReference", {
-  File: fileOf("swarm.SecretReferenceFileTarget"),
-  SecretID: text,
-  SecretName: text,
-});
-
-export const secretReference: Shape<DeepPartial<SecretReference>> = convert(
-  secretFields,
-  ({ File, SecretID, SecretName }) => ({ file: File, secretId: SecretID, secretName: SecretName }),
+export const secretReference: Shape<DeepPartial<SecretReference>> = message(
+  "swarm.SecretReference",
+  {
+    file: fileOf("swarm.SecretReferenceFileTarget"),
+    secretId: named("SecretID", text),
+    secretName: text,
+  },
 );
 
-const configFields = group("swarm.ConfigReference", {
-  File: fileOf("swarm.ConfigReferenceFileTarget"),
+const configFields = message<DeepPartial<ConfigReference>>("swarm.ConfigReference", {
+  file: fileOf("swarm.ConfigReferenceFileTarget"),
   // Marks the config that holds a credential spec.
-  Runtime: since(40, group("swarm.ConfigReferenceRuntimeTarget", {})),
-  ConfigID: text,
-  ConfigName: text,
+  runtime: since(40, message("swarm.ConfigReferenceRuntimeTarget", {})),
+  configId: named("ConfigID", text),
+  configName: text,
 });
 
 export const configReference: Shape<DeepPartial<ConfigReference>> = convert(
   configFields,
-  ({ File, Runtime, ConfigID, ConfigName }, place) => {
-    if (File === undefined && Runtime === undefined) {
+  (reference, place) => {
+    const { file, runtime } = reference;
+    if (file === undefined && runtime === undefined) {
       refuse(place, "invalid Config: either File or Runtime should be set");
-    } else if (File !== undefined && Runtime !== undefined) {
+    } else if (file !== undefined && runtime !== undefined) {
       refuse(place, "invalid Config: cannot specify both File and Runtime");
     }
-    return { file: File, runtime: Runtime && {}, configId: ConfigID, configName: ConfigName };
+    return reference;
   },
 );

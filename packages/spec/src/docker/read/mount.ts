@@ -1,17 +1,8 @@
 import type { DeepPartial, Mount, MountBindOptions } from "@swarmkit/proto/types";
 import { mountDriver } from "./common.ts";
-import { convert, group, type Shape, since } from "./shape.ts";
-import {
-  fileMode,
-  flag,
-  int64,
-  list,
-  text,
-  textMap,
-  texts,
-  withIntegers,
-  wordOf,
-} from "./values.ts";
+import { message, named } from "./message.ts";
+import { convert, type Shape, since } from "./shape.ts";
+import { fileMode, flag, int64, list, text, textMap, texts, wordOf } from "./values.ts";
 
 const types = {
   bind: "BIND",
@@ -30,77 +21,49 @@ const propagations = {
   slave: "SLAVE",
 } as const;
 
-const bindFields = group("mount.BindOptions", {
-  Propagation: wordOf(propagations, {
+const bindFields = message<DeepPartial<MountBindOptions>>("mount.BindOptions", {
+  propagation: wordOf(propagations, {
     goType: "mount.Propagation",
     anyCase: true,
     refusal: (word) => `invalid MountPropagation: ${JSON.stringify(word)}`,
   }),
-  NonRecursive: flag,
+  nonrecursive: named("NonRecursive", flag),
   // Docker returns the next three fields but ignores them in requests. They are read here so that clients can unset
   // them.
-  CreateMountpoint: flag,
-  ReadOnlyNonRecursive: flag,
-  ReadOnlyForceRecursive: flag,
+  createmountpoint: named("CreateMountpoint", flag),
+  readonlynonrecursive: named("ReadOnlyNonRecursive", flag),
+  readonlyforcerecursive: named("ReadOnlyForceRecursive", flag),
 });
 
 /** Empty bind options are treated as unset. */
-const bindOptions: Shape<DeepPartial<MountBindOptions> | undefined> = convert(
-  bindFields,
-  (given) => {
-    if (Object.values(given).every((value) => value === undefined)) return undefined;
-    return {
-      propagation: given.Propagation,
-      nonrecursive: given.NonRecursive,
-      createmountpoint: given.CreateMountpoint,
-      readonlynonrecursive: given.ReadOnlyNonRecursive,
-      readonlyforcerecursive: given.ReadOnlyForceRecursive,
-    };
-  },
+const bindOptions = convert(bindFields, (given) =>
+  Object.values(given).every((value) => value === undefined) ? undefined : given,
 );
 
-const mountFields = group("mount.Mount", {
-  Type: wordOf(types, {
+/** SwarmKit stores the options as a JSON string. */
+const tmpfsOptions = convert(list(texts), (options) =>
+  options.length === 0 ? undefined : JSON.stringify(options),
+);
+
+export const mount: Shape<DeepPartial<Mount>> = message("mount.Mount", {
+  type: wordOf(types, {
     goType: "mount.Type",
     anyCase: true,
     refusal: (word) => `invalid MountType: ${JSON.stringify(word)}`,
   }),
-  Source: text,
-  Target: text,
-  ReadOnly: flag,
-  BindOptions: bindOptions,
-  VolumeOptions: group("mount.VolumeOptions", {
-    NoCopy: flag,
-    Labels: textMap,
-    Subpath: text,
-    DriverConfig: mountDriver,
+  source: text,
+  target: text,
+  readonly: named("ReadOnly", flag),
+  bindOptions,
+  volumeOptions: message("mount.VolumeOptions", {
+    nocopy: named("NoCopy", flag),
+    labels: textMap,
+    subpath: text,
+    driverConfig: mountDriver,
   }),
-  TmpfsOptions: group("mount.TmpfsOptions", {
-    SizeBytes: int64,
-    Mode: fileMode,
-    Options: since(46, list(texts)),
+  tmpfsOptions: message("mount.TmpfsOptions", {
+    sizeBytes: int64,
+    mode: fileMode,
+    options: since(46, tmpfsOptions),
   }),
-});
-
-export const mount: Shape<DeepPartial<Mount>> = convert(mountFields, (given) => {
-  const { VolumeOptions: volume, TmpfsOptions: tmpfs } = given;
-  return {
-    type: given.Type,
-    source: given.Source,
-    target: given.Target,
-    readonly: given.ReadOnly,
-    bindOptions: given.BindOptions,
-    volumeOptions: volume && {
-      nocopy: volume.NoCopy,
-      labels: volume.Labels,
-      subpath: volume.Subpath,
-      driverConfig: volume.DriverConfig,
-    },
-    tmpfsOptions: tmpfs && {
-      ...withIntegers({ sizeBytes: tmpfs.SizeBytes }),
-      mode: tmpfs.Mode,
-      // SwarmKit stores the options as a JSON string.
-      options: tmpfs.Options && JSON.stringify(tmpfs.Options),
-    },
-  };
 });

@@ -1,32 +1,24 @@
-import type { DeepPartial, IPAMOptions, NetworkSpec } from "@swarmkit/proto/types";
+import type { DeepPartial, IPAMConfig, IPAMOptions, NetworkSpec } from "@swarmkit/proto/types";
 import { version4Option } from "../../overlay/options.ts";
 import type { Parsed } from "../../template/parsed.ts";
 import type { JsonValue } from "./json-value.ts";
+import { message, named } from "./message.ts";
 import { readNewSpec } from "./read-spec.ts";
 import { convert, countZero, group, refuse, type Shape, since } from "./shape.ts";
 import { flag, list, text, textMap } from "./values.ts";
 
-const ipamFields = group("network.IPAM", {
-  Driver: text,
-  Options: textMap,
-  Config: list(
-    group("network.IPAMConfig", {
-      Subnet: text,
-      IPRange: text,
-      Gateway: text,
-      AuxiliaryAddresses: textMap,
-    }),
-  ),
+const pool = message<DeepPartial<IPAMConfig>>("network.IPAMConfig", {
+  subnet: text,
+  range: named("IPRange", text),
+  gateway: text,
+  reserved: named("AuxiliaryAddresses", textMap),
 });
+
+const ipamFields = group("network.IPAM", { Driver: text, Options: textMap, Config: list(pool) });
 
 const ipam: Shape<DeepPartial<IPAMOptions>> = convert(ipamFields, (given) => ({
   driver: { name: given.Driver ?? "default", options: given.Options },
-  configs: given.Config?.map(({ Subnet, IPRange, Gateway, AuxiliaryAddresses }) => ({
-    subnet: Subnet,
-    range: IPRange,
-    gateway: Gateway,
-    reserved: AuxiliaryAddresses,
-  })),
+  configs: given.Config,
 }));
 
 const networkFields = group("network.CreateRequest", {

@@ -1,4 +1,5 @@
 import type { DeepPartial, Privileges, PrivilegesCredentialSpec } from "@swarmkit/proto/types";
+import { message, named } from "./message.ts";
 import { convert, group, type Place, refuse, type Shape, since } from "./shape.ts";
 import { bytes, flag, text, wordOf } from "./values.ts";
 
@@ -30,47 +31,39 @@ function checkSources(sources: Readonly<Record<string, string | undefined>>, pla
   refuse(place, `invalid CredentialSpec: ${reason}`);
 }
 
-const privilegesFields = group("swarm.Privileges", {
-  CredentialSpec: credentialSpec,
-  SELinuxContext: group("swarm.SELinuxContext", {
-    Disable: flag,
-    User: text,
-    Role: text,
-    Type: text,
-    Level: text,
-  }),
-  Seccomp: since(
+export const privileges: Shape<DeepPartial<Privileges>> = message("swarm.Privileges", {
+  credentialSpec,
+  selinuxContext: named(
+    "SELinuxContext",
+    message("swarm.SELinuxContext", {
+      disable: flag,
+      user: text,
+      role: text,
+      type: text,
+      level: text,
+    }),
+  ),
+  seccomp: since(
     44,
-    group("swarm.SeccompOpts", {
-      Mode: wordOf(
+    message("swarm.SeccompOpts", {
+      mode: wordOf(
         { default: "DEFAULT", unconfined: "UNCONFINED", custom: "CUSTOM" },
         { goType: "swarm.SeccompMode" },
       ),
-      Profile: bytes,
+      profile: bytes,
     }),
   ),
-  AppArmor: since(
-    44,
-    group("swarm.AppArmorOpts", {
-      Mode: wordOf({ default: "DEFAULT", disabled: "DISABLED" }, { goType: "swarm.AppArmorMode" }),
-    }),
+  apparmor: named(
+    "AppArmor",
+    since(
+      44,
+      message("swarm.AppArmorOpts", {
+        mode: wordOf(
+          { default: "DEFAULT", disabled: "DISABLED" },
+          { goType: "swarm.AppArmorMode" },
+        ),
+      }),
+    ),
   ),
-  NoNewPrivileges: since(44, flag),
-});
-
-export const privileges: Shape<DeepPartial<Privileges>> = convert(privilegesFields, (given) => {
-  const { SELinuxContext: context, Seccomp: seccomp, AppArmor: apparmor } = given;
-  return {
-    credentialSpec: given.CredentialSpec,
-    selinuxContext: context && {
-      disable: context.Disable,
-      user: context.User,
-      role: context.Role,
-      type: context.Type,
-      level: context.Level,
-    },
-    seccomp: seccomp && { mode: seccomp.Mode, profile: seccomp.Profile },
-    apparmor: apparmor && { mode: apparmor.Mode },
-    noNewPrivileges: given.NoNewPrivileges,
-  };
+  noNewPrivileges: since(44, flag),
 });

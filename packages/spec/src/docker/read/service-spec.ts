@@ -4,6 +4,7 @@ import { toServiceSpec } from "../service-spec.ts";
 import { annotationFields, port, toAnnotations } from "./common.ts";
 import { isSame } from "./is-same.ts";
 import type { JsonValue } from "./json-value.ts";
+import { message } from "./message.ts";
 import { readSpec, type SpecForm, type SpecRequest } from "./read-spec.ts";
 import {
   convert,
@@ -19,21 +20,16 @@ import { networks, taskSpec } from "./task-spec.ts";
 import { updateConfig } from "./update-config.ts";
 import { list, uint64, withIntegers, wordOf } from "./values.ts";
 
-const endpointFields = group("swarm.EndpointSpec", {
-  Mode: wordOf(
+const endpointSpec = message<DeepPartial<EndpointSpec>>("swarm.EndpointSpec", {
+  mode: wordOf(
     { vip: "VIP", dnsrr: "DNSRR" },
     {
       goType: "swarm.ResolutionMode",
       refusal: (word) => `invalid resolution mode: ${JSON.stringify(word)}`,
     },
   ),
-  Ports: list(port),
+  ports: list(port),
 });
-
-const endpointSpec: Shape<DeepPartial<EndpointSpec>> = convert(
-  endpointFields,
-  ({ Mode, Ports }) => ({ mode: Mode, ports: Ports }),
-);
 
 type Modes = Pick<
   DeepPartial<ServiceSpec>,

@@ -3,6 +3,7 @@ import { type Parsed, parsed } from "../../template/parsed.ts";
 import { toSwarmSpec } from "../swarm.ts";
 import { annotationFields, toAnnotations } from "./common.ts";
 import type { JsonValue } from "./json-value.ts";
+import { message, named } from "./message.ts";
 import { readNewSpec, readSpec, type SpecForm, type SpecRequest } from "./read-spec.ts";
 import { convert, countZero, group, refuse, type Shape } from "./shape.ts";
 import {
@@ -15,12 +16,11 @@ import {
   textBytes,
   textMap,
   uint64,
-  withIntegers,
   wordOf,
 } from "./values.ts";
 
-const externalFields = group("swarm.ExternalCA", {
-  Protocol: wordOf(
+const externalFields = message<DeepPartial<ExternalCA>>("swarm.ExternalCA", {
+  protocol: wordOf(
     { cfssl: "CFSSL" },
     {
       goType: "swarm.ExternalCAProtocol",
@@ -28,70 +28,53 @@ const externalFields = group("swarm.ExternalCA", {
       refusal: (word) => `invalid protocol: ${JSON.stringify(word)}`,
     },
   ),
-  URL: text,
-  Options: textMap,
-  CACert: textBytes,
+  url: named("URL", text),
+  options: textMap,
+  caCert: named("CACert", textBytes),
 });
 
-const externalCa: Shape<DeepPartial<ExternalCA>> = convert(externalFields, (given, place) => {
-  if (given.Protocol === undefined) refuse(place, 'invalid protocol: ""');
-  return {
-    protocol: given.Protocol,
-    url: given.URL,
-    options: given.Options,
-    caCert: given.CACert,
-  };
+const externalCa = convert(externalFields, (given, place) => {
+  if (given.protocol === undefined) refuse(place, 'invalid protocol: ""');
+  return given;
 });
+
+type Parts = DeepPartial<ClusterSpec>;
 
 const swarmFields = group("swarm.Spec", {
   ...annotationFields,
-  Orchestration: group("swarm.OrchestrationConfig", {
-    TaskHistoryRetentionLimit: countZero(int64),
+  Orchestration: message<Parts["orchestration"]>("swarm.OrchestrationConfig", {
+    taskHistoryRetentionLimit: countZero(int64),
   }),
-  Raft: group("swarm.RaftConfig", {
-    SnapshotInterval: uint64,
-    KeepOldSnapshots: countZero(uint64),
-    LogEntriesForSlowFollowers: uint64,
-    ElectionTick: count32,
-    HeartbeatTick: count32,
+  Raft: message<Parts["raft"]>("swarm.RaftConfig", {
+    snapshotInterval: uint64,
+    keepOldSnapshots: countZero(uint64),
+    logEntriesForSlowFollowers: uint64,
+    electionTick: count32,
+    heartbeatTick: count32,
   }),
-  Dispatcher: group("swarm.DispatcherConfig", { HeartbeatPeriod: duration }),
-  CAConfig: group("swarm.CAConfig", {
-    NodeCertExpiry: duration,
-    ExternalCAs: list(externalCa, "[]*swarm.ExternalCA"),
-    SigningCACert: textBytes,
-    SigningCAKey: textBytes,
-    ForceRotate: uint64,
+  Dispatcher: message<Parts["dispatcher"]>("swarm.DispatcherConfig", { heartbeatPeriod: duration }),
+  CAConfig: message<Parts["caConfig"]>("swarm.CAConfig", {
+    nodeCertExpiry: duration,
+    externalCas: named("ExternalCAs", list(externalCa, "[]*swarm.ExternalCA")),
+    signingCaCert: named("SigningCACert", textBytes),
+    signingCaKey: named("SigningCAKey", textBytes),
+    forceRotate: uint64,
   }),
-  EncryptionConfig: group("swarm.EncryptionConfig", { AutoLockManagers: flag }),
+  EncryptionConfig: message<Parts["encryptionConfig"]>("swarm.EncryptionConfig", {
+    autoLockManagers: flag,
+  }),
 });
 
 const swarmSpec: Shape<DeepPartial<ClusterSpec>> = convert(swarmFields, (given, place) => {
-  const { Name: name = "default", Raft: raft = {}, CAConfig: authority = {} } = given;
+  const { Name: name = "default" } = given;
   if (name !== "default") refuse(place, 'swarm spec must be named "default"', name);
   return {
     annotations: toAnnotations({ ...given, Name: name }),
-    orchestration: withIntegers({
-      taskHistoryRetentionLimit: given.Orchestration?.TaskHistoryRetentionLimit,
-    }),
-    raft: {
-      ...withIntegers({
-        snapshotInterval: raft.SnapshotInterval,
-        keepOldSnapshots: raft.KeepOldSnapshots,
-        logEntriesForSlowFollowers: raft.LogEntriesForSlowFollowers,
-      }),
-      electionTick: raft.ElectionTick,
-      heartbeatTick: raft.HeartbeatTick,
-    },
-    dispatcher: { heartbeatPeriod: given.Dispatcher?.HeartbeatPeriod },
-    caConfig: {
-      nodeCertExpiry: authority.NodeCertExpiry,
-      externalCas: authority.ExternalCAs,
-      signingCaCert: authority.SigningCACert,
-      signingCaKey: authority.SigningCAKey,
-      ...withIntegers({ forceRotate: authority.ForceRotate }),
-    },
-    encryptionConfig: { autoLockManagers: given.EncryptionConfig?.AutoLockManagers },
+    orchestration: given.Orchestration ?? {},
+    raft: given.Raft ?? {},
+    dispatcher: given.Dispatcher ?? {},
+    caConfig: given.CAConfig ?? {},
+    encryptionConfig: given.EncryptionConfig ?? {},
   };
 });
 

@@ -7,6 +7,7 @@ import type {
 } from "@swarmkit/proto/types";
 import { driver } from "./common.ts";
 import { containerSpec } from "./container-spec.ts";
+import { message, named } from "./message.ts";
 import { pluginSpec } from "./plugin-spec.ts";
 import { resources } from "./resources.ts";
 import { convert, countZero, group, type Place, refuse, type Shape, since } from "./shape.ts";
@@ -22,58 +23,46 @@ import {
   wordOf,
 } from "./values.ts";
 
-const restartFields = group("swarm.RestartPolicy", {
-  Condition: wordOf(
+const restartFields = message<DeepPartial<RestartPolicy>>("swarm.RestartPolicy", {
+  condition: wordOf(
     { none: "NONE", "on-failure": "ON_FAILURE", any: "ANY" },
     {
       goType: "swarm.RestartPolicyCondition",
       refusal: (word) => `invalid RestartCondition: ${JSON.stringify(word)}`,
     },
   ),
-  Delay: countZero(duration),
-  MaxAttempts: uint64,
-  Window: countZero(duration),
+  delay: countZero(duration),
+  maxAttempts: uint64,
+  window: countZero(duration),
 });
 
-const restartPolicy: Shape<DeepPartial<RestartPolicy>> = convert(restartFields, (given) => ({
-  condition: given.Condition ?? "ANY",
-  delay: given.Delay,
-  window: given.Window,
-  ...withIntegers({ maxAttempts: given.MaxAttempts }),
+const restartPolicy = convert(restartFields, (given) => ({
+  ...given,
+  condition: given.condition ?? "ANY",
 }));
 
-const placementFields = group("swarm.Placement", {
-  Constraints: texts,
-  Preferences: list(
-    group("swarm.PlacementPreference", {
-      Spread: group("swarm.SpreadOver", { SpreadDescriptor: text }),
+const placementFields = message<DeepPartial<Placement>>("swarm.Placement", {
+  constraints: texts,
+  preferences: list(
+    message("swarm.PlacementPreference", {
+      spread: message("swarm.SpreadOver", { spreadDescriptor: text }),
     }),
   ),
-  MaxReplicas: since(40, uint64),
-  Platforms: list(group("swarm.Platform", { Architecture: text, OS: text })),
+  maxReplicas: since(40, uint64),
+  platforms: list(message("swarm.Platform", { architecture: text, os: named("OS", text) })),
 });
 
-const placement: Shape<DeepPartial<Placement>> = convert(placementFields, (given) => ({
-  constraints: given.Constraints,
-  preferences: given.Preferences?.flatMap(({ Spread }) =>
-    Spread === undefined ? [] : [{ spread: { spreadDescriptor: Spread.SpreadDescriptor } }],
-  ),
-  platforms: given.Platforms?.map(({ Architecture, OS }) => ({
-    architecture: Architecture,
-    os: OS,
-  })),
-  ...withIntegers({ maxReplicas: given.MaxReplicas }),
+const placement = convert(placementFields, (given) => ({
+  ...given,
+  preferences: given.preferences?.filter(({ spread }) => spread !== undefined),
 }));
 
 export const networks: Shape<readonly DeepPartial<NetworkAttachmentConfig>[]> = list(
-  convert(
-    group("swarm.NetworkAttachmentConfig", { Target: text, Aliases: texts, DriverOpts: textMap }),
-    ({ Target, Aliases, DriverOpts }) => ({
-      target: Target,
-      aliases: Aliases,
-      driverAttachmentOpts: DriverOpts,
-    }),
-  ),
+  message("swarm.NetworkAttachmentConfig", {
+    target: text,
+    aliases: texts,
+    driverAttachmentOpts: named("DriverOpts", textMap),
+  }),
 );
 
 const taskFields = group("swarm.TaskSpec", {

@@ -1,30 +1,22 @@
 import type { DeepPartial, UpdateConfig } from "@swarmkit/proto/types";
-import { convert, group, type Shape } from "./shape.ts";
-import { duration, ratio, uint64, withIntegers, wordOf } from "./values.ts";
+import { message } from "./message.ts";
+import type { Shape } from "./shape.ts";
+import { duration, ratio, uint64, wordOf } from "./values.ts";
 
-const updateFields = group("swarm.UpdateConfig", {
-  Parallelism: uint64,
-  Delay: duration,
-  FailureAction: wordOf(
+export const updateConfig: Shape<DeepPartial<UpdateConfig>> = message("swarm.UpdateConfig", {
+  parallelism: uint64,
+  delay: duration,
+  failureAction: wordOf(
     { pause: "PAUSE", continue: "CONTINUE", rollback: "ROLLBACK" },
     {
       goType: "swarm.FailureAction",
       refusal: (word) => `unrecognized update failure action ${word}`,
     },
   ),
-  Monitor: duration,
-  MaxFailureRatio: ratio,
-  Order: wordOf(
+  monitor: duration,
+  maxFailureRatio: ratio,
+  order: wordOf(
     { "stop-first": "STOP_FIRST", "start-first": "START_FIRST" },
     { goType: "swarm.UpdateOrder", refusal: (word) => `unrecognized update order ${word}` },
   ),
 });
-
-export const updateConfig: Shape<DeepPartial<UpdateConfig>> = convert(updateFields, (given) => ({
-  ...withIntegers({ parallelism: given.Parallelism }),
-  delay: given.Delay,
-  failureAction: given.FailureAction,
-  monitor: given.Monitor,
-  maxFailureRatio: given.MaxFailureRatio,
-  order: given.Order,
-}));

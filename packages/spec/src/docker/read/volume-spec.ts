@@ -2,9 +2,10 @@ import type { DeepPartial, VolumeAccessMode, VolumeSpec } from "@swarmkit/proto/
 import { type Parsed, parsed } from "../../template/parsed.ts";
 import { availabilities, topology } from "./common.ts";
 import type { JsonValue } from "./json-value.ts";
+import { message } from "./message.ts";
 import { readNewSpec, type SpecRequest } from "./read-spec.ts";
 import { convert, group, type Shape } from "./shape.ts";
-import { int64, list, text, textMap, texts, withIntegers, wordOf } from "./values.ts";
+import { int64, list, text, textMap, texts, wordOf } from "./values.ts";
 
 const accessFields = group("volume.AccessMode", {
   Scope: wordOf({ single: "SINGLE_NODE", multi: "MULTI_NODE" }, { goType: "volume.Scope" }),
@@ -23,32 +24,16 @@ const accessMode: Shape<DeepPartial<VolumeAccessMode>> = convert(accessFields, (
   return { scope, sharing, mount: { fsType: mount.FsType, mountFlags: mount.MountFlags } };
 });
 
-const clusterFields = group("volume.ClusterVolumeSpec", {
-  Group: text,
-  AccessMode: accessMode,
-  AccessibilityRequirements: group("volume.TopologyRequirement", {
-    Requisite: list(topology),
-    Preferred: list(topology),
+const clusterSpec = message<DeepPartial<VolumeSpec>>("volume.ClusterVolumeSpec", {
+  group: text,
+  accessMode,
+  AccessibilityRequirements: message("volume.TopologyRequirement", {
+    requisite: list(topology),
+    preferred: list(topology),
   }),
-  CapacityRange: group("volume.CapacityRange", { RequiredBytes: int64, LimitBytes: int64 }),
-  Secrets: list(group("volume.Secret", { Key: text, Secret: text })),
-  Availability: wordOf(availabilities, { goType: "volume.Availability" }),
-});
-
-const clusterSpec: Shape<DeepPartial<VolumeSpec>> = convert(clusterFields, (given) => {
-  const { AccessibilityRequirements: requirements, CapacityRange: range } = given;
-  return {
-    group: given.Group,
-    accessMode: given.AccessMode,
-    AccessibilityRequirements: requirements && {
-      requisite: requirements.Requisite,
-      preferred: requirements.Preferred,
-    },
-    capacityRange:
-      range && withIntegers({ requiredBytes: range.RequiredBytes, limitBytes: range.LimitBytes }),
-    secrets: given.Secrets?.map(({ Key, Secret }) => ({ key: Key, secret: Secret })),
-    availability: given.Availability,
-  };
+  capacityRange: message("volume.CapacityRange", { requiredBytes: int64, limitBytes: int64 }),
+  secrets: list(message("volume.Secret", { key: text, secret: text })),
+  availability: wordOf(availabilities, { goType: "volume.Availability" }),
 });
 
 const createFields = group("volume.CreateRequest", {
