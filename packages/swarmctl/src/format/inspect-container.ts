@@ -2,6 +2,7 @@ import type {
   ConfigReference,
   ContainerSpec,
   Driver,
+  Mount,
   SecretReference,
 } from "@swarmkit/proto/types";
 import { type Detail, detail, heading, under } from "./details.ts";
@@ -39,7 +40,7 @@ export function configDetails(
   return under(depth, "Configs", lines);
 }
 
-export function mountDetails({ mounts }: ContainerSpec, depth: number): readonly Detail[] {
+export function mountDetails(mounts: readonly Mount[], depth: number): readonly Detail[] {
   if (mounts.length === 0) return [];
   return [
     heading(depth, "Mounts"),

@@ -11,11 +11,10 @@ import { capabilities } from "./capabilities.ts";
 import { env, envFile } from "./environment.ts";
 import { list, toggle, value } from "./flags.ts";
 import { image, noResolveImage, withRegistryAuth } from "./image.ts";
-import { listSetting } from "./list-setting.ts";
-import { asGiven, byText, changing, giving, type ListWords } from "./list-words.ts";
 import { mapSetting } from "./map-setting.ts";
 import { containerPart } from "./parts.ts";
 import { type Setting, spell, type Topic } from "./setting.ts";
+import { textListSetting } from "./text-list-setting.ts";
 import { partSetting, valueSetting } from "./value-setting.ts";
 
 const command: Setting = partSetting(containerPart, "command", {
@@ -76,30 +75,13 @@ const user: Setting = partSetting(containerPart, "user", {
   }),
 });
 
-const groupWords: ListWords<string, string> = {
+const groups: Setting = textListSetting(containerPart, "groups", {
   name: "group",
   noun: "supplementary groups",
+  label: "Groups",
   placeholder: "group",
-  removalPlaceholder: "group",
+  summary: "supplementary group for the user",
   parse: parseTexts,
-  find: asGiven,
-  parseRemoval: byText((group) => group),
-};
-
-const groups: Setting = listSetting({
-  field: "task.container.groups",
-  spellings: [
-    giving(groupWords, { summary: "supplementary group for the user" }),
-    ...changing(groupWords),
-  ],
-  shown: {
-    place: "container",
-    toDetails: ({ spec }, depth) =>
-      detail(depth, "Groups", formatList(spec.task.container?.groups ?? [])),
-  },
-  replaces: (added, old) => added === old,
-  read: ({ task }) => task.container?.groups ?? [],
-  write: (spec, all) => containerPart.change(spec, { groups: all }),
 });
 
 const workdir: Setting = partSetting(containerPart, "dir", {

@@ -12,7 +12,7 @@ import { formatList } from "../format/inspect-container.ts";
 import type { CommandContext } from "../framework/context.ts";
 import { readEnvironmentFiles } from "./environment-files.ts";
 import { list } from "./flags.ts";
-import { type FindItems, listSetting } from "./list-setting.ts";
+import { type FindItems, partListSetting } from "./list-setting.ts";
 import { asGiven, byName, changing, giving, type ListWords, replacing } from "./list-words.ts";
 import { containerPart } from "./parts.ts";
 import type { Setting } from "./setting.ts";
@@ -43,18 +43,12 @@ function tellMissing({ tell }: CommandContext, variables: readonly Variable[]): 
 const older: ListWords<Variable, Variable> = { ...words, parse: parseVariables, find: asGiven };
 const commas = beforeVariables;
 
-type ListParts = Omit<Parameters<typeof listSetting<Variable>>[0], "spellings">;
-
-const variables: ListParts = {
-  field: "task.container.env",
-  replaces: (added, old) => variableName(added) === variableName(old),
-  read: ({ task }) => task.container?.env ?? [],
-  write: (spec, all) => containerPart.change(spec, { env: all }),
-};
+const replaces = (added: Variable, old: Variable): boolean =>
+  variableName(added) === variableName(old);
 
 /** Applied first, so that the other flags override it. */
-export const envFile: Setting = listSetting<Variable>({
-  ...variables,
+export const envFile: Setting = partListSetting(containerPart, "env", {
+  replaces,
   spellings: [
     {
       key: "envFile",
@@ -72,8 +66,8 @@ export const envFile: Setting = listSetting<Variable>({
   ],
 });
 
-export const env: Setting = listSetting<Variable>({
-  ...variables,
+export const env: Setting = partListSetting(containerPart, "env", {
+  replaces,
   isCommon: true,
   spellings: [
     giving(words, { key: "e", summary: "set an environment variable" }),
@@ -84,9 +78,5 @@ export const env: Setting = listSetting<Variable>({
     replacing(older, { summary: "replace all environment variables: A=1,B=2", commas }),
     ...changing(words),
   ],
-  shown: {
-    place: "container",
-    toDetails: ({ spec }, depth) =>
-      detail(depth, "Env", formatList(spec.task.container?.env ?? [])),
-  },
+  toDetails: (all, depth) => detail(depth, "Env", formatList(all)),
 });

@@ -8,7 +8,7 @@ import { detail } from "../format/details.ts";
 import { configDetails, secretDetails } from "../format/inspect-container.ts";
 import { findConfigs, findSecrets } from "./find-files.ts";
 import { value } from "./flags.ts";
-import { type ListSpelling, listSetting } from "./list-setting.ts";
+import { type ListSpelling, partListSetting } from "./list-setting.ts";
 import { byName, changing, giving, type ListWords, replacing } from "./list-words.ts";
 import { containerPart } from "./parts.ts";
 import { type Setting, spell, type Topic } from "./setting.ts";
@@ -32,8 +32,7 @@ const secretWords: ListWords<FileReference, SecretReference> = {
   parseRemoval: byName(({ secretName }) => [secretName, withoutDigest(secretName)]),
 };
 
-const secrets: Setting = listSetting<SecretReference>({
-  field: "task.container.secrets",
+const secrets: Setting = partListSetting(containerPart, "secrets", {
   isCommon: true,
   spellings: [
     giving(secretWords, {
@@ -42,14 +41,10 @@ const secrets: Setting = listSetting<SecretReference>({
     replacing(secretWords, { summary: "replace all secrets" }),
     ...withSwarmkits(changing(secretWords)),
   ],
-  shown: {
-    place: "task",
-    toDetails: ({ spec }, depth) => secretDetails(spec.task.container?.secrets ?? [], depth),
-  },
+  place: "task",
+  toDetails: secretDetails,
   // The same secret can be mounted twice, as two files.
   replaces: () => false,
-  read: ({ task }) => task.container?.secrets ?? [],
-  write: (spec, all) => containerPart.change(spec, { secrets: all }),
 });
 
 const configWords: ListWords<FileReference, ConfigReference> = {
@@ -58,8 +53,7 @@ const configWords: ListWords<FileReference, ConfigReference> = {
   parseRemoval: byName(({ configName }) => [configName, withoutDigest(configName)]),
 };
 
-const configs: Setting = listSetting<ConfigReference>({
-  field: "task.container.configs",
+const configs: Setting = partListSetting(containerPart, "configs", {
   spellings: [
     giving(configWords, {
       summary: "mount a config, by name or as source=site,target=/etc/site",
@@ -67,13 +61,9 @@ const configs: Setting = listSetting<ConfigReference>({
     replacing(configWords, { summary: "replace all configs" }),
     ...withSwarmkits(changing(configWords)),
   ],
-  shown: {
-    place: "task",
-    toDetails: ({ spec }, depth) => configDetails(spec.task.container?.configs ?? [], depth),
-  },
+  place: "task",
+  toDetails: configDetails,
   replaces: () => false,
-  read: ({ task }) => task.container?.configs ?? [],
-  write: (spec, all) => containerPart.change(spec, { configs: all }),
 });
 
 /** Adds Go SwarmKit's spellings, such as `--add-secret` for `--secret-add`. */

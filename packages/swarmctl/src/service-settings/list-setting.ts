@@ -1,9 +1,11 @@
 // List-valued settings, with flags that add items, remove items or replace the whole list.
 import { isDeepStrictEqual } from "node:util";
 import type { ServiceSpec } from "@swarmkit/proto/types";
+import type { Detail } from "../format/details.ts";
 import type { CommandContext } from "../framework/context.ts";
 import { flagName, type ListFlag, type ValueFlag } from "../framework/define-command.ts";
-import type { Setting, Spelling, Use } from "./setting.ts";
+import type { Place, Setting, Spelling, Use } from "./setting.ts";
+import type { Part } from "./value-setting.ts";
 
 /** Resolves a flag's values to items. */
 export type FindItems<Item> = (context: CommandContext) => Promise<readonly Item[]>;
@@ -67,6 +69,33 @@ export function listSetting<Item>(record: ListRecord<Item>): Setting {
     },
   };
 }
+
+interface PartListRecord<Item>
+  extends Omit<ListRecord<Item>, "field" | "shown" | "read" | "write"> {
+  /** The section of `service inspect`, if it is not that of the part. */
+  readonly place?: Place;
+  readonly toDetails?: (items: readonly Item[], depth: number) => readonly Detail[];
+}
+
+/** Defines a setting for one list of a nested message. */
+export function partListSetting<Key extends string, Item>(
+  part: ListPart<NoInfer<Key>, NoInfer<Item>>,
+  key: Key,
+  { place = part.place, toDetails, ...record }: PartListRecord<Item>,
+): Setting {
+  const read = (spec: ServiceSpec): readonly Item[] => part.read(spec)?.[key] ?? [];
+  return listSetting({
+    ...record,
+    field: `${part.path}.${key}`,
+    ...(toDetails && {
+      shown: { place, toDetails: ({ spec }, depth) => toDetails(read(spec), depth) },
+    }),
+    read,
+    write: (spec, items) => part.change(spec, { [key]: items } as Record<Key, readonly Item[]>),
+  });
+}
+
+export type ListPart<Key extends string, Item> = Part<Record<Key, readonly Item[]>>;
 
 /** Warns a user who may have meant to add an item. Prints only a count, because the items may be sensitive. */
 function explainLoss(spellings: readonly Spelling[], key: string, lostCount: number): string {

@@ -18,15 +18,15 @@ import { parsePublish, type WantedPort } from "../args/publish.ts";
 import { parseName, parseNames } from "../args/text.ts";
 import { choiceFlag } from "../flags/choice-flag.ts";
 import { type Detail, detail, heading } from "../format/details.ts";
-import { formatList } from "../format/inspect-container.ts";
 import { findNetwork } from "../operations/find-object.ts";
 import { changeTask } from "../operations/service/change-spec.ts";
 import { each } from "./flags.ts";
 import { listSetting } from "./list-setting.ts";
-import { asGiven, byText, changing, giving, type ListWords, replacing } from "./list-words.ts";
+import { asGiven, changing, giving, type ListWords, replacing } from "./list-words.ts";
 import { containerPart, dnsPart } from "./parts.ts";
 import { choosePublishModes } from "./publish-mode.ts";
 import { type Setting, spell, type Topic } from "./setting.ts";
+import { textListSetting } from "./text-list-setting.ts";
 import { valueSetting } from "./value-setting.ts";
 
 /** A port from the command line may have a loopback address. */
@@ -205,13 +205,14 @@ const endpointMode: Setting = valueSetting<EndpointSpecResolutionMode>({
   write: (spec, mode) => ({ ...spec, endpoint: { ports: [], ...spec.endpoint, mode } }),
 });
 
-const hostWords: ListWords<string, string> = {
+const hosts: Setting = textListSetting(containerPart, "hosts", {
   name: "host",
   noun: "/etc/hosts entries",
   placeholder: "name:address",
   removalPlaceholder: "name[:address]",
+  label: "Hosts",
+  summary: "add an /etc/hosts entry: db:10.0.0.5",
   parse: each(parseHostEntry),
-  find: asGiven,
   parseRemoval: (items) =>
     accept(async () => (line) => {
       let left: string | undefined = line;
@@ -219,85 +220,33 @@ const hostWords: ListWords<string, string> = {
         left = left === undefined ? undefined : withoutHostEntry(left, item);
       return left;
     }),
-};
-
-const hosts: Setting = listSetting<string>({
-  field: "task.container.hosts",
-  spellings: [
-    giving(hostWords, { summary: "add an /etc/hosts entry: db:10.0.0.5" }),
-    ...changing(hostWords),
-  ],
-  shown: {
-    place: "container",
-    toDetails: ({ spec }, depth) =>
-      detail(depth, "Hosts", formatList(spec.task.container?.hosts ?? [])),
-  },
-  replaces: (added, old) => added === old,
-  read: ({ task }) => task.container?.hosts ?? [],
-  write: (spec, all) => containerPart.change(spec, { hosts: all }),
 });
 
-interface DnsRecord {
-  readonly key: "nameservers" | "search" | "options";
-  readonly name: string;
-  readonly noun: string;
-  readonly summary: string;
-  readonly placeholder: string;
-  readonly label: string;
-  readonly parse: (text: string) => Parsed<string>;
-}
-
-function dnsSetting({ key, summary, label, parse, placeholder, ...names }: DnsRecord): Setting {
-  const words: ListWords<string, string> = {
-    ...names,
-    placeholder,
-    removalPlaceholder: placeholder,
-    parse: each(parse),
-    find: asGiven,
-    parseRemoval: byText((text) => text),
-  };
-  return listSetting<string>({
-    field: `task.container.dnsConfig.${key}`,
-    spellings: [giving(words, { summary }), ...changing(words)],
-    shown: {
-      place: "container",
-      toDetails: ({ spec }, depth) =>
-        detail(depth, label, formatList(dnsPart.read(spec)?.[key] ?? [])),
-    },
-    replaces: (added, old) => added === old,
-    read: (spec) => dnsPart.read(spec)?.[key] ?? [],
-    write: (spec, all) => dnsPart.change(spec, { [key]: all }),
-  });
-}
-
-const dns: Setting = dnsSetting({
-  key: "nameservers",
+const dns: Setting = textListSetting(dnsPart, "nameservers", {
   name: "dns",
   noun: "DNS servers",
   label: "DNS",
   placeholder: "address",
   summary: "DNS server",
-  parse: parseNameServer,
+  parse: each(parseNameServer),
 });
 
-const dnsSearch: Setting = dnsSetting({
-  key: "search",
+const dnsSearch: Setting = textListSetting(dnsPart, "search", {
   name: "dnsSearch",
   noun: "DNS search domains",
   label: "DNS Search",
   placeholder: "domain",
   summary: "DNS search domain",
-  parse: parseDomain,
+  parse: each(parseDomain),
 });
 
-const dnsOption: Setting = dnsSetting({
-  key: "options",
+const dnsOption: Setting = textListSetting(dnsPart, "options", {
   name: "dnsOption",
   noun: "DNS resolver options",
   label: "DNS Options",
   placeholder: "option",
   summary: "DNS resolver option, for example ndots:2",
-  parse: parseName,
+  parse: each(parseName),
 });
 
 export const networkTopic: Topic = {

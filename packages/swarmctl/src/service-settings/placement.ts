@@ -7,7 +7,7 @@ import { parseTexts } from "../args/text.ts";
 import { parseWholeNumber } from "../args/whole-number.ts";
 import { detail } from "../format/details.ts";
 import { each, value } from "./flags.ts";
-import { listSetting } from "./list-setting.ts";
+import { partListSetting } from "./list-setting.ts";
 import { asGiven, byText, changing, giving, type ListWords, replacing } from "./list-words.ts";
 import { placementPart } from "./parts.ts";
 import { onlyReplicated } from "./service.ts";
@@ -25,8 +25,7 @@ const constraintWords: ListWords<string, string> = {
 };
 const commas = beforeConstraints;
 
-const constraints: Setting = listSetting<string>({
-  field: "task.placement.constraints",
+const constraints: Setting = partListSetting(placementPart, "constraints", {
   spellings: [
     giving(constraintWords, {
       summary: "placement constraint, for example node.role==worker",
@@ -35,14 +34,8 @@ const constraints: Setting = listSetting<string>({
     replacing(constraintWords, { summary: "replace all placement constraints", commas }),
     ...changing(constraintWords),
   ],
-  shown: {
-    place: "placement",
-    toDetails: ({ spec }, depth) =>
-      detail(depth, "Constraints", (placementPart.read(spec)?.constraints ?? []).join(", ")),
-  },
+  toDetails: (all, depth) => detail(depth, "Constraints", all.join(", ")),
   replaces: (added, old) => tidyConstraint(added) === tidyConstraint(old),
-  read: (spec) => placementPart.read(spec)?.constraints ?? [],
-  write: (spec, all) => placementPart.change(spec, { constraints: all }),
 });
 
 function tidyConstraint(text: string): string {
@@ -81,26 +74,15 @@ const preferenceWords: ListWords<PlacementPreference, PlacementPreference> = {
   },
 };
 
-const preferences: Setting = listSetting<PlacementPreference>({
-  field: "task.placement.preferences",
+const preferences: Setting = partListSetting(placementPart, "preferences", {
   spellings: [
     giving(preferenceWords, {
       summary: "spread tasks evenly over a label: spread=node.labels.zone",
     }),
     ...changing(preferenceWords),
   ],
-  shown: {
-    place: "placement",
-    toDetails: ({ spec }, depth) =>
-      detail(
-        depth,
-        "Preferences",
-        (placementPart.read(spec)?.preferences ?? []).map(describe).join(", "),
-      ),
-  },
+  toDetails: (all, depth) => detail(depth, "Preferences", all.map(describe).join(", ")),
   replaces: (added, old) => describe(added) === describe(old),
-  read: (spec) => placementPart.read(spec)?.preferences ?? [],
-  write: (spec, all) => placementPart.change(spec, { preferences: all }),
 });
 
 function describe({ spread }: PlacementPreference): string {

@@ -15,7 +15,7 @@ import { usageError } from "../base/errors.ts";
 import { detail } from "../format/details.ts";
 import { formatBytes, formatCpus, formatGenericResource } from "../format/quantity.ts";
 import { each, value } from "./flags.ts";
-import { type FindItems, type ListSpelling, listSetting } from "./list-setting.ts";
+import { type FindItems, type ListSpelling, partListSetting } from "./list-setting.ts";
 import {
   asGiven,
   byName,
@@ -168,8 +168,7 @@ const genericList: Omit<ListSpelling<GenericResource> & { readonly does: "replac
   ),
 };
 
-const generic: Setting = listSetting<GenericResource>({
-  field: "task.resources.reservations.generic",
+const generic: Setting = partListSetting(reservationsPart, "generic", {
   spellings: [
     giving(genericWords, { summary: "reserve a generic resource, for example gpu=3" }),
     {
@@ -186,16 +185,9 @@ const generic: Setting = listSetting<GenericResource>({
     { ...genericList, uses: ["update"], flag: { ...genericList.flag, group: wholeListGroup } },
     ...changing(genericWords),
   ],
-  shown: {
-    place: "reservations",
-    toDetails: ({ spec }, depth) =>
-      (spec.task.resources?.reservations?.generic ?? []).flatMap((resource) =>
-        detail(depth, ...formatGenericResource(resource)),
-      ),
-  },
+  toDetails: (all, depth) =>
+    all.flatMap((resource) => detail(depth, ...formatGenericResource(resource))),
   replaces: (added, old) => kindOf(added) === kindOf(old),
-  read: (spec) => reservationsPart.read(spec)?.generic ?? [],
-  write: (spec, all) => reservationsPart.change(spec, { generic: all }),
 });
 
 function parseGpus(text: string): Parsed<FindItems<GenericResource>> {
@@ -222,23 +214,17 @@ const ulimitWords: ListWords<ContainerSpecUlimit, ContainerSpecUlimit> = {
   parseRemoval: byName(({ name }) => name),
 };
 
-const ulimits: Setting = listSetting<ContainerSpecUlimit>({
-  field: "task.container.ulimits",
+const ulimits: Setting = partListSetting(containerLimits, "ulimits", {
   spellings: [
     giving(ulimitWords, { summary: "ulimit, as NAME=SOFT[:HARD]", commas: everyComma }),
     replacing(ulimitWords, { summary: "replace all ulimits", commas: everyComma }),
     ...changing(ulimitWords),
   ],
-  shown: {
-    place: "limits",
-    toDetails: ({ spec }, depth) =>
-      (spec.task.container?.ulimits ?? []).flatMap(({ name, soft, hard }) =>
-        detail(depth, name, soft === hard ? String(soft) : `${soft}:${hard}`),
-      ),
-  },
+  toDetails: (all, depth) =>
+    all.flatMap(({ name, soft, hard }) =>
+      detail(depth, name, soft === hard ? String(soft) : `${soft}:${hard}`),
+    ),
   replaces: (added, old) => added.name === old.name,
-  read: ({ task }) => task.container?.ulimits ?? [],
-  write: (spec, all) => containerPart.change(spec, { ulimits: all }),
 });
 
 export const resourcesTopic: Topic = {

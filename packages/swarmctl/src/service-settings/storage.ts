@@ -9,7 +9,7 @@ import { usageError } from "../base/errors.ts";
 import { mountDetails } from "../format/inspect-container.ts";
 import type { ListFlag } from "../framework/define-command.ts";
 import { each, list } from "./flags.ts";
-import { type FindItems, type ListSpelling, listSetting } from "./list-setting.ts";
+import { type FindItems, type ListSpelling, partListSetting } from "./list-setting.ts";
 import { asGiven, byText, changing, giving, type ListWords } from "./list-words.ts";
 import { containerPart } from "./parts.ts";
 import type { Setting, Topic } from "./setting.ts";
@@ -41,8 +41,7 @@ function shorter(
   return { key, uses: ["create", "update"], does: "add", isSwarmkits: true, flag: finding };
 }
 
-const mounts: Setting = listSetting<Mount>({
-  field: "task.container.mounts",
+const mounts: Setting = partListSetting(containerPart, "mounts", {
   isCommon: true,
   spellings: [
     shorter(
@@ -76,11 +75,8 @@ const mounts: Setting = listSetting<Mount>({
     giving(words, { summary: "attach a mount: type=volume,source=data,target=/data" }),
     ...changing(words),
   ],
-  shown: {
-    place: "task",
-    toDetails: ({ spec }, depth) =>
-      spec.task.container === undefined ? [] : mountDetails(spec.task.container, depth),
-  },
+  place: "task",
+  toDetails: mountDetails,
   check: (added) => {
     const targets = added.map(({ target }) => tidyPath(target));
     const twice = targets.find((target, index) => targets.indexOf(target) !== index);
@@ -89,8 +85,6 @@ const mounts: Setting = listSetting<Mount>({
     throw usageError(`${twice} is mounted twice`, why, "omit one of them");
   },
   replaces: (added, old) => tidyPath(added.target) === tidyPath(old.target),
-  read: ({ task }) => task.container?.mounts ?? [],
-  write: (spec, all) => containerPart.change(spec, { mounts: all }),
 });
 
 function tidyPath(path: string): string {
