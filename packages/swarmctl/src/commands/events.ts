@@ -5,6 +5,7 @@ import { parseSince, type Since, toTimestamp } from "../args/since.ts";
 import { parseWholeNumber } from "../args/whole-number.ts";
 import { CliError, usageError } from "../base/errors.ts";
 import { RpcError } from "../client/rpc-error.ts";
+import { value } from "../flags/flag-records.ts";
 import { toMs } from "../format/time.ts";
 import type { CommandContext } from "../framework/context.ts";
 import {
@@ -72,19 +73,16 @@ const flags: FlagRecords<Flags> = {
   action: words("action", "show only these actions", eventActions),
   service: owners("service"),
   node: owners("node"),
-  since: {
-    kind: "value",
-    placeholder: "time",
-    summary:
-      "start with past events: since a duration ago (8h, 7d) or a time (2026-01-02T15:04), or after a version number from --format json",
-    parse: parseStart,
-  },
-  until: {
-    kind: "value",
-    placeholder: "time",
-    summary: "show events up to a duration ago (0s for now) or a time, then exit",
-    parse: parseSince,
-  },
+  since: value(
+    "time",
+    "start with past events: since a duration ago (8h, 7d) or a time (2026-01-02T15:04), or after a version number from --format json",
+    parseStart,
+  ),
+  until: value(
+    "time",
+    "show events up to a duration ago (0s for now) or a time, then exit",
+    parseSince,
+  ),
   format: {
     kind: "value",
     placeholder: "format",

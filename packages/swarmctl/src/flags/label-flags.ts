@@ -3,6 +3,7 @@ import { noComma } from "../args/commas.ts";
 import { parseKeyValues, parseLabels } from "../args/key-values.ts";
 import { parseNames } from "../args/text.ts";
 import type { FlagRecords, FlagValues } from "../framework/define-command.ts";
+import { list } from "./flag-records.ts";
 import { type KeyValues, keyValueFlag } from "./key-value-flag.ts";
 
 export interface LabelFlags {
@@ -25,7 +26,7 @@ export const labelFlags: FlagRecords<LabelFlags> = {
     commas: noComma,
     parse: parseLabels,
   },
-  labelRm: { kind: "list", placeholder: "key", summary: "remove labels", parse: parseNames },
+  labelRm: list("key", "remove labels", parseNames),
 };
 
 /** Whether any label flag is set. */

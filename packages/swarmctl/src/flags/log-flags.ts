@@ -3,6 +3,7 @@ import { parseSince, type Since, toTimestamp } from "../args/since.ts";
 import { parseTail } from "../args/tail.ts";
 import type { CommandContext } from "../framework/context.ts";
 import type { FlagRecords, FlagValues } from "../framework/define-command.ts";
+import { value } from "./flag-records.ts";
 
 /** Flags of the `logs` commands. */
 export interface LogFlags {
@@ -22,18 +23,16 @@ export const logFlags: FlagRecords<LogFlags> = {
   noTaskIds: { kind: "switch", summary: "omit task IDs" },
   noTrunc: { kind: "switch", summary: "do not truncate task IDs" },
   raw: { kind: "switch", summary: "print the raw output, byte for byte, without prefixes" },
-  since: {
-    kind: "value",
-    placeholder: "time",
-    summary: "show logs since this time, for example 10m or 2026-01-02T15:04:05Z",
-    parse: parseSince,
-  },
-  tail: {
-    kind: "value",
-    placeholder: "lines",
-    summary: "number of lines to show from the end of each task's log (default all)",
-    parse: parseTail,
-  },
+  since: value(
+    "time",
+    "show logs since this time, for example 10m or 2026-01-02T15:04:05Z",
+    parseSince,
+  ),
+  tail: value(
+    "lines",
+    "number of lines to show from the end of each task's log (default all)",
+    parseTail,
+  ),
   timestamps: { kind: "switch", short: "t", summary: "show timestamps" },
 };
 

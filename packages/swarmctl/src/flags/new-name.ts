@@ -1,7 +1,7 @@
 // The name of a new network or volume: a positional argument as in Docker, or --name as in Go SwarmKit's swarmctl.
-import { parseName } from "../args/text.ts";
 import { usageError } from "../base/errors.ts";
 import type { CommandInput, OptionalArgument, ValueFlag } from "../framework/define-command.ts";
+import { textFlag } from "./flag-records.ts";
 
 export interface NameFlags {
   readonly name: string;
@@ -9,12 +9,7 @@ export interface NameFlags {
 
 export const nameArguments: readonly OptionalArgument[] = [{ name: "name" }];
 
-export const nameFlag: ValueFlag<string> = {
-  kind: "value",
-  placeholder: "name",
-  summary: "alternative to the name argument",
-  parse: parseName,
-};
+export const nameFlag: ValueFlag<string> = textFlag("name", "alternative to the name argument");
 
 /** Throws CliError if the name is missing or two different names are given. */
 export function findNewName({ more, flags }: CommandInput<NameFlags>): string {

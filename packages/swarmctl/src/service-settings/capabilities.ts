@@ -2,9 +2,9 @@ import type { ContainerSpec } from "@swarmkit/proto/types";
 import { parseCapability } from "@swarmkit/spec/words";
 import { noComma } from "../args/commas.ts";
 import { parseTexts } from "../args/text.ts";
+import { each, list } from "../flags/flag-records.ts";
 import { detail } from "../format/details.ts";
 import { formatList } from "../format/inspect-container.ts";
-import { each, list } from "./flags.ts";
 import { containerPart } from "./parts.ts";
 import { type Setting, spell, type Values } from "./setting.ts";
 

@@ -1,15 +1,15 @@
 // Container settings: command, user and privileges.
 import type { ContainerSpecIsolation } from "@swarmkit/proto/types";
-import { formatDuration, parseDuration, parseShellWords } from "@swarmkit/spec/words";
+import { formatDuration, parseShellWords } from "@swarmkit/spec/words";
 import { afterProgram, betweenWords } from "../args/commas.ts";
 import { parseText, parseTexts } from "../args/text.ts";
 import { choiceFlag } from "../flags/choice-flag.ts";
+import { durationFlag, list, toggle, value } from "../flags/flag-records.ts";
 import { detail } from "../format/details.ts";
 import { formatCommand, formatList } from "../format/inspect-container.ts";
 import type { ListFlag } from "../framework/define-command.ts";
 import { capabilities } from "./capabilities.ts";
 import { env, envFile } from "./environment.ts";
-import { list, toggle, value } from "./flags.ts";
 import { image, noResolveImage, withRegistryAuth } from "./image.ts";
 import { mapSetting } from "./map-setting.ts";
 import { containerPart } from "./parts.ts";
@@ -131,7 +131,7 @@ const stopGracePeriod: Setting = partSetting(containerPart, "stopGracePeriod", {
   format: formatDuration,
   spellings: spell(
     "stopGracePeriod",
-    value("duration", "time to wait before killing the container (default 10s)", parseDuration),
+    durationFlag("time to wait before killing the container (default 10s)"),
   ),
 });
 

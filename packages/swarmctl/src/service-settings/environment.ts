@@ -7,11 +7,11 @@ import {
   type Variable,
   variableName,
 } from "../args/environment.ts";
+import { list } from "../flags/flag-records.ts";
 import { detail } from "../format/details.ts";
 import { formatList } from "../format/inspect-container.ts";
 import type { CommandContext } from "../framework/context.ts";
 import { readEnvironmentFiles } from "./environment-files.ts";
-import { list } from "./flags.ts";
 import { type FindItems, partListSetting } from "./list-setting.ts";
 import { asGiven, byName, changing, giving, type ListWords, replacing } from "./list-words.ts";
 import { containerPart } from "./parts.ts";

@@ -4,10 +4,10 @@ import type { ConfigReference, Privileges, SecretReference } from "@swarmkit/pro
 import { withoutDigest } from "@swarmkit/spec/stack";
 import { parseCredentialSpec, type WantedCredentialSpec } from "../args/credential-spec.ts";
 import { type FileReference, parseFileReferences } from "../args/file-reference.ts";
+import { value } from "../flags/flag-records.ts";
 import { detail } from "../format/details.ts";
 import { configDetails, secretDetails } from "../format/inspect-container.ts";
 import { findConfigs, findSecrets } from "./find-files.ts";
-import { value } from "./flags.ts";
 import { type ListSpelling, partListSetting } from "./list-setting.ts";
 import { byName, changing, giving, type ListWords, replacing } from "./list-words.ts";
 import { containerPart } from "./parts.ts";

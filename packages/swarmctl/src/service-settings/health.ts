@@ -1,7 +1,6 @@
-import { accept, formatDuration, parseDuration } from "@swarmkit/spec/words";
-import { parseWholeNumber } from "../args/whole-number.ts";
+import { accept, formatDuration } from "@swarmkit/spec/words";
+import { countFlag, durationFlag, toggle, value } from "../flags/flag-records.ts";
 import { formatList } from "../format/inspect-container.ts";
-import { toggle, value } from "./flags.ts";
 import { containerPart, healthPart } from "./parts.ts";
 import { type Setting, spell, type Topic } from "./setting.ts";
 import { partSetting, valueSetting } from "./value-setting.ts";
@@ -21,26 +20,20 @@ const test: Setting = partSetting(healthPart, "test", {
 const interval: Setting = partSetting(healthPart, "interval", {
   label: "Interval",
   format: formatDuration,
-  spellings: spell(
-    "healthInterval",
-    value("duration", "time between checks (default 30s)", parseDuration),
-  ),
+  spellings: spell("healthInterval", durationFlag("time between checks (default 30s)")),
 });
 
 const timeout: Setting = partSetting(healthPart, "timeout", {
   label: "Timeout",
   format: formatDuration,
-  spellings: spell(
-    "healthTimeout",
-    value("duration", "timeout of each check (default 30s)", parseDuration),
-  ),
+  spellings: spell("healthTimeout", durationFlag("timeout of each check (default 30s)")),
 });
 
 const retries: Setting = partSetting(healthPart, "retries", {
   label: "Retries",
   spellings: spell(
     "healthRetries",
-    value("count", "consecutive failures before a task is unhealthy (default 3)", parseWholeNumber),
+    countFlag("consecutive failures before a task is unhealthy (default 3)"),
   ),
 });
 
@@ -49,7 +42,7 @@ const startPeriod: Setting = partSetting(healthPart, "startPeriod", {
   format: formatDuration,
   spellings: spell(
     "healthStartPeriod",
-    value("duration", "startup period during which failures are ignored", parseDuration),
+    durationFlag("startup period during which failures are ignored"),
   ),
 });
 
@@ -58,7 +51,7 @@ const startInterval: Setting = partSetting(healthPart, "startInterval", {
   format: formatDuration,
   spellings: spell(
     "healthStartInterval",
-    value("duration", "time between checks during the start period", parseDuration),
+    durationFlag("time between checks during the start period"),
   ),
 });
 

@@ -1,15 +1,14 @@
 // Settings for a service's image, its digest and registry credentials.
-import { parseName } from "../args/text.ts";
+import { textFlag, toggle } from "../flags/flag-records.ts";
 import { detail } from "../format/details.ts";
 import { findImageChange } from "../operations/service/find-image-change.ts";
-import { toggle, value } from "./flags.ts";
 import { type Setting, spell } from "./setting.ts";
 
 export const image: Setting = {
   field: "task.container.image",
   isCommon: true,
   isSlow: true,
-  spellings: spell("image", value("image", "container image", parseName)),
+  spellings: spell("image", textFlag("image", "container image")),
   shown: {
     place: "container",
     toDetails: ({ spec }, depth) => detail(depth, "Image", spec.task.container?.image ?? ""),

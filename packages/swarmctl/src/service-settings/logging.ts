@@ -1,19 +1,15 @@
 import type { Driver } from "@swarmkit/proto/types";
-import { parseName } from "../args/text.ts";
 import { usageError } from "../base/errors.ts";
+import { textFlag } from "../flags/flag-records.ts";
 import { keyValueFlag } from "../flags/key-value-flag.ts";
 import { logDriverDetails } from "../format/inspect-container.ts";
 import { changeTask } from "../operations/service/change-spec.ts";
-import { value } from "./flags.ts";
 import { type Setting, spell, type Topic } from "./setting.ts";
 import { valueSetting } from "./value-setting.ts";
 
 const driver: Setting = valueSetting({
   field: "task.logDriver.name",
-  spellings: spell(
-    "logDriver",
-    value("driver", "log driver (default: the node's driver)", parseName),
-  ),
+  spellings: spell("logDriver", textFlag("driver", "log driver (default: the node's driver)")),
   shown: {
     place: "task",
     toDetails: ({ spec }, depth) => logDriverDetails("LogDriver", spec.task.logDriver, depth),

@@ -4,9 +4,8 @@ import { isGlobal } from "@swarmkit/spec";
 import { beforeConstraints } from "../args/commas.ts";
 import { parsePlacementPreference } from "../args/placement-preference.ts";
 import { parseTexts } from "../args/text.ts";
-import { parseWholeNumber } from "../args/whole-number.ts";
+import { countFlag, each } from "../flags/flag-records.ts";
 import { detail } from "../format/details.ts";
-import { each, value } from "./flags.ts";
 import { partListSetting } from "./list-setting.ts";
 import { asGiven, byText, changing, giving, type ListWords, replacing } from "./list-words.ts";
 import { placementPart } from "./parts.ts";
@@ -46,7 +45,7 @@ const maxPerNode: Setting = valueSetting({
   field: "task.placement.maxReplicas",
   spellings: spell(
     "replicasMaxPerNode",
-    value("count", "maximum number of tasks per node (0 = unlimited)", parseWholeNumber),
+    countFlag("maximum number of tasks per node (0 = unlimited)"),
   ),
   shown: {
     place: "placement",

@@ -10,11 +10,11 @@ import {
 } from "@swarmkit/spec/words";
 import { everyComma } from "../args/commas.ts";
 import { parseGenericResources } from "../args/generic-resources.ts";
-import { parseNumberWithin, parseWholeNumber } from "../args/whole-number.ts";
+import { parseNumberWithin } from "../args/whole-number.ts";
 import { usageError } from "../base/errors.ts";
+import { countFlag, each, value } from "../flags/flag-records.ts";
 import { detail } from "../format/details.ts";
 import { formatBytes, formatCpus, formatGenericResource } from "../format/quantity.ts";
-import { each, value } from "./flags.ts";
 import { type FindItems, type ListSpelling, partListSetting } from "./list-setting.ts";
 import {
   asGiven,
@@ -77,10 +77,7 @@ const containerLimits = { ...containerPart, place: "limits" } as const;
 
 const limitPids: Setting = partSetting(containerLimits, "pidsLimit", {
   label: "Processes",
-  spellings: spell(
-    "limitPids",
-    value("count", "maximum number of processes (0 = unlimited)", parseWholeNumber),
-  ),
+  spellings: spell("limitPids", countFlag("maximum number of processes (0 = unlimited)")),
 });
 
 const oomScoreAdj: Setting = partSetting(containerPart, "oomScoreAdj", {

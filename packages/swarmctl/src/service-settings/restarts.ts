@@ -1,9 +1,8 @@
 import type { RestartPolicyRestartCondition } from "@swarmkit/proto/types";
-import { formatDuration, parseDuration } from "@swarmkit/spec/words";
+import { formatDuration } from "@swarmkit/spec/words";
 import { parseChoice } from "../args/choice.ts";
-import { parseWholeNumber } from "../args/whole-number.ts";
 import { choiceFlag } from "../flags/choice-flag.ts";
-import { value } from "./flags.ts";
+import { countFlag, durationFlag } from "../flags/flag-records.ts";
 import { restartPart } from "./parts.ts";
 import { type Setting, spell, type Topic } from "./setting.ts";
 import { partSetting } from "./value-setting.ts";
@@ -23,27 +22,18 @@ const condition: Setting = partSetting(restartPart, "condition", {
 const delay: Setting = partSetting(restartPart, "delay", {
   label: "Delay",
   format: formatDuration,
-  spellings: spell(
-    "restartDelay",
-    value("duration", "delay before a restart (default 5s)", parseDuration),
-  ),
+  spellings: spell("restartDelay", durationFlag("delay before a restart (default 5s)")),
 });
 
 const maxAttempts: Setting = partSetting(restartPart, "maxAttempts", {
   label: "Max Attempts",
-  spellings: spell(
-    "restartMaxAttempts",
-    value("count", "maximum number of restarts (0 = unlimited)", parseWholeNumber),
-  ),
+  spellings: spell("restartMaxAttempts", countFlag("maximum number of restarts (0 = unlimited)")),
 });
 
 const window: Setting = partSetting(restartPart, "window", {
   label: "Window",
   format: formatDuration,
-  spellings: spell(
-    "restartWindow",
-    value("duration", "time window for counting restarts", parseDuration),
-  ),
+  spellings: spell("restartWindow", durationFlag("time window for counting restarts")),
 });
 
 export const restartTopic: Topic = {

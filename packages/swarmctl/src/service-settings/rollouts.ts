@@ -1,11 +1,10 @@
 // Settings for rolling updates and rollbacks.
 import type { UpdateConfig, UpdateConfigFailureAction } from "@swarmkit/proto/types";
-import { formatDuration, parseDuration } from "@swarmkit/spec/words";
+import { formatDuration } from "@swarmkit/spec/words";
 import { parseShare } from "../args/share.ts";
-import { parseWholeNumber } from "../args/whole-number.ts";
 import { choiceFlag } from "../flags/choice-flag.ts";
+import { countFlag, durationFlag, value } from "../flags/flag-records.ts";
 import type { ValueFlag } from "../framework/define-command.ts";
-import { value } from "./flags.ts";
 import { rollbackPart, updatePart } from "./parts.ts";
 import { type Setting, spell, type Topic } from "./setting.ts";
 import { type Part, partSetting } from "./value-setting.ts";
@@ -31,12 +30,12 @@ function rolloutSettings(words: Words): readonly Setting[] {
     partSetting(part, "parallelism", {
       label: "Parallelism",
       format: (count) => (count === 0 ? "all at once" : String(count)),
-      spellings: spell(`${prefix}Parallelism`, value("count", words.parallelism, parseWholeNumber)),
+      spellings: spell(`${prefix}Parallelism`, countFlag(words.parallelism)),
     }),
     partSetting(part, "delay", {
       label: "Delay",
       format: formatDuration,
-      spellings: spell(`${prefix}Delay`, value("duration", words.delay, parseDuration)),
+      spellings: spell(`${prefix}Delay`, durationFlag(words.delay)),
     }),
     partSetting(part, "failureAction", {
       label: "On Failure",
@@ -53,7 +52,7 @@ function rolloutSettings(words: Words): readonly Setting[] {
     partSetting(part, "monitor", {
       label: "Monitor",
       format: formatDuration,
-      spellings: spell(`${prefix}Monitor`, value("duration", words.monitor, parseDuration)),
+      spellings: spell(`${prefix}Monitor`, durationFlag(words.monitor)),
     }),
     partSetting(part, "maxFailureRatio", {
       label: "Max Failure Ratio",

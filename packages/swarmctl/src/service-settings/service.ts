@@ -2,11 +2,9 @@
 
 import type { ServiceMode } from "@swarmkit/spec";
 import { parseChoice } from "../args/choice.ts";
-import { parseName } from "../args/text.ts";
-import { parseWholeNumber } from "../args/whole-number.ts";
 import { usageError } from "../base/errors.ts";
+import { countFlag, textFlag, toggle, value } from "../flags/flag-records.ts";
 import { forceUpdate } from "../operations/service/change-spec.ts";
-import { toggle, value } from "./flags.ts";
 import { mapSetting } from "./map-setting.ts";
 import { type Setting, spell, type Topic } from "./setting.ts";
 import { valueSetting } from "./value-setting.ts";
@@ -22,13 +20,9 @@ const modes: Readonly<Record<string, ServiceMode>> = {
 const name: Setting = valueSetting({
   field: "annotations.name",
   isCommon: true,
-  spellings: spell(
-    "name",
-    value("name", "service name (default: generated from the image)", parseName),
-    {
-      uses: ["create"],
-    },
-  ),
+  spellings: spell("name", textFlag("name", "service name (default: generated from the image)"), {
+    uses: ["create"],
+  }),
   write: (spec, text) => ({ ...spec, annotations: { ...spec.annotations, name: text } }),
 });
 
@@ -58,7 +52,7 @@ const mode: Setting = valueSetting<ServiceMode>({
 const replicas: Setting = valueSetting({
   field: "replicated.replicas, replicatedJob.totalCompletions",
   isCommon: true,
-  spellings: spell("replicas", value("count", "number of tasks (default 1)", parseWholeNumber)),
+  spellings: spell("replicas", countFlag("number of tasks (default 1)")),
   write: (spec, count, isNew) => {
     const { replicated, replicatedJob: job } = spec;
     if (replicated !== undefined)
@@ -72,10 +66,7 @@ const replicas: Setting = valueSetting({
 
 const maxConcurrent: Setting = valueSetting({
   field: "replicatedJob.maxConcurrent",
-  spellings: spell(
-    "maxConcurrent",
-    value("count", "maximum number of job tasks to run at once", parseWholeNumber),
-  ),
+  spellings: spell("maxConcurrent", countFlag("maximum number of job tasks to run at once")),
   write: (spec, count) => {
     const { replicatedJob: job } = spec;
     if (job !== undefined) return { ...spec, replicatedJob: { ...job, maxConcurrent: count } };

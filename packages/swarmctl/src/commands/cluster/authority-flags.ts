@@ -1,8 +1,8 @@
 // Flags that configure the swarm's root CA and external CAs.
 import type { CAConfig, ExternalCA } from "@swarmkit/proto/types";
 import { type ExternalAuthority, parseExternalAuthorities } from "../../args/external-ca.ts";
-import { parseName } from "../../args/text.ts";
 import { usageError } from "../../base/errors.ts";
+import { list, textFlag } from "../../flags/flag-records.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import type { FlagRecords, FlagValues } from "../../framework/define-command.ts";
 
@@ -13,20 +13,17 @@ export interface AuthorityFlags {
   readonly rotateCa: boolean;
 }
 
-const file = { kind: "value", placeholder: "file", parse: parseName } as const;
-
 export const authorityFlags: FlagRecords<AuthorityFlags> = {
-  caCert: { ...file, summary: "PEM file with the new root CA certificate" },
-  caKey: {
-    ...file,
-    summary: "PEM file with the new root CA key; required unless an external CA signs certificates",
-  },
-  externalCa: {
-    kind: "list",
-    placeholder: "protocol=cfssl,url=url",
-    summary: "external CA that signs node certificates; add cacert=file for its root certificate",
-    parse: parseExternalAuthorities,
-  },
+  caCert: textFlag("file", "PEM file with the new root CA certificate"),
+  caKey: textFlag(
+    "file",
+    "PEM file with the new root CA key; required unless an external CA signs certificates",
+  ),
+  externalCa: list(
+    "protocol=cfssl,url=url",
+    "external CA that signs node certificates; add cacert=file for its root certificate",
+    parseExternalAuthorities,
+  ),
   rotateCa: { kind: "switch", summary: "generate a new root CA certificate and key" },
 };
 

@@ -1,6 +1,6 @@
 import type { Cluster, ClusterSpec, Duration } from "@swarmkit/proto/types";
-import { parseDuration } from "@swarmkit/spec/words";
 import { usageError } from "../../base/errors.ts";
+import { durationFlag } from "../../flags/flag-records.ts";
 import type { CommandContext } from "../../framework/context.ts";
 import { type AnyCommand, defineCommand, type FlagValues } from "../../framework/define-command.ts";
 import { findCluster } from "../../operations/find-object.ts";
@@ -25,12 +25,7 @@ export const clusterCa: AnyCommand = defineCommand<Flags>({
         "rotate the root CA and wait for all nodes; generates a new CA unless --ca-cert is set",
     },
     ...rootFlags,
-    certExpiry: {
-      kind: "value",
-      placeholder: "duration",
-      summary: "validity period of node certificates (minimum 1h)",
-      parse: parseDuration,
-    },
+    certExpiry: durationFlag("validity period of node certificates (minimum 1h)"),
     detach: { kind: "switch", short: "d", summary: "do not wait for the rotation to finish" },
     quiet: { kind: "switch", short: "q", summary: "suppress progress output" },
   },

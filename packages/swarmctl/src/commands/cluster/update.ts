@@ -8,11 +8,9 @@ import type {
   Duration,
 } from "@swarmkit/proto/types";
 import { clusterPolicies } from "@swarmkit/spec/policies";
-import { parseDuration } from "@swarmkit/spec/words";
 import { parseChoice } from "../../args/choice.ts";
-import { parseName } from "../../args/text.ts";
-import { parseWholeNumber } from "../../args/whole-number.ts";
 import { CliError, usageError } from "../../base/errors.ts";
+import { countFlag, durationFlag, textFlag } from "../../flags/flag-records.ts";
 import { keyValueFlag } from "../../flags/key-value-flag.ts";
 import { readPolicyFiles } from "../../flags/policy-files.ts";
 import { applyPolicyFlags, policyFlags } from "../../flags/policy-flags.ts";
@@ -46,9 +44,6 @@ interface Flags extends SpecFlags, AuthorityFlags {
   readonly rotateUnlockKey: boolean;
 }
 
-const count = { kind: "value", placeholder: "count", parse: parseWholeNumber } as const;
-const duration = { kind: "value", placeholder: "duration", parse: parseDuration } as const;
-
 const specFlags: FlagRecords<SpecFlags> = {
   autoAccept: {
     kind: "value",
@@ -59,38 +54,25 @@ const specFlags: FlagRecords<SpecFlags> = {
   },
   autolock: { kind: "switch", summary: "require an unlock key to restart a manager" },
   certExpiry: {
-    ...duration,
-    summary: "validity period of node certificates (minimum 1h)",
+    ...durationFlag("validity period of node certificates (minimum 1h)"),
     otherNames: ["certexpiry"],
   },
   dispatcherHeartbeat: {
-    ...duration,
-    summary: "interval between node heartbeats",
+    ...durationFlag("interval between node heartbeats"),
     otherNames: ["heartbeatperiod"],
   },
   maxSnapshots: {
-    ...count,
-    summary: "number of old Raft snapshots to keep",
+    ...countFlag("number of old Raft snapshots to keep"),
     otherNames: ["keepOldSnapshots"],
   },
-  logDriver: {
-    kind: "value",
-    placeholder: "driver",
-    summary: "default log driver for services that do not set one",
-    parse: parseName,
-  },
-  logEntriesForSlowFollowers: {
-    ...count,
-    summary: "number of log entries to keep after a snapshot, for slow followers",
-  },
+  logDriver: textFlag("driver", "default log driver for services that do not set one"),
+  logEntriesForSlowFollowers: countFlag(
+    "number of log entries to keep after a snapshot, for slow followers",
+  ),
   logOpt: keyValueFlag("options of the default log driver; replaces all existing options"),
-  snapshotInterval: {
-    ...count,
-    summary: "number of log entries between Raft snapshots (0 = no snapshots)",
-  },
+  snapshotInterval: countFlag("number of log entries between Raft snapshots (0 = no snapshots)"),
   taskHistoryLimit: {
-    ...count,
-    summary: "number of tasks to keep per replica, including the current one",
+    ...countFlag("number of tasks to keep per replica, including the current one"),
     otherNames: ["taskhistory"],
   },
 };

@@ -2,6 +2,7 @@ import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
 import { noComma } from "../../args/commas.ts";
 import { parseText } from "../../args/text.ts";
 import type { StoredContext } from "../../contexts/context-store.ts";
+import { value } from "../../flags/flag-records.ts";
 import type { FlagRecords } from "../../framework/define-command.ts";
 import { parseManagerPlace } from "../../ssh/manager-place.ts";
 
@@ -14,12 +15,7 @@ export const contextFlags: FlagRecords<StoredContext> = {
     commas: noComma,
     parse: parseOneHost,
   },
-  description: {
-    kind: "value",
-    placeholder: "text",
-    summary: "description of the context",
-    parse: parseText,
-  },
+  description: value("text", "description of the context", parseText),
 };
 
 /** Validates the address and returns it exactly as typed. */

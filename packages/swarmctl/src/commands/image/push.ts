@@ -1,3 +1,4 @@
+import { value } from "../../flags/flag-records.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { parsePlatformName } from "../../images/choose-platform.ts";
 import { openLocalImage, pushImage } from "../../images/push-image.ts";
@@ -11,12 +12,11 @@ export const imagePush: AnyCommand = defineCommand<PushFlags>({
   summary: "Send images from the Docker Engine on this machine to the swarm",
   argument: { name: "image", isVariadic: true },
   flags: {
-    platform: {
-      kind: "value",
-      placeholder: "os/arch",
-      summary: "platform to push from a multi-platform image (default: that of the nodes)",
-      parse: parsePlatformName,
-    },
+    platform: value(
+      "os/arch",
+      "platform to push from a multi-platform image (default: that of the nodes)",
+      parsePlatformName,
+    ),
     quiet: { kind: "switch", short: "q", summary: "suppress progress output" },
   },
   async run(context, { names, flags }) {

@@ -4,6 +4,7 @@ import { version4Option } from "@swarmkit/spec/overlay";
 import { parseChoice } from "../../args/choice.ts";
 import { parseName } from "../../args/text.ts";
 import { usageError } from "../../base/errors.ts";
+import { textFlag } from "../../flags/flag-records.ts";
 import { keyValueFlag } from "../../flags/key-value-flag.ts";
 import { findNewName, type NameFlags, nameArguments, nameFlag } from "../../flags/new-name.ts";
 import {
@@ -41,23 +42,16 @@ const flagRecords: FlagRecords<Flags> = {
   },
   opt: { ...keyValueFlag("driver options"), short: "o", otherNames: ["opts"] },
   ...poolFlags,
-  ipamDriver: {
-    kind: "value",
-    placeholder: "driver",
-    summary: "IP address management (IPAM) driver",
-    parse: parseName,
-  },
+  ipamDriver: textFlag("driver", "IP address management (IPAM) driver"),
   ipamOpt: keyValueFlag("IPAM driver options"),
   label: keyValueFlag("network labels"),
   attachable: { kind: "switch", summary: "allow standalone containers to attach" },
   ingress: { kind: "switch", summary: "create the ingress network for the routing mesh" },
   internal: { kind: "switch", summary: "block external access from the network" },
-  configFrom: {
-    kind: "value",
-    placeholder: "network",
-    summary: "network to copy the configuration from; create it on each node with --config-only",
-    parse: parseName,
-  },
+  configFrom: textFlag(
+    "network",
+    "network to copy the configuration from; create it on each node with --config-only",
+  ),
   ipv4: { kind: "switch", summary: "enable IPv4 (the default)", isHidden: true },
   ipv6: { kind: "switch", summary: "enable IPv6" },
   scope: {

@@ -10,6 +10,7 @@ import {
   type Subnet,
 } from "../../args/subnet.ts";
 import { usageError } from "../../base/errors.ts";
+import { list } from "../../flags/flag-records.ts";
 import type { FlagRecords, FlagValues } from "../../framework/define-command.ts";
 
 export interface PoolFlags {
@@ -20,31 +21,22 @@ export interface PoolFlags {
 }
 
 export const poolFlags: FlagRecords<PoolFlags> = {
-  subnet: {
-    kind: "list",
-    placeholder: "subnet",
-    summary:
-      "subnets, such as 10.1.0.0/24 or, with --ipv6, fd00:1::/64 (default: next free subnet)",
-    parse: parseSubnets,
-  },
-  gateway: {
-    kind: "list",
-    placeholder: "address",
-    summary: "gateways of the subnets (default: first address of each)",
-    parse: parseAddresses,
-  },
-  ipRange: {
-    kind: "list",
-    placeholder: "subnet",
-    summary: "ranges within the subnets to allocate addresses from",
-    parse: parseSubnets,
-  },
-  auxAddress: {
-    kind: "list",
-    placeholder: "name=address",
-    summary: "reserved addresses in the subnets, never assigned to tasks",
-    parse: parseNamedAddresses,
-  },
+  subnet: list(
+    "subnet",
+    "subnets, such as 10.1.0.0/24 or, with --ipv6, fd00:1::/64 (default: next free subnet)",
+    parseSubnets,
+  ),
+  gateway: list(
+    "address",
+    "gateways of the subnets (default: first address of each)",
+    parseAddresses,
+  ),
+  ipRange: list("subnet", "ranges within the subnets to allocate addresses from", parseSubnets),
+  auxAddress: list(
+    "name=address",
+    "reserved addresses in the subnets, never assigned to tasks",
+    parseNamedAddresses,
+  ),
 };
 
 export function toPools(flags: FlagValues<PoolFlags>): readonly DeepPartial<IPAMConfig>[] {

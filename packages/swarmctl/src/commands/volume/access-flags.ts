@@ -5,9 +5,10 @@ import type {
   VolumeAccessModeScope,
   VolumeAccessModeSharing,
 } from "@swarmkit/proto/types";
-import { parseName, parseTexts } from "../../args/text.ts";
+import { parseTexts } from "../../args/text.ts";
 import { usageError } from "../../base/errors.ts";
 import { choiceFlag } from "../../flags/choice-flag.ts";
+import { list, textFlag } from "../../flags/flag-records.ts";
 import type { FlagRecords, FlagValues } from "../../framework/define-command.ts";
 
 export interface AccessFlags {
@@ -33,18 +34,8 @@ export const accessFlags: FlagRecords<AccessFlags> = {
     mount: "mount",
     block: "block",
   }),
-  fsType: {
-    kind: "value",
-    placeholder: "type",
-    summary: "filesystem type, for example ext4 (default: chosen by the plugin)",
-    parse: parseName,
-  },
-  mountFlags: {
-    kind: "list",
-    placeholder: "flag",
-    summary: "mount options, for example noatime",
-    parse: parseTexts,
-  },
+  fsType: textFlag("type", "filesystem type, for example ext4 (default: chosen by the plugin)"),
+  mountFlags: list("flag", "mount options, for example noatime", parseTexts),
 };
 
 export function toAccessMode(flags: FlagValues<AccessFlags>): DeepPartial<VolumeAccessMode> {

@@ -4,6 +4,7 @@ import { parseTopologies } from "../../args/cluster-volume.ts";
 import { parseKeyValues } from "../../args/key-values.ts";
 import { parseName } from "../../args/text.ts";
 import { type CliError, usageError } from "../../base/errors.ts";
+import { list, textFlag, value } from "../../flags/flag-records.ts";
 import { keyValueFlag } from "../../flags/key-value-flag.ts";
 import { findNewName, type NameFlags, nameArguments, nameFlag } from "../../flags/new-name.ts";
 import type { CommandContext } from "../../framework/context.ts";
@@ -37,42 +38,25 @@ const flags: FlagRecords<Flags> = {
     parse: parseName,
   },
   opt: { ...keyValueFlag("plugin options"), short: "o", otherNames: ["opts"] },
-  group: {
-    kind: "value",
-    placeholder: "group",
-    summary: "volume group; a service can request any volume in a group",
-    parse: parseName,
-  },
+  group: textFlag("group", "volume group; a service can request any volume in a group"),
   ...accessFlags,
-  requiredBytes: {
-    kind: "value",
-    placeholder: "size",
-    summary: "minimum size, for example 10g",
-    parse: parseBytes,
-  },
-  limitBytes: {
-    kind: "value",
-    placeholder: "size",
-    summary: "maximum size, for example 20g",
-    parse: parseBytes,
-  },
+  requiredBytes: value("size", "minimum size, for example 10g", parseBytes),
+  limitBytes: value("size", "maximum size, for example 20g", parseBytes),
   secret: {
     ...keyValueFlag("swarm secrets to pass to the plugin, under the keys that it expects"),
     placeholder: "key=secret",
     parse: parseKeyValues,
   },
-  topologyRequired: {
-    kind: "list",
-    placeholder: "key=value",
-    summary: "topology that the volume must be accessible from, such as zone=a,row=1; repeatable",
-    parse: parseTopologies,
-  },
-  topologyPreferred: {
-    kind: "list",
-    placeholder: "key=value",
-    summary: "topology that the volume should be accessible from, in order of preference",
-    parse: parseTopologies,
-  },
+  topologyRequired: list(
+    "key=value",
+    "topology that the volume must be accessible from, such as zone=a,row=1; repeatable",
+    parseTopologies,
+  ),
+  topologyPreferred: list(
+    "key=value",
+    "topology that the volume should be accessible from, in order of preference",
+    parseTopologies,
+  ),
   ...availabilityFlags,
 };
 

@@ -1,5 +1,9 @@
 // Shorthand constructors for flag records.
-import { type Parsed, parseEach } from "@swarmkit/spec/words";
+
+import type { Duration } from "@swarmkit/proto/types";
+import { type Parsed, parseDuration, parseEach } from "@swarmkit/spec/words";
+import { parseName } from "../args/text.ts";
+import { parseWholeNumber } from "../args/whole-number.ts";
 import type { ListFlag, SwitchFlag, ValueFlag } from "../framework/define-command.ts";
 
 export function toggle(summary: string, short?: string): SwitchFlag {
@@ -12,6 +16,19 @@ export function value<T>(
   parse: (text: string) => Parsed<T>,
 ): ValueFlag<T> {
   return { kind: "value", placeholder, summary, parse };
+}
+
+export function durationFlag(summary: string): ValueFlag<Duration> {
+  return value("duration", summary, parseDuration);
+}
+
+export function countFlag(summary: string): ValueFlag<number> {
+  return value("count", summary, parseWholeNumber);
+}
+
+/** A flag that takes any non-blank text, such as a name or a path. */
+export function textFlag(placeholder: string, summary: string): ValueFlag<string> {
+  return value(placeholder, summary, parseName);
 }
 
 export function list<T>(
