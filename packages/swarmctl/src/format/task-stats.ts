@@ -88,54 +88,6 @@ function memoryBytes({ memory_stats: memory = {} }: EngineStats): number {
   return droppable < usage ? usage - droppable : usage;
 }
 
-interface Cells {
-  readonly cpu: string;
-  readonly memory: string;
-  readonly memoryShare: string;
-  readonly network: string;
-  readonly block: string;
-}
-
-function toCells(stats: TaskStats): Cells {
-  const pair = (left: number, right: number): string =>
-    `${formatBytes(left)} / ${formatBytes(right)}`;
-  const { memoryBytes: used, memoryBytesMax: limit } = stats;
-  return {
-    cpu: `${stats.cpuPercent.toFixed(2)}%`,
-    memory: pair(used, limit),
-    memoryShare: `${(limit === 0 ? 0 : (used / limit) * 100).toFixed(2)}%`,
-    network: pair(stats.receivedBytes, stats.sentBytes),
-    block: pair(stats.readBytes, stats.writtenBytes),
-  };
-}
-
-export function toStatsTable(all: readonly TaskStats[]): Table {
-  const columns = [
-    "Task",
-    "Node",
-    "CPU",
-    "Memory",
-    "Memory Share",
-    "Network I/O",
-    "Block I/O",
-    "PIDs",
-  ];
-  const rows = all.map((stats) => {
-    const { cpu, memory, memoryShare, network, block } = toCells(stats);
-    return [
-      stats.name,
-      stats.node,
-      cpu,
-      memory,
-      memoryShare,
-      network,
-      block,
-      String(stats.processes),
-    ];
-  });
-  return { columns, rows, spares: ["Memory Share", "Block I/O", "Network I/O"] };
-}
-
 /** Docker's field names, plus `Node`. */
 const headings = {
   Container: "CONTAINER",
@@ -150,22 +102,46 @@ const headings = {
   Node: "NODE",
 } as const;
 
+type Field = keyof typeof headings;
+
+/** The fields that the table shows, by column title. */
+const columns: Readonly<Record<string, Field>> = {
+  Task: "Name",
+  Node: "Node",
+  CPU: "CPUPerc",
+  Memory: "MemUsage",
+  "Memory Share": "MemPerc",
+  "Network I/O": "NetIO",
+  "Block I/O": "BlockIO",
+  PIDs: "PIDs",
+};
+
+function toValues(stats: TaskStats): Readonly<Record<Field, string>> {
+  const pair = (left: number, right: number): string =>
+    `${formatBytes(left)} / ${formatBytes(right)}`;
+  const { memoryBytes: used, memoryBytesMax: limit } = stats;
+  return {
+    Container: stats.containerId,
+    ID: stats.containerId,
+    Name: stats.name,
+    CPUPerc: `${stats.cpuPercent.toFixed(2)}%`,
+    MemUsage: pair(used, limit),
+    MemPerc: `${(limit === 0 ? 0 : (used / limit) * 100).toFixed(2)}%`,
+    NetIO: pair(stats.receivedBytes, stats.sentBytes),
+    BlockIO: pair(stats.readBytes, stats.writtenBytes),
+    PIDs: String(stats.processes),
+    Node: stats.node,
+  };
+}
+
+export function toStatsTable(all: readonly TaskStats[]): Table {
+  return {
+    columns: Object.keys(columns),
+    rows: all.map(toValues).map((values) => Object.values(columns).map((field) => values[field])),
+    spares: ["Memory Share", "Block I/O", "Network I/O"],
+  };
+}
+
 export function toStatsRows(all: readonly TaskStats[]): Rows {
-  const rows = all.map((stats) => {
-    const { cpu, memory, memoryShare, network, block } = toCells(stats);
-    const values = {
-      Container: stats.containerId,
-      ID: stats.containerId,
-      Name: stats.name,
-      CPUPerc: cpu,
-      MemUsage: memory,
-      MemPerc: memoryShare,
-      NetIO: network,
-      BlockIO: block,
-      PIDs: String(stats.processes),
-      Node: stats.node,
-    };
-    return { values };
-  });
-  return { headings, rows };
+  return { headings, rows: all.map((stats) => ({ values: toValues(stats) })) };
 }
