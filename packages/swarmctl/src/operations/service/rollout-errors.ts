@@ -2,7 +2,7 @@
 import { toDuration } from "@swarmkit/spec";
 import { findHookObstacle } from "@swarmkit/spec/releases";
 import { formatDuration } from "@swarmkit/spec/words";
-import { CliError } from "../../base/errors.ts";
+import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
 import { formatPinnedImage } from "../../format/images.ts";
 import type { Verdict } from "../../rollout/judge.ts";
@@ -27,23 +27,16 @@ export function endOf(
       : [`run 'swarmctl stack rollback ${stack}' to return to the last good deployment`];
   const orBack = (remedy: string): string => [remedy, ...stackWays].join(", or ");
   const see = `run 'swarmctl service ps ${name}' to see its tasks`;
+  const error = (kind: ErrorKind, outcome: string, why: string, remedy: string): CliError =>
+    new CliError(kind, { what: `service ${name} ${outcome}`, why, remedy });
   switch (verdict.kind) {
     case "under-way": {
       const why = `timed out after ${formatTimeout(timeoutMs ?? 0)}; the update continues in the background`;
-      return new CliError("timeout", {
-        what: `service ${name} has not converged`,
-        why,
-        remedy: see,
-      });
+      return error("timeout", "has not converged", why, see);
     }
     case "removed": {
       const why = "another client removed it while this command was waiting";
-      const parts = {
-        what: `service ${name} was removed`,
-        why,
-        remedy: "create it again if you still need it",
-      };
-      return new CliError("conflict", parts);
+      return error("conflict", "was removed", why, "create it again if you still need it");
     }
     case "paused": {
       const ways = [
@@ -54,30 +47,19 @@ export function endOf(
       const parts = { what: `the update of service ${name} is paused`, why: verdict.why, remedy };
       return new CliError("not-converged", parts);
     }
-    case "failed": {
-      const parts = { what: `service ${name} failed`, why: verdict.why, remedy: orBack(see) };
-      return new CliError("not-converged", parts);
-    }
+    case "failed":
+      return error("not-converged", "failed", verdict.why, orBack(see));
     case "stranded": {
       const remedy = `the task starts when its node is back; run 'swarmctl task why ${name}' for other options`;
-      const parts = {
-        what: `service ${name} has a task that cannot run`,
-        why: verdict.why,
-        remedy,
-      };
-      return new CliError("not-converged", parts);
+      return error("not-converged", "has a task that cannot run", verdict.why, remedy);
     }
     case "crash-loop": {
       const remedy = `${orBack("fix the cause and deploy again")}; run 'swarmctl service logs ${name}' for details`;
-      const parts = { what: `service ${name} keeps crashing`, why: verdict.why, remedy };
-      return new CliError("not-converged", parts);
+      return error("not-converged", "keeps crashing", verdict.why, remedy);
     }
     case "rolled-back": {
-      const remedy = orBack(
-        "it is running its previous configuration; fix the cause, then repeat the update",
-      );
-      const parts = { what: `service ${name} was rolled back`, why: verdict.why, remedy };
-      return new CliError("rolled-back", parts);
+      const fix = "it is running its previous configuration; fix the cause, then repeat the update";
+      return error("rolled-back", "was rolled back", verdict.why, orBack(fix));
     }
   }
 }
