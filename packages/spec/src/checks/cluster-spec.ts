@@ -20,27 +20,26 @@ export function checkClusterSpec(spec: ClusterSpec): SpecRefusal | undefined {
 
 function checkExpiryGrace(spec: ClusterSpec): SpecRefusal | undefined {
   if (parseExpiryGrace(spec) !== undefined) return undefined;
-  return refuse("invalid-argument", `${expiryGraceLabel} must be an integer number of seconds`);
+  return refuse(`${expiryGraceLabel} must be an integer number of seconds`);
 }
 
 function checkCertificateExpiry({ caConfig }: ClusterSpec): SpecRefusal | undefined {
   const { nodeCertExpiry } = caConfig;
   if (nodeCertExpiry === undefined) return undefined;
-  if (!isValidDuration(nodeCertExpiry)) return refuse("invalid-argument", "invalid argument");
+  if (!isValidDuration(nodeCertExpiry)) return refuse("invalid argument");
   if (fromDuration(nodeCertExpiry) >= certificateExpiryMsMin) return undefined;
-  return refuse("invalid-argument", "minimum certificate expiry time is: 1h0m0s");
+  return refuse("minimum certificate expiry time is: 1h0m0s");
 }
 
 function checkAcceptancePolicy({ acceptancePolicy }: ClusterSpec): SpecRefusal | undefined {
   for (const { autoaccept, role, secret } of acceptancePolicy.policies) {
     if (autoaccept && role === "MANAGER") {
       return refuse(
-        "invalid-argument",
         "managers cannot be auto-accepted: joining requires an operator's approval or a token",
       );
     }
     if (secret === undefined || secret.alg.toLowerCase() === "bcrypt") continue;
-    return refuse("invalid-argument", `hashing algorithm is not supported: ${secret.alg}`);
+    return refuse(`hashing algorithm is not supported: ${secret.alg}`);
   }
   return undefined;
 }
@@ -48,12 +47,12 @@ function checkAcceptancePolicy({ acceptancePolicy }: ClusterSpec): SpecRefusal |
 function checkHeartbeatPeriod({ dispatcher }: ClusterSpec): SpecRefusal | undefined {
   const { heartbeatPeriod } = dispatcher;
   if (heartbeatPeriod === undefined) return undefined;
-  if (!isValidDuration(heartbeatPeriod)) return refuse("invalid-argument", "invalid argument");
+  if (!isValidDuration(heartbeatPeriod)) return refuse("invalid argument");
   if (fromDuration(heartbeatPeriod) >= 0) return undefined;
-  return refuse("invalid-argument", "heartbeat time period cannot be a negative duration");
+  return refuse("heartbeat time period cannot be a negative duration");
 }
 
 function checkClusterName({ annotations }: ClusterSpec): SpecRefusal | undefined {
   if (annotations.name === "default") return undefined;
-  return refuse("invalid-argument", "modification of cluster name is not allowed");
+  return refuse("modification of cluster name is not allowed");
 }

@@ -57,7 +57,7 @@ function checkEnvironment(
     if (known.has(variable) || !(isNameless || variable.includes("\0"))) continue;
     const name = /^[\w.-]+(?==)/.exec(variable)?.[0] ?? `number ${index + 1}`;
     const fault = isNameless ? "has no name" : `${nulFault}; use a secret for binary data`;
-    return refuse("invalid-argument", `ContainerSpec: environment variable ${name} ${fault}`);
+    return refuse(`ContainerSpec: environment variable ${name} ${fault}`);
   }
   return undefined;
 }
@@ -71,7 +71,7 @@ function checkNulBytes(
     if (faulty.length === 0) continue;
     const known = new Set(old && read(old));
     if (faulty.every((text) => known.has(text))) continue;
-    return refuse("invalid-argument", `ContainerSpec: ${what} ${nulFault}`);
+    return refuse(`ContainerSpec: ${what} ${nulFault}`);
   }
   return undefined;
 }
@@ -82,7 +82,7 @@ function checkHostName(
 ): SpecRefusal | undefined {
   if (hostname === old?.hostname || hostname.includes("{{")) return undefined;
   const fault = findHostNameFault(hostname);
-  return fault === undefined ? undefined : refuse("invalid-argument", `ContainerSpec: ${fault}`);
+  return fault === undefined ? undefined : refuse(`ContainerSpec: ${fault}`);
 }
 
 function checkMounts(
@@ -94,7 +94,7 @@ function checkMounts(
     const fault = known.has(mount.target) ? undefined : findTargetFault(mount);
     if (fault === undefined) continue;
     const what = `ContainerSpec: invalid mount target ${JSON.stringify(mount.target)}`;
-    return refuse("invalid-argument", `${what}: ${fault}`);
+    return refuse(`${what}: ${fault}`);
   }
   return undefined;
 }

@@ -16,22 +16,18 @@ export function checkContainerSpec(container: ContainerSpec): SpecRefusal | unde
 }
 
 function checkImage(image: string): SpecRefusal | undefined {
-  if (image === "") {
-    return refuse("invalid-argument", "ContainerSpec: image reference must be provided");
-  }
+  if (image === "") return refuse("ContainerSpec: image reference must be provided");
   if (isImageReference(image)) return undefined;
   const quoted = JSON.stringify(image);
   const known = `ContainerSpec: ${quoted} is not a valid repository/tag`;
   const cause = explainImageFault(image);
-  return refuse("invalid-argument", cause === undefined ? known : `${known}: ${cause}`);
+  return refuse(cause === undefined ? known : `${known}: ${cause}`);
 }
 
 function checkMountTargets({ mounts }: ContainerSpec): SpecRefusal | undefined {
   const targets = new Set<string>();
   for (const { target } of mounts) {
-    if (targets.has(target)) {
-      return refuse("invalid-argument", `ContainerSpec: duplicate mount point: ${target}`);
-    }
+    if (targets.has(target)) return refuse(`ContainerSpec: duplicate mount point: ${target}`);
     targets.add(target);
   }
   return undefined;
@@ -39,9 +35,7 @@ function checkMountTargets({ mounts }: ContainerSpec): SpecRefusal | undefined {
 
 function checkHealthConfig(config: HealthConfig | undefined): SpecRefusal | undefined {
   if (config === undefined) return undefined;
-  if (lacksCommand(config)) {
-    return refuse("invalid-argument", "ContainerSpec: Test in HealthConfig has no command");
-  }
+  if (lacksCommand(config)) return refuse("ContainerSpec: Test in HealthConfig has no command");
   return (
     checkZeroOrMillisecond(config.interval, "ContainerSpec: Interval in HealthConfig") ??
     checkZeroOrMillisecond(config.timeout, "ContainerSpec: Timeout in HealthConfig") ??
@@ -53,5 +47,5 @@ function checkHealthConfig(config: HealthConfig | undefined): SpecRefusal | unde
 
 function checkRetries(retries: number): SpecRefusal | undefined {
   if (retries >= 0) return undefined;
-  return refuse("invalid-argument", "ContainerSpec: Retries in HealthConfig cannot be negative");
+  return refuse("ContainerSpec: Retries in HealthConfig cannot be negative");
 }

@@ -19,7 +19,7 @@ export function checkNotNegative(
   if (duration === undefined) return undefined;
   if (!isValidDuration(duration)) return outOfRange(name);
   if (fromDuration(duration) >= 0) return undefined;
-  return refuse("invalid-argument", `${name} cannot be negative`);
+  return refuse(`${name} cannot be negative`);
 }
 
 /** Rejects a duration below one millisecond, except zero, which means "not set". */
@@ -31,12 +31,9 @@ export function checkZeroOrMillisecond(
   if (!isValidDuration(duration)) return outOfRange(name);
   const spanMs = fromDuration(duration);
   if (spanMs === 0 || spanMs >= 1) return undefined;
-  return refuse("invalid-argument", `${name} cannot be less than 1ms`);
+  return refuse(`${name} cannot be less than 1ms`);
 }
 
 function outOfRange(name: string): SpecRefusal {
-  return refuse(
-    "invalid-argument",
-    `${name} is not a valid duration: it must be less than 292 years`,
-  );
+  return refuse(`${name} is not a valid duration: it must be less than 292 years`);
 }

@@ -7,14 +7,11 @@ export function checkEndpointSpec(endpoint: EndpointSpec | undefined): SpecRefus
   const published = new Set<string>();
   for (const port of endpoint.ports) {
     if (endpoint.mode === "DNSRR" && port.publishMode === "INGRESS") {
-      return refuse(
-        "invalid-argument",
-        "EndpointSpec: port published with ingress mode can't be used with dnsrr mode",
-      );
+      return refuse("EndpointSpec: port published with ingress mode can't be used with dnsrr mode");
     }
     if (port.publishedPort === 0) continue;
     if (published.has(publishedPortKey(port))) {
-      return refuse("invalid-argument", "EndpointSpec: duplicate published ports provided");
+      return refuse("EndpointSpec: duplicate published ports provided");
     }
     published.add(publishedPortKey(port));
   }

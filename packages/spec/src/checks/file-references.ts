@@ -38,7 +38,7 @@ function checkCredentialSpec({ configs, privileges }: ContainerSpec): SpecRefusa
     return undefined;
   }
   const why = "but that config isn't in config references with RuntimeTarget";
-  return refuse("invalid-argument", `CredentialSpec references config '${wanted}', ${why}`);
+  return refuse(`CredentialSpec references config '${wanted}', ${why}`);
 }
 
 function checkReferences(
@@ -48,20 +48,18 @@ function checkReferences(
   const nameOfTarget = new Map<string, string>();
   for (const { id, name, file, runtime } of references) {
     const malformed = `malformed ${kind} reference`;
-    if (id === "" || name === "") return refuse("invalid-argument", malformed);
+    if (id === "" || name === "") return refuse(malformed);
     if (runtime !== undefined) continue;
-    if (file === undefined) {
-      return refuse("invalid-argument", `${malformed}, no target provided`);
-    }
+    if (file === undefined) return refuse(`${malformed}, no target provided`);
     const target = file.name;
     if (target === "") {
       const what = `malformed file ${kind} reference, invalid target file name provided`;
-      return refuse("invalid-argument", what);
+      return refuse(what);
     }
     const other = nameOfTarget.get(target);
     if (other !== undefined) {
       const what = `${kind} references '${other}' and '${name}' have a conflicting target`;
-      return refuse("invalid-argument", `${what}: '${target}'`);
+      return refuse(`${what}: '${target}'`);
     }
     nameOfTarget.set(target, name);
   }

@@ -13,10 +13,9 @@ const fileNamePattern = /^[a-zA-Z0-9](?:[-_.a-zA-Z0-9]*[a-zA-Z0-9])?$/;
 
 /** Checks the name of a secret or config. */
 export function checkFileName({ name }: Annotations): SpecRefusal | undefined {
-  if (name === "") return refuse("invalid-argument", "name must be provided");
+  if (name === "") return refuse("name must be provided");
   if (name.length <= fileNameLengthMax && fileNamePattern.test(name)) return undefined;
   return refuse(
-    "invalid-argument",
     "invalid name, only 64 [a-zA-Z0-9-_.] characters allowed, " +
       "and the start and end character must be [a-zA-Z0-9]",
   );
@@ -25,12 +24,8 @@ export function checkFileName({ name }: Annotations): SpecRefusal | undefined {
 /** Checks the name of a service or network. */
 export function checkName(annotations: Annotations): SpecRefusal | undefined {
   const { name } = annotations;
-  if (name === "") return refuse("invalid-argument", "meta: name must be provided");
-  if (!namePattern.test(name)) {
-    return refuse("invalid-argument", "name must be valid as a DNS name component");
-  }
-  if (name.length > nameLengthMax) {
-    return refuse("invalid-argument", "name must be 63 characters or fewer");
-  }
+  if (name === "") return refuse("meta: name must be provided");
+  if (!namePattern.test(name)) return refuse("name must be valid as a DNS name component");
+  if (name.length > nameLengthMax) return refuse("name must be 63 characters or fewer");
   return undefined;
 }

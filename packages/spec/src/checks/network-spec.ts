@@ -15,16 +15,14 @@ export function checkNetworkSpec(spec: NetworkSpec): SpecRefusal | undefined {
 
 function checkKind(spec: NetworkSpec): SpecRefusal | undefined {
   if (spec.ingress && driverOf(spec) !== overlayDriver) {
-    return refuse("unimplemented", "ingress network requires the overlay driver");
+    return refuse("ingress network requires the overlay driver", "unimplemented");
   }
-  if (spec.ingress && spec.attachable) {
-    return refuse("invalid-argument", "ingress network cannot be attachable");
-  }
+  if (spec.ingress && spec.attachable) return refuse("ingress network cannot be attachable");
   if (isPredefined(spec)) {
     const why = "it has a label that is reserved for predefined networks";
     return refuse(
-      "permission-denied",
       `network ${spec.annotations.name} cannot be created: ${why}`,
+      "permission-denied",
     );
   }
   return undefined;
@@ -32,7 +30,7 @@ function checkKind(spec: NetworkSpec): SpecRefusal | undefined {
 
 function checkDriver(spec: NetworkSpec): SpecRefusal | undefined {
   if (spec.driverConfig !== undefined && spec.driverConfig.name === "" && !spec.ingress) {
-    return refuse("invalid-argument", "driver name: if driver is specified name is required");
+    return refuse("driver name: if driver is specified name is required");
   }
   const driver = driverOf(spec);
   if (localDrivers.has(driver)) return undefined;
@@ -40,28 +38,22 @@ function checkDriver(spec: NetworkSpec): SpecRefusal | undefined {
     const options = spec.driverConfig?.options ?? {};
     if (!hasVersion4(options) && (!spec.ipv6Enabled || spec.ingress)) {
       const remedy = "enable IPv6 (--ipv6), IPv4 or both";
-      return refuse("invalid-argument", `the network would have no addresses: ${remedy}`);
+      return refuse(`the network would have no addresses: ${remedy}`);
     }
     const fault = findOptionFault(options);
-    return fault === undefined ? undefined : refuse("invalid-argument", fault);
+    return fault === undefined ? undefined : refuse(fault);
   }
   const known = [overlayDriver, ...localDrivers].join(", ");
-  return refuse(
-    "invalid-argument",
-    `network driver ${driver} is not supported: use one of ${known}`,
-  );
+  return refuse(`network driver ${driver} is not supported: use one of ${known}`);
 }
 
 function checkIpam(spec: NetworkSpec): SpecRefusal | undefined {
   const driver = spec.ipam?.driver?.name || "default";
-  if (driver !== "default") {
-    return refuse("invalid-argument", `ipam driver ${driver} is not supported: use default`);
-  }
+  if (driver !== "default") return refuse(`ipam driver ${driver} is not supported: use default`);
   const configs = spec.ipam?.configs ?? [];
   if (configs.length > 0 && localDrivers.has(driverOf(spec))) {
     const remedy = "remove the subnets, or refer to a config-only network that exists on each node";
     return refuse(
-      "invalid-argument",
       `addresses on a ${driverOf(spec)} network are assigned by each node, not by the swarm: ${remedy}`,
     );
   }
@@ -103,7 +95,7 @@ function checkVersion6Config(
 }
 
 function invalid(why: string): SpecRefusal {
-  return refuse("invalid-argument", `ipam configuration: ${why}`);
+  return refuse(`ipam configuration: ${why}`);
 }
 
 function checkIpamConfig({ subnet, range, gateway }: IPAMConfig): SpecRefusal | undefined {

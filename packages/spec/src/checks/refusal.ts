@@ -5,6 +5,9 @@ export interface SpecRefusal {
   readonly message: string;
 }
 
-export function refuse(code: SpecRefusal["code"], message: string): SpecRefusal {
+export function refuse(
+  message: string,
+  code: SpecRefusal["code"] = "invalid-argument",
+): SpecRefusal {
   return { ok: false, code, message };
 }

@@ -11,7 +11,7 @@ export const configBytesLimit: number = 1000 * 1024;
 export function checkSecretSpec(spec: SecretSpec): SpecRefusal | undefined {
   const misnamed = checkFileName(spec.annotations);
   if (misnamed !== undefined) return misnamed;
-  if (spec.driver?.name === "") return refuse("invalid-argument", "secret driver must have a name");
+  if (spec.driver?.name === "") return refuse("secret driver must have a name");
   // A secret driver supplies the data when a task needs it.
   const needsData = spec.driver === undefined;
   return (
@@ -35,11 +35,11 @@ function checkData(
   const { kind, needsData, bytesLimit } = rule;
   if (length < bytesLimit && (length > 0 || !needsData)) return undefined;
   const message = `${kind} data must be larger than 0 and less than ${bytesLimit} bytes`;
-  return refuse("invalid-argument", message);
+  return refuse(message);
 }
 
 function checkTemplating({ templating }: SecretSpec | ConfigSpec): SpecRefusal | undefined {
   const language = templating?.name ?? "";
   if (language === "" || language === "golang") return undefined;
-  return refuse("invalid-argument", `unrecognized template type "${language}": use golang`);
+  return refuse(`unrecognized template type "${language}": use golang`);
 }

@@ -20,8 +20,8 @@ const checkTask = (task: DeepPartial<TaskSpec>): SpecRefusal | undefined => chec
 const checkContainer = (container: Container): SpecRefusal | undefined =>
   check({ task: { container: { image: "busybox", ...container } } });
 
-const invalid = (message: string): SpecRefusal => refuse("invalid-argument", message);
-const unbuilt = (message: string): SpecRefusal => refuse("unimplemented", message);
+const invalid = (message: string): SpecRefusal => refuse(message, "invalid-argument");
+const unbuilt = (message: string): SpecRefusal => refuse(message, "unimplemented");
 
 test("a plain replicated service is accepted, with and without its options", () => {
   expect(check({})).toBeUndefined();

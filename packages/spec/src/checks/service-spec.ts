@@ -19,7 +19,7 @@ export function checkServiceSpec(spec: ServiceSpec): SpecRefusal | undefined {
 }
 
 function checkMode(spec: ServiceSpec): SpecRefusal | undefined {
-  if (modeOf(spec) === undefined) return refuse("invalid-argument", "Unrecognized service mode");
+  if (modeOf(spec) === undefined) return refuse("Unrecognized service mode");
   const { replicated, replicatedJob: job } = spec;
   return (
     checkCount(replicated?.replicas, "Number of replicas") ??
@@ -30,10 +30,9 @@ function checkMode(spec: ServiceSpec): SpecRefusal | undefined {
 
 function checkCount(count: number | undefined, name: string): SpecRefusal | undefined {
   if (count === undefined) return undefined;
-  if (count < 0) return refuse("invalid-argument", `${name} must be non-negative`);
+  if (count < 0) return refuse(`${name} must be non-negative`);
   if (count <= replicasMax) return undefined;
   return refuse(
-    "invalid-argument",
     `${name} must be at most ${replicasMax}, not ${count}: reduce the number, or split the service`,
   );
 }
@@ -41,7 +40,7 @@ function checkCount(count: number | undefined, name: string): SpecRefusal | unde
 function checkUpdate(spec: ServiceSpec): SpecRefusal | undefined {
   if (!isJob(spec)) return checkUpdateConfig(spec.update);
   if (spec.update === undefined) return undefined;
-  return refuse("invalid-argument", "Jobs may not have an update config");
+  return refuse("Jobs may not have an update config");
 }
 
 /** As in SwarmKit, the rollback config is not validated, so existing services with an invalid one stay updatable. */
@@ -52,8 +51,5 @@ function checkUpdateConfig(config: UpdateConfig | undefined): SpecRefusal | unde
     checkNotNegative(config.monitor, "TaskSpec: update-monitor");
   if (negative !== undefined) return negative;
   if (config.maxFailureRatio >= 0 && config.maxFailureRatio <= 1) return undefined;
-  return refuse(
-    "invalid-argument",
-    "TaskSpec: update-maxfailureratio cannot be less than 0 or bigger than 1",
-  );
+  return refuse("TaskSpec: update-maxfailureratio cannot be less than 0 or bigger than 1");
 }

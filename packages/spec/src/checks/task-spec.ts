@@ -37,10 +37,10 @@ function checkResources(resources: Resources | undefined): SpecRefusal | undefin
   const { nanoCpus, memoryBytes } = resources;
   if (nanoCpus !== 0 && nanoCpus < nanoCpusMin) {
     const cpus = formatFloat(nanoCpus / 1e9);
-    return refuse("invalid-argument", `invalid cpu value ${cpus}: Must be at least 0.001`);
+    return refuse(`invalid cpu value ${cpus}: Must be at least 0.001`);
   }
   if (memoryBytes !== 0 && memoryBytes < memoryBytesMin) {
-    return refuse("invalid-argument", `invalid memory value ${memoryBytes}: Must be at least 4MiB`);
+    return refuse(`invalid memory value ${memoryBytes}: Must be at least 4MiB`);
   }
   return checkGenericResources(resources.generic);
 }
@@ -51,7 +51,7 @@ function checkGenericResources(resources: readonly GenericResource[]): SpecRefus
     if (discrete !== undefined && discrete.value >= 0) continue;
     const kind = discrete?.kind ?? named?.kind ?? "";
     const remedy = "specify a non-negative count";
-    return refuse("invalid-argument", `invalid argument for resource ${kind}: ${remedy}`);
+    return refuse(`invalid argument for resource ${kind}: ${remedy}`);
   }
   return undefined;
 }
@@ -66,12 +66,10 @@ function checkRestartPolicy(policy: RestartPolicy | undefined): SpecRefusal | un
 function checkPlacement(placement: Placement | undefined): SpecRefusal | undefined {
   const parsed = parseConstraints(placement?.constraints ?? []);
   // SwarmKit returns this message with code UNKNOWN, but it is a client error.
-  if (!parsed.ok) return refuse("invalid-argument", parsed.message);
+  if (!parsed.ok) return refuse(parsed.message);
   for (const { key, value } of parsed.constraints) {
     const cause = key.toLowerCase() === "node.ip" ? findLeadingZero(value) : undefined;
-    if (cause !== undefined) {
-      return refuse("invalid-argument", `value '${value}' is not a valid IP address: ${cause}`);
-    }
+    if (cause !== undefined) return refuse(`value '${value}' is not a valid IP address: ${cause}`);
   }
   return undefined;
 }
@@ -80,28 +78,20 @@ function checkRuntime(spec: TaskSpec): SpecRefusal | undefined {
   if (spec.container !== undefined) return checkContainerSpec(spec.container);
   if (spec.generic !== undefined) return checkGenericRuntime(spec.generic);
   if (spec.attachment !== undefined) {
-    return refuse("unimplemented", "RuntimeSpec: unimplemented runtime in service spec");
+    return refuse("RuntimeSpec: unimplemented runtime in service spec", "unimplemented");
   }
-  return refuse("invalid-argument", "TaskSpec: missing runtime");
+  return refuse("TaskSpec: missing runtime");
 }
 
 function checkGenericRuntime({ kind, payload }: GenericRuntimeSpec): SpecRefusal | undefined {
   const quoted = JSON.stringify(kind);
-  if (kind.length < 3) {
-    return refuse("invalid-argument", `Generic runtime: Invalid name ${quoted}`);
-  }
+  if (kind.length < 3) return refuse(`Generic runtime: Invalid name ${quoted}`);
   if (reservedKinds.includes(kind.toLowerCase())) {
-    return refuse("invalid-argument", `Generic runtime: ${quoted} is a reserved name`);
+    return refuse(`Generic runtime: ${quoted} is a reserved name`);
   }
-  if (payload === undefined) {
-    return refuse("invalid-argument", "Generic runtime is missing payload");
-  }
-  if (payload.typeUrl === "") {
-    return refuse("invalid-argument", "Generic runtime is missing payload type");
-  }
-  if (payload.value.length === 0) {
-    return refuse("invalid-argument", "Generic runtime has an empty payload");
-  }
+  if (payload === undefined) return refuse("Generic runtime is missing payload");
+  if (payload.typeUrl === "") return refuse("Generic runtime is missing payload type");
+  if (payload.value.length === 0) return refuse("Generic runtime has an empty payload");
   return undefined;
 }
 

@@ -8,12 +8,10 @@ export function checkVolumeSpec({
   accessMode,
 }: VolumeSpec): SpecRefusal | undefined {
   // SwarmKit accepts an empty driver name and then never finds the driver.
-  if (driver === undefined || driver.name === "") {
-    return refuse("invalid-argument", "driver must be specified");
-  }
-  if (annotations.name === "") return refuse("invalid-argument", "meta: name must be provided");
-  if (accessMode === undefined) return refuse("invalid-argument", "AccessMode must not be nil");
+  if (driver === undefined || driver.name === "") return refuse("driver must be specified");
+  if (annotations.name === "") return refuse("meta: name must be provided");
+  if (accessMode === undefined) return refuse("AccessMode must not be nil");
   if (accessMode.block !== undefined || accessMode.mount !== undefined) return undefined;
   const rule = "Volume AccessMode must specify either Mount or Block access type";
-  return refuse("invalid-argument", rule);
+  return refuse(rule);
 }

@@ -87,7 +87,7 @@ function checkLabels(
   for (const [key, text] of findChanged(spec.annotations.labels, before?.annotations.labels)) {
     const policy = policyTables[owner].find(({ label }) => label === key);
     const problem = policy ? findValueProblem(policy, text) : findKeyProblem(owner, key);
-    if (problem !== undefined) return refuse("invalid-argument", problem);
+    if (problem !== undefined) return refuse(problem);
   }
   return undefined;
 }
@@ -123,7 +123,7 @@ function checkCombination(
     findCronProblem(spec, before, added) ??
     findAutoscaleProblem(spec, before) ??
     findZoneProblem(spec, before);
-  return problem === undefined ? undefined : refuse("invalid-argument", problem);
+  return problem === undefined ? undefined : refuse(problem);
 }
 
 function findModeProblem(spec: ServiceSpec, added: readonly Policy[]): string | undefined {
@@ -149,7 +149,7 @@ function checkContainerLabels(
     ) ?? [];
   if (key === undefined) return undefined;
   const remedy = "set it with --label, or under deploy.labels in a Compose file";
-  return refuse("invalid-argument", `label ${key} has no effect on a container: ${remedy}`);
+  return refuse(`label ${key} has no effect on a container: ${remedy}`);
 }
 
 /** A port that the label does not match would be open to everyone. An entry may outlive its port, though. */
@@ -166,23 +166,17 @@ function checkLoopbackPorts(
   });
   if (mismatch === undefined) return undefined;
   const what = `label ${loopbackPortsPolicy.label} lists ${formatLoopbackPort(mismatch)}`;
-  return refuse(
-    "invalid-argument",
-    `${what}: publish that port with mode=host, or remove it from the label`,
-  );
+  return refuse(`${what}: publish that port with mode=host, or remove it from the label`);
 }
 
 function checkNetworkMode(spec: ServiceSpec): SpecRefusal | undefined {
   if (readPolicy(networkModePolicy, spec) !== "none") return undefined;
   if (readPolicy(routesPolicy, spec).length > 0) {
-    return refuse("invalid-argument", "a service with network mode none cannot have routes");
+    return refuse("a service with network mode none cannot have routes");
   }
   const uses = [spec.networks, spec.task.networks, spec.endpoint?.ports ?? []].flat();
   if (uses.length === 0) return undefined;
-  return refuse(
-    "invalid-argument",
-    "a service with network mode none cannot have networks or published ports",
-  );
+  return refuse("a service with network mode none cannot have networks or published ports");
 }
 
 function findChanged(labels: Labels, before: Labels | undefined): readonly [string, string][] {

@@ -71,7 +71,6 @@ export function checkManagersSupport(
   const unaware = findUnaware(policy).join(", ");
   if (cluster !== undefined && readPolicy(mixedManagersPolicy, cluster)) return undefined;
   return refuse(
-    "invalid-argument",
     `label ${policy.label} would be ignored if one of these managers became the leader: ${unaware}; ` +
       "upgrade or demote them, or accept the risk with 'swarmctl cluster update --allow-mixed-managers'",
   );
