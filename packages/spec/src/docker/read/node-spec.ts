@@ -1,9 +1,7 @@
 import type { DeepPartial, NodeSpec } from "@swarmkit/proto/types";
-import type { Parsed } from "../../template/parsed.ts";
 import { toNodeSpec } from "../node.ts";
 import { annotationFields, availabilities, toAnnotations } from "./common.ts";
-import type { JsonValue } from "./json-value.ts";
-import { readSpec, type SpecForm, type SpecRequest } from "./read-spec.ts";
+import { type SpecReader, specReader } from "./read-spec.ts";
 import { convert, group, refuse, type Shape } from "./shape.ts";
 import { wordOf } from "./values.ts";
 
@@ -35,12 +33,8 @@ const nodeSpec: Shape<DeepPartial<NodeSpec>> = convert(nodeFields, (given, place
   };
 });
 
-const form: SpecForm<NodeSpec> = { shape: nodeSpec, write: toNodeSpec };
-
 /** Reads the body of `nodes/ID/update`. */
-export function readNodeSpec(
-  json: JsonValue,
-  request: SpecRequest<NodeSpec>,
-): Parsed<DeepPartial<NodeSpec>> {
-  return readSpec(form, json, request);
-}
+export const readNodeSpec: SpecReader<NodeSpec> = specReader({
+  shape: nodeSpec,
+  write: toNodeSpec,
+});

@@ -14,8 +14,13 @@ export interface SpecRequest<Spec> {
   readonly stored?: Spec | undefined;
 }
 
+export type SpecReader<Spec> = (
+  json: JsonValue,
+  request: SpecRequest<Spec>,
+) => Parsed<DeepPartial<Spec>>;
+
 /** Describes how to read one kind of spec. */
-export interface SpecForm<Spec> {
+interface SpecForm<Spec> {
   readonly shape: Shape<DeepPartial<Spec>>;
   /** Converts a stored spec to what clients are shown. */
   readonly write: (spec: Spec) => TemplateFields;
@@ -29,27 +34,25 @@ interface Reading<Spec> {
 }
 
 /**
- * Returns a spec for its codec's `create`, or the Docker daemon's error message, which always has status 400.
+ * The reader returns a spec for its codec's `create`, or the Docker daemon's error message, which always has status 400.
  *
  * Docker's JSON cannot express everything in a spec, so the stored spec is also converted to JSON and read back. Where
  * the two readings agree, the client changed nothing and the stored value is kept.
  */
-export function readSpec<Spec extends object>(
-  form: SpecForm<Spec>,
-  json: JsonValue,
-  { apiVersion, stored }: SpecRequest<Spec>,
-): Parsed<DeepPartial<Spec>> {
-  const posted = read(form.shape, json, apiVersion);
-  const shown = stored && read(form.shape, toJson(form.write(stored)), apiVersion);
-  // Problems that the stored spec already had do not block other changes.
-  const problem = pickProblem(posted.problems, shown?.problems);
-  if (problem !== undefined) return problem;
-  if (stored === undefined || shown === undefined) return parsed(posted.spec);
-  const kept = form.adjust?.(stored, posted.spec, shown.spec) ?? stored;
-  return parsed(keepStored(posted.spec, shown.spec, kept));
+export function specReader<Spec extends object>(form: SpecForm<Spec>): SpecReader<Spec> {
+  return (json, { apiVersion, stored }) => {
+    const posted = read(form.shape, json, apiVersion);
+    const shown = stored && read(form.shape, toJson(form.write(stored)), apiVersion);
+    // Problems that the stored spec already had do not block other changes.
+    const problem = pickProblem(posted.problems, shown?.problems);
+    if (problem !== undefined) return problem;
+    if (stored === undefined || shown === undefined) return parsed(posted.spec);
+    const kept = form.adjust?.(stored, posted.spec, shown.spec) ?? stored;
+    return parsed(keepStored(posted.spec, shown.spec, kept));
+  };
 }
 
-/** Like `readSpec`, for specs that have no stored version. */
+/** Like a `SpecReader`, for specs that have no stored version. */
 export function readNewSpec<Spec>(
   shape: Shape<DeepPartial<Spec>>,
   json: JsonValue,

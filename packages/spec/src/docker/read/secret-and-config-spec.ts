@@ -1,9 +1,7 @@
-import type { ConfigSpec, DeepPartial, SecretSpec } from "@swarmkit/proto/types";
-import type { Parsed } from "../../template/parsed.ts";
+import type { ConfigSpec, SecretSpec } from "@swarmkit/proto/types";
 import { toConfigSpec, toSecretSpec } from "../secret-and-config.ts";
 import { annotationFields, driver, toAnnotations } from "./common.ts";
-import type { JsonValue } from "./json-value.ts";
-import { readSpec, type SpecForm, type SpecRequest } from "./read-spec.ts";
+import { type SpecReader, specReader } from "./read-spec.ts";
 import { convert, group, type Place, refuse } from "./shape.ts";
 import { bytes } from "./values.ts";
 
@@ -18,7 +16,8 @@ function checkTemplating(kind: string, templating: unknown, place: Place): void 
 
 const secretFields = { ...annotationFields, Data: bytes, Driver: driver, Templating: driver };
 
-const secretForm: SpecForm<SecretSpec> = {
+/** Reads the body of `secrets/create` and `secrets/ID/update`. If the data is omitted, the stored data is kept. */
+export const readSecretSpec: SpecReader<SecretSpec> = specReader({
   shape: convert(group("swarm.SecretSpec", secretFields), (given, place) => {
     checkTemplating("secret", given.Templating, place);
     return {
@@ -29,19 +28,12 @@ const secretForm: SpecForm<SecretSpec> = {
     };
   }),
   write: toSecretSpec,
-};
-
-/** Reads the body of `secrets/create` and `secrets/ID/update`. If the data is omitted, the stored data is kept. */
-export function readSecretSpec(
-  json: JsonValue,
-  request: SpecRequest<SecretSpec>,
-): Parsed<DeepPartial<SecretSpec>> {
-  return readSpec(secretForm, json, request);
-}
+});
 
 const configFields = { ...annotationFields, Data: bytes, Templating: driver };
 
-const configForm: SpecForm<ConfigSpec> = {
+/** Reads the body of `configs/create` and `configs/ID/update`. */
+export const readConfigSpec: SpecReader<ConfigSpec> = specReader({
   shape: convert(group("swarm.ConfigSpec", configFields), (given, place) => {
     checkTemplating("config", given.Templating, place);
     return {
@@ -51,12 +43,4 @@ const configForm: SpecForm<ConfigSpec> = {
     };
   }),
   write: toConfigSpec,
-};
-
-/** Reads the body of `configs/create` and `configs/ID/update`. */
-export function readConfigSpec(
-  json: JsonValue,
-  request: SpecRequest<ConfigSpec>,
-): Parsed<DeepPartial<ConfigSpec>> {
-  return readSpec(configForm, json, request);
-}
+});

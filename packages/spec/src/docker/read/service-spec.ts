@@ -1,11 +1,9 @@
 import type { DeepPartial, EndpointSpec, ServiceSpec } from "@swarmkit/proto/types";
-import type { Parsed } from "../../template/parsed.ts";
 import { toServiceSpec } from "../service-spec.ts";
 import { annotationFields, port, toAnnotations } from "./common.ts";
 import { isSame } from "./is-same.ts";
-import type { JsonValue } from "./json-value.ts";
 import { message } from "./message.ts";
-import { readSpec, type SpecForm, type SpecRequest } from "./read-spec.ts";
+import { type SpecReader, specReader } from "./read-spec.ts";
 import {
   convert,
   countZero,
@@ -99,7 +97,11 @@ function toMode(given: Modes, isPlugin: boolean, place: Place): Modes {
   return { global: {} };
 }
 
-const form: SpecForm<ServiceSpec> = {
+/**
+ * Reads the body of `services/create` and `services/ID/update`. Networks may still be names, and a new service may be
+ * unnamed.
+ */
+export const readServiceSpec: SpecReader<ServiceSpec> = specReader({
   shape: serviceSpec,
   write: toServiceSpec,
   // Legacy services store networks outside the task template. Move them on change, so that no stale entry remains.
@@ -110,15 +112,4 @@ const form: SpecForm<ServiceSpec> = {
     const moved = task.networks.length === 0 ? old : task.networks;
     return { ...stored, networks: [], task: { ...task, networks: moved } };
   },
-};
-
-/**
- * Reads the body of `services/create` and `services/ID/update`. Networks may still be names, and a new service may be
- * unnamed.
- */
-export function readServiceSpec(
-  json: JsonValue,
-  request: SpecRequest<ServiceSpec>,
-): Parsed<DeepPartial<ServiceSpec>> {
-  return readSpec(form, json, request);
-}
+});

@@ -4,7 +4,7 @@ import { toSwarmSpec } from "../swarm.ts";
 import { annotationFields, toAnnotations } from "./common.ts";
 import type { JsonValue } from "./json-value.ts";
 import { message, named } from "./message.ts";
-import { readNewSpec, readSpec, type SpecForm, type SpecRequest } from "./read-spec.ts";
+import { readNewSpec, type SpecReader, specReader } from "./read-spec.ts";
 import { convert, countZero, group, refuse, type Shape } from "./shape.ts";
 import {
   count32,
@@ -80,7 +80,8 @@ const swarmSpec: Shape<DeepPartial<ClusterSpec>> = convert(swarmFields, (given, 
 
 const nothing = new Uint8Array();
 
-const form: SpecForm<ClusterSpec> = {
+/** Reads the body of `swarm/update`, which is the complete spec: omitted fields are unset. */
+export const readSwarmSpec: SpecReader<ClusterSpec> = specReader({
   shape: swarmSpec,
   write: toSwarmSpec,
   // The client requests a new root CA, so discard any signing certificate and key supplied earlier.
@@ -91,15 +92,7 @@ const form: SpecForm<ClusterSpec> = {
           ...stored,
           caConfig: { ...stored.caConfig, signingCaCert: nothing, signingCaKey: nothing },
         },
-};
-
-/** Reads the body of `swarm/update`, which is the complete spec: omitted fields are unset. */
-export function readSwarmSpec(
-  json: JsonValue,
-  request: SpecRequest<ClusterSpec>,
-): Parsed<DeepPartial<ClusterSpec>> {
-  return readSpec(form, json, request);
-}
+});
 
 /** Reads `Spec` in the body of `swarm/init`. Omitted and zero fields take their defaults. */
 export function readNewSwarmSpec(
