@@ -6,7 +6,7 @@ import { each, list } from "../flags/flag-records.ts";
 import { detail } from "../format/details.ts";
 import { formatList } from "../format/inspect-container.ts";
 import { containerPart } from "./parts.ts";
-import { type Setting, spell, type Values } from "./setting.ts";
+import { type Setting, type Spelling, spell, spellSwarmkits, type Values } from "./setting.ts";
 
 type Lists = Pick<ContainerSpec, "capabilityAdd" | "capabilityDrop">;
 
@@ -25,28 +25,8 @@ export const capabilities: Setting = {
       ...list("capability", "drop a Linux capability", each(parseCapability)),
       commas: noComma,
     }),
-    ...spell(
-      "addCapability",
-      list(
-        "capability",
-        "like --cap-add, but adds the capability even if it was dropped",
-        parseTexts,
-      ),
-      {
-        uses: ["update"],
-      },
-    ).map((spelling) => ({ ...spelling, isSwarmkits: true })),
-    ...spell(
-      "rmCapability",
-      list(
-        "capability",
-        "like --cap-drop, but drops the capability even if it was added",
-        parseTexts,
-      ),
-      {
-        uses: ["update"],
-      },
-    ).map((spelling) => ({ ...spelling, isSwarmkits: true })),
+    moving("addCapability", "like --cap-add, but adds the capability even if it was dropped"),
+    moving("rmCapability", "like --cap-drop, but drops the capability even if it was added"),
   ],
   shown: {
     place: "container",
@@ -71,6 +51,10 @@ export const capabilities: Setting = {
     };
   },
 };
+
+function moving(key: string, summary: string): Spelling {
+  return spellSwarmkits(key, list("capability", summary, parseTexts), ["update"]);
+}
 
 function applyDockers(
   { capabilityAdd, capabilityDrop }: Lists,

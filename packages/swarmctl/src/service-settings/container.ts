@@ -13,7 +13,7 @@ import { env, envFile } from "./environment.ts";
 import { image, noResolveImage, withRegistryAuth } from "./image.ts";
 import { mapSetting } from "./map-setting.ts";
 import { containerPart } from "./parts.ts";
-import { type Setting, spell, type Topic } from "./setting.ts";
+import { type Setting, spell, spellSwarmkits, type Topic } from "./setting.ts";
 import { textListSetting } from "./text-list-setting.ts";
 import { partSetting, valueSetting } from "./value-setting.ts";
 
@@ -22,10 +22,10 @@ const command: Setting = partSetting(containerPart, "command", {
   format: formatCommand,
   spellings: [
     ...spell("entrypoint", value("command", "override the image's entrypoint", parseShellWords)),
-    ...spell("command", {
+    spellSwarmkits("command", {
       ...list("word", "like --entrypoint, but comma-separated: sh,-c", parseTexts),
       commas: afterProgram,
-    }).map((spelling) => ({ ...spelling, isSwarmkits: true })),
+    }),
   ],
 });
 
@@ -40,7 +40,7 @@ const plainArgs: Setting = partSetting(containerPart, "args", {
   spellings: [
     ...spell("args", argsFlag, { uses: ["update"] }),
     // On create, Docker takes the arguments after the image.
-    { key: "args", uses: ["create"], flag: argsFlag, isSwarmkits: true },
+    spellSwarmkits("args", argsFlag, ["create"]),
   ],
 });
 
@@ -99,10 +99,7 @@ const tty: Setting = partSetting(containerPart, "tty", {
 
 const openStdin: Setting = partSetting(containerPart, "openStdin", {
   label: "Open Stdin",
-  spellings: spell<boolean>("openStdin", toggle("keep standard input open")).map((spelling) => ({
-    ...spelling,
-    isSwarmkits: true,
-  })),
+  spellings: [spellSwarmkits<boolean>("openStdin", toggle("keep standard input open"))],
 });
 
 const init: Setting = valueSetting<boolean>({

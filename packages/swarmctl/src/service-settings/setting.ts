@@ -90,3 +90,12 @@ export function spell<T>(
   const hidden = { ...rest, isHidden: true } as typeof flag;
   return [own, { key: also, uses, flag: hidden, isSwarmkits: true }];
 }
+
+/** Returns a flag that only Go SwarmKit has. */
+export function spellSwarmkits<T>(
+  key: string,
+  flag: FlagRecord<T> & AnyFlag,
+  uses: readonly Use[] = both,
+): SpellingOf<T> {
+  return { key, uses, flag, isSwarmkits: true };
+}
