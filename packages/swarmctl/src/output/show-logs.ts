@@ -20,6 +20,15 @@ export interface ShownLogs {
   readonly flags: FlagValues<LogFlags>;
 }
 
+export async function showServiceLogs(
+  context: CommandContext,
+  serviceIds: readonly string[],
+  shown: Pick<ShownLogs, "what" | "flags">,
+): Promise<void> {
+  const { tasks } = await context.client.call("ListTasks", { filters: { serviceIds } });
+  await showLogs(context, { ...shown, selector: { serviceIds, nodeIds: [], taskIds: [] }, tasks });
+}
+
 export async function showLogs(context: CommandContext, shown: ShownLogs): Promise<void> {
   const { selector, tasks, flags } = shown;
   const labels = new LogLabels(context, flags);

@@ -2,7 +2,7 @@ import { type LogFlags, logFlags } from "../../flags/log-flags.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
 import { findLatestRun, isPlainJob } from "../../operations/job/find-runs.ts";
-import { showLogs } from "../../output/show-logs.ts";
+import { showServiceLogs } from "../../output/show-logs.ts";
 
 export const jobLogs: AnyCommand = defineCommand<LogFlags>({
   summary: "Show the logs of a run, or of the latest run of a job or pre-deploy hook",
@@ -13,12 +13,6 @@ export const jobLogs: AnyCommand = defineCommand<LogFlags>({
     const serviceIds = [
       isPlainJob(service) ? service.id : (await findLatestRun(context, service)).serviceId,
     ];
-    const { tasks } = await context.client.call("ListTasks", { filters: { serviceIds } });
-    await showLogs(context, {
-      what: wanted,
-      selector: { serviceIds, nodeIds: [], taskIds: [] },
-      tasks,
-      flags,
-    });
+    await showServiceLogs(context, serviceIds, { what: wanted, flags });
   },
 });

@@ -7,7 +7,7 @@ import {
   defineCommand,
 } from "../../framework/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
-import { showLogs } from "../../output/show-logs.ts";
+import { showServiceLogs } from "../../output/show-logs.ts";
 
 export const serviceLogs: AnyCommand = defineCommand<LogFlags>({
   summary: "Show the logs of services",
@@ -17,9 +17,7 @@ export const serviceLogs: AnyCommand = defineCommand<LogFlags>({
     const { context, names, flags } = await readLetterN(given, input);
     const serviceIds: string[] = [];
     for (const name of names) serviceIds.push((await findService(context, name)).id);
-    const { tasks } = await context.client.call("ListTasks", { filters: { serviceIds } });
-    const selector = { serviceIds, nodeIds: [], taskIds: [] };
-    await showLogs(context, { what: names.join(", "), selector, tasks, flags });
+    await showServiceLogs(context, serviceIds, { what: names.join(", "), flags });
   },
 });
 

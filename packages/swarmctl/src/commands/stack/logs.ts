@@ -1,6 +1,6 @@
 import { type LogFlags, logFlags } from "../../flags/log-flags.ts";
 import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { showLogs } from "../../output/show-logs.ts";
+import { showServiceLogs } from "../../output/show-logs.ts";
 import { findStackServices } from "./find-stack.ts";
 
 export const stackLogs: AnyCommand = defineCommand<LogFlags>({
@@ -14,8 +14,6 @@ export const stackLogs: AnyCommand = defineCommand<LogFlags>({
       return;
     }
     const serviceIds = services.map(({ id }) => id);
-    const { tasks } = await context.client.call("ListTasks", { filters: { serviceIds } });
-    const selector = { serviceIds, nodeIds: [], taskIds: [] };
-    await showLogs(context, { what: stack, selector, tasks, flags });
+    await showServiceLogs(context, serviceIds, { what: stack, flags });
   },
 });
