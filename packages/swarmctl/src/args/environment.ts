@@ -1,14 +1,14 @@
 // Container environment variables, from flags and from files in the format of `docker run --env-file`.
 import { accept, type Parsed, parseVariableLines, refuse } from "@swarmkit/spec/words";
 import { decodeText } from "./decode-text.ts";
+import { splitPair } from "./pairs.ts";
 
 /** `NAME=VALUE`, or a bare name. */
 export type Variable = string;
 
 /** Returns the name of a variable. */
 export function variableName(variable: Variable): string {
-  const equals = variable.indexOf("=");
-  return equals === -1 ? variable : variable.slice(0, equals);
+  return splitPair(variable)[0];
 }
 
 const bareNote =

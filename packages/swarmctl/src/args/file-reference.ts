@@ -1,5 +1,6 @@
 import { accept, type Parsed, parseEach, refuse } from "@swarmkit/spec/words";
 import { splitList } from "./csv.ts";
+import { splitPair } from "./pairs.ts";
 
 /** A secret or config, and the file that it is mounted as in the container. */
 export interface FileReference {
@@ -45,8 +46,8 @@ function parseShort(text: string): Parsed<FileReference> {
 function parseLong(items: readonly string[]): Parsed<FileReference> {
   let reference: Partial<FileReference> = {};
   for (const item of items) {
-    const [key = "", ...rest] = item.trim().split("=");
-    const part = parsePart(key, rest.join("="));
+    const [key, value = ""] = splitPair(item.trim());
+    const part = parsePart(key, value);
     if (!part.ok) return part;
     reference = { ...reference, ...part.value };
   }

@@ -6,6 +6,7 @@ import { choose } from "./choice.ts";
 import { splitList } from "./csv.ts";
 import { isAbsolute, newMount } from "./mount.ts";
 import { consistencies, newBindOptions, newVolumeOptions, propagations } from "./mount-options.ts";
+import { splitPair } from "./pairs.ts";
 
 const remedy = "use type=volume,source=NAME,target=PATH; type can also be bind, tmpfs or npipe";
 
@@ -79,10 +80,9 @@ export function parseLongMount(text: string): Parsed<Mount> {
   let mount = newMount("VOLUME", "", "");
   const given: string[] = [];
   for (const item of items.value) {
-    const equals = item.indexOf("=");
-    const word = (equals === -1 ? item : item.slice(0, equals)).trim().toLowerCase();
+    const [key, value] = splitPair(item);
+    const word = key.trim().toLowerCase();
     const name = Object.hasOwn(aliases, word) ? (aliases[word] ?? word) : word;
-    const value = equals === -1 ? undefined : item.slice(equals + 1);
     const next = readSetting(mount, name, value);
     if (next === undefined) return refuse(`"${item}" is not a valid mount option`, remedy);
     given.push(name);
@@ -138,8 +138,8 @@ function withFlag(value: string, make: (isOn: boolean) => Mount): Mount | undefi
 }
 
 function toPair(text: string): Readonly<Record<string, string>> {
-  const equals = text.indexOf("=");
-  return equals === -1 ? { [text]: "" } : { [text.slice(0, equals)]: text.slice(equals + 1) };
+  const [key, value = ""] = splitPair(text);
+  return { [key]: value };
 }
 
 function withBind(mount: Mount, parts: Partial<typeof newBindOptions>): Mount {

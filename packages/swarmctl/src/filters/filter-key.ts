@@ -1,5 +1,6 @@
 // Client-side list filtering. Values of the same key are ORed, and different keys are ANDed.
 import type { Filters } from "../args/filters.ts";
+import { splitPair } from "../args/pairs.ts";
 
 /** One key of `--filter`. */
 export interface FilterKey<T> {
@@ -37,7 +38,7 @@ export function labelKey<T>(labelsOf: (object: T) => Labels | undefined): Filter
   return {
     needsAll: true,
     fits: (object, text) => {
-      const [[key, value] = ["", ""]] = Object.entries(toLabels([text]));
+      const [key, value = ""] = splitPair(text);
       const labels = labelsOf(object) ?? {};
       return Object.hasOwn(labels, key) && (value === "" || labels[key] === value);
     },
@@ -46,12 +47,7 @@ export function labelKey<T>(labelsOf: (object: T) => Labels | undefined): Filter
 
 /** Converts `key=value` strings to the label map of a request. */
 export function toLabels(texts: readonly string[] = []): Labels {
-  return Object.fromEntries(
-    texts.map((text) => {
-      const [, key = "", value = ""] = /^([^=]*)=?(.*)$/s.exec(text) ?? [];
-      return [key, value];
-    }),
-  );
+  return Object.fromEntries(texts.map(splitPair).map(([key, value = ""]) => [key, value]));
 }
 
 export function prefixKey<T>(textOf: (object: T) => string): FilterKey<T> {
