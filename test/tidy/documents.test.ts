@@ -8,17 +8,15 @@ import { listFiles, readFiles, readText, type SourceFile } from "./repository.ts
 const documents = readFiles(/\.md$/);
 const allPaths = listFiles();
 
-/** Lines that a page may have; what is not named here: `pageLinesMax`. */
-const linesMax: Readonly<Record<string, number>> = {
-  "README.md": 150,
-  "ARCHITECTURE.md": 400,
-  "CONTRIBUTING.md": 150,
+/** Limits count words, because lines can have any length. */
+const wordsMax: Readonly<Record<string, number>> = {
+  "README.md": 1500,
+  "ARCHITECTURE.md": 4000,
+  "CONTRIBUTING.md": 1500,
   "CHANGELOG.md": Infinity,
-  "docs/inside/glossary.md": 120,
-  "docs/inside/testing.md": 150,
 };
-const pageLinesMax = 250;
-const checklistLinesMax = 40;
+const pageWordsMax = 3000;
+const checklistWordsMax = 600;
 /** The length of these pages depends on the number of commands and flags, so they have no limit. */
 const generatedPages = "docs/reference/cli/";
 
@@ -102,10 +100,10 @@ function findUnlinked(pages: readonly SourceFile[]): readonly string[] {
 function findTooLong({ path, text }: SourceFile): readonly string[] {
   if (path.startsWith(generatedPages)) return [];
   const limit =
-    linesMax[path] ??
-    (path.startsWith("docs/inside/checklists/") ? checklistLinesMax : pageLinesMax);
-  const lines = text.trimEnd().split("\n").length;
-  return lines <= limit ? [] : [`${path}: ${lines} lines, at most ${limit}: say less, or split it`];
+    wordsMax[path] ??
+    (path.startsWith("docs/inside/checklists/") ? checklistWordsMax : pageWordsMax);
+  const words = text.trim().split(/\s+/).length;
+  return words <= limit ? [] : [`${path}: ${words} words, at most ${limit}: say less, or split it`];
 }
 
 test("every link in a document leads somewhere", () => {
@@ -172,11 +170,11 @@ test("no document is longer than its limit", () => {
 });
 
 test("a page that is too long is found", () => {
-  expect(findTooLong({ path: "README.md", text: "x\n".repeat(151) })).toHaveLength(1);
-  expect(findTooLong({ path: "docs/inside/checklists/x.md", text: "x\n".repeat(41) })).toHaveLength(
+  expect(findTooLong({ path: "README.md", text: "x ".repeat(1501) })).toHaveLength(1);
+  expect(findTooLong({ path: "docs/inside/checklists/x.md", text: "x ".repeat(601) })).toHaveLength(
     1,
   );
-  expect(findTooLong({ path: "README.md", text: "x\n".repeat(150) })).toEqual([]);
+  expect(findTooLong({ path: "README.md", text: "x ".repeat(1500) })).toEqual([]);
 });
 
 test("the pages that every reader looks for are there", () => {
