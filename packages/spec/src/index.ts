@@ -74,8 +74,7 @@ export {
 export { isTaskDirty } from "./task-dirty.ts";
 export { compareSlots, compareText, countOwn, countTasks, type TaskCounts } from "./task-lists.ts";
 export { taskName } from "./task-name.ts";
-export { mayBeRunning } from "./task-running.ts";
 export { compareTaskStates, engineShutdownMessage, isTerminal, taskStates } from "./task-state.ts";
-export { isCurrent, isOfThisRun, isWanted, wantedTaskStates } from "./task-wish.ts";
+export { isCurrent, isOfThisRun, isWanted, mayBeRunning, wantedTaskStates } from "./task-wish.ts";
 export { formatTmpfsOptions, parseTmpfsOptions } from "./tmpfs-options.ts";
 export { isUpdatePaused, isUpdateUnderWay } from "./update-state.ts";

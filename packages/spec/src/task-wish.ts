@@ -20,3 +20,8 @@ export function isCurrent({ desiredState, status }: Task): boolean {
 export function isOfThisRun(task: Task, service: Service): boolean {
   return task.jobIteration?.index === service.jobStatus?.jobIteration.index;
 }
+
+/** Whether the task may have a container or a process that is running. */
+export function mayBeRunning({ spec, status: { state } }: Task): boolean {
+  return spec.container !== undefined && (state === "STARTING" || state === "RUNNING");
+}
