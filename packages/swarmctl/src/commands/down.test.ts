@@ -129,6 +129,7 @@ test.each(["READY", "DOWN"] as const)("a host that has left but is listed as %s"
   Object.assign(swarm.member("w1"), { state, facts: { identity: "no", certificate: undefined } });
   const { stderr } = await runSwarmctl("down w1 -H ssh://m1 --yes", { hosts: swarm.access });
   expect(stderr).toMatch(/The swarm still lists .*: swarmctl node remove --force w1\n/);
+  expect(stderr).toContain("Only its hostname identifies node w1");
   const whole = await runSwarmctl("down m1 w1 --yes", { hosts: swarm.access });
   expect([whole.exitCode, whole.stderr.includes("node remove")]).toEqual([0, false]);
 });

@@ -165,7 +165,7 @@ async function askFirst({ confirm }: CommandContext, question: string): Promise<
 function report(
   { tell, widthMax, write }: CommandContext,
   { failures, listed, removed }: DownRun,
-  { hosts, staying }: DownPlan,
+  { former, hosts, staying }: DownPlan,
 ): void {
   const rows = hosts.map((host) => [
     host.wanted.name,
@@ -184,6 +184,10 @@ function report(
     tell(
       `${lead} still lists removed hosts as nodes. To remove them, run this on a manager: ${commands.join(" && ")}\n`,
     );
+    for (const { id } of former)
+      tell(
+        `Only its hostname identifies node ${id}, so first check that it is not another machine.\n`,
+      );
   }
   if (failures.length === 0) return;
   throw new CliError("failed", {

@@ -35,3 +35,15 @@ test.each([
   const { exitCode, stderr } = await up(flags, executor);
   expect([exitCode, stderr.includes("w1: swarmd keeps the")]).toEqual([0, warns]);
 });
+
+test("a node whose swarmd is stopped must be started with its old executor before a drain", async () => {
+  const swarm = new FakeSwarmHosts(1, 1);
+  swarm.member("w1").facts = { "up-executor": "docker" };
+  swarm.member("w1").pid = 0;
+  const task = aTask("db", 1, { nodeId: "w1", spec: { container: {} } });
+  swarm.tasks = [getCodec("Task").create(task)];
+  const { stderr } = await runSwarmctl("up m1 w1 --setting executor=process", {
+    hosts: swarm.access,
+  });
+  expect(stderr).toMatch(/swarmctl up w1 --setting executor=docker.*node drain w1/);
+});

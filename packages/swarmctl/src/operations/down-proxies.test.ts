@@ -1,8 +1,10 @@
+import { gatewayLabels, gatewayName } from "@swarmkit/spec/gateway";
 import { expect, test } from "vitest";
 import { aNode, aService, aTask } from "../testing/builders.ts";
 import { fakeCluster } from "../testing/fake-cluster.ts";
 import { runSwarmctl } from "../testing/run-swarmctl.ts";
 
+const serviceAnnotations = { name: gatewayName, labels: gatewayLabels };
 const commands = [
   "gateway status",
   "gateway disable",
@@ -10,13 +12,15 @@ const commands = [
   "service update --detach web --route a.test:80",
 ];
 
-async function run(line, nodeState, taskState) {
+async function run(line, nodeState, taskState, isEnabled = true) {
   const node = aNode("a", { description: { hostname: "a" }, status: { state: nodeState } });
   const services = [aService("gw"), aService("web")];
-  const tasks = [aTask("gw", 0, { nodeId: node.id, status: { state: taskState } })];
+  const tasks = [
+    aTask("gw", 0, { nodeId: node.id, serviceAnnotations, status: { state: taskState } }),
+  ];
   const handlers = {
     ...fakeCluster({ nodes: [node], services, tasks }),
-    GetGateway: () => ({ serviceId: services[0].id }),
+    GetGateway: () => ({ serviceId: isEnabled ? services[0].id : "" }),
     RemoveService: () => ({}),
     UpdateService: ({ spec }) => ({ service: { ...services[1], spec } }),
   };
@@ -27,6 +31,7 @@ async function run(line, nodeState, taskState) {
 
 test.each(commands)("%s names a down node whose proxy was running", async (line) => {
   expect(await run(line, "DOWN", "RUNNING")).toBe(true);
+  expect(await run(line, "DOWN", "RUNNING", false)).toBe(true);
   expect(await run(line, "DOWN", "SHUTDOWN")).toBe(false);
   expect(await run(line, "READY", "RUNNING")).toBe(false);
 });

@@ -1,22 +1,22 @@
 // A proxy outlives its node's swarmd, so a node that is down can still serve the routes and passwords that it last received.
 import type { ServiceSpec } from "@swarmkit/proto/types";
-import { routesOf } from "@swarmkit/spec/gateway";
+import { isGatewayTask, routesOf } from "@swarmkit/spec/gateway";
 import { nameSome } from "../format/names.ts";
 import type { CommandContext } from "../framework/context.ts";
 
 type Context = Pick<CommandContext, "client" | "tell">;
 
-export async function warnOfDownProxies(
-  { client, tell }: Context,
-  gatewayId: string,
-): Promise<void> {
-  if (gatewayId === "") return;
+export async function warnOfDownProxies({ client, tell }: Context): Promise<void> {
   const { nodes } = await client.call("ListNodes", {});
   const down = nodes.filter(({ status }) => status.state === "DOWN");
   if (down.length === 0) return;
-  const { tasks } = await client.call("ListTasks", { filters: { serviceIds: [gatewayId] } });
+  // The tasks outlive the service when the gateway is disabled.
+  const { tasks } = await client.call("ListTasks", {
+    filters: { nodeIds: down.map(({ id }) => id) },
+  });
+  const proxies = tasks.filter((task) => isGatewayTask(task) && task.status.state === "RUNNING");
   const names = down
-    .filter(({ id }) => tasks.some((it) => it.nodeId === id && it.status.state === "RUNNING"))
+    .filter(({ id }) => proxies.some(({ nodeId }) => nodeId === id))
     .map(({ description, id }) => description?.hostname || id);
   if (names.length === 0) return;
   const what = `these nodes are down, but their proxies may still serve earlier routes and passwords: ${nameSome(names)}`;
@@ -29,8 +29,5 @@ export async function warnIfRouted(
   specs: readonly (ServiceSpec | undefined)[],
 ): Promise<void> {
   if (!specs.some((spec) => spec !== undefined && routesOf(spec).length > 0)) return;
-  await context.client
-    .call("GetGateway", {})
-    .then(({ serviceId }) => warnOfDownProxies(context, serviceId))
-    .catch(() => undefined);
+  await warnOfDownProxies(context).catch(() => undefined);
 }

@@ -6,7 +6,7 @@ export const gatewayDisable: AnyCommand = defineCommand<object>({
   flags: {},
   async run(context) {
     const { routes, serviceId } = await context.client.call("GetGateway", {});
-    await warnOfDownProxies(context, serviceId);
+    await warnOfDownProxies(context);
     if (serviceId !== "") await context.client.call("RemoveService", { serviceId });
     const note = routes.length === 0 ? "" : ` Routes that are no longer served: ${routes.length}.`;
     context.write(`The gateway is disabled.${note}\n`);

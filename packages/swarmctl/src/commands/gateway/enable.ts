@@ -93,7 +93,7 @@ export const gatewayEnable: AnyCommand = defineCommand<EnableFlags>({
       ? client.call("CreateService", { spec })
       : client.call("UpdateService", { serviceId, serviceVersion: old.meta.version, spec }));
     await waitAsFlagged(context, flags, { service });
-    await warnOfDownProxies(context, serviceId);
+    await warnOfDownProxies(context);
     const gap = await describeOlderProxies(client);
     if (gap !== undefined) context.tell(`Warning: ${gap}\n`);
   },

@@ -17,6 +17,7 @@ export const gatewayStatus: AnyCommand = defineCommand<object>({
   flags: {},
   async run({ client, nowMs, tell, widthMax, write }) {
     const { acme, certificates, routes, serviceId } = await client.call("GetGateway", {});
+    await warnOfDownProxies({ client, tell });
     if (serviceId === "") return write("Gateway: disabled\n");
     const { service } = await client.call("GetService", { serviceId });
     const filters = { serviceIds: [serviceId], desiredStates: ["RUNNING" as const] };
@@ -37,7 +38,6 @@ export const gatewayStatus: AnyCommand = defineCommand<object>({
     write(`${lines.join("\n")}\n`);
     const gap = await describeOlderProxies(client);
     if (gap !== undefined) write(`\nWarning: ${gap}\n`);
-    await warnOfDownProxies({ client, tell }, serviceId);
     if (certificates.length > 0) {
       write(`\n${formatTable(toCertificateTable(certificates, nowMs), widthMax)}`);
     }

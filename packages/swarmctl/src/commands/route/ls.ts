@@ -26,9 +26,9 @@ export const routeLs: AnyCommand = defineCommand<ListFlags>({
       objects: routes,
       makeTable: () => toRouteTable(routes, context.nowMs),
     });
-    await warnOfDownProxies(context, gateway.serviceId);
     if (gateway.serviceId === "" && all.length > 0) {
       context.tell("Warning: the gateway is disabled, so no route is served\n");
     }
+    await warnOfDownProxies(context);
   },
 });

@@ -16,7 +16,14 @@ export function drainStep(nodeIds: readonly string[]): Step {
 }
 
 /** A stopped swarmd cannot stop its tasks or report that it has. */
-export const startSwarmdStep: Step = { script: `${beginScript}systemctl start swarmd.service\n` };
+export const startSwarmdStep: Step = {
+  script: `${beginScript}since=$(date +%s)
+systemctl start swarmd.service && exit
+journalctl --sync >/dev/null 2>&1 || true
+journalctl --unit=swarmd.service --since="@$since" --output=cat --no-pager --quiet | grep 'swarmd: error: ' | tail -n 1 >&2
+exit 1
+`,
+};
 
 /** Lists the tasks of the nodes. */
 export function tasksStep(nodeIds: readonly string[]): Step {

@@ -203,8 +203,8 @@ function printWarnings(
       .filter(({ weight }) => weight === "limits")
       .map(({ what, why, remedy }) => `${what}: ${why}; ${remedy}`);
     texts.push(...[hint, describeKeptExecutor(plan)].filter((text) => text !== undefined));
-    if (host.isEdited && !host.hasOwnUnit && !starts && action === "keep")
-      texts.push(editedWarning);
+    const isUnread = host.isEdited && !host.hasOwnUnit && !starts && action === "keep";
+    if (isUnread && !changesExecutor(plan)) texts.push(editedWarning);
     if (host.hasOwnUnit && host.wanted.settings.size > 0) texts.push(ownUnitWarning);
     for (const text of texts) alike.set(text, [...(alike.get(text) ?? []), host.wanted.name]);
   }

@@ -26,12 +26,18 @@ export function findExecutorObstacles(plan: HostPlan, tasks: readonly Task[]): r
   const more = running.some(isGatewayTask)
     ? ", and exclude the node with 'swarmctl gateway enable --constraint'"
     : "";
+  const drain = `run 'swarmctl node drain ${nodeId}'`;
+  // Only a running swarmd can stop the tasks, and it does not start with the new executor.
+  const revert = `start swarmd with 'swarmctl up ${wanted.name} --setting executor=${executor?.kind}'`;
   return [
     {
       host: wanted.name,
       what: `the executor cannot change from ${executor?.kind} to ${findFutureExecutor(plan)}`,
       why: `${running.length} of the node's tasks would keep running unmanaged`,
-      remedy: `run 'swarmctl node drain ${nodeId}' first${more}`,
+      remedy:
+        facts.swarmdState === "active"
+          ? `${drain} first${more}`
+          : `${revert}, then ${drain}${more}`,
     },
   ];
 }
