@@ -38,7 +38,6 @@ export class EncodedClientStream<Request, Response> implements ClientStream<Requ
   readonly #cancelBySignal = (): void => this.cancel();
   #call: RawCall | undefined;
   #early: Uint8Array[] = [];
-  #answer: Uint8Array | undefined;
   #isEnded = false;
   #isSendingDone = false;
   #isFull = false;
@@ -84,14 +83,11 @@ export class EncodedClientStream<Request, Response> implements ClientStream<Requ
   }
 
   #start(): void {
-    const listener: CallListener = {
-      onMessage: (message) => {
-        this.#answer = Buffer.from(message);
-      },
-      onEnd: (outcome) => this.#handleEnd(outcome),
-      onDrain: () => this.#makeRoom(),
-    };
-    this.#options.open(listener).then(
+    const listener = answerOnce(
+      (answer) => this.#succeed(answer),
+      (error) => this.#fail(error),
+    );
+    this.#options.open({ ...listener, onDrain: () => this.#makeRoom() }).then(
       (call) => this.#begin(call),
       (error: RpcError) => this.#fail(error),
     );
@@ -109,18 +105,12 @@ export class EncodedClientStream<Request, Response> implements ClientStream<Requ
     if (hasRoom) this.#makeRoom();
   }
 
-  #handleEnd(outcome: CallStatus): void {
-    if (outcome.code !== status.OK) {
-      this.#fail(fromStatus(outcome));
-    } else if (this.#answer === undefined) {
-      this.#fail(new RpcError("internal", "the response contains no message"));
-    } else {
-      this.#end();
-      try {
-        this.#settle.resolve(this.#options.decode(this.#answer));
-      } catch (error) {
-        this.#settle.reject(error);
-      }
+  #succeed(answer: Uint8Array): void {
+    this.#end();
+    try {
+      this.#settle.resolve(this.#options.decode(answer));
+    } catch (error) {
+      this.#settle.reject(error);
     }
   }
 
@@ -140,4 +130,23 @@ export class EncodedClientStream<Request, Response> implements ClientStream<Requ
     this.#isFull = false;
     for (const wake of this.#wake.splice(0)) wake();
   }
+}
+
+/** Returns a listener for a call with a single response message. */
+export function answerOnce(
+  resolve: (answer: Uint8Array) => void,
+  reject: (error: RpcError) => void,
+): CallListener {
+  let answer: Uint8Array | undefined;
+  return {
+    onMessage: (message) => {
+      // Copy the buffer, because decoded values may keep references into it.
+      answer = Buffer.from(message);
+    },
+    onEnd: (outcome: CallStatus) => {
+      if (outcome.code !== status.OK) reject(fromStatus(outcome));
+      else if (answer !== undefined) resolve(answer);
+      else reject(new RpcError("internal", "the response contains no message"));
+    },
+  };
 }

@@ -1,9 +1,7 @@
-// The gRPC client. Takes plain values and returns promises and async iterables.
-import { status } from "@grpc/grpc-js";
 import { getCodec, type Method } from "@swarmkit/proto";
 import type { MessageName, MessageTypes } from "@swarmkit/proto/types";
-import { fromStatus, RpcError } from "../rpc-error.ts";
-import { type ClientStream, EncodedClientStream } from "./client-stream.ts";
+import { RpcError } from "../rpc-error.ts";
+import { answerOnce, type ClientStream, EncodedClientStream } from "./client-stream.ts";
 import {
   type CallOptions,
   type ConnectionOptions,
@@ -11,7 +9,7 @@ import {
   type Trust,
 } from "./connection.ts";
 import { type Conversation, openConversation } from "./conversation.ts";
-import type { CallListener, CallStatus, RawCall } from "./raw-call.ts";
+import type { CallListener, RawCall } from "./raw-call.ts";
 import { ResponseStream } from "./response-stream.ts";
 
 export type { ClientStream } from "./client-stream.ts";
@@ -148,23 +146,4 @@ export class RpcClient {
       throw new RpcError("unavailable", "deadline exceeded while connecting");
     });
   }
-}
-
-/** Returns a listener for a call with a single response message. */
-function answerOnce(
-  resolve: (answer: Uint8Array) => void,
-  reject: (error: RpcError) => void,
-): CallListener {
-  let answer: Uint8Array | undefined;
-  return {
-    onMessage: (message) => {
-      // Copy the buffer, because decoded values may keep references into it.
-      answer = Buffer.from(message);
-    },
-    onEnd: (outcome: CallStatus) => {
-      if (outcome.code !== status.OK) reject(fromStatus(outcome));
-      else if (answer !== undefined) resolve(answer);
-      else reject(new RpcError("internal", "the response contains no message"));
-    },
-  };
 }
