@@ -2,23 +2,6 @@ import { status } from "@grpc/grpc-js";
 import { fromStatus, RpcError } from "../rpc-error.ts";
 import type { CallListener, CallStatus, RawCall } from "./raw-call.ts";
 
-/** A client-streaming call: many requests and one response. */
-export interface ClientStream<Request, Response> {
-  /**
-   * Sends a message. Returns false on backpressure; wait for `drained` before sending more. Messages sent after the
-   * call has ended are dropped, and `response` reports why it ended.
-   */
-  send(message: Request): boolean;
-  /** Resolves when more messages can be sent or the call has ended. */
-  drained(): Promise<void>;
-  /** Closes the request stream and resolves with the response. */
-  finish(): Promise<Response>;
-  /** Cancels the call. The server never mistakes the partial stream for a complete one. */
-  cancel(): void;
-  /** The response, which may arrive before all requests are sent. Rejects with an `RpcError` if the call fails. */
-  readonly response: Promise<Response>;
-}
-
 export interface ClientStreamOptions<Request, Response> {
   encode(message: Request): Uint8Array;
   decode(bytes: Uint8Array): Response;
@@ -30,11 +13,12 @@ export interface ClientStreamOptions<Request, Response> {
 /** Number of messages buffered while connecting before backpressure applies. */
 const earlyMessagesMax = 16;
 
-/** A request stream that accepts messages immediately and buffers them until it is connected. */
-export class EncodedClientStream<Request, Response> implements ClientStream<Request, Response> {
+/** A client-streaming call: many requests and one response. Messages are buffered until it is connected. */
+export class ClientStream<Request, Response> {
+  /** The response, which may arrive before all requests are sent. Rejects with an `RpcError` if the call fails. */
   readonly response: Promise<Response>;
   readonly #options: ClientStreamOptions<Request, Response>;
-  readonly #settle: ReturnType<typeof Promise.withResolvers<Response>>;
+  readonly #settle = Promise.withResolvers<Response>();
   readonly #cancelBySignal = (): void => this.cancel();
   #call: RawCall | undefined;
   #early: Uint8Array[] = [];
@@ -45,7 +29,6 @@ export class EncodedClientStream<Request, Response> implements ClientStream<Requ
 
   constructor(options: ClientStreamOptions<Request, Response>) {
     this.#options = options;
-    this.#settle = Promise.withResolvers();
     this.response = this.#settle.promise;
     // Failures are reported to code that awaits the response. If none does, avoid an unhandled rejection.
     this.response.catch(() => {});
@@ -54,6 +37,10 @@ export class EncodedClientStream<Request, Response> implements ClientStream<Requ
     else this.#start();
   }
 
+  /**
+   * Sends a message. Returns false on backpressure; wait for `drained` before sending more. Messages sent after the
+   * call has ended are dropped, and `response` reports why it ended.
+   */
   send(message: Request): boolean {
     if (this.#isEnded || this.#isSendingDone) return true;
     const bytes = this.#options.encode(message);
@@ -66,17 +53,20 @@ export class EncodedClientStream<Request, Response> implements ClientStream<Requ
     return !this.#isFull;
   }
 
+  /** Resolves when more messages can be sent or the call has ended. */
   drained(): Promise<void> {
     if (!this.#isFull || this.#isEnded) return Promise.resolve();
     return new Promise((resolve) => this.#wake.push(resolve));
   }
 
+  /** Closes the request stream and resolves with the response. */
   finish(): Promise<Response> {
     this.#isSendingDone = true;
     this.#call?.end();
     return this.response;
   }
 
+  /** Cancels the call. The server never mistakes the partial stream for a complete one. */
   cancel(): void {
     if (this.#call !== undefined) this.#call.cancel();
     else this.#fail(new RpcError("aborted", "the call was canceled"));

@@ -1,7 +1,7 @@
 import { getCodec, type Method } from "@swarmkit/proto";
 import type { MessageName, MessageTypes } from "@swarmkit/proto/types";
 import { RpcError } from "../rpc-error.ts";
-import { answerOnce, type ClientStream, EncodedClientStream } from "./client-stream.ts";
+import { answerOnce, ClientStream } from "./client-stream.ts";
 import {
   type CallOptions,
   type ConnectionOptions,
@@ -94,7 +94,7 @@ export class RpcClient {
     const deadlineMs = timeoutMs === undefined ? Infinity : Date.now() + timeoutMs;
     const request = getCodec(method.request);
     const response = getCodec(method.response);
-    return new EncodedClientStream({
+    return new ClientStream({
       encode: (message) => request.encode(message),
       decode: (bytes) => response.decode(bytes),
       signal,

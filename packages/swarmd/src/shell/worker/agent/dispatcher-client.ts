@@ -73,15 +73,7 @@ export function dialDispatcher(
     logs: {
       subscriptions: (signal) =>
         translated(client.stream(LogBroker.ListenSubscriptions, {}, signal)),
-      publish: (signal) => {
-        const stream = outputClient.openClientStream(LogBroker.PublishLogs, { signal });
-        return {
-          send: (message) => void stream.send(message),
-          drained: () => stream.drained(),
-          finish: () => void stream.finish().catch(() => undefined),
-          response: stream.response,
-        };
-      },
+      publish: (signal) => outputClient.openClientStream(LogBroker.PublishLogs, { signal }),
     },
     exchanges: {
       notices: (signal) => translated(client.stream(ListenExchanges, {}, signal)),

@@ -1,16 +1,8 @@
 import type { EngineAnswer, EngineRequest, ExchangeNotice } from "@swarmkit/proto/types";
+import type { Conversation } from "../../grpc/client/conversation.ts";
 
 /** The node's end of the stream for one proxied engine request. */
-export interface ExchangeLine {
-  /** Resolves when the stream can accept more data or has closed. */
-  send(answer: EngineAnswer): Promise<void>;
-  /** Marks the response as complete. */
-  finish(): void;
-  /** Aborts the request. */
-  cancel(): void;
-  /** Ends when the stream closes. Throws if the stream fails. */
-  readonly responses: AsyncIterable<EngineRequest>;
-}
+export type ExchangeLine = Conversation<EngineAnswer, EngineRequest>;
 
 /** The agent's connection for proxied engine requests, to the manager of its current session. */
 export interface ExchangeConnection {
