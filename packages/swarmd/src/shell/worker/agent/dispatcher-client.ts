@@ -1,5 +1,10 @@
-import { services } from "@swarmkit/proto";
-import type { AssignmentsMessage, AssignmentsRequest } from "@swarmkit/proto/types";
+import { type Method, services } from "@swarmkit/proto";
+import type {
+  AssignmentsMessage,
+  AssignmentsRequest,
+  MessageName,
+  MessageTypes,
+} from "@swarmkit/proto/types";
 import type { ManagerFailureCode } from "../../../core/agent/manager-failure.ts";
 import { toCompleteSet } from "../../../core/agent/task-list.ts";
 import { RpcClient, type Trust } from "../../grpc/client/client.ts";
@@ -23,8 +28,6 @@ export function dialDispatcher(
     if (!(error instanceof RpcError)) throw error;
     throw new DispatcherError(codeOf(error, nodeId), error.message, { cause: error });
   };
-  const translated = <T>(messages: AsyncIterable<T>): AsyncIterable<T> =>
-    translate(messages, rethrow);
   const client = new RpcClient(target, trust);
   // Logs use a separate connection, so that heartbeats are not delayed behind them.
   const outputClient = new RpcClient(target, trust);
@@ -32,51 +35,42 @@ export function dialDispatcher(
   const exchangeClient = new RpcClient(target, trust, { callWindowBytes: exchangeWindowBytes });
   const { Dispatcher, Drains, Endpoints, Leftovers, LogBroker, ResourceAllocator } = services;
   const { AnswerExchange, ListenExchanges } = services.EngineExchanges;
-  const options = { timeoutMs: callTimeoutMs };
+  const unary =
+    <Q extends MessageName, R extends MessageName>(
+      method: Method<Q, R>,
+      timeoutMs = callTimeoutMs,
+    ) =>
+    (request: MessageTypes[Q]) =>
+      client.call(method, request, { timeoutMs }).catch(rethrow);
+  const stream =
+    <Q extends MessageName, R extends MessageName>(method: Method<Q, R>) =>
+    (request: MessageTypes[Q], signal: AbortSignal) =>
+      translate(client.stream(method, request, signal), rethrow);
   const reached = client.reach().catch(rethrow);
   reached.catch(() => {});
   return {
     reached,
-    session: (request, signal) => translated(client.stream(Dispatcher.Session, request, signal)),
-    assignments: (request, signal) => translated(followAssignments(client, request, signal)),
-    heartbeat: (request) => client.call(Dispatcher.Heartbeat, request, options).catch(rethrow),
-    updateTaskStatus: async (request) => {
-      await client.call(Dispatcher.UpdateTaskStatus, request, options).catch(rethrow);
-    },
-    updateVolumeStatus: async (request) => {
-      await client.call(Dispatcher.UpdateVolumeStatus, request, options).catch(rethrow);
-    },
-    judgeLeftovers: (request) =>
-      client.call(Leftovers.JudgeLeftovers, request, { timeoutMs: judgeTimeoutMs }).catch(rethrow),
-    reportCopies: (request) =>
-      client.call(services.VolumeCopies.ReportCopies, request, options).catch(rethrow),
-    followEndpoints: (request, signal) =>
-      translated(client.stream(Endpoints.FollowEndpoints, request, signal)),
-    followGateway: (request, signal) =>
-      translated(client.stream(services.GatewayNodes.FollowGateway, request, signal)),
-    attachNetwork: (request) =>
-      client.call(ResourceAllocator.AttachNetwork, request, options).catch(rethrow),
-    detachNetwork: async (request) => {
-      await client.call(ResourceAllocator.DetachNetwork, request, options).catch(rethrow);
-    },
-    reportContainerNames: async (request) => {
-      await client
-        .call(services.ContainerNames.ReportContainerNames, request, options)
-        .catch(rethrow);
-    },
-    reportDrained: async (request) => {
-      await client.call(Drains.ReportDrained, request, options).catch(rethrow);
-    },
-    awaitDrained: async (request) => {
-      await client.call(Drains.AwaitDrained, request, options).catch(rethrow);
-    },
+    session: stream(Dispatcher.Session),
+    assignments: (request, signal) =>
+      translate(followAssignments(client, request, signal), rethrow),
+    heartbeat: unary(Dispatcher.Heartbeat),
+    updateTaskStatus: unary(Dispatcher.UpdateTaskStatus),
+    updateVolumeStatus: unary(Dispatcher.UpdateVolumeStatus),
+    judgeLeftovers: unary(Leftovers.JudgeLeftovers, judgeTimeoutMs),
+    reportCopies: unary(services.VolumeCopies.ReportCopies),
+    followEndpoints: stream(Endpoints.FollowEndpoints),
+    followGateway: stream(services.GatewayNodes.FollowGateway),
+    attachNetwork: unary(ResourceAllocator.AttachNetwork),
+    detachNetwork: unary(ResourceAllocator.DetachNetwork),
+    reportContainerNames: unary(services.ContainerNames.ReportContainerNames),
+    reportDrained: unary(Drains.ReportDrained),
+    awaitDrained: unary(Drains.AwaitDrained),
     logs: {
-      subscriptions: (signal) =>
-        translated(client.stream(LogBroker.ListenSubscriptions, {}, signal)),
+      subscriptions: (signal) => stream(LogBroker.ListenSubscriptions)({}, signal),
       publish: (signal) => outputClient.openClientStream(LogBroker.PublishLogs, { signal }),
     },
     exchanges: {
-      notices: (signal) => translated(client.stream(ListenExchanges, {}, signal)),
+      notices: (signal) => stream(ListenExchanges)({}, signal),
       open: (signal) => exchangeClient.converse(AnswerExchange, signal),
     },
     close: () => {

@@ -29,8 +29,8 @@ export interface DispatcherConnection extends EndpointSource {
   /** Aborting the signal cancels the RPC and ends the iteration. */
   assignments(request: AssignmentsRequest, signal: AbortSignal): AsyncIterable<AssignmentsMessage>;
   heartbeat(request: HeartbeatRequest): Promise<HeartbeatResponse>;
-  updateTaskStatus(request: UpdateTaskStatusRequest): Promise<void>;
-  updateVolumeStatus(request: UpdateVolumeStatusRequest): Promise<void>;
+  updateTaskStatus(request: UpdateTaskStatusRequest): Promise<unknown>;
+  updateVolumeStatus(request: UpdateVolumeStatusRequest): Promise<unknown>;
   /** Asks which tasks of other nodes should be removed. Managers without this RPC return `unimplemented`. */
   judgeLeftovers(request: JudgeLeftoversRequest): Promise<JudgeLeftoversResponse>;
   /** Reports all local volumes of this node. Managers without this RPC return `unimplemented`. */

@@ -54,7 +54,7 @@ export class SessionRunner {
     this.#connection = undefined;
   }
 
-  async #run(effect: ConnectionEffect): Promise<void> {
+  async #run(effect: ConnectionEffect): Promise<unknown> {
     switch (effect.type) {
       case "connect":
         return await this.#connect(effect.epoch);

@@ -88,13 +88,13 @@ export interface EndpointSource {
   followGateway(request: FollowGatewayRequest, signal: AbortSignal): AsyncIterable<GatewayMessage>;
   /** Allocates an endpoint for a standalone container on this node. */
   attachNetwork(request: AttachNetworkRequest): Promise<AttachNetworkResponse>;
-  detachNetwork(request: DetachNetworkRequest): Promise<void>;
+  detachNetwork(request: DetachNetworkRequest): Promise<unknown>;
   /** Publishes the DNS names of a container that was created through the Docker API. */
-  reportContainerNames(request: ReportContainerNamesRequest): Promise<void>;
+  reportContainerNames(request: ReportContainerNamesRequest): Promise<unknown>;
   /** Reports that this node no longer routes new connections to these tasks. */
-  reportDrained(request: ReportDrainedRequest): Promise<void>;
+  reportDrained(request: ReportDrainedRequest): Promise<unknown>;
   /** Resolves when no node routes new connections to a local task. */
-  awaitDrained(request: AwaitDrainedRequest): Promise<void>;
+  awaitDrained(request: AwaitDrainedRequest): Promise<unknown>;
 }
 
 /** This host's overlay networks. */
