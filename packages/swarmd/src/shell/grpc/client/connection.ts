@@ -3,6 +3,7 @@
 // This replaces the grpc-js client, which hides two things: whether a failed call may have been executed, and, on the
 // server, whether a request stream was completed or canceled. Node.js HTTP/2 sends end-of-stream before a cancellation
 // unless the stream is waiting for trailers.
+
 import {
   type ClientHttp2Session,
   connect as connectHttp2,
@@ -13,6 +14,7 @@ import { connect as connectPlain, type Socket } from "node:net";
 import { checkServerIdentity, connect as connectTls, type PeerCertificate } from "node:tls";
 import { splitHostPort } from "../../base/address.ts";
 import { systemClock } from "../../base/clock.ts";
+import { orAborted } from "../../base/or-aborted.ts";
 import { clientContextOf } from "../../tls/client-context.ts";
 import { findServerFlaw } from "../../tls/peer-chain.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
@@ -261,7 +263,10 @@ export class ConnectionPool {
       const connection = this.find();
       if (connection !== undefined) return connection.call(path, options, listener);
       if (this.#isRetired) throw new RpcError("unavailable", "the connection was closed");
-      await unlessAborted(this.#dialing ?? this.#dial(), signal);
+      const dialing = this.#dialing ?? this.#dial();
+      await (signal ? orAborted(dialing, signal) : dialing).catch((error: unknown) => {
+        if (!signal?.aborted) throw error;
+      });
       if (signal?.aborted)
         throw new RpcError("aborted", "the call was canceled before it was sent");
     }
@@ -303,19 +308,6 @@ export class ConnectionPool {
     });
     this.#dialing = dialing;
     return dialing;
-  }
-}
-
-/** Waits until the promise settles or the signal is aborted. */
-async function unlessAborted(work: Promise<void>, signal: AbortSignal | undefined): Promise<void> {
-  if (signal === undefined) return await work;
-  const { promise, resolve } = Promise.withResolvers<void>();
-  const abort = (): void => resolve();
-  signal.addEventListener("abort", abort, { once: true });
-  try {
-    await Promise.race([work, promise]);
-  } finally {
-    signal.removeEventListener("abort", abort);
   }
 }
 
