@@ -9,7 +9,6 @@ import {
   type Peer,
   type UserPeer,
 } from "../../../core/ca/authorize.ts";
-import { type Refusal, refuse } from "../../../core/lib/outcome.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import { drained } from "../drained.ts";
 import { fromStatus, StatusError } from "../rpc-error.ts";
@@ -59,8 +58,7 @@ export class LeaderClient {
   async call<Answer>(call: LeaderCall, serve: () => Promise<Answer> | Answer): Promise<Answer> {
     const answers: Answer[] = [];
     const sink = { write: (answer: Answer) => answers.push(answer) > 0, once: () => undefined };
-    const refusal = await this.#ask(call, sink, async (send) => send(await serve()));
-    if (refusal !== undefined) throw new RefusalError(refusal.code, refusal.message);
+    await this.#ask(call, sink, async (send) => send(await serve()));
     const [answer] = answers;
     if (answer === undefined)
       throw new RefusalError("internal", "the leader's response contains no message");
@@ -97,24 +95,24 @@ export class LeaderClient {
     const ended = this.#ask<Answer>({ ...call, origin }, answers, (send, requests) =>
       sendAll(serve(requests, signal), pace, send),
     ).finally(() => answers.end());
-    // An unexpected error is thrown below, after the preceding responses have been read.
+    // An error is thrown below, after the preceding responses have been read.
     ended.catch(() => undefined);
     try {
       for await (const answer of answers) yield answer;
-      const refusal = await ended;
-      if (refusal === undefined || signal.aborted) return;
-      throw new RefusalError(refusal.code, refusal.message);
+      await ended;
+    } catch (error) {
+      if (!(error instanceof RefusalError && signal.aborted)) throw error;
     } finally {
       left.abort();
     }
   }
 
-  /** Resolves when all responses have been written to the sink, with the refusal if there was one. */
+  /** Resolves when all responses have been written to the sink. */
   async #ask<Answer>(
     { method, request, requests, origin }: AnyCall,
     sink: CallerOutput<Answer>,
     serve: (send: (answer: Answer) => void, requests: AsyncIterable<object>) => Promise<void>,
-  ): Promise<Refusal | undefined> {
+  ): Promise<void> {
     const { peer, signal, deadlineMs } = origin;
     const progress = { hasTaken: false, hasSent: false };
     // Only the leader reliably knows about promotions and demotions.
@@ -149,9 +147,11 @@ export class LeaderClient {
             progress,
           }),
       });
-      return undefined;
     } catch (error) {
-      return toRefusal(error);
+      if (error instanceof RefusalError) throw new RefusalError(error.code, error.message);
+      if (!(error instanceof StatusError)) throw error;
+      const { code, message } = fromStatus({ code: error.code, details: error.message });
+      throw new RefusalError(code, message);
     }
   }
 }
@@ -188,12 +188,4 @@ async function* noteTaken<Request>(
 /** The caller knows the method and therefore the response type. */
 function decode<Answer>(method: Method, bytes: Uint8Array): Answer {
   return getCodec(method.response).decode(bytes) as Answer;
-}
-
-/** Rethrows unexpected errors. */
-function toRefusal(error: unknown): Refusal {
-  if (error instanceof RefusalError) return refuse(error.code, error.message);
-  if (!(error instanceof StatusError)) throw error;
-  const { code, message } = fromStatus({ code: error.code, details: error.message });
-  return refuse(code, message);
 }
