@@ -13,7 +13,7 @@ import { DecodeError, getCodec, type Method } from "@swarmkit/proto";
 import { authorize, type Caller, type Peer } from "../../../core/ca/authorize.ts";
 import { abortReason } from "../../base/abort-reason.ts";
 import type { Logger } from "../../base/log.ts";
-import { RefusalError } from "../../base/refusal-error.ts";
+import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import { Turns } from "../../base/turns.ts";
 import { notExecutedTrailer } from "../client/raw-call.ts";
 import { drained } from "../drained.ts";
@@ -177,8 +177,7 @@ async function serve(arrival: Arrival, progress: Progress): Promise<unknown> {
   const { binding, call, peer, abort } = arrival;
   const { method, gate, handler } = binding;
   const forwarded = readForwarded(call.metadata);
-  const decision = authorize(method.authorization, peer, forwarded, gate.context);
-  if (!decision.ok) throw new RpcError(decision.code, decision.message);
+  const caller = unwrap(authorize(method.authorization, peer, forwarded, gate.context));
   progress.hasTaken = true;
   const decode = decoderOf(method);
   const input = method.clientStreaming ? requestsOf(call, decode) : decode(call.request);
@@ -187,11 +186,7 @@ async function serve(arrival: Arrival, progress: Progress): Promise<unknown> {
     arrival.send?.(message);
   };
   const { signal } = abort;
-  const context = {
-    caller: decision.value,
-    signal,
-    drained: () => drained(arrival.stream, signal),
-  };
+  const context = { caller, signal, drained: () => drained(arrival.stream, signal) };
   return await handler(input, context, send);
 }
 
@@ -240,9 +235,7 @@ function admit({ binding, call, peer }: Arrival): Caller {
   }
   const { authorization } = binding.method;
   const { isDemoted: _, ...context } = binding.gate.context;
-  const decision = authorize(authorization, peer, notForwarded, context);
-  if (!decision.ok) throw new RpcError(decision.code, decision.message);
-  return decision.value;
+  return unwrap(authorize(authorization, peer, notForwarded, context));
 }
 
 function isManager(peer: Extract<Peer, { kind: "node" }>): boolean {

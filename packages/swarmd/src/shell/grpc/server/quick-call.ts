@@ -3,10 +3,12 @@
 // tenth of the cost of a write.
 //
 // Clients receive the same bytes as from the library. Anything unusual falls back to the library.
+
 import type { Http2Session, IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import { type Server, status } from "@grpc/grpc-js";
 import { encodeFrame, getCodec } from "@swarmkit/proto";
 import { authorize, type Caller } from "../../../core/ca/authorize.ts";
+import { unwrap } from "../../base/refusal-error.ts";
 import { notForwarded, readForwarded } from "../forward/forwarded-metadata.ts";
 import { toHeaders } from "../header-answer.ts";
 import { RpcError } from "../rpc-error.ts";
@@ -194,9 +196,7 @@ function identify(
   if (peer === undefined) throw new RpcError("unavailable", "the connection was closed");
   const isDirect = headers["forwarded_cert"] === undefined && headers["redirect"] === undefined;
   const forwarded = isDirect ? notForwarded : readForwarded(new HeaderMetadata(headers));
-  const decision = authorize(method.authorization, peer, forwarded, gate.context);
-  if (!decision.ok) throw new RpcError(decision.code, decision.message);
-  return decision.value;
+  return unwrap(authorize(method.authorization, peer, forwarded, gate.context));
 }
 
 function toBytes({ method }: Binding, response: unknown): Uint8Array {
