@@ -6,9 +6,13 @@ import type { Commit } from "../../../core/store/types.ts";
 import { compileFilter } from "../../../core/watch/event-filter.ts";
 import type { PastChanges } from "../../../core/watch/past-changes.ts";
 import { toWatchMessage, type Watched } from "../../../core/watch/watch-message.ts";
-import { waitingChangesMax } from "../../../core/watch/watch-queue.ts";
+import { WatchQueue, waitingChangesMax } from "../../../core/watch/watch-queue.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
-import { WatchReader } from "./watch-reader.ts";
+import { Feed } from "./feed.ts";
+
+const tooSlow =
+  `the client is reading too slowly: more than ${waitingChangesMax} changes are queued; ` +
+  "resume from the last version received";
 
 /** The log of past changes. */
 export interface WatchedLog {
@@ -20,7 +24,8 @@ export interface WatchedLog {
 
 export class WatchApi {
   readonly #log: WatchedLog;
-  readonly #readers = new Set<WatchReader>();
+  /** Each client reads its own queue at its own pace. */
+  readonly #readers = new Map<WatchQueue, Feed<WatchMessage>>();
 
   constructor(log: WatchedLog) {
     this.#log = log;
@@ -28,7 +33,10 @@ export class WatchApi {
 
   /** The backlog of the slowest reader. */
   get load(): Load {
-    const used = Math.max(0, ...[...this.#readers].map(({ waitingChanges }) => waitingChanges));
+    const used = Math.max(
+      0,
+      ...[...this.#readers.keys()].map(({ waitingChanges }) => waitingChanges),
+    );
     return { name: "watched-changes", used, max: waitingChangesMax };
   }
 
@@ -37,8 +45,13 @@ export class WatchApi {
       this.#failAll("this manager restored its state from a snapshot");
       return;
     }
-    for (const reader of this.#readers) {
-      if (!reader.handle(commit)) this.#readers.delete(reader);
+    for (const [queue, feed] of this.#readers) {
+      if (queue.add(commit)) {
+        feed.wake();
+      } else {
+        feed.end(new RefusalError("resource-exhausted", tooSlow));
+        this.#readers.delete(queue);
+      }
     }
   }
 
@@ -81,20 +94,21 @@ export class WatchApi {
     signal: AbortSignal,
     first?: WatchMessage,
   ): AsyncGenerator<WatchMessage, void, undefined> {
-    const reader = new WatchReader(watched);
-    this.#readers.add(reader);
+    const queue = new WatchQueue(watched);
+    const feed = new Feed(() => queue.take());
+    this.#readers.set(queue, feed);
     try {
       if (first !== undefined) yield first;
-      yield* reader.read(signal);
+      yield* feed.read(signal);
     } finally {
-      this.#readers.delete(reader);
+      this.#readers.delete(queue);
     }
   }
 
   #failAll(why: string): void {
     const remedy = "list the current state, then watch again";
-    for (const reader of this.#readers) {
-      reader.fail(new RefusalError("unavailable", `${why}; ${remedy}`));
+    for (const feed of this.#readers.values()) {
+      feed.end(new RefusalError("unavailable", `${why}; ${remedy}`));
     }
     this.#readers.clear();
   }
