@@ -5,13 +5,13 @@ import { engineSocketOf } from "../base/swarmd-flags.ts";
 import { AdmissionApi } from "./api/admission-api.ts";
 import type { Apis } from "./api/apis.ts";
 import { BlobApi } from "./api/blob-api.ts";
+import { commitImage } from "./api/commit-image.ts";
 import { ControlApi } from "./api/control-api.ts";
 import { EngineApi } from "./api/engine-api.ts";
 import { ImageApi } from "./api/image-api.ts";
 import { ListApi } from "./api/list-api.ts";
 import { MembershipApi } from "./api/membership-api.ts";
 import { PlanApi } from "./api/plan-api.ts";
-import { PushedImageApi } from "./api/pushed-image-api.ts";
 import { type ManagerParts, trustOf } from "./assemble-manager.ts";
 import { GatewayApi } from "./gateway/gateway-api.ts";
 import type { ManagerOptions } from "./manager-options.ts";
@@ -36,7 +36,8 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
   const { backups, ca, dispatcher, drains, exchanges, logs, usage } = leaderServices;
   const apis: Apis = {
     blobs,
-    pushedImages: new PushedImageApi({ store, blobs, peers: parts.blobs.peers, wallNow }),
+    commitImage: (request) =>
+      commitImage(request, { store, blobs, peers: parts.blobs.peers, wallNow }),
     admission: new AdmissionApi({ store, log, context, wallNow }),
     backups,
     control,

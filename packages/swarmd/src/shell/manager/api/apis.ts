@@ -1,3 +1,4 @@
+import type { CommitImageRequest, CommitImageResponse } from "@swarmkit/proto/types";
 import type { GatewayApi } from "../gateway/gateway-api.ts";
 import type { GatewayStreams } from "../gateway/gateway-streams.ts";
 import type { AdmissionApi } from "./admission-api.ts";
@@ -16,7 +17,6 @@ import type { ListApi } from "./list-api.ts";
 import type { LogApi } from "./log-api.ts";
 import type { MembershipApi } from "./membership-api.ts";
 import type { PlanApi } from "./plan-api.ts";
-import type { PushedImageApi } from "./pushed-image-api.ts";
 import type { UsageApi } from "./usage-api.ts";
 import type { WatchApi } from "./watch-api.ts";
 
@@ -26,6 +26,7 @@ export interface Apis {
   readonly backups: BackupApi;
   readonly blobs: BlobApi;
   readonly ca: CaApi;
+  readonly commitImage: (request: CommitImageRequest) => Promise<CommitImageResponse>;
   readonly control: ControlApi;
   readonly dispatcher: DispatcherApi;
   readonly drains: DrainApi;
@@ -40,7 +41,6 @@ export interface Apis {
   readonly logs: LogApi;
   readonly members: MembershipApi;
   readonly plans: PlanApi;
-  readonly pushedImages: PushedImageApi;
   readonly usage: UsageApi;
   readonly watches: WatchApi;
 }

@@ -1,5 +1,6 @@
 // Every RPC of a manager: its verb and resource, where it runs, and its handler. The gRPC binding and `ManagerApi` are
 // both built from this table. Requests are decoded messages, with defaults filled in for omitted fields.
+
 import type { RpcName, Services } from "@swarmkit/proto";
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import {
@@ -70,6 +71,7 @@ import {
   updateVolume,
 } from "../../../core/control/volumes.ts";
 import { judgeLeftovers } from "../../../core/dispatcher/leftovers.ts";
+import { removeImage } from "../../../core/images/pushed-images.ts";
 import { reportCopies } from "../../../core/volume-copy/copy-reports.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import { inTransaction, inView, onAnyManager, onLeader, type Row } from "./rpc.ts";
@@ -187,12 +189,10 @@ export const rpcTable: RpcTable = {
   FindBlobs: onAnyManager("read", "image", ({ blobs }, request) => blobs.find(request)),
   FindMissingImages: onAnyManager("read", "image", ({ blobs }) => blobs.findMissingImages()),
   PushBlob: onAnyManager("create", "image", ({ blobs }, requests) => blobs.push(requests)),
-  CommitImage: onLeader("create", "image", async function* ({ pushedImages }, request) {
-    yield await pushedImages.commit(request);
+  CommitImage: onLeader("create", "image", async function* ({ commitImage }, request) {
+    yield await commitImage(request);
   }),
-  RemoveImage: onLeader("delete", "image", ({ pushedImages }, request) =>
-    pushedImages.remove(request),
-  ),
+  RemoveImage: inTransaction("delete", "image", (request, tx) => removeImage(tx, request)),
 
   // Events, logs, usage and engines.
   Watch: onAnyManager("read", "event", ({ watches }, request, { signal }) =>
