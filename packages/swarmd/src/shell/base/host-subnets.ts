@@ -57,7 +57,8 @@ function readInterfaces(): readonly DeviceSubnet[] {
   );
 }
 
-function readRoutes(): string {
+/** Returns the contents of /proc/net/route. */
+export function readRoutes(): string {
   try {
     return readFileSync("/proc/net/route", "utf8");
   } catch {

@@ -1,10 +1,10 @@
 // Chooses the address that this node advertises to other nodes.
-import { readFileSync } from "node:fs";
+
 import { networkInterfaces } from "node:os";
 import { formatHostPort, isUnspecifiedHost } from "./address.ts";
+import { readRoutes } from "./host-subnets.ts";
 import type { SwarmdFlags } from "./swarmd-flags.ts";
 
-const routesFile = "/proc/net/route";
 const defaultRoute = "00000000";
 
 /**
@@ -35,12 +35,8 @@ function findHost(): string {
 }
 
 function defaultInterface(): string | undefined {
-  try {
-    const lines = readFileSync(routesFile, "utf8").trim().split("\n").slice(1);
-    const fields = lines.map((line) => line.split(/\s+/));
-    return fields.find(([, destination]) => destination === defaultRoute)?.[0];
-  } catch {
-    // Without this file, addresses are ranked without regard to the default route.
-    return undefined;
-  }
+  const routes = readRoutes()
+    .split("\n")
+    .map((line) => line.split(/\s+/));
+  return routes.find(([, destination]) => destination === defaultRoute)?.[0];
 }
