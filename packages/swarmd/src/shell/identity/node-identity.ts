@@ -1,4 +1,5 @@
 // Reads and writes a node's certificate files, which preserve its identity across restarts.
+
 import { createPublicKey, createPrivateKey as readPrivateKey, X509Certificate } from "node:crypto";
 import { rename } from "node:fs/promises";
 import { join } from "node:path";
@@ -10,7 +11,7 @@ import { atomicWrite, readFileIfAny, syncDirectory } from "../base/atomic-file.t
 import { toText } from "../base/bytes-to-text.ts";
 import { SwarmdError } from "../base/errors.ts";
 import { isIssuedUnder, splitPem } from "../tls/certificate-chain.ts";
-import { readSubject } from "../tls/certificate-fields.ts";
+import { readNames, readSubject } from "../tls/certificate-fields.ts";
 import type { ServerIdentity } from "../tls/server-identity.ts";
 import { KeyStore } from "./keys/key-store.ts";
 import type { StatePaths } from "./state-dir/state-paths.ts";
@@ -27,14 +28,7 @@ export interface NodeIdentity extends ServerIdentity {
 
 /** Reads a node's identity from its certificate. Throws `identity-invalid`. */
 export function toNodeIdentity(files: ServerIdentity, source: string): NodeIdentity {
-  const certificate = parse(files.certificatePem, source);
-  const fields = new Map(
-    certificate.subject.split("\n").map((line) => {
-      const [name = "", ...value] = line.split("=");
-      return [name, value.join("=")] as const;
-    }),
-  );
-  const [nodeId, role, organization] = [fields.get("CN"), fields.get("OU"), fields.get("O")];
+  const { CN: nodeId, O: organization, OU: role } = readNames(parse(files.certificatePem, source));
   if (nodeId === undefined || organization === undefined) {
     throw damaged(source, "its subject is missing a node ID or a swarm ID");
   }

@@ -85,3 +85,13 @@ export function keyIdentifier(spki: Uint8Array): Uint8Array {
   const bits = contentOf(childrenOf(decodeDer(spki))[1]).subarray(1);
   return createHash("sha1").update(bits).digest();
 }
+
+/** Returns the subject fields, such as `CN` and `O`. For a repeated field, the last value wins. */
+export function readNames({
+  subject,
+}: {
+  readonly subject: string;
+}): Readonly<Record<string, string>> {
+  const fields = subject.split("\n").map((line) => line.split("="));
+  return Object.fromEntries(fields.map(([name, ...value]) => [name, value.join("=")]));
+}

@@ -1,7 +1,9 @@
 // A pending request to join a swarm. It is stored until the node is accepted, so that it survives restarts.
+
 import { rm } from "node:fs/promises";
 import { atomicWrite, readFileIfAny } from "../../base/atomic-file.ts";
 import { SwarmdError } from "../../base/errors.ts";
+import { fieldOf, parseObject } from "../../base/json-fields.ts";
 import { exportKey } from "../../tls/export-key.ts";
 import { createCertificateRequest, createPrivateKey } from "../../tls/x509.ts";
 import type { StatePaths } from "../state-dir/state-paths.ts";
@@ -32,7 +34,7 @@ export async function saveJoinRequest(paths: StatePaths, request: JoinRequest): 
 export async function loadJoinRequest(paths: StatePaths): Promise<JoinRequest | undefined> {
   const bytes = await readFileIfAny(paths.joinRequest);
   if (bytes === undefined) return undefined;
-  const request = parse(Buffer.from(bytes).toString("utf8"));
+  const request = parse(bytes);
   if (request !== undefined) return request;
   const message = `cannot use ${paths.joinRequest}: it is not a valid join request; remove it to send a new request`;
   throw new SwarmdError("identity-invalid", message);
@@ -42,15 +44,9 @@ export async function dropJoinRequest(paths: StatePaths): Promise<void> {
   await rm(paths.joinRequest, { force: true });
 }
 
-function parse(text: string): JoinRequest | undefined {
-  try {
-    const { rootPem, keyPem, csr, nodeId } = JSON.parse(text) as Partial<JoinRequest>;
-    const parts = [rootPem, keyPem, csr, nodeId];
-    if (!parts.every((part) => typeof part === "string")) return undefined;
-    const [root = "", key = "", request = "", node = ""] = parts;
-    return { rootPem: root, keyPem: key, csr: request, nodeId: node };
-  } catch {
-    // The parser's error is dropped because it could contain key material.
-    return undefined;
-  }
+function parse(bytes: Uint8Array): JoinRequest | undefined {
+  const request = parseObject(Buffer.from(bytes));
+  const fields = ["rootPem", "keyPem", "csr", "nodeId"];
+  const isComplete = fields.every((name) => typeof fieldOf(request, name) === "string");
+  return isComplete ? (request as JoinRequest) : undefined;
 }

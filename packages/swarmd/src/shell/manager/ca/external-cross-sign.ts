@@ -1,4 +1,5 @@
 // Has a new CA certificate cross-signed by an external CA that holds the current CA key.
+
 import { X509Certificate } from "node:crypto";
 import { isIssuedUnder } from "../../tls/certificate-chain.ts";
 import {
@@ -6,6 +7,7 @@ import {
   extensionsOf,
   fieldsOf,
   oids,
+  readNames,
   readSubject,
 } from "../../tls/certificate-fields.ts";
 import { childrenOf, contentOf } from "../../tls/der.ts";
@@ -22,7 +24,7 @@ export async function crossSignExternally(
   next: Authority,
   identity: ServerIdentity,
 ): Promise<SignatureOutcome> {
-  const { CN = "", ...names } = readNames(next.certificatePem);
+  const { CN = "", ...names } = readNames(new X509Certificate(next.certificatePem));
   const order = {
     certificateRequestPem: createCertificateRequest(next.key),
     hosts: [],
@@ -48,17 +50,6 @@ function findFlaw(pem: string, nextPem: string, rootPem: string): string | undef
     Buffer.compare(own.name, wanted.name) === 0 &&
     Buffer.compare(own.publicKey, wanted.publicKey) === 0;
   return isSame ? undefined : "does not match the subject and key of the new CA";
-}
-
-/** Returns the subject fields, such as `CN` and `O`. For a repeated field, the last value wins. */
-function readNames(certificatePem: string): Readonly<Record<string, string>> {
-  const { subject } = new X509Certificate(certificatePem);
-  return Object.fromEntries(
-    subject.split("\n").map((line) => {
-      const [name = "", ...value] = line.split("=");
-      return [name, value.join("=")];
-    }),
-  );
 }
 
 function readBasicConstraints(
