@@ -29,7 +29,8 @@ export function selectAll<T extends TableName>(
 ): readonly Tables[T][] {
   if (filters === undefined) return view.find(traits.table, { by: "all" });
   const { names, namePrefixes, idPrefixes, labels } = filters;
-  return findAny(view, traits.table, firstQueries(filters, others)).filter((object) => {
+  const queries = toQueries<T>(filters).find(({ length }) => length > 0) ?? others;
+  return findAny(view, traits.table, queries).filter((object) => {
     const name = traits.name(object);
     return (
       passes(names, (wanted) => wanted === name) &&
@@ -50,8 +51,7 @@ export function selectAny<T extends TableName>(
   filters: CommonFilters | undefined,
 ): readonly Tables[T][] {
   if (filters === undefined) return view.find(traits.table, { by: "all" });
-  const queries = [nameQueries(filters), namePrefixQueries(filters), idPrefixQueries(filters)];
-  return findAny(view, traits.table, queries.flat()).filter((object) =>
+  return findAny(view, traits.table, toQueries<T>(filters).flat()).filter((object) =>
     matchesLabels(traits.labels(object), filters.labels),
   );
 }
@@ -72,33 +72,13 @@ export function matchesLabels(
   );
 }
 
-function firstQueries<T extends TableName>(
-  filters: CommonFilters,
-  others: readonly Query<T>[],
-): readonly Query<T>[] {
-  const candidates: readonly (readonly Query<T>[])[] = [
-    nameQueries(filters),
-    namePrefixQueries(filters),
-    idPrefixQueries(filters),
-    others,
+/** Returns the queries for the names, the name prefixes and the ID prefixes, in this order. */
+function toQueries<T extends TableName>(filters: CommonFilters): readonly (readonly Query<T>[])[] {
+  return [
+    filters.names.map((name) => ({ by: "name", name }) as const),
+    filters.namePrefixes.map((prefix) => ({ by: "name-prefix", prefix }) as const),
+    filters.idPrefixes.map((prefix) => ({ by: "id-prefix", prefix }) as const),
   ];
-  return candidates.find((queries) => queries.length > 0) ?? [];
-}
-
-function nameQueries({ names }: CommonFilters): readonly { by: "name"; name: string }[] {
-  return names.map((name) => ({ by: "name", name }));
-}
-
-function namePrefixQueries({
-  namePrefixes,
-}: CommonFilters): readonly { by: "name-prefix"; prefix: string }[] {
-  return namePrefixes.map((prefix) => ({ by: "name-prefix", prefix }));
-}
-
-function idPrefixQueries({
-  idPrefixes,
-}: CommonFilters): readonly { by: "id-prefix"; prefix: string }[] {
-  return idPrefixes.map((prefix) => ({ by: "id-prefix", prefix }));
 }
 
 /** Returns the union of the queries' results, sorted by ID. With no queries, returns all objects. */
