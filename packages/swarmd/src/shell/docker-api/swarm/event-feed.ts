@@ -1,4 +1,5 @@
 // Broadcasts swarm events to subscribers, after replaying past ones for requests with `since`.
+
 import type { WatchMessage } from "@swarmkit/proto/types";
 import type { Redaction } from "../../../core/access/redaction.ts";
 import {
@@ -19,6 +20,7 @@ import { localPrincipal } from "../../../core/model/principal.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
+import { orAborted } from "../../base/or-aborted.ts";
 import { pause } from "../../base/pause.ts";
 import type { ManagerApi } from "../../manager/api/manager-api.ts";
 import { readPastEvents } from "./past-events.ts";
@@ -212,13 +214,8 @@ function mayWantEngines(filters: Filters): boolean {
   );
 }
 
-function nextEvent(reader: Reader, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const wake = (): void => {
-      signal.removeEventListener("abort", wake);
-      resolve();
-    };
-    reader.wake = wake;
-    signal.addEventListener("abort", wake);
-  });
+async function nextEvent(reader: Reader, signal: AbortSignal): Promise<void> {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  reader.wake = resolve;
+  await orAborted(promise, signal).catch(() => undefined);
 }

@@ -1,6 +1,9 @@
 // The HTTP/2 sessions over which other managers forward users' requests to this one.
+
 import type { Http2Session } from "node:http2";
 import type { Millis } from "../../../core/lib/time.ts";
+import { systemClock } from "../../base/clock.ts";
+import { waitAtMost } from "../../base/pause.ts";
 
 const controlPathPrefix = "/docker.swarmkit.v1.Control/";
 
@@ -26,9 +29,6 @@ export class ForwardingSessions {
           session.close();
         }),
     );
-    const overdue = Promise.withResolvers<void>();
-    const timer = setTimeout(overdue.resolve, spanMsMax);
-    await Promise.race([Promise.all(closed), overdue.promise]);
-    clearTimeout(timer);
+    await waitAtMost(systemClock, spanMsMax, Promise.all(closed));
   }
 }

@@ -1,6 +1,7 @@
 // The CA's API, independent of the protocol. Anyone may fetch the CA certificate, and holders of a join token may
 // request a node certificate. Requests are stored in node objects, which the leader's signer watches
 // (certificate-signer.ts).
+
 import { timingSafeEqual } from "node:crypto";
 import type {
   GetRootCACertificateResponse,
@@ -19,6 +20,7 @@ import { type Outcome, type Refusal, refuse, succeed } from "../../../core/lib/o
 import { unlockKeyOf } from "../../../core/model/unlock-key.ts";
 import { findCluster } from "../../../core/store/find-cluster.ts";
 import type { Commit } from "../../../core/store/types.ts";
+import { orAborted } from "../../base/or-aborted.ts";
 import type { StoreClient } from "../store/store-client.ts";
 
 /** Maximum number of clients waiting for a signature. */
@@ -122,8 +124,6 @@ export class CaApi {
 
   async #changeOf(nodeId: string, signal: AbortSignal): Promise<Outcome<void>> {
     if (!this.#isLeading) return leadsNoMore;
-    // The client may have disconnected during the quorum read, and the abort event fires only once.
-    if (signal.aborted) return callerGone;
     const waiters = this.#waiters.get(nodeId) ?? new Set();
     if (this.#waiterCount >= waitersMax || waiters.size >= waitersPerNodeMax) {
       return refuse(
@@ -133,14 +133,11 @@ export class CaApi {
     }
     this.#waiterCount += 1;
     const { promise, resolve } = Promise.withResolvers<Outcome<void>>();
-    const abort = (): void => resolve(callerGone);
     this.#waiters.set(nodeId, waiters.add(resolve));
-    signal.addEventListener("abort", abort, { once: true });
     try {
-      return await promise;
+      return await orAborted(promise, signal).catch(() => callerGone);
     } finally {
       this.#waiterCount -= 1;
-      signal.removeEventListener("abort", abort);
       waiters.delete(resolve);
       if (waiters.size === 0) this.#waiters.delete(nodeId);
     }

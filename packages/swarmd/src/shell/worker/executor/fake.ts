@@ -10,6 +10,7 @@
 //   swarmkit.fake.output          lines to write to stdout at startup
 //   swarmkit.fake.errors          lines to write to stderr at startup
 //   swarmkit.fake.last-output     lines to write to stdout when asked to stop
+
 import type { ContainerStatus, Task } from "@swarmkit/proto/types";
 import {
   compareTimestamps,
@@ -19,6 +20,7 @@ import {
 } from "../../../core/lib/time.ts";
 import { stopGraceMs } from "../../../core/model/stop-grace.ts";
 import type { Clock } from "../../base/clock.ts";
+import { orAborted } from "../../base/or-aborted.ts";
 import { pause } from "../../base/pause.ts";
 import {
   type Controller,
@@ -106,17 +108,10 @@ export class FakeHost {
   }
 
   /** Resolves at the next change, or when the signal aborts. */
-  changed(signal: AbortSignal): Promise<void> {
-    return new Promise((resolve) => {
-      const settle = (): void => {
-        unwatch();
-        signal.removeEventListener("abort", settle);
-        resolve();
-      };
-      const unwatch = this.watch(settle);
-      signal.addEventListener("abort", settle);
-      if (signal.aborted) settle();
-    });
+  async changed(signal: AbortSignal): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const unwatch = this.watch(resolve);
+    await orAborted(promise, signal).then(unwatch, unwatch);
   }
 
   #notify(): void {
