@@ -1,5 +1,6 @@
 // Probes local tasks in the routing mesh for source IP preservation: finds the address at which the host reaches each
 // container, and checks that it replies to external clients on that path.
+
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import type { Task } from "@swarmkit/proto/types";
@@ -15,6 +16,7 @@ import { namespaceOf } from "../../../core/network/network-plan.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { hasTable, nodeWithin, readKernel } from "./kernel-tools.ts";
+import type { ShownAddresses } from "./namespaces.ts";
 import type { ProblemReports } from "./problem-reports.ts";
 import { restoreClientAddresses } from "./udp-flows.ts";
 
@@ -185,14 +187,9 @@ function toPlain({ answering, hostAddresses, hostSubnets }: OwnTasks): readonly 
   return [[...answering].sort(), [...hostAddresses].sort(), hostSubnets];
 }
 
-interface ShownLink {
-  readonly ifname: string;
-  readonly addr_info: readonly { readonly local: string; readonly prefixlen: number }[];
-}
-
 /** This host's own addresses, and the subnets of its containers. */
 async function readHostSubnets(): Promise<readonly string[]> {
-  const links = await readKernel<ShownLink>("ip", ["-4", "addr", "show"]);
+  const links = await readKernel<ShownAddresses>("ip", ["-4", "addr", "show"]);
   const subnets = links.flatMap(({ addr_info: addresses, ifname }) =>
     addresses.flatMap(({ local, prefixlen }) => {
       const bits = engineBridge.test(ifname) ? prefixlen : 32;

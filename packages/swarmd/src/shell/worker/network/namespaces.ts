@@ -22,6 +22,13 @@ export interface ShownLink {
   readonly ifalias?: string;
 }
 
+/** An interface in the output of `ip -json addr`. */
+export interface ShownAddresses {
+  readonly ifname: string;
+  /** Addresses that the command has filtered out appear as empty objects. */
+  readonly addr_info: readonly { readonly local?: string; readonly prefixlen?: number }[];
+}
+
 /** Lists the interfaces of a namespace, or of the host. */
 export async function listLinks(namespace?: string): Promise<readonly ShownLink[]> {
   return await readKernel<ShownLink>("ip", ["link"], { namespace });

@@ -1,4 +1,5 @@
 // Reads a namespace's actual state, which may come from a previous swarmd process or have been changed externally.
+
 import {
   bridgeInterface,
   type KernelNetwork,
@@ -8,31 +9,19 @@ import {
 } from "../../../core/network/kernel-network.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import { readKernel } from "./kernel-tools.ts";
-
-interface ShownAddresses {
-  /** Addresses of other scopes appear as empty objects. */
-  readonly addr_info: readonly { readonly local?: string; readonly prefixlen?: number }[];
-}
-
-/** Lists global addresses only, because Linux gives every interface an IPv6 link-local address. */
-const addressesOf = (iface: string): readonly string[] => [
-  "addr",
-  "show",
-  "dev",
-  iface,
-  "scope",
-  "global",
-];
+import type { ShownAddresses } from "./namespaces.ts";
 
 export async function readBack({
   address,
   namespace,
   version6Address,
 }: Pick<NetworkPlan, "address" | "namespace" | "version6Address">): Promise<KernelNetwork> {
+  // Global addresses only, because Linux gives every interface an IPv6 link-local address.
+  const showAddresses = ["addr", "show", "dev", bridgeInterface, "scope", "global"];
   const [neighbors, forwards, [link]] = await Promise.all([
     readKernel<ShownNeighbor>("ip", ["neigh", "show", "nud", "permanent"], { namespace }),
     readKernel<ShownForward>("bridge", ["fdb", "show"], { namespace }),
-    readKernel<ShownAddresses>("ip", addressesOf(bridgeInterface), { namespace }),
+    readKernel<ShownAddresses>("ip", showAddresses, { namespace }),
   ]);
   const addresses = (link?.addr_info ?? []).flatMap(({ local, prefixlen }) =>
     local === undefined ? [] : [`${local}/${prefixlen}`],

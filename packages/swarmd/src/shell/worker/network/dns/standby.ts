@@ -15,7 +15,7 @@ import {
   readKernel,
   runInside,
 } from "../kernel-tools.ts";
-import { listOurs } from "../namespaces.ts";
+import { listOurs, type ShownAddresses } from "../namespaces.ts";
 
 /**
  * Queries return to their containers with the node's own source address, which Linux forwards only with `accept_local`.
@@ -36,11 +36,6 @@ export async function setUpStandby(namespace: string, address: string): Promise<
 /** Delivers the queries that were held while no server was listening. */
 export async function releaseQueries(namespace: string): Promise<void> {
   await changeLinks(releaseLines, { namespace });
-}
-
-interface ShownAddresses {
-  readonly ifname: string;
-  readonly addr_info: readonly { readonly local?: string; readonly prefixlen?: number }[];
 }
 
 /** Sets up the standby rules on behalf of a running swarmd of an earlier release. Returns the number of networks. */
