@@ -1,10 +1,12 @@
 // Finds a task's processes where swarmd cannot create cgroups. Each process has the task's directory in its
 // environment.
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";
+import { readKernelFile } from "../executor/kernel-file.ts";
 import { signalIfThere } from "./host-process.ts";
 
 /** The polling interval while waiting for processes to exit, in milliseconds. */
@@ -75,10 +77,5 @@ function listPids(): readonly string[] {
 }
 
 function readEnvironment(pid: string): readonly string[] {
-  try {
-    return readFileSync(`/proc/${pid}/environ`, "utf8").split("\0");
-  } catch {
-    // The process has exited or belongs to another user.
-    return [];
-  }
+  return readKernelFile(`/proc/${pid}/environ`).split("\0");
 }
