@@ -1,13 +1,15 @@
 // Records CPU and allocation profiles of the running process with V8's inspector. Profiles contain function and file
 // names but no values. Heap snapshots are not offered because they would contain every secret.
+
 import { Session } from "node:inspector/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { HttpRefusal, type Page } from "../http-listener.ts";
+import { fieldOf } from "../json-fields.ts";
 
 const secondsDefault = 30;
 const secondsMax = 300;
 
-type Kind = "cpu" | "heap";
+type Kind = keyof typeof commands;
 
 export class Profiler {
   #isBusy = false;
@@ -24,9 +26,10 @@ export class Profiler {
     const session = new Session();
     session.connect();
     try {
-      const profile = await record[kind](session, () =>
-        delay(seconds * 1000, undefined, { signal }),
-      );
+      for (const command of commands[kind].start) await session.post(command);
+      await delay(seconds * 1000, undefined, { signal });
+      const stopped: unknown = await session.post(commands[kind].stop);
+      const profile = fieldOf(stopped, "profile");
       return { contentType: "application/json", text: JSON.stringify(profile) };
     } finally {
       session.disconnect();
@@ -35,18 +38,8 @@ export class Profiler {
   }
 }
 
-const record = {
-  async cpu(session: Session, pass: () => Promise<unknown>): Promise<unknown> {
-    await session.post("Profiler.enable");
-    await session.post("Profiler.start");
-    await pass();
-    return (await session.post("Profiler.stop")).profile;
-  },
-  async heap(session: Session, pass: () => Promise<unknown>): Promise<unknown> {
-    await session.post("HeapProfiler.startSampling");
-    await pass();
-    return (await session.post("HeapProfiler.stopSampling")).profile;
-  },
-} as const satisfies Readonly<
-  Record<Kind, (session: Session, pass: () => Promise<unknown>) => Promise<unknown>>
->;
+/** The inspector's names for the two profilers' commands. */
+const commands = {
+  cpu: { start: ["Profiler.enable", "Profiler.start"], stop: "Profiler.stop" },
+  heap: { start: ["HeapProfiler.startSampling"], stop: "HeapProfiler.stopSampling" },
+} as const;
