@@ -1,5 +1,6 @@
 // Proxies requests to the Docker Engine of any node, through any manager and independent of the client's protocol.
 // Requests that make changes are logged.
+
 import { services } from "@swarmkit/proto";
 import type {
   EngineAnswer,
@@ -20,6 +21,7 @@ import { identify, LeaderClient, type Origin } from "../../grpc/forward/leader-c
 import type { LeaderRoute } from "../../grpc/forward/leader-route.ts";
 import type { Call } from "./call.ts";
 import type { ExchangeApi } from "./exchange-api.ts";
+import { takeFirst } from "./junction.ts";
 
 /** The client of a proxied request. Aborting the signal cancels the request. */
 export interface EngineCaller extends Origin {
@@ -103,21 +105,15 @@ export class EngineApi {
     const method = services.EngineRelay.RequestExchange;
     const { principal } = identify(method, caller.peer, authorization);
     const rest = requests[Symbol.asyncIterator]();
-    const first = await rest.next();
-    if (first.done || first.value.head === undefined) {
-      throw new RefusalError(
-        "invalid-argument",
-        "the first message of a request must contain its headers",
-      );
-    }
-    this.#admit(first.value.head, principal, caller);
+    const first = await takeFirst(rest);
+    this.#admit(first.head, principal, caller);
     // Only managers may call RequestExchange, so this manager makes the call for the user whom it has just admitted.
     const { address, kind } = caller.peer;
     const origin: Origin =
       kind === "user" ? { ...caller, peer: { kind: "local", address } } : caller;
     try {
       yield* this.#leader.converse<EngineRequest, EngineAnswer>(
-        { method, requests: prepend(first.value, rest), origin },
+        { method, requests: prepend<EngineRequest>(first, rest), origin },
         (messages, signal) => exchanges.request(messages, signal),
       );
     } catch (error) {

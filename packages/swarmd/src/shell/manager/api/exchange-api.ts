@@ -13,7 +13,7 @@ import type { Clock } from "../../base/clock.ts";
 import { DeadlineTimer } from "../../base/deadline-timer.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import type { StoreClient } from "../store/store-client.ts";
-import { Junction, type Pace } from "./junction.ts";
+import { Junction, type Pace, takeFirst } from "./junction.ts";
 
 export interface ExchangeApiOptions {
   readonly store: Pick<StoreClient, "view">;
@@ -75,18 +75,12 @@ export class ExchangeApi {
     // Check before reading anything, because the request may have to go to another manager.
     this.#leading();
     const rest = requests[Symbol.asyncIterator]();
-    const first = await rest.next();
-    if (first.done || first.value.head === undefined) {
-      throw new RefusalError(
-        "invalid-argument",
-        "the first message of a request must contain its headers",
-      );
-    }
-    const { nodeId, path } = first.value.head;
+    const first = await takeFirst(rest);
+    const { nodeId, path } = first.head;
     const target = path.startsWith(usagePathPrefix) ? "usage" : "engine";
     const broker = this.#leading();
     const { id, nodeLost } = unwrap(broker.open(nodeId, this.#options.store.view(), target));
-    const junction = new Junction({ first: first.value, requests: rest, nodeLost });
+    const junction = new Junction({ first, requests: rest, nodeLost });
     this.#junctions.set(id, junction);
     const leave = (): void => junction.end();
     signal.addEventListener("abort", leave, { once: true });

@@ -1,10 +1,12 @@
 // Connects the two ends of a proxied engine request on the leader: the client and the node.
-import type { EngineAnswer, EngineRequest } from "@swarmkit/proto/types";
+
+import type { EngineAnswer, EngineRequest, EngineRequestHead } from "@swarmkit/proto/types";
 import { saidByNode } from "../../../core/engine-exchange/refusals.ts";
 import { type Refusal, refuse } from "../../../core/lib/outcome.ts";
 import { pieceBytesMax } from "../../../core/model/engine-limits.ts";
 import { Interruption } from "../../base/interruption.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
+import type { Call } from "./call.ts";
 
 /** The client did not send the complete request. */
 const givenUp: Refusal = refuse("aborted", "the request was canceled");
@@ -19,12 +21,7 @@ export interface JunctionOptions {
 }
 
 /** Flow control for the node's stream. */
-export interface Pace {
-  /** Aborted when the node disconnects. */
-  readonly signal: AbortSignal;
-  /** Resolves when the node has read most of what was sent or has disconnected. */
-  readonly drained: () => Promise<void>;
-}
+export type Pace = Pick<Call, "drained" | "signal">;
 
 /** Nothing is read ahead in either direction, so backpressure is end to end. */
 export class Junction {
@@ -103,6 +100,19 @@ export class Junction {
       if (next.value.end !== undefined) return;
     }
   }
+}
+
+/** Reads the first message of a request, which must contain its headers. */
+export async function takeFirst(
+  requests: AsyncIterator<EngineRequest>,
+): Promise<EngineRequest & { readonly head: EngineRequestHead }> {
+  const first = await requests.next();
+  if (!first.done && first.value.head !== undefined)
+    return { ...first.value, head: first.value.head };
+  throw new RefusalError(
+    "invalid-argument",
+    "the first message of a request must contain its headers",
+  );
 }
 
 function checkPiece(data: Uint8Array | undefined): void {
