@@ -99,72 +99,57 @@ export function toPlainMessage(message: Message): RaftpbMessage {
 /** Converts a message from its raftpb form. */
 export function fromPlainMessage(plain: RaftpbMessage): ReceivedMessage {
   if (!isRaftId(plain.from) || !isRaftId(plain.to)) return drop(`${plain.type} without a sender`);
-  const read = readers[plain.type];
-  const message = read?.(plain);
-  return message === undefined ? drop(plain.type) : { kind: "message", message };
+  const { from, to, term } = plain;
+  const body = readers[plain.type]?.(plain);
+  if (body === undefined) return drop(plain.type);
+  return { kind: "message", message: { from, to, term, ...body } };
 }
 
-type Reader = (plain: RaftpbMessage) => Message | undefined;
+/** A message without the fields that all messages have. */
+type Body<Each = Message> = Each extends Message ? Omit<Each, "from" | "to" | "term"> : never;
 
-const readers: Partial<Record<RaftpbMessageType, Reader>> = {
+const readers: Partial<Record<RaftpbMessageType, (plain: RaftpbMessage) => Body | undefined>> = {
   MsgVote: (plain) => ({
-    ...envelope(plain),
     type: "vote",
     ...lastEntry(plain),
     ...(Buffer.compare(plain.context, transferContext) === 0 ? { isTransfer: true } : {}),
   }),
-  MsgPreVote: (plain) => ({ ...envelope(plain), type: "pre-vote", ...lastEntry(plain) }),
-  MsgVoteResp: (plain) => ({ ...envelope(plain), type: "vote-response", granted: !plain.reject }),
-  MsgPreVoteResp: (plain) => ({
-    ...envelope(plain),
-    type: "pre-vote-response",
-    granted: !plain.reject,
-  }),
+  MsgPreVote: (plain) => ({ type: "pre-vote", ...lastEntry(plain) }),
+  MsgVoteResp: ({ reject }) => ({ type: "vote-response", granted: !reject }),
+  MsgPreVoteResp: ({ reject }) => ({ type: "pre-vote-response", granted: !reject }),
   MsgApp: readAppend,
-  MsgAppResp: (plain) => {
-    const { index, reject, rejectHint: hintIndex, logTerm: hintTerm } = plain;
+  MsgAppResp: ({ index, reject, rejectHint: hintIndex, logTerm: hintTerm }) => {
     const rejection = reject ? { hintIndex, hintTerm } : undefined;
-    return { ...envelope(plain), type: "append-response", index, rejection };
+    return { type: "append-response", index, rejection };
   },
-  MsgHeartbeat: (plain) => {
-    const { commit, context } = plain;
-    return { ...envelope(plain), type: "heartbeat", commit, context };
-  },
-  MsgHeartbeatResp: (plain) => ({
-    ...envelope(plain),
-    type: "heartbeat-response",
-    context: plain.context,
-  }),
+  MsgHeartbeat: ({ commit, context }) => ({ type: "heartbeat", commit, context }),
+  MsgHeartbeatResp: ({ context }) => ({ type: "heartbeat-response", context }),
   MsgSnap: (plain) => {
     const { data, metadata } = plain.snapshot;
     const { index, term } = metadata;
     const confState = compactConfState(metadata.confState);
     if (index === 0 || confState.voters.length === 0) return undefined;
     const snapshot = { data, metadata: { index, term, confState } };
-    return { ...envelope(plain), type: "snapshot", snapshot };
+    return { type: "snapshot", snapshot };
   },
-  MsgTransferLeader: (plain) => ({ ...envelope(plain), type: "transfer-leader" }),
-  MsgTimeoutNow: (plain) => ({ ...envelope(plain), type: "timeout-now" }),
+  MsgTransferLeader: () => ({ type: "transfer-leader" }),
+  MsgTimeoutNow: () => ({ type: "timeout-now" }),
   MsgReadIndex: (plain) => {
     const context = readContext(plain);
-    return context && { ...envelope(plain), type: "read-index", context };
+    return context && { type: "read-index", context };
   },
   MsgReadIndexResp: (plain) => {
     const context = readContext(plain);
     const { index } = plain;
-    return context && { ...envelope(plain), type: "read-index-response", index, context };
+    return context && { type: "read-index-response", index, context };
   },
 };
-
-function envelope({ from, to, term }: RaftpbMessage): Pick<Message, "from" | "to" | "term"> {
-  return { from, to, term };
-}
 
 function lastEntry({ index, logTerm }: RaftpbMessage): { lastIndex: number; lastTerm: number } {
   return { lastIndex: index, lastTerm: logTerm };
 }
 
-function readAppend(plain: RaftpbMessage): Message | undefined {
+function readAppend(plain: RaftpbMessage): Body | undefined {
   const { index: previousIndex, logTerm: previousTerm, commit } = plain;
   const entries: Entry[] = [];
   for (const { Term: term, Index: index, Type, Data: data } of plain.entries) {
@@ -173,7 +158,7 @@ function readAppend(plain: RaftpbMessage): Message | undefined {
     if (type === undefined || index !== previousIndex + entries.length + 1) return undefined;
     entries.push({ term, index, type, data });
   }
-  return { ...envelope(plain), type: "append", previousIndex, previousTerm, entries, commit };
+  return { type: "append", previousIndex, previousTerm, entries, commit };
 }
 
 function readContext({ entries }: RaftpbMessage): Uint8Array | undefined {
