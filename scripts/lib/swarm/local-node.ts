@@ -20,8 +20,8 @@ const compiledFolder: string = resolve("node_modules/.cache/swarmd");
 /** How long swarmd has to exit after SIGTERM before it is killed. */
 const stopTimeoutMs = 15_000;
 const readyTimeoutMs = 30_000;
-/** This log line has the address that a manager has bound. */
-const servingMessage = "this manager is serving requests";
+/** Finds the address that a manager has bound by its log fields, because releases word the message differently. */
+const boundAddress = /"remote":"([^"]+)","control":/;
 
 /** Where a node runs. */
 export interface NodePlace {
@@ -78,7 +78,7 @@ export class LocalNode {
   /** The remote API address. Undefined if the node's flags set the listen address. */
   get address(): string | undefined {
     if (this.#address?.endsWith(":0") === true) {
-      const [, bound] = /"remote":"([^"]+)"/.exec(this.#findLogLine(servingMessage)) ?? [];
+      const [, bound] = boundAddress.exec(this.logOfThisRun()) ?? [];
       this.#address = bound ?? this.#address;
     }
     return this.#address;
@@ -157,12 +157,7 @@ export class LocalNode {
 
   /** Whether the latest run has logged `message`. */
   hasLogged(message: string): boolean {
-    return this.#findLogLine(message) !== "";
-  }
-
-  #findLogLine(message: string): string {
-    const lines = this.logOfThisRun().split("\n");
-    return lines.find((line) => line.includes(`"msg":${JSON.stringify(message)}`)) ?? "";
+    return this.logOfThisRun().includes(`"msg":${JSON.stringify(message)}`);
   }
 
   /** Returns the log of the latest run. */
