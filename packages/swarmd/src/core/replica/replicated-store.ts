@@ -305,7 +305,7 @@ export class ReplicatedStore {
    * flight.
    */
   #takeFirst(): void {
-    this.#inFlightBytes -= countBytes(this.#inFlight.shift()?.proposal);
+    this.#inFlightBytes -= this.#inFlight.shift()?.proposal?.bytes ?? 0;
     this.#loggedCount -= 1;
   }
 
@@ -321,10 +321,10 @@ export class ReplicatedStore {
 
   /** Appends a proposal to the queue, or replaces the open one that it extends. */
   #enqueue(proposal: Proposal): InFlight {
-    this.#inFlightBytes += countBytes(proposal);
+    this.#inFlightBytes += proposal.bytes;
     const open = this.#open;
     if (open?.index === proposal.index) {
-      this.#inFlightBytes -= countBytes(open.proposal);
+      this.#inFlightBytes -= open.proposal?.bytes ?? 0;
       open.proposal = proposal;
       return open;
     }
@@ -394,10 +394,6 @@ function settle({ waiting }: InFlight, settlement: Settlement): void {
 
 function isOk({ ok }: Outcome<unknown>): boolean {
   return ok;
-}
-
-function countBytes(proposal: Proposal | undefined): number {
-  return proposal?.encodedActions.reduce((sum, { length }) => sum + length, 0) ?? 0;
 }
 
 /** SwarmKit's error message for a manager that has lost leadership. */

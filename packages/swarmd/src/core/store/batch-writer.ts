@@ -25,8 +25,6 @@ export interface Prepared {
   readonly proposal: Proposal;
   readonly root: Root;
   readonly events: readonly StoreEvent[];
-  /** The size of its actions, as counted by `EncodedActions`. */
-  readonly bytes: number;
 }
 
 /** An update in a batch that was dropped because it is too large for a Raft entry. */
@@ -143,25 +141,26 @@ export function encodeEvents(
 }
 
 export function prepare(index: number, draft: Draft, actions: EncodedActions): Prepared {
-  const proposal: Proposal = { index, actions: actions.list, encodedActions: actions.encoded };
-  return { proposal, root: draft.root, events: draft.events, bytes: actions.bytes };
+  const { bytes, encoded, list } = actions;
+  const proposal: Proposal = { index, actions: list, encodedActions: encoded, bytes };
+  return { proposal, root: draft.root, events: draft.events };
 }
 
 /**
  * Merges a transaction into the log entry of the earlier transaction that it depends on. Returns undefined if the entry would be too large.
  */
 export function join(first: Prepared, draft: Draft, added: EncodedActions): Prepared | undefined {
-  const { index, actions, encodedActions } = first.proposal;
-  if (!hasRoom(actions.length, first.bytes, added)) return undefined;
+  const { index, actions, encodedActions, bytes } = first.proposal;
+  if (!hasRoom(actions.length, bytes, added)) return undefined;
   return {
     proposal: {
       index,
       actions: actions.concat(added.list),
       encodedActions: encodedActions.concat(added.encoded),
+      bytes: bytes + added.bytes,
     },
     root: draft.root,
     events: first.events.concat(draft.events),
-    bytes: first.bytes + added.bytes,
   };
 }
 

@@ -42,15 +42,17 @@ const refusalTexts: Readonly<Record<WriteRefusal, string>> = {
  */
 export class Draft implements WriteTransaction {
   readonly #stamp: Stamp;
-  readonly #owned = new Set<TableName>();
+  readonly #base: Root;
   readonly #events: StoreEvent[] = [];
   #root: Root;
   #view: RootView;
   #isOpen = false;
   #newMeta: Meta | undefined;
 
-  constructor(base: Root, stamp: Stamp) {
-    this.#root = base;
+  /** `root` is the result of an earlier draft on the same base. Its copies of tables are modified in place. */
+  constructor(base: Root, stamp: Stamp, root: Root = base) {
+    this.#base = base;
+    this.#root = root;
     this.#view = new RootView(this.#root);
     this.#stamp = stamp;
   }
@@ -176,12 +178,11 @@ export class Draft implements WriteTransaction {
     this.#events.push(Object.freeze(event) as StoreEvent);
   }
 
-  /** Returns a writable table, cloning it on this draft's first write. */
+  /** Returns a writable table, cloning it if it still belongs to the base. */
   #own<T extends TableName>(name: T): Table<T> {
-    if (!this.#owned.has(name)) {
+    if (this.#root[name] === this.#base[name]) {
       this.#root = { ...this.#root, [name]: tableOf(this.#root, name).clone() };
       this.#view = new RootView(this.#root);
-      this.#owned.add(name);
     }
     return tableOf(this.#root, name);
   }

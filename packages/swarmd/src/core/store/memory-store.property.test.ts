@@ -142,6 +142,43 @@ describe("a store under random transactions", () => {
     );
   });
 
+  test("extends an entry with the kept transactions only, and leaves earlier entries unchanged", () => {
+    const ending = fc.constantFrom("kept", "rejected", "thrown");
+    const extension = fc.record({ done: fc.array(steps, { maxLength: 3 }), ending });
+    const entries = fc.array(fc.array(extension, { maxLength: 6 }), { maxLength: 4 });
+    fc.assert(
+      fc.property(entries, fc.boolean(), (all, commitsEarly) => {
+        const store = new MemoryStore({ encodeAction });
+        const follower = new MemoryStore({ encodeAction });
+        const flying: { proposal: Proposal; model: Model }[] = [];
+        const commitAll = (): void => {
+          for (const { proposal, model } of flying.splice(0)) {
+            expect(follower.apply(proposal).events).toEqual(store.commit(proposal).events);
+            expectModel(store.view(), model);
+            expectIndexes(store.view());
+          }
+        };
+        let model: Model = new Map();
+        for (const [position, extensions] of all.entries()) {
+          const first = [{ kind: "put", task: aTask({ id: `first-${position}` }) }] as const;
+          let proposal = write(store, { kind: "transact", steps: first }, position + 1);
+          model = performOnModel(model, first);
+          if (commitsEarly) commitAll();
+          for (const { done, ending } of extensions) {
+            const extended = extend(store, done, ending);
+            if (extended !== undefined) [proposal, model] = [extended, performOnModel(model, done)];
+            expectModel(store.latest(), model);
+            expect(store.save()).toEqual(follower.save());
+          }
+          flying.push({ proposal: proposal ?? expect.fail("no proposal"), model });
+        }
+        commitAll();
+        expect(store.save()).toEqual(follower.save());
+      }),
+      { numRuns: 100 },
+    );
+  });
+
   test("answers every query as a scan would", () => {
     fc.assert(
       fc.property(fc.array(steps, { maxLength: 30 }), (done) => {
@@ -190,6 +227,21 @@ function write(store: MemoryStore, op: Op, index: number): Proposal | undefined 
   });
   expect(proposals.length).toBeLessThan(2);
   return proposals[0];
+}
+
+/** Returns the extended proposal, or undefined if the transaction was discarded. */
+function extend(store: MemoryStore, done: readonly Step[], ending: string): Proposal | undefined {
+  const change = (tx: WriteTransaction): void => {
+    for (const step of done) perform(tx, step);
+    if (ending === "thrown") throw new Error(ending);
+  };
+  const run = () => store.extend(testEpoch, change, () => ending !== "rejected");
+  if (ending === "thrown") {
+    expect(run).toThrow(ending);
+    return undefined;
+  }
+  const result = run();
+  return result?.ok ? result.proposal : undefined;
 }
 
 const probes = ["", "a", "ab", "abc", "b", "we", "web", "WEB", "w", "w\0eb", "web.1", "zz"];

@@ -63,7 +63,7 @@ export class MemoryStore {
     return new RootView(this.#committed);
   }
 
-  /** Returns the committed state with all in-flight transactions applied. */
+  /** Returns the committed state with all in-flight transactions applied. A later `extend` may change the view. */
   latest(): ReadView {
     return new RootView(this.#speculative);
   }
@@ -121,16 +121,22 @@ export class MemoryStore {
     const last = this.#inFlight.at(-1);
     assert(last !== undefined, "there is no proposal to extend");
     const { index } = last.proposal;
-    const draft = new Draft(last.root, { index, now });
-    const value = draft.run(change);
-    if (!shouldKeep(value) || draft.events.length === 0) {
-      return { ok: true, value, proposal: undefined };
+    // Write to the proposal's own tables, so that an entry copies each tree node once, not once per transaction.
+    const base = this.#inFlight.at(-2)?.root ?? this.#committed;
+    const draft = new Draft(base, { index, now }, last.root);
+    let joined: Prepared | undefined;
+    try {
+      const value = draft.run(change);
+      if (!shouldKeep(value) || draft.events.length === 0) {
+        return { ok: true, value, proposal: undefined };
+      }
+      if (draft.events.some((event) => isWrittenAgain(event, index))) return undefined;
+      joined = join(last, draft, encodeEvents(draft.events, this.#encodeAction));
+      return joined && { ok: true, value, proposal: joined.proposal };
+    } finally {
+      if (joined === undefined) draft.undoTo(0);
+      else this.#inFlight[this.#inFlight.length - 1] = joined;
     }
-    if (draft.events.some((event) => isWrittenAgain(event, index))) return undefined;
-    const joined = join(last, draft, encodeEvents(draft.events, this.#encodeAction));
-    if (joined === undefined) return undefined;
-    this.#inFlight[this.#inFlight.length - 1] = joined;
-    return { ok: true, value, proposal: joined.proposal };
   }
 
   /**

@@ -129,6 +129,8 @@ export interface Proposal {
   readonly actions: readonly StoreAction[];
   /** The encoded actions, in order, as they will appear in the entry. */
   readonly encodedActions: readonly Uint8Array[];
+  /** An upper bound on the size of the actions in the entry, including framing. */
+  readonly bytes: number;
 }
 
 /**
