@@ -23,21 +23,21 @@ const actionKinds: Readonly<Record<StoreEvent["kind"], StoreActionKind>> = {
 export function toStoreAction(event: StoreEvent): StoreAction {
   const kind = actionKinds[event.kind];
   const object = withChangeTime(event);
-  // Nearly all writes are tasks, and V8 is slow to create an object with a computed key.
+  // Nearly all writes are tasks or services, and V8 is slow to create an object with a computed key.
   if (event.table === "task") return { action: kind, task: object as Tables["task"] };
-  const action = { action: kind, [event.table]: object };
-  return event.kind === "remove" ? withoutCopiedSpec(action) : action;
+  if (event.table !== "service") return { action: kind, [event.table]: object };
+  const service = object as Tables["service"];
+  return { action: kind, service: event.kind === "remove" ? withoutCopiedSpec(service) : service };
 }
 
 /**
  * A service is removed in one entry with its runs. Each has a copy of its spec, and together they can exceed
  * the entry's size limit. Members remove an object by its ID, so they do not need the copies.
  */
-function withoutCopiedSpec(removal: StoreAction): StoreAction {
-  const { action, service } = removal;
-  if (service === undefined || ownerIdOf(service.spec) === undefined) return removal;
+function withoutCopiedSpec(service: Tables["service"]): Tables["service"] {
+  if (ownerIdOf(service.spec) === undefined) return service;
   const task = { ...service.spec.task, container: undefined };
-  return { action, service: { ...service, spec: { ...service.spec, task } } };
+  return { ...service, spec: { ...service.spec, task } };
 }
 
 /**

@@ -24,7 +24,8 @@ import type {
 export interface Prepared {
   readonly proposal: Proposal;
   readonly root: Root;
-  readonly events: readonly StoreEvent[];
+  readonly events: StoreEvent[];
+  readonly actions: EncodedActions;
 }
 
 /** An update in a batch that was dropped because it is too large for a Raft entry. */
@@ -48,7 +49,7 @@ export class BatchWriter implements Batch {
   readonly #dropped: DroppedUpdate[] = [];
   #index: number;
   #draft: Draft;
-  #actions: GrowingActions = { list: [], encoded: [], bytes: 0 };
+  #actions: EncodedActions = { list: [], encoded: [], bytes: 0 };
 
   constructor(base: Root, options: { nextIndex: number; now: Millis; encodeAction: EncodeAction }) {
     this.#encodeAction = options.encodeAction;
@@ -74,7 +75,7 @@ export class BatchWriter implements Batch {
     this.#draft.run(change);
     const added = encodeEvents(this.#draft.events.slice(before), this.#encodeAction);
     if (added.list.length === 0) return;
-    const isFull = !hasRoom(before, this.#actions.bytes, added);
+    const isFull = !hasRoom(this.#actions, added);
     if (added.bytes + requestIdBytesMax > transactionBytesMax) this.#drop(before, added);
     else if (isFull && before > 0) this.#moveToNextEntry(before);
     else append(this.#actions, added);
@@ -116,16 +117,9 @@ export class BatchWriter implements Batch {
 
 /** Actions and their encodings. */
 export interface EncodedActions {
-  readonly list: readonly StoreAction[];
-  readonly encoded: readonly Uint8Array[];
-  /** An upper bound on their size in an entry, including framing. */
-  readonly bytes: number;
-}
-
-/** The actions of the entry that is being filled. */
-interface GrowingActions extends EncodedActions {
   readonly list: StoreAction[];
   readonly encoded: Uint8Array[];
+  /** An upper bound on their size in an entry, including framing. */
   bytes: number;
 }
 
@@ -140,37 +134,36 @@ export function encodeEvents(
   return { list, encoded, bytes };
 }
 
-export function prepare(index: number, draft: Draft, actions: EncodedActions): Prepared {
+export function prepare(
+  index: number,
+  { events, root }: Pick<Draft, "events" | "root">,
+  actions: EncodedActions,
+): Prepared {
   const { bytes, encoded, list } = actions;
   const proposal: Proposal = { index, actions: list, encodedActions: encoded, bytes };
-  return { proposal, root: draft.root, events: draft.events };
+  return { proposal, root, events, actions };
 }
 
 /**
- * Merges a transaction into the log entry of the earlier transaction that it depends on. Returns undefined if the entry would be too large.
+ * Merges a transaction into the log entry of the earlier transaction that it depends on. The result takes over the arrays
+ * of `first`. Returns undefined if the entry would be too large.
  */
 export function join(first: Prepared, draft: Draft, added: EncodedActions): Prepared | undefined {
-  const { index, actions, encodedActions, bytes } = first.proposal;
-  if (!hasRoom(actions.length, bytes, added)) return undefined;
-  return {
-    proposal: {
-      index,
-      actions: actions.concat(added.list),
-      encodedActions: encodedActions.concat(added.encoded),
-      bytes: bytes + added.bytes,
-    },
-    root: draft.root,
-    events: first.events.concat(draft.events),
-  };
+  const { actions, events, proposal } = first;
+  if (!hasRoom(actions, added)) return undefined;
+  append(actions, added);
+  events.push(...draft.events);
+  return prepare(proposal.index, { events, root: draft.root }, actions);
 }
 
-function hasRoom(changes: number, bytes: number, added: EncodedActions): boolean {
+function hasRoom({ bytes, list }: EncodedActions, added: EncodedActions): boolean {
   return (
-    changes + added.list.length <= changesPerTransactionMax && bytes + added.bytes < batchBytesMax
+    list.length + added.list.length <= changesPerTransactionMax &&
+    bytes + added.bytes < batchBytesMax
   );
 }
 
-function append(actions: GrowingActions, added: EncodedActions): void {
+function append(actions: EncodedActions, added: EncodedActions): void {
   actions.list.push(...added.list);
   actions.encoded.push(...added.encoded);
   actions.bytes += added.bytes;

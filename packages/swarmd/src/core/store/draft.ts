@@ -69,7 +69,7 @@ export class Draft implements WriteTransaction {
   }
 
   /** The writes so far, in order. */
-  get events(): readonly StoreEvent[] {
+  get events(): StoreEvent[] {
     return this.#events;
   }
 
@@ -93,9 +93,8 @@ export class Draft implements WriteTransaction {
     this.#assertOpen();
     const refusal = this.#checkObject(table, object, true);
     if (refusal !== undefined) return refuse(refusal);
-    if (this.get(table, object.id) !== undefined) return refuse("exists");
-    this.#write(table, { ...object, meta: this.#stampMeta(object.meta, undefined) }, undefined);
-    return { ok: true };
+    const isNew = this.#add(table, { ...object, meta: this.#stampMeta(object.meta, undefined) });
+    return isNew ? { ok: true } : refuse("exists");
   }
 
   update<T extends TableName>(table: T, object: Tables[T]): WriteResult {
@@ -105,7 +104,7 @@ export class Draft implements WriteTransaction {
     const old = this.get(table, object.id);
     if (old === undefined) return refuse("not-found");
     if (object.meta.version.index !== old.meta.version.index) return refuse("out-of-sequence");
-    this.#write(table, { ...object, meta: this.#stampMeta(object.meta, old.meta) }, old);
+    this.#replace(table, { ...object, meta: this.#stampMeta(object.meta, old.meta) }, old);
     return { ok: true };
   }
 
@@ -123,19 +122,16 @@ export class Draft implements WriteTransaction {
    */
   apply(change: Change): void {
     const { table, kind, object } = change;
-    const old = this.get(table, object.id);
-    const isThere = old !== undefined;
-    assert(
-      isThere === (kind !== "create"),
-      `a committed entry tries to ${kind} ${table} ${object.id}, which ${isThere ? "exists" : "does not exist"}`,
-    );
-    const refusal = kind === "remove" ? undefined : this.#checkObject(table, object, !isThere);
-    assert(
-      refusal === undefined,
-      `a committed entry cannot ${kind} ${table} ${object.id}: ${refusal}`,
-    );
-    if (kind === "remove") this.#remove(table, old ?? object, object.meta.updatedAt);
-    else this.#write(table, object, old);
+    const refusal =
+      kind === "remove" ? undefined : this.#checkObject(table, object, kind === "create");
+    if (refusal !== undefined) diverge(change, `which is rejected: ${refusal}`);
+    if (kind === "create") {
+      if (!this.#add(table, object)) diverge(change, "which exists");
+      return;
+    }
+    const old = this.get(table, object.id) ?? diverge(change, "which does not exist");
+    if (kind === "remove") this.#remove(table, old, object.meta.updatedAt);
+    else this.#replace(table, object, old);
   }
 
   /** Undoes all writes after the first `count` events, and returns the undone events. */
@@ -153,8 +149,10 @@ export class Draft implements WriteTransaction {
   redo(events: readonly StoreEvent[]): void {
     for (const { table, kind, object } of events) {
       const old = this.get(table, object.id);
-      if (kind === "remove") this.#remove(table, old ?? object, this.#meta.updatedAt);
-      else this.#write(table, { ...object, meta: this.#restampMeta(object.meta) }, old);
+      const stamped = { ...object, meta: this.#restampMeta(object.meta) };
+      if (old === undefined) this.#add(table, stamped);
+      else if (kind === "remove") this.#remove(table, old, this.#meta.updatedAt);
+      else this.#replace(table, stamped, old);
     }
   }
 
@@ -170,12 +168,16 @@ export class Draft implements WriteTransaction {
     this.#events.push(Object.freeze(event) as StoreEvent);
   }
 
-  #write<T extends TableName>(table: T, object: Tables[T], old: Tables[T] | undefined): void {
-    deepFreeze(object);
-    if (old === undefined) this.#own(table).add(object);
-    else this.#own(table).put(object);
-    const event = old ? { table, kind: "update", object, old } : { table, kind: "create", object };
-    this.#events.push(Object.freeze(event) as StoreEvent);
+  /** Returns false if the ID exists. Inserting finds that out, which saves a search of the table. */
+  #add<T extends TableName>(table: T, object: Tables[T]): boolean {
+    if (!this.#own(table).add(deepFreeze(object))) return false;
+    this.#events.push(Object.freeze({ table, kind: "create", object }) as StoreEvent);
+    return true;
+  }
+
+  #replace<T extends TableName>(table: T, object: Tables[T], old: Tables[T]): void {
+    this.#own(table).put(deepFreeze(object));
+    this.#events.push(Object.freeze({ table, kind: "update", object, old }) as StoreEvent);
   }
 
   /** Returns a writable table, cloning it if it still belongs to the base. */
@@ -230,6 +232,10 @@ export class Draft implements WriteTransaction {
   #assertOpen(): void {
     assert(this.#isOpen, "a transaction was written to after it ended");
   }
+}
+
+function diverge({ kind, object, table }: Change, why: string): never {
+  assert(false, `a committed entry tries to ${kind} ${table} ${object.id}, ${why}`);
 }
 
 function refuse(reason: WriteRefusal): WriteResult {

@@ -142,43 +142,6 @@ describe("a store under random transactions", () => {
     );
   });
 
-  test("extends an entry with the kept transactions only, and leaves earlier entries unchanged", () => {
-    const ending = fc.constantFrom("kept", "rejected", "thrown");
-    const extension = fc.record({ done: fc.array(steps, { maxLength: 3 }), ending });
-    const entries = fc.array(fc.array(extension, { maxLength: 6 }), { maxLength: 4 });
-    fc.assert(
-      fc.property(entries, fc.boolean(), (all, commitsEarly) => {
-        const store = new MemoryStore({ encodeAction });
-        const follower = new MemoryStore({ encodeAction });
-        const flying: { proposal: Proposal; model: Model }[] = [];
-        const commitAll = (): void => {
-          for (const { proposal, model } of flying.splice(0)) {
-            expect(follower.apply(proposal).events).toEqual(store.commit(proposal).events);
-            expectModel(store.view(), model);
-            expectIndexes(store.view());
-          }
-        };
-        let model: Model = new Map();
-        for (const [position, extensions] of all.entries()) {
-          const first = [{ kind: "put", task: aTask({ id: `first-${position}` }) }] as const;
-          let proposal = write(store, { kind: "transact", steps: first }, position + 1);
-          model = performOnModel(model, first);
-          if (commitsEarly) commitAll();
-          for (const { done, ending } of extensions) {
-            const extended = extend(store, done, ending);
-            if (extended !== undefined) [proposal, model] = [extended, performOnModel(model, done)];
-            expectModel(store.latest(), model);
-            expect(store.save()).toEqual(follower.save());
-          }
-          flying.push({ proposal: proposal ?? expect.fail("no proposal"), model });
-        }
-        commitAll();
-        expect(store.save()).toEqual(follower.save());
-      }),
-      { numRuns: 100 },
-    );
-  });
-
   test("answers every query as a scan would", () => {
     fc.assert(
       fc.property(fc.array(steps, { maxLength: 30 }), (done) => {
@@ -213,6 +176,62 @@ describe("a store under random transactions", () => {
       { numRuns: 40 },
     );
   });
+});
+
+test("extends an entry with the kept transactions only, and leaves earlier entries unchanged", () => {
+  const ending = fc.constantFrom("kept", "rejected", "thrown");
+  const extension = fc.record({ done: fc.array(steps, { maxLength: 3 }), ending });
+  const entries = fc.array(fc.array(extension, { maxLength: 6 }), { maxLength: 4 });
+  fc.assert(
+    fc.property(entries, fc.boolean(), (all, commitsEarly) => {
+      const store = new MemoryStore({ encodeAction });
+      const follower = new MemoryStore({ encodeAction });
+      const flying: { proposal: Proposal; model: Model }[] = [];
+      const commitAll = (): void => {
+        for (const { proposal, model } of flying.splice(0)) {
+          expect(follower.apply(proposal).events).toEqual(store.commit(proposal).events);
+          expectModel(store.view(), model);
+          expectIndexes(store.view());
+        }
+      };
+      let model: Model = new Map();
+      for (const [position, extensions] of all.entries()) {
+        const first = [{ kind: "put", task: aTask({ id: `first-${position}` }) }] as const;
+        let proposal = write(store, { kind: "transact", steps: first }, position + 1);
+        model = performOnModel(model, first);
+        if (commitsEarly) commitAll();
+        for (const { done, ending } of extensions) {
+          const extended = extend(store, done, ending);
+          if (extended !== undefined) [proposal, model] = [extended, performOnModel(model, done)];
+          expectModel(store.latest(), model);
+          expect(store.save()).toEqual(follower.save());
+        }
+        flying.push({ proposal: proposal ?? expect.fail("no proposal"), model });
+      }
+      commitAll();
+      expect(store.save()).toEqual(follower.save());
+    }),
+    { numRuns: 100 },
+  );
+});
+
+test("finds each write by name at once, and rejects an existing ID without a trace", () => {
+  fc.assert(
+    fc.property(names, fc.array(steps, { maxLength: 20 }), (name, done) => {
+      new MemoryStore({ encodeAction }).transact({ index: 1, now: testEpoch }, (tx) => {
+        for (const step of done) {
+          perform(tx, step);
+          const all = tx.find("task", { by: "all" });
+          for (const { id } of all)
+            expect(tx.create("task", aTask({ id }))).toMatchObject({ reason: "exists" });
+          expect(tx.find("task", { by: "all" })).toEqual(all);
+          const named = all.filter((task) => toNameKey(taskName(task)) === toNameKey(name));
+          expect(tx.find("task", { by: "name", name })).toEqual(named);
+        }
+      });
+    }),
+    { numRuns: 100 },
+  );
 });
 
 function write(store: MemoryStore, op: Op, index: number): Proposal | undefined {

@@ -7,7 +7,8 @@ export interface OrderedMap<V> {
   readonly size: number;
   get(key: string): V | undefined;
   has(key: string): boolean;
-  set(key: string, value: V): boolean;
+  /** Returns whether the key is new. */
+  set(key: string, value: V, overwrite?: boolean): boolean;
   delete(key: string): boolean;
   clone(): OrderedMap<V>;
   valuesArray(): V[];

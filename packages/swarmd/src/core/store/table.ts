@@ -54,6 +54,8 @@ export class Table<T extends TableName> {
   readonly #knownRows: Map<string, number>;
   #rowCount: number;
   #freeRows: FreeRows;
+  /** The latest lookup by name, until the next write. Most requests look up the same cluster and network. */
+  #lastFound: { readonly name: string; readonly objects: readonly Tables[T][] } | undefined;
 
   private constructor(schema: TableSchema<T>, parts: Parts<T>) {
     this.#schema = schema;
@@ -142,7 +144,8 @@ export class Table<T extends TableName> {
   }
 
   /** Returns the matching objects, sorted by ID. */
-  find(query: Query<T>): Tables[T][] {
+  find(query: Query<T>): readonly Tables[T][] {
+    if (this.size === 0) return [];
     const selection = query as Query<"task"> | Query<"node">;
     switch (selection.by) {
       case "all":
@@ -150,7 +153,11 @@ export class Table<T extends TableName> {
       case "id-prefix":
         return this.#take(valuesWithPrefix(this.#ids, selection.prefix));
       case "name":
-        return this.#findByName(toNameKey(selection.name));
+        if (this.#lastFound?.name !== selection.name) {
+          const { name } = selection;
+          this.#lastFound = { name, objects: this.#findByName(toNameKey(name)) };
+        }
+        return this.#lastFound.objects;
       case "name-prefix":
         return this.#findByNamePrefix(toNameKey(selection.prefix));
       default: {
@@ -163,9 +170,16 @@ export class Table<T extends TableName> {
     }
   }
 
-  /** Adds an object whose ID is known to be new. */
-  add(object: Tables[T]): void {
-    this.#write(this.#addRow(object.id), undefined, object);
+  /** Adds an object. Returns false and changes nothing if its ID exists. */
+  add(object: Tables[T]): boolean {
+    const free = this.#freeRows;
+    const row = free?.row ?? this.#rowCount;
+    if (!this.#ids.set(object.id, row, false)) return false;
+    if (free === undefined) this.#rowCount += 1;
+    else this.#freeRows = free.next;
+    this.#rememberRow(object.id, row);
+    this.#write(row, undefined, object);
+    return true;
   }
 
   /** Adds the object, or replaces the one with the same ID. */
@@ -178,6 +192,7 @@ export class Table<T extends TableName> {
   #write(row: number, old: Tables[T] | undefined, object: Tables[T]): void {
     const { id } = object;
     this.#rows.set(row, object);
+    this.#lastFound = undefined;
     this.#rename({ id, row }, old, object);
     if (old !== undefined && this.#schema.areFiledAlike?.(old, object) === true) return;
     this.#refile({ id, row }, old, object);
@@ -189,6 +204,7 @@ export class Table<T extends TableName> {
     if (row === undefined || old === undefined) return;
     this.#ids.delete(id);
     this.#rows.set(row, undefined);
+    this.#lastFound = undefined;
     this.#freeRows = { row, next: this.#freeRows };
     this.#knownRows.delete(id);
     this.#rename({ id, row }, old, undefined);
@@ -210,16 +226,6 @@ export class Table<T extends TableName> {
   #findRow(id: string): number | undefined {
     const row = this.#ids.get(id);
     if (row !== undefined) this.#rememberRow(id, row);
-    return row;
-  }
-
-  #addRow(id: string): number {
-    const free = this.#freeRows;
-    const row = free?.row ?? this.#rowCount;
-    if (free === undefined) this.#rowCount += 1;
-    else this.#freeRows = free.next;
-    this.#ids.set(id, row);
-    this.#rememberRow(id, row);
     return row;
   }
 
