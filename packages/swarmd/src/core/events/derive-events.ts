@@ -68,8 +68,10 @@ function describeTaskChange(
 }
 
 function describeChange(change: StoreEvent, names: EventNames): ObjectDescription | undefined {
-  const description =
-    describeObject({ [change.table]: change.object }, names) ?? describeAutoscaling(change);
+  // V8 is slow to create an object with a computed key, and services change most often.
+  const object =
+    change.table === "service" ? { service: change.object } : { [change.table]: change.object };
+  const description = describeObject(object, names) ?? describeAutoscaling(change);
   if (description === undefined) return undefined;
   const fields = changedFieldsOf(change);
   if (fields.length === 0 && isRepetition(change, description, names)) return undefined;

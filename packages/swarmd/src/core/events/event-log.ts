@@ -33,7 +33,7 @@ export class EventLog {
   #segments: EventSegment[] = [];
   #bytes = 0;
   /** The newest events, which are not compressed yet. */
-  #open: { readonly range: Range; readonly text: string } | undefined;
+  #open: { readonly range: { -readonly [Key in keyof Range]: number }; text: string } | undefined;
   #gap: EventGap | undefined;
 
   constructor(category: string, bytesMax: number, compression: Compression) {
@@ -50,18 +50,17 @@ export class EventLog {
   append(event: SwarmEvent): void {
     const { timeMs, version } = event;
     if (this.#open && timeMs - this.#open.range.earliestMs > segmentSpanMsMax) this.#closeSegment();
-    const open = this.#open;
     const line = toEventLine(event);
-    this.#open = {
-      range: {
-        firstVersion: open?.range.firstVersion ?? version,
-        lastVersion: version,
-        // Time can go backward when the leader changes.
-        earliestMs: Math.min(open?.range.earliestMs ?? timeMs, timeMs),
-        latestMs: Math.max(open?.range.latestMs ?? timeMs, timeMs),
-      },
-      text: open ? `${open.text}\n${line}` : line,
+    this.#open ??= {
+      range: { firstVersion: version, lastVersion: version, earliestMs: timeMs, latestMs: timeMs },
+      text: "",
     };
+    const { range, text } = this.#open;
+    range.lastVersion = version;
+    // Time can go backward when the leader changes.
+    range.earliestMs = Math.min(range.earliestMs, timeMs);
+    range.latestMs = Math.max(range.latestMs, timeMs);
+    this.#open.text = text === "" ? line : `${text}\n${line}`;
     if (this.#open.text.length >= segmentLengthMax) this.#closeSegment();
   }
 
@@ -86,7 +85,8 @@ export class EventLog {
       .map((range) => ({ category, range, read: () => this.#compression.decompress(range.data) }));
     const open = this.#open;
     if (open === undefined || open.range.lastVersion <= version) return closed;
-    return [...closed, { category, range: open.range, read: () => open.text }];
+    const { range, text } = open;
+    return [...closed, { category, range: { ...range }, read: () => text }];
   }
 
   save(): StoredEventLog {
