@@ -339,8 +339,10 @@ export class Allocator implements Component {
   #serveWaiting(store: Batch, now: Millis): void {
     for (const key of this.#signaledKeys) {
       this.#signaledKeys.delete(key);
+      const waiters = this.#waiting.waitersOf(key);
+      if (waiters.length === 0) continue;
       // Nodes go first, because their tasks already hold addresses and cannot start without the node's.
-      const { nodes = [], others = [] } = Object.groupBy(this.#waiting.waitersOf(key), (waiter) =>
+      const { nodes = [], others = [] } = Object.groupBy(waiters, (waiter) =>
         waiter.startsWith(nodeKey("")) ? "nodes" : "others",
       );
       for (const waiter of [...nodes, ...others]) {

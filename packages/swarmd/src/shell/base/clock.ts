@@ -16,13 +16,14 @@ export interface Clock {
 
 /** The longest delay that Node.js timers support. Later deadlines take several timers. */
 const timerDelayMsMax = 2 ** 31 - 1;
+const { timeOrigin } = performance;
 
 /**
  * The system clock: the wall time at process start plus the monotonic time since. Wall clock adjustments are ignored,
  * because they could expire all sessions at once or freeze all timers.
  */
 export const systemClock: Clock = {
-  now: () => performance.timeOrigin + performance.now(),
+  now: () => timeOrigin + performance.now(),
   setTimer: armTimer,
 };
 
