@@ -26,7 +26,7 @@ async function createStandIn(swarm: LocalSwarm): Promise<void> {
   await swarm.api.use((client) => client.call("CreateService", { spec }));
 }
 
-test("the leader trusts the system's roots, uses the proxy, and shows what the CA says", async () => {
+test("the leader trusts the system's root CAs, uses the proxy, and shows CA errors", async () => {
   let isPaused = true;
   const [start, end] = [2, 3].map((days) => new Date(Date.now() + days * 86_400_000));
   const ca = await startAuthority((path) => {

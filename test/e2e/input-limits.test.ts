@@ -62,7 +62,7 @@ test.each([
   });
 });
 
-test("values are limited over all files, before any of them is expanded", async () => {
+test("the value limit applies across all files, before any is expanded", async () => {
   const command = "$0 stack config $(for n in $(seq 40); do ln -sf file f$n; echo -f f$n; done)";
   expect(await runLimited(command, `${head} [${"a,".repeat(510_000)}]`, 1_500_000)).toMatchObject({
     status: 1,
@@ -70,7 +70,7 @@ test("values are limited over all files, before any of them is expanded", async 
   });
 });
 
-test("variables are limited over all env files", async () => {
+test("the variable limit applies across all env files", async () => {
   const text = Array.from({ length: 100_000 }, (_, n) => `V${n}=\n`).join("");
   const command = "$0 stack config $(for n in $(seq 51); do echo --env-file file; done)";
   expect(await runLimited(command, text, 2_000_000)).toMatchObject({

@@ -196,7 +196,7 @@ describe.runIf(isPossible)("the same swarm, with small services,", () => {
     await ctl("node activate host-3");
   });
 
-  test("places a task beside another service, as its dry run says", async () => {
+  test("places a task on the same node as another service, as its dry run predicts", async () => {
     // Without the rule, the scheduler would choose the node that was just drained.
     const service = `--affinity service==store --device /dev/zero:/dev/mine:r ${image}`;
     expect(await create(`cache --dry-run ${service}`)).toMatch(/start +cache\.1 +host-1/);

@@ -33,7 +33,7 @@ const authorities: readonly (readonly [string, () => string])[] = [
 ];
 
 for (const [what, authority] of authorities) {
-  test(`a client over TLS whose authority is ${what} lists the nodes`, async () => {
+  test(`a TLS client whose :authority is ${what} lists the nodes`, async () => {
     const session = await openTls();
     try {
       const nodes = await listNodes(session, authority());

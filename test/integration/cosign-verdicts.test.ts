@@ -201,7 +201,7 @@ describe.runIf(isPossible)("the swarm and cosign agree", () => {
 });
 
 test.runIf(isPossible)(
-  "unlike cosign, the swarm does not take an attestation for a signature",
+  "unlike cosign, the swarm does not accept an attestation as a signature",
   async () => {
     const repository = new SignedRepository();
     repository.attest(keys.p256);

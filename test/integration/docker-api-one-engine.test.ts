@@ -77,7 +77,7 @@ describe.runIf(isPossible)("a bind mount", () => {
     expect(await nodeOf("app-app-1")).toBe("one");
   });
 
-  test("outranks a soft constraint, with a warning", async () => {
+  test("takes precedence over a soft constraint, with a warning", async () => {
     for (const name of ["soft", "s"]) {
       const words = `--name ${name} -e 'constraint:node==~two' -v $PWD/etc:/here ${image} true`;
       expect(await sh(`docker create ${words} 2>&1`)).toContain("soft conditions are ignored");
@@ -92,7 +92,7 @@ describe.runIf(isPossible)("a bind mount", () => {
     expect(await nodeOf(await sh(`docker create -v bound:/d ${image}`))).toBe("one");
   });
 
-  test("is refused beside a volume of another node, unless a constraint asks for it", async () => {
+  test("is rejected with a volume of another node, unless a constraint requests it", async () => {
     await sh(`docker run --rm ${on("two")} -v pg:/d ${image} touch /d/rows`);
     for (const words of ["-v $PWD:/backup", "--name b --mount type=bind,src=$PWD,dst=/backup"]) {
       await expect(sh(`docker run --rm -v pg:/d ${words} ${image} true`)).rejects.toThrow(
@@ -105,7 +105,7 @@ describe.runIf(isPossible)("a bind mount", () => {
 });
 
 describe.runIf(isPossible)("an image name", () => {
-  test("means the last build on every node, even if the registry's tag has moved", async () => {
+  test("resolves to the latest build on every node, even if the registry tag moved", async () => {
     const name = `${publicRegistry}/site:latest`;
     await build("two", name, "1");
     const id = await build("one", name, "2");
@@ -118,7 +118,7 @@ describe.runIf(isPossible)("an image name", () => {
     expect(await versionOf(`${on("one")} ${name}`)).toBe("1");
   });
 
-  test("of a local build leads to its node, or to a refusal", async () => {
+  test("of a local build runs on its node, and is rejected on another", async () => {
     await build("one", "local:1", "1");
     const id = await build("two", "local:1", "2");
     expect(await sh("docker image inspect --format '{{.Id}}' local:1")).toBe(id);
@@ -258,7 +258,7 @@ describe.runIf(isPossible)(title, () => {
     await hosts.until("the container's name", verbose, /"EndpointIP": "10.59.0.99"/);
   });
 
-  test("lets a worker answer for its own containers", async () => {
+  test("lets a worker serve requests for its own containers", async () => {
     const worker = await openDockerShell(socketOf("two"), directory);
     await sh(`docker create ${on("one")} ${image}; docker run -d --name own ${on("two")} ${image}`);
     expect(await worker.sh("docker ps --all --format '{{.Names}}'")).toBe("own");

@@ -98,7 +98,7 @@ describe.runIf(isPossible)("the gateway's clients", () => {
     expect(await holdConnections(30, 60)).toEqual([20, 0]);
   });
 
-  test("believes no header of an untrusted client, and logs its request", async () => {
+  test("ignores the headers of an untrusted client, and logs its request", async () => {
     const forged = ["-H", "X-Forwarded-For: 10.1.1.1", "-H", "X-Forwarded-Proto: https"];
     expect(await get(node, `https://${shop}/a`, allowed, ...forged)).toBe(`200 shop ${allowed}`);
     expect(await get(node, `http://${shop}/`, allowed, ...forged)).toMatch(/^301 /);
@@ -107,7 +107,7 @@ describe.runIf(isPossible)("the gateway's clients", () => {
     await lab.hosts.until("the log", () => ctl("service", "logs", "swarmkit-gateway"), entry);
   });
 
-  test("gives IPv6 clients no private address, and then their own", async () => {
+  test("gives IPv6 clients a non-private source IP, and their real one with --ipv6", async () => {
     expect(await get(`[${node6}]`, `https://${shop}/`, allowed6)).toBe("200 shop 192.0.0.8");
     await enable("--ipv6", "--trusted-proxy", source, "--proxy-protocol");
     await lab.pebble.resolve("six.example.com", "127.0.0.1");
@@ -119,7 +119,7 @@ describe.runIf(isPossible)("the gateway's clients", () => {
   test.each([
     ["cdn", cdn, `${allowed}, ${source}`],
     ["passing", passing, allowed],
-  ])("gets a certificate and the client's address behind the %s proxy", async (name, at, seen) => {
+  ])("gets a certificate and the source IP behind the %s proxy", async (name, at, seen) => {
     const url = `https://${name}.example.com/`;
     await lab.pebble.resolve(`${name}.example.com`, at);
     await addRoutes(`${name}.example.com:8080`);

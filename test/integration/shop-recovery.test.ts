@@ -70,7 +70,7 @@ beforeAll(async () => {
 afterAll(() => lab?.destroy());
 
 describe.runIf(isPossible)(what, () => {
-  test("a restore from before a move ends on the current data", async () => {
+  test("restoring a backup from before a move uses the current data", async () => {
     await order();
     const backup = join(lab.hosts.local.directory, "swarm.backup");
     const formerId = (await ctl("node ls -q -f role=manager")).trim();
@@ -125,7 +125,7 @@ describe.runIf(isPossible)("an application, its worker and a backup job", () => 
     await expectShared("a", "a\n");
   });
 
-  test("still do after a drain that moves their volumes", async () => {
+  test("still see the same files after a drain moves their volumes", async () => {
     const source = await hostOf("app_web");
     await ctl(`node drain ${source} --move-volumes --wait`);
     expect(await hostOf("app_web")).not.toBe(source);

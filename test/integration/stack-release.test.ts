@@ -13,7 +13,7 @@ const isPossible =
   hasGoEngine("stack-release.test.ts") && hasNetworkLabFor(what) && hasShopProgramsFor(what);
 
 test.runIf(isPossible)(
-  "a failed migration and a canary fail no request, and no new code meets the old schema",
+  "a failed migration and a canary fail no request, and new code never sees the old schema",
   { timeout: 600_000 },
   async () => {
     const lab = await ShopLab.start();

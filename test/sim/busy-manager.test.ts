@@ -173,7 +173,7 @@ function aTable(): SessionTable {
   return new SessionTable({ ids: createIdSource(prng), prng });
 }
 
-test("600 agents come back to a manager that was paused, at the first attempt, and none is DOWN", () => {
+test("600 agents reconnect to a paused manager on the first attempt, and none is DOWN", () => {
   const crowd = new Crowd({ agents: 600, share: 0.15 });
   crowd.join();
   crowd.run(30_000);
@@ -184,14 +184,14 @@ test("600 agents come back to a manager that was paused, at the first attempt, a
   expect(crowd.attempts).toBeLessThanOrEqual(1200);
 });
 
-test("a manager that cannot take all heartbeats has fewer of them, and loses no session", () => {
+test("an overloaded manager lowers the heartbeat rate, and loses no session", () => {
   const crowd = new Crowd({ agents: 1700, share: 0.1 });
   crowd.join();
   crowd.run(300_000);
   expect([crowd.attempts, crowd.downCount]).toEqual([1700, 0]);
 });
 
-test("all come back to such a manager after a pause, though some are DOWN meanwhile", () => {
+test("all agents reconnect to an overloaded manager after a pause, though some go DOWN", () => {
   const crowd = new Crowd({ agents: 1700, share: 0.1 });
   crowd.join();
   crowd.pause(30_000);

@@ -88,7 +88,7 @@ test.each([
   { whose: "the leader's", seed: 4, who: "the one that stays" },
   { whose: "the follower's", seed: 2, who: "all" },
   { whose: "the follower's", seed: 2, who: "the one that stays" },
-] as const)("in $whose demotion the power may fail for $who at any moment", (given) => {
+] as const)("$whose demotion survives a power failure of $who at any moment", (given) => {
   const { whose, seed, who } = given;
   expect(new Demotion(seed).isOfLeader).toBe(whose === "the leader's");
   const stuckAt: number[] = [];

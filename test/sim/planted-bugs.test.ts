@@ -5,7 +5,7 @@ import { RunFailure } from "./report.ts";
 import { runSimulation } from "./simulation.ts";
 
 describe.each(plantedBugs)("when $title", (bug) => {
-  test("a run finds it, and the same runs find nothing without it", () => {
+  test("a run detects the bug, and the same runs pass without it", () => {
     const found = withUndo([bug.surround, bug.spoil], () => search(bug));
     expect(bug.breaks).toContain(found.invariant);
     expect(found.message).toContain(`npm run sim -- --seed ${found.seed}`);

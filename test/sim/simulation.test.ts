@@ -39,7 +39,7 @@ test("a seed determines its run", () => {
   expect(runSimulation(8)).not.toEqual(first);
 });
 
-test("a run whose history takes too long to check is reported as not judged", () => {
+test("a run whose history takes too long to check is reported as inconclusive", () => {
   const run = { config: { historyStepsMax: 1 } };
   const { failures, results, summary } = runSeeds({ from: 7, count: 1, wallNow: () => 0, run });
   expect([failures, results.map(({ isJudged }) => isJudged)]).toEqual([[], [false]]);

@@ -14,7 +14,7 @@ test.each<[string, boolean, (minute: number) => number]>([
   ["an early drain", false, (minute) => (minute === 20 ? 0 : 100)],
   ["a slow leak under garbage", true, (minute) => garbage(minute) + minute / 3],
   ["a fast leak that begins late", true, (minute) => Math.max(0, minute - 70) * 3],
-])("%s is growth: %s", (_, isGrowing, valueAt) => {
+])("%s counts as growth: %s", (_, isGrowing, valueAt) => {
   expect(judgeGrowth(sample(120, valueAt), allowance)?.isGrowing).toBe(isGrowing);
 });
 

@@ -13,7 +13,7 @@ function play(seed: number, choicesPerTurn = 1) {
   return turns;
 }
 
-test("each deck has every card once, in a new order", () => {
+test("each round of the schedule has every action once, in a new order", () => {
   const decks = [1, 2].map((wanted) =>
     play(1).flatMap(({ card, deck }) => (deck === wanted ? card : [])),
   );
@@ -21,7 +21,7 @@ test("each deck has every card once, in a new order", () => {
   expect(decks[0]).not.toEqual(decks[1]);
 });
 
-test("the seed decides every turn, however many choices the earlier turns made", () => {
+test("the seed determines every step, however many random choices earlier steps made", () => {
   expect(play(1, 5)).toEqual(play(1));
   expect(play(2)).not.toEqual(play(1));
 });

@@ -37,7 +37,7 @@ async function findAll(files: readonly SourceFile[], pattern: RegExp): Promise<r
 }
 
 test(
-  "swarmctl understands the commands that documents show",
+  "swarmctl accepts the commands shown in the documentation",
   async () => {
     expect(await findAll(readFiles(/\.md$/), inDocuments)).toEqual([]);
   },
@@ -45,7 +45,7 @@ test(
 );
 
 test(
-  "swarmctl understands the commands that it advises",
+  "swarmctl accepts the commands that it suggests",
   async () => {
     const files = readFiles(/^packages\/swarmctl\/testdata\/.*\.txt$/);
     expect(await findAll(files, inAdvice)).toEqual([]);
@@ -53,7 +53,7 @@ test(
   timeoutMs,
 );
 
-test("a command that swarmctl does not have is found", async () => {
+test("an unknown swarmctl command is detected", async () => {
   const text = "Try `swarmctl node lst`,\n\n$ swarmctl node ls --all\nswarmctl node ls  # well\n";
   expect(await findUnknown({ path: "x", text }, inDocuments)).toHaveLength(2);
   const advice = "see 'swarmctl nodes' or 'swarmctl service update --image'";

@@ -41,7 +41,7 @@ const headings = ["Runtime dependencies", "Development dependencies"];
 const page = readText("docs/inside/decisions/0002-dependencies.md");
 const manifests = readFiles(/^(?:packages\/[^/]+\/|scripts\/)?package\.json$/);
 
-test("the page of dependencies and the catalog list the same packages", () => {
+test("the dependencies page and the catalog list the same packages", () => {
   const listed = headings.flatMap((heading) =>
     readTable(page, heading).map(([name]) => firstCode(name)),
   );
@@ -60,7 +60,7 @@ test("every dependency comes from the catalog", () => {
   expect(manifests.flatMap(findUnpinned)).toEqual([]);
 });
 
-test("what a program loads is listed as such", () => {
+test("every runtime dependency is documented as one", () => {
   const inPrograms = readTable(page, "Runtime dependencies").flatMap(([cell = ""]) =>
     findCode(cell),
   );
@@ -70,11 +70,11 @@ test("what a program loads is listed as such", () => {
   expect(loaded.filter((name) => !inPrograms.includes(name))).toEqual([]);
 });
 
-test("every entry that a package declares exists", () => {
+test("every entry point that a package declares exists", () => {
   expect(manifests.flatMap((file) => findMissingEntries(file, existsSync))).toEqual([]);
 });
 
-test("an entry that does not exist is found", () => {
+test("a missing entry point is detected", () => {
   const entry = { types: "./a.ts", "@swarmkit/source": "./b.ts" };
   const file = {
     path: "packages/x/package.json",
@@ -83,7 +83,7 @@ test("an entry that does not exist is found", () => {
   expect(findMissingEntries(file, (path) => path === "packages/x/a.ts")).toHaveLength(1);
 });
 
-test("a range, and a version beside the catalog, are found", () => {
+test("a version range, and a version outside the catalog, are detected", () => {
   expect(readCatalog('catalog:\n  "@a/b": 1.0.0\n  c: ^2.0.0\n\nother: 1\n')).toEqual({
     "@a/b": "1.0.0",
     c: "^2.0.0",

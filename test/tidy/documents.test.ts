@@ -106,11 +106,11 @@ function findTooLong({ path, text }: SourceFile): readonly string[] {
   return words <= limit ? [] : [`${path}: ${words} words, at most ${limit}: say less, or split it`];
 }
 
-test("every link in a document leads somewhere", () => {
+test("no document has a broken link", () => {
   expect(documents.flatMap(findDeadLinks)).toEqual([]);
 });
 
-test("a link to nowhere is found", () => {
+test("a broken link is detected", () => {
   const page = {
     path: "docs/x.md",
     text: "See [a](gone.md), [b](benchmarks.md) and [c](https://a.b).",
@@ -118,11 +118,11 @@ test("a link to nowhere is found", () => {
   expect(findDeadLinks(page)).toEqual(["docs/x.md: the link to gone.md leads nowhere"]);
 });
 
-test("every link to a heading finds it", () => {
+test("every link to a heading resolves", () => {
   expect(documents.flatMap((page) => findDeadAnchors(page, readText))).toEqual([]);
 });
 
-test("a link to a heading that is not there is found", () => {
+test("a link to a missing heading is detected", () => {
   const text = "# X\n\n## Who's `there`?\n[a](#whos-there) [b](#gone) [c](y.md#x) [d](y.md#y)";
   const found = findDeadAnchors({ path: "docs/x.md", text }, () => "# Y\n```sh\n# X\n```\n");
   expect(found).toEqual([
@@ -135,7 +135,7 @@ test("every path that a document names exists", () => {
   expect(documents.flatMap((page) => findMissingPaths(page, isInRepository))).toEqual([]);
 });
 
-test("a path that does not exist is found, whichever way it is written", () => {
+test("a nonexistent path is detected in any notation", () => {
   const text =
     "`core/gone.ts` `shell/` `scripts/*.gone` `gone.ts` `docs/reference/swarmd.md` `a/b` `x.id`";
   const found = findMissingPaths({ path: "docs/x.md", text }, isInRepository);
@@ -150,7 +150,7 @@ test("every document has one title", () => {
   expect(documents.flatMap(findBadTitles)).toEqual([]);
 });
 
-test("a page without a title, or with two, is found", () => {
+test("a page with no title or two titles is detected", () => {
   expect(findBadTitles({ path: "x.md", text: "## A\n" })).toHaveLength(1);
   expect(findBadTitles({ path: "x.md", text: "# A\n# B\n" })).toHaveLength(1);
   expect(findBadTitles({ path: "x.md", text: "# A\n```sh\n# comment\n```\n" })).toEqual([]);
@@ -160,7 +160,7 @@ test("every document is linked from another one", () => {
   expect(findUnlinked(documents)).toEqual([]);
 });
 
-test("a page that only links to itself is found", () => {
+test("a page that is linked only from itself is detected", () => {
   const page = { path: "docs/x.md", text: "# X\n[x](x.md)" };
   expect(findUnlinked([page])).toEqual(["docs/x.md: no other page links to it"]);
 });
@@ -169,7 +169,7 @@ test("no document is longer than its limit", () => {
   expect(documents.flatMap(findTooLong)).toEqual([]);
 });
 
-test("a page that is too long is found", () => {
+test("a page that is too long is detected", () => {
   expect(findTooLong({ path: "README.md", text: "x ".repeat(1501) })).toHaveLength(1);
   expect(findTooLong({ path: "docs/inside/checklists/x.md", text: "x ".repeat(601) })).toHaveLength(
     1,
@@ -177,12 +177,12 @@ test("a page that is too long is found", () => {
   expect(findTooLong({ path: "README.md", text: "x ".repeat(1500) })).toEqual([]);
 });
 
-test("the pages that every reader looks for are there", () => {
+test("the standard project documents exist", () => {
   const wanted = ["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md", "LICENSE"];
   expect(wanted.filter((path) => !existsSync(path))).toEqual([]);
 });
 
-test("the changelog says how to write it, and has a place for what is not released", () => {
+test("the changelog has instructions and a section for unreleased changes", () => {
   const changelog = documents.find(({ path }) => path === "CHANGELOG.md")?.text ?? "";
   expect(changelog).toMatch(/^<!--[\s\S]+?-->\s+# Changelog\s+## Unreleased\s/);
 });

@@ -49,7 +49,7 @@ test("docs/reference/errors.md lists the API's codes, each with its gRPC status"
   }
 });
 
-test("docs/reference/errors.md lists the wire's codes", () => {
+test("docs/reference/errors.md lists the wire error codes", () => {
   const codes = readCodes(readText("packages/proto/src/errors.ts"));
   expect(codes.length).toBeGreaterThan(0);
   expect(compare(codes, listed("Codec errors"))).toEqual([]);
@@ -72,7 +72,7 @@ test("every code of swarmd is used", () => {
   expect(codes.filter((code) => !isUsed(code))).toEqual([]);
 });
 
-test("a code that is missing on either side is found", () => {
+test("a code that is missing on either side is detected", () => {
   const source = 'export type X =\n  /** About a. */\n  | "a"\n  | "b-c";\n';
   expect(compare(readUnion(source, "X"), ["a", "d"])).toEqual([
     "b-c is not listed",

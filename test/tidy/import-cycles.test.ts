@@ -27,7 +27,7 @@ test.each(acyclic)("%s has no import cycle", (name) => {
   expect(findCyclic(files)).toEqual([]);
 });
 
-test("a cycle is found", () => {
+test("a cycle is detected", () => {
   const file = (name: string, target: string) => ({
     path: `x/${name}.ts`,
     text: `import type { X } from "./${target}.ts";`,

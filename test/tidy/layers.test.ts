@@ -84,14 +84,14 @@ test("the layer table in ARCHITECTURE.md is short and summarizes the checker's r
   expect(findDrift(table, layers)).toEqual([]);
 });
 
-test("a layer without a row, and a row without a layer, are found", () => {
+test("a layer without a row, and a row without a layer, are detected", () => {
   const added: Layer = { path: "packages/other/src", mayImport: [] };
   expect(findDrift(table, [...layers, added])).toEqual(["packages/other/src has no row"]);
   const stale: Row = { name: "other", paths: ["packages/other"], mayImport: [] };
   expect(findDrift([...table, stale], layers)).toEqual(["other matches no layer"]);
 });
 
-test("an import that only the checker allows, or only the table, is found", () => {
+test("an import allowed only by the checker, or only by the table, is detected", () => {
   const added: Layer = { path: "packages/raft/src/x", mayImport: ["@swarmkit/spec"] };
   expect(findDrift(table, [...layers, added])).toEqual(["raft may import: spec"]);
   const stale = table.map((row) =>
@@ -104,7 +104,7 @@ test("every layer's directory exists", () => {
   expect(layers.filter(({ path }) => !existsSync(path)).map(({ path }) => path)).toEqual([]);
 });
 
-test("arrows between a program's layers point down only", () => {
+test("a program's layers depend only on lower layers", () => {
   expect(findArrowsUp(layers)).toEqual([]);
   const wing = (name: string, ...below: readonly string[]): Layer => ({
     path: `${swarmd}/shell/${name}`,

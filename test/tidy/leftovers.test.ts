@@ -109,11 +109,11 @@ function findMissingPages(
 
 const files = readFiles(handWritten);
 
-test.each(leftovers)("no file has it: $message", (leftover) => {
+test.each(leftovers)("no file violates the rule: $message", (leftover) => {
   expect(find(files, leftover)).toEqual([]);
 });
 
-test.each(leftovers)("it is found where it is: $message", (leftover) => {
+test.each(leftovers)("a planted violation is detected: $message", (leftover) => {
   const tested = ["packages/x/src/x.test.ts", "test/integration/x.test.ts"];
   const paths = ["packages/x/src/x.ts", ...tested, "docs/x.md"];
   const path = paths.find((candidate) => leftover.where.test(candidate)) ?? "";
@@ -122,7 +122,7 @@ test.each(leftovers)("it is found where it is: $message", (leftover) => {
   ]);
 });
 
-test("sources name no page that is not in the repository", () => {
+test("sources refer only to pages that exist in the repository", () => {
   const sources = files.filter(({ path }) => !/\.md$|^test\/tidy\//.test(path));
   expect(
     findMissingPages(
@@ -132,7 +132,7 @@ test("sources name no page that is not in the repository", () => {
   ).toEqual([]);
 });
 
-test("a page that is not there is found", () => {
+test("a reference to a missing page is detected", () => {
   const file = { path: "x.ts", text: "// See docs/there.md and gone.md, section 3." };
   expect(findMissingPages([file], ["docs/there.md"])).toEqual(["x.ts: there is no gone.md"]);
 });

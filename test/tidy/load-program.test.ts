@@ -24,7 +24,7 @@ afterEach(() => {
   rmSync(directory, { recursive: true });
 });
 
-test("what was compiled is kept for the next start", async () => {
+test("compiled code is cached for the next start", async () => {
   const first = load(kept);
   expect(first.value(8)).toBe(4);
   await first.keep?.();
@@ -43,7 +43,7 @@ test.each<[string, (bytes: Buffer) => Uint8Array | string]>([
   ],
   ["that is something else", () => "hello"],
   ["with a changed bit", (bytes) => bytes.map((byte, index) => (index === 200 ? byte ^ 1 : byte))],
-])("a kept file %s is not used, and replaced", async (_name, damage) => {
+])("a cache file %s is ignored and replaced", async (_name, damage) => {
   await load(kept).keep?.();
   const whole = readFileSync(kept);
   writeFileSync(kept, damage(whole));
@@ -54,7 +54,7 @@ test.each<[string, (bytes: Buffer) => Uint8Array | string]>([
   expect(load(kept).keep).toBeUndefined();
 });
 
-test("of many releases the newest are kept, and of other files all", async () => {
+test("the cache keeps only the newest releases, and all unrelated files", async () => {
   await load(kept).keep?.();
   writeFileSync(join(directory, "cache/other"), "");
   for (let number = 2; number <= 6; number += 1) {
@@ -66,7 +66,7 @@ test("of many releases the newest are kept, and of other files all", async () =>
   expect(left).toEqual(["other", "program-3", "program-4", "program-5", "program-6"]);
 });
 
-test("where nothing can be kept, the program runs all the same", async () => {
+test("the program runs even if the cache is not writable", async () => {
   const file = join(directory, "file");
   writeFileSync(file, "");
   const below = join(file, "kept");

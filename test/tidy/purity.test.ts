@@ -39,7 +39,7 @@ const planted = [
   "console.warn(1);",
 ];
 
-test.each(planted)("what is not pure is found: %s", (text) => {
+test.each(planted)("impure code is detected: %s", (text) => {
   expect(findImpure({ path: "x.ts", text })).toHaveLength(1);
 });
 

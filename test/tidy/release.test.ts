@@ -17,7 +17,7 @@ test("the install tree lists all its files, itself and the launchers included, i
   expect(tree.map(({ mode }) => mode.toString(8))).toEqual(["755", "755", "644", "755"]);
 });
 
-test("a Debian package has the folders of its files, outer ones first", () => {
+test("a Debian package lists the directories of its files, parents first", () => {
   expect(findFolders(["usr/lib/a/b", "usr/bin/c", "usr/lib/d"])).toEqual([
     "usr",
     "usr/bin",
@@ -26,7 +26,7 @@ test("a Debian package has the folders of its files, outer ones first", () => {
   ]);
 });
 
-test("a Debian package says its version, its architecture and its size on the disk", () => {
+test("a Debian package declares its version, architecture and installed size", () => {
   const tree = [programFile("node", new Uint8Array(1025)), programFile("x", new Uint8Array(1))];
   const content = { version: "1.2.3", architecture: "arm64", tree, timeSeconds: 0 } as const;
   const fields = describePackage(content).split("\n");
@@ -34,14 +34,14 @@ test("a Debian package says its version, its architecture and its size on the di
   expect(fields).toContain("Installed-Size: 3");
 });
 
-test("members of an ar archive begin at even places", () => {
+test("members of an ar archive start at even offsets", () => {
   const members = ["a", "b"].map((name) => ({ name, data: Buffer.from(name) }));
   const header = (name: string): string =>
     `${name}               7           0     0     100644  1         \`\n`;
   expect(text(packAr(members, 7))).toBe(`!<arch>\n${header("a")}a\n${header("b")}b\n`);
 });
 
-test("the manual has the flags of a command, and no text is taken for its format", () => {
+test("the man page lists a command's flags, and escapes roff syntax", () => {
   const flags = {
     size: { kind: "value", short: "z", placeholder: "n", summary: ".5 or \\1", parse: fail },
     secretly: { kind: "switch", summary: "hidden", isHidden: true },
@@ -53,7 +53,7 @@ test("the manual has the flags of a command, and no text is taken for its format
   );
 });
 
-test("the manual of swarmd has all that its help has", () => {
+test("swarmd's man page covers everything in its help", () => {
   const help = parseFlags(["--help"]);
   const shown = help.kind === "print" ? help.text : "";
   const page = makeSwarmdManual(shown, "1.2.3").replaceAll("\\-", "-");
@@ -77,7 +77,7 @@ test("a library's manifest has no sources, and the versions of the catalog", () 
   });
 });
 
-test("declarations import what is compiled, and leave packages alone", () => {
+test("declarations import compiled .js files, and package imports are unchanged", () => {
   const source =
     'export type * from "../gen/a.ts";\ntype A = import("./b.ts").B;\nimport "c/d.ts";';
   expect(nameCompiled(source)).toBe(source.replace("a.ts", "a.js").replace("b.ts", "b.js"));

@@ -35,13 +35,13 @@ test("no transcript is longer than its limit", () => {
   expect(files.flatMap((file) => findTooLong(file, transcriptLinesMax))).toEqual([]);
 });
 
-test("indexes are short and hold names only", () => {
+test("index files are short and contain only exports", () => {
   expect(indexes.length).toBeGreaterThan(1);
   expect(indexes.flatMap((file) => findTooLong(file, indexLinesMax))).toEqual([]);
   expect(indexes.flatMap(findMoreThanNames)).toEqual([]);
 });
 
-test("a file that is too long, and an index that does something, are found", () => {
+test("a file that is too long, and an index file with logic, are detected", () => {
   expect(findTooLong({ path: "x", text: "a\n".repeat(81) }, indexLinesMax)).toHaveLength(1);
   expect(findTooLong({ path: "x", text: "a\n".repeat(80) }, indexLinesMax)).toEqual([]);
   const names = '// Names.\nexport { a, type B } from "./a.ts";\nexport type * from "./c.ts";\n';

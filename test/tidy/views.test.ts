@@ -19,7 +19,7 @@ function findUnseen(words: string, text: string, hasJson: boolean): readonly str
     .map((title) => `swarmctl ${words}: nothing shows it as ${title}; see src/views.test.ts`);
 }
 
-test("every command is shown on terminals, in a pipe, and as JSON where it has that", async () => {
+test("every command is tested on terminals, in a pipe, and as JSON if supported", async () => {
   const commands = await listCommands();
   expect(commands.length).toBeGreaterThan(40);
   const unseen = commands.flatMap(({ words, command }) => {
@@ -30,7 +30,7 @@ test("every command is shown on terminals, in a pipe, and as JSON where it has t
   expect(unseen).toEqual([]);
 });
 
-test("a command that nobody has seen in a pipe or as JSON is found", () => {
+test("a command without a pipe or JSON output test is detected", () => {
   const text = "On a terminal of 160 columns\n$ x\n\nOn a terminal of 80 columns: the same\n";
   expect(findUnseen("x", text, true)).toHaveLength(2);
   expect(findUnseen("x", `${text}In a pipe: the same\n`, false)).toEqual([]);

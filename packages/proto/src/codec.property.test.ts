@@ -38,7 +38,7 @@ test("unknown fields survive in every message", () => {
   });
 });
 
-test("protobufjs reads our bytes, and we read its bytes, to the same values", () => {
+test("protobufjs and our codec decode each other's bytes to the same values", () => {
   forEveryMessage((codec, value, name) => {
     const type = root.lookupType(getLayout(name).fullName);
     const reflected = toReflected(name, value as PlainMessage);
@@ -54,7 +54,7 @@ test("protobufjs reads our bytes, and we read its bytes, to the same values", ()
   });
 });
 
-test("any bytes decode to a value that encodes, or are refused", () => {
+test("arbitrary bytes decode to an encodable value, or are rejected", () => {
   const bytes = fc.uint8Array({ maxLength: 64 });
   fc.assert(
     fc.property(fc.constantFrom(...names), bytes, (name, input) => checkHostile(name, input)),
@@ -62,7 +62,7 @@ test("any bytes decode to a value that encodes, or are refused", () => {
   );
 });
 
-test("damaged messages decode to a value that encodes, or are refused", () => {
+test("corrupt messages decode to an encodable value, or are rejected", () => {
   const damage = fc.record({ at: fc.nat(), byte: fc.nat(255), cut: fc.nat() });
   for (const name of ["Task", "Service", "RaftpbMessage", "StoreAction", "WatchRequest"] as const) {
     fc.assert(

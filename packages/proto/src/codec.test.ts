@@ -6,7 +6,7 @@ const task = getCodec("Task");
 const version = getCodec("Version");
 const raftMessage = getCodec("RaftpbMessage");
 
-test("encoded messages stay as they are while others are encoded", () => {
+test("encoding a message does not overwrite the bytes of earlier ones", () => {
   const all = Array.from({ length: 5000 }, (_, index) => ({
     index,
     bytes: version.encode({ index }),
@@ -32,7 +32,7 @@ function errorOf(run: () => unknown): unknown {
   throw new Error("it did not throw");
 }
 
-test("create fills every field that is left out, at any depth", () => {
+test("create sets defaults for omitted fields, at any depth", () => {
   const created = task.create({ status: { container: { pid: 7 } } });
   expect(created).toEqual(task.decode(fromHex("4a 04 2a 02 10 07")));
   expect(created.meta.version.index).toBe(0);
@@ -40,19 +40,19 @@ test("create fills every field that is left out, at any depth", () => {
   expect(created.networks).toEqual([]);
 });
 
-test("what is absent is frozen, because it is shared", () => {
+test("the defaults of absent fields are frozen, because they are shared", () => {
   const decoded = task.decode(new Uint8Array(0));
   expect(Object.isFrozen(decoded.meta)).toBe(true);
   expect(Object.isFrozen(decoded.networks)).toBe(true);
   expect(Object.isFrozen(decoded.annotations.labels)).toBe(true);
 });
 
-test("a message that is never absent is written also when it is empty", () => {
+test("a non-nullable message is encoded even when it is empty", () => {
   const member = getCodec("RaftMember");
   expect(hex(member.encode(member.create()))).toBe("2200");
 });
 
-test("proto2 scalars are written also when they are zero", () => {
+test("proto2 scalars are encoded even when they are zero", () => {
   const entry = getCodec("RaftpbEntry");
   expect(hex(entry.encode(entry.create()))).toBe("080010001800");
 });
@@ -94,13 +94,13 @@ test.each(["RUNING", "constructor", "__proto__", "#x", "#99999999999", 512])(
   },
 );
 
-test("an error does not show a text or bytes, which may be secret", () => {
+test("an error does not include string or bytes values, which may be secret", () => {
   const secret = getCodec("SecretSpec");
   const value = { ...secret.create(), data: "hunter2" as unknown as Uint8Array };
   expect((errorOf(() => secret.encode(value)) as Error).message).not.toMatch("hunter2");
 });
 
-test("an encoder works again after it refused a value", () => {
+test("an encoder is reusable after it has rejected a value", () => {
   expect(() => version.encode({ index: -1 })).toThrow(EncodeError);
   expect(hex(version.encode({ index: 1 }))).toBe("0801");
 });
@@ -116,7 +116,7 @@ test.each([
 test.each([
   ["088180808080808010", 2 ** 53],
   ["08ffffffffffffffffff01", 2 ** 64],
-])("the unsigned number %s, which no number of ours is, goes on as it came", (bytes, nearest) => {
+])("the unsigned integer %s, beyond the safe range, is re-encoded unchanged", (bytes, nearest) => {
   const decoded = version.decode(fromHex(bytes));
   expect(decoded.index).toBe(nearest);
   expect(hex(version.encode({ ...decoded }))).toBe(bytes);
@@ -125,14 +125,14 @@ test.each([
   expect(() => version.encode({ ...decoded, index: 2 ** 60 })).toThrow(EncodeError);
 });
 
-test("such a number survives when more of its message follows", () => {
+test("an integer beyond the safe range is preserved when more fields follow", () => {
   const resources = getCodec("ResourceRequirements");
   // Limits in two parts: processors, then memory.
   const decoded = resources.decode(fromHex("0a 09 08 81 80 80 80 80 80 80 10 0a 02 10 05"));
   expect(hex(resources.encode(decoded))).toBe("0a0b0881808080808080101005");
 });
 
-test("Raft's own messages are refused with such a number, by the field's name", () => {
+test("a Raft message with an unsafe integer is rejected, and the error names the field", () => {
   const error = errorOf(() =>
     getCodec("RaftpbEntry").decode(fromHex("10 81 80 80 80 80 80 80 10")),
   );
@@ -144,7 +144,7 @@ test.each([
   ["08ffffffffffffffffff01", -1],
   ["0881808080808080f0ff01", Number.MIN_SAFE_INTEGER],
   ["08ffffffffffffff0f", Number.MAX_SAFE_INTEGER],
-])("the signed number %s decodes to %d and back", (bytes, nanoCpus) => {
+])("the signed integer %s decodes to %d and round-trips", (bytes, nanoCpus) => {
   const codec = getCodec("Resources");
   const decoded = codec.decode(fromHex(bytes));
   expect(decoded.nanoCpus).toBe(nanoCpus);
@@ -157,24 +157,24 @@ test.each([
   "08ffffffffffffffff7f",
   "0880808080808080808001",
   "08ffffffffffffffff8001",
-])("the signed number %s, which no number of ours is, goes on as it came", (bytes) => {
+])("the signed integer %s, beyond the safe range, is re-encoded unchanged", (bytes) => {
   const codec = getCodec("Resources");
   expect(hex(codec.encode(codec.decode(fromHex(bytes))))).toBe(bytes);
 });
 
-test("minus zero is not zero, and is written", () => {
+test("negative zero is distinct from zero, and is encoded", () => {
   const codec = getCodec("UpdateConfig");
   const encoded = codec.encode(codec.create({ maxFailureRatio: -0 }));
   expect(codec.decode(encoded).maxFailureRatio).toBe(-0);
 });
 
-test("ids of 64 bits keep every bit", () => {
+test("64-bit IDs keep full precision", () => {
   const id = "18446744073709551615";
   const request = getCodec("InternalRaftRequest");
   expect(request.decode(request.encode(request.create({ id }))).id).toBe(id);
 });
 
-test("an enum's number without a name survives", () => {
+test("an unknown enum value is preserved", () => {
   const decoded = task.decode(fromHex("50 8506"));
   expect(decoded.desiredState).toBe("#773");
   expect(hex(task.encode(decoded))).toMatch(/508506$/);
@@ -193,20 +193,20 @@ test("repeated numbers are read packed and unpacked, and written unpacked", () =
   expect(snapshot.decode(fromHex("10 01 12 02 ac 02")).removed).toEqual(["1", "300"]);
 });
 
-test("of several members of a oneof the last wins", () => {
+test("the last member of a oneof wins", () => {
   const assignment = getCodec("Assignment");
   const secretThenTask = assignment.decode(fromHex("12 03 0a 01 73 0a 03 0a 01 74"));
   expect(secretThenTask.task?.id).toBe("t");
   expect(secretThenTask.secret).toBeUndefined();
 });
 
-test("a member of a oneof that is set to its zero is written", () => {
+test("a oneof member set to its zero value is encoded", () => {
   const select = getCodec("SelectBy");
   expect(hex(select.encode(select.create({ desiredState: "NEW" })))).toBe("5000");
   expect(select.decode(fromHex("5000")).desiredState).toBe("NEW");
 });
 
-test("parts of one message in several places are merged", () => {
+test("repeated occurrences of an embedded message are merged", () => {
   // Two pieces of `status`: a state with a container id, then a message with a process id.
   const decoded = task.decode(fromHex("4a 08 10 c0 01 2a 03 0a 01 63 4a 07 1a 01 6d 2a 02 10 05"));
   expect(decoded.status).toMatchObject({
@@ -216,22 +216,22 @@ test("parts of one message in several places are merged", () => {
   });
 });
 
-test("merging neither changes nor loses what is shared", () => {
+test("merging neither mutates nor loses shared values", () => {
   const decoded = task.decode(fromHex("3a 04 12 02 0a 00 3a 03 0a 01 6e 3a 04 12 02 0a 00"));
   expect(decoded.annotations.labels).toEqual({ "": "" });
   expect(task.create().annotations.labels).toEqual({});
 });
 
-test("text that is not UTF-8 is replaced, not refused", () => {
+test("invalid UTF-8 is replaced, not rejected", () => {
   expect(task.decode(fromHex("0a 03 61 ff 62")).id).toBe("a\ufffdb");
 });
 
-test("half a surrogate pair is written as the replacement character", () => {
+test("a lone surrogate is encoded as the replacement character", () => {
   const id = `${"a".repeat(5)}\ud800`;
   expect(task.decode(task.encode(task.create({ id }))).id).toBe(`${"a".repeat(5)}\ufffd`);
 });
 
-test("map keys that objects inherit are ordinary keys", () => {
+test("map keys named like Object.prototype properties are ordinary keys", () => {
   const annotations = getCodec("Annotations");
   const labels = JSON.parse('{"__proto__":"a","constructor":"b"}');
   const decoded = annotations.decode(annotations.encode(annotations.create({ labels })));
@@ -256,11 +256,11 @@ test("unknown fields survive decoding, spreading and encoding", () => {
   expect(hex(version.encode(changed))).toBe("0802f8ff0105faff010178");
 });
 
-test("a known field in a wrong wire type is refused, because Go's peers refuse it", () => {
+test("a known field with the wrong wire type is rejected, as in Go", () => {
   expect(() => task.decode(fromHex("0801"))).toThrow("cannot decode Task.id");
 });
 
-test("decoded bytes do not depend on the input", () => {
+test("decoded bytes do not alias the input buffer", () => {
   const secret = getCodec("SecretSpec");
   const input = secret.encode(secret.create({ data: fromHex("0102") }));
   const decoded = secret.decode(input);
@@ -288,7 +288,7 @@ test("deeply nested groups are refused rather than followed", () => {
   expect(() => task.decode(fromHex("fbff01".repeat(100_000)))).toThrow(DecodeError);
 });
 
-test("many parts of one message are merged in time proportional to their number", () => {
+test("merging many occurrences of one message takes linear time", () => {
   // Each part adds one label to `annotations`; copying what is there each time would take minutes.
   const part = fromHex("3a 06 22 04 0a 02 61 61");
   const input = new Uint8Array(part.length * 200_000);
@@ -296,7 +296,7 @@ test("many parts of one message are merged in time proportional to their number"
   expect(task.decode(input).annotations.indices).toHaveLength(200_000);
 });
 
-test("a name that the protocol does not have is refused", () => {
+test("a name that is not in the protocol is rejected", () => {
   expect(() => getCodec("Nothing" as "Task")).toThrow("unknown protocol message Nothing");
   expect(() => getCodec("constructor" as "Task")).toThrow(RangeError);
 });

@@ -4,7 +4,7 @@ import { encodeFrame, FrameDecoder, FrameError } from "./frames.ts";
 const messages = ["", "a", "bc", "", "def"].map((text) => Buffer.from(text));
 const frames = Buffer.concat(messages.map(encodeFrame));
 
-test("messages are found wherever the bytes are cut", () => {
+test("messages are decoded wherever the stream is split", () => {
   for (let first = 0; first <= frames.length; first += 1) {
     for (let second = first; second <= frames.length; second += 1) {
       const decoder = new FrameDecoder({ messageBytesMax: 3 });
@@ -16,7 +16,7 @@ test("messages are found wherever the bytes are cut", () => {
   }
 });
 
-test("half a message is no boundary", () => {
+test("the decoder is not at a boundary after a partial message", () => {
   const decoder = new FrameDecoder({ messageBytesMax: 3 });
   expect(decoder.push(frames.subarray(0, frames.length - 1))).toHaveLength(4);
   expect(decoder.isAtBoundary).toBe(false);
@@ -25,7 +25,7 @@ test("half a message is no boundary", () => {
 test.each([
   ["is too large", encodeFrame(Buffer.from("defg"))],
   ["is compressed", Buffer.from([1, 0, 0, 0, 0])],
-])("a message that %s is refused, before it is there", (_, frame) => {
+])("a message that %s is rejected from its header alone", (_, frame) => {
   const decoder = new FrameDecoder({ messageBytesMax: 3 });
   expect(() => decoder.push(frame.subarray(0, 5))).toThrow(FrameError);
 });

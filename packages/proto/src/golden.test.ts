@@ -20,7 +20,7 @@ test("NodeCA: a request for a certificate", () => {
   );
 });
 
-test("CA: the key that unlocks a manager, with its version", () => {
+test("CA: a manager's unlock key, with its version", () => {
   checkGolden(
     "GetUnlockKeyResponse",
     { unlockKey: text("K"), version: { index: 300 } },
@@ -106,11 +106,11 @@ test("Dispatcher: a set of assignments with a task and a secret to remove", () =
   );
 });
 
-test("Health: a service that serves", () => {
+test("Health: a SERVING status", () => {
   checkGolden("HealthCheckResponse", { status: "SERVING" }, "08 01");
 });
 
-test("Logs: a subscription to one service's output, from the tenth last line", () => {
+test("Logs: a subscription to the last ten lines of one service", () => {
   checkGolden(
     "SubscribeLogsRequest",
     {
@@ -201,7 +201,7 @@ test("Raft: an append message with one entry; zeros are written", () => {
   );
 });
 
-test("RaftMembership: what a new manager is told", () => {
+test("RaftMembership: the join response for a new manager", () => {
   checkGolden(
     "JoinResponse",
     {
@@ -256,7 +256,7 @@ test("Watch: all changes of one service's tasks", () => {
   );
 });
 
-test("the log: a request with one stored node", () => {
+test("the Raft log: a request with one stored node", () => {
   checkGolden(
     "InternalRaftRequest",
     { id: "18446744073709551615", action: [{ action: "STORE_ACTION_CREATE", node: { id: "n" } }] },

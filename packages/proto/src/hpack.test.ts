@@ -3,7 +3,7 @@ import { HpackError } from "./errors.ts";
 import { decodeHpackString, encodeHpackString, readHpackField } from "./hpack.ts";
 import { decodeHuffman } from "./huffman.ts";
 
-test("the RFC's own example of Huffman's code is decoded", () => {
+test("the RFC's Huffman coding example is decoded", () => {
   // "www.example.com", from RFC 7541 C.4.1.
   const coded = Buffer.from("f1e3c2e5f23a6ba0ab90f4ff", "hex");
   expect(Buffer.from(decodeHuffman(coded)).toString()).toBe("www.example.com");
@@ -17,7 +17,7 @@ test.each([
   expect(() => decodeHuffman(Uint8Array.from(bytes))).toThrow(HpackError);
 });
 
-test("a string is read as it was written, also a long one", () => {
+test("short and long strings round-trip", () => {
   for (const length of [0, 1, 126, 127, 128, 300, 70_000]) {
     const text = Buffer.alloc(length, "x");
     const block = Buffer.concat([Uint8Array.of(0x01), encodeHpackString(text)]);
@@ -29,7 +29,7 @@ test("a string is read as it was written, also a long one", () => {
   }
 });
 
-test("fields are told apart by their first bits", () => {
+test("the field representation is identified by its prefix bits", () => {
   const block = Uint8Array.of(0x82, 0x3f, 0xe1, 0x1f, 0x40, 1, 0x6b, 1, 0x76);
   expect(readHpackField(block, 0)).toEqual({ kind: "indexed", index: 2, end: 1 });
   expect(readHpackField(block, 1)).toEqual({ kind: "table-size", bytesMax: 4096, end: 4 });

@@ -47,7 +47,7 @@ test("the descriptor has every enum and value of the protocol and no other", () 
   expect(Object.fromEntries(described)).toEqual(Object.fromEntries(wanted));
 });
 
-test("what the descriptor has of the storage plug-ins' protocol is as specified", () => {
+test("the descriptor's CSI messages match the specification", () => {
   const described = describeMessages(["csi.v1"]);
   expect(Object.keys(described).sort()).toEqual(Object.keys(csiFacts.messages).sort());
   expect(csiFacts.messages).toMatchObject(described);
@@ -56,14 +56,14 @@ test("what the descriptor has of the storage plug-ins' protocol is as specified"
   }
 });
 
-test("the service tables have every method, its messages, its streams and its callers", () => {
+test("the service tables list every method with its messages, streams and allowed roles", () => {
   const described = Object.values<Table>(services)
     .map((methods) => [serviceOf(methods), describeMethods(methods)])
     .filter(([name]) => !`${name}`.startsWith(EXTENSION));
   expect(Object.fromEntries(described)).toEqual(facts.services);
 });
 
-test("a service of our own bears its package's name, and is for managers unless nodes need it", () => {
+test("an extension service has the package prefix, and is manager-only unless nodes use it", () => {
   const own = Object.entries<Table>(services).filter(([, methods]) =>
     serviceOf(methods).startsWith(EXTENSION),
   );
@@ -84,7 +84,7 @@ test("a service of our own bears its package's name, and is for managers unless 
   }
 });
 
-test("every field with a form of its own is marked in the descriptor", () => {
+test("every decimal string and bit mask field is marked in the descriptor", () => {
   const marked = Object.values(messages).flatMap(([fullName = "", ...fields]) =>
     fields
       .filter((field) => /\b(decimal|bits)\b/.test(field))

@@ -16,14 +16,14 @@ test("a definition has the path and the streams of every method", () => {
   });
 });
 
-test("a definition carries values over the wire as Buffers", () => {
+test("a definition serializes values as Buffers", () => {
   const { Check } = grpcServiceDefinition(services.Health);
   const bytes = Check.requestSerialize(getCodec("HealthCheckRequest").create({ service: "Raft" }));
   expect(Buffer.isBuffer(bytes)).toBe(true);
   expect(Check.requestDeserialize(bytes)).toEqual({ service: "Raft" });
 });
 
-test("what is encoded already goes out unchanged and uncopied", () => {
+test("a pre-encoded message is sent unchanged, without a copy", () => {
   const { Assignments } = grpcServiceDefinition(services.Dispatcher);
   const encoded = new Uint8Array([1, 2, 3]);
   const sent = Assignments.responseSerialize(encoded);
@@ -31,7 +31,7 @@ test("what is encoded already goes out unchanged and uncopied", () => {
   expect(sent).toEqual(Buffer.from([1, 2, 3]));
 });
 
-test("only what comes before a certificate is open to everybody", () => {
+test("only the methods needed to get a certificate allow unauthenticated clients", () => {
   const open = Object.values(services).flatMap((service) =>
     Object.values<Method>(service).filter((method) => method.authorization.insecure),
   );
@@ -44,12 +44,12 @@ test("only what comes before a certificate is open to everybody", () => {
   ]);
 });
 
-test("task states have the wire's numbers, which only grow", () => {
+test("task states have their wire numbers, in ascending order", () => {
   expect(taskStateNumber("RUNNING")).toBe(512);
   expect(taskStateNumber("ORPHANED")).toBeGreaterThan(taskStateNumber("REMOVE"));
 });
 
-test("enums are named and numbered, also beyond what is known", () => {
+test("enums convert between names and numbers, including unknown values", () => {
   expect(enumName("NodeRole", 1)).toBe("MANAGER");
   expect(enumName("NodeRole", 9)).toBe("#9");
   expect(enumNumber("NodeRole", "#9" as "WORKER")).toBe(9);

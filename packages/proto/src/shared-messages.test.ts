@@ -5,7 +5,7 @@ import { forgetIdleMessages } from "./shared-messages.ts";
 const task = getCodec("Task");
 const spec = getCodec("TaskSpec");
 
-test("a frozen spec comes out the same each time, alone and in every task", () => {
+test("a frozen spec encodes identically each time, alone and in every task", () => {
   const shared = Object.freeze(spec.create({ container: { image: "one" }, forceUpdate: 3 }));
   const first = spec.encode(shared);
   expect(spec.encode(shared)).toEqual(first);
@@ -15,21 +15,21 @@ test("a frozen spec comes out the same each time, alone and in every task", () =
   expect(ids).toEqual(["a", "b"].map((id) => task.create({ id, spec: shared })));
 });
 
-test("what is remembered of a spec is not touched by what is encoded after it", () => {
+test("a spec's cached encoding is not overwritten by later encoding", () => {
   const shared = Object.freeze(spec.create({ container: { image: "one" } }));
   const first = spec.encode(shared);
   spec.encode(spec.create({ container: { image: "another, which is longer" } }));
   expect(spec.encode(shared)).toEqual(first);
 });
 
-test("a spec that may still change is encoded as it is now", () => {
+test("a mutable spec is encoded with its current values", () => {
   const changing = { ...spec.create(), forceUpdate: 1 };
   spec.encode(changing);
   changing.forceUpdate = 2;
   expect(spec.decode(spec.encode(changing)).forceUpdate).toBe(2);
 });
 
-test("tasks with the same spec hold it once, also when they come one by one", () => {
+test("tasks with the same spec share one object, even when decoded separately", () => {
   const init = { spec: { container: { image: "one", env: ["A=1"] } } };
   const [first, second] = ["a", "b"].map((id) =>
     task.decode(task.encode(task.create({ id, ...init }))),
@@ -38,7 +38,7 @@ test("tasks with the same spec hold it once, also when they come one by one", ()
   expect(second).toEqual(task.create({ id: "b", ...init }));
 });
 
-test("specs of one length with other bytes are different", () => {
+test("specs of equal length with different bytes are not shared", () => {
   const images = ["one", "two", "one"].map((image) => {
     const decoded = spec.decode(spec.encode(spec.create({ container: { image } })));
     return decoded.container?.image;
@@ -46,7 +46,7 @@ test("specs of one length with other bytes are different", () => {
   expect(images).toEqual(["one", "two", "one"]);
 });
 
-test("a spec that comes in parts leaves alone what came whole before", () => {
+test("merging a split spec does not mutate the cached spec", () => {
   const whole = spec.encode(spec.create({ container: { image: "one", env: ["A=1"] } }));
   const more = spec.encode(spec.create({ container: { env: ["B=2"] }, forceUpdate: 3 }));
   const inTask = (bytes) => Buffer.concat([Buffer.from([0x1a, bytes.length]), bytes]);
@@ -58,7 +58,7 @@ test("a spec that comes in parts leaves alone what came whole before", () => {
   expect(before.spec.container?.env).toEqual(["A=1"]);
 });
 
-test("specs that no longer fit what is remembered are decoded again", () => {
+test("specs evicted from the full cache are decoded again", () => {
   const encoded = spec.encode(spec.create({ container: { image: "first" } }));
   const first = spec.decode(encoded);
   for (let number = 0; number < 300; number += 1) {
@@ -70,7 +70,7 @@ test("specs that no longer fit what is remembered are decoded again", () => {
   expect(again).not.toBe(first);
 });
 
-test("a spec that has not come for a whole period is let go, and one that keeps coming is not", () => {
+test("a spec unused for a whole period is evicted, and one in use is kept", () => {
   const [idle, busy] = ["idle", "busy"].map((image) =>
     spec.encode(spec.create({ container: { image } })),
   );

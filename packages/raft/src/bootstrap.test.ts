@@ -3,7 +3,7 @@ import { bootstrapLog } from "./bootstrap.ts";
 import { Member } from "./testing/member.ts";
 import { encodeText } from "./testing/text.ts";
 
-test("a group founded by its first entry survives a power failure at any moment of its first election", () => {
+test("a bootstrapped group survives a power failure at any point of its first election", () => {
   for (let readysCount = 0; readysCount < 5; readysCount += 1) {
     const bootstrap = bootstrapLog([encodeText("add-node 1")]);
     const member = new Member({ id: "1", voters: [], bootstrap, prng: () => 0 });

@@ -46,7 +46,7 @@ function mistake(member: Member, term: number): void {
   beat(member, "2", term);
 }
 
-test("a leader that lived when it was given up earns the next ones more time, within limits", () => {
+test("a false leader failure increases the election timeout, up to a limit", () => {
   for (const [mistakes, factor] of [1, 2, 4, 4].entries()) {
     const member = aMember();
     for (let term = 1; term <= mistakes; term += 1) mistake(member, 2 * term);
@@ -55,7 +55,7 @@ test("a leader that lived when it was given up earns the next ones more time, wi
   }
 });
 
-test("a minute without a mistake takes half of it back", () => {
+test("the election back-off halves after a minute without a false leader failure", () => {
   const member = aMember();
   mistake(member, 2);
   for (let ticks = 0; ticks < 600; ticks += 1) {
@@ -65,7 +65,7 @@ test("a minute without a mistake takes half of it back", () => {
   expect(patienceOf(member)).toBe(electionTicks);
 });
 
-test("a leader that hands over, or does not come back, changes nothing", () => {
+test("a leadership transfer or a real leader failure causes no back-off", () => {
   const member = aMember();
   beat(member, "2", 1);
   askForVote(member, 2, true);
@@ -76,7 +76,7 @@ test("a leader that hands over, or does not come back, changes nothing", () => {
   expect(patienceOf(member)).toBe(electionTicks);
 });
 
-test("a leader that was replaced while it led waits longer for its followers the next time", () => {
+test("a deposed leader waits longer for its followers the next time it leads", () => {
   const member = aMember();
   const lead = (term: number): void => {
     member.node.campaign();
@@ -103,7 +103,7 @@ test("a leader that was replaced while it led waits longer for its followers the
   expect(ledTicks()).toBe(2 * electionTicks);
 });
 
-test("a host may ask for more time than the setting gives, and mistakes count beside it", () => {
+test("the host can raise the election timeout, and the back-off still applies", () => {
   const member = aMember();
   member.node.setPatience(3);
   beat(member, "3", 20);
@@ -114,7 +114,7 @@ test("a host may ask for more time than the setting gives, and mistakes count be
   expect(patienceOf(member)).toBe(electionTicks * 4);
 });
 
-test("a leader whose process has ended is not waited for, and its followers take turns", () => {
+test("followers campaign early, at staggered times, when the leader's process has exited", () => {
   for (const [id, ticks] of [
     ["1", 3],
     ["3", 5],
@@ -127,7 +127,7 @@ test("a leader whose process has ended is not waited for, and its followers take
   }
 });
 
-test("nor is it given up while it speaks, whatever was said of it or of others", () => {
+test("an exit report is ignored if heartbeats continue or it names another member", () => {
   const member = aMember();
   beat(member, "2", 5);
   member.node.reportEnded("2");
@@ -137,7 +137,7 @@ test("nor is it given up while it speaks, whatever was said of it or of others",
   expect(patienceOf(member)).toBe(electionTicks);
 });
 
-test("followers vote for another as soon as the leader's process has ended and is silent", () => {
+test("followers grant votes once the leader has exited and its heartbeats have stopped", () => {
   const member = aMember();
   beat(member, "2", 5);
   member.node.reportEnded("2");

@@ -30,7 +30,7 @@ const someChange: fc.Arbitrary<ConfChange | ConfChangeV2> = fc.oneof(
 const someHistory = fc.array(someChange, { maxLength: 12 });
 const founders: ConfState = { voters: ["1", "2", "3"] };
 
-test("no sequence of changes leaves a group without a voter, or somebody in two places", () => {
+test("no sequence of changes leaves a group without a voter, or a member in two roles", () => {
   fc.assert(
     fc.property(someHistory, (history) => {
       for (const confState of membershipsOf(history)) {
@@ -47,7 +47,7 @@ test("no sequence of changes leaves a group without a voter, or somebody in two 
   );
 });
 
-test("two quorums of neighbouring memberships always share a member (§6; the thesis, §4.1)", () => {
+test("quorums of consecutive configurations always intersect (§6; the thesis, §4.1)", () => {
   fc.assert(
     fc.property(someHistory, fc.subarray([...ids]), (history, granting) => {
       const others = ids.filter((id) => !granting.includes(id));
@@ -61,7 +61,7 @@ test("two quorums of neighbouring memberships always share a member (§6; the th
   );
 });
 
-test("what is refused leaves no choice but another change, and what fits is applied the same everywhere", () => {
+test("tryConfChange and changedConfState agree on valid and invalid changes", () => {
   fc.assert(
     fc.property(someHistory, someChange, (history, change) => {
       const confState = membershipsOf(history).at(-1) ?? founders;
@@ -75,7 +75,7 @@ test("what is refused leaves no choice but another change, and what fits is appl
   );
 });
 
-test("entering and leaving a joint membership does what single changes do one by one", () => {
+test("entering and leaving joint consensus is equivalent to a series of single changes", () => {
   fc.assert(
     fc.property(fc.array(someSingle, { minLength: 2, maxLength: 4 }), (changes) => {
       const entered = tryConfChange(founders, { transition: "auto", changes, context });

@@ -9,13 +9,13 @@ interface Run {
   readonly acknowledged: string[];
 }
 
-test("a group of one, stopped after any step of its host, has lost nothing it acknowledged (§5.1)", () => {
+test("a single-member group loses no acknowledged entry in a crash at any step (§5.1)", () => {
   const { steps } = runUntil(Number.POSITIVE_INFINITY, honestSave);
   expect(steps).toBeGreaterThan(60);
   expect(lossesOf(honestSave)).toEqual([]);
 });
 
-test("the check finds a host that applies without having synced", () => {
+test("the check detects a host that applies entries before syncing them", () => {
   const losses = lossesOf(function* saveWithoutSync(member) {
     member.saveLog();
     yield;

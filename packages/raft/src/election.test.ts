@@ -4,7 +4,7 @@ import type { AppendMessage } from "./message.ts";
 import { Member, type MemberOptions } from "./testing/member.ts";
 import { encodeText } from "./testing/text.ts";
 
-test("the own vote counts once it is saved, not when an earlier save is done (§5.2)", () => {
+test("a candidate's own vote counts only once it is persisted (§5.2)", () => {
   const member = aMember();
   member.node.campaign();
   member.take();
@@ -30,7 +30,7 @@ test("the election timeout is drawn from one to two times electionTicks (§5.2)"
   }
 });
 
-test("a candidate that is refused does not put off the election of the one who refused it (§5.2)", () => {
+test("rejecting a vote request does not reset the election timer (§5.2)", () => {
   const member = aMember({ voters: ["1", "2"] });
   member.node.step(anAppend([anEntry(1, "a")], 0));
   for (let count = 0; count < 9; count += 1) member.node.tick();
@@ -40,7 +40,7 @@ test("a candidate that is refused does not put off the election of the one who r
   expect(member.node.status()).toMatchObject({ role: "candidate", term: 3 });
 });
 
-test("a given vote puts the own election off (§5.2)", () => {
+test("granting a vote resets the election timer (§5.2)", () => {
   const member = aMember({ voters: ["1", "2"] });
   for (let count = 0; count < 9; count += 1) member.node.tick();
   member.node.step({ type: "vote", from: "2", to: "1", term: 1, lastIndex: 0, lastTerm: 0 });
@@ -48,7 +48,7 @@ test("a given vote puts the own election off (§5.2)", () => {
   expect(member.node.status()).toMatchObject({ role: "follower", vote: "2" });
 });
 
-test("of two that ask for votes at the same time only the first by id becomes a candidate", () => {
+test("of two simultaneous pre-candidates, only the first by ID becomes a candidate", () => {
   for (const [id, role] of [
     ["1", "candidate"],
     ["2", "follower"],
@@ -63,7 +63,7 @@ test("of two that ask for votes at the same time only the first by id becomes a 
   }
 });
 
-test("the vote of a stranger does not count (§5.2)", () => {
+test("a vote from a non-member does not count (§5.2)", () => {
   const member = aMember({ voters: ["1", "2", "3"] });
   member.node.campaign();
   drain(member);
@@ -71,7 +71,7 @@ test("the vote of a stranger does not count (§5.2)", () => {
   expect(member.node.status().role).toBe("candidate");
 });
 
-test("a member does not campaign with a committed membership change ahead of it", () => {
+test("a member does not campaign while a committed membership change is unapplied", () => {
   const member = aMember({ voters: ["1", "2"] });
   member.node.step(anAppend([{ ...anEntry(1, "add-node 3"), type: "conf-change" }], 1));
   member.node.campaign();
@@ -81,7 +81,7 @@ test("a member does not campaign with a committed membership change ahead of it"
   expect(member.node.status()).toMatchObject({ role: "candidate", voters: ["1", "2", "3"] });
 });
 
-test("a member that is not a voter forgets a silent leader", () => {
+test("a non-voter forgets its leader when heartbeats stop", () => {
   const member = aMember({ voters: ["2", "3"] });
   member.node.step(anAppend([], 0));
   expect(member.node.status().leader).toBe("2");
@@ -101,7 +101,7 @@ test("a member does not campaign while a snapshot is being installed (§7)", () 
   expect(member.node.status().role).toBe("candidate");
 });
 
-test("an answer of somebody who is not a member does not depose a leader", () => {
+test("a response from a non-member does not depose a leader", () => {
   const member = aMember();
   member.node.campaign();
   drain(member);
@@ -110,7 +110,7 @@ test("an answer of somebody who is not a member does not depose a leader", () =>
   expect(member.node.status()).toMatchObject({ role: "leader", term: 1 });
 });
 
-test("a leader's lease also protects it from its followers' impatience, but not from its own wish", () => {
+test("the leader lease blocks vote requests, except for a leadership transfer", () => {
   const member = aMember({ voters: ["1", "2", "3"], checkQuorum: true });
   member.node.step(anAppend([], 0));
   const vote = { type: "vote", from: "3", to: "1", term: 2, lastIndex: 0, lastTerm: 0 } as const;
@@ -120,7 +120,7 @@ test("a leader's lease also protects it from its followers' impatience, but not 
   expect(member.node.status()).toMatchObject({ term: 2, vote: "3" });
 });
 
-test("a learner that no longer hears its leader does not stand by it for ever", () => {
+test("a learner's leader lease expires when heartbeats stop", () => {
   const member = aMember({ voters: ["2", "3"], checkQuorum: true });
   member.node.step(anAppend([], 0));
   for (let count = 0; count < 35; count += 1) member.node.tick();
@@ -128,7 +128,7 @@ test("a learner that no longer hears its leader does not stand by it for ever", 
   expect(member.node.status()).toMatchObject({ term: 2, vote: "3" });
 });
 
-test("asking around changes neither the term nor the vote of anybody (the thesis, §9.6)", () => {
+test("a pre-vote changes no member's term or vote (the thesis, §9.6)", () => {
   const member = aMember({ voters: ["1", "2", "3"], preVote: true });
   member.node.campaign();
   expect(member.node.status()).toMatchObject({ role: "pre-candidate", term: 0, vote: undefined });
@@ -140,7 +140,7 @@ test("asking around changes neither the term nor the vote of anybody (the thesis
   expect(member.node.status()).toMatchObject({ term: 0, vote: undefined });
 });
 
-test("an answer about the next term does not carry a member into it that no longer asks", () => {
+test("a stale granted pre-vote does not advance a follower's term", () => {
   const member = aMember({ voters: ["1", "2", "3"], preVote: true });
   const answer = { type: "pre-vote-response", from: "2", to: "1", term: 7, granted: true } as const;
   member.node.step(answer);
@@ -149,7 +149,7 @@ test("an answer about the next term does not carry a member into it that no long
   expect(member.node.status()).toMatchObject({ role: "follower", term: 7 });
 });
 
-test("a follower commits only what the leader's append shows to agree (§5.3)", () => {
+test("a follower commits only entries known to match the leader's log (§5.3)", () => {
   const member = aMember({ voters: ["1", "2", "3"] });
   member.node.step(anAppend([anEntry(1, "a"), anEntry(2, "stale"), anEntry(3, "stale")], 0));
   // The leader of term 2 has committed its index 3, but this append proves only index 1 to be the same.

@@ -63,7 +63,7 @@ test.each([
   ["the leader", ["1"], 1],
   ["both followers", ["2", "3"], 1],
   ["the leader of a busy group", ["1"], 3],
-])("a save by %s that takes longer than a leader may be silent costs none", (_, slow, patience) => {
+])("a disk write by %s longer than the election timeout keeps the leader", (_, slow, patience) => {
   const group = new Group(patience);
   // Whenever it begins between two looks of the leader at its followers.
   for (let round = 0; round < electionTicks; round += 1) {
@@ -94,7 +94,7 @@ test("a leader whose followers' disks hang steps down", () => {
   expect(group.leader.status().role).not.toBe("leader");
 });
 
-test("during a save heartbeats are answered once, and entries not at all", () => {
+test("during a disk write, heartbeats are acknowledged once, and entries are not", () => {
   const follower = new Group().cluster.get("2");
   const envelope = { from: "1", to: "2", term: 1, commit: 1 };
   const append = (index: number): void => {
@@ -111,7 +111,7 @@ test("during a save heartbeats are answered once, and entries not at all", () =>
   expect(follower.take().messages).toMatchObject([{ type: "append-response", index: 3 }]);
 });
 
-test("a term that is not saved is not spoken of", () => {
+test("no heartbeat response is sent for a term that is not yet persisted", () => {
   const follower = new Group().cluster.get("2");
   const beat = { from: "3", to: "2", term: 2, commit: 0, context: new Uint8Array() };
   follower.node.step({ type: "heartbeat", ...beat });

@@ -35,19 +35,19 @@ function patienceOf(member: Member): number {
   throw new Error("the member never gave its leader up");
 }
 
-test("a leader that beats slowly is waited for ten of its beats", () => {
+test("the election timeout grows to ten heartbeat intervals of a slow leader", () => {
   const member = aFollower();
   beat(member, [0, 9, 9, 9]);
   expect(patienceOf(member)).toBe(90);
 });
 
-test("one late beat of a quick leader costs no patience", () => {
+test("a single late heartbeat does not increase the election timeout", () => {
   const member = aFollower();
   beat(member, [0, 1, 1, 8, 1]);
   expect(patienceOf(member)).toBe(electionTicks);
 });
 
-test("what was observed of one leader does not count for the next", () => {
+test("one leader's observed heartbeat interval does not apply to the next", () => {
   const member = aFollower();
   beat(member, [0, 9, 9]);
   member.node.step({
@@ -63,7 +63,7 @@ test("what was observed of one leader does not count for the next", () => {
   expect(patienceOf(member)).toBe(electionTicks);
 });
 
-test("without a leader it is tried again at the usual pace", () => {
+test("without a leader, elections are retried at the normal timeout", () => {
   const member = aFollower();
   beat(member, [0, 9, 9]);
   patienceOf(member);

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Entry } from "./entry.ts";
 import { UnstableLog } from "./log-unstable.ts";
 
-test("an entry is handed out once, and forgotten once it is saved", () => {
+test("an unstable entry is returned once, and dropped once it is persisted", () => {
   const unstable = unstableOf(5, [1, 1]);
   expect(indexesOf(unstable.nextEntries())).toEqual([5, 6]);
   unstable.acceptInProgress();
@@ -13,7 +13,7 @@ test("an entry is handed out once, and forgotten once it is saved", () => {
   expect(unstable.offset).toBe(7);
 });
 
-test("entries that a new leader replaces while they are being saved are handed out again", () => {
+test("entries that a new leader replaces while they are being persisted are returned again", () => {
   const unstable = unstableOf(5, [1, 1, 1]);
   unstable.acceptInProgress();
   unstable.truncateAndAppend([anEntry(6, 2)]);
@@ -26,7 +26,7 @@ test("entries that a new leader replaces while they are being saved are handed o
   expect(unstable.entries).toEqual([]);
 });
 
-test("a confirmation of an entry that was replaced at the same index does not count", () => {
+test("the acknowledgment of an entry that was replaced at the same index is ignored", () => {
   const unstable = unstableOf(5, [1]);
   unstable.acceptInProgress();
   unstable.truncateAndAppend([anEntry(5, 2)]);
@@ -34,14 +34,14 @@ test("a confirmation of an entry that was replaced at the same index does not co
   expect(indexesOf(unstable.nextEntries())).toEqual([5]);
 });
 
-test("replacing saved entries takes the unsaved part back to before them", () => {
+test("replacing persisted entries moves the unstable offset back", () => {
   const unstable = unstableOf(5, [1, 1]);
   unstable.truncateAndAppend([anEntry(3, 2)]);
   expect(unstable.offset).toBe(3);
   expect(indexesOf(unstable.nextEntries())).toEqual([3]);
 });
 
-test("a snapshot replaces everything unsaved, and a newer one survives the older one's saving", () => {
+test("a snapshot replaces all unstable entries, and persisting an older one keeps it", () => {
   const unstable = unstableOf(5, [1]);
   unstable.restore(aSnapshot(8));
   unstable.acceptInProgress();

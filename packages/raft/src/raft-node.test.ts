@@ -5,7 +5,7 @@ import type { Ready } from "./ready.ts";
 import { Member, type MemberOptions } from "./testing/member.ts";
 import { decodeText, encodeText } from "./testing/text.ts";
 
-test("everything proposed while a Ready is being saved travels in the next one", () => {
+test("proposals made while a Ready is being persisted are batched into the next one", () => {
   const member = aLeader();
   member.node.propose(encodeText("a"));
   const first = member.take();
@@ -18,7 +18,7 @@ test("everything proposed while a Ready is being saved travels in the next one",
   expect(second.committedEntries.map((entry) => decodeText(entry.data))).toEqual(["a"]);
 });
 
-test("an entry that is committed but not saved is not given to apply", () => {
+test("a committed entry is not applied until it is persisted", () => {
   const member = aMember({ voters: ["1", "2"] });
   const entries = [{ term: 1, index: 1, type: "normal" as const, data: encodeText("a") }];
   const head = { from: "2", to: "1", term: 1 };
@@ -36,7 +36,7 @@ test("an entry that is committed but not saved is not given to apply", () => {
   expect(member.take().committedEntries).toEqual(entries);
 });
 
-test("a Ready is not changed by what happens after it was taken", () => {
+test("a Ready does not change after it has been taken", () => {
   const member = aLeader();
   member.node.propose(encodeText("a"));
   const ready = member.take();
@@ -52,7 +52,7 @@ test("a Ready is not changed by what happens after it was taken", () => {
   expect(ready).toEqual(copy);
 });
 
-test("a membership change that is applied after a newer snapshot came does not undo its membership", () => {
+test("a membership change applied after a newer snapshot does not override its membership", () => {
   const member = aMember({ voters: ["1", "2"] });
   const change = {
     term: 1,
@@ -79,7 +79,7 @@ test("a membership change that is applied after a newer snapshot came does not u
   });
 });
 
-test("only one Ready is out at a time, and advance needs one", () => {
+test("only one Ready is outstanding at a time, and advance requires one", () => {
   const member = aLeader();
   expect(() => member.node.advance()).toThrow("without a Ready");
   member.node.propose(encodeText("a"));
@@ -88,7 +88,7 @@ test("only one Ready is out at a time, and advance needs one", () => {
   expect(() => member.node.advance({ ...ready })).toThrow("the wrong Ready");
 });
 
-test("only entries, votes and snapshots need the disk; a new commit index alone does not", () => {
+test("entries, votes and snapshots require a sync; a new commit index alone does not", () => {
   const member = aLeader();
   member.node.propose(encodeText("a"));
   expect(member.take().mustSync).toBe(true);
@@ -98,7 +98,7 @@ test("only entries, votes and snapshots need the disk; a new commit index alone 
   expect(ready.mustSync).toBe(false);
 });
 
-test("proposals are refused beyond the limit in bytes, and taken again once entries are applied", () => {
+test("proposals over the byte limit are rejected until entries are applied", () => {
   const uncommittedBytesMax = 4 * entryBytes(encodeText("x"));
   const member = aLeader({ uncommittedBytesMax });
   const results = Array.from({ length: 5 }, () => member.node.propose(encodeText("x")));
@@ -108,7 +108,7 @@ test("proposals are refused beyond the limit in bytes, and taken again once entr
   expect(member.node.propose(encodeText("x")).ok).toBe(true);
 });
 
-test("an entry larger than the limit passes when nothing else waits", () => {
+test("an entry over the limit is accepted when no other is pending", () => {
   const member = aLeader({ uncommittedBytesMax: 10 });
   expect(member.node.propose(encodeText("larger than ten bytes")).ok).toBe(true);
   expect(member.node.propose(encodeText("x"))).toEqual({ ok: false, reason: "queue-full" });
@@ -126,7 +126,7 @@ test("a message that claims to come from the member itself, or is for another, i
   expect(member.node.status().role).toBe("leader");
 });
 
-test("a follower that hears of a commit beyond its log stops rather than guess (§5.4.3)", () => {
+test("a follower fails on a commit index beyond its log (§5.4.3)", () => {
   const member = aMember({ voters: ["1", "2"] });
   const heartbeat = {
     type: "heartbeat",
@@ -140,7 +140,7 @@ test("a follower that hears of a commit beyond its log stops rather than guess (
   );
 });
 
-test("a heartbeat's context comes back unchanged", () => {
+test("a heartbeat's context is echoed unchanged", () => {
   const member = aMember({ voters: ["1", "2"] });
   const context = new Uint8Array([1, 2, 3]);
   member.node.step({ type: "heartbeat", from: "2", to: "1", term: 1, commit: 0, context });
@@ -149,7 +149,7 @@ test("a heartbeat's context comes back unchanged", () => {
   ]);
 });
 
-test("a follower whose window is full gets no more entries until it answers", () => {
+test("a follower whose in-flight window is full gets no entries until it responds", () => {
   const member = aMember({ voters: ["1", "2"], inflightMessagesMax: 2, entryBytesMax: 1 });
   member.node.campaign();
   drain(member);
@@ -171,7 +171,7 @@ test("a follower whose window is full gets no more entries until it answers", ()
   expect(appendedIndexes(member.take())).toEqual([4]);
 });
 
-test("while a slow disk holds up a Ready, one heartbeat waits and not a queue of them", () => {
+test("heartbeats are coalesced while a slow disk blocks a Ready", () => {
   const member = aMember({ voters: ["1", "2"] });
   member.node.campaign();
   drain(member);

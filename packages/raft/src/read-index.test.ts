@@ -5,7 +5,7 @@ import type { Ready } from "./ready.ts";
 import { Member } from "./testing/member.ts";
 import { decodeText, encodeText } from "./testing/text.ts";
 
-test("an answer to a heartbeat that was written before the question does not confirm it", () => {
+test("a response to a heartbeat sent before a read request does not confirm the read", () => {
   const leader = aLeader();
   leader.node.tick();
   const [early] = heartbeatsOf(work(leader));
@@ -14,7 +14,7 @@ test("an answer to a heartbeat that was written before the question does not con
   expect(readsOf(work(leader))).toEqual([]);
 });
 
-test("one round confirms all questions before it, and a later round those of lost earlier ones", () => {
+test("a heartbeat round confirms all earlier reads, including those of lost rounds", () => {
   const leader = aLeader();
   leader.node.readIndex(encodeText("a"));
   leader.node.readIndex(encodeText("b"));
@@ -25,7 +25,7 @@ test("one round confirms all questions before it, and a later round those of los
   expect(readsOf(work(leader))).toEqual(["a", "b", "c"]);
 });
 
-test("equal contexts of different hosts are different questions", () => {
+test("equal contexts from different hosts are separate read requests", () => {
   const leader = aLeader();
   leader.node.readIndex(encodeText("a"));
   const [first] = heartbeatsOf(work(leader));
@@ -43,7 +43,7 @@ test("equal contexts of different hosts are different questions", () => {
   expect(sent).not.toContain("read-index-response");
 });
 
-test("the answers of strangers, and echoes of what was never sent, confirm nothing", () => {
+test("responses from non-members or with an unknown context confirm no read", () => {
   const leader = aLeader();
   leader.node.readIndex(encodeText("a"));
   const [heartbeat] = heartbeatsOf(work(leader));
@@ -54,7 +54,7 @@ test("the answers of strangers, and echoes of what was never sent, confirm nothi
   expect(readsOf(work(leader))).toEqual([]);
 });
 
-test("questions beyond the limit are refused", () => {
+test("read requests beyond the limit are rejected", () => {
   const leader = aLeader();
   for (let count = 0; count < pendingReadsMax; count += 1) {
     expect(leader.node.readIndex(encodeText("a")).ok).toBe(true);
@@ -66,7 +66,7 @@ test("questions beyond the limit are refused", () => {
   expect(leader.node.readIndex(encodeText("a")).ok).toBe(true);
 });
 
-test("questions die with the leadership that they were asked of", () => {
+test("pending read requests are dropped when leadership is lost", () => {
   const leader = aLeader();
   leader.node.readIndex(encodeText("a"));
   const [heartbeat] = heartbeatsOf(work(leader));

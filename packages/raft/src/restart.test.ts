@@ -9,7 +9,7 @@ test("a member whose saved log is shorter than its commit index refuses to start
   expect(() => startOn(storage)).toThrow("entries were lost");
 });
 
-test("a save cut short between the log and the hard state is continued in the log's term (§5.1)", () => {
+test("after a crash between the log and hard state writes, the log's term is used (§5.1)", () => {
   const storage = new MemoryStorage({ voters: ["1", "2"] });
   storage.setHardState({ term: 4, vote: "2", commit: 0 });
   storage.append([{ term: 5, index: 1, type: "normal", data: encodeText("a") }]);
@@ -22,7 +22,7 @@ test("a save cut short between the log and the hard state is continued in the lo
   });
 });
 
-test("a commit index that was not flushed with its snapshot is raised to it (§7)", () => {
+test("a commit index behind the snapshot is raised to the snapshot's index (§7)", () => {
   const storage = new MemoryStorage({ voters: ["1"] });
   const metadata = { index: 9, term: 2, confState: { voters: ["1"] } };
   storage.applySnapshot({ metadata, data: encodeText("a") });
@@ -42,7 +42,7 @@ test("two membership changes in the log show that the first is committed (the th
   expect(node.status().role).toBe("follower");
 });
 
-test("a membership of every kind is found again after a restart", () => {
+test("every kind of membership configuration is restored after a restart", () => {
   const confState = {
     voters: ["1", "4"],
     learners: ["5"],
@@ -58,7 +58,7 @@ test("a membership of every kind is found again after a restart", () => {
   expect(startOn(storage, 3).status().confState).toEqual(confState);
 });
 
-test("an applied index beyond the commit index is a host's mistake", () => {
+test("startup fails if the applied index exceeds the commit index", () => {
   const storage = new MemoryStorage({ voters: ["1"] });
   expect(() => startOn(storage, 1)).toThrow("beyond the commit index");
 });

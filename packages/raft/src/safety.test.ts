@@ -4,7 +4,7 @@ import { type RandomRunOptions, randomRun } from "./testing/random-run.ts";
 const seeds = Array.from({ length: 32 }, (_, position) => position + 1);
 const stepsCount = 6_000;
 
-test("under loss, reordering, power failures and membership changes no guarantee is broken (figure 3)", () => {
+test("safety holds under loss, reordering, power failures and membership changes (figure 3)", () => {
   const total = {
     appliedCount: 0,
     leadersCount: 0,
@@ -40,11 +40,11 @@ test("the same seed gives the same run", () => {
   expect(randomRun(options)).toEqual(randomRun(options));
 });
 
-test("the checker finds a host whose disk does not keep what it promised (§5.1)", () => {
+test("the checker detects a disk that loses synced writes (§5.1)", () => {
   expect(failuresOf({ isDiskDishonest: true }).length).toBeGreaterThan(0);
 });
 
-test("the checker finds a leader that answers reads without asking whether it still leads", () => {
+test("the checker detects a leader that serves reads without confirming leadership", () => {
   const failures = failuresOf({ isLeaderCredulous: true });
   expect(failures.some((message) => message.includes("is stale"))).toBe(true);
 });

@@ -16,7 +16,7 @@ test("a gap in the log is refused", () => {
   expect(() => storage.append([anEntry(2, 1), anEntry(4, 1)])).toThrow("out of order");
 });
 
-test("compaction keeps the term of the last forgotten entry, which the next append needs", () => {
+test("compaction keeps the term of the last compacted entry, which the next append needs", () => {
   const storage = storageOf([anEntry(1, 1), anEntry(2, 1), anEntry(3, 2)]);
   storage.createSnapshot(2, { voters: ["1"] }, new Uint8Array([7]));
   storage.compact(2);
@@ -28,7 +28,7 @@ test("compaction keeps the term of the last forgotten entry, which the next appe
   expect(storage.initialState().confState).toEqual({ voters: ["1"] });
 });
 
-test("nothing is compacted that no snapshot covers", () => {
+test("entries are compacted only if a snapshot covers them", () => {
   const storage = storageOf([anEntry(1, 1), anEntry(2, 1)]);
   storage.createSnapshot(1, { voters: ["1"] }, new Uint8Array());
   expect(() => storage.compact(2)).toThrow("no snapshot covers");
@@ -44,7 +44,7 @@ test("an installed snapshot replaces the log, and an older one is refused (§7)"
   expect(storage.entries(6, 7, 1_000)).toEqual([anEntry(6, 3)]);
 });
 
-test("a byte limit cuts between entries, and never leaves none", () => {
+test("a byte limit returns whole entries, and always at least one", () => {
   const entries = [anEntry(1, 1), anEntry(2, 1), anEntry(3, 1)];
   const storage = storageOf(entries);
   const bytes = entryBytes(new Uint8Array());

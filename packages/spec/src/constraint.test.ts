@@ -32,7 +32,7 @@ describe("parseConstraints", () => {
     ["node.id==a,b", "value 'a,b' is invalid"],
     ["node.id==a=b", "value 'a=b' is invalid"],
     ["node.id==é", "value 'é' is invalid"],
-  ])("refuses %j with SwarmKit's text", (expression, message) => {
+  ])("rejects %j with SwarmKit's error message", (expression, message) => {
     expect(parseConstraints(["node.id==fine", expression])).toEqual({ ok: false, message });
   });
 
@@ -43,7 +43,7 @@ describe("parseConstraints", () => {
     });
   });
 
-  it("takes no expressions as no constraints, which every node satisfies", () => {
+  it("treats an empty list as no constraints, which every node satisfies", () => {
     expect(parseConstraints([])).toEqual({ ok: true, constraints: [] });
     expect(nodeMatches([], node)).toBe(true);
   });
@@ -87,14 +87,14 @@ describe("nodeMatches", () => {
   );
 
   it.each(["10.0.0", "10.0.0.0/33", "web", "10.0.0.0/"])(
-    "no node satisfies the unreadable address %s, with either operator",
+    "no node satisfies the invalid address %s, with either operator",
     (value) => {
       expect(matches(`node.ip==${value}`)).toBe(false);
       expect(matches(`node.ip!=${value}`)).toBe(false);
     },
   );
 
-  it("a node that has not described itself has empty properties", () => {
+  it("a node without a description has empty properties", () => {
     const bare = getCodec("Node").create({ id: "bare", status: { addr: "" } });
     const undescribed = { ...bare, description: undefined };
     expect(matches("node.platform.os!=linux", undescribed)).toBe(true);
@@ -102,7 +102,7 @@ describe("nodeMatches", () => {
     expect(matches("node.ip!=10.0.0.1", undescribed)).toBe(true);
   });
 
-  it("wants all constraints satisfied", () => {
+  it("requires all constraints to match", () => {
     const parsed = parseConstraints(["node.role==manager", "node.labels.zone==west"]);
     expect(parsed.ok && nodeMatches(parsed.constraints, node)).toBe(false);
   });

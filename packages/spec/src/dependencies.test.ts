@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { dependenciesLabel, dependenciesOf, formatDependencies } from "./dependencies.ts";
 
 describe("dependencies of a service", () => {
-  test("are read as they were written, in one order", () => {
+  test("round-trip in a canonical order", () => {
     const text = formatDependencies(
       new Map([
         ["shop_db", "healthy"],
@@ -16,7 +16,7 @@ describe("dependencies of a service", () => {
     ]);
   });
 
-  test("are none without the label, and unknown conditions are passed over", () => {
+  test("are empty without the label, and unknown conditions are ignored", () => {
     expect(read({}).size).toBe(0);
     expect([...read({ [dependenciesLabel]: " a=healthy  b=painted c" })]).toEqual([
       ["a", "healthy"],

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { fromDuration, toDuration } from "./duration.ts";
 
-test("every whole millisecond survives the way to the wire and back", () => {
+test("every whole number of milliseconds round-trips through the wire format", () => {
   fc.assert(
     fc.property(fc.integer({ min: -(2 ** 41), max: 2 ** 41 }), (spanMs) => {
       return Math.round(fromDuration(toDuration(spanMs))) === spanMs;
@@ -14,6 +14,6 @@ test("nanoseconds stay below a whole second", () => {
   expect(toDuration(1999.9999999)).toEqual({ seconds: 1, nanos: 999_999_999 });
 });
 
-test("a negative span carries negative nanoseconds", () => {
+test("a negative duration has negative nanoseconds", () => {
   expect(toDuration(-1500)).toEqual({ seconds: -1, nanos: -500_000_000 });
 });

@@ -17,13 +17,13 @@ test.each([
   ["r.example:443/app:1", "r.example:443", "app", "1", undefined, "r.example:443/app:1"],
   [`app@${digest}`, "docker.io", "library/app", undefined, digest, `app@${digest}`],
   [`r.example/app:1@${digest}`, "r.example", "app", "1", digest, `r.example/app:1@${digest}`],
-])("%s is of %s, called %s", (text, registry, repository, tag, version, shortest) => {
+])("%s is in registry %s, repository %s", (text, registry, repository, tag, version, shortest) => {
   const name = parseImageName(text);
   expect(name).toEqual({ registry, repository, tag, digest: version });
   expect(name && formatImageName(name)).toBe(shortest);
 });
 
-test.each(["", "App", "a b", "/", "a//b", "@"])("%j is no image's name", (text) => {
+test.each(["", "App", "a b", "/", "a//b", "@"])("%j is not a valid image name", (text) => {
   expect(parseImageName(text)).toBeUndefined();
 });
 
@@ -47,7 +47,7 @@ test.each([
   expect(isSameTag(left, right)).toBe(isSame);
 });
 
-describe("whatever the text", () => {
+describe("for arbitrary text", () => {
   const piece = fc.constantFrom(
     "a",
     "library",
@@ -78,7 +78,7 @@ describe("whatever the text", () => {
     fc.array(piece, { maxLength: 8 }).map((pieces) => pieces.join("")),
   );
 
-  test("a name is one exactly if engines can read it, and its shortest form means the same", () => {
+  test("a name parses exactly if engines accept it, and its short form is equivalent", () => {
     fc.assert(
       fc.property(text, (candidate) => {
         const name = parseImageName(candidate);

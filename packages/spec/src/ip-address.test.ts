@@ -39,20 +39,20 @@ it.each([
 });
 
 it.each(["010.1.0.1", "10.1.0.01", "10.00.0.1", "010.1.0.0/24", "::ffff:10.0.0.01"])(
-  "says why it refuses %j",
+  "reports the leading zero in %j",
   (text) => {
     expect(findLeadingZero(text)).toMatch("leading zero");
   },
 );
 
 it.each(["10.0.0.1", "0.0.0.0/0", "2001:0db8::1", "::ffff:10.0.0.1", "01.example.com", "1.02", ""])(
-  "finds nothing of the kind in %j",
+  "finds no leading zero in %j",
   (text) => {
     expect(findLeadingZero(text)).toBeUndefined();
   },
 );
 
-it("a block holds the addresses that share its first bits", () => {
+it("a CIDR block contains the addresses that share its prefix", () => {
   expect(isIn("10.1.0.0/16", "10.1.255.255")).toBe(true);
   expect(isIn("10.1.0.0/16", "10.2.0.0")).toBe(false);
   expect(isIn("10.1.2.3/16", "10.1.0.1")).toBe(true);
@@ -63,7 +63,7 @@ it("a block holds the addresses that share its first bits", () => {
 });
 
 it.each(["10.0.0.0", "10.0.0.0/33", "10.0.0.0/-1", "::/129", "10.0.0.0/8/8", "x/8"])(
-  "refuses the block %j",
+  "rejects the CIDR block %j",
   (text) => {
     expect(parseAddressBlock(text)).toBeUndefined();
   },

@@ -5,7 +5,7 @@ import { compareTaskStates, isTerminal } from "./task-state.ts";
 
 const wire = Object.entries(enumNumbers.TaskState) as [TaskState, number][];
 
-test("the order of states is that of their wire numbers", () => {
+test("states are ordered by their wire numbers", () => {
   for (const [left, leftNumber] of wire) {
     for (const [right, rightNumber] of wire) {
       expect(Math.sign(compareTaskStates(left, right))).toBe(Math.sign(leftNumber - rightNumber));
@@ -13,7 +13,7 @@ test("the order of states is that of their wire numbers", () => {
   }
 });
 
-test("nothing runs any more in the states after RUNNING", () => {
+test("the states after RUNNING are terminal", () => {
   const terminal = wire.map(([state]) => state).filter(isTerminal);
   expect(terminal).toEqual(["COMPLETE", "SHUTDOWN", "FAILED", "REJECTED", "REMOVE", "ORPHANED"]);
 });

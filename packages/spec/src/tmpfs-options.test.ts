@@ -15,7 +15,7 @@ test.each(cases)("%j is read", (text, words) => {
   expect(parseTmpfsOptions(text)).toEqual(words);
 });
 
-test("what is written is what Docker's nodes read, and ours", () => {
+test("options are formatted as Docker nodes expect, and round-trip", () => {
   const words = ["exec", "nr_inodes=10k", "mpol=bind:0,2"];
   expect(formatTmpfsOptions(words)).toBe('[["exec"],["nr_inodes","10k"],["mpol","bind:0,2"]]');
   expect(parseTmpfsOptions(formatTmpfsOptions(words))).toEqual(words);

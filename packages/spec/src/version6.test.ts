@@ -11,13 +11,13 @@ test.each([
   ["2001:db8:0:1:1:1:1:1"],
   ["1:0:10:0:0:10:0:1"],
   ["10.0.1.5"],
-])("%s is written as it is read", (text) => {
+])("%s round-trips", (text) => {
   const address = parseAddress(text) ?? 0n;
   expect(parseAddress(formatAddress(address))).toBe(address);
   expect(formatAddress(address)).toBe(text.replace("1:0:10:0:0:10:0:1", "1:0:10::10:0:1"));
 });
 
-test("an IPv4 address and its IPv6 address lead to each other", () => {
+test("an IPv4 address converts to its IPv6 address and back", () => {
   expect(toVersion6("10.0.1.5/24", "fd00:1::/64")).toBe("fd00:1::a00:105/64");
   expect(toVersion6("10.0.1.5", "fd00:1::/64")).toBe("fd00:1::a00:105");
   expect(toVersion4("fd00:1::a00:105", "fd00:1::/64")).toBe("10.0.1.5");

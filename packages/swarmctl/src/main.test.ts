@@ -46,7 +46,7 @@ async function finish(child: ChildProcess): Promise<readonly [number, string, st
   return [exitCode as number, output, errors];
 }
 
-test("data goes to stdout, errors go to stderr, and the exit code says which", async () => {
+test("data goes to stdout, errors go to stderr, and the exit code gives the result", async () => {
   server = await listenGrpc(socketPath, fakeCluster({ nodes: [aNode("a")] }));
   expect(await finish(start("node", "ls", "-q"))).toEqual([0, "nodeaid\n", ""]);
   await server.close();
@@ -59,7 +59,7 @@ test("data goes to stdout, errors go to stderr, and the exit code says which", a
   ]);
 });
 
-test("Ctrl-C gives up a call, says so, and exits with 130", async () => {
+test("Ctrl-C cancels a call, prints a message, and exits with 130", async () => {
   let child: ChildProcess | undefined;
   server = await listenHttp2(socketPath, () => child?.kill("SIGINT"));
   child = start("node", "ls");
@@ -68,7 +68,7 @@ test("Ctrl-C gives up a call, says so, and exits with 130", async () => {
   expect(stderr).toMatch(/^Error: interrupted: .+\n$/);
 });
 
-test("Ctrl-C ends logs that are followed without a word", async () => {
+test("Ctrl-C silently stops followed logs", async () => {
   const followed = Promise.withResolvers<never>().promise;
   const context = { taskId: "a" };
   async function* subscribeLogs() {
@@ -82,7 +82,7 @@ test("Ctrl-C ends logs that are followed without a word", async () => {
   expect(await finish(child)).toEqual([130, "\n", ""]);
 });
 
-test("a reader that has had enough is no error", async () => {
+test("a closed pipe is not an error", async () => {
   // More than a pipe holds, so that some of it is written after the reader is gone.
   const nodes = Array.from({ length: 20_000 }, (_, index) => aNode(`node-${index}`));
   server = await listenGrpc(socketPath, fakeCluster({ nodes }));
@@ -95,7 +95,7 @@ test("a reader that has had enough is no error", async () => {
   expect([exitCode, stderr]).toEqual([0, ""]);
 });
 
-test("output that the disk does not take is an error, not a short list", async () => {
+test("a failed write of the output is an error, not a truncated list", async () => {
   server = await listenGrpc(socketPath, fakeCluster({ nodes: [aNode("a")] }));
   const full = openSync("/dev/full", "w");
   const child = spawn(process.execPath, ["--conditions=@swarmkit/source", main, "node", "ls"], {

@@ -48,7 +48,10 @@ export function publishedPortsSuite(): void {
     }
   });
 
-  test("stays with a host program that uses it, and the conflict is reported", testConflict);
+  test(
+    "is left to a host program that already uses it, and the conflict is reported",
+    testConflict,
+  );
 
   test("works over IPv4 beyond swarmd's limit of open files", publishTooMany);
 

@@ -35,8 +35,8 @@ function check(operations: readonly StoreOperation[]): string {
   return checkLinearizability(createStoreModel(operations), operations).kind;
 }
 
-describe("histories that one copy could have given", () => {
-  test("one thing after the other", () => {
+describe("linearizable histories", () => {
+  test("sequential operations", () => {
     const history = [
       operation([0, 1], read, absent),
       operation([2, 3], create("a"), done(5)),
@@ -58,7 +58,7 @@ describe("histories that one copy could have given", () => {
     expect(check(history)).toBe("linearizable");
   });
 
-  test("a write without an answer takes effect late", () => {
+  test("an unacknowledged write takes effect late", () => {
     const history = [
       operation([0, 1], create("a"), done(5)),
       operation([2, Infinity], update(5, "b"), undefined),
@@ -68,7 +68,7 @@ describe("histories that one copy could have given", () => {
     expect(check(history)).toBe("linearizable");
   });
 
-  test("a write without an answer never takes effect", () => {
+  test("an unacknowledged write never takes effect", () => {
     const history = [
       operation([0, 1], create("a"), done(5)),
       operation([2, Infinity], update(5, "b"), undefined),
@@ -78,7 +78,7 @@ describe("histories that one copy could have given", () => {
     expect(check(history)).toBe("linearizable");
   });
 
-  test("an unseen write without an answer explains a refusal", () => {
+  test("an unobserved, unacknowledged write explains a rejection", () => {
     const history = [
       operation([0, 1], create("a"), done(5)),
       operation([2, Infinity], update(5, "b"), undefined),
@@ -88,8 +88,8 @@ describe("histories that one copy could have given", () => {
   });
 });
 
-describe("histories that no one copy could have given", () => {
-  test("a read that misses a write which was answered before it began", () => {
+describe("non-linearizable histories", () => {
+  test("a read that misses a write acknowledged before it began", () => {
     const history = [
       operation([0, 1], create("a"), done(5)),
       operation([2, 3], update(5, "b"), done(6)),
@@ -98,7 +98,7 @@ describe("histories that no one copy could have given", () => {
     expect(check(history)).toBe("not-linearizable");
   });
 
-  test("two reads one after the other that see a write come and go", () => {
+  test("two sequential reads that see a write appear and disappear", () => {
     const history = [
       operation([0, 1], create("a"), done(5)),
       operation([2, 20], update(5, "b"), done(6)),
@@ -117,7 +117,7 @@ describe("histories that no one copy could have given", () => {
     expect(check(history)).toBe("not-linearizable");
   });
 
-  test("a refusal that nothing explains", () => {
+  test("a rejection that no operation explains", () => {
     const history = [
       operation([0, 1], create("a"), done(5)),
       operation([2, 3], update(5, "b"), refused("out-of-sequence")),
@@ -125,12 +125,12 @@ describe("histories that no one copy could have given", () => {
     expect(check(history)).toBe("not-linearizable");
   });
 
-  test("an answered write that is gone", () => {
+  test("a lost acknowledged write", () => {
     const history = [operation([0, 1], create("a"), done(5)), operation([2, 3], read, absent)];
     expect(check(history)).toBe("not-linearizable");
   });
 
-  test("a value that a write without an answer gave before it was called", () => {
+  test("a read that sees an unacknowledged write before it was invoked", () => {
     const history = [
       operation([0, 1], create("a"), done(5)),
       operation([2, 3], read, found("b", 6)),
@@ -140,7 +140,7 @@ describe("histories that no one copy could have given", () => {
   });
 });
 
-test("keys do not concern each other, and the failing one is named", () => {
+test("keys are checked independently, and the failing one is named", () => {
   const history = [
     operation([0, 1], create("a"), done(5), "good"),
     operation([2, 3], read, absent, "bad"),
@@ -151,7 +151,7 @@ test("keys do not concern each other, and the failing one is named", () => {
   expect(result).toMatchObject({ kind: "not-linearizable", key: "bad" });
 });
 
-test("a failure shows the shortest beginning of the history that cannot be", () => {
+test("a failure shows the shortest non-linearizable prefix of the history", () => {
   const history = [
     operation([0, 1], create("a"), done(5)),
     operation([2, 3], update(5, "b"), done(6)),
@@ -183,7 +183,7 @@ const counterModel: SequentialModel<number, "add", number> = {
   fingerprint: String,
 };
 
-test("a search that grows too large is given up", () => {
+test("a search that grows too large is abandoned", () => {
   const operations: Operation<"add", number>[] = Array.from({ length: 40 }, (_, position) => ({
     client: String(position),
     key: "x",
@@ -198,7 +198,7 @@ test("a search that grows too large is given up", () => {
   expect(checkLinearizability(counted, operations, 10_000).kind).toBe("not-linearizable");
 });
 
-test("a key that is given up does not hide another that cannot be", () => {
+test("an abandoned key does not hide another that is not linearizable", () => {
   const long = Array.from({ length: 20 }, (_, at) =>
     operation([at, at + 0.5], read, absent, "long"),
   );
@@ -209,7 +209,7 @@ test("a key that is given up does not hide another that cannot be", () => {
   expect(judge([...long, bad])).toMatchObject({ kind: "not-linearizable", key: "bad" });
 });
 
-describe("a long time without answers, and one of sixty lost writes is seen after it", () => {
+describe("a history with sixty unacknowledged writes, one of which is read later,", () => {
   const lost = Array.from({ length: 60 }, (_, number) => {
     const value = `lost-${number}`;
     const inputs = [create(value), update(5, value), remove, update(4, value)];
@@ -227,19 +227,19 @@ describe("a long time without answers, and one of sixty lost writes is seen afte
     operation([122, 123], create("d"), done(9)),
   ];
 
-  test("is explained in a few steps", () => {
+  test("is found linearizable in a few steps", () => {
     const result = checkLinearizability(createStoreModel(history), history, 10_000);
     expect(result.kind).toBe("linearizable");
   });
 
-  test("and so is found what nothing explains", () => {
+  test("is quickly found non-linearizable after an impossible read", () => {
     const again = [...history, operation([130, 131], read, found("lost-41", 6))];
     const result = checkLinearizability(createStoreModel(again), again, 10_000);
     expect(result).toMatchObject({ kind: "not-linearizable", culprit: again.at(-1) });
   });
 });
 
-test("random runs of one copy are linearizable, and are not once a value is swapped", () => {
+test("random runs of a single store are linearizable, but not after a value is swapped", () => {
   for (let seed = 1; seed <= 30; seed += 1) {
     const history = playOneCopy(seededRandom(seed), 120);
     expect(check(history), `seed ${seed}`).toBe("linearizable");
@@ -253,7 +253,7 @@ test("random runs of one copy are linearizable, and are not once a value is swap
   }
 });
 
-test("short histories are judged as by trying every order", () => {
+test("results for short histories match a brute-force search", () => {
   const verdicts = new Set<string>();
   for (let seed = 1; seed <= 2000; seed += 1) {
     const prng = seededRandom(seed);

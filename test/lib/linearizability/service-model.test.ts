@@ -26,7 +26,7 @@ function operation(
   return { key: "x", client: 1, action, invokedAtMs, returnedAtMs, result };
 }
 
-test("a name that is created, changed, removed and created again", () => {
+test("a history that creates, updates, removes and recreates a name is linearizable", () => {
   const history = [
     operation([0, 1], create("v1"), done(first)),
     operation([2, 3], update("s1", "v1", "v2"), done({ id: "s1", value: "v2" })),
@@ -40,7 +40,7 @@ test("a name that is created, changed, removed and created again", () => {
   expect(findContradiction(history)).toBeUndefined();
 });
 
-test("a creation without an answer is seen later, or never", () => {
+test("an unacknowledged create may be seen later, or never", () => {
   const lost = operation([0, Infinity], create("v1"), unknown);
   expect(findContradiction([lost, operation([10, 11], read, done())])).toBeUndefined();
   const late = [operation([10, 11], read, done()), operation([20, 21], read, done(first))];
@@ -90,6 +90,6 @@ test.each<readonly [string, readonly ServiceOperation[]]>([
       operation([4, 5], read, done(first)),
     ],
   ],
-])("%s is found", (_what, history) => {
+])("%s is detected", (_what, history) => {
   expect(findContradiction(history)).toMatch(/^the history of x is not linearizable/);
 });

@@ -27,7 +27,7 @@ const taking = (id: string, value: string): StoreEvent => ({
   }),
 });
 
-test("a task that holds what its node had once leaves the others what there is", () => {
+test("a resource that its node has lost does not count against the remaining ones", () => {
   const check = new NodeCheck();
   check.take([withGpus("red", "green")]);
   check.take([taking("task-1", "green")]);

@@ -25,23 +25,23 @@ function stoppedOf(after: Readonly<Record<string, TaskState>>, update: UpdateSta
   return findStopped(before, aView(after, update)).map(({ id }) => id);
 }
 
-test("a task that was stopped is found, and one that is gone", () => {
+test("a stopped task and a missing task are detected", () => {
   expect(stoppedOf({ web: "RUNNING", other: "RUNNING", waiting: "REJECTED" })).toEqual([]);
   expect(stoppedOf({ web: "SHUTDOWN", other: "RUNNING" })).toEqual(["web"]);
   expect(stoppedOf({ web: "RUNNING" })).toEqual(["other"]);
 });
 
-test.each(["COMPLETE", "FAILED"] as const)("a task that is %s has ended by itself", (state) => {
+test.each(["COMPLETE", "FAILED"] as const)("a %s task is not reported as stopped", (state) => {
   expect(stoppedOf({ web: "RUNNING", other: state })).toEqual([]);
 });
 
-test("an update goes on in the room of a task that has ended, and nobody else is stopped there", () => {
+test("an update may continue after another task exits, but may stop no unrelated task", () => {
   expect(stoppedOf({ web: "SHUTDOWN", other: "COMPLETE" })).toEqual([]);
   expect(stoppedOf({ web: "SHUTDOWN", other: "COMPLETE" }, "COMPLETED")).toEqual(["web"]);
   expect(stoppedOf({ web: "COMPLETE", other: "SHUTDOWN" })).toEqual(["other"]);
 });
 
-test("a task that was told to go before the change is missed by nobody", () => {
+test("a task marked for removal before the change is not reported", () => {
   const aWorld = (state: TaskState): ReadView =>
     new ControlCaller()
       .add("task", aTask({ id: "web", desiredState: "REMOVE", status: { state } }))

@@ -29,14 +29,14 @@ function aCheck(service: DeepPartial<Service> = {}) {
   return { see, seeTask, stop, wait, startOther };
 }
 
-test("a task that is told to run beside another one is found", () => {
+test("a task started while another runs in its slot is detected", () => {
   expect(aCheck().startOther).toThrow("task b is told to run beside a at service-1 1");
   const { stop, startOther } = aCheck();
   stop();
   expect(startOther).toThrow("task b is told to run beside a at service-1 1");
 });
 
-test("one that comes when the other has stopped, is lost or does not stop is none", () => {
+test("a task is not a duplicate if the other has stopped, is lost or fails to stop", () => {
   const stopped = aCheck();
   stopped.seeTask({ id: "a", desiredState: "SHUTDOWN", status: { state: "SHUTDOWN" } });
   expect(stopped.startOther).not.toThrow();
@@ -49,14 +49,14 @@ test("one that comes when the other has stopped, is lost or does not stop is non
   expect(stubborn.startOther).not.toThrow();
 });
 
-test("start-first services may have two, and global ones have one on each node", () => {
+test("start-first services may have two tasks per slot, and global ones have one per node", () => {
   expect(aCheck({ spec: { update: { order: "START_FIRST" } } }).startOther).not.toThrow();
   const { seeTask } = aCheck({ spec: { global: {} } });
   expect(() => seeTask({ id: "b", nodeId: "node-2" })).not.toThrow();
   expect(() => seeTask({ id: "c", nodeId: "node-1" })).toThrow("beside a");
 });
 
-test("work of a job that is done again is found, in the same run only", () => {
+test("repeated work of a job is detected only within the same run", () => {
   const { seeTask } = aCheck({ id: "job", spec: { replicatedJob: {} } });
   const task = { serviceId: "job", desiredState: "COMPLETE" } as const;
   seeTask({ ...task, id: "b", jobIteration: { index: 1 }, status: { state: "COMPLETE" } });

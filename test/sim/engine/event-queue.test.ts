@@ -4,7 +4,7 @@ import { Random } from "./random.ts";
 
 const target: EventTarget = { name: "x", epoch: 3, pausedUntilMs: 0, handle: () => true };
 
-test("events come out by their time, and those of one time as they went in", () => {
+test("events are ordered by time, and by insertion for equal times", () => {
   const random = new Random(1, "queue");
   const queue = new EventQueue();
   const expected: { readonly atMs: number; readonly number: number }[] = [];
@@ -19,7 +19,7 @@ test("events come out by their time, and those of one time as they went in", () 
   expect(queue.pop()).toBeUndefined();
 });
 
-test("an event that is used again carries nothing of the one before", () => {
+test("a reused event keeps no data from its previous use", () => {
   const queue = new EventQueue();
   queue.push(1, target, "first", "a", "b");
   queue.pop();

@@ -24,7 +24,7 @@ class Recorder implements Endpoint {
   }
 }
 
-test("what was under way to a machine's earlier life does not reach the next one", () => {
+test("timers set before a machine restarts do not fire afterward, but messages arrive", () => {
   const world = new World();
   const machine = new Recorder(world, 0);
   world.post(10, machine, "timer");
@@ -35,7 +35,7 @@ test("what was under way to a machine's earlier life does not reach the next one
   expect(world.steps).toBe(1);
 });
 
-test("what is due during a standstill happens after it, in order", () => {
+test("events due during a pause are delivered after it, in order", () => {
   const world = new World();
   const machine = new Recorder(world, 0);
   machine.pausedUntilMs = 50;
@@ -46,7 +46,7 @@ test("what is due during a standstill happens after it, in order", () => {
   expect(machine.seen).toEqual(["first at 50", "second at 50", "third at 60"]);
 });
 
-test("a link that is cut twice takes messages again when it is mended twice", () => {
+test("a link that is cut twice delivers messages again after two repairs", () => {
   const world = new World();
   const network = new Network(world, new Random(1, "network"));
   network.conditions = goodNetwork;
@@ -60,7 +60,7 @@ test("a link that is cut twice takes messages again when it is mended twice", ()
   expect(network.send(from, to, "message", undefined)).toBe(true);
 });
 
-test("messages are lost and doubled in the shares that were asked for", () => {
+test("messages are dropped and duplicated at the configured rates", () => {
   const world = new World();
   const network = new Network(world, new Random(1, "network"));
   network.conditions = { ...goodNetwork, lossShare: 0.25, doubleShare: 0.5 };
@@ -71,7 +71,7 @@ test("messages are lost and doubled in the shares that were asked for", () => {
   expect(to.seen.length / 2000).toBeLessThan(0.75 * 1.5 + 0.06);
 });
 
-test("a clock keeps its reading when its pace changes", () => {
+test("a clock does not jump when its rate changes", () => {
   const clock = new LocalClock(500);
   const start = clock.read(0);
   clock.setRate(2, 100);

@@ -28,7 +28,7 @@ function lastIndexAfter(seed: number, crash: "killed" | "power", write: (disk: S
   return disk.recover().storage.lastIndex();
 }
 
-test("what was synced survives every crash", () => {
+test("synced data survives every crash", () => {
   for (let seed = 1; seed <= 20; seed += 1) {
     const write = (disk: SimDisk): void => save(disk, anEntry(2), anEntry(3));
     expect(lastIndexAfter(seed, "power", write)).toBe(3);
@@ -36,12 +36,12 @@ test("what was synced survives every crash", () => {
   }
 });
 
-test("what the kernel was not given is lost with the process", () => {
+test("data not yet written to the kernel is lost in a process crash", () => {
   const write = (disk: SimDisk): void => disk.append([anEntry(2)], undefined);
   expect(lastIndexAfter(1, "killed", write)).toBe(1);
 });
 
-test("what was written and not synced survives the process, and a power failure only in part", () => {
+test("unsynced writes survive a process crash, but a power failure only in part", () => {
   const write = (disk: SimDisk): void => {
     disk.append([anEntry(2), anEntry(3)], undefined);
     disk.flush();
@@ -53,7 +53,7 @@ test("what was written and not synced survives the process, and a power failure 
   );
 });
 
-test("a write that is cut short leaves a beginning of itself", () => {
+test("a torn write leaves a prefix of its data", () => {
   const write = (disk: SimDisk): void => {
     disk.append([anEntry(2), anEntry(3)], undefined);
     disk.beginSync(0);
@@ -64,7 +64,7 @@ test("a write that is cut short leaves a beginning of itself", () => {
   );
 });
 
-test("what a start has read is durable from then on", () => {
+test("data read during recovery is durable from then on", () => {
   const disk = aDisk();
   disk.append([anEntry(1)], undefined);
   disk.flush();
@@ -74,7 +74,7 @@ test("what a start has read is durable from then on", () => {
   expect(disk.recover().storage.lastIndex()).toBe(1);
 });
 
-test("a leader's snapshot leaves nothing of the log that it replaces", () => {
+test("a leader's snapshot discards the whole log that it replaces", () => {
   const disk = aDisk();
   save(disk, anEntry(1), anEntry(2), anEntry(3), anEntry(4));
   const metadata = { index: 3, term: 2, confState: { voters: ["1"] } };
@@ -85,7 +85,7 @@ test("a leader's snapshot leaves nothing of the log that it replaces", () => {
   expect([storage.firstIndex(), storage.lastIndex()]).toEqual([4, 3]);
 });
 
-test("an own snapshot keeps what follows its entry", () => {
+test("a local snapshot keeps the entries after its index", () => {
   const disk = aDisk();
   save(disk, anEntry(1), anEntry(2), anEntry(3));
   const metadata = { index: 2, term: 1, confState: { voters: ["1"] } };
@@ -96,7 +96,7 @@ test("an own snapshot keeps what follows its entry", () => {
   expect([storage.firstIndex(), storage.lastIndex()]).toEqual([3, 3]);
 });
 
-test("a full disk takes nothing", () => {
+test("a full disk rejects writes", () => {
   const disk = aDisk();
   disk.conditions = { ...goodDisk, isFull: true };
   disk.append([anEntry(1)], undefined);

@@ -9,7 +9,7 @@ import { SimManager } from "./manager.ts";
 
 // What comes to a machine that stands still waits for the end of that: were the end to move, later messages of a
 // stream would come first.
-test("the end of a standstill is set once, and is no later than that of all faults", () => {
+test("a pause's end is scheduled once, and no later than the end of the fault period", () => {
   const faultsMs = 20_000;
   const config = drawConfig(1, {
     managersCount: 1,

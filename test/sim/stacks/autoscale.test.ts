@@ -67,7 +67,7 @@ describe("an autoscaled service", () => {
     expect(findResource(swarm.view, autoscaleRecords, swarm.service.id)).toEqual(record);
   });
 
-  test("holds its count without metrics, says so, and then waits for a whole window", async () => {
+  test("keeps its count without metrics, reports it, and then waits a full window", async () => {
     const swarm = await scaledToSix();
     swarm.demand = undefined;
     expect(swarm.replicasAfter(10)).toBe(6);
@@ -78,7 +78,7 @@ describe("an autoscaled service", () => {
     expect([swarm.replicasAfter(4), swarm.replicasAfter(2)]).toEqual([6, 2]);
   });
 
-  test("starts its window again under a new leader", async () => {
+  test("restarts its window under a new leader", async () => {
     const swarm = await scaledToSix();
     swarm.demand = 0;
     swarm.advance(4 * minute);
@@ -107,7 +107,7 @@ describe("an autoscaled service", () => {
     expect(swarm.images("web").match(/web:1/g)).toHaveLength(5);
   });
 
-  test("grows with the proven version while a canary is held, and shrinks after the promotion", async () => {
+  test("scales up the old version while a canary is held, and down after promotion", async () => {
     const swarm = await scaledToSix("--update-canary 1");
     await swarm.ctl("service update web --image web:2");
     swarm.demand = 9;
@@ -151,7 +151,7 @@ describe("a service whose count the autoscaler owns", () => {
     await swarm.ctl("service scale web=3");
   });
 
-  test("recovers from what a leader without autoscaling has accepted", async () => {
+  test("recovers from changes accepted by a leader without autoscaling support", async () => {
     const swarm = await scaledToSix();
     const { service } = swarm;
     const spec = {

@@ -33,7 +33,7 @@ describe("a crash loop", () => {
     expect(exitCode).toBe(7);
   });
 
-  test("is excused while another service is starting", async () => {
+  test("is tolerated while another service is starting", async () => {
     const world = new DeployWorld();
     const startMs = world.swarm.now;
     const setAiling = (names: readonly string[]) => {
@@ -71,7 +71,7 @@ describe("a paused update", () => {
   });
 });
 
-test("a task that has failed for good runs again", async () => {
+test("a permanently failed task runs again", async () => {
   const world = new DeployWorld();
   const once = deploy(`{web: {${crashing}, restart: "no"}}`);
   expect((await world.run(once)).exitCode).toBe(7);
@@ -81,7 +81,7 @@ test("a task that has failed for good runs again", async () => {
 });
 
 test.each(["global", "replicated"])(
-  "a drained node is no failure of a %s service",
+  "a drained node does not count as a failure of a %s service",
   async (mode) => {
     const world = new DeployWorld();
     const command = deploy(`{web: {image: box, restart: on-failure, deploy: {mode: ${mode}}}}`);
@@ -108,7 +108,7 @@ test("a service that waits for its next scheduled run is ready", async () => {
   expect(await world.run(command)).toMatchObject({ exitCode: 0, writes: [] });
 });
 
-test("more services than one watch can name are waited for, and removed", async () => {
+test("more services than fit in one watch are awaited, and removed", async () => {
   const world = new DeployWorld();
   const services = Array.from({ length: 110 }, (_, index) => `s${index}: {image: box}`);
   expect((await world.run(deploy(`{${services}}`))).exitCode).toBe(0);
@@ -117,7 +117,7 @@ test("more services than one watch can name are waited for, and removed", async 
   expect([exitCode, stderr, world.view.count("task")]).toEqual([0, "", 0]);
 });
 
-test("an unchanged dependency that does not run holds back its dependents", async () => {
+test("an unchanged dependency that is not running blocks its dependents", async () => {
   const world = new DeployWorld();
   await world.run(deploy(`{db: {${crashing}}}`, "-d"));
   const web = "web: {image: box, depends_on: {db: {condition: service_healthy}}}";
@@ -125,14 +125,14 @@ test("an unchanged dependency that does not run holds back its dependents", asyn
   expect([exitCode, writes.includes("CreateService")]).toEqual([7, false]);
 });
 
-test("an optional dependency that fails holds back nothing, but fails the deployment", async () => {
+test("an optional dependency that fails blocks nothing, but fails the deployment", async () => {
   const world = new DeployWorld();
   const web = "web: {image: box, depends_on: {db: {condition: service_healthy, required: false}}}";
   const { exitCode } = await world.run(deploy(`{db: {${crashing}}, ${web}}`));
   expect([exitCode, listRunning(world)]).toEqual([7, ["shop_web box"]]);
 });
 
-test("--timeout is for the whole deployment", async () => {
+test("--timeout applies to the whole deployment", async () => {
   const after = (name: string) =>
     `{image: box, depends_on: {${name}: {condition: service_healthy}}}`;
   const chain = `{a: {image: box}, b: ${after("a")}, c: ${after("b")}, d: ${after("c")}}`;
@@ -150,7 +150,7 @@ test("a deployment without changes does not wait for tasks that have long been r
   });
 });
 
-test("a restart that an interrupted deployment owes is made by the next, once", async () => {
+test("a restart left pending by an interrupted deployment runs once, in the next", async () => {
   const web = "web: {image: box, depends_on: {db: {condition: service_healthy, restart: true}}}";
   const withDb = (image: string) => deploy(`{db: {image: '${image}'}, ${web}}`);
   const world = new DeployWorld();
@@ -321,7 +321,7 @@ describe.each(["", "-d"])("two deployments at once %s", (flags) => {
   });
 });
 
-test("`stack rm` stops a deployment that is under way", async () => {
+test("`stack rm` stops a deployment in progress", async () => {
   const world = new DeployWorld();
   const web = "web: {image: box, depends_on: {db: {condition: service_healthy}}}";
   await world.run(deploy("{db: {image: db}}", "-d"));

@@ -48,7 +48,7 @@ describe("a spec that the managers would refuse", () => {
     expect(await refusalOf(world, older)).toContain(`compose.yaml:${message}`);
   });
 
-  test("a template in a renamed service does not cost the old one", async () => {
+  test("a template in a renamed service does not cause the old service's removal", async () => {
     const world = await aWorldWith(deploy(web));
     const www = "services:\n  www:\n    image: box\n    environment: {NAME: 'a.{{ .Extension }}'}";
     expect(await refusalOf(world, deploy(www, "--prune shop"))).toContain(
@@ -132,7 +132,7 @@ describe("a volume", () => {
     expect(message).not.toContain("hush");
   });
 
-  test("of the cluster gets new labels, but no new options", async () => {
+  test("that is a cluster volume gets new labels, but no new options", async () => {
     const only = (volume: string) => deploy(`${web}volumes:\n  data: ${volume}`);
     const world = await aWorldWith(only(cluster("")));
     const { stdout } = await world.run(only(cluster("labels: {a: b}")));
@@ -174,7 +174,7 @@ describe("an object of another stack", () => {
     );
   });
 
-  test("nor is a service that was created by hand", async () => {
+  test("a manually created service is not taken over", async () => {
     const world = await aWorldWith({ line: "service create --name shop_web --image box" });
     expect(await refusalOf(world, deploy(web))).toContain("was not created by a stack");
   });

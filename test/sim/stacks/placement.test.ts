@@ -20,7 +20,7 @@ function join(swarm: Swarm, number: number, zone = "a"): void {
 }
 
 describe("a strategy", () => {
-  test("binpack fills one node before the next, and says when it cannot", async () => {
+  test("binpack fills one node before the next, and reports when it cannot", async () => {
     const swarm = aSwarm("aaa");
     await swarm.ctl(
       "service create --name web --replicas 5 --strategy binpack --reserve-cpu 0.5 web:1",
@@ -202,7 +202,7 @@ volumes: {data: }`;
 });
 
 describe("a plan", () => {
-  test("says what finds no room and by how much", async () => {
+  test("reports which tasks do not fit, and by how much", async () => {
     const swarm = aSwarm("aa");
     const line =
       "service create --dry-run --exit-code --name web --replicas 3 --reserve-memory 768m web:1";
@@ -257,7 +257,7 @@ describe("a plan", () => {
     });
   });
 
-  test("that changes no task exits with 0, and a leader without plans changes nothing", async () => {
+  test("that changes no task exits with 0, and an older leader changes nothing", async () => {
     const swarm = aSwarm("a");
     await swarm.ctl("service create --name web web:1");
     expect(await swarm.ctl("service update web --label-add a=b --dry-run --exit-code")).toBe(
@@ -272,8 +272,8 @@ describe("a plan", () => {
   });
 });
 
-describe("a plan in a swarm that is not at rest", () => {
-  test("lists the tasks that wait already, also for a stack that is up to date", async () => {
+describe("a plan in a swarm that has not converged", () => {
+  test("lists tasks that are already pending, even for an up-to-date stack", async () => {
     const swarm = aSwarm("a");
     const files = {
       "compose.yaml":

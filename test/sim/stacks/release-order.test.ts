@@ -178,7 +178,7 @@ test("a change of mode does not remove a service before its hook", async () => {
   expect(swarm.images("shop_web")).toBe("app:1");
 });
 
-test("a dependency with the code of a hook's service waits for the hook", async () => {
+test("a dependency that shares its code with a hook's service waits for the hook", async () => {
   const swarm = new StackSwarm();
   const pair = (VERSION, command) => ({
     worker: { image: "app:1", environment: { VERSION } },

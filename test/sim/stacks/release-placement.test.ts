@@ -40,7 +40,7 @@ describe("a canary", () => {
   const create = "service create -d --name web --update-canary 1 -e V=1";
   const update = "service update web --timeout 1m --env-add V=2";
 
-  test.each(limits)("gets the room that its slot frees under %s", async (limit) => {
+  test.each(limits)("gets the capacity that its slot frees under %s", async (limit) => {
     const swarm = aSwarm(2);
     await swarm.ctl(`${create} --replicas 3 ${limit} web:1`);
     await swarm.ctl(update);
@@ -58,7 +58,7 @@ describe("a canary", () => {
     ["", "--reserve-cpu 1.5", "--reserve-cpu 1.5"],
     ["--mode global", "--reserve-cpu 1.5", "--reserve-cpu 1.5"],
     ["", "--reserve-cpu 1.5", "--affinity service!=web"],
-  ])("keeps its room from another service: %s %s, %s", async (mode, own, other) => {
+  ])("keeps its reserved capacity from another service: %s %s, %s", async (mode, own, other) => {
     const swarm = aSwarm(1);
     await swarm.ctl(`${create} ${mode} ${own} web:1`.replace(/ +/g, " "));
     await swarm.ctl(`service create -d --name batch ${other} batch:1`);
@@ -67,7 +67,7 @@ describe("a canary", () => {
     expect([running(swarm, "web"), swarm.nodes("batch")]).toEqual(["V=2", "-"]);
   });
 
-  test("that fits nowhere keeps the room for a fix, and frees it in a rollback", async () => {
+  test("that fits on no node keeps its capacity for a fix, and frees it on rollback", async () => {
     const swarm = aSwarm(2);
     await swarm.ctl(`${create} --replicas 3 ${limits[0]} --pre-deploy migrate web:1`);
     const takenPort = "--publish-add mode=host,published=80,target=80";

@@ -111,7 +111,7 @@ describe("a held service", () => {
     expect(swarm.images("web")).toBe("web:3 web:1 web:1");
   });
 
-  test("keeps the revision that it runs, whatever is tried", async () => {
+  test("keeps its running revision through any number of attempts", async () => {
     const swarm = new Swarm();
     await swarm.ctl("service create --name web --replicas 3 --update-canary 1 web:1");
     for (let number = 2; number < 14; number += 1)
@@ -273,7 +273,7 @@ describe("a stack with a failed release", () => {
     );
   });
 
-  test("never returns to the mix that the rollback of one service has left", async () => {
+  test("never returns to the mixed state left by one service's rollback", async () => {
     const swarm = new Swarm();
     const deploy = (number: number) =>
       swarm.ctl("stack deploy", {

@@ -142,7 +142,7 @@ async function runSteps(seed: number, first: FileModel, steps: readonly Step[]):
   }
 }
 
-test("deployments do what their files say, or say that they did not", async () => {
+test("deployments match their files, or report a failure", async () => {
   const { SWARMKIT_MODEL_SEED = "1", SWARMKIT_MODEL_RUNS = "80" } = process.env;
   const steps = fc.array(aStep, { maxLength: 8, size: "max" });
   await fc.assert(fc.asyncProperty(fc.nat(), aFile, steps, runSteps), {

@@ -24,7 +24,7 @@ test.each([
   ["the source reconnects first", ["power-off h2", "restore", "wait 60"]],
   ["the original was removed", ["volume rm --node h1 data", "restore", "wait 60"]],
   ["every host rejoins", ["restore", "leave h2", "rejoin h1", "wait 30", "rejoin h2"]],
-])("a restore from before a move ends on the current copy if %s", async (_, steps) => {
+])("restoring a backup from before a move uses the current copy if %s", async (_, steps) => {
   const { places } = await run(db, "save", "service move db.1 h2", "wait 5", steps);
   expect(places).toEqual(["db.1 h2"]);
 });
@@ -56,7 +56,7 @@ test.each([
   ["service move db.1 h2", []],
   ["service move db.1 h2", ["service scale worker=0"]],
   ["node drain h1 --move-volumes --wait", []],
-])("%s takes along the volume's other users after %j", async (command, before) => {
+])("%s also moves the volume's other users after %j", async (command, before) => {
   const worker = sticky("worker", "data", "--volume part-1:/q");
   const steps = [
     backup,
@@ -118,7 +118,7 @@ test.each(["import data /shop/a.tar --replace", "rm --node h2 data --force"])(
   },
 );
 
-test("sticky replicas that a restore has forgotten find their copies", async () => {
+test("sticky replicas missing from a restored backup find their copies", async () => {
   const shards = sticky("shards", "shard", "--replicas 2 --replicas-max-per-node 1");
   const { places } = await run("save", db, shards, "wait 5", "restore", shards);
   expect(places).toEqual(["shards.1 h2", "shards.2 h3"]);
@@ -157,7 +157,7 @@ const removedShards = [
   ...["wait 5", "service scale shards=3", "service rm shards", "wait 5"],
 ];
 
-test("a service that succeeds several replicas gets the first replica's copy", async () => {
+test("a service that replaces several replicas gets the first replica's copy", async () => {
   expect((await run(removedShards, sticky("pg", "shard"))).places).toEqual(["pg.1 h1"]);
 });
 
@@ -248,7 +248,7 @@ test("a service that changes its volume goes to the copy in use, not to its old 
   expect(places).toEqual(["app.1 h1", "db.1 h1"]);
 });
 
-test("a move warns about what its companions leave behind, and a move back leaves no false alarm", async () => {
+test("a move warns of data that other tasks leave, and a move back does not", async () => {
   const worker = sticky("worker", "data", "--volume /scratch");
   const { output } = await run(
     db,

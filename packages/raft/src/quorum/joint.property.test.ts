@@ -19,7 +19,7 @@ const someMatches = fc.array(fc.nat({ max: 9 }), {
   maxLength: ids.length,
 });
 
-test("a quorum of a joint membership shares a member with every quorum before and after it (§6)", () => {
+test("a joint quorum intersects every quorum of the old and new configurations (§6)", () => {
   fc.assert(
     fc.property(someHalves, someVoters, (voters, granting) => {
       if (jointVote(voters, votesOf(granting, true)) !== "won") return;
@@ -33,7 +33,7 @@ test("a quorum of a joint membership shares a member with every quorum before an
   );
 });
 
-test("memberships that differ by one voter share a member in any two quorums (the thesis, §4.1)", () => {
+test("quorums of configurations that differ by one voter intersect (the thesis, §4.1)", () => {
   fc.assert(
     fc.property(someVoters, fc.constantFrom(...ids), someVoters, (voters, changed, granting) => {
       const after = voters.includes(changed)
@@ -47,7 +47,7 @@ test("memberships that differ by one voter share a member in any two quorums (th
   );
 });
 
-test("a joint vote is won by both halves, lost by either, and open otherwise", () => {
+test("a joint vote is won with both majorities, lost with either, and pending otherwise", () => {
   fc.assert(
     fc.property(someHalves, someAnswers, (voters, answers) => {
       const votes = votesBy(answers);
@@ -63,7 +63,7 @@ test("a joint vote is won by both halves, lost by either, and open otherwise", (
   );
 });
 
-test("an answer that is decided stays decided, whatever else comes in", () => {
+test("a decided vote result does not change with further responses", () => {
   fc.assert(
     fc.property(someHalves, someAnswers, fc.boolean(), (voters, answers, rest) => {
       const early = jointVote(voters, votesBy(answers));
@@ -74,7 +74,7 @@ test("an answer that is decided stays decided, whatever else comes in", () => {
   );
 });
 
-test("the joint index is the lower of the two, and the majority's when there is one half only", () => {
+test("the joint commit index is the lower of the two, or the majority's if not joint", () => {
   fc.assert(
     fc.property(someHalves, someMatches, (voters, matches) => {
       const matchOf = (id: RaftId): number => matches[Number(id) - 1] ?? 0;

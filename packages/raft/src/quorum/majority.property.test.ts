@@ -6,14 +6,14 @@ import { majorityIndex, majoritySize, majorityVote } from "./majority.ts";
 const someMatches = fc.array(fc.nat({ max: 20 }), { minLength: 1, maxLength: 9 });
 const someVotes = fc.array(fc.constantFrom(true, false, undefined), { minLength: 1, maxLength: 9 });
 
-test("any two majorities share a member, and no smaller set has that property (§5.2)", () => {
+test("any two majorities intersect, and smaller sets need not (§5.2)", () => {
   for (let count = 1; count <= 99; count += 1) {
     expect(2 * majoritySize(count)).toBeGreaterThan(count);
     expect(2 * (majoritySize(count) - 1)).toBeLessThanOrEqual(count);
   }
 });
 
-test("the majority index is held by a majority, and the next one is not (§5.3)", () => {
+test("the majority index is the highest index replicated on a majority (§5.3)", () => {
   fc.assert(
     fc.property(someMatches, (matches) => {
       const index = indexOf(matches);
@@ -24,7 +24,7 @@ test("the majority index is held by a majority, and the next one is not (§5.3)"
   );
 });
 
-test("the majority index does not depend on the order of members, and never falls when one rises", () => {
+test("the majority index is monotonic, and independent of member order", () => {
   fc.assert(
     fc.property(someMatches, fc.nat(), (matches, position) => {
       const raised = matches.with(position % matches.length, 21);
@@ -34,7 +34,7 @@ test("the majority index does not depend on the order of members, and never fall
   );
 });
 
-test("a vote is won or lost exactly when the missing answers cannot change it (§5.2)", () => {
+test("a vote is decided exactly when the missing responses cannot change it (§5.2)", () => {
   fc.assert(
     fc.property(someVotes, (votes) => {
       const needed = majoritySize(votes.length);
@@ -46,7 +46,7 @@ test("a vote is won or lost exactly when the missing answers cannot change it (�
   );
 });
 
-test("two candidates never win the votes of the same members, who vote once (§5.2)", () => {
+test("two candidates cannot both win if each member votes once (§5.2)", () => {
   const choices = fc.array(fc.constantFrom("1", "2", undefined), { minLength: 1, maxLength: 9 });
   fc.assert(
     fc.property(choices, (chosen) => {
@@ -58,12 +58,12 @@ test("two candidates never win the votes of the same members, who vote once (§5
   );
 });
 
-test("without voters nothing is committed and nobody is elected", () => {
+test("without voters, no entry is committed and no leader is elected", () => {
   expect(majorityIndex([], () => 5)).toBe(0);
   expect(majorityVote([], new Map([["1", true]]))).toBe("pending");
 });
 
-test("the answers of strangers do not count", () => {
+test("responses from non-members do not count", () => {
   const votes = new Map([
     ["1", true],
     ["8", true],

@@ -2,14 +2,14 @@ import { expect, test } from "vitest";
 import { Inflights } from "./inflights.ts";
 import { Progress } from "./progress.ts";
 
-test("an accepted append never takes what is known back (§5.3)", () => {
+test("a stale append response never lowers the match index (§5.3)", () => {
   const progress = aProgress(6);
   expect(progress.maybeUpdate(5)).toBe(true);
   expect(progress.maybeUpdate(3)).toBe(false);
   expect([progress.match, progress.next]).toEqual([5, 6]);
 });
 
-test("a probe that was rejected is repeated at the hint, but never at or before the match", () => {
+test("a rejected probe is retried at the hint, but always after the match index", () => {
   const progress = aProgress(11);
   progress.maybeUpdate(3);
   expect(progress.maybeDecrease(10, 7)).toBe(true);
@@ -18,7 +18,7 @@ test("a probe that was rejected is repeated at the hint, but never at or before 
   expect(progress.next).toBe(4);
 });
 
-test("a late rejection does not undo what was learnt since", () => {
+test("a stale rejection does not undo later progress", () => {
   const probing = aProgress(11);
   expect(probing.maybeDecrease(7, 2)).toBe(false);
   expect(probing.next).toBe(11);
@@ -30,14 +30,14 @@ test("a late rejection does not undo what was learnt since", () => {
   expect(replicating.next).toBe(11);
 });
 
-test("after a snapshot was sent, the log goes on behind it", () => {
+test("after a snapshot is sent, replication resumes at the next index", () => {
   const progress = aProgress(1);
   progress.becomeSnapshot(9);
   progress.becomeProbe();
   expect(progress.next).toBe(10);
 });
 
-test("the window of unanswered appends is bounded, and one answer frees all before it", () => {
+test("in-flight appends are limited, and one response frees all earlier ones", () => {
   const inflights = new Inflights({ messagesMax: 3, bytesMax: 1_000 });
   for (const index of [4, 7, 9]) inflights.add(index, 10);
   expect(inflights.isFull()).toBe(true);
@@ -48,7 +48,7 @@ test("the window of unanswered appends is bounded, and one answer frees all befo
   expect([inflights.count, inflights.bytes]).toEqual([0, 0]);
 });
 
-test("the window is also bounded in bytes, and the append that reaches the bound still goes out", () => {
+test("in-flight bytes are limited too, and the append that reaches the limit is still sent", () => {
   const inflights = new Inflights({ messagesMax: 9, bytesMax: 100 });
   inflights.add(4, 99);
   expect(inflights.isFull()).toBe(false);

@@ -5,7 +5,7 @@ const active: AutoscaleRecord = { ...newAutoscaleRecord, state: "active", messag
 const blind: AutoscaleRecord = { ...active, state: "no-metrics", message: "no metrics" };
 const step = { scaledAt: 1, from: 2, to: 4, reason: "busy" };
 
-test("steps and the start and end of a problem are events, and waiting is not", () => {
+test("scaling steps and the start and end of a problem are events, but waiting is not", () => {
   expect(describeAutoscaleChange(active, { ...active, ...step })).toBe(
     "scaled up from 2 to 4: busy",
   );

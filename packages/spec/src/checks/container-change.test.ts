@@ -36,7 +36,7 @@ test.each([
   expect(checkContainerChange(toTarget(target, type), undefined)).toBeUndefined();
 });
 
-test("a host name is as long as Linux takes, counted in bytes, unless it is a template", () => {
+test("a hostname is limited to 64 bytes, unless it is a template", () => {
   const check = (hostname: string): string | undefined =>
     checkContainerChange(withContainer({ hostname }), undefined)?.message;
   expect(check("a".repeat(64))).toBeUndefined();
@@ -71,7 +71,7 @@ test.each<[DeepPartial<ContainerSpec>, string]>([
   expect(checkContainerChange(spec, spec)).toBeUndefined();
 });
 
-test("what a service has had before may stay", () => {
+test("invalid values that the service already has are allowed", () => {
   const before = withContainer({ hostname: "a".repeat(70), mounts: [{ target: "/data:ro" }] });
   expect(checkContainerChange(before, before)).toBeUndefined();
   const more = withContainer({ mounts: [{ target: "/data:ro" }, { target: "/logs:ro" }] });

@@ -19,7 +19,7 @@ test.each([
   `registry.example.com/app:1@${digest}`,
   "a__b/c--d/e.f_g",
   `app:${"t".repeat(128)}`,
-])("%s is an image", (text) => {
+])("%s is a valid image reference", (text) => {
   expect(isImageReference(text)).toBe(true);
 });
 
@@ -51,7 +51,7 @@ test.each([
   "0123456789abcdef".repeat(4),
   "a".repeat(256),
   "app\n",
-])("%j is no image", (text) => {
+])("%j is not a valid image reference", (text) => {
   expect(isImageReference(text)).toBe(false);
 });
 
@@ -66,7 +66,7 @@ test.each([
   ["0123456789abcdef".repeat(4), "it is an image ID; use the image name"],
   ["a".repeat(256), "the name is longer than 255 characters"],
   ["app:", undefined],
-])("what is wrong with %j is said", (text, cause) => {
+])("the error for %j explains the problem", (text, cause) => {
   expect(isImageReference(text)).toBe(false);
   expect(explainImageFault(text)).toBe(cause);
 });

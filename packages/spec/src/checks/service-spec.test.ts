@@ -59,13 +59,13 @@ describe("names", () => {
     expect(["a", "9", "A-_-b", "a".repeat(63)].map(named)).toEqual(Array(4).fill(undefined));
   });
 
-  test("are judged at once, however long", () => {
+  test("are validated quickly at any length", () => {
     expect(named(`${"a-".repeat(50_000)}!`)).toBe("name must be valid as a DNS name component");
   });
 });
 
 describe("modes", () => {
-  test("the number of replicas has a bound", () => {
+  test("the replica count is limited", () => {
     expect(check({ replicated: { replicas: -1 } })).toEqual(
       invalid("Number of replicas must be non-negative"),
     );
@@ -78,7 +78,7 @@ describe("modes", () => {
     expect(check({ replicated: { replicas: 0 } })).toBeUndefined();
   });
 
-  test("each is taken, and none is no mode", () => {
+  test("every mode is accepted, and a missing mode is rejected", () => {
     expect([
       check({ replicated: undefined, global: {} }),
       check({ replicated: undefined, globalJob: {} }),
@@ -87,7 +87,7 @@ describe("modes", () => {
     ]).toEqual([undefined, undefined, undefined, invalid("Unrecognized service mode")]);
   });
 
-  test("jobs count from 0 on, and are never updated step by step", () => {
+  test("jobs reject out-of-range counts and an update config", () => {
     const job = (replicatedJob: object, rest: object = {}) =>
       check({ replicated: undefined, replicatedJob, ...rest });
     expect([
@@ -122,7 +122,7 @@ describe("tasks", () => {
     );
   });
 
-  test("spans are not negative, and ratios between 0 and 1", () => {
+  test("durations are not negative, and ratios are between 0 and 1", () => {
     const negative = { seconds: -1, nanos: 0 };
     expect([
       checkTask({ restart: { delay: negative } }),
@@ -145,7 +145,7 @@ describe("tasks", () => {
     ]);
   });
 
-  test("an address that some read as another one is no constraint", () => {
+  test("a constraint rejects an IP address with a leading zero", () => {
     expect(checkTask({ placement: { constraints: ["node.ip==10.0.0.0/8"] } })).toBeUndefined();
     expect(checkTask({ placement: { constraints: ["node.ip==010.0.0.0/8"] } })).toEqual(
       invalid(
@@ -160,7 +160,7 @@ describe("tasks", () => {
     );
   });
 
-  test("there is a container or generic runtime", () => {
+  test("a container or generic runtime is required", () => {
     const generic = (kind: string, payload?: DeepPartial<{ typeUrl: string; value: Uint8Array }>) =>
       checkTask({ container: undefined, generic: { kind, payload } });
     const value = new Uint8Array([1]);
@@ -187,7 +187,7 @@ describe("tasks", () => {
 });
 
 describe("containers", () => {
-  test("have an image, targets of their own, and a sane health check", () => {
+  test("require an image, unique mount targets and a valid health check", () => {
     const below = { seconds: 0, nanos: 999_999 };
     expect([
       checkContainer({ image: "" }),
@@ -214,7 +214,7 @@ describe("containers", () => {
     ]);
   });
 
-  test("ask for numbers of generic resources, as the scheduler chooses which", () => {
+  test("reserve generic resources by count, not by name", () => {
     const ask = (generic: DeepPartial<GenericResource>) =>
       checkTask({ resources: { reservations: { generic: [generic] } } });
     const why = "invalid argument for resource gpu: specify a non-negative count";

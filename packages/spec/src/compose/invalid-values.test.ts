@@ -58,7 +58,7 @@ test.for([...Object.entries(settings), ...Object.entries(sections)])(
   },
 );
 
-test("a required key without a value is missing", () => {
+test("a required key without a value is reported as missing", () => {
   expect(convertService("ports: [{target: , published: 80}]").messages).toEqual([
     expect.stringContaining('"target" is missing'),
   ]);
@@ -91,7 +91,7 @@ test("a name that is too long is not blamed on the image", () => {
   ]);
 });
 
-test("an invalid setting of a cluster volume is not ignored in silence", () => {
+test("an invalid setting of a cluster volume is not silently ignored", () => {
   const spec = "{access_mode: {scope: many}, capacity_range: {limit_bytes: lots}}";
   expect(convertService("", `volumes: {data: {x-cluster-spec: ${spec}}}`).messages).toEqual([
     expect.stringMatching(/^warning: .*scope is ignored: "many"/),

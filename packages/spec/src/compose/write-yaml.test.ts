@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { writeYaml } from "./write-yaml.ts";
 
-test("is read as it was, by readers of old and new YAML", () => {
+test("the output round-trips through YAML 1.1 and 1.2 parsers", () => {
   const word = fc.constantFrom(
     ..."ab1:#-? \n\t'\"{[&*!|>%@`,~=\\$é",
     "yes",
@@ -42,7 +42,7 @@ test("is read as it was, by readers of old and new YAML", () => {
   );
 });
 
-test("looks as people write it", () => {
+test("the output is formatted like handwritten YAML", () => {
   const data = {
     name: "a b",
     list: [{ a: 1, b: ["x"] }, [], {}],

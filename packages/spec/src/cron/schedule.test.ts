@@ -48,15 +48,15 @@ test.each([
     "2027-11-06T00:00Z",
     ["11-06T05:30", "11-07T05:30", "11-08T06:30"],
   ],
-])("a time that %s repeats in autumn runs once", (zone, expression, after, times) => {
+])("a time that %s repeats in the fall runs once", (zone, expression, after, times) => {
   expect(listTimes(expression, zone, after, 3)).toEqual(times);
 });
 
-test("asking within the repeated hour, as a new leader would, gives no second run", () => {
+test("recomputing within the repeated hour, as a new leader would, causes no second run", () => {
   expect(listTimes("30 2 * * *", "Europe/Berlin", "2027-10-31T01:10Z", 1)).toEqual(["11-01T01:30"]);
 });
 
-test("an hourly job keeps its pace through both changes", () => {
+test("an hourly job keeps its interval through both DST changes", () => {
   const hourly = (after: string) => listTimes("0 * * * *", "Europe/Berlin", after, 3);
   expect(hourly("2027-10-30T23:30Z")).toEqual(["10-31T00:00", "10-31T01:00", "10-31T02:00"]);
   expect(hourly("2027-03-27T23:30Z")).toEqual(["03-28T00:00", "03-28T01:00", "03-28T02:00"]);
@@ -142,7 +142,7 @@ test("an unknown zone is refused", () => {
   ).toEqual([true, true, false, false, false]);
 });
 
-test("any text is refused, or has a next time", () => {
+test("arbitrary text is rejected, or has a next run time", () => {
   const part = fc.constantFrom(
     ..."* */2 */0 0 1 5 31 60 1-5 5-1 1,2 L W 1#2 ? MON feb - , / # + é".split(" "),
   );
@@ -168,7 +168,7 @@ test("any text is refused, or has a next time", () => {
   fc.assert(property, { seed: 41, numRuns: 500 });
 });
 
-test("the latest missed time is the one that stepping through all of them finds", () => {
+test("the latest missed run time matches a brute-force search", () => {
   const expression = fc.constantFrom("*/20 * * * *", "30 2 * * *", "*/15 2 * * *", "0 9 * * 1-5");
   const start = fc.constantFrom("2027-03-27T20:00Z", "2027-10-30T20:00Z");
   const property = fc.property(expression, start, fc.nat(12 * 3_600_000), (text, from, spanMs) => {

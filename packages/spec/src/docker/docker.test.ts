@@ -33,7 +33,7 @@ const plainMeta = {
   UpdatedAt: "2023-11-14T22:13:21Z",
 };
 
-test("a service has what is set, and what clients count on", () => {
+test("a service's JSON has the fields that are set, and those that clients require", () => {
   const service = make("Service", {
     id: "s1",
     meta,
@@ -56,7 +56,7 @@ test("a service has what is set, and what clients count on", () => {
   });
 });
 
-test("younger fields of a container, which older engines do not have", () => {
+test("newer container fields that older engines lack are converted", () => {
   const container = {
     image: "i:1",
     oomScoreAdj: 5,
@@ -110,7 +110,7 @@ test("younger fields of a container, which older engines do not have", () => {
   expect(json).not.toMatch(/c2VjcmV0|without a file|"Runtime":"/);
 });
 
-test("counts are those of the service, and empty addresses are left out", () => {
+test("a service includes its task counts, and omits empty addresses", () => {
   const service = make("Service", {
     endpoint: { virtualIps: [{ networkId: "host" }, { networkId: "n", addr: "10.0.0.2/24" }] },
     updateStatus: { state: "ROLLBACK_PAUSED", startedAt: { seconds: 0, nanos: 0 }, message: "m" },
@@ -123,7 +123,7 @@ test("counts are those of the service, and empty addresses are left out", () => 
   });
 });
 
-test("integers keep digits that a number has not", () => {
+test("integers beyond double precision keep all digits", () => {
   const limits = { memoryBytes: 2 ** 63, $exact: { memoryBytes: "9223372036854771712" } };
   const task = make("Task", { spec: { resources: { limits } } });
   const update = { delay: { seconds: 9_000_000_001, nanos: 1 } };
@@ -132,7 +132,7 @@ test("integers keep digits that a number has not", () => {
   expect(writeJson(toDockerService(service))).toContain('"Delay":9000000001000000001');
 });
 
-test("a plugin's service says which plugin", () => {
+test("a plugin service includes its plugin spec", () => {
   const text = (field: number, value: string): readonly number[] => [
     field * 8 + 2,
     value.length,
@@ -166,7 +166,7 @@ test("a plugin's service says which plugin", () => {
   });
 });
 
-test("a node's role is the one that it is to have", () => {
+test("a node shows its desired role", () => {
   const node = make("Node", {
     role: "WORKER",
     spec: { desiredRole: "MANAGER", availability: "PAUSE" },
@@ -194,7 +194,7 @@ test("a secret never shows its data", () => {
   expect(writeJson(toDockerSecret(secret))).not.toContain("Data");
 });
 
-test("a network without anything has nulls where Docker has them", () => {
+test("an empty network has the same null fields as in Docker", () => {
   const network = make("Network", { id: "n", meta, spec: { annotations: { name: "back" } } });
   expect(toPlain(toDockerNetwork(network))).toEqual({
     Name: "back",
@@ -216,7 +216,7 @@ test("a network without anything has nulls where Docker has them", () => {
   });
 });
 
-test("a volume of the cluster", () => {
+test("a cluster volume is converted to Docker's JSON", () => {
   const volume = make("Volume", {
     id: "v1",
     meta,
@@ -264,7 +264,7 @@ test("a volume of the cluster", () => {
   });
 });
 
-test("a swarm shows tokens, and no key", () => {
+test("a swarm shows its join tokens, but no key", () => {
   const caCert = Buffer.from("a root");
   const cluster = make("Cluster", {
     id: "c",

@@ -5,7 +5,7 @@ import { toDockerService } from "./service.ts";
 
 const codec = getCodec("Service");
 
-test("networks are with the task, and for clients of 1.24 beside it too", () => {
+test("networks are in the task template, and also in the spec for API 1.24 clients", () => {
   const networks = [{ target: "n" }];
   const shown = [{ Target: "n" }];
   const old = codec.create({ spec: { task: { container: {} }, networks } });

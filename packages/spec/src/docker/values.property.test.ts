@@ -43,7 +43,7 @@ VZlEh3MjFPxciRll
 -----END CERTIFICATE-----
 `;
 
-test("an authority is known by its subject and its key", () => {
+test("a CA certificate yields its subject and public key", () => {
   const { publicKey } = new X509Certificate(certificate);
   const issuer = readIssuer(certificate);
   expect(Buffer.from(issuer?.subject ?? []).toString("latin1")).toMatch(/^0.1.0.*swarm-manager$/s);
@@ -52,8 +52,8 @@ test("an authority is known by its subject and its key", () => {
   );
 });
 
-describe("whatever the value", () => {
-  test("a time is that of the calendar", () => {
+describe("for arbitrary values", () => {
+  test("a timestamp is formatted as the correct date and time", () => {
     const seconds = fc.integer({ min: -62_135_596_800, max: 253_402_300_799 });
     fc.assert(
       fc.property(seconds, (at) => {
@@ -63,7 +63,7 @@ describe("whatever the value", () => {
     );
   });
 
-  test("base64 goes there and back", () => {
+  test("base64 round-trips", () => {
     fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         const text = encodeBase64(bytes);
@@ -73,7 +73,7 @@ describe("whatever the value", () => {
     );
   });
 
-  test("damaged certificates and plugin specs are read without harm", () => {
+  test("corrupt certificates and plugin specs do not crash the parser", () => {
     const damaged = fc.tuple(fc.nat({ max: 200 }), fc.uint8Array({ maxLength: 20 }));
     fc.assert(
       fc.property(damaged, ([start, bytes]) => {

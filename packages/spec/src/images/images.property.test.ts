@@ -31,7 +31,7 @@ const manifest = fc.record({ config: blob, layers: fc.array(layer) });
 const textOf = (...pieces: string[]) =>
   fc.array(fc.constantFrom(...pieces), { maxLength: 8 }).map((all) => all.join(""));
 
-test("a manifest and a list of blobs read back as they were written", () => {
+test("a manifest and a list of blobs round-trip", () => {
   const property = fc.property(manifest, fc.array(blob), (written, blobs) => {
     expect(parseManifest(formatManifest(written))).toEqual(written);
     const record = { name: "", os: "", architecture: "", pushedAt: 0, blobs: formatBlobs(blobs) };
@@ -105,7 +105,7 @@ test.each<[Policy, fc.Arbitrary<string>]>([
   fc.assert(property, { ...options, numRuns: 20_000 });
 });
 
-test("a card that a CDI spec lists under several names counts once", () => {
+test("a device that a CDI spec lists under several names counts once", () => {
   const device = (name: string, ...paths: string[]) =>
     `- {name: ${name}, containerEdits: {deviceNodes: [${paths.map((path) => `{path: ${path}}`)}]}}`;
   const devices = [

@@ -58,7 +58,7 @@ test.each([
   expect(matches(source, text)).toBe(expected);
 });
 
-test("patterns that make a backtracking engine hang return", () => {
+test("patterns that cause catastrophic backtracking do not hang", () => {
   const text = `${"a".repeat(4096)}!`;
   expect([matches("/^(a+)+$/", text), matches(`${"*a".repeat(100)}b`, text)]).toEqual([
     false,
@@ -74,7 +74,7 @@ test("an image matches with or without its tag and digest", () => {
   ]);
 });
 
-test("any text is refused, or stored in a form that is read back unchanged", () => {
+test("arbitrary text is rejected, or stored in a form that round-trips", () => {
   const pieces = [
     "service",
     "image",

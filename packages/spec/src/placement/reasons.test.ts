@@ -37,7 +37,7 @@ test("each reason keeps the text that released clients match", () => {
   expect(codes.map((code) => write(code))).toEqual(Object.values(texts));
 });
 
-test("every reason is read back, even if a diagnosis has separators or the words of another reason", () => {
+test("every reason round-trips, even with separators or another reason in its diagnosis", () => {
   const err = formatNoNode(joinReasons(codes.map((code) => write(code, "x; missing plugin: (y)"))));
   expect(parseReasons(err).map(({ code }) => code)).toEqual(codes);
 });

@@ -47,7 +47,7 @@ test("the policy is checked against the rest of the spec, unless the problem is 
   expect(check(specOf(value, {}, { "swarmkit.ts.cron": "@daily" }))).toContain("cron job");
 });
 
-test("any text is rejected, or survives formatting", () => {
+test("arbitrary text is rejected, or round-trips through formatting", () => {
   const key = fc.constantFrom("min", "MAX", " memory", "warmup", "stabilization", "__proto__");
   const value = fc.oneof(fc.constantFrom("2", "70%", "1m30.0005s", "1h", "-1"), fc.string());
   const pairs = fc.array(

@@ -13,7 +13,7 @@ function waiting(err: string): Pick<Task, "status"> {
   return getCodec("Task").create({ status: { state: "PENDING", err } });
 }
 
-test("what a task waits for is read as it was written", () => {
+test("the services that a task waits for round-trip", () => {
   const text = formatAwaited(services);
   expect(text).toBe(
     "waits for shop_db to be healthy: 0 of 1 tasks run; " +
@@ -23,13 +23,13 @@ test("what a task waits for is read as it was written", () => {
   expect(awaitedServicesOf(waiting(text))).toEqual(services);
 });
 
-test("of many services the first are named", () => {
+test("a long list of services is truncated", () => {
   const text = formatAwaited([...services, ...services]);
   expect(text).toMatch(/; waits for 3 more services$/);
   expect(awaitedServicesOf(waiting(text))).toEqual(services);
 });
 
-test("a task that waits for a node, or for nothing, names none", () => {
+test("a task that is not waiting for a service yields an empty list", () => {
   expect(awaitedServicesOf(waiting("no suitable node"))).toEqual([]);
   expect(awaitedServicesOf(waiting(""))).toEqual([]);
 });

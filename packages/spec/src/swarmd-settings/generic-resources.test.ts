@@ -12,7 +12,7 @@ test("numbers are counts and other values are sets", () => {
   });
 });
 
-test("nothing gives nothing", () => {
+test("empty input yields no resources", () => {
   expect(parseGenericResources("")).toEqual({ ok: true, resources: [] });
 });
 

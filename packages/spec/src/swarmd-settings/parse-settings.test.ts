@@ -17,7 +17,7 @@ function read(text: string): readonly string[] | string {
   return outcome.settings.map(({ name, value, line }) => `${line} ${name}=${value}`);
 }
 
-test("a line sets a flag; blanks, comments and the ends of lines do not matter", () => {
+test("each line sets a flag, ignoring whitespace, comments and line endings", () => {
   const expected = [
     "2 hostname=web 1",
     "4 manager=true",
@@ -64,12 +64,12 @@ test.each([
 
 const token = `SWMTKN-1-${"0".repeat(50)}-${"a".repeat(25)}`;
 
-test("no refusal repeats a secret", () => {
+test("no error message includes a secret", () => {
   for (const text of [token, `${token} = `, `join-token ${token}`, `join-token = "${token}"`])
     expect(read(text)).not.toContain("SWMTKN");
 });
 
-test("whatever is in a file, all of it is read, or one line of it is refused without the value", () => {
+test("an arbitrary file is parsed fully, or one line is rejected without showing its value", () => {
   const word = fc.constantFrom(
     "hostname",
     "manager",

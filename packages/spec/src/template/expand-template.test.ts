@@ -128,13 +128,13 @@ test.each([
   expect(expanded.ok).toBe(false);
 });
 
-test("parentheses cannot exhaust the stack", () => {
+test("nested parentheses cannot overflow the stack", () => {
   const template = `{{${"(".repeat(1e5)}"a"${")".repeat(1e5)}}}`;
   const message = "line 1: parentheses are nested more than 100 deep";
   expect(expandTemplate(template, scope)).toEqual({ ok: false, message });
 });
 
-test("neither can blocks, nor templates that run themselves", () => {
+test("nested blocks and recursive templates cannot overflow the stack", () => {
   const blocks = `${'{{block "x" 1}}'.repeat(1e4)}${"{{end}}".repeat(1e4)}`;
   expect(expandTemplate(blocks, scope)).toEqual({
     ok: false,
@@ -147,7 +147,7 @@ test("neither can blocks, nor templates that run themselves", () => {
   });
 });
 
-test("loops within loops come to an end", () => {
+test("nested loops terminate", () => {
   const labels = Object.fromEntries(Array.from({ length: 200 }, (_, key) => [`l${key}`, ""]));
   const dot = { fields: { Labels: { entries: labels } } };
   const template = `${"{{range $.Labels}}".repeat(4)}${"{{end}}".repeat(4)}`;
@@ -155,7 +155,7 @@ test("loops within loops come to an end", () => {
   expect(expandTemplate(template, { dot })).toEqual({ ok: false, message });
 });
 
-describe("a template that grows without measure is refused", () => {
+describe("a template with unbounded output is rejected", () => {
   const long = "x".repeat(2 ** 20);
   const functions = { long: () => ({ ok: true, value: long }) as const };
   const reason = { ok: false, message: expect.stringContaining(String(expandedLengthMax)) };

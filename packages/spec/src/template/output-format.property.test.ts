@@ -4,7 +4,7 @@ import { parseOutputFormat } from "./output-format.ts";
 import { fromJson } from "./read-json.ts";
 import { writeJson } from "./write-json.ts";
 
-test("JSON goes there and back", () => {
+test("JSON round-trips", () => {
   fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const sent: unknown = JSON.parse(JSON.stringify(value));
@@ -61,7 +61,7 @@ const template = fc
   )
   .map((actions) => actions.map(([word, rest]) => `{{${word} ${rest.join(" ")}}}x`).join(""));
 
-test("a template gives a text or a reason, whatever it says and is given", () => {
+test("any template and input yield output or an error", () => {
   fc.assert(
     fc.property(template, fc.jsonValue(), (text, value) => {
       const format = parseOutputFormat(text);

@@ -111,7 +111,7 @@ test.each([
   expect(format(text, dot)).toEqual({ ok: false, message: expected });
 });
 
-test("any JSON can be looked into", () => {
+test("a template can access the fields of any JSON value", () => {
   const value = fromJson({ list: [1.5, null, { deep: true }], empty: {}, none: null });
   const text = "{{json .}} {{(index .list 2).deep}} {{.none}} {{.nope}} {{.empty}} {{.list}}";
   const json = '{"empty":{},"list":[1.5,null,{"deep":true}],"none":null}';

@@ -9,12 +9,12 @@ test.each([
   ["web", "api", 3],
   ["defalt", "default", 1],
   ["", "abc", 3],
-])("%s and %s are %i apart", (left, right, distance) => {
+])("the edit distance between %s and %s is %i", (left, right, distance) => {
   expect(editDistance(left, right)).toBe(distance);
   expect(editDistance(right, left)).toBe(distance);
 });
 
-test("the nearest candidate is offered, and none that is nothing like the word", () => {
+test("the closest candidate is suggested, unless it is too different", () => {
   expect(suggest("wbe", ["api", "web", "webs"])).toBe("web");
   expect(suggest("database", ["api", "web"])).toBeUndefined();
   expect(suggest("x", [""])).toBeUndefined();

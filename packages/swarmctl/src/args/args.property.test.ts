@@ -13,7 +13,7 @@ import { parsePort } from "./port.ts";
 import { parseTmpfsList } from "./tmpfs.ts";
 import { parseWholeNumber } from "./whole-number.ts";
 
-test("a list that is written with quotes is read back", () => {
+test("a quoted list round-trips", () => {
   const quote = (text: string): string => `"${text.replaceAll('"', '""')}"`;
   fc.assert(
     fc.property(
@@ -25,7 +25,7 @@ test("a list that is written with quotes is read back", () => {
   );
 });
 
-test("a duration that is written is read back", () => {
+test("a formatted duration round-trips", () => {
   const seconds = fc.integer({ min: 0, max: 9_223_372_035 });
   const nanos = fc.integer({ min: 0, max: 999_999_999 });
   fc.assert(
@@ -36,7 +36,7 @@ test("a duration that is written is read back", () => {
   );
 });
 
-test("CPUs are exact to nine places", () => {
+test("CPU values are exact to nine decimal places", () => {
   fc.assert(
     fc.property(fc.integer({ min: 0, max: 9_000_000 }), fc.nat(999_999_999), (whole, places) => {
       const text = `${whole}.${String(places).padStart(9, "0")}`;
@@ -45,7 +45,7 @@ test("CPUs are exact to nine places", () => {
   );
 });
 
-test("no text makes a parser throw, and what is refused comes with a reason and a remedy", () => {
+test("parsers never throw, and every error has a reason and a remedy", () => {
   const parsers = [
     parseBytes,
     parseCpus,

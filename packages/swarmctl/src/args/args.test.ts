@@ -67,7 +67,7 @@ describe("durations", () => {
   });
 });
 
-describe("times to begin at", () => {
+describe("start times", () => {
   const at = (text: string): number => Date.parse(text) / 1000;
   test.each([
     ["10m", { kind: "ago", duration: { seconds: 600, nanos: 0 } }],
@@ -94,7 +94,7 @@ describe("times to begin at", () => {
   });
 });
 
-describe("last lines", () => {
+describe("tail line counts", () => {
   test.each([
     ["all", 0],
     ["0", -1],
@@ -148,7 +148,7 @@ describe("CPUs", () => {
   });
 });
 
-describe("whole numbers", () => {
+describe("integers", () => {
   test.each([
     ["0", 0],
     ["007", 7],
@@ -166,7 +166,7 @@ describe("whole numbers", () => {
   });
 });
 
-describe("shares", () => {
+describe("ratios", () => {
   test.each([
     ["0", 0],
     ["1", 1],
@@ -210,7 +210,7 @@ describe("ports", () => {
   });
 });
 
-describe("mounts in memory", () => {
+describe("tmpfs mounts", () => {
   const mount = {
     type: "TMPFS",
     source: "",
@@ -280,7 +280,7 @@ describe("other values", () => {
     expect(outcome(parseGenericResources("gpu=2,gpu=1"))).toBe('refused: "gpu" is specified twice');
   });
 
-  test("a file reference has its own name inside when it is given", () => {
+  test("a file reference uses the given target, or defaults to its name", () => {
     const usual = { uid: "0", gid: "0", mode: 0o444 };
     const long = "src=site,target=/etc/a=b,uid=1000,gid=33,mode=0400";
     const texts = ["key", "key:x.pem,cert", "source=key", long];
@@ -316,7 +316,7 @@ describe("other values", () => {
 });
 
 describe("boolean flags", () => {
-  test("switches with values become switches, but values of flags stay as they are", () => {
+  test("boolean flags with values are normalized, and other flags' values are unchanged", () => {
     const known = {
       valued: new Set(["--env", "-s"]),
       switches: new Set(["--tty", "--no-resolve"]),
@@ -337,7 +337,7 @@ describe("boolean flags", () => {
     ]);
   });
 
-  test("the flags of a command to run elsewhere are its own", () => {
+  test("the flags of a remote command are left unchanged", () => {
     const known = {
       valued: new Set(["--env", "-e"]),
       switches: new Set(["--tty", "-t"]),

@@ -41,7 +41,7 @@ describe("variables", () => {
     "ÄÖ=ü,ß,日本",
     "LINES=a,\nb",
     'QUOTED="a,b"',
-  ])("%s is one", (text) => {
+  ])("%s is a single variable", (text) => {
     expect(read(beforeVariables, text)).toEqual([text]);
   });
 
@@ -74,7 +74,7 @@ describe("keys", () => {
   });
 });
 
-describe("words", () => {
+describe("arguments", () => {
   test.each([
     ["sh,-c", ["sh", "-c", "(several)"]],
     ["-c,echo hello, world; sleep 9", ["-c", "echo hello, world; sleep 9", "(several)"]],
@@ -92,13 +92,13 @@ describe("words", () => {
     expect(read(betweenWords, text)).toEqual(values);
   });
 
-  test("of a program are in no doubt, for none is called sh,-c", () => {
+  test("are split at a comma after the program name, as in sh,-c", () => {
     expect(read(afterProgram, "sh,-c")).toEqual(["sh", "-c"]);
     expect(read(afterProgram, "echo a,b")).toEqual(["echo a", "b", "(several)"]);
   });
 });
 
-describe("places", () => {
+describe("mounts and constraints", () => {
   test.each([
     [beforePairs, "/a:/b,/c:/d", ["/a:/b", "/c:/d"]],
     [beforePairs, "/a:/b:ro,z,/c:/d:rshared,rw", ["/a:/b:ro,z", "/c:/d:rshared,rw"]],
@@ -140,7 +140,7 @@ test.each(Object.entries(rules))("%s loses no character of any text", (_, rule) 
   );
 });
 
-test("lists of plain variables and labels are read as they always were", () => {
+test("lists of plain variables and labels are still split at commas", () => {
   const name = fc.stringMatching(/^[A-Za-z_][A-Za-z0-9_.-]{0,5}$/);
   const value = fc.stringMatching(/^[A-Za-z0-9:/=_. -]{0,6}$/);
   const pairs = fc.array(

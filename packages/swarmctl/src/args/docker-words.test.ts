@@ -28,11 +28,11 @@ test.each([
   ['a "b', 'a " is not closed'],
   ["it's", "a ' is not closed"],
   ["a b\\", "it ends with a backslash"],
-])("%j is cut as a shell cuts it", (text, expected) => {
+])("%j is split as a shell splits it", (text, expected) => {
   expect(read(parseShellWords(text))).toEqual(expected);
 });
 
-test("a long command is cut in no time", () => {
+test("a long command is split quickly", () => {
   const text = '"a b" '.repeat(20_000);
   expect(read(parseShellWords(text))).toHaveLength(20_000);
 });
@@ -57,7 +57,7 @@ test.each([
   ["1.1.1.1 h1", "h1", undefined],
   ["::1 h1", "h1:[::1]", undefined],
   ["1.1.1.1 h1", "h2", "1.1.1.1 h1"],
-])("of %j without %s stays %j", (line, text, expected) => {
+])("the hosts entry %j without %s becomes %j", (line, text, expected) => {
   expect(withoutHostEntry(line, text)).toBe(expected);
 });
 

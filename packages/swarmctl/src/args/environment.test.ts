@@ -5,7 +5,7 @@ import { fillVariables, parseEnvironmentFile, parseVariables } from "./environme
 const clean = "A=1\nB=x, \"y\" = 'z' # no comment\n\n  # a comment\nÄ=ü\nEMPTY=\nHOME\n";
 const variables = ["A=1", "B=x, \"y\" = 'z' # no comment", "Ä=ü", "EMPTY=", "HOME"];
 
-describe("a file", () => {
+describe("an env file", () => {
   const utf16 = (text: string): Buffer => Buffer.from(`\ufeff${text}`, "utf16le");
   test.each<[string, Uint8Array]>([
     ["as it should be", Buffer.from(clean)],
@@ -30,14 +30,14 @@ describe("a file", () => {
     expect(parseEnvironmentFile(Buffer.from(text))).toMatchObject({ ok: false, why });
   });
 
-  test("that is no text is refused", () => {
+  test("that is binary is rejected", () => {
     const why = "it is not UTF-8 or UTF-16 text";
     for (const bytes of [Buffer.from("A=ü", "latin1"), Buffer.from("A=1\0")]) {
       expect(parseEnvironmentFile(bytes)).toMatchObject({ ok: false, why });
     }
   });
 
-  test("of any bytes is read or refused", () => {
+  test("with arbitrary bytes is parsed or rejected", () => {
     fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         const parsed = parseEnvironmentFile(bytes);
@@ -49,7 +49,7 @@ describe("a file", () => {
   });
 });
 
-test("a name alone has no value, which is said, or the one of the user's shell", () => {
+test("a name without a value prints a note, or takes its value from the environment", () => {
   expect(parseVariables(["A=1"])).toEqual({ ok: true, value: ["A=1"] });
   expect(parseVariables(["A"])).toMatchObject({
     value: ["A"],

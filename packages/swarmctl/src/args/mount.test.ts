@@ -12,7 +12,7 @@ function read(parsed: Parsed<Mount>): Mount | string {
 const bind = { type: "BIND", source: "/srv", target: "/data", readonly: false } as const;
 const volume = { ...bind, type: "VOLUME", source: "pgdata" } as const;
 
-describe("directories", () => {
+describe("bind mounts", () => {
   test.each<[string, DeepPartial<Mount>]>([
     ["/srv:/data", bind],
     ["/srv:/data:rw", bind],
@@ -47,7 +47,7 @@ describe("directories", () => {
     expect(read(parseBind(text))).toMatch(why);
   });
 
-  test("labels of SELinux cannot be had, and that is said", () => {
+  test("SELinux labels are reported as unsupported", () => {
     expect(parseBind("/srv:/data:ro,z")).toMatchObject({
       note: expect.stringContaining("SELinux"),
     });
@@ -67,7 +67,7 @@ describe("volumes", () => {
     expect(read(parseVolume(text))).toMatchObject(expected);
   });
 
-  test("one without a name comes with a word about its end", () => {
+  test("an anonymous volume gets a note that suggests naming it", () => {
     expect(parseVolume("/data")).toMatchObject({ note: expect.stringContaining("NAME:PATH") });
     expect(parseVolume("pgdata:/data")).not.toHaveProperty("note");
   });
@@ -91,7 +91,7 @@ test("a named pipe has a source and a target only", () => {
   expect(read(parseNpipe("a:b:ro"))).toMatch(/too many fields/);
 });
 
-describe("Docker's long notation", () => {
+describe("Docker's long syntax", () => {
   test.each<[string, DeepPartial<Mount>]>([
     ["type=volume,source=pgdata,target=/data", volume],
     ["src=pgdata,dst=/data,readonly", { ...volume, readonly: true }],
@@ -135,7 +135,7 @@ describe("Docker's long notation", () => {
   });
 });
 
-test("no text makes a parser throw, and no target has a colon of an option", () => {
+test("parsers never throw, and no target includes an option suffix", () => {
   const piece = fc.constantFrom(
     "/srv",
     "/data",

@@ -48,7 +48,7 @@ test.each([
   expect(read(text)).toMatch(why);
 });
 
-test("no text makes it throw, and every port is one", () => {
+test("the parser never throws, and every parsed port is in range", () => {
   const text = fc.string({ unit: fc.constantFrom(..."0189:-/=,tcpudargeholis ") });
   fc.assert(
     fc.property(text, (given) => {

@@ -43,8 +43,8 @@ async function failureOf(call: Promise<unknown>): Promise<CliError | RpcError> {
   throw new Error(`expected an error for users, got ${String(error)}`);
 }
 
-describe("a gRPC server made by others", () => {
-  test("answers calls, several at a time over one connection", async () => {
+describe("a third-party gRPC server", () => {
+  test("serves concurrent calls over one connection", async () => {
     server = await listenGrpc(socketPath, {
       GetNode: ({ nodeId }) => ({ node: { id: nodeId, description: { hostname: "höst" } } }),
       ListNodes: () => ({ nodes: [{ id: "a" }, { id: "b" }] }),
@@ -58,7 +58,7 @@ describe("a gRPC server made by others", () => {
     expect(server.connections()).toBe(1);
   });
 
-  test("answers a large list", async () => {
+  test("returns a large list", async () => {
     const ids = Array.from({ length: 30_000 }, (_, index) => `node-${index}-${"x".repeat(100)}`);
     server = await listenGrpc(socketPath, {
       ListNodes: () => ({ nodes: ids.map((id) => ({ id })) }),
@@ -72,7 +72,7 @@ describe("a gRPC server made by others", () => {
     ["UNKNOWN", "update out of sequence"],
     ["INVALID_ARGUMENT", "name „größe“ is not valid: 100 % wrong\nin two lines"],
     ["UNIMPLEMENTED", ""],
-  ] as const)("refuses with %s, and its words arrive", async (status, details) => {
+  ] as const)("fails with %s, and its message reaches the client", async (status, details) => {
     server = await listenGrpc(socketPath, {
       GetNode: () => {
         throw new RpcError(status, details);
@@ -82,13 +82,13 @@ describe("a gRPC server made by others", () => {
     expect(error).toMatchObject({ name: "RpcError", status, message: details });
   });
 
-  test("does not know a method", async () => {
+  test("does not implement a method", async () => {
     server = await listenGrpc(socketPath, {});
     const error = await failureOf(client.call("ListNodes", {}));
     expect(error).toMatchObject({ name: "RpcError", status: "UNIMPLEMENTED" });
   });
 
-  test("speaks TLS only, as SwarmKit's does", async () => {
+  test("accepts only TLS, as SwarmKit's does", async () => {
     server = await listenGrpc(socketPath, { ListNodes: () => ({ nodes: [{ id: "a" }] }) }, "tls");
     const { nodes } = await client.call("ListNodes", {});
     expect(nodes.map(({ id }) => id)).toEqual(["a"]);
@@ -115,7 +115,7 @@ test.each([
 });
 
 describe("a server that misbehaves", () => {
-  test("sends more than is taken: the call ends before it is read", async () => {
+  test("sends an oversized message: the call fails before it is read", async () => {
     connect({ replyBytesMax: 1000 });
     server = await listenHttp2(socketPath, (stream) => {
       stream.respond({ ":status": 200, "content-type": "application/grpc" });
@@ -126,7 +126,7 @@ describe("a server that misbehaves", () => {
     expect(error.message).toContain("1001 bytes");
   });
 
-  test("sends half a message", async () => {
+  test("sends a truncated message", async () => {
     server = await listenHttp2(socketPath, (stream) => {
       stream.respond({ ":status": 200 }, { waitForTrailers: true });
       stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": "0" }));
@@ -139,7 +139,7 @@ describe("a server that misbehaves", () => {
     });
   });
 
-  test("sends something that is not the message", async () => {
+  test("sends a message that cannot be decoded", async () => {
     server = await listenHttp2(socketPath, (stream) => {
       stream.respond({ ":status": 200 }, { waitForTrailers: true });
       stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": "0" }));
@@ -148,7 +148,7 @@ describe("a server that misbehaves", () => {
     await expect(client.call("ListNodes", {})).rejects.toThrow(/ListNodesResponse/);
   });
 
-  test("goes away under way", async () => {
+  test("disconnects during a call", async () => {
     server = await listenHttp2(socketPath, (stream) => stream.session?.destroy());
     const error = await failureOf(client.call("ListNodes", {}));
     expect(error).toMatchObject({ kind: "unavailable" });
@@ -164,7 +164,7 @@ describe("a server that misbehaves", () => {
     expect(await client.call("ListNodes", {})).toMatchObject({ nodes: [{ id: "a" }] });
   });
 
-  test("goes away in the middle of its answer", async () => {
+  test("disconnects in the middle of its response", async () => {
     server = await listenHttp2(socketPath, (stream) => {
       stream.respond({ ":status": 200 });
       stream.write(Buffer.from([0, 0, 0, 0, 9, 1, 2]), () => stream.session?.destroy());
@@ -197,8 +197,8 @@ describe("a server that misbehaves", () => {
   });
 });
 
-describe("a server that is slow", () => {
-  test("does not answer a call in time", async () => {
+describe("a slow server", () => {
+  test("does not respond before the deadline", async () => {
     connect({ timeoutMs: 50 });
     server = await listenHttp2(socketPath, (stream) => stream.on("error", () => undefined));
     const error = await failureOf(client.call("ListNodes", {}));
@@ -206,7 +206,7 @@ describe("a server that is slow", () => {
     expect(error.message).toContain("timed out after 0.05 s");
   });
 
-  test("accepts and then is silent", async () => {
+  test("accepts the connection and never responds", async () => {
     connect({ timeoutMs: 50 });
     const sockets: Socket[] = [];
     const silent = createServer((socket) => sockets.push(socket));
@@ -220,7 +220,7 @@ describe("a server that is slow", () => {
     await new Promise((resolve) => silent.close(resolve));
   });
 
-  test("is given the time that is left", async () => {
+  test("receives the remaining timeout", async () => {
     let timeout: string | undefined;
     server = await listenHttp2(socketPath, (stream, headers) => {
       timeout = String(headers["grpc-timeout"]);
@@ -243,7 +243,7 @@ describe("a server that is slow", () => {
 });
 
 describe("no server", () => {
-  test("a missing socket is named, with what to do", async () => {
+  test("the error for a missing socket has its path and a remedy", async () => {
     const error = await failureOf(client.call("ListNodes", {}));
     expect(error).toMatchObject({ kind: "unavailable" });
     expect(error.message).toBe(
@@ -252,7 +252,7 @@ describe("no server", () => {
     );
   });
 
-  test("a socket that nobody listens on any more is told apart", async () => {
+  test("a stale socket has a distinct error", async () => {
     writeFileSync(socketPath, "");
     const error = await failureOf(client.call("ListNodes", {}));
     expect(error.message).toBe(
@@ -261,7 +261,7 @@ describe("no server", () => {
     );
   });
 
-  test("a socket without permission is told apart", async () => {
+  test("a socket without permission has a distinct error", async () => {
     server = await listenGrpc(socketPath, {});
     chmodSync(socketPath, 0o000);
     // Root may open everything, so it becomes nobody for a moment.

@@ -30,6 +30,6 @@ test.each([
   }
 });
 
-test("without a socket there is none", async () => {
+test("there is no status without a socket", async () => {
   expect(await readNodeStatus("/nowhere/s")).toBeUndefined();
 });

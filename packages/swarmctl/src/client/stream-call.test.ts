@@ -45,7 +45,7 @@ async function failureOf(call: Promise<unknown>): Promise<CliError | RpcError> {
   throw new Error(`expected an error for users, got ${String(error)}`);
 }
 
-test("streams a backup, however its messages are cut up", async () => {
+test("streams a backup, however its messages are split", async () => {
   const sizes = [0, 1, 70_000, 3, 1_000_000];
   server = await listenGrpc(socketPath, {
     saveSnapshot: () => sizes.map((size) => ({ data: Buffer.alloc(size, size) })),
@@ -55,7 +55,7 @@ test("streams a backup, however its messages are cut up", async () => {
   expect(received).toEqual(sizes);
 });
 
-test("refuses amid a stream, and its words arrive", async () => {
+test("fails mid-stream, and its message reaches the client", async () => {
   function* saveSnapshot() {
     yield { data: Buffer.alloc(10) };
     throw new RpcError("UNAVAILABLE", "lost the lead");
@@ -65,7 +65,7 @@ test("refuses amid a stream, and its words arrive", async () => {
   expect(error).toMatchObject({ status: "UNAVAILABLE", message: "lost the lead" });
 });
 
-test("does not know backups", async () => {
+test("does not implement backups", async () => {
   server = await listenGrpc(socketPath, {});
   expect(await failureOf(readAll())).toMatchObject({ status: "UNIMPLEMENTED" });
 });
@@ -89,12 +89,12 @@ test("ends a stream within a message, or without a status", async () => {
   expect(await failureOf(readAll())).toMatchObject({ kind: "unavailable" });
 });
 
-test("ends a stream with its connection before anything came", async () => {
+test("closes the connection before the first message of a stream", async () => {
   server = await listenHttp2(socketPath, (stream) => stream.session?.destroy());
   expect((await failureOf(readAll())).message).toMatch(/^lost the connection to swarmd: /);
 });
 
-test("lets a stream's reader wait", async () => {
+test("stalls a stream until it times out", async () => {
   connect(50);
   server = await listenHttp2(socketPath, (stream) => {
     stream.respond({ ":status": 200 });
@@ -103,7 +103,7 @@ test("lets a stream's reader wait", async () => {
   expect(await failureOf(readAll())).toMatchObject({ kind: "timeout" });
 });
 
-test("lets a stream's reader wait until he interrupts", async () => {
+test("stalls a stream until the user interrupts", async () => {
   server = await listenHttp2(socketPath, (stream) => {
     stream.respond({ ":status": 200 });
     stream.write(Buffer.from([0, 0, 0, 0, 0]));
@@ -116,7 +116,7 @@ test("lets a stream's reader wait until he interrupts", async () => {
   expect(await failureOf(iterator.next())).toMatchObject({ kind: "interrupted" });
 });
 
-test("sends a message of a stream that is too large", async () => {
+test("sends an oversized stream message", async () => {
   server = await listenHttp2(socketPath, (stream) => {
     stream.respond({ ":status": 200 });
     stream.write(Buffer.from([0, 0xff, 0, 0, 0]));

@@ -41,7 +41,7 @@ async function diagnose(
   return { exitCode, texts };
 }
 
-test("a swarmd that is gone, and one that somebody else than systemd has started", async () => {
+test("a stopped swarmd is reported, but not one started outside systemd", async () => {
   const unit = ["LoadState=not-found", "ActiveState=inactive"];
   expect(await diagnose({}, { facts: { unit } })).toEqual({
     exitCode: 1,
@@ -50,13 +50,13 @@ test("a swarmd that is gone, and one that somebody else than systemd has started
   expect((await diagnose({ status: worker }, { facts: { unit } })).texts).toEqual([]);
 });
 
-test("another host is looked at by a doctor of its own", async () => {
+test("for a remote host, doctor suggests running it there over SSH", async () => {
   const run = await runSwarmctl("--host ssh://anna@db-1 doctor");
   expect(run).toMatchObject({ exitCode: 2, stdout: "" });
   expect(run.stderr).toContain("run 'ssh -l anna -- db-1 swarmctl doctor'");
 });
 
-test("a host that is healthy has one line, and --quiet none", async () => {
+test("a healthy host prints one line, and nothing with --quiet", async () => {
   const handlers = { status: manager, ...aSwarmOf(aManager("m1", "REACHABLE")) };
   const run = await runSwarmctl("doctor", { handlers });
   expect(run).toMatchObject({ exitCode: 0, stderr: "" });
@@ -64,7 +64,7 @@ test("a host that is healthy has one line, and --quiet none", async () => {
   expect(await runSwarmctl("doctor --quiet", { handlers })).toMatchObject({ stdout: "" });
 });
 
-test("what is wrong comes in order, with lines to paste that are never broken", async () => {
+test("problems are listed in order, with unwrapped commands to paste", async () => {
   const failure = `${testNowMs / 1000 - 5}.25 one swarmd[7]: swarmd: error: no key [node-locked]`;
   const unit = ["LoadState=loaded", "ActiveState=failed", "UnitFileState=enabled"];
   const facts = { engine: "missing", failure, unit, "missing-programs": "ip nft" };
@@ -88,7 +88,7 @@ test("what is wrong comes in order, with lines to paste that are never broken", 
   expect(quiet).toMatchObject({ exitCode: 1, stdout: "", stderr: "" });
 });
 
-test("who is not root is told what he does not see", async () => {
+test("a non-root user is told which checks are unavailable", async () => {
   const facts = { user: "1000", engine: "forbidden", "engine-answer": undefined };
   const denied = new CliError(
     "unavailable",
@@ -166,12 +166,12 @@ test.each<readonly [string, NodeStatus, NonNullable<FakeHostOptions["managers"]>
   expect(exitCode).toBe(expected.includes(" blocks: ") ? 1 : 0);
 });
 
-test("one manager with a wrong clock says nothing of this host's", async () => {
+test("a single manager's wrong clock is not reported as this host's clock skew", async () => {
   const managers = { "10.0.0.1:4242": { isReached: true, clockMs: 0 } } as const;
   expect(await diagnose({ status: worker }, { managers })).toEqual({ exitCode: 0, texts: [] });
 });
 
-test("a manager tells of the others, and of what the swarm has decided for its node", async () => {
+test("a manager reports the other managers' status and its own availability", async () => {
   const drained = { spec: { availability: "DRAIN", membership: "ACCEPTED" } } as const;
   const three = aSwarmOf(
     { ...aManager("m1", "REACHABLE"), ...drained },
@@ -189,7 +189,7 @@ test("a manager tells of the others, and of what the swarm has decided for its n
   });
 });
 
-test("a manager without a leader, and one that has failed again", async () => {
+test("a missing leader and a recent swarmd failure are reported", async () => {
   const ListNodes = (): never => {
     throw new RpcError("UNKNOWN", "the swarm does not have a leader");
   };
@@ -205,7 +205,7 @@ test("a manager without a leader, and one that has failed again", async () => {
   });
 });
 
-test("networks are the swarm's to judge once the host has what they need", async () => {
+test("the swarm's overlay support is checked only if the host meets the prerequisites", async () => {
   const nodes = aSwarmOf({ ...aManager("m1", "REACHABLE"), description: {} });
   const handlers = { status: manager, ...nodes };
   expect((await diagnose(handlers)).texts).toEqual([

@@ -28,7 +28,7 @@ test("the manager of the context drains a worker and removes its node", async ()
   ]);
 });
 
-test("data that would leave with a host is reported before anything changes", async () => {
+test("data that would be lost with a host is reported before anything changes", async () => {
   const swarm = new FakeSwarmHosts(1, 1);
   const spec = {
     container: { mounts: [{ type: "VOLUME", source: "data", target: "/data" }] },
@@ -44,7 +44,7 @@ test("data that would leave with a host is reported before anything changes", as
   expect(listChanges(swarm)).toEqual([]);
 });
 
-test("a manager that the quorum needs is not even drained", async () => {
+test("a manager that is needed for quorum is not drained", async () => {
   const swarm = new FakeSwarmHosts(3, 0);
   swarm.member("m3").state = "DOWN";
   const { exitCode, stderr } = await runSwarmctl("down m1 --yes", { hosts: swarm.access });

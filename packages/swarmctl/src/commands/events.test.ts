@@ -45,7 +45,7 @@ const messages: readonly DeepPartial<WatchMessage>[] = [
   },
 ];
 
-test("events are shown as they come, until the user has had enough", async () => {
+test("events are streamed until the user interrupts", async () => {
   async function* watch() {
     yield* messages;
     throw interrupted();
@@ -63,7 +63,7 @@ test("events are shown as they come, until the user has had enough", async () =>
   await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden);
 });
 
-test("the manager is asked for what the flags say", async () => {
+test("the flags are passed to the manager in the request", async () => {
   const requests: WatchRequest[] = [];
   async function* watch(request: WatchRequest) {
     requests.push(request);
@@ -103,7 +103,7 @@ function restarting(watches: readonly (readonly (DeepPartial<WatchMessage> | Err
   return { resumedFrom, options: { handlers: { ...cluster, watch } } };
 }
 
-test("events go on behind the last version when the manager was away", async () => {
+test("events resume after the last version when the manager reconnects", async () => {
   const [begun = {}, first = {}, second = {}] = messages;
   const { resumedFrom, options } = restarting([[begun, first, away], [away], [away], [second]]);
   const { stdout, stderr, exitCode } = await runSwarmctl("events", options);
@@ -116,13 +116,13 @@ test("events go on behind the last version when the manager was away", async () 
   expect(exitCode).toBe(0);
 });
 
-test("a watch that was quiet goes on from its beginning", async () => {
+test("a watch without events resumes from its initial version", async () => {
   const { resumedFrom, options } = restarting([[{ version: { index: 19 } }, away], []]);
   expect(await runSwarmctl("events", options)).toMatchObject({ exitCode: 0, stderr: "" });
   expect(resumedFrom).toEqual([undefined, 19]);
 });
 
-test("events that cannot be had any more are said to be missing", async () => {
+test("events that are no longer available are reported as missing", async () => {
   const compacted = new RpcError("UNKNOWN", "requested index is unavailable due to compaction");
   const missing = "Some events may be missing: the manager cannot resume from the last event\n";
   const behind = restarting([[...messages, away], [compacted], messages]);
@@ -134,7 +134,7 @@ test("events that cannot be had any more are said to be missing", async () => {
   expect(await runSwarmctl("events --since 3", asked.options)).toMatchObject({ exitCode: 1 });
 });
 
-test("a manager that is not there from the beginning is not waited for", async () => {
+test("an initially unreachable manager fails the command without retries", async () => {
   const { resumedFrom, options } = restarting([[away]]);
   expect((await runSwarmctl("events --format json", options)).exitCode).toBe(6);
   expect(resumedFrom).toHaveLength(1);

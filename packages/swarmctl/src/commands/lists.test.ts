@@ -144,7 +144,7 @@ describe("--filter", () => {
     expect((await list(`${line} -q`)).toSorted()).toEqual([...ids].sort());
   });
 
-  test("what managers can filter they are asked to", async () => {
+  test("supported filters are sent to the manager", async () => {
     const line = "service ps web -f node=alpha -f desired-state=running -f label=a=b -f label=c";
     const { calls } = await runSwarmctl(line, options);
     expect(calls.find(({ method }) => method === "ListTasks")?.request).toMatchObject({
@@ -157,7 +157,7 @@ describe("--filter", () => {
     });
   });
 
-  test("what makes no sense is refused", async () => {
+  test("invalid filters are rejected", async () => {
     const lines = [
       "service ls -f web",
       "service ls -f state=running",
@@ -186,7 +186,7 @@ describe("--format", () => {
     await expect(await transcribe(lines, options)).toMatchFileSnapshot(golden("templates"));
   });
 
-  test("a value cannot move the cursor of a terminal, and a pipe gets it as it is", async () => {
+  test("control characters are escaped on a terminal, but not in a pipe", async () => {
     const line = "service ps web -f desired-state=shutdown --format '{{.Error}}'";
     expect(await list(line)).toEqual(["exit", "(1)"]);
     const escaping = fakeCluster({ nodes: [aNode("\u001b[2J")] });
@@ -196,7 +196,7 @@ describe("--format", () => {
   });
 });
 
-test("on a narrow terminal ids are shorter, but for --no-trunc", async () => {
+test("IDs are truncated on a narrow terminal, unless --no-trunc is set", async () => {
   const id = "n9w4ro86mok154pgz60n2acew";
   const narrow = {
     isTerminal: true,
@@ -212,7 +212,7 @@ test("on a narrow terminal ids are shorter, but for --no-trunc", async () => {
   }
 });
 
-test("the node that the socket belongs to is marked, and is what node ps lists by itself", async () => {
+test("the local node is marked, and is the default for node ps", async () => {
   const lines = ["node ls", "node ps", "node ps self", "node inspect self --format json"];
   await expect(await transcribe(lines, options)).toMatchFileSnapshot(golden("self"));
   const [first = ""] = await list("node ls --format json");

@@ -34,7 +34,7 @@ function line(
 const onOther = { serviceId: "servicewebid", nodeId: "nodelong-nameid", taskId: "taskweb2" };
 const gone = { serviceId: "servicewebid", nodeId: "nodegoneid", taskId: "removed-task-id" };
 
-test("logs are shown with their tasks, aligned, and in whichever way is asked for", async () => {
+test("logs are prefixed with their tasks, aligned, and formatted as requested", async () => {
   async function* subscribeLogs() {
     yield { messages: [line("hello", 60), line("hello", 59, { context: onOther })] };
     yield { messages: [line("oops", 58, { stream: "LOG_STREAM_STDERR" })] };
@@ -56,7 +56,7 @@ test("logs are shown with their tasks, aligned, and in whichever way is asked fo
   await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden);
 });
 
-test("-n with a number of lines is --tail, as Docker has it, but for a service of that name", async () => {
+test("-n with a number means --tail, as in Docker, unless a service has that name", async () => {
   const [requests, services] = [[] as SubscribeLogsRequest[], [aService("web"), aService("7")]];
   async function* subscribeLogs(request: SubscribeLogsRequest) {
     requests.push(request);
@@ -77,7 +77,7 @@ test("-n with a number of lines is --tail, as Docker has it, but for a service o
   ]);
 });
 
-test("the manager is asked for what the flags say", async () => {
+test("the flags are passed to the manager in the request", async () => {
   const requests: SubscribeLogsRequest[] = [];
   async function* subscribeLogs(request: SubscribeLogsRequest) {
     requests.push(request);
@@ -95,7 +95,7 @@ test("the manager is asked for what the flags say", async () => {
   ]);
 });
 
-test("what is missing is said at the end, with names, and fails the command", async () => {
+test("missing logs are reported by name at the end, and fail the command", async () => {
   async function* subscribeLogs() {
     yield { messages: [line("hello", 60)] };
     throw new RpcError(
@@ -114,7 +114,7 @@ test("what is missing is said at the end, with names, and fails the command", as
   });
 });
 
-test("what went with removed nodes is said, and fails only who asks for it", async () => {
+test("logs lost with removed nodes are reported, and fail the command on request", async () => {
   const warning =
     "warning: incomplete log stream. some logs could not be retrieved for the following reasons: ";
   const lost =
@@ -140,7 +140,7 @@ test("what went with removed nodes is said, and fails only who asks for it", asy
   expect(await runSwarmctl("service logs web", both)).toMatchObject({ exitCode: 1 });
 });
 
-test("following goes on with the next leader, without gaps and without repeating", async () => {
+test("following resumes on the new leader without gaps or duplicates", async () => {
   const requests: SubscribeLogsRequest[] = [];
   async function* subscribeLogs(request: SubscribeLogsRequest) {
     requests.push(request);
@@ -156,7 +156,7 @@ test("following goes on with the next leader, without gaps and without repeating
   expect(requests[1]?.options).toMatchObject({ tail: 0, since: { ...secondsAgo(60), nanos: 7 } });
 });
 
-test("a swarm without a leader is not asked for ever, nor twice without following", async () => {
+test("retries without a leader are limited, and happen only when following", async () => {
   const asked: string[] = [];
   const subscribeLogs = (): never => {
     asked.push("");

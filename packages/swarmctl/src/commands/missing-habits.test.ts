@@ -42,7 +42,7 @@ const lines = [
   "--version",
 ];
 
-test("each habit does what Docker does", async () => {
+test("common Docker command lines behave as in Docker", async () => {
   const transcript = await transcribe(lines, options);
   expect(transcript).not.toContain("exit code");
   await expect(transcript).toMatchFileSnapshot("../../testdata/missing-habits.txt");
@@ -54,7 +54,7 @@ test("stack deploy takes its file after -c", async () => {
   expect([exitCode, stdout]).toEqual([0, expect.stringContaining("Creating service shop_web")]);
 });
 
-test("a volume of one node is answered with what makes it", async () => {
+test("creating a local volume suggests service create --volume", async () => {
   const run = await runSwarmctl("volume create goods", options);
   expect(run.stderr).toContain("swarmctl service create --volume goods:/data");
 });

@@ -74,7 +74,7 @@ describe.each(["secret", "config"])("%s", (kind) => {
     await expect(transcript.join("")).toMatchFileSnapshot(golden(`${kind}-create`));
   });
 
-  test("remove takes names and ids, and says what is in use", async () => {
+  test("remove accepts names and IDs, and reports objects in use", async () => {
     const refuse = () => {
       const why = `${kind} 'site' is in use by the following service: web`;
       throw new RpcError("INVALID_ARGUMENT", why);

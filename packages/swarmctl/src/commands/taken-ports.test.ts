@@ -27,7 +27,7 @@ const tasks = [1, 2].map((slot) => aTask("web", slot, { specVersion }));
 const taken = [holder("a", { "22/tcp": "sshd" }), holder("b", { "22/tcp": "sshd" })];
 const nodes = [...taken, holder("c", { "22/tcp": "", "99/udp": "dnsmasq" }), holder("d", {})];
 
-test("people hear of ports that programs of the hosts have", async () => {
+test("published ports that host programs already use are reported", async () => {
   const handlers = fakeCluster({ services: [web], tasks, nodes });
   const lines = [
     "service ps web",
@@ -42,7 +42,7 @@ test("people hear of ports that programs of the hosts have", async () => {
   await expect(text).toMatchFileSnapshot("../../testdata/taken-ports.txt");
 });
 
-test("they hear of it while they wait, once for each port and in the end of all nodes", async () => {
+test("port conflicts are reported once per port, and for all nodes at the end", async () => {
   async function* watch(): AsyncGenerator<DeepPartial<WatchMessage>> {
     yield {};
     for (const node of taken) {

@@ -113,7 +113,7 @@ test("only --upgrade restarts swarmd into another release", async () => {
   expect(upgraded).toMatchObject({ exitCode: 0, sent: ["tar.gz", "restart"] });
 });
 
-test("every step back in a sorted list of versions is a downgrade", () => {
+test("every earlier version in a sorted list counts as a downgrade", () => {
   const versions = ["0.3.0", "0.9.1", "0.10.0-rc.2", "0.10.0-rc.10", "0.10.0", "1.0.0+build"];
   for (const [from, before] of versions.entries()) {
     const expected = versions.map((_, to) => to < from);

@@ -43,7 +43,7 @@ describe("invalid settings", () => {
     expect(exitCode).toBe(2);
   });
 
-  test("those of an inventory are too, with their place", async () => {
+  test("in an inventory are rejected too, with their location", async () => {
     const text = "hosts:\n  h:\n    settings: {autolock: yes, log-levle: debug}\n";
     const files = new Map([["swarm.yaml", Buffer.from(text)]]);
     const { stderr } = await runSwarmctl("up -i swarm.yaml", { hosts: untouchable, files });
@@ -125,17 +125,20 @@ describe("a change of settings", () => {
     expect(swarm.restarts).toEqual(["w1"]);
   });
 
-  test.each(["w1", "w2", "m2", "m3", "m1"])("is undone everywhere when %s fails", async (name) => {
-    const swarm = new FakeSwarmHosts(3, 2);
-    const before = settingsOf(swarm);
-    swarm.onRestart = (member) => (member.name === name ? cannotStart : undefined);
-    const { exitCode, stderr, stdout } = await up(swarm, debug);
-    expect(stderr).toContain(`${name}: cannot start: port in use`);
-    expect(stdout.match(/ READY /g)).toHaveLength(5);
-    expect([exitCode, settingsOf(swarm)]).toEqual([1, before]);
-  });
+  test.each(["w1", "w2", "m2", "m3", "m1"])(
+    "is reverted everywhere when %s fails",
+    async (name) => {
+      const swarm = new FakeSwarmHosts(3, 2);
+      const before = settingsOf(swarm);
+      swarm.onRestart = (member) => (member.name === name ? cannotStart : undefined);
+      const { exitCode, stderr, stdout } = await up(swarm, debug);
+      expect(stderr).toContain(`${name}: cannot start: port in use`);
+      expect(stdout.match(/ READY /g)).toHaveLength(5);
+      expect([exitCode, settingsOf(swarm)]).toEqual([1, before]);
+    },
+  );
 
-  test("is undone on a host whose answer was lost", async () => {
+  test("is reverted on a host whose response was lost", async () => {
     const swarm = new FakeSwarmHosts(3, 0);
     const before = settingsOf(swarm);
     swarm.onRestart = (member, settings) => {
@@ -148,7 +151,7 @@ describe("a change of settings", () => {
     expect(settingsOf(swarm)).toEqual(before);
   });
 
-  test("is not undone where another run has changed the file", async () => {
+  test("is not reverted where another run has changed the file", async () => {
     const swarm = new FakeSwarmHosts(1, 2);
     swarm.onRestart = ({ name }) => {
       if (name === "w1") return undefined;
@@ -159,7 +162,7 @@ describe("a change of settings", () => {
     expect(settingsOf(swarm).slice(1)).toEqual(Array(2).fill("log-level = warn\n"));
   });
 
-  test("is undone first on a manager that has crashed with it later", async () => {
+  test("is reverted first on a manager that crashed after applying it", async () => {
     const swarm = new FakeSwarmHosts(3, 0);
     const before = settingsOf(swarm);
     swarm.onRestart = () => {
@@ -250,13 +253,13 @@ test.each<readonly [string, Readonly<Record<string, string>>, string]>([
 });
 
 describe("a demotion", () => {
-  test("needs a manager that stays one", async () => {
+  test("requires a remaining manager", async () => {
     const hosts = new FakeSwarmHosts(3, 0).access;
     const { exitCode, stderr } = await runSwarmctl("up m3 --role worker", { hosts });
     expect([exitCode, stderr]).toEqual([1, expect.stringContaining("m3: it cannot be demoted")]);
   });
 
-  test("goes through the context, and not while the host has the setting manager", async () => {
+  test("uses the context, and is refused while the host has the manager setting", async () => {
     const swarm = new FakeSwarmHosts(3, 0);
     const nodes = ["m1", "m3"].map((id) => ({ id, spec: { desiredRole: "MANAGER" as const } }));
     const options: RunOptions = {
@@ -297,7 +300,7 @@ describe("with a context in use", () => {
     expect(stdout.match(/manager|worker/g)).toEqual(roles);
   });
 
-  test("a manager among the hosts decides on the swarm", async () => {
+  test("a manager among the hosts determines the swarm", async () => {
     const hosts = new FakeSwarmHosts(1, 1).access;
     const { calls, stdout } = await runSwarmctl("up m1 w1 --dry-run", {
       ...options,

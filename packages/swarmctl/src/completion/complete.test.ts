@@ -51,7 +51,7 @@ const firstWords: readonly string[] = [
   "web",
 ];
 
-describe("completion of words", () => {
+describe("argument completion", () => {
   test.each([
     ["_", [...firstWords]],
     ["se", ["secret", "service"]],
@@ -104,12 +104,12 @@ describe("completion of words", () => {
     expect(stdout).toBe("web\tbusybox:1.36\nworker\tbusybox:1.36\n");
   });
 
-  test("nothing is said when no manager answers", async () => {
+  test("nothing is printed when no manager responds", async () => {
     const run = await runSwarmctl("__complete node drain ''", { handlers: {} });
     expect(run).toMatchObject({ stdout: "", stderr: "", exitCode: 0 });
   });
 
-  test("the socket on the line is the one that is asked", async () => {
+  test("the socket given on the command line is used", async () => {
     const { socketPath } = await runSwarmctl("__complete -s x.sock node drain ''", { handlers });
     expect(socketPath).toBe("x.sock");
   });
@@ -119,11 +119,11 @@ test.each([
   ["service ls --filter mode=gl", ["mode=global", "mode=global-job"]],
   ["node ls -f=r", ["-f=role=manager", "-f=role=worker"]],
   ["secret ls -f _", ["id=", "label=", "name="]],
-])("%s: keys of filters, and their values where there are few", async (line, expected) => {
+])("%s: completes filter keys, and their enumerated values", async (line, expected) => {
   expect(await candidates(line)).toEqual(expected);
 });
 
-test("behind the image of a service are no flags of swarmctl's", async () => {
+test("swarmctl's flags are not completed after a service's image", async () => {
   expect(await candidates("service create -p 80 --restart-max-a")).toEqual([
     "--restart-max-attempts",
   ]);

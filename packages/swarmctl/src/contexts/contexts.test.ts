@@ -20,7 +20,7 @@ function ctl(line: string, environment: Readonly<Record<string, string>> = {}): 
   return runSwarmctl(line, { handlers, settingsFolder, environment });
 }
 
-test("contexts are made, used, shown and removed", async () => {
+test("contexts are created, used, shown and removed", async () => {
   const lines = [
     "context ls",
     "context create shop --host ssh://me@manager --description 'The shop'",
@@ -90,7 +90,7 @@ test.each([
   });
 });
 
-test("a damaged context is refused, kept and shown, and hides no other", async () => {
+test("a corrupt context is rejected, kept and listed, and does not hide the others", async () => {
   await ctl("context create sound --host ssh://sound");
   await ctl("context create shop --host ssh://manager");
   await ctl("context use shop");
@@ -107,7 +107,7 @@ test("a damaged context is refused, kept and shown, and hides no other", async (
   expect((await ctl("node ls")).exitCode).toBe(0);
 });
 
-test("completion knows the names", async () => {
+test("context names are completed", async () => {
   await ctl("context create shop --host ssh://manager");
   expect((await ctl("__complete --context s")).stdout).toBe("shop\n");
   expect((await ctl("__complete context use ''")).stdout).toBe("default\nshop\n");

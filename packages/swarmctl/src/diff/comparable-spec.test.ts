@@ -5,7 +5,7 @@ import { toComparable } from "./comparable-spec.ts";
 const bind = { type: "BIND", source: "/srv", target: "/srv" } as const;
 const seconds = (count: number) => ({ seconds: count, nanos: 0 });
 
-describe("mean the same", () => {
+describe("equivalent specs", () => {
   test.each([
     ["a default, and silence", { task: { restart: { condition: "ANY", delay: seconds(5) } } }, {}],
     ["parts that are empty, and none", { task: { placement: {}, resources: {} } }, {}],
@@ -30,7 +30,7 @@ describe("mean the same", () => {
   });
 });
 
-describe("are different from silence", () => {
+describe("values that differ from unset", () => {
   test.each([
     ["no task", { replicated: { replicas: 0 } }],
     ["all tasks at once", { update: { parallelism: 0 } }],

@@ -8,7 +8,7 @@ const labelled = (labels: Readonly<Record<string, string>>) => ({
   annotations: { name: "shop_web", labels: { ...shopLabels, ...labels } },
 });
 
-describe("tasks are replaced by another", () => {
+describe("tasks are replaced after a change of", () => {
   const digest = "@sha256:".padEnd(72, "a");
   test.each([
     ["image web:1 → web:2", { container: { image: "web:2" } }],
@@ -34,7 +34,7 @@ describe("tasks are replaced by another", () => {
   });
 });
 
-describe("tasks go on with another", () => {
+describe("tasks keep running after a change of", () => {
   test.each([
     ["deploy.replicas 1 → 3", { replicated: { replicas: 3 } }],
     ["deploy.labels", labelled({ tier: "front" })],
@@ -51,12 +51,12 @@ describe("tasks go on with another", () => {
   });
 });
 
-test("who reaches a service otherwise gets new tasks, which have a copy of its ports", () => {
+test("changing a service's ports replaces its tasks", () => {
   const onPort = (targetPort: number) => aSpec({ endpoint: { ports: [{ targetPort }] } });
   expect(findChanges(onPort(80), onPort(81))).toEqual({ fields: ["ports"], replacesTasks: true });
 });
 
-test("each key is named once, and no value of a variable", () => {
+test("each changed key is listed once, without environment values", () => {
   const before = aSpec({ task: { container: { env: ["A=1", "B=old", "C=3"] } } });
   const after = aSpec({
     ...labelled({ [imageLabel]: "web:2" }),

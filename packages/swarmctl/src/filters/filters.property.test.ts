@@ -11,7 +11,7 @@ import { narrowTasks, taskKeys } from "./keys/task.ts";
 
 const keys = [clusterKeys, networkKeys, nodeKeys, secretKeys, serviceKeys, taskKeys, volumeKeys];
 
-test("filters that are written are read back, in the order in which they were given", () => {
+test("filters round-trip in their original order", () => {
   const pair = fc.tuple(fc.constantFrom("id", "label", "name"), fc.string());
   fc.assert(
     fc.property(fc.array(pair), (pairs) => {
@@ -26,7 +26,7 @@ test("filters that are written are read back, in the order in which they were gi
   );
 });
 
-test("whatever is typed is refused with a reason, or filters any list", () => {
+test("arbitrary input is rejected with a reason, or can filter any list", () => {
   const names = [...new Set(keys.flatMap((record) => Object.keys(record))), "constructor", "x"];
   const value = fc.oneof(
     fc.string(),

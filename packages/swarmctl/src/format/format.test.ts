@@ -29,12 +29,12 @@ describe("times", () => {
     expect(formatAgo(timestamp, nowMs)).toBe(text);
   });
 
-  test("never is nothing", () => {
+  test("an unset time is empty", () => {
     expect(formatAgo(undefined, nowMs)).toBe("");
     expect(formatTimestamp(undefined)).toBe("");
   });
 
-  test("moments are in UTC, as exact as they are known", () => {
+  test("timestamps are in UTC, at their full precision", () => {
     expect(formatTimestamp({ seconds: 0, nanos: 0 })).toBe("1970-01-01T00:00:00Z");
     expect(formatTimestamp({ seconds: 1, nanos: 6 })).toBe("1970-01-01T00:00:01.000000006Z");
     expect(formatTimestamp({ seconds: -62_135_596_800, nanos: 0 })).toBe("0001-01-01T00:00:00Z");
@@ -86,19 +86,19 @@ describe("layout", () => {
     ).toBe("A   Name   B\n" + "-   ----   -\n" + "1   größe  x\n" + "22  👍👍\n");
   });
 
-  test("scripts do not get an extra column", () => {
+  test("the extra column is shown only on a terminal", () => {
     const table = { columns: ["A", "B"], rows: [["1", "2"]], extra: "B" };
     expect(formatTable(table)).toBe("A\n-\n1\n");
     expect(formatTable(table, 80)).toBe("A  B\n-  -\n1  2\n");
   });
 
-  test("a cell cannot break its line", () => {
+  test("a cell cannot contain a line break", () => {
     expect(formatTable({ columns: ["A", "B"], rows: [["a\nb", "\u001b[31mred\u009b"]] })).toBe(
       "A    B\n-    -\na b  ?[31mred?\n",
     );
   });
 
-  test("a table that is too wide gets shorter ids, then its errors below their rows", () => {
+  test("a table that is too wide truncates IDs, then moves errors below their rows", () => {
     const table = {
       columns: ["ID", "Image", "Error"],
       rows: [
@@ -122,7 +122,7 @@ describe("layout", () => {
     expect(toPrintable("größe — 👍")).toBe("größe — 👍");
   });
 
-  test("values stand in one column, and headings have none", () => {
+  test("values are aligned in one column, and headings have no value", () => {
     const details = [
       { depth: 0, label: "ID", value: "x" },
       { depth: 0, label: "Heading" },

@@ -18,25 +18,25 @@ function format(options: LogFormat, ...messages: readonly LogMessage[]): string 
     .join("");
 }
 
-test("a terminal gets colours, until the line's end, and no other control characters", () => {
+test("a terminal gets colors, reset at each line end, and no other control characters", () => {
   const message = aMessage("\u001b[1;31mred\u001b[2J\u001b]0;title\u0007 a\tb\r\u009b\u007f\r\n");
   expect(format(terminal, message)).toBe(
     "a | \u001b[1;31mred^[[2J^[]0;title^G a\tb^MM-^[^?\u001b[0m\n",
   );
 });
 
-test("what is not text is passed on as it is, but not to a terminal", () => {
+test("binary data is passed through unchanged, except to a terminal", () => {
   const bytes = Uint8Array.of(0xff, 0x1b, 0x0a);
   const written = new LogFormatter(plain).toBytes(aMessage(bytes), "a");
   expect(Buffer.from(written)).toEqual(Buffer.concat([Buffer.from("a | "), bytes]));
   expect(format(terminal, aMessage(bytes))).toBe("a | \ufffd^[\n");
 });
 
-test("a terminal that is asked for raw output gets it", () => {
+test("raw output is passed to a terminal on request", () => {
   expect(format({ ...terminal, raw: true }, aMessage("\u001b[2J"))).toBe("\u001b[2J");
 });
 
-test("parts of a long line become one line, and those of others lines of their own", () => {
+test("partial lines of one task are joined, and other tasks get separate lines", () => {
   const parts = [aMessage("one "), aMessage("line"), aMessage("other\n", "b"), aMessage("next\n")];
   expect(format(plain, ...parts)).toBe("a | one line\nb | other\na | next\n");
 });

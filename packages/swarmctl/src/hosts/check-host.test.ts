@@ -18,7 +18,7 @@ function installed(facts) {
   return { installation: readHostFacts(printFacts(all)).installation };
 }
 
-test("a host that has all has no findings, and one that says nothing only lacks swarmd", () => {
+test("a healthy host has no findings, and one without facts only lacks swarmd", () => {
   expect(checkHost(well)).toEqual([]);
   expect(checkHost({}).map(({ what }) => what)).toEqual(["swarmd is not installed"]);
 });
@@ -185,14 +185,14 @@ test.each(cases)("%j", (facts, wrong, remedy) => {
   expect(found?.remedy.startsWith(remedy)).toBe(true);
 });
 
-test("all at once come in the order in which to mend them", () => {
+test("multiple findings are listed in the order in which to fix them", () => {
   const facts = Object.assign({}, well, ...cases.map(([parts]) => parts)) as HostFacts;
   const order = checkHost(facts).map(({ subject }) => subjects.indexOf(subject));
   expect(order.length).toBeGreaterThan(5);
   expect(order).toEqual(order.toSorted((left, right) => left - right));
 });
 
-test("what is swarmd's own is nobody else's", () => {
+test("swarmd's own ports are not reported as in use", () => {
   const ports = [4242, 4789].map((port) => ({ port, protocol: "tcp" as const }));
   expect(checkHost({ ...well, takenPorts: ports })).toEqual([]);
   const owned = ports.map((port) => ({ ...port, program: "swarmd" }));
@@ -207,7 +207,7 @@ test("a node whose tasks are processes needs no engine", () => {
   expect(checkHost({ ...well, engineAnswers: false, needsNoEngine: true })).toEqual([]);
 });
 
-test("the VXLAN port of swarmd's leftover networks is not taken, though the state is gone", () => {
+test("the VXLAN port of swarmd's orphaned networks is not a conflict, even without state", () => {
   const takenPorts = [{ port: 4789, protocol: "udp" as const }];
   const wiped = { ...well, hasIdentity: false, swarmdState: "inactive", takenPorts };
   const isTaken = (facts: HostFacts) => checkHost(facts).some(({ subject }) => subject === "ports");

@@ -39,7 +39,7 @@ function ask(shell: readonly string[], { programs = {}, isBare = false }: RunOpt
   return readHostFacts(stdout);
 }
 
-test.each(shells)("%s %s tells what every Linux knows", (...shell) => {
+test.each(shells)("%s %s reports the basic facts of a Linux host", (...shell) => {
   const facts = ask(shell, {});
   expect(facts).toMatchObject({
     hostname: hostname(),
@@ -51,7 +51,7 @@ test.each(shells)("%s %s tells what every Linux knows", (...shell) => {
   expect(Math.abs((facts.clockMs ?? 0) - Date.now())).toBeLessThan(60_000);
 });
 
-test.each(shells)("%s %s does with no program at all", (...shell) => {
+test.each(shells)("%s %s works without any external program", (...shell) => {
   const facts = ask(shell, { isBare: true });
   expect(facts).toMatchObject({ hostname: hostname(), memoryBytes: totalmem() });
   expect(facts.missingPrograms).toContain("nft");
@@ -60,7 +60,7 @@ test.each(shells)("%s %s does with no program at all", (...shell) => {
 /** Busybox takes its own programs before those in $PATH. */
 const plainShells = shells.filter(([program]) => program !== "busybox");
 
-test.each(plainShells)("%s %s takes odd answers as they are", (...shell) => {
+test.each(plainShells)("%s %s tolerates unexpected program output", (...shell) => {
   const facts = ask(shell, {
     programs: {
       // Whoever reads the rest of the script would end it.

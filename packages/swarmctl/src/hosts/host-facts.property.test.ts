@@ -20,7 +20,7 @@ const line = fc.oneof(
   fc.string(),
 );
 
-test("whatever a host prints is read and judged, and nothing is a number that is none", () => {
+test("arbitrary host output is parsed and checked, and yields no invalid number", () => {
   expect(keys.length).toBeGreaterThan(20);
   fc.assert(
     fc.property(fc.array(line, { maxLength: 60 }), (lines) => {
@@ -38,7 +38,7 @@ test("whatever a host prints is read and judged, and nothing is a number that is
   );
 });
 
-test("output that is cut anywhere gives no fact that the whole does not", () => {
+test("truncated output yields no fact that the full output lacks", () => {
   const output = printFacts();
   const whole = readHostFacts(output);
   fc.assert(

@@ -12,11 +12,11 @@ async function listen(server: Server): Promise<string> {
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-test("the host's shell reads a script, and may leave something behind", async () => {
+test("the host's shell runs a script that starts a background process", async () => {
   expect(await host.runScript("echo one; sleep 30 & echo two; kill $!; exit 3")).toBe("one\ntwo\n");
 });
 
-test("a manager tells the time to anybody who calls", async () => {
+test("probing a manager returns its clock without authentication", async () => {
   const server = createSecureServer({ cert: testCertificate, key: testKey });
   server.on("stream", (stream) => {
     stream.on("error", () => undefined);
@@ -27,7 +27,7 @@ test("a manager tells the time to anybody who calls", async () => {
   expect(await host.probeManager(address)).toEqual({ isReached: true, clockMs });
 });
 
-test("a port where nobody listens, and one where no manager does", async () => {
+test("probing reports a closed port, and a port that is not a manager's", async () => {
   const closed = createServer();
   const address = await listen(closed);
   await new Promise((resolve) => closed.close(resolve));

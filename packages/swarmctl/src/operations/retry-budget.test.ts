@@ -25,7 +25,7 @@ function aPatience() {
   return { retries, said, clock, failFor };
 }
 
-test("trouble is borne for a minute, at growing distances, and told once", async () => {
+test("transient errors are retried for a minute with back-off, and reported once", async () => {
   const { retries, said, clock, failFor } = aPatience();
   const times: number[] = [];
   for (let attempt = 1; attempt <= 6; attempt += 1) {
@@ -38,7 +38,7 @@ test("trouble is borne for a minute, at growing distances, and told once", async
   expect(said).toEqual(["Connection interrupted: this manager stops; retrying for 60 s\n"]);
 });
 
-test("every trouble has a minute of its own", async () => {
+test("each outage gets a new one-minute retry budget", async () => {
   const { retries, said, clock, failFor } = aPatience();
   await failFor(50_000);
   retries.succeeded();
@@ -49,7 +49,7 @@ test("every trouble has a minute of its own", async () => {
   expect(said).toHaveLength(3);
 });
 
-test("what does not pass is not borne, and neither is anything after Ctrl-C", async () => {
+test("permanent errors are not retried, and nothing is retried after Ctrl-C", async () => {
   const { retries } = aPatience();
   const refusal = new RpcError("INVALID_ARGUMENT", "no such kind");
   await expect(retries.backOff(refusal)).rejects.toBe(refusal);

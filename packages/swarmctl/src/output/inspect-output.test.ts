@@ -23,7 +23,7 @@ test("templates work on Docker's JSON, whatever is inspected", async () => {
   await expect(output).toMatchFileSnapshot("../../testdata/inspect-templates.txt");
 });
 
-test("what is wrong with a template, a name or a flag is said", async () => {
+test("an invalid template, name or flag is reported", async () => {
   const lines = [
     "service inspect -f '{{.Spec.Nope}}' web",
     "service inspect -f '{{.Spec' web",
@@ -37,12 +37,12 @@ test("what is wrong with a template, a name or a flag is said", async () => {
   await expect(output).toMatchFileSnapshot("../../testdata/inspect-refusals.txt");
 });
 
-test("a template that makes no sense is refused before anybody is asked", async () => {
+test("an invalid template is rejected before any request", async () => {
   const { calls } = await runSwarmctl("service inspect -f '{{' web", { handlers: smallSwarm });
   expect(calls).toEqual([]);
 });
 
-test("several are shown one after the other, and --pretty changes nothing", async () => {
+test("several objects are printed in sequence, and --pretty changes nothing", async () => {
   const spec = (name: string) => ({ annotations: { name } });
   const secrets = ["a", "b"].map((name) => ({
     id: `${name}-id`,
@@ -74,7 +74,7 @@ test("what a template prints cannot move a terminal's cursor", async () => {
   expect((await runSwarmctl(line, { handlers })).stdout).toBe(`${data}\n`);
 });
 
-test("self is the node of the socket, unless a node is called so", async () => {
+test("self means the local node, unless a node has that name", async () => {
   const managerStatus = { reachability: "REACHABLE" } as const;
   const nodes = ["a", "b"].map((name) => aNode(name, { id: `${name}-id`, managerStatus }));
   const inspect = (handlers: Handlers) =>

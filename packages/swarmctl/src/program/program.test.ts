@@ -21,7 +21,7 @@ function refusing(status: GrpcStatus, details: string): RunOptions {
 }
 
 describe("help", () => {
-  test("shows what there is, for the program, its nouns and its commands", async () => {
+  test("is available for the program, its command groups and its commands", async () => {
     const lines = [
       "",
       "--help",
@@ -53,7 +53,7 @@ describe("help", () => {
 });
 
 describe("version", () => {
-  test("is the package's", async () => {
+  test("matches the package version", async () => {
     const file = new URL("../../package.json", import.meta.url);
     expect(JSON.parse(readFileSync(file, "utf8"))).toMatchObject({ version });
     expect((await runSwarmctl("version")).stdout).toBe(`swarmctl swarmkit ${version}\n`);
@@ -65,8 +65,8 @@ describe("version", () => {
   });
 });
 
-describe("mistakes on the command line", () => {
-  test("are explained in one line, with what was meant", async () => {
+describe("usage errors", () => {
+  test("are explained in one line, with a suggestion", async () => {
     const lines = [
       "nod ls",
       "node lss",
@@ -91,7 +91,7 @@ describe("mistakes on the command line", () => {
   });
 });
 
-test("what Docker has under another name is answered with that", async () => {
+test("a Docker command with a different name here suggests its equivalent", async () => {
   const lines = [
     "run busybox",
     "ps",
@@ -117,7 +117,7 @@ describe("the socket", () => {
     expect(run).toMatchObject({ exitCode: 0, socketPath });
   });
 
-  test("a bad one in the environment is named", async () => {
+  test("an invalid one in the environment is reported", async () => {
     const environment = { SWARM_SOCKET: "tcp://host:1" };
     expect(await runSwarmctl("node ls", { handlers, environment })).toMatchObject({
       exitCode: 2,
@@ -128,7 +128,7 @@ describe("the socket", () => {
   });
 });
 
-describe("a manager's refusal", () => {
+describe("a manager's error", () => {
   test.each([
     ["CANCELLED", 6],
     ["UNKNOWN", 1],
@@ -153,7 +153,7 @@ describe("a manager's refusal", () => {
     expect(run.stderr).toMatch(/^Error: node ls failed: because; .+\n$/);
   });
 
-  test("tells a missing leader by its text, whatever the status", async () => {
+  test("is recognized as a missing leader by its message, whatever the status", async () => {
     const details = "rpc error: The swarm does not have a leader. It's possible that …";
     expect(await runSwarmctl("node ls", refusing("UNKNOWN", details))).toMatchObject({
       exitCode: 6,
@@ -190,8 +190,8 @@ describe("a manager's refusal", () => {
   });
 });
 
-describe("a defect", () => {
-  test("is reported as one, with its place under --debug", async () => {
+describe("an internal error", () => {
+  test("is reported as a bug, with its location under --debug", async () => {
     const options: RunOptions = {
       handlers: {
         ListNodes: () => {

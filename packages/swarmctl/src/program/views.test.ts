@@ -34,7 +34,7 @@ function chooseHandlers(words) {
 }
 
 test.each(await listCommands())(
-  "$words looks well wherever it is shown",
+  "$words renders correctly in every output mode",
   async ({ words, command }) => {
     const line = `${words} ${commandArguments[words] ?? ""}`.trimEnd();
     const seen: string[] = [];

@@ -39,7 +39,7 @@ function namesOf({ flags }: AnyCommand): ReadonlySet<string> {
 test.each([
   ["create", serviceCreate, shared + ofCreate],
   ["update", serviceUpdate, shared + ofUpdate],
-] as const)("service %s has Docker's flags with their letters", (_, command, names) => {
+] as const)("service %s has Docker's flags and their short forms", (_, command, names) => {
   const known = namesOf(command);
   const wanted = names
     .trim()

@@ -65,7 +65,7 @@ test.each([
   ["80", [2]],
   ["8081:80", [0, 2]],
   ["target=80,protocol=udp,mode=ingress", [0, 1]],
-])("--publish-rm %s means the ports of which all of that is true", async (port, left) => {
+])("--publish-rm %s removes the ports that match all given fields", async (port, left) => {
   const ports = [
     { protocol: "TCP", targetPort: 80, publishedPort: 8080, publishMode: "HOST" },
     { protocol: "TCP", targetPort: 80, publishedPort: 8081, publishMode: "HOST" },
@@ -111,7 +111,7 @@ test.each([
   ["service create --env-rm", undefined],
   ["cluster update default --log-opt-add", undefined],
   ["node update a --add-label", "--label-add"],
-])("%s is never answered by a flag that replaces", async (line, hint) => {
+])("%s never gets a suggestion for a flag that replaces the list", async (line, hint) => {
   const { stderr } = await runSwarmctl(`${line} x`, { handlers });
   expect(/did you mean (\S+)\?/.exec(stderr)?.[1]).toBe(hint);
 });

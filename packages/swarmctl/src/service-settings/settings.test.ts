@@ -322,18 +322,18 @@ async function describeFlags(use: Use, keys: readonly string[]): Promise<string>
 
 const policyFlags = servicePolicies.map(({ flag }) => flag);
 
-test("what each policy flag does", async () => {
+test("each policy flag has its expected effect", async () => {
   const text = await describeFlags("update", policyFlags);
   await expect(text).toMatchFileSnapshot("../../testdata/service-policy-flags.txt");
 });
 
-test("what each other flag of service update does", async () => {
+test("every other flag of service update has its expected effect", async () => {
   const keys = Object.keys(flagsOf("update")).filter((key) => !policyFlags.includes(key));
   const text = await describeFlags("update", keys);
   await expect(text).toMatchFileSnapshot("../../testdata/service-update-flags.txt");
 });
 
-test("what the other flags of service create do", async () => {
+test("the other flags of service create have their expected effects", async () => {
   const others = Object.keys(flagsOf("update"));
   const keys = Object.entries(flagsOf("create")).flatMap(([key, { summary }]) =>
     others.includes(key) && flagsOf("update")[key]?.summary === summary ? [] : [key],

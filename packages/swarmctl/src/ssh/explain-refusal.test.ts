@@ -15,7 +15,7 @@ test.each([
   ["done\n", "silent", "nothing is listening on the socket"],
   ["heard\ndone\n", "heard", "set 'AllowStreamLocalForwarding yes'"],
   ["This account is for forwarding only.\n", "unknown", "log in with 'ssh -l me manager'"],
-])("what the host says of its socket, %j, means %s", (output, state, line) => {
+])("the host's socket diagnosis %j means %s", (output, state, line) => {
   const answer = readAnswer(output);
   expect(answer.state).toBe(state);
   expect(explainSocket(answer, place).message).toContain(line);

@@ -25,7 +25,7 @@ test.each([
   ["ssh: not found\n", "ssh is not installed on this machine"],
   ["Bad configuration option: x\r\n", "Bad configuration option: x; check whether 'ssh -p 2222"],
   ["", "ssh exited without a message"],
-])("%j is told in our words", (log, line) => {
+])("the SSH error %j is explained", (log, line) => {
   const { message } = explainSshEnd(log, target);
   expect(message).toContain("cannot reach me@manager:2222 over ssh: ");
   expect(message).toContain(line);

@@ -25,7 +25,7 @@ function format({ kind, place: at, what, why, remedy }: Problem): string {
   return `${kind} in line ${at?.line}: ${what}: ${why}; ${remedy}`;
 }
 
-describe("what is external", () => {
+describe("an external object", () => {
   const external = { spec: undefined, place };
   const data = { ...external, key: "key", name: "old-key", isNamed: true };
   const stack = aStack({
@@ -37,7 +37,7 @@ describe("what is external", () => {
     return told((problems) => checkPlan(plan, stack, present, problems));
   };
 
-  test("has to be there", () => {
+  test("must exist", () => {
     expect(check(aPresent())).toEqual([
       "error in line 7: networks.front cannot be used: network front does not exist in the swarm; " +
         "create it: swarmctl network create front",
@@ -46,14 +46,14 @@ describe("what is external", () => {
     ]);
   });
 
-  test("is enough when it is", () => {
+  test("is accepted if it exists", () => {
     const networks = [{ spec: { annotations: { name: "front" } } }];
     const secrets = [{ spec: { annotations: { name: "old-key" } } }];
     expect(check(aPresent({ networks, secrets }))).toEqual([]);
   });
 });
 
-test("data under a name of the user's own cannot change", () => {
+test("an explicitly named config cannot change its data", () => {
   const config = { key: "site", name: "site", isNamed: true, place };
   const spec = { annotations: { name: "site" } };
   const stack = aStack({ configs: [{ ...config, spec, source: { kind: "text", text: "new" } }] });
@@ -105,7 +105,7 @@ describe("a port", () => {
   });
 });
 
-test("a name that another stack has on a shared network is told", () => {
+test("a name that another stack uses on a shared network is reported", () => {
   const networks = [{ id: "front-id", spec: { annotations: { name: "front" } } }];
   const other = {
     annotations: { name: "blog_db" },
@@ -131,7 +131,7 @@ test("a name that another stack has on a shared network is told", () => {
   expect(told((problems) => checkAliases(on("shop_default"), present, problems))).toEqual([]);
 });
 
-describe("a folder beside the file", () => {
+describe("a bind mount from the project directory", () => {
   const nodes = [aNode("a"), aNode("b"), aNode("c", { spec: { availability: "DRAIN" } })];
   const check = async (written: string, constraints: readonly string[], isThere = false) => {
     const problems = new Problems();
@@ -166,7 +166,7 @@ describe("a folder beside the file", () => {
     ]);
   });
 
-  test("is none if the path is the nodes' own", async () => {
+  test("is not reported if its path is absolute", async () => {
     expect(await check("/shop/site", [])).toEqual([]);
   });
 

@@ -42,15 +42,15 @@ describe.each<DataKind>(["secret", "config"])("a %s", (kind) => {
   const [first, second] = [wanted(kind, "one"), wanted(kind, "two")];
   const nextName = versionName("shop_site", digestOf(second, cluster));
 
-  test("is first made under its own name", () => {
+  test("is first created without a version suffix", () => {
     expect(plan(first)).toEqual({ kind: "create", name: "shop_site" });
   });
 
-  test("stays if its data does", () => {
+  test("is kept if its data is unchanged", () => {
     expect(plan(first, made(first))).toEqual({ kind: "keep", object: made(first) });
   });
 
-  test("with other data is a new version, which is made once", () => {
+  test("with changed data gets a new version, which is created once", () => {
     expect(plan(second, made(first))).toEqual({ kind: "create", name: nextName });
     const next = made(second, nextName);
     expect(plan(second, made(first), next)).toEqual({ kind: "keep", object: next });
@@ -61,22 +61,22 @@ describe.each<DataKind>(["secret", "config"])("a %s", (kind) => {
     expect(step).toEqual({ kind: "keep", object: made(first) });
   });
 
-  test("with other labels is changed where it is", () => {
+  test("with changed labels is updated in place", () => {
     const spec = { annotations: { labels: { ...labels, tier: "front" } } };
     expect(plan({ ...first, spec }, made(first))).toMatchObject({ kind: "label" });
   });
 
-  test("that the files name keeps its name, so that it cannot change", () => {
+  test("with an explicit name conflicts when its data changes", () => {
     expect(plan({ ...second, isNamed: true }, made(first))).toMatchObject({ kind: "conflict" });
   });
 
-  test("that is filled in by templates is another than the same text", () => {
+  test("gets a new version when templating is enabled for the same text", () => {
     const spec = { ...first.spec, templating: { name: "golang" } };
     expect(plan({ ...first, spec }, made(first))).toMatchObject({ kind: "create" });
   });
 });
 
-describe("a secret that another client has made", () => {
+describe("a secret that another client has created", () => {
   const secret = wanted("secret", "hush");
   const foreign = getCodec("Secret").create({
     spec: { annotations: { name: secret.name, labels } },
@@ -90,14 +90,14 @@ describe("a secret that another client has made", () => {
     expect(step).toEqual({ kind: "compare", object: foreign, nextName });
   });
 
-  test("is the same if a driver has its data", () => {
+  test("is unchanged if a driver provides its data", () => {
     const spec = { ...secret.spec, driver: vault };
     const object = getCodec("Secret").create({ spec });
     expect(plan({ ...secret, spec }, object)).toMatchObject({ kind: "keep" });
   });
 });
 
-test("only a secret of which the swarm has the data is marked with its content", () => {
+test("only a secret whose data is stored in the swarm gets a content label", () => {
   const labelsOf = (data: WantedData) =>
     Object.keys(toDataSpec(data, data.name, cluster).annotations?.labels ?? {});
   const secret = wanted("secret", "hush");
@@ -106,7 +106,7 @@ test("only a secret of which the swarm has the data is marked with its content",
   expect(labelsOf(wanted("config", "text"))).not.toContain(contentLabel);
 });
 
-test("the mark of a secret tells nothing to who knows another swarm", () => {
+test("a secret's content digest differs between swarms", () => {
   const secret = wanted("secret", "hush");
   expect(digestOf(secret, cluster)).not.toBe(digestOf(secret, "other-id"));
 });
@@ -122,7 +122,7 @@ test.each([
   expect(isVersionOf("shop_site", object)).toBe(isVersion);
 });
 
-test("a long name has room for its version", () => {
+test("a long name leaves room for its version suffix", () => {
   const data = wanted("config", "text", { name: "a".repeat(64) });
   const name = versionName(data.name, digestOf(data, cluster));
   expect(name).toHaveLength(64);

@@ -8,7 +8,7 @@ const nothing = { stack: "shop", networks: [], volumes: [], data: [], services: 
 const service = getCodec("Service").create({});
 const kept = { kind: "keep", wanted: aStackService("mail"), service } as const;
 
-test("a plan has a line for each change, and a count of what stays", () => {
+test("a plan has a line for each change, and a count of unchanged objects", () => {
   const spec = aSpec();
   const config = { kind: "config", name: "shop_site", isNamed: false, data: Buffer.of() } as const;
   const object = getCodec("Config").create({ spec: { annotations: { name: "shop_site" } } });
@@ -59,11 +59,11 @@ test("a plan has a line for each change, and a count of what stays", () => {
   `);
 });
 
-test("a stack that is as its files say gets no list", () => {
+test("an up-to-date stack prints no list of changes", () => {
   expect(formatPlan({ ...nothing, services: [kept] })).toBe("Stack shop is up to date\n");
 });
 
-test("what stays is one thing, or nothing", () => {
+test("the unchanged count is omitted when it is zero", () => {
   const removals = [{ kind: "service", id: "old-id", name: "shop_old" }] as const;
   expect(formatPlan({ ...nothing, removals })).toBe("- service shop_old\n");
   const both = formatPlan({ ...nothing, removals, services: [kept] });

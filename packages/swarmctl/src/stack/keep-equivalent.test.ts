@@ -15,11 +15,11 @@ const before = aSpec({
   },
 });
 
-test("a task that means what it did stays to the letter", () => {
+test("an equivalent task spec is kept exactly as stored", () => {
   expect(keepEquivalent(before, aSpec())).toBe(before.task);
 });
 
-test("what is new comes beside what stays", () => {
+test("changed fields are merged with the stored ones", () => {
   const container = { user: "web", pullOptions: { registryAuth: "new" } };
   const after = aSpec({ task: { container, restart: { condition: "NONE" } } });
   expect(keepEquivalent(before, after)).toEqual({

@@ -53,7 +53,7 @@ describe("a network", () => {
   });
 });
 
-test("a volume of the cluster is made once", () => {
+test("a cluster volume is created once", () => {
   const volumes = ["shop_data", "shop_logs"].map((name) => ({ annotations: { name, labels } }));
   const steps = plan(aStack({ volumes }), { volumes: [named("shop_data")] }).volumes;
   expect(steps).toMatchObject([
@@ -62,7 +62,7 @@ test("a volume of the cluster is made once", () => {
   ]);
 });
 
-test("what the files no longer name is removed if the user wants that", () => {
+test("objects no longer in the files are removed on request", () => {
   const present = {
     services: [deployed(aStackService("web")), deployed(aStackService("old")), named("other", {})],
     networks: [named("shop_default"), named("front", {})],
@@ -77,7 +77,7 @@ test("what the files no longer name is removed if the user wants that", () => {
   ]);
 });
 
-describe("of the versions of a config", () => {
+describe("pruning the versions of a config", () => {
   const [first, older, newer] = ["shop_site", "shop_site-0123456789ab", "shop_site-ba9876543210"];
   const configs = [first, older, newer].map((name) => named(name));
   const site = { key: "site", name: "shop_site", isNamed: false, place: nowhere };
@@ -96,7 +96,7 @@ describe("of the versions of a config", () => {
     expect(unused.map(({ name }) => name)).toEqual(names);
   });
 
-  test("the one that the files have now stays, though no service uses it", () => {
+  test("the current version is kept even if no service uses it", () => {
     const data = { ...site, kind: "config" as const, spec: {}, data: Buffer.from("new") };
     const name = versionName(site.name, digestOf(data, aPresent().clusterId));
     const present = aPresent({ configs: [...configs, named(name)] });

@@ -20,14 +20,14 @@ function report(kinds: readonly ("refuse" | "cannot" | "warn")[], judgement = {}
   }
 }
 
-describe("what a swarm does not have", () => {
+describe("an unsupported feature", () => {
   const message = "compose.yaml:1:5: cannot is not set: reason 0; change it";
 
-  test("keeps the files from being used", () => {
+  test("causes the files to be rejected", () => {
     expect(report(["cannot"])).toEqual({ lines: [], error: message });
   });
 
-  test("is left out with --lenient, and told", () => {
+  test("is ignored with a warning under --lenient", () => {
     expect(report(["cannot"], { isLenient: true })).toEqual({
       lines: [`Warning: ${message}\n`],
       error: undefined,
@@ -35,7 +35,7 @@ describe("what a swarm does not have", () => {
   });
 });
 
-test("no leniency helps files that cannot be understood", () => {
+test("invalid files are rejected even with --lenient", () => {
   const { lines, error } = report(["cannot", "refuse", "warn"], { isLenient: true });
   expect(lines).toEqual([
     expect.stringMatching(/^Warning: compose.yaml:1:5: /),
@@ -44,12 +44,12 @@ test("no leniency helps files that cannot be understood", () => {
   expect(error).toMatch(/^compose.yaml:2:5: /);
 });
 
-test("a variable that is not set is an error for who is strict", () => {
+test("an unset variable is an error in strict mode", () => {
   expect(report(["warn"]).error).toBeUndefined();
   expect(report(["warn"], { isStrict: true }).error).toMatch(/^compose.yaml:1:5: /);
 });
 
-test("thirty services with the same fault are one line", () => {
+test("the same problem in thirty services is reported in one line", () => {
   const problems = new Problems();
   for (let line = 1; line <= 30; line += 1) {
     const place = { file: "compose.yaml", line, column: 5 };

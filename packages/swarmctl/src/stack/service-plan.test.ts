@@ -64,7 +64,7 @@ describe("a service", () => {
     });
   });
 
-  test("has the rules for system calls that its file names", () => {
+  test("includes the seccomp profile that its file names", () => {
     const profile = Buffer.from("{}");
     const guarded = aStackService("web", {
       spec: { task: { container: { privileges: { noNewPrivileges: true } } } },
@@ -84,7 +84,7 @@ describe("a service", () => {
   });
 });
 
-test("services come after those that they need", () => {
+test("services are ordered after their dependencies", () => {
   const services = [
     aStackService("a", { dependencies: needing("shop_b") }),
     aStackService("b", { dependencies: needing("shop_c") }),
@@ -94,7 +94,7 @@ test("services come after those that they need", () => {
   expect(names).toEqual(["c", "b", "a"]);
 });
 
-describe("new tasks without another description", () => {
+describe("a forced restart without a spec change", () => {
   const again = { kind: "update", changes: { fields: ["forced restart"], replacesTasks: true } };
 
   test.each([
@@ -108,7 +108,7 @@ describe("new tasks without another description", () => {
   test.each([
     ["follows", true, again],
     ["does not follow", false, { kind: "keep" }],
-  ])("for a service that %s the one it needs", (_, restarts, step) => {
+  ])("for a service that %s its dependency", (_, restarts, step) => {
     const follower = aStackService("web", { dependencies: needing("shop_db", { restarts }) });
     const changed = aStackService("db", { spec: { task: { container: { image: "db:2" } } } });
     const present = facts([follower, db]);

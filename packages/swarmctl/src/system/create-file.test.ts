@@ -29,7 +29,7 @@ afterEach(() => rmSync(directory, { recursive: true }));
 
 const bytes = Buffer.from("content");
 
-test("a file appears when it is whole, for its owner only", async () => {
+test("a file appears only when complete, with owner-only permissions", async () => {
   const file = await createFile(path, { replaces: false });
   await file.write(bytes.subarray(0, 3));
   await file.write(bytes.subarray(3));
@@ -48,7 +48,7 @@ test("a file that is discarded leaves nothing", async () => {
   expect(readdirSync(directory)).toEqual([]);
 });
 
-test("what is there is replaced only when that is wanted", async () => {
+test("an existing file is replaced only on request", async () => {
   writeFileSync(path, "old");
   await expect(createFile(path, { replaces: false })).rejects.toMatchObject({ kind: "conflict" });
   const file = await createFile(path, { replaces: true });
@@ -57,7 +57,7 @@ test("what is there is replaced only when that is wanted", async () => {
   expect(readFileSync(path, "utf8")).toBe("content");
 });
 
-test("what came there meanwhile stays", async () => {
+test("a file created concurrently is not overwritten", async () => {
   const file = await createFile(path, { replaces: false });
   await file.write(bytes);
   writeFileSync(path, "other");
@@ -67,7 +67,7 @@ test("what came there meanwhile stays", async () => {
   expect(readFileSync(path, "utf8")).toBe("other");
 });
 
-test("a place where nothing can be written is named", async () => {
+test("an unwritable path is named in the error", async () => {
   const nowhere = join(directory, "none", "file");
   await expect(createFile(nowhere, { replaces: false })).rejects.toMatchObject({
     kind: "failed",

@@ -71,13 +71,13 @@ test.each([
   else expect(found).toMatchObject(expected);
 });
 
-test("the default registry has a name of its own in Docker's configuration", async () => {
+test("the default registry has a special key in Docker's configuration", async () => {
   const serveraddress = "https://index.docker.io/v1/";
   const found = await find({ auths: { [serveraddress]: { auth: account } } }, "docker.io");
   expect(found).toMatchObject({ username: "me", serveraddress });
 });
 
-test("programs are asked: the registry's own before that for all", async () => {
+test("a registry's credHelpers entry takes precedence over credsStore", async () => {
   makeHelper("all", `read -r server; echo "{\\"Username\\":\\"$1\\",\\"Secret\\":\\"$server\\"}"`);
   makeHelper("one", `echo '{"Username":"<token>","Secret":"t"}'`);
   const credsStore = "all";
@@ -87,7 +87,7 @@ test("programs are asked: the registry's own before that for all", async () => {
   expect(await find({ credsStore, credHelpers })).toMatchObject({ identitytoken: "t" });
 });
 
-test("a program without credentials for the registry is no failure", async () => {
+test("a credential helper without credentials for the registry is not an error", async () => {
   makeHelper("empty", "echo credentials not found in native keychain; exit 1");
   expect(await find({ credsStore: "empty" })).toBeUndefined();
 });
@@ -97,7 +97,7 @@ test.each([
   ["hangs", "sleep 60", "it timed out after 0.5 s"],
   ["rambles", `echo '${password}'`, "its output is not valid JSON"],
   ["missing", undefined, "the program was not found"],
-])("a program that %s is named, and what it said is not", async (name, script, why) => {
+])("a credential helper that %s is named, but not quoted", async (name, script, why) => {
   if (script !== undefined) makeHelper(name, script);
   const failure = await find({ credsStore: name }).catch((error: unknown) => error);
   expect(failure).toMatchObject({
@@ -108,7 +108,7 @@ test.each([
   expect(String(failure)).not.toContain("hunter2");
 });
 
-test("a configuration that is no JSON is named, and not quoted", async () => {
+test("a configuration file with invalid JSON is named, but not quoted", async () => {
   const failure = await find(`{"auth": ${password}`).catch((error: unknown) => error);
   expect(String(failure)).toContain(
     `cannot read ${join(folder, "config.json")}: it is not valid JSON`,
@@ -116,7 +116,7 @@ test("a configuration that is no JSON is named, and not quoted", async () => {
   expect(String(failure)).not.toContain("hunter2");
 });
 
-test("who has never logged in has no configuration", async () => {
+test("a user who has never logged in has no configuration", async () => {
   const environment = { DOCKER_CONFIG: join(folder, "nowhere") };
   const { signal } = new AbortController();
   expect(await findRegistryAuth("r.example", { environment, signal, warn })).toBeUndefined();

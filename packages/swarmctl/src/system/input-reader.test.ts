@@ -40,7 +40,7 @@ test.each([
   await expect(reader.readInput("/dev/zero", kind)).rejects.toThrow(why);
 });
 
-test("a missing file and a directory are told apart", async () => {
+test("a missing file and a directory have distinct errors", async () => {
   const missing = join(directory, "missing");
   writeFileSync(join(directory, "a"), "");
   await expect(reader.readInput(missing, "pem")).rejects.toThrow(

@@ -184,7 +184,7 @@ describe("readArchive", () => {
     for (const bytes of [plain, compressed, padded]) expect(await read(bytes)).toEqual(plain);
   });
 
-  test("reports gzip data that is cut or damaged at any position", async () => {
+  test("reports gzip data that is truncated or corrupt at any position", async () => {
     const headerBytes = 10;
     for (let at = 2; at < compressed.length; at++) {
       await expect(read(compressed.subarray(0, at))).rejects.toThrow("truncated or damaged");

@@ -143,7 +143,7 @@ function aLine(at: number, text = `line ${at}.`): LogLine {
   return { at, taskId: "taskdb1", task: "db.1", stream: "stdout", text };
 }
 
-test("a tour of the views", async () => {
+test("a tour of the views renders each screen", async () => {
   const { press, see } = start({ rows: 20 });
   const screens: string[] = [];
   for (const [keys, part] of [
@@ -166,7 +166,7 @@ test("a tour of the views", async () => {
   await expect(screens.join("\n")).toMatchFileSnapshot("../../testdata/top.txt");
 });
 
-test("the selection stays on its object, and on its place once the object is gone", () => {
+test("the selection follows its object, and keeps its position once the object is gone", () => {
   const { session, press } = start();
   expect(press("5 j")).toContain("> b");
   session.replace({ nodes: ["a", "a2", "b", "c"].map((name) => aNode(name)) });
@@ -203,7 +203,7 @@ test.each([
   ["3 s 1 2 enter", '{"kind":"scale","serviceId":"servicedbid","replicas":12}'],
   ["3 r", '{"kind":"restart","serviceId":"servicedbid"}'],
   ["5 j r", '{"kind":"drain","nodeId":"nodebid"}'],
-])("%s is applied only by y, after its plan is shown", async (keys, action) => {
+])("%s is applied only after its plan is shown and confirmed with y", async (keys, action) => {
   const { press, see, applied } = start();
   press(`${keys} y`);
   await see("local data");
@@ -285,7 +285,7 @@ test("a cron job's logs follow its latest run", () => {
   ]);
 });
 
-test("logs follow, hold still while scrolled, and keep a limited number of lines", async () => {
+test("logs follow, pause while scrolled, and keep a limited number of lines", async () => {
   const { press, session } = start();
   const emit = (from: number, length: number) =>
     session.logs?.onData(Array.from({ length }, (_, index) => aLine(from + index)));

@@ -58,7 +58,7 @@ export const executorContract: readonly ContractCase[] = [
       }),
   },
   {
-    name: "wait tells the exit code of a task that failed",
+    name: "wait returns the exit code of a task that failed",
     run: (fixture) =>
       withExecutor(fixture, async (executor) => {
         const controller = await startTask(executor, theTask(fixture.failing));
@@ -66,7 +66,7 @@ export const executorContract: readonly ContractCase[] = [
       }),
   },
   {
-    name: "wait tells exit code 0 of a task that finished",
+    name: "wait returns exit code 0 for a task that completed",
     run: (fixture) =>
       withExecutor(fixture, async (executor) => {
         const controller = await startTask(executor, theTask(fixture.finishing));
@@ -74,7 +74,7 @@ export const executorContract: readonly ContractCase[] = [
       }),
   },
   {
-    name: "the exit code of a task that ended long ago can be had again",
+    name: "the exit code of a task that exited long ago can be read again",
     run: (fixture) =>
       withExecutor(fixture, async (executor) => {
         const controller = await startTask(executor, theTask(fixture.failing));
@@ -100,7 +100,7 @@ export const executorContract: readonly ContractCase[] = [
       }),
   },
   {
-    name: "preparing and starting twice is the same as once",
+    name: "prepare and start are idempotent",
     run: (fixture) =>
       withExecutor(fixture, async (executor) => {
         const controller = executor.controller(theTask(fixture.lasting));
@@ -115,7 +115,7 @@ export const executorContract: readonly ContractCase[] = [
       }),
   },
   {
-    name: "stopping and removing what was never there succeeds",
+    name: "stopping and removing a task that never existed succeeds",
     run: (fixture) =>
       withExecutor(fixture, async (executor) => {
         const controller = executor.controller(theTask(fixture.lasting));
@@ -177,7 +177,7 @@ export const executorContract: readonly ContractCase[] = [
     },
   },
   {
-    name: "a task that ended while swarmd was away still tells its exit code",
+    name: "a task that exited while swarmd was down still reports its exit code",
     run: async (fixture) => {
       const task = theTask(fixture.failing);
       const before = await open(fixture);
@@ -202,7 +202,7 @@ export const executorContract: readonly ContractCase[] = [
       }),
   },
   {
-    name: "files of a prepared task are there after a restart, and go with a task that never ran",
+    name: "a prepared task's files survive a restart, and are removed even if it never ran",
     run: async (fixture) => {
       const [reader, idler] = [withKey(fixture.reading), withKey(fixture.lasting)].map(theTask);
       ok(reader !== undefined && idler !== undefined);
@@ -221,7 +221,7 @@ export const executorContract: readonly ContractCase[] = [
     },
   },
   {
-    name: "a leftover of a task that nobody knows is listed and can be removed",
+    name: "an orphaned container of an unknown task is listed and can be removed",
     run: (fixture) =>
       withExecutor(fixture, async (executor) => {
         const task = theTask(fixture.lasting);
@@ -232,7 +232,7 @@ export const executorContract: readonly ContractCase[] = [
       }),
   },
   {
-    name: "waiting for a task whose container is gone fails for good",
+    name: "waiting for a task whose container is gone fails permanently",
     run: (fixture) =>
       withExecutor(fixture, async (executor) => {
         const controller = executor.controller(theTask(fixture.lasting));
@@ -272,7 +272,7 @@ export const executorContract: readonly ContractCase[] = [
       }),
   },
   {
-    name: "output that is followed ends when nobody wants it any more",
+    name: "following output stops when it is aborted",
     run: (fixture) =>
       withExecutor(fixture, async (executor) => {
         const task = theTask(fixture.talking);
@@ -291,7 +291,7 @@ export const executorContract: readonly ContractCase[] = [
       }),
   },
   {
-    name: "output of a task that has left no trace is refused with the reason",
+    name: "reading the output of a task that no longer exists fails with the reason",
     run: (fixture) =>
       withExecutor(fixture, async (executor) => {
         const output = executor.logs(theTask(fixture.talking), everything(false), unaborted);
@@ -302,7 +302,7 @@ export const executorContract: readonly ContractCase[] = [
       }),
   },
   {
-    name: "a host describes itself",
+    name: "describe returns the node description",
     run: (fixture) =>
       withExecutor(fixture, async (executor) => {
         const { hostname, platform, resources } = await executor.describe();

@@ -57,7 +57,7 @@ test("two different builds of one image are rejected", () => {
   ]);
 });
 
-test("a service key that cannot end an image name is repaired", () => {
+test("a service key that is invalid in an image name is sanitized", () => {
   expect(convertText("services: {_x_: {build: .}}").stack.services[0]?.build?.image).toBe("app-x");
 });
 

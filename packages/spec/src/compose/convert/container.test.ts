@@ -50,14 +50,14 @@ describe("a container", () => {
     expect(spec.task?.container).toMatchObject(container);
   });
 
-  test("whose file is silent leaves all to its image", () => {
+  test("uses the image's defaults for unset keys", () => {
     const { container } = convertService("").spec.task ?? {};
     expect(container).toMatchObject({ command: [], args: [], healthcheck: undefined });
     expect(container).not.toHaveProperty("init");
     expect(container).not.toHaveProperty("stopGracePeriod");
   });
 
-  test("cannot be told to drop the image's arguments alone", () => {
+  test("cannot have an empty command without an entrypoint", () => {
     expect(convertService("command: []").messages).toEqual([
       "unsupported: compose.yaml:4:5: services.web.command cannot be used: " +
         "an empty command is treated as unset, so the image's command would run; " +
@@ -66,7 +66,7 @@ describe("a container", () => {
   });
 });
 
-describe("a secret or config is a file", () => {
+describe("a secret or config mounted as a file", () => {
   const usual = { uid: "0", gid: "0", mode: 0o444 };
   test.each([
     ["secrets: [key]", "secrets", { secretName: "app_key", file: { ...usual, name: "key" } }],
@@ -120,7 +120,7 @@ describe("a health check", () => {
     expect(spec.task?.container?.healthcheck).toEqual(expected);
   });
 
-  test("that is both there and not is refused", () => {
+  test("with both test and disable is rejected", () => {
     const { messages } = convertService("healthcheck: {test: a, disable: true}");
     expect(messages).toEqual([
       "error: compose.yaml:4:28: services.web.healthcheck cannot be used: " +

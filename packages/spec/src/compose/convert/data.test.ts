@@ -33,7 +33,7 @@ describe.each(["secrets", "configs"] as const)("%s", (section) => {
   });
 });
 
-test("a variable that is not set is refused where it is named", () => {
+test("an unset variable is rejected with its location", () => {
   expect(convertData("secrets", "{environment: LOST}").messages).toEqual([
     "error: compose.yaml:3:10: secrets.site cannot be used: variable LOST is not set; set it, or use file instead",
   ]);

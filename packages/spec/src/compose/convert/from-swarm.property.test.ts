@@ -219,7 +219,7 @@ function toSpecs({ services, networks }: Stack) {
   };
 }
 
-test("a file that was written for what runs means what the first one did", () => {
+test("an exported Compose file is equivalent to the original", () => {
   fc.assert(
     fc.property(project, (data) => {
       const first = convertText(writeYaml(data as never));

@@ -31,7 +31,7 @@ function describeStack(spec: DeepPartial<ServiceSpec>) {
   });
 }
 
-test("a file is written for what runs", () => {
+test("running services are exported as a Compose file", () => {
   const project = describeStack({
     annotations: {
       labels: {
@@ -119,7 +119,7 @@ test("a file is written for what runs", () => {
   `);
 });
 
-describe("a running service is described with", () => {
+describe("a running service is exported with", () => {
   const tmpfs = { type: "TMPFS", target: "/run" } as const;
   const bind = { type: "BIND", source: "/srv", target: "/srv" } as const;
   test.each<[string, DeepPartial<ServiceSpec>, object]>([
@@ -178,7 +178,7 @@ describe("a running service is described with", () => {
   });
 });
 
-test("what exists elsewhere is external, whatever it is called", () => {
+test("objects outside the stack are exported as external, whatever their names", () => {
   const project = describeStack({
     task: {
       container: {
@@ -202,7 +202,7 @@ test("what exists elsewhere is external, whatever it is called", () => {
   });
 });
 
-test("configs that are texts are in the file, others external", () => {
+test("text configs are exported inline, and others as external", () => {
   const project = describeStack({
     task: {
       container: {

@@ -19,7 +19,7 @@ describe("a service's mode", () => {
     expect({ replicated, replicatedJob, global, globalJob }).toEqual(mode);
   });
 
-  test("is a job's if others wait for its work, unless its file says what it is", () => {
+  test("defaults to a job if other services wait for its completion", () => {
     const { stack } = convertText(`
 services:
   migrate: {image: web, deploy: {update_config: {delay: 1s}}}
@@ -39,7 +39,7 @@ services:
     expect(stack.services[0]?.spec).not.toHaveProperty("update");
   });
 
-  test("global has no number of tasks", () => {
+  test("global has no replica count", () => {
     expect(convertService("deploy: {mode: global, replicas: 2}").messages).toEqual([
       "error: compose.yaml:4:5: services.web.deploy.replicas cannot be used: " +
         "a global service runs one task on each node; remove replicas",
@@ -47,7 +47,7 @@ services:
   });
 });
 
-describe("after a task that ended", () => {
+describe("the restart policy", () => {
   test.each([
     // The swarm's own way: a new one, always.
     ["", undefined],
@@ -72,7 +72,7 @@ describe("after a task that ended", () => {
     expect(spec.task?.restart).toEqual(restart);
   });
 
-  test("the newer of two policies counts", () => {
+  test("deploy.restart_policy takes precedence over restart", () => {
     const lines = "restart: always\ndeploy: {restart_policy: {condition: none}}";
     const { spec, messages } = convertService(lines);
     expect(spec.task?.restart).toMatchObject({ condition: "NONE" });
@@ -104,7 +104,7 @@ test.each([
       order: "START_FIRST",
     },
   ],
-])("a new version comes with %s", (config, rollout) => {
+])("the update config is converted from %s", (config, rollout) => {
   const { spec } = convertService(`deploy: {update_config: ${config}}`);
   expect(spec).toMatchObject({ update: rollout, rollback: undefined });
   const { rollback } = convertService(`deploy: {rollback_config: ${config}}`).spec;

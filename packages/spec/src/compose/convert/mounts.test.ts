@@ -52,19 +52,19 @@ describe("a mount", () => {
     expect(mounts).toMatchObject([{ ...expected, target: "/d" }]);
   });
 
-  test("of a volume that exists says nothing that could make another", () => {
+  test("of an external volume has no labels for creating it", () => {
     const { mounts } = mountsOf("volumes: ['old:/d']");
     expect(mounts).toMatchObject([{ source: "old" }]);
     expect(mounts?.[0]?.volumeOptions).not.toHaveProperty("labels");
   });
 
-  test("of a folder is told as it was written, too", () => {
+  test("of a directory keeps both the resolved and the original path", () => {
     const { binds } = mountsOf("volumes: ['./site:/site', '~/a:/a', 'data:/d']");
     expect(binds).toMatchObject([{ path: "/shop/site", written: "./site" }, { written: "~/a" }]);
   });
 });
 
-describe("memory that is a folder", () => {
+describe("a tmpfs mount", () => {
   test.each([
     ["tmpfs: /run", { target: "/run", readonly: false }],
     ["tmpfs: ['/run:size=1m,mode=1777']", { tmpfsOptions: { sizeBytes: 2 ** 20, mode: 0o1777 } }],
@@ -84,13 +84,13 @@ describe("memory that is a folder", () => {
     expect(mounts).toMatchObject([{ ...expected, type: "TMPFS" }]);
   });
 
-  test("for programs to share is not made twice", () => {
+  test("at /dev/shm is not duplicated by shm_size", () => {
     const { mounts } = mountsOf("shm_size: 1g\ntmpfs: ['/dev/shm:size=1m']");
     expect(mounts).toMatchObject([{ tmpfsOptions: { sizeBytes: 2 ** 20 } }]);
   });
 });
 
-describe("is refused, with its place", () => {
+describe("is rejected with its location", () => {
   test.each([
     [
       "{type: image, source: web, target: /d}",
@@ -114,7 +114,7 @@ describe("is refused, with its place", () => {
     ]);
   });
 
-  test("a size that is none", () => {
+  test("an invalid tmpfs size", () => {
     expect(mountsOf("tmpfs: ['/run:size=lots']").messages).toEqual([
       'error: compose.yaml:4:13: services.web.tmpfs cannot be used: "/run:size=lots" has an invalid size or mode; ' +
         "use values such as size=64m,mode=1777",

@@ -47,7 +47,7 @@ describe("a network", () => {
     expect(converted?.spec).toMatchObject(spec);
   });
 
-  test("that exists is not described, and keeps its name", () => {
+  test("that is external has no spec, and keeps its name", () => {
     const known = { key: "front", spec: undefined };
     expect(convertNetwork("{external: true}").network).toMatchObject({ ...known, name: "front" });
     expect(convertNetwork("{external: {name: old}}").network).toMatchObject({
@@ -56,7 +56,7 @@ describe("a network", () => {
     });
   });
 
-  test("that no service uses is not made", () => {
+  test("that no service uses is not created", () => {
     const { stack } = convertText("services: {web: {image: web}}\nnetworks: {spare: }");
     expect(stack.networks.map(({ name }) => name)).toEqual(["app_default"]);
   });
@@ -79,14 +79,14 @@ describe("a network", () => {
       "{ipam: {options: {a: b}}}",
       "unsupported: compose.yaml:3:11: networks.front.ipam cannot be used: IPAM options are not supported",
     ],
-  ])("%s is told", (network, message) => {
+  ])("%s causes a warning", (network, message) => {
     const { network: converted, messages } = convertNetwork(network);
     expect(messages).toEqual([expect.stringContaining(message)]);
     expect(converted?.spec?.driverConfig).toEqual({ name: "overlay", options: {} });
   });
 });
 
-describe("a service is on", () => {
+describe("a service's network attachments", () => {
   const others = `
   proxy: {image: proxy, links: ['web:backend', 'web']}
 networks: {front: , back: , node: {external: true, name: host}}

@@ -21,7 +21,7 @@ describe("a published port", () => {
     expect(spec.endpoint?.ports).toEqual(ports);
   });
 
-  test("has the same place in the spec wherever the file has it", () => {
+  test("is sorted in the spec, regardless of the order in the file", () => {
     const [one, other] = ["'81:81', '53:53/udp', '53:53'", "'53:53', '81:81', '53:53/udp'"].map(
       (ports) => convertService(`ports: [${ports}]`).spec.endpoint,
     );
@@ -29,7 +29,7 @@ describe("a published port", () => {
   });
 });
 
-describe("a port that would be open to more than the file says is left out", () => {
+describe("a port that would be exposed more widely than specified is omitted", () => {
   test.each([
     ["'[fd00::1]:8080:80'", "fd00::1"],
     ["'10.0.0.5::80'", "10.0.0.5"],
@@ -44,7 +44,7 @@ describe("a port that would be open to more than the file says is left out", () 
     ]);
   });
 
-  test("also one of the node itself", () => {
+  test("including a host-mode port", () => {
     const port = "{target: 80, published: 8080, mode: host, host_ip: 10.0.0.5}";
     const { spec, messages } = convertService(`ports: [${port}]`);
     expect(spec.endpoint?.ports).toEqual([]);
@@ -52,7 +52,7 @@ describe("a port that would be open to more than the file says is left out", () 
   });
 });
 
-test("any port of a range is more choice than a swarm has", () => {
+test("a published range for a single target port is unsupported", () => {
   const { spec, messages } = convertService("ports: ['8000-8002:80']");
   expect(spec.endpoint?.ports).toEqual([]);
   expect(messages).toEqual([
@@ -61,7 +61,7 @@ test("any port of a range is more choice than a swarm has", () => {
   ]);
 });
 
-test("ports mean nothing on the node's own network", () => {
+test("ports are ignored on the host network", () => {
   const { spec, messages } = convertService("network_mode: host\nports: ['80:80']");
   expect(spec.endpoint?.ports).toEqual([]);
   expect(messages).toEqual([

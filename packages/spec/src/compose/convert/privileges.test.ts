@@ -20,14 +20,14 @@ describe("security_opt", () => {
     expect(service?.seccompPath).toBeUndefined();
   });
 
-  test("names a file with rules for system calls", () => {
+  test("loads a seccomp profile from a file", () => {
     const { spec, service } = convertService("security_opt: ['seccomp:./rules.json']");
     expect(spec.task?.container?.privileges).toEqual({ seccomp: { mode: "CUSTOM" } });
     expect(service?.seccompPath).toBe("/shop/rules.json");
   });
 
   test.each(["apparmor=my-profile", "systempaths=unconfined", "no-new-privileges:maybe"])(
-    "%s is nothing for a swarm",
+    "%s is unsupported in a swarm",
     (option) => {
       const { messages } = convertService(`security_opt: [label=disable, '${option}']`);
       expect(messages).toEqual([
@@ -49,7 +49,7 @@ describe("capabilities", () => {
     expect(spec.task?.container).toMatchObject({ capabilityAdd, capabilityDrop });
   });
 
-  test("that have no such name are refused", () => {
+  test("with unknown names are rejected", () => {
     expect(convertService("cap_add: [KILL, net-admin]").messages).toEqual([
       'error: compose.yaml:4:21: services.web.cap_add cannot be used: "net-admin" is not a valid capability name; ' +
         "use a capability such as NET_ADMIN",

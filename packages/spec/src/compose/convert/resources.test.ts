@@ -46,7 +46,7 @@ test.each([
   ["deploy: {resources: {limits: {pids: 50}}}", 50],
   ["pids_limit: 50", 50],
   ["pids_limit: -1", 0],
-])("processes: %s", (lines, pidsLimit) => {
+])("PID limit: %s", (lines, pidsLimit) => {
   expect(convertService(lines).spec.task?.container).toMatchObject({ pidsLimit });
 });
 
@@ -60,7 +60,7 @@ test.each([
   ["gpus: [{count: 2}]", { kind: "gpu", value: 2 }],
   [device("{capabilities: [gpu], count: 1}"), { kind: "gpu", value: 1 }],
   [device("{capabilities: [tpu], count: 1}"), { kind: "tpu", value: 1 }],
-])("what nodes offer: %s", (lines, discreteResourceSpec) => {
+])("generic resources: %s", (lines, discreteResourceSpec) => {
   const { spec, messages } = convertService(lines);
   expect(messages).toEqual([]);
   expect(spec.task?.resources?.reservations?.generic).toEqual([{ discreteResourceSpec }]);

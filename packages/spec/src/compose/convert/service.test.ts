@@ -35,7 +35,7 @@ describe("a service", () => {
     expect(spec).toMatchObject(expected);
   });
 
-  test("with dots in its key has a name without them", () => {
+  test("with dots in its key gets a name without dots", () => {
     const { stack } = convertText("services: {api.v2: {image: api}}");
     expect(stack.services[0]).toMatchObject({
       name: "app_api-v2",
@@ -57,7 +57,7 @@ describe("depends_on", () => {
     expect(spec.annotations?.labels?.["swarmkit.ts.depends-on"]).toBe(label);
   });
 
-  test("also says what follows what, in links too", () => {
+  test("records conditions and restart dependencies, including those of links", () => {
     const lines =
       "depends_on: {db: {condition: service_healthy, required: false, restart: true}}\nlinks: [cache]";
     const { service } = convertService(lines, others);
@@ -70,7 +70,7 @@ describe("depends_on", () => {
   });
 });
 
-describe("is told", () => {
+describe("warnings", () => {
   test.each([
     ["build: .", "warning: compose.yaml:4:5: services.web.build is ignored: "],
     [
@@ -88,7 +88,7 @@ describe("is told", () => {
     expect(messages).toEqual([expect.stringContaining(message)]);
   });
 
-  test("nothing of labels that the service has as well", () => {
+  test("none for container labels that are also service labels", () => {
     const lines = "labels: [traefik.enable=true]\ndeploy: {labels: [traefik.enable=true]}";
     expect(convertService(lines).messages).toEqual([]);
   });

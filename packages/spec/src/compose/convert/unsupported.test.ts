@@ -39,6 +39,6 @@ test.each([
   "expose: [80]",
   "attach: false",
   "develop: {watch: [{path: ., action: rebuild}]}",
-])("%s says what holds anyway", (line) => {
+])("%s is accepted because it has no effect", (line) => {
   expect(convertService(line).messages).toEqual([]);
 });

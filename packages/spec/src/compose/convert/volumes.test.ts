@@ -3,7 +3,7 @@ import { convertText } from "../testing/convert-text.ts";
 
 const service = "services: {db: {image: db, volumes: ['data:/data']}}\n";
 
-test("a volume of a storage plug-in is made for the whole cluster", () => {
+test("a CSI volume is created as a cluster volume", () => {
   const file = `${service}
 volumes:
   data:
@@ -48,17 +48,17 @@ volumes:
 test.each([
   ["{}", { accessMode: { scope: "SINGLE_NODE", sharing: "NONE" }, availability: "ACTIVE" }],
   ["{access_mode: {block_volume: {}}}", { accessMode: { block: {} } }],
-])("what %s leaves open is the usual", (spec, expected) => {
+])("fields omitted from %s get their defaults", (spec, expected) => {
   const { stack } = convertText(`${service}volumes: {data: {driver: d, x-cluster-spec: ${spec}}}`);
   expect(stack.volumes).toMatchObject([expected]);
 });
 
-test("volumes that nodes make by themselves, or that exist, are not made", () => {
+test("local and external volumes are not created", () => {
   const volumes = "volumes: {data: , old: {external: true, x-cluster-spec: {}}}";
   expect(convertText(service + volumes).stack.volumes).toEqual([]);
 });
 
-test("a specification that is none is refused with its place", () => {
+test("an invalid cluster volume spec is rejected with its location", () => {
   const { messages } = convertText(`${service}volumes: {data: {x-cluster-spec: fast}}`);
   expect(messages).toEqual([
     expect.stringMatching(

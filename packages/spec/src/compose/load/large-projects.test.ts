@@ -99,7 +99,7 @@ describe("a cycle is reported", () => {
     expect(load({ a: text }).errors).toEqual([expect.stringContaining("s4 → (4990 more) → s4995")]);
   });
 
-  test("exactly when the includes have one", () => {
+  test("if and only if the includes form a cycle", () => {
     const graphs = fc.array(fc.array(fc.nat(5), { maxLength: 2 }), { minLength: 6, maxLength: 6 });
     fc.assert(
       fc.property(graphs, fc.boolean(), (graph, asOverrides) => {

@@ -11,7 +11,7 @@ function load(files: Readonly<Record<string, string>>, options: Partial<ProjectO
 }
 
 describe("a Compose file", () => {
-  test("is shown with all that it means", () => {
+  test("is printed in its fully resolved form", () => {
     const file = `
 name: Shop!
 services:
@@ -85,7 +85,7 @@ volumes:
     `);
   });
 
-  test("may be several: later ones change the earlier", () => {
+  test("overrides earlier files when several are merged", () => {
     const first = `
 services:
   web:
@@ -127,7 +127,7 @@ services:
     expect(project["services"]).not.toHaveProperty("web.logging.options");
   });
 
-  test("takes away with !reset, and replaces with !override", () => {
+  test("removes values with !reset, and replaces them with !override", () => {
     const first =
       "services: {web: {image: web, ports: ['80:80'], dns: [1.1.1.1], labels: {a: 1, b: 2}}}";
     const second = `
@@ -145,7 +145,7 @@ services:
 });
 
 describe("a project", () => {
-  test("includes others, whose paths and variables begin where they are", () => {
+  test("includes other projects, which resolve their own paths and variables", () => {
     const files = {
       "compose.yaml": `
 include: [parts/db.yaml]
@@ -167,7 +167,7 @@ services:
     });
   });
 
-  test("extends services of its own and of others", () => {
+  test("extends services from the same file and from other files", () => {
     const files = {
       "compose.yaml": `
 services:
@@ -195,7 +195,7 @@ services:
     });
   });
 
-  test("has services that wait for their profile", () => {
+  test("enables a service only when its profile is active", () => {
     const files = {
       "compose.yaml": `
 services:
@@ -211,7 +211,7 @@ services:
     expect(names(["*"])).toEqual(["both", "debug", "web"]);
   });
 
-  test("may be a bundle of Docker's early days", () => {
+  test("can be a legacy Distributed Application Bundle", () => {
     const bundle = `{
 	"version": "0.1",
 	"Services": {
@@ -239,7 +239,7 @@ services:
     });
   });
 
-  test("is found in the folder or above it, and named by variables", () => {
+  test("is found in the current or a parent directory, or through environment variables", () => {
     const file = "services: {web: {image: 'web:$TAG'}}";
     const found = load({ "compose.yml": file, "sub/.env": "TAG=7" }, { folder: "/shop/sub" });
     expect(found.project["services"]).toMatchObject({ web: { image: "web:7" } });
@@ -247,7 +247,7 @@ services:
     expect(named.project["services"]).toMatchObject({ web: { image: "web:8" } });
   });
 
-  test("is named by its user, a variable, the file or the folder", () => {
+  test("takes its name from the user, a variable, the file or the directory", () => {
     const name = (file: string, options: Partial<ProjectOptions>) =>
       loadTexts({ "compose.yaml": file }, options).loaded?.project.name;
     const file = "name: from-file\nservices: {web: {image: web}}";
@@ -258,7 +258,7 @@ services:
   });
 });
 
-describe("what is wrong with a file is told with its place", () => {
+describe("an error in a file is reported with its location", () => {
   test.each([
     [
       "services:\n  web:\n    imge: x\n",
@@ -300,7 +300,7 @@ describe("what is wrong with a file is told with its place", () => {
     expect(load({ "compose.yaml": file }).messages.join("\n")).toContain(message);
   });
 
-  test("a missing file, and one that is empty", () => {
+  test("a missing file and an empty file", () => {
     expect(load({}, { files: ["lost.yml"] }).messages).toEqual([
       "lost.yml cannot be read: it does not exist; specify a readable file",
     ]);

@@ -10,7 +10,7 @@ function read(text: string) {
   return parsed.ok ? Object.fromEntries(parsed.variables) : parsed;
 }
 
-describe("a file of variables", () => {
+describe("an env file", () => {
   test("has a variable on each line, with and without quotes", () => {
     const text = [
       "# a comment",
@@ -39,7 +39,7 @@ describe("a file of variables", () => {
     });
   });
 
-  test("may have values of several lines", () => {
+  test("supports multiline values", () => {
     expect(read('KEY="-----BEGIN\nabc\n-----END"\nNEXT=1')).toEqual({
       KEY: "-----BEGIN\nabc\n-----END",
       NEXT: "1",
@@ -56,7 +56,7 @@ describe("a file of variables", () => {
     expect(parse(text)).toMatchObject({ ok: false, line, why });
   });
 
-  test("of whatever text is read or refused", () => {
+  test("with arbitrary text is parsed or rejected", () => {
     const piece = fc.constantFrom(
       "A",
       "=",
@@ -82,7 +82,7 @@ describe("a file of variables", () => {
     );
   });
 
-  test("gives back what was written in quotes", () => {
+  test("round-trips quoted values", () => {
     const quote = (text: string) => `"${text.replace(/["\\$]/g, "\\$&").replaceAll("\r", "\\r")}"`;
     fc.assert(
       fc.property(fc.string({ unit: "grapheme" }), (text) => {

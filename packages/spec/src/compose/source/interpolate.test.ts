@@ -4,7 +4,7 @@ import { interpolate } from "./interpolate.ts";
 const variables: Readonly<Record<string, string>> = { TAG: "3", NONE: "", DIR: "/srv" };
 const lookup = (name: string) => variables[name];
 
-describe("a text with variables", () => {
+describe("variable interpolation", () => {
   test.each([
     ["web:$TAG-slim", "web:3-slim"],
     ["${TAG}${DIR}", "3/srv"],
@@ -19,7 +19,7 @@ describe("a text with variables", () => {
     expect(interpolate(text, lookup)).toEqual({ ok: true, text: expected, unset: [] });
   });
 
-  test("names what is not set", () => {
+  test("reports unset variables", () => {
     expect(interpolate("$LOST-$TAG-${GONE}", lookup)).toEqual({
       ok: true,
       text: "-3-",
@@ -41,7 +41,7 @@ describe("a text with variables", () => {
     expect(result.ok ? result : result.why).toContain(why);
   });
 
-  test("may have no end of defaults", () => {
+  test("rejects defaults that are nested too deeply", () => {
     const text = `${"${A:-".repeat(5000)}x${"}".repeat(5000)}`;
     expect(interpolate(text, lookup).ok).toBe(false);
   });

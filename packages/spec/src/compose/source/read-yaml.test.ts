@@ -12,8 +12,8 @@ function read(text: string, budget?: Budget) {
   return { trees, faults };
 }
 
-describe("a file of YAML", () => {
-  test("keeps texts as they were written", () => {
+describe("a YAML file", () => {
+  test("keeps scalars as they were written", () => {
     const { trees } = read("a: 010\nb: 1.10\nc: yes\nd: 22:22\ne: ~\nf: 0x1F\ng: '5'\nh:\n");
     const [tree] = trees;
     const entries = tree?.kind === "mapping" ? [...tree.entries.values()] : [];
@@ -21,7 +21,7 @@ describe("a file of YAML", () => {
     expect(texts).toEqual(["010", "1.10", "yes", "22:22", "nothing", "0x1F", "5", "nothing"]);
   });
 
-  test("carries out aliases and merge keys: own keys win, then the first mapping", () => {
+  test("resolves aliases and merge keys: explicit keys win, then the first mapping", () => {
     const text = "a: &a {x: 1, y: 1}\nb: &b {y: 2, z: 2}\nc:\n  <<: [*a, *b]\n  x: 3\n";
     const [tree] = read(text).trees;
     const raw = tree === undefined ? undefined : toRaw(tree);
@@ -34,7 +34,7 @@ describe("a file of YAML", () => {
     );
   });
 
-  test("may hold several documents, and none", () => {
+  test("may contain several documents, or none", () => {
     expect(read("a: 1\n---\nb: 2\n").trees).toHaveLength(2);
     expect(read("# nothing\n---\n")).toEqual({ trees: [], faults: [] });
   });
@@ -60,13 +60,13 @@ describe("a file of YAML", () => {
       'a:\n  b: [\n"c"#d\n, -]\n  e: "\\\'\nf"\n  g: @h\n',
       "7:6 a value starts with a character that YAML reserves",
     ],
-  ])("%j is refused with its place", (text, fault) => {
+  ])("%j is rejected with its location", (text, fault) => {
     expect(read(text).faults).toEqual([fault]);
   });
 });
 
-describe("a large file of YAML", () => {
-  test("is refused quickly when its aliases stand for too much", () => {
+describe("a large YAML file", () => {
+  test("is rejected quickly when its aliases expand too far", () => {
     const levels = Array.from({ length: 12 }, (_, level) =>
       level === 0
         ? "l0: &l0 [x, x, x, x, x, x, x, x, x, x]"
@@ -103,7 +103,7 @@ describe("a large file of YAML", () => {
     ["- ", "1:201 it is nested more than 100 levels deep"],
     ["]", "1:1 unexpected text"],
     ["&a ", "1:4 A node can have at most one anchor"],
-  ])("of nothing but %j is refused at the first fault", (piece, fault) => {
+  ])("containing only %j is rejected at the first error", (piece, fault) => {
     expect(read(piece.repeat(5000)).faults).toEqual([fault]);
   });
 
@@ -123,13 +123,13 @@ describe("a large file of YAML", () => {
     ]);
   });
 
-  test("counts the bytes behind aliases", () => {
+  test("counts the bytes that aliases expand to", () => {
     const levels = [1, 2, 3, 4, 5].map((n) => `l${n}: &l${n} [${Array(9).fill(`*l${n - 1}`)}]`);
     const text = [`l0: &l0 ${"x".repeat(10_000)}`, ...levels].join("\n");
     expect(read(text).faults).toEqual(["5:42 it expands to more than 64 MiB"]);
   });
 
-  test("counts the levels behind aliases", () => {
+  test("counts the nesting depth that aliases expand to", () => {
     const nest = (inner: string) => `${"[".repeat(60)}${inner}${"]".repeat(60)}`;
     const { faults } = read(`a: &a ${nest("x")}\nb: ${nest("*a")}\n`);
     expect(faults).toEqual(["2:64 it is nested more than 100 levels deep"]);
@@ -162,7 +162,7 @@ describe("YAML beyond the 1.2 grammar", () => {
     expect(last instanceof Map && last.get("s")).toEqual(new Map([["a", value]]));
   });
 
-  test("has the same values and exact places, wherever brackets and quotes continue", () => {
+  test("keeps values and exact positions when brackets and quotes span lines", () => {
     const gap = fc.constantFrom(" ", "\n", "\n ", "\n\t", "\n    ", "\r\n", "\r", "#c\n", "\n#c\n");
     const item = fc.tuple(gap, fc.constantFrom('"', "'"), fc.constantFrom(" ", "\n", "\n  "));
     fc.assert(
@@ -188,7 +188,7 @@ describe("YAML beyond the 1.2 grammar", () => {
 });
 
 describe("a file", () => {
-  test("of whatever text is read or refused", () => {
+  test("with arbitrary text is parsed or rejected", () => {
     const piece = fc.constantFrom(
       ..."ab:-[]{}&*!|>'\"#%@`,? \n\t\r\\\u00a0",
       "<<",

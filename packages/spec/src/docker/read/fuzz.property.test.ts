@@ -23,7 +23,7 @@ import { readVolumeSpec } from "./volume-spec.ts";
 
 const newest = { apiVersion: 52 };
 
-test("JSON is the same to us as to JavaScript", () => {
+test("the JSON parser agrees with JSON.parse", () => {
   fc.assert(
     fc.property(fc.json(), (text) => {
       const result = parseJson(text);
@@ -33,7 +33,7 @@ test("JSON is the same to us as to JavaScript", () => {
   );
 });
 
-test("what is no JSON is refused", () => {
+test("invalid JSON is rejected", () => {
   const characters = [...'{}[]:,"\\ \n0123456789.-+eEunltrfasx\u0001é', "null", "true", '"a"'];
   const texts = fc.array(fc.constantFrom(...characters), { minLength: 1, maxLength: 9 });
   fc.assert(
@@ -114,7 +114,7 @@ test.each([
   ["a secret", damaged("SecretSpec", toSecretSpec)],
   ["a config", damaged("ConfigSpec", toConfigSpec)],
   ["a swarm", damaged("ClusterSpec", toSwarmSpec)],
-])("damaged JSON of %s is read or refused", (_, arbitrary) => {
+])("corrupt JSON of %s is parsed or rejected", (_, arbitrary) => {
   fc.assert(
     fc.property(arbitrary, (json) => {
       checkStorable("ServiceSpec", readServiceSpec, json);

@@ -29,7 +29,7 @@ function create<Name extends keyof MessageTypes>(
   return getCodec(name).create(result.value);
 }
 
-test("a node keeps what only managers decide", () => {
+test("a node update keeps the fields that only managers set", () => {
   const stored = getCodec("NodeSpec").create({ membership: "ACCEPTED", desiredRole: "WORKER" });
   const body = { Id: "x", Version: {}, Role: "Manager", Availability: "drain", Labels: null };
   expect(create("NodeSpec", readNodeSpec(toJson(body), { ...newest, stored }))).toEqual({
@@ -39,7 +39,7 @@ test("a node keeps what only managers decide", () => {
   });
 });
 
-test("a secret's data stays when only labels are given", () => {
+test("a secret keeps its data when only labels are given", () => {
   const data = Uint8Array.of(1);
   const stored = getCodec("SecretSpec").create({ annotations: { name: "s" }, data });
   const body = { Name: "s", Labels: { a: "b" } };
@@ -48,7 +48,7 @@ test("a secret's data stays when only labels are given", () => {
   );
 });
 
-test("a network", () => {
+test("a network spec is parsed", () => {
   const body = {
     Name: "n",
     Driver: "overlay",
@@ -66,7 +66,7 @@ test("a network", () => {
   );
 });
 
-test("a volume, of which only the availability changes", () => {
+test("a volume update changes only the availability", () => {
   const body = {
     Name: "v",
     Driver: "csi",
@@ -108,13 +108,13 @@ describe("a swarm", () => {
   const change = (body: object): DeepPartial<MessageTypes["ClusterSpec"]> =>
     create("ClusterSpec", readSwarmSpec(toJson({ ...shown, ...body }), { ...newest, stored }));
 
-  test("unsets what an update leaves out, where Docker has a place for it", () => {
+  test("unsets the fields that an update omits, if Docker's API has them", () => {
     const { raft, taskDefaults } = change({ Raft: { SnapshotInterval: 5 } });
     expect(raft).toMatchObject({ snapshotInterval: 5, electionTick: 0 });
     expect(taskDefaults).toEqual(stored.taskDefaults);
   });
 
-  test("gets a root of its own when asked for a new one without saying which", () => {
+  test("gets a generated root CA when ForceRotate has no signing certificate", () => {
     expect(change({ Labels: { a: "b" } }).caConfig).toEqual(stored.caConfig);
     const none = { signingCaCert: new Uint8Array(), signingCaKey: new Uint8Array() };
     expect(change({ CAConfig: { ForceRotate: 2 } }).caConfig).toMatchObject({
@@ -123,7 +123,7 @@ describe("a swarm", () => {
     });
   });
 
-  test("begins with the defaults for what is zero", () => {
+  test("uses defaults for zero values at initialization", () => {
     const body = {
       Labels: null,
       Orchestration: {},

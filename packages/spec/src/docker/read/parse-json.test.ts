@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parseJson } from "./parse-json.ts";
 
-test("integers keep all digits, and are told from other numbers", () => {
+test("integers keep all digits, and are distinguished from floats", () => {
   expect(parseJson(' {"a": 18446744073709551615, "b": [-1, 1.5, 2e3, 1.0]} ')).toEqual({
     ok: true,
     value: { a: 18446744073709551615n, b: [-1n, 1.5, 2000, 1] },
@@ -12,12 +12,12 @@ test("integers keep all digits, and are told from other numbers", () => {
   });
 });
 
-test("escapes are what they stand for, and half characters are none", () => {
+test("escapes are decoded, and lone surrogates are replaced", () => {
   const text = String.raw`"\"\\\/\b\f\n\r\tä\u00e4\ud83d\ude00\ud83d!"`;
   expect(parseJson(text)).toEqual({ ok: true, value: '"\\/\b\f\n\r\tää😀\ufffd!' });
 });
 
-test("names are a client's own", () => {
+test("__proto__ and constructor are ordinary keys", () => {
   const result = parseJson('{"__proto__": {"a": 1}, "constructor": 2}');
   expect(result.ok && Object.entries(result.value ?? {})).toEqual([
     ["__proto__", expect.objectContaining({ a: 1n })],
@@ -25,7 +25,7 @@ test("names are a client's own", () => {
   ]);
 });
 
-test("no body is nothing given", () => {
+test("an empty body is treated as no value", () => {
   expect(parseJson("")).toEqual({ ok: true, value: null });
   expect(parseJson("{} }")).toEqual({ ok: true, value: {} });
 });

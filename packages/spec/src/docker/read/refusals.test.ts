@@ -102,11 +102,11 @@ test.each([
     { Labels: { a: true } },
     "bool into Go struct field ServiceSpec.Annotations.Labels of type string",
   ],
-])("types of %j are refused first", (body, message) => {
+])("type errors in %j are reported first", (body, message) => {
   expect(messageOf(readServiceSpec, body)).toBe(`invalid JSON: json: cannot unmarshal ${message}`);
 });
 
-test("other specs", () => {
+test("invalid specs of other objects are rejected", () => {
   expect(messageOf(readNodeSpec, { Availability: "active" })).toBe('invalid Role: ""');
   expect(messageOf(readNodeSpec, { Role: "boss" })).toBe('invalid Role: "boss"');
   expect(messageOf(readNodeSpec, { Role: "worker" })).toBe('invalid Availability: ""');

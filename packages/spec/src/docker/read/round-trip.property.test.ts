@@ -57,7 +57,7 @@ function checkUnchanged<Name extends keyof MessageTypes>(
   );
 }
 
-describe("posting what was shown changes nothing in", () => {
+describe("posting the inspected JSON back changes nothing in", () => {
   test("a service", () => checkUnchanged("ServiceSpec", toServiceSpec, readServiceSpec));
   test("a node", () => checkUnchanged("NodeSpec", toNodeSpec, readNodeSpec));
   test("a secret", () => checkUnchanged("SecretSpec", toSecretSpec, readSecretSpec));
@@ -85,7 +85,7 @@ function setAt(
   return { ...fields, [name]: rest.length === 0 ? value : setAt(fields[name] ?? {}, rest, value) };
 }
 
-test("one change of a service is the only one", () => {
+test("changing one field of a service changes no other", () => {
   fc.assert(
     fc.property(services, fc.stringMatching(/^[a-z]{9}$/), (stored, word) => {
       const { task } = stored;
@@ -121,7 +121,7 @@ function shownMounts(stored: ServiceSpec): readonly JsonValue[] {
   return ((container as JsonObject)["Mounts"] ?? []) as readonly JsonValue[];
 }
 
-test("what was read once is read the same from its own JSON", () => {
+test("a parsed spec round-trips through its own JSON", () => {
   const read = (spec: ServiceSpec): Parsed<DeepPartial<ServiceSpec>> =>
     readServiceSpec(toJson(toServiceSpec(spec)), { apiVersion: 52 });
   const codec = getCodec("ServiceSpec");

@@ -36,7 +36,7 @@ function update(
   return create(readServiceSpec(toJson(json), { apiVersion, stored }));
 }
 
-test("what `docker service create` sends", () => {
+test("the request of `docker service create` is parsed", () => {
   const body = {
     Name: "web",
     Labels: {},
@@ -91,7 +91,7 @@ test("what `docker service create` sends", () => {
   );
 });
 
-test("an old client's networks, and what is younger than its version", () => {
+test("an old client's Networks is read, and fields newer than its API version are ignored", () => {
   const body = {
     TaskTemplate: { ContainerSpec: { Image: "i", CapabilityAdd: ["CAP_CHOWN"], OomScoreAdj: 5 } },
     Networks: [{ Target: "n" }],
@@ -110,7 +110,7 @@ test("an old client's networks, and what is younger than its version", () => {
   expect(read(46).task.container?.oomScoreAdj).toBe(5);
 });
 
-describe("an update leaves", () => {
+describe("an update preserves", () => {
   const container = {
     image: "i",
     pullOptions: { registryAuth: "c2VjcmV0" },
@@ -123,7 +123,7 @@ describe("an update leaves", () => {
     replicatedJob: { maxConcurrent: 2, totalCompletions: 4 },
   });
 
-  test("what Docker has no place for", () => {
+  test("fields that Docker's API lacks", () => {
     const updated = update(stored, ({ TaskTemplate: { ContainerSpec: spec } }) => {
       spec.Secrets = [{ File: { Name: "b" }, SecretID: "b" }];
       spec.Mounts[0].ReadOnly = true;
@@ -146,7 +146,7 @@ describe("an update leaves", () => {
     );
   });
 
-  test("a job to a client that knows none, unless it says how many replicas", () => {
+  test("job mode for a client without job support, unless it sets replicas", () => {
     const renamed = update(stored, (json) => Object.assign(json, { Labels: { a: "b" } }), 40);
     expect(renamed).toMatchObject({ replicatedJob: stored.replicatedJob, replicated: undefined });
     const scaled = update(
@@ -157,7 +157,7 @@ describe("an update leaves", () => {
     expect(scaled).toMatchObject({ replicated: { replicas: 3 }, replicatedJob: undefined });
   });
 
-  test("no old networks behind", () => {
+  test("networks by moving them from the deprecated field to the task", () => {
     const old = service({ task: { container: {} }, networks: [{ target: "n", addresses: ["x"] }] });
     const [network] = old.networks;
     const more = update(old, ({ TaskTemplate: task }) => task.Networks.push({ Target: "m" }));
@@ -166,7 +166,7 @@ describe("an update leaves", () => {
     expect(none).toMatchObject({ networks: [], task: { networks: [] } });
   });
 
-  test("an oddity of another program, and takes no new one", () => {
+  test("a stored unknown enum value, but rejects a new one", () => {
     const odd = service({
       task: { container: {}, restart: { condition: "#9" as "ANY", maxAttempts: 1 } },
     });
@@ -179,7 +179,7 @@ describe("an update leaves", () => {
     ).toThrow('invalid RestartCondition: "#8"');
   });
 
-  test("digits that a number has not", () => {
+  test("integers beyond double precision", () => {
     const limits = {
       memoryBytes: 2 ** 63,
       nanoCpus: 5,
@@ -196,7 +196,7 @@ describe("an update leaves", () => {
   });
 });
 
-test("an update leaves mounts and ulimits in their order, which Docker's client sorts", () => {
+test("an update keeps the order of mounts and ulimits, which Docker's client sorts", () => {
   const mounts = ["/c", "/a", "/b"].map((target) => ({ type: "TMPFS", target }) as const);
   const ulimits = ["nproc", "nofile"].map((name) => ({ name, soft: 1, hard: 2 }));
   const stored = service({ task: { container: { image: "i", mounts, ulimits } } });

@@ -10,18 +10,18 @@ const aFrame = (parts: Partial<Frame>): Frame => ({
   ...parts,
 });
 
-test("a frame is read as it was written", () => {
+test("a frame round-trips", () => {
   const frame = aFrame({ type: 250, flags: 0xff, streamId: 0x7fffffff });
   const bytes = writeFrame(frame.type, frame.flags, frame.streamId, frame.payload);
   expect([...new FrameReader().push(bytes)]).toEqual([frame]);
 });
 
-test("a frame that is too large is refused before it is there", () => {
+test("an oversized frame is rejected before its payload arrives", () => {
   const head = writeFrame(0, 0, 1, Buffer.alloc(16_385)).subarray(0, 9);
   expect(() => [...new FrameReader().push(head)]).toThrow(Http2Error);
 });
 
-test("padding and priority are left out", () => {
+test("padding and priority are stripped", () => {
   const padded = Buffer.from([2, 0x61, 0, 0]);
   expect(String(unpad(aFrame({ flags: flags.padded, payload: padded })))).toBe("a");
   const both = Buffer.from([1, 0, 0, 0, 3, 16, 0x61, 0]);

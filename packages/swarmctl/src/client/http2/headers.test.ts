@@ -7,12 +7,12 @@ function decodeAll(...blocks: readonly string[]): readonly Record<string, string
   return blocks.map((block) => Object.fromEntries(decoder.decode(Buffer.from(block, "hex"))));
 }
 
-test("headers are read as they were written", () => {
+test("headers round-trip", () => {
   const headers = { ":path": "/a", "user-agent": "x".repeat(200), empty: "" };
   expect(decodeAll(encodeHeaders(headers).toString("hex"))).toEqual([headers]);
 });
 
-test("the RFC's answers are read, with a memory that is too small for all", () => {
+test("the RFC's example responses are decoded, with dynamic table eviction", () => {
   // RFC 7541 C.6: three answers with Huffman's code, where the table holds 256 bytes.
   const size = "3fe101";
   const first = `${size}488264025885aec3771a4b6196d07abe941054d444a8200595040b8166e082a62d1bff6e919d29ad171863c78f0b97c8e9ae82ae43d3`;

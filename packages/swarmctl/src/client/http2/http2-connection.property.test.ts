@@ -46,7 +46,7 @@ const frames = [
 ];
 const conversation = Buffer.concat(frames);
 
-test("an answer is the same however its bytes are cut", async () => {
+test("a response is the same however its bytes are split", async () => {
   const whole = await answerOf([conversation]);
   expect(whole).toMatchObject({ text: Buffer.from("onetwo").toString("hex"), error: undefined });
   const cuts = fc.array(fc.nat(conversation.length), { maxLength: 40 });
@@ -60,7 +60,7 @@ test("an answer is the same however its bytes are cut", async () => {
   );
 });
 
-test("whatever a server sends, a call ends with its answer or an error", async () => {
+test("whatever a server sends, a call ends with a response or an error", async () => {
   const payload = fc.oneof(fc.uint8Array({ maxLength: 20 }), fc.constantFrom(status));
   const anyFrame = fc
     .tuple(fc.nat(10), fc.nat(0x2f), fc.constantFrom(0, 1, 1, 2, 3), payload)

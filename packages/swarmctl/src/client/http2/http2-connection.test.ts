@@ -42,7 +42,7 @@ async function untilHeard(): Promise<void> {
 }
 
 describe("a connection", () => {
-  test("tells whether the server has spoken", async () => {
+  test("reports whether the server has sent anything", async () => {
     server.send(settings);
     expect(await server.connection.hasSpoken).toBe(true);
     const silent = new FrameServer();
@@ -50,7 +50,7 @@ describe("a connection", () => {
     expect(await silent.connection.hasSpoken).toBe(false);
   });
 
-  test("acknowledges settings and pings, and skips what it does not know", async () => {
+  test("acknowledges settings and pings, and ignores unknown frames", async () => {
     server.send(settings, { payload: setting(77, 1) });
     server.send(200, { streamId: 9, payload: Buffer.from("new") });
     const payload = Buffer.from("12345678");
@@ -59,7 +59,7 @@ describe("a connection", () => {
     expect(await server.take(ping)).toMatchObject([{ flags: ack, payload }]);
   });
 
-  test("lets the server finish what it has begun, and takes nothing new", async () => {
+  test("finishes accepted streams after GOAWAY, and rejects new ones", async () => {
     server.send(settings);
     const [first, second] = [server.connection.request({}), server.connection.request({})];
     await server.take(headers, 2);
@@ -73,7 +73,7 @@ describe("a connection", () => {
     expect(await first.read()).toBeUndefined();
   });
 
-  test("begins no more calls at a time than the server allows", async () => {
+  test("respects the server's limit of concurrent streams", async () => {
     server.send(settings, { payload: setting(3, 1) });
     await server.connection.hasSpoken;
     const calls = [1, 2, 3].map(() => server.connection.request({}));
@@ -89,7 +89,7 @@ describe("a connection", () => {
   });
 });
 
-describe("an answer", () => {
+describe("a response", () => {
   let stream: Http2Stream;
 
   beforeEach(() => {
@@ -109,7 +109,7 @@ describe("an answer", () => {
     expect(stream.trailers).toEqual(new Map([["grpc-status", "0"]]));
   });
 
-  test("that the server gives up is read as far as it came", async () => {
+  test("that the server resets is readable up to the reset", async () => {
     server.sendHeaders(1, endHeaders, { ":status": "200" });
     server.send(data, { streamId: 1, payload: Buffer.from("a") });
     server.send(resetStream, { streamId: 1, payload: numbers(2) });
@@ -117,7 +117,7 @@ describe("an answer", () => {
     await expect(stream.read()).rejects.toThrow("reset the stream (HTTP/2 error 2)");
   });
 
-  test("that nobody wants is refused, and what still comes of it is skipped", async () => {
+  test("that is canceled resets its stream, and later frames are ignored", async () => {
     await server.take(data);
     stream.cancel(new Error("enough"));
     expect(await server.take(resetStream)).toMatchObject([{ streamId: 1, payload: numbers(8) }]);
@@ -127,7 +127,7 @@ describe("an answer", () => {
     await expect(stream.read()).rejects.toThrow("enough");
   });
 
-  test("that is there as a whole can still be refused", async () => {
+  test("that is fully received can still be canceled", async () => {
     server.sendHeaders(1, endHeaders, { ":status": "200" });
     server.send(data, { streamId: 1, payload: Buffer.from("a"), flags: endStream });
     await untilHeard();
@@ -136,7 +136,7 @@ describe("an answer", () => {
     expect(server.count(resetStream)).toBe(0);
   });
 
-  test("runs ahead of a slow reader so far only", async () => {
+  test("applies backpressure when the reader is slow", async () => {
     await server.take(windowUpdate);
     server.sendHeaders(1, endHeaders, { ":status": "200" });
     const payload = Buffer.alloc(16_384);
@@ -158,7 +158,7 @@ describe("a long request", () => {
   const sizes = async (count: number): Promise<readonly number[]> =>
     (await server.take(data, count)).map(({ payload }) => payload.length);
 
-  test("goes as fast as the server takes it, in frames that it takes", async () => {
+  test("respects the server's flow control and maximum frame size", async () => {
     server.send(settings, { payload: setting(4, 20_000) });
     await server.connection.hasSpoken;
     const stream = server.connection.request({});
@@ -180,7 +180,7 @@ describe("a long request", () => {
     await sending;
   });
 
-  test("ends with the connection", async () => {
+  test("ends when the connection closes", async () => {
     server.send(settings);
     const stream = server.connection.request({});
     const sending = stream.write(Buffer.alloc(90_000), true);
@@ -200,7 +200,7 @@ test.each([
   ["opens too large a window", [[settings], [windowUpdate, { payload: numbers(2 ** 31 - 1) }]], 3],
   ["opens too large a window for each call", [[settings, { payload: setting(4, 2 ** 31) }]], 3],
   ["sends headers that are none", [[settings], [headers, { payload: Buffer.of(0x80) }]], 9],
-] as const)("a server that %s is told so", async (_, frames, code) => {
+] as const)("a server that %s gets a connection error", async (_, frames, code) => {
   if (code === 9) server.connection.request({});
   for (const [type, options = {}] of frames) {
     server.send(type, { ...options, ...(code === 9 && { streamId: 1, flags: endHeaders }) });

@@ -20,7 +20,7 @@ PQQDAgNHADBEAiA9JSyKg+TEfnIZo1TUsJYRXAxtr2P6c6FGszsm6yN+BQIgbvTZ
 const cluster = { id: "clusterid", spec: { annotations: { name: "default" } } } as const;
 const handlers = fakeCluster({ clusters: [cluster] });
 
-test("update changes who signs certificates, and under which root", async () => {
+test("update changes the external CA and the root certificate", async () => {
   const files = new Map([
     ["root.pem", Buffer.from("C")],
     ["root.key", Buffer.from("K")],
@@ -41,7 +41,7 @@ test("update changes who signs certificates, and under which root", async () => 
   await expect(text).toMatchFileSnapshot(golden("update-root"));
 });
 
-test("inspect shows how far a rotation of the root is", async () => {
+test("inspect shows the progress of a root CA rotation", async () => {
   const { publicKey } = new X509Certificate(nextRootPem);
   const certIssuerPublicKey = publicKey.export({ type: "spki", format: "der" });
   const nodes = [

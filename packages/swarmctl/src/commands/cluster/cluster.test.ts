@@ -41,7 +41,7 @@ describe("cluster", () => {
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("inspect"));
   });
 
-  test("unlock-key shows the managers' key, and how it is used", async () => {
+  test("unlock-key shows the unlock key and how to use it", async () => {
     const lines = ["cluster unlock-key default", "cluster unlock-key default -q"];
     const unlocked = await transcribe(lines, {
       handlers: { ...handlers, GetUnlockKey: () => ({}) },
@@ -53,7 +53,7 @@ describe("cluster", () => {
     await expect(locked).toMatchFileSnapshot(golden("unlock-key"));
   });
 
-  test("update changes what the flags say and keeps the rest", async () => {
+  test("update changes only the fields that the flags set", async () => {
     const lines = [
       "cluster update default --taskhistory 3 --heartbeatperiod 7s --certexpiry 24h",
       "cluster update default --snapshot-interval 500 --keep-old-snapshots 2 --log-entries-for-slow-followers 0",
@@ -67,7 +67,7 @@ describe("cluster", () => {
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("update"));
   });
 
-  test("update shows the new key when managers are locked or their key is replaced", async () => {
+  test("update shows the new unlock key after enabling autolock or rotating the key", async () => {
     const locked = {
       ...cluster,
       spec: { ...cluster.spec, encryptionConfig: { autoLockManagers: true } },
@@ -89,7 +89,7 @@ describe("cluster", () => {
 });
 
 describe("joining", () => {
-  test("join-token shows how a node joins, by the leader's address", async () => {
+  test("join-token shows the join command with the leader's address", async () => {
     const leader = aNode("a", {
       role: "MANAGER",
       managerStatus: { addr: "10.0.0.1:4242", leader: true, reachability: "REACHABLE" },
@@ -106,7 +106,7 @@ describe("joining", () => {
     );
   });
 
-  test("update sets who may join and come back, and inspect shows it", async () => {
+  test("update sets which nodes may join and rejoin, and inspect shows the setting", async () => {
     const flags = "--auto-accept worker --certexpiry-grace 48h";
     const sent = await transcribe([`cluster update default ${flags}`], { handlers });
     expect(sent).toContain('"swarmkit.ts.certificate-expiry-grace": "172800"');

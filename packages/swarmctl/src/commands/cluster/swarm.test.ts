@@ -29,7 +29,7 @@ const handlers: Handlers = {
   GetUnlockKey: () => ({ unlockKey }),
 };
 
-test("keys are shown and replaced, and settings have Docker's names", async () => {
+test("keys are shown and rotated, and settings have Docker's names", async () => {
   const lines = [
     "swarm join-token -q worker",
     "swarm join-token --rotate -q manager",
@@ -50,7 +50,7 @@ test("keys are shown and replaced, and settings have Docker's names", async () =
   expect(stderr).toContain("autolock is not enabled; run 'swarmctl swarm update --autolock'");
 });
 
-test("what swarmd does is answered with the lines to run", async () => {
+test("swarm init, join and unlock print the equivalent swarmd commands", async () => {
   const lines = [
     "swarm init",
     "swarm init --advertise-addr 10.0.0.1 --listen-addr 0.0.0.0:2377 --autolock --availability drain",
@@ -63,7 +63,7 @@ test("what swarmd does is answered with the lines to run", async () => {
   await expect(await transcribe(lines)).toMatchFileSnapshot(golden("elsewhere"));
 });
 
-test("a node leaves by itself, and a manager is told what its swarm would lose", async () => {
+test("a node can leave, and a manager is warned about the effect on the swarm", async () => {
   const why = "this node is a manager: 1 of 2 would be left; run 'swarmctl node demote self' first";
   const leaving = (isManager: boolean, nodeId = "n1"): Handlers => ({
     leaveSwarm: (force) => {
@@ -113,7 +113,7 @@ function rotating(): Handlers {
   };
 }
 
-test("ca replaces the root certificate, and waits until all nodes have followed", async () => {
+test("ca rotates the root certificate, and waits for all nodes", async () => {
   const files = new Map([["root.pem", Buffer.from("C")]]);
   const lines = [
     "swarm ca --rotate",

@@ -90,14 +90,14 @@ test("inspect shows what is in use", async () => {
   );
 });
 
-test("inspect shows who is there, and how many addresses that leaves", async () => {
+test("inspect shows the attached endpoints and the number of free addresses", async () => {
   const lines = ["network inspect back", "network inspect back --format json"];
   await expect(await transcribe(lines, { handlers: crowd })).toMatchFileSnapshot(
     golden("network-members"),
   );
 });
 
-test("doctor says what keeps hosts from each other, and what to do", async () => {
+test("doctor reports connectivity problems between hosts, with remedies", async () => {
   const plugins = [{ type: "Network", name: "overlay" }];
   const path = (id: string): string => `swarmkit.ts.path.node${id}id`;
   const carrier = (name: string, labels: Readonly<Record<string, string>>) =>
@@ -175,7 +175,7 @@ test("doctor names the port, addresses and IP versions that nodes really use", a
   expect(mixed).not.toContain("UDP");
 });
 
-test("doctor names subnets that overlap a host's network, and nodes that a full one has no room for", async () => {
+test("doctor reports subnets that overlap a host's network or have run out of room", async () => {
   const ipam = { configs: [{ subnet: "10.0.1.0/30", gateway: "10.0.1.1" }] };
   const network = { id: "tinyid", spec: { annotations: { name: "tiny" } }, ipam };
   const plugins = [{ type: "Network", name: "overlay" }];
@@ -198,7 +198,7 @@ test("doctor names subnets that overlap a host's network, and nodes that a full 
   expect(await transcribe(["task why web"], { handlers })).toContain(full);
 });
 
-test("create gives ranges and gateways to the subnets that hold them", async () => {
+test("create assigns IP ranges and gateways to the subnets that contain them", async () => {
   const subnets = "--subnet 10.1.0.0/24,10.2.0.0/24";
   const lines = [
     "network create --name back",
@@ -224,7 +224,7 @@ test("create gives ranges and gateways to the subnets that hold them", async () 
   await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("network-create"));
 });
 
-test("remove takes names and ids, and says who uses a network", async () => {
+test("remove accepts names and IDs, and reports what uses a network", async () => {
   const refusing = {
     ...handlers,
     RemoveNetwork: () => {

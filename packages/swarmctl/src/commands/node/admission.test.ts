@@ -3,7 +3,7 @@ import { aNode } from "../../testing/builders.ts";
 import { fakeCluster } from "../../testing/fake-cluster.ts";
 import { transcribe } from "../../testing/run-swarmctl.ts";
 
-test("accept and reject are for nodes that wait, whose fingerprint inspect shows", async () => {
+test("accept and reject apply to pending nodes, whose fingerprint inspect shows", async () => {
   const waiting = aNode("", {
     id: "waitingid",
     spec: { membership: "PENDING", availability: "ACTIVE" },

@@ -67,20 +67,20 @@ describe("node", () => {
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("ls"));
   });
 
-  test("ls tells the leader from the managers that answer and those that do not", async () => {
+  test("ls distinguishes the leader, reachable managers and unreachable managers", async () => {
     const third = { ...second.managerStatus, reachability: "REACHABLE" } as const;
     const all = [...nodes, second, { ...second, id: "nodefid", managerStatus: third }];
     const text = await transcribe(["node ls"], { handlers: fakeCluster({ nodes: all }) });
     await expect(text).toMatchFileSnapshot(golden("ls-managers"));
   });
 
-  test("ls of no nodes is a header", async () => {
+  test("ls prints only the header when there are no nodes", async () => {
     const lines = ["node ls", "node ls -q", "node ls --format json"];
     const text = await transcribe(lines, { handlers: fakeCluster({}) });
     await expect(text).toMatchFileSnapshot(golden("ls-empty"));
   });
 
-  test("inspect shows everything, and the tasks that are wanted there", async () => {
+  test("inspect shows all details and the node's desired tasks", async () => {
     const lines = [
       "node inspect a",
       "node inspect nodeaid --all --no-resolve",
@@ -90,7 +90,7 @@ describe("node", () => {
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("inspect"));
   });
 
-  test("a node is found by its id, its name, or the beginning of its id", async () => {
+  test("a node is found by ID, name or ID prefix", async () => {
     const lines = ["node inspect node", "node inspect aa", "node inspect nosuchnode"];
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("lookup"));
   });
@@ -108,7 +108,7 @@ describe("node", () => {
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("availability"));
   });
 
-  test("promote and demote change the wanted role and nothing else", async () => {
+  test("promote and demote change only the desired role", async () => {
     const lines = [
       "node promote b",
       "node promote b a",
@@ -121,7 +121,7 @@ describe("node", () => {
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("roles"));
   });
 
-  test("a forced demotion is a label beside the others, and may follow one that waits", async () => {
+  test("a forced demotion adds a label, and can follow a pending demotion", async () => {
     const waiting = aNode("d", {
       role: "MANAGER",
       spec: { membership: "ACCEPTED", availability: "ACTIVE", desiredRole: "WORKER" },
@@ -132,18 +132,18 @@ describe("node", () => {
     await expect(text).toMatchFileSnapshot(golden("demote-force"));
   });
 
-  test("remove names the node that is gone", async () => {
+  test("remove prints the removed node", async () => {
     const lines = ["node remove b", "node rm -f b", "node rm", "node rm a b"];
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("remove"));
   });
 
-  test("quiet lists ask for nothing but the nodes", async () => {
+  test("quiet lists request only the nodes", async () => {
     const { calls } = await runSwarmctl("node ls -q", { handlers });
     expect(calls.map(({ method }) => method)).toEqual(["ListNodes"]);
   });
 });
 
-test("update changes availability, role and labels, as far as its flags say", async () => {
+test("update changes availability, role and labels as the flags specify", async () => {
   const lines = [
     "node update a --label zone=east,disk=ssd --label 'note=\"a,b\"'",
     "node update a --label '\"note=a,b\"'",
@@ -159,7 +159,7 @@ test("update changes availability, role and labels, as far as its flags say", as
   await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("update"));
 });
 
-test("node ls says what is wrong with a node that is there", async () => {
+test("node ls shows the problems of a node that is up", async () => {
   const message = "copy (10.0.0.3) is this node, too";
   const copied = aNode("d", { status: { state: "READY", message } });
   const output = await transcribe(["node ls"], {
@@ -169,7 +169,7 @@ test("node ls says what is wrong with a node that is there", async () => {
   expect(output).toMatch(/ d .*READY.* copy \(10\.0\.0\.3\) is this node, too\n/);
 });
 
-test("node ps lists the tasks of nodes, with what went wrong", async () => {
+test("node ps lists the tasks of nodes, with their errors", async () => {
   const lines = ["node ps a", "node ps a --current -q", "node ps nosuch", "node ps"];
   await expect(await transcribe(lines, { handlers: shop })).toMatchFileSnapshot(golden("ps"));
 });

@@ -6,7 +6,7 @@ const golden = (name: string): string => `../../../testdata/service-${name}.txt`
 const handlers = shop;
 
 describe("service create", () => {
-  test("create sends what was asked for and no policy that was not", async () => {
+  test("create sends only the requested settings and policies", async () => {
     const lines = [
       "service create -d --name web2 --image busybox",
       "service create -d --name agent2 --image busybox --mode global",
@@ -22,7 +22,7 @@ describe("service create", () => {
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("create"));
   });
 
-  test("create takes every flag of SwarmKit's", async () => {
+  test("create accepts every SwarmKit flag", async () => {
     const line =
       `service create -d --name all --image busybox:1 --label a=1,b=2 --label c=3 --replicas 4
       --replicas-max-per-node 2 --hostname h --command sh,-c --args '"echo a,b","say ""hi"""'
@@ -39,7 +39,7 @@ describe("service create", () => {
     await expect(await transcribe([line], { handlers })).toMatchFileSnapshot(golden("create-all"));
   });
 
-  test("create takes what Docker users type", async () => {
+  test("create accepts Docker's flags", async () => {
     const base = "service create -d --name x --image y";
     const files = new Map([
       ["db.env", Buffer.from("\ufeffA=1\r\nURL=jdbc:x?a,b\r\nUSER\r\nNONE\r\n")],
@@ -56,7 +56,7 @@ describe("service create", () => {
     await expect(await transcribe(lines, options)).toMatchFileSnapshot(golden("create-docker"));
   });
 
-  test("create refuses flags that make no sense before it asks the manager", async () => {
+  test("create rejects invalid flags before it contacts the manager", async () => {
     const base = "service create --name x --image y";
     const lines = [
       `${base} --replicas -1`,

@@ -5,7 +5,7 @@ import { shop as handlers } from "../../testing/shop.ts";
 
 const golden = (name: string): string => `../../../testdata/service-${name}.txt`;
 
-test("create takes the image and its arguments as words", async () => {
+test("create accepts the image and its command as positional arguments", async () => {
   const lines = [
     "service create -d busybox",
     "service create -d --name x --label a=b busybox sh -c 'echo hi' --name y -- -e",
@@ -26,7 +26,7 @@ test("create takes the image and its arguments as words", async () => {
   await expect(await transcribe(lines, options)).toMatchFileSnapshot(golden("create-words"));
 });
 
-test("update takes what Docker users type", async () => {
+test("update accepts Docker's flags", async () => {
   const lines = [
     "service update full --rollback --detach",
     "service update full --rollback --replicas 3",
@@ -42,7 +42,7 @@ test("update takes what Docker users type", async () => {
 });
 
 test.each(["--env-rm NONE", "--rm-secret none --label-rm none -q", "--publish-rm 9"])(
-  "%s: what is not there is no mistake when it is taken away",
+  "%s: removing an absent value is not an error",
   async (flags) => {
     const run = await runSwarmctl(`service update -d full ${flags}`, { handlers });
     expect(run).toMatchObject({ exitCode: 0, stdout: "servicefullid\n", stderr: "" });

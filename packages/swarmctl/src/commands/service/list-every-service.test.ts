@@ -10,7 +10,7 @@ const counts = [{ serviceId: "servicewebid", running: 2, wanted: 3 }];
 test.each([
   ["service ls --quiet", "SERVICE_ID", "servicedbid\nservicewebid\n"],
   ["service ls", "SERVICE_OUTLINE", /db .* 0\/2\n.*web .* 2\/2\n$/],
-])("%s asks for no more than it shows", async (line, wanted, output) => {
+])("%s requests only the data that it shows", async (line, wanted, output) => {
   const asked: string[] = [];
   const { exitCode, stdout } = await runSwarmctl(line, {
     handlers: {

@@ -14,7 +14,7 @@ describe("service", () => {
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("ls"));
   });
 
-  test("ls of no services is a header", async () => {
+  test("ls prints only the header when there are no services", async () => {
     const lines = ["service ls", "service ls -q", "service ls --format json"];
     const text = await transcribe(lines, { handlers: fakeCluster({}) });
     await expect(text).toMatchFileSnapshot(golden("ls-empty"));
@@ -35,12 +35,12 @@ describe("service", () => {
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("inspect"));
   });
 
-  test("rollback asks for the spec before", async () => {
+  test("rollback requests the previous spec", async () => {
     const lines = ["service rollback -d web", "service rollback", "service rollback nosuch"];
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("rollback"));
   });
 
-  test("scale changes sizes, all of them or none", async () => {
+  test("scale changes the replica counts of all services or none", async () => {
     const lines = [
       "service scale -d web=5 full=1",
       "service scale -d batch=9",
@@ -53,7 +53,7 @@ describe("service", () => {
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("scale"));
   });
 
-  test("scale to the present size does not make a paused update go on", async () => {
+  test("scaling to the current count does not resume a paused update", async () => {
     const updateStatus = { state: "PAUSED", message: "update paused" } as const;
     const calls: string[] = [];
     const known = fakeCluster({ services: [aService("web", { updateStatus })] });
@@ -69,7 +69,7 @@ describe("service", () => {
     expect(calls).toEqual(["9"]);
   });
 
-  test("ps lists the tasks of services, with what went wrong", async () => {
+  test("ps lists the tasks of services, with their errors", async () => {
     const lines = [
       "service ps full",
       "service ps full batch --current",
@@ -80,7 +80,7 @@ describe("service", () => {
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("ps"));
   });
 
-  test("remove takes services by name until one is not there", async () => {
+  test("remove deletes services by name, and stops at a missing one", async () => {
     const lines = ["service remove web full", "svc rm web nosuch full", "service rm"];
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("remove"));
   });

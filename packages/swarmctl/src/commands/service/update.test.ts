@@ -9,7 +9,7 @@ const golden = (name: string): string => `../../../testdata/service-${name}.txt`
 const handlers = shop;
 
 describe("service update", () => {
-  test("update changes what the flags say and keeps the rest", async () => {
+  test("update changes only the fields that the flags set", async () => {
     const lines = [
       "service update -d full --replicas 12",
       "service update -d full --image busybox:2 --force",
@@ -24,7 +24,7 @@ describe("service update", () => {
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("update"));
   });
 
-  test("update adds and removes what a service refers to", async () => {
+  test("update adds and removes a service's references to other objects", async () => {
     const lines = [
       "service update -d full --add-secret cert:cert.pem --rm-secret key --add-config site --rm-config conf",
       "service update -d full --rm-secret key --add-secret cert:key.pem",
@@ -50,7 +50,7 @@ describe("service update", () => {
   });
 
   test.each(["update -d web --replicas 3", "scale -d web=3"])(
-    "%s: what someone else has changed meanwhile stays",
+    "%s: a concurrent change by another client is kept",
     async (words) => {
       const web = aService("web");
       const image = "someone-elses:2";
@@ -77,7 +77,7 @@ describe("service update", () => {
     },
   );
 
-  test("an update that always comes too late is a conflict", async () => {
+  test("an update that loses every retry fails with a conflict", async () => {
     const { calls, exitCode, stderr } = await runSwarmctl("service update -d web --replicas 3", {
       handlers: {
         ...handlers,

@@ -83,11 +83,11 @@ async function record(lines: readonly string[], options: RunOptions, name: strin
   await expect(transcript).toMatchFileSnapshot(`../../../testdata/stack-${name}.txt`);
 }
 
-test("a stack is made from its files", async () => {
+test("a stack is created from its Compose files", async () => {
   await record(["stack deploy --dry-run", "stack deploy -d"], { handlers: empty() }, "deploy");
 });
 
-test("a stack becomes what its files say", async () => {
+test("a stack is updated to match its Compose files", async () => {
   const lines = [
     "stack diff",
     "stack diff --prune shop",
@@ -96,7 +96,7 @@ test("a stack becomes what its files say", async () => {
   await record(lines, { handlers: running() }, "update");
 });
 
-test("whoever sits there is asked before something goes", async () => {
+test("an interactive user is prompted before anything is removed", async () => {
   const options = { handlers: running(), files };
   const no = await runSwarmctl("stack deploy --prune -d shop", { ...options, answer: false });
   expect(no.stderr).toContain("nothing was changed: you did not confirm");
@@ -120,7 +120,7 @@ test("stacks are listed, and removed", async () => {
   await record(lines, { handlers: running() }, "list");
 });
 
-test("what does not go with the swarm is told before anything is done", async () => {
+test("conflicts with the swarm are reported before any change", async () => {
   const file = `
 services:
   web:
@@ -145,7 +145,7 @@ test.each([
   ["UTF-16", Buffer.concat([Buffer.of(0xff, 0xfe), Buffer.from(compose, "utf16le")])],
   ["UTF-8 with a mark and Windows' line ends", text(`\uFEFF${compose.replaceAll("\n", "\r\n")}`)],
   ["without a last line end", text(compose.trimEnd())],
-])("a file in %s is the same", async (_, bytes) => {
+])("a file in %s gives the same config", async (_, bytes) => {
   const clean = await runSwarmctl("stack config", { files });
   const other = await runSwarmctl("stack config", {
     files: new Map([...files, ["/shop/compose.yaml", bytes]]),

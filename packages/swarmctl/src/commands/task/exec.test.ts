@@ -65,7 +65,7 @@ async function run(
 }
 
 describe("task exec", () => {
-  test("runs a command in the container of a service's only task, and ends as it does", async () => {
+  test("runs a command in a service's only task, and returns its exit code", async () => {
     const { asked, ...result } = await run("task exec api ls -l", { exitCode: 42 });
     expect(result).toMatchObject({ stdout: "out\nmore\n", stderr: "bad\n", exitCode: 42 });
     expect(asked.map(({ line }) => line)).toEqual([
@@ -76,7 +76,7 @@ describe("task exec", () => {
     expect(asked[0]?.content).toMatchObject({ Cmd: ["ls", "-l"], AttachStdin: false, Tty: false });
   });
 
-  test("takes Docker's flags, and passes standard input on", async () => {
+  test("accepts Docker's flags, and forwards standard input", async () => {
     const line = "task exec -i -e A=1,B -e HOME -e NONE -u 1:2 -w /srv --privileged web.2 cat";
     const { asked } = await run(line, { input: "hello" });
     expect(asked[0]).toMatchObject({
@@ -92,7 +92,7 @@ describe("task exec", () => {
     expect(asked[1]?.input).toBe("hello");
   });
 
-  test("gives a terminal of the user's size", async () => {
+  test("allocates a TTY of the user's terminal size", async () => {
     const { asked, stdout } = await run("task exec -it web.1 sh", { isTyped: true });
     expect(asked[0]?.content).toMatchObject({ AttachStdin: true, Tty: true });
     expect(asked.map(({ line }) => line)).toContain("nodeaid POST /exec/e1/resize?h=40&w=120");
@@ -136,7 +136,7 @@ describe("task exec", () => {
     expect(await run(line)).toMatchObject({ exitCode, stderr: `Error: ${message}\n`, asked: [] });
   });
 
-  test("says what the engine says", async () => {
+  test("reports the engine's error", async () => {
     const callEngine = () => ({ status: 409, body: { message: "container c1 is paused" } });
     const result = await runSwarmctl("task exec web.1 ls", {
       handlers: { ...cluster, callEngine },

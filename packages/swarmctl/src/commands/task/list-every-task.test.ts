@@ -10,7 +10,7 @@ test.each([
   ["task ls --quiet", "TASK_ID"],
   ["task ls --format json", "TASK_WHOLE"],
   ["task ls", "TASK_OUTLINE"],
-])("%s asks for no more than it shows, and keeps the order", async (line, wanted) => {
+])("%s requests only the data that it shows, and keeps the order", async (line, wanted) => {
   const asked: string[] = [];
   const { exitCode, stdout } = await runSwarmctl(line, {
     handlers: {
@@ -26,7 +26,7 @@ test.each([
   expect(stdout.indexOf("taskweb1")).toBeGreaterThan(stdout.indexOf("taskweb2"));
 });
 
-test("service ls takes a manager's counts", async () => {
+test("service ls uses the manager's task counts", async () => {
   const counts = [{ serviceId: "servicewebid", running: 2, wanted: 3 }];
   const handlers = { ...cluster, CountTasks: () => ({ counts }) };
   const { stdout } = await runSwarmctl("service ls --format json", { handlers });

@@ -49,7 +49,7 @@ const services = [aService("web"), aService("api"), aService("gen")];
 const handlers = fakeCluster({ nodes: [aNode("a")], services, tasks });
 
 describe("task", () => {
-  test("ls lists tasks by service and slot, those that have ended on demand", async () => {
+  test("ls lists tasks by service and slot, and stopped tasks on request", async () => {
     const lines = [
       "task ls",
       "task ls -a",
@@ -60,12 +60,12 @@ describe("task", () => {
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("ls"));
   });
 
-  test("ls of no tasks is a header", async () => {
+  test("ls prints only the header when there are no tasks", async () => {
     const text = await transcribe(["task ls", "task ls -q"], { handlers: fakeCluster({}) });
     await expect(text).toMatchFileSnapshot(golden("ls-empty"));
   });
 
-  test("inspect shows a task and those before it in its slot", async () => {
+  test("inspect shows a task and its slot's history", async () => {
     const lines = [
       "task inspect taskweb2",
       "task inspect taskweb1old",
@@ -77,7 +77,7 @@ describe("task", () => {
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("inspect"));
   });
 
-  test("remove takes tasks by id", async () => {
+  test("remove deletes tasks by ID", async () => {
     const lines = ["task remove taskweb1 taskweb2", "task rm taskapi nosuch taskgone3"];
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("remove"));
   });

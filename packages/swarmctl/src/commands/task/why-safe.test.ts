@@ -52,7 +52,7 @@ test.each<readonly [string, DeepPartial<Node>, string, RegExp]>([
   ]);
 });
 
-test("a lost label goes back to the node that has the data", async () => {
+test("the advice restores a lost label on the node that has the data", async () => {
   const [first] = await adviseOnDatabase({}, unmet, { constraint: "node.labels.db==yes" });
   expect(first).toMatch(/^label the node .*'swarmctl node update a --label-add db=yes'/);
 });
@@ -101,7 +101,7 @@ async function inspectSlot(objects: Objects): Promise<string> {
   return (await runSwarmctl("task inspect web.2 --format {{.ID}}", { handlers })).stdout.trim();
 }
 
-test("after a rollback a slot means its running task, and why tells what failed", async () => {
+test("after a rollback, a slot means its running task, and why reports the failure", async () => {
   const [timestamp, startedAt, completedAt] = [51, 50, 40].map(secondsAgo);
   const status = { state: "FAILED", err: "task: non-zero exit (3)", timestamp } as const;
   const updateStatus = { state: "ROLLBACK_COMPLETED", startedAt, completedAt } as const;
@@ -120,7 +120,7 @@ test("after a rollback a slot means its running task, and why tells what failed"
   }
 });
 
-test("during an update a slot means its running task, but why explains the waiting one", async () => {
+test("during an update, a slot means its running task; why explains the pending one", async () => {
   const objects = updating({ status: { state: "PENDING" } });
   expect(await inspectSlot(objects)).toBe("older");
   expect((await why("web.2", objects)).taskId).toBe("newer");

@@ -116,7 +116,7 @@ const services: readonly DeepPartial<Service>[] = [
   }),
 ];
 
-test("why looks at the past of a task, and takes a service for its task in trouble", async () => {
+test("why uses a task's history, and resolves a service to its failing task", async () => {
   const asked = [...names, "none", "nowhere"];
   const handlers = fakeCluster({ nodes: [aNode("a")], services, tasks });
   const transcript = await transcribe(
@@ -126,7 +126,7 @@ test("why looks at the past of a task, and takes a service for its task in troub
   await expect(transcript).toMatchFileSnapshot("../../../testdata/task-why-service.txt");
 });
 
-test("service ps says beside the rows which services fail again and again", async () => {
+test("service ps notes which services are in a crash loop", async () => {
   const handlers = fakeCluster({ nodes: [aNode("a")], services, tasks });
   const { stderr } = await runSwarmctl("service ps exits memory port well mended", { handlers });
   expect(stderr).toBe(

@@ -108,7 +108,7 @@ const tasks = [
   aTask("gone", 1, { desiredState: "REMOVE" }),
 ];
 
-test("why says what keeps a task from running, and what to do", async () => {
+test("why explains why a task is not running, and suggests a remedy", async () => {
   const ids = tasks.map(({ id = "" }) => id);
   const lines = [
     ...ids.map((id) => `task why ${id}`),

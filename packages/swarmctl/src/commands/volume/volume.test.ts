@@ -42,7 +42,7 @@ const nodes = [{ id: "n1", description: { hostname: "alpha" } }];
 const secrets = [{ id: "s1", spec: { annotations: { name: "disk-password" } } }];
 const handlers = fakeCluster({ volumes, nodes, secrets });
 
-test("ls lists volumes and how far they are", async () => {
+test("ls lists volumes with their status", async () => {
   const lines = ["volume ls", "volume list -q"];
   await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("volume-ls"));
 });
@@ -79,7 +79,7 @@ test("create has Docker's flags, and finds the secrets", async () => {
   await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("volume-create"));
 });
 
-test("update changes what can change, and says when there is nothing to change", async () => {
+test("update changes mutable fields, and reports when nothing changes", async () => {
   const lines = [
     "volume update data --availability drain",
     "volume update data --label tier=web",
@@ -90,7 +90,7 @@ test("update changes what can change, and says when there is nothing to change",
   await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("volume-update"));
 });
 
-test("remove takes names and ids, and passes on why not", async () => {
+test("remove accepts names and IDs, and reports the manager's errors", async () => {
   const refusing = {
     ...handlers,
     RemoveVolume: () => {

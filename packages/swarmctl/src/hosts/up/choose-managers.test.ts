@@ -29,7 +29,7 @@ test.each([
   ["a1* a2 a3 a4", undefined, 2, "a1"],
   ["a1* a2 a3 a4", 5, 2, "a1 a2 a3"],
 ] as const)(
-  "of %s, with %s wanted and %s elsewhere, are managers: %s",
+  "hosts %s, with %s managers wanted and %s elsewhere, get the managers %s",
   (text, count, others, names) => {
     expect([...chooseManagers(candidates(text), { count, others })].join(" ")).toBe(names);
   },

@@ -39,7 +39,7 @@ function showPlan(hosts: readonly SurveyedHost[], nodes: readonly Node[] = []): 
 }
 
 describe("a plan", () => {
-  test("founds a swarm of fresh hosts", () => {
+  test("initializes a swarm on fresh hosts", () => {
     const hosts = [
       surveyHost(1, { zone: "a" }),
       surveyHost(2, { labels: new Map([["disk", "ssd"]]) }),
@@ -54,7 +54,7 @@ describe("a plan", () => {
     ]);
   });
 
-  test("leaves a node's settings to a unit of its user's, and takes no other host with one", () => {
+  test("leaves a member with a custom systemd unit alone, and rejects a new host with one", () => {
     const unit = { "up-own-unit": "yes" };
     const member = asMember(surveyHost(1, {}, unit), { role: "manager" });
     const hosts = [{ ...member, settings: undefined }, surveyHost(2, {}, unit)];
@@ -87,7 +87,7 @@ describe("a plan", () => {
   });
 });
 
-test("fresh hosts have no obstacles", () => {
+test("fresh hosts have no blocking problems", () => {
   expect(findObstacles([surveyHost(1), surveyHost(2)])).toEqual([]);
 });
 

@@ -4,7 +4,7 @@ import { readReach } from "./reachability.ts";
 import { changeNodesStep } from "./steps.ts";
 import { startStep } from "./swarmd-steps.ts";
 
-test("settings are in what a host reads, and in no script", () => {
+test("settings are sent on standard input, never in the script", () => {
   const settings = Buffer.from("join-token = SWMTKN-1-x\n");
   const health = { level: "worker", settles: true } as const;
   const { input, script } = startStep({ settings, replacedDigest: "", isMember: false, health });
@@ -12,7 +12,7 @@ test("settings are in what a host reads, and in no script", () => {
   expect(script).not.toContain("SWMTKN");
 });
 
-test("nodes that get the same are changed by one command", () => {
+test("nodes with the same changes are updated by one command", () => {
   const zone = new Map([["zone", "a b"]]);
   const { script } = changeNodesStep([
     { nodeId: "n1", labels: zone },
@@ -25,7 +25,7 @@ test("nodes that get the same are changed by one command", () => {
   ]);
 });
 
-test("a manager that is out of reach is named as its user does", () => {
+test("an unreachable manager is reported by the name that the user gave it", () => {
   const output = "unreached 10.0.0.2 no answer came in 5 seconds\n";
   expect(readReach(surveyHost(1), [{ name: "host-2", address: "10.0.0.2" }], output)).toMatchObject(
     [{ host: "host-1", what: "it cannot reach host-2 at 10.0.0.2, port 4242/tcp" }],

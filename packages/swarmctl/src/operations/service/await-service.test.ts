@@ -95,7 +95,7 @@ const unplaced = {
 const refused = { state: "REJECTED", err: "No such image: busybox:1.36" } as const;
 const failed = { state: "FAILED", err: "task: non-zero exit (1)" } as const;
 
-test("a new service is waited for, with a line for each task and what keeps it", async () => {
+test("waiting for a new service prints each task's state and why it is pending", async () => {
   const messages = [
     ...preparing,
     task(1, { state: "RUNNING" }),
@@ -116,7 +116,7 @@ test("a new service is waited for, with a line for each task and what keeps it",
   await expect(texts.join("")).toMatchFileSnapshot(golden("create"));
 });
 
-test("a terminal shows what is on its way, as wide and high as it is", async () => {
+test("progress on a terminal fits its width and height", async () => {
   const messages = [
     ...preparing,
     "a while",
@@ -136,7 +136,7 @@ test("a terminal shows what is on its way, as wide and high as it is", async () 
 
 const broken = "due to failure or early termination of task taskweb1";
 
-test("an update that does not come about has exit codes of its own", async () => {
+test("an update that does not complete has distinct exit codes", async () => {
   const update = "service update web --image busybox:2";
   const [updating, paused, rollingBack, rolledBack, completed] = [
     service({ state: "UPDATING", message: "update in progress" }),
@@ -162,7 +162,7 @@ test("an update that does not come about has exit codes of its own", async () =>
   await expect(texts.join("")).toMatchFileSnapshot(golden("update"));
 });
 
-test("a paused update says where a rollback leads", async () => {
+test("a paused update shows what a rollback would restore", async () => {
   const spec = (image: string) => ({ task: { container: { image } }, replicated: { replicas: 2 } });
   const paused = (state: "PAUSED" | "ROLLBACK_PAUSED", previousSpec?: DeepPartial<ServiceSpec>) =>
     told({
@@ -184,7 +184,7 @@ test("a paused update says where a rollback leads", async () => {
   await expect(texts.join("")).toMatchFileSnapshot(golden("paused"));
 });
 
-test("tasks that will not be started again are a failure, unless they have completed", async () => {
+test("tasks that will not restart are a failure, unless they have completed", async () => {
   const spec = { restart: { condition: "NONE" } } as const;
   const over = { spec, desiredState: "SHUTDOWN" } as const;
   const done = task(1, { state: "COMPLETE" }, over);
@@ -214,7 +214,7 @@ test("a job is waited for until it has completed", async () => {
   await expect(text).toMatchFileSnapshot(golden("job"));
 });
 
-test("who stops waiting hears what goes on", async () => {
+test("an interrupted wait reports what continues in the background", async () => {
   const texts = [
     await run(create, { handlers: manager([...preparing, interrupted()], {}) }),
     await run(`${create} --timeout 90s`, { handlers: manager(preparing, {}) }),
@@ -233,7 +233,7 @@ test("who stops waiting hears what goes on", async () => {
   await expect(texts.join("")).toMatchFileSnapshot(golden("stopped"));
 });
 
-test("a manager that is away is waited for, but not for ever", async () => {
+test("an unreachable manager is retried for a limited time", async () => {
   const ready = [task(1, { state: "RUNNING" }), task(2, { state: "RUNNING" })];
   const handlers = manager([...preparing, connectionLost(undefined)], {});
   /** The manager is back at the last of these attempts. */
@@ -261,7 +261,7 @@ test("a manager that is away is waited for, but not for ever", async () => {
   await expect(texts.join("")).toMatchFileSnapshot(golden("away"));
 });
 
-test("that a new task waits for the one that it replaces is no news, unless that one waits too", async () => {
+test("waiting for the replaced task is reported only if that task is pending too", async () => {
   const ports = [{ publishMode: "HOST", targetPort: 80, publishedPort: 8080 }] as const;
   const endpoint = { ports };
   const err = "no suitable node (host-mode port already in use on 3 nodes)";

@@ -39,8 +39,8 @@ async function run(words: string, handlers: Handlers, options: RunOptions = {}):
   });
 }
 
-describe("the version of an image", () => {
-  test("is found out when a service is created, with where it runs", async () => {
+describe("an image's digest", () => {
+  test("is resolved when a service is created, along with its platforms", async () => {
     const created = await run("create -d --name a --image r.example/shop:2", answers(2));
     expect(created).toMatchObject({ exitCode: 0, stderr: "" });
     expect(taskOf(created)).toMatchObject({
@@ -49,7 +49,7 @@ describe("the version of an image", () => {
     });
   });
 
-  test("is another when the tag has moved, and the same name is a change then", async () => {
+  test("changes when the tag has moved, even if the image name is the same", async () => {
     const update = "update -d shop --image r.example/shop:latest";
     const moved = await run(update, answers(2));
     expect(taskOf(moved)).toMatchObject({
@@ -61,7 +61,7 @@ describe("the version of an image", () => {
     expect(same).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("no changes") });
   });
 
-  test("is nobody's question where an update names no image, or the user does not want it", async () => {
+  test("is not resolved in an update without --image, or with --no-resolve-image", async () => {
     const scaled = await run("update -d shop --replicas 5", isDown);
     expect(taskOf(scaled)).toMatchObject({ container: { image: old } });
     const words = "--image r.example/shop:latest --no-resolve-image";
@@ -85,7 +85,7 @@ describe("the version of an image", () => {
       fails(new CliError("timeout", { what: "no answer", why: "it took too long", remedy: "" })),
       "it took too long",
     ],
-  ])("may stay unknown, and the user hears what follows", async (handlers, why) => {
+  ])("may stay unresolved, with a warning about the consequences", async (handlers, why) => {
     const created = await run("create -d --name a --image r.example/shop:2", handlers);
     expect(created).toMatchObject({
       exitCode: 0,
@@ -97,26 +97,26 @@ describe("the version of an image", () => {
     expect(taskOf(created)).toMatchObject({ container: { image: "r.example/shop:2" } });
   });
 
-  test("stays what it was when the registry of the same tag is down", async () => {
+  test("is kept when the tag is unchanged and the registry is down", async () => {
     const words = "update -d shop --replicas 5 --image r.example/shop";
     const updated = await run(words, isDown);
     expect(taskOf(updated)).toMatchObject({ container: { image: old } });
     expect(updated.stderr).toContain("the service keeps its current digest\n");
   });
 
-  test("is the digest that the user names, also when the registry is down", async () => {
+  test("is used as the user specifies it, even when the registry is down", async () => {
     const image = `r.example/shop:latest@${digest(2)}`;
     const updated = await run(`update -d shop --image ${image}`, isDown);
     expect(taskOf(updated)).toMatchObject({ container: { image } });
   });
 
-  test("takes the platforms of the one before with it", async () => {
+  test("that cannot be resolved clears the previous image's platforms", async () => {
     const shop = aShop({ container: { image: old }, placement: { platforms: [linux] } });
     const updated = await run("update -d shop --image other:1", { ...shop, ...isDown });
     expect(taskOf(updated)).toMatchObject({ placement: { platforms: [] } });
   });
 
-  test("cannot be found out for an interrupted user", async () => {
+  test("lookup exits with 130 when the user interrupts it", async () => {
     const parts = { what: "interrupted", why: "by you", remedy: "none" };
     const created = await run(
       "create -d --name a --image b",
@@ -165,7 +165,7 @@ describe("credentials", () => {
   const logins = { "r.example": "cHJpdmF0ZQ==" };
   const stored = { container: { image: old, pullOptions: { registryAuth: "c3RvcmVk" } } };
 
-  test("go to the registry and into the service when they are to", async () => {
+  test("are sent to the registry and stored in the service with --with-registry-auth", async () => {
     const words = "create -d --name a --image r.example/shop:2 --with-registry-auth";
     const created = await run(words, answers(2), { logins });
     const registryAuth = logins["r.example"];
@@ -174,7 +174,7 @@ describe("credentials", () => {
     expect(created.stdout + created.stderr).not.toContain(registryAuth);
   });
 
-  test("stay over updates, and no other registry sees them", async () => {
+  test("are kept across updates, and never sent to another registry", async () => {
     const handlers = { ...aShop(stored), ...answers(2) };
     const same = await run("update -d shop --image r.example/shop:2", handlers);
     expect(same.calls.at(-2)?.request).toMatchObject({ registryAuth: "c3RvcmVk" });
@@ -186,14 +186,14 @@ describe("credentials", () => {
       });
   });
 
-  test("may be renewed alone", async () => {
+  test("can be updated without other changes", async () => {
     const updated = await run("update -d shop --with-registry-auth", aShop(stored), { logins });
     expect(taskOf(updated)).toMatchObject({
       container: { image: old, pullOptions: { registryAuth: "cHJpdmF0ZQ==" } },
     });
   });
 
-  test("that the user does not have are missed aloud", async () => {
+  test("that are missing cause a warning", async () => {
     const words = "create -d --name a --image shop --with-registry-auth";
     expect(await run(words, answers(2), { logins })).toMatchObject({
       exitCode: 0,

@@ -91,7 +91,7 @@ describe.each(["service move -d db.1 b", "node drain a --move-volumes"])("%s", (
     expect(await run(line, setup)).toMatchObject({ exitCode: 0, hasChanged: true, stderr });
   });
 
-  test("warns if the engine cannot be asked", async () => {
+  test("warns if the engine cannot be queried", async () => {
     const stderr = expect.stringContaining("cannot list the anonymous volumes of db.1");
     expect(await run(line, { failing: "json" })).toMatchObject({ exitCode: 0, stderr });
   });
@@ -113,12 +113,12 @@ describe.each([
     expect(await run(line, { entries: empty })).toMatchObject({ exitCode: 0, stderr });
   });
 
-  test("is silent about other volumes, and if the engine cannot be asked", async () => {
+  test("is silent about other volumes, and if the engine cannot be queried", async () => {
     for (const setup of [{ path: "/cache" }, { failing: "json" }])
       expect(await run(line, setup)).toMatchObject({ exitCode: 0, stderr: "" });
   });
 
-  test("asks no engine with --detach, or without a named volume", async () => {
+  test("queries no engine with --detach, or without a named volume", async () => {
     const detached = await run(line.replace("-q", "-d"));
     const stateless = await run(line.replace(/--volume \S+/, ""), { mounts: [] });
     for (const it of [detached, stateless]) expect(it).toMatchObject({ exitCode: 0, requests: [] });

@@ -141,7 +141,7 @@ test("limits connections, and the calls on each", async () => {
   await expect(send()).rejects.toThrow("503");
 });
 
-test("carries actions, and survives an invalid one", async () => {
+test("forwards actions, and survives an invalid one", async () => {
   const { session, openPage } = await start();
   const page = openPage();
   expect(await page.plan({ ...drain, nodeId: "" })).toMatchObject({ ok: false });
@@ -165,7 +165,7 @@ test("read-only mode is enforced by the server", async () => {
   expect(session.calls).toEqual(["subscribe"]);
 });
 
-test("a console carries every byte of a long paste, and closes with the server", async () => {
+test("a console forwards every byte of a long paste, and closes with the server", async () => {
   const { session, server, openPage } = await start();
   const page = openPage();
   const echoed: Uint8Array[] = [];
@@ -183,7 +183,7 @@ test("a console carries every byte of a long paste, and closes with the server",
   expect(session.calls).toEqual(expect.arrayContaining(["resize 100x30", "close console"]));
 });
 
-test("a slow page holds its log back", async () => {
+test("a slow page applies backpressure to its log stream", async () => {
   const { session, openPage } = await start();
   const page = openPage();
   const read = Promise.withResolvers<void>();

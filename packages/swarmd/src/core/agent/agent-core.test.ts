@@ -78,7 +78,7 @@ function startWithTask(): void {
   assign(update({ task }));
 }
 
-test("tasks of the journal go on before a manager is looked for, which then hears of them", () => {
+test("journaled tasks resume before the agent connects, and are then reported", () => {
   const tasks = [{ task, isAssigned: true }];
   expect(give({ type: "start", tasks })).toEqual([
     "store",
@@ -96,7 +96,7 @@ test("tasks of the journal go on before a manager is looked for, which then hear
   ]);
 });
 
-test("what happens to a task is reported while there is a session, and by the next one else", () => {
+test("task status is reported in the current session, or else in the next one", () => {
   startWithTask();
   expect(pass(progressWaitMs)).toEqual(["report a PREPARING"]);
   expect(give({ type: "failed", epoch, ...reset })).toEqual(["close", "session-failed"]);
@@ -106,7 +106,7 @@ test("what happens to a task is reported while there is a session, and by the ne
   expect(connect()).toContain("report a REJECTED");
 });
 
-test("a status that a lost leader had answered, but not stored, is told to the next", () => {
+test("a status that a lost leader acknowledged but did not store is sent again", () => {
   startWithTask();
   pass(progressWaitMs);
   give({ type: "statuses-answered", batch, failure: undefined });
@@ -118,7 +118,7 @@ test("a status that a lost leader had answered, but not stored, is told to the n
   expect(pass(progressWaitMs)).toEqual(["report a PREPARING"]);
 });
 
-test("a report that the manager refuses does not end the session, and one that fails does", () => {
+test("a rejected report keeps the session, and a failed report ends it", () => {
   startWithTask();
   pass(progressWaitMs);
   const refusal = { code: "not-found", message: "no such task" } as const;
@@ -129,7 +129,7 @@ test("a report that the manager refuses does not end the session, and one that f
   expect(effects).toMatchObject([{ type: "close" }, { type: "session-failed", ...reset }]);
 });
 
-test("a task that is gone is not reported any more", () => {
+test("a removed task is no longer reported", () => {
   startWithTask();
   assign(remove({ task }));
   give({ type: "call-finished", taskId: "a", call: "prepare", outcome: { type: "cancelled" } });
@@ -139,7 +139,7 @@ test("a task that is gone is not reported any more", () => {
   expect(pass(progressWaitMs)).toEqual([]);
 });
 
-test("a volume that was let go of is reported to the manager that there is, if any", () => {
+test("a released volume is reported to the current manager, if any", () => {
   give({ type: "start", tasks: [] });
   connect();
   const released = {
@@ -169,7 +169,7 @@ test("a release that a replaced session did not report is reported without calli
   expect(assign(remove({ volume }))).toEqual(["list-traces", "send-volume-statuses"]);
 });
 
-test("a session that the node replaces is nobody's failure", () => {
+test("a session that the node replaces does not count as a failure", () => {
   startWithTask();
   const renamed = { ...description, hostname: "renamed" };
   expect(give({ type: "described", description: renamed })).toEqual([
@@ -179,7 +179,7 @@ test("a session that the node replaces is nobody's failure", () => {
   ]);
 });
 
-test("an agent that has stopped asks for nothing more", () => {
+test("a stopped agent makes no more requests", () => {
   startWithTask();
   expect(give({ type: "stop" })).toEqual(["close"]);
   expect(core.nextDeadline()).toBeUndefined();

@@ -11,7 +11,7 @@ const needing = (secretId: string, configId: string) =>
     spec: { container: { secrets: [{ secretId }], configs: [{ configId }] } },
   });
 
-test("a task gets what it names and no more, and of two copies its own", () => {
+test("a task gets only the dependencies it references, and prefers its own copy", () => {
   const dependencies = new Dependencies();
   dependencies.reset();
   for (const id of ["s1", "s1.t1", "s1.t2", "s2"]) dependencies.add({ secret: secret(id) });
@@ -21,7 +21,7 @@ test("a task gets what it names and no more, and of two copies its own", () => {
   expect([...configs.keys()]).toEqual(["c2"]);
 });
 
-test("what was taken back is gone, and so is all that a complete set lacks", () => {
+test("dependencies are dropped when removed or missing from a complete set", () => {
   const dependencies = new Dependencies();
   dependencies.add({ secret: secret("s1") });
   expect(dependencies.check(needing("s1", "c1")).type).toBe("awaited");

@@ -40,7 +40,7 @@ function aTaskThat(id: string, status: DeepPartial<TaskStatus>, serviceId = "ser
 
 const running = (id: string): Task => aTaskThat(id, { state: "RUNNING" });
 
-test("the output of selected tasks is sent if they have any, and then the subscription is done", () => {
+test("logs of the selected tasks are sent, and then the subscription completes", () => {
   const tasks = [
     running("a"),
     aTaskThat("b", { state: "COMPLETE", container: { containerId: "c" } }),
@@ -53,11 +53,11 @@ test("the output of selected tasks is sent if they have any, and then the subscr
   expect(step({ type: "output-ended", subscriptionId: "s", taskId: "b" })).toEqual(["finish s"]);
 });
 
-test("a subscription without output is done at once", () => {
+test("a subscription without logs completes immediately", () => {
   expect(step(wanting()([]))).toEqual(["open s", "finish s"]);
 });
 
-test("tasks that start later are sent while they are followed, each once", () => {
+test("a follow subscription sends the logs of each later task once", () => {
   expect(step(wanting({ follow: true })([]))).toEqual(["open s"]);
   const young = aTaskThat("a", { state: "PREPARING" });
   expect(step({ type: "task", task: young })).toEqual([]);
@@ -68,7 +68,7 @@ test("tasks that start later are sent while they are followed, each once", () =>
   expect(step({ type: "output-ended", subscriptionId: "s", taskId: "a" })).toEqual([]);
 });
 
-test("what the manager repeats is not begun again", () => {
+test("a repeated subscription is not restarted", () => {
   step(wanting({ follow: true })([running("a")]));
   expect(step(wanting({ follow: true })([running("a")]))).toEqual([]);
 });
@@ -83,7 +83,7 @@ test.each([
   expect(step({ type: "task", task: running("b") })).toEqual([]);
 });
 
-test("more output than one node reads at a time is refused with the reason", () => {
+test("log streams beyond the node's limit are rejected with the reason", () => {
   const tasks = Array.from({ length: outputsMax + 1 }, (_, index) => running(`t${index}`));
   expect(step(wanting()(tasks)).at(-1)).toBe(`refuse-output t${outputsMax}`);
 });

@@ -12,12 +12,12 @@ const ofDisk = (available: number, total: number, before: "disk"[] = []) =>
     before,
   );
 
-test("a disk is short only below both limits", () => {
+test("disk pressure is reported only below both thresholds", () => {
   expect([ofDisk(1.9, 100), ofDisk(0.05, 1)]).toEqual([["disk"], ["disk"]]);
   expect([ofDisk(50, 4000), ofDisk(0.5, 1)]).toEqual([[], []]);
 });
 
-test("a condition clears only well above its limit", () => {
+test("a condition clears only well above its threshold", () => {
   expect([ofDisk(2.5, 100, ["disk"]), ofDisk(3.1, 100, ["disk"])]).toEqual([["disk"], []]);
 });
 

@@ -66,7 +66,7 @@ class Play {
 }
 
 describe("a session", () => {
-  test("describes the node, connects, registers, beats and follows the assignments", () => {
+  test("describes the node, connects, registers, sends heartbeats and watches assignments", () => {
     const play = new Play();
     expect(play.give({ type: "start" })).toEqual(["describe"]);
     expect(play.give({ type: "described", description })).toEqual(["connect"]);
@@ -79,7 +79,7 @@ describe("a session", () => {
     ]);
   });
 
-  test("beats after the period that the manager asks for", () => {
+  test("sends heartbeats at the period that the manager requests", () => {
     const play = new Play();
     play.register();
     play.give({ type: "heartbeat-answered", periodMs: 4800 });
@@ -87,14 +87,14 @@ describe("a session", () => {
     expect(play.pass(4800)).toEqual(["send-heartbeat"]);
   });
 
-  test("does not become a busy loop when the manager asks for no period at all", () => {
+  test("does not busy-loop when the manager requests no heartbeat period", () => {
     const play = new Play();
     play.register();
     play.give({ type: "heartbeat-answered", periodMs: 0 });
     expect(play.session.nextDeadline()).toBeGreaterThan(play.now);
   });
 
-  test("tells the executor of a node only when more than version and status changed", () => {
+  test("notifies the executor of node changes other than version and status", () => {
     const play = new Play();
     play.register();
     const node = aNode({ meta: { version: { index: 5 } }, status: { message: "fine" } });
@@ -105,7 +105,7 @@ describe("a session", () => {
     expect(play.give(changed)).toEqual(["observe new node"]);
   });
 
-  test("ends for good when stopped", () => {
+  test("ends permanently when stopped", () => {
     const play = new Play();
     play.register();
     expect(play.give({ type: "stop" })).toEqual(["close", "session-lost"]);
@@ -114,7 +114,7 @@ describe("a session", () => {
 });
 
 describe("a session that fails", () => {
-  test("is begun again with the old session's id", () => {
+  test("reconnects with the previous session ID", () => {
     const play = new Play();
     play.register();
     expect(play.give({ type: "failed", message: "reset" })).toEqual(["close", "session-lost"]);
@@ -123,7 +123,7 @@ describe("a session that fails", () => {
     expect(play.give({ type: "connected" })).toEqual(["open-session session-1"]);
   });
 
-  test("hears nothing more from the connection that it has given up", () => {
+  test("ignores messages from the abandoned connection", () => {
     const play = new Play();
     play.register();
     const { epoch } = play.session;
@@ -132,7 +132,7 @@ describe("a session that fails", () => {
     expect(play.give({ type: "failed", message: "late" }, epoch)).toEqual([]);
   });
 
-  test("waits longer with every failure, at most 8 s, and starts over once a heartbeat was answered", () => {
+  test("backs off up to 8 s, and resets the back-off after a successful heartbeat", () => {
     const play = new Play(1);
     play.give({ type: "start" });
     const delays = Array.from({ length: 8 }, () => {
@@ -153,7 +153,7 @@ describe("a session that fails", () => {
     expect(play.session.nextDeadline()).toBe(play.now + 100);
   });
 
-  test("leaves managers of thousands of nodes, which beat rarely, the time to elect", () => {
+  test("allows time for a leader election in a large swarm with a long heartbeat period", () => {
     const play = new Play(1);
     play.register();
     play.give({ type: "heartbeat-answered", periodMs: 12_000 });
@@ -162,8 +162,8 @@ describe("a session that fails", () => {
   });
 });
 
-describe("a session with a manager that does not answer", () => {
-  test("gives up a manager whose machine does not take the connection", () => {
+describe("a session with an unresponsive manager", () => {
+  test("times out when the manager's host does not accept the connection", () => {
     const play = new Play();
     play.give({ type: "start" });
     play.give({ type: "described", description });
@@ -171,7 +171,7 @@ describe("a session with a manager that does not answer", () => {
     expect(play.pass(1)).toEqual(["close", "session-lost"]);
   });
 
-  test("gives a manager that answers late more time with each attempt", () => {
+  test("increases the timeout with each attempt for a slow manager", () => {
     const play = new Play(0);
     const patience = (): number => {
       play.give({ type: "described", description });
@@ -189,7 +189,7 @@ describe("a session with a manager that does not answer", () => {
     [5000, rpcTimeoutMs],
     [8000, 20_000],
     [60_000, 30_000],
-  ])("asked to beat every %i ms, gives the next manager %i ms", (periodMs, timeoutMs) => {
+  ])("with a heartbeat period of %i ms, allows the next manager %i ms", (periodMs, timeoutMs) => {
     const play = new Play(0);
     play.register();
     play.give({ type: "heartbeat-answered", periodMs });
@@ -200,7 +200,7 @@ describe("a session with a manager that does not answer", () => {
     expect(play.session.nextDeadline()).toBe(play.now + timeoutMs);
   });
 
-  test("gives the only manager all the time at once", () => {
+  test("uses the maximum timeout from the start if there is only one manager", () => {
     const play = new Play();
     play.register();
     const managers = [{ peer: { nodeId: "m", addr: "10.0.0.1:4242" }, weight: 10 }];
@@ -212,13 +212,13 @@ describe("a session with a manager that does not answer", () => {
     expect(play.session.nextDeadline()).toBe(play.now + registerTimeoutMsMax);
   });
 
-  test("gives up when a heartbeat is not answered in time", () => {
+  test("ends when a heartbeat times out", () => {
     const play = new Play();
     play.register();
     expect(play.pass(rpcTimeoutMs)).toEqual(["close", "session-lost"]);
   });
 
-  test("waits longer for the next heartbeats then, until one is answered quickly", () => {
+  test("then extends the heartbeat timeout until a response is fast", () => {
     const play = new Play(0);
     const patience = (answerMs?: number): number => {
       play.register();
@@ -235,7 +235,7 @@ describe("a session with a manager that does not answer", () => {
     expect([6000, 1000, 1000].map(patience)).toEqual([20_000, 20_000, 5000]);
   });
 
-  test("needs a session id from the manager", () => {
+  test("requires a session ID from the manager", () => {
     const play = new Play();
     play.give({ type: "start" });
     play.give({ type: "described", description });
@@ -245,7 +245,7 @@ describe("a session with a manager that does not answer", () => {
   });
 });
 
-test("a heartbeat may take as long to be answered as there is between two of them", () => {
+test("the heartbeat timeout extends to the heartbeat period", () => {
   const play = new Play();
   play.register();
   play.give({ type: "heartbeat-answered", periodMs: 25_000 });
@@ -254,10 +254,10 @@ test("a heartbeat may take as long to be answered as there is between two of the
   expect(play.pass(1)).toContain("session-lost");
 });
 
-describe("a description that is out of date", () => {
+describe("a stale node description", () => {
   const renamed = { ...description, hostname: "renamed" };
 
-  test("is taken at once when it is out of date", () => {
+  test("is refreshed immediately", () => {
     const play = new Play();
     play.register();
     expect(play.give({ type: "outdated" })).toEqual(["describe"]);
@@ -265,7 +265,7 @@ describe("a description that is out of date", () => {
     expect(play.give({ type: "described", description: renamed })).toEqual(effects);
   });
 
-  test("ends a session without anybody's fault when it changes", () => {
+  test("ends the session without an error when it changes", () => {
     const play = new Play();
     play.register();
     const change: SessionInput = { type: "described", description: renamed };
@@ -277,7 +277,7 @@ describe("a description that is out of date", () => {
     });
   });
 
-  test("is taken again when it changed while it was taken", () => {
+  test("is refreshed again if it changed during the refresh", () => {
     const play = new Play();
     play.register();
     play.give({ type: "outdated" });
@@ -286,7 +286,7 @@ describe("a description that is out of date", () => {
     expect(play.give({ type: "described", description: renamed })).toContain("connect");
   });
 
-  test("is told again when it changed while the manager was being told", () => {
+  test("is sent again if it changed during registration", () => {
     const play = new Play();
     play.give({ type: "start" });
     play.give({ type: "described", description });
@@ -304,7 +304,7 @@ describe("a description that is out of date", () => {
 });
 
 describe("the node's description", () => {
-  test("is not waited for when it hangs and an older one is known", () => {
+  test("falls back to the previous one when sampling hangs", () => {
     const play = new Play();
     play.register();
     play.give({ type: "failed", message: "the manager restarts" });
@@ -316,7 +316,7 @@ describe("the node's description", () => {
     expect(play.give({ type: "described", description })).toEqual([]);
   });
 
-  test("is waited for without end the first time", () => {
+  test("is awaited without a timeout the first time", () => {
     const play = new Play();
     play.give({ type: "start" });
     expect(play.session.nextDeadline()).toBeUndefined();
@@ -337,7 +337,7 @@ describe("the node's description", () => {
     expect(play.give({ type: "connected" })).toEqual(["open-session session-1"]);
   });
 
-  test("that cannot be had at first is tried for again", () => {
+  test("is retried if the first attempt fails", () => {
     const play = new Play();
     play.give({ type: "start" });
     const failed = { type: "describe-failed", message: "no engine" } as const;
@@ -345,7 +345,7 @@ describe("the node's description", () => {
     expect(play.pass(100)).toEqual(["describe"]);
   });
 
-  test("of before serves when the engine is away for a while", () => {
+  test("is reused while the engine is temporarily unavailable", () => {
     const play = new Play();
     play.register();
     play.give({ type: "failed", message: "reset" });
@@ -355,14 +355,14 @@ describe("the node's description", () => {
 });
 
 describe("assignments", () => {
-  test("are applied in an unbroken chain", () => {
+  test("are applied in sequence", () => {
     const play = new Play();
     play.register();
     expect(play.assign("COMPLETE", "", "1")).toEqual(["apply COMPLETE"]);
     expect(play.assign("INCREMENTAL", "1", "2")).toEqual(["apply INCREMENTAL"]);
   });
 
-  test("after a gap are not applied: the stream is opened anew", () => {
+  test("are not applied after a gap, and the stream is reopened", () => {
     const play = new Play();
     play.register();
     play.assign("COMPLETE", "", "1");
@@ -378,7 +378,7 @@ describe("assignments", () => {
     expect(play.assign("INCREMENTAL", "", "1")).toEqual(["close", "session-lost"]);
   });
 
-  test("that end, end the session, unless the stream was replaced", () => {
+  test("end the session when their stream closes, unless it was replaced", () => {
     const play = new Play();
     play.register();
     play.assign("COMPLETE", "", "1");

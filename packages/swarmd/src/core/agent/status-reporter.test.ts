@@ -59,7 +59,7 @@ describe("the status reporter", () => {
     expect(play.register(["a", "PREPARING"], ["b", "RUNNING"])).toEqual(["a PREPARING, b RUNNING"]);
   });
 
-  test("has one call out at a time and sends only the newest status of each task", () => {
+  test("keeps one request in flight and sends only the latest status of each task", () => {
     const play = new Play();
     play.register();
     expect(play.status("a", "RUNNING")).toEqual([]);
@@ -75,7 +75,7 @@ describe("the status reporter", () => {
     expect(play.wait()).toEqual(["nothing to wait for"]);
   });
 
-  test("keeps a task's first steps for a moment: most are past them by then", () => {
+  test("delays a task's startup states briefly to coalesce them", () => {
     const play = new Play();
     play.register();
     expect(play.status("a", "ACCEPTED")).toEqual([]);
@@ -90,7 +90,7 @@ describe("the status reporter", () => {
     expect(play.now).toBe(progressWaitMs + statusWaitMs);
   });
 
-  test("does not keep what is wrong with a task on its way", () => {
+  test("does not apply the startup delay to a status with an error", () => {
     const play = new Play();
     play.register();
     const task = aTask({ id: "a", status: { state: "PREPARING", err: "no such image" } });
@@ -106,7 +106,7 @@ describe("the status reporter", () => {
     expect(play.register()).toEqual(["a RUNNING"]);
   });
 
-  test("splits what exceeds a batch", () => {
+  test("splits reports that exceed the batch size", () => {
     const play = new Play();
     const tasks = Array.from(
       { length: statusBatchTasksMax + 1 },
@@ -122,7 +122,7 @@ describe("the status reporter", () => {
     expect(play.sent("refused")).toEqual([]);
   });
 
-  test("finds the refused one of a batch by sending them one by one", () => {
+  test("isolates the rejected status of a batch by sending each separately", () => {
     const play = new Play();
     play.register(["a", "RUNNING"], ["b", "RUNNING"]);
     expect(play.sent("refused")).toEqual(["a RUNNING"]);
@@ -131,8 +131,8 @@ describe("the status reporter", () => {
   });
 });
 
-describe("a report that is not taken", () => {
-  test("ends the session when a call fails, and sends all again in the next", () => {
+describe("a failed report", () => {
+  test("ends the session, and all statuses are resent in the next one", () => {
     const play = new Play();
     play.register(["a", "RUNNING"]);
     expect(play.sent("failed")).toEqual(["fail-session: lost"]);
@@ -140,7 +140,7 @@ describe("a report that is not taken", () => {
     expect(play.register(["a", "RUNNING"])).toEqual(["a RUNNING"]);
   });
 
-  test("ignores an answer that belongs to a lost session, also when its id is taken up again", () => {
+  test("ignores a response from a lost session, even if its ID is reused", () => {
     const play = new Play();
     play.register(["a", "RUNNING"]);
     const late = play.batch;
@@ -150,7 +150,7 @@ describe("a report that is not taken", () => {
     expect(play.sent("accepted")).toEqual([]);
   });
 
-  test("says nothing more about a task that is gone", () => {
+  test("is not retried for a removed task", () => {
     const play = new Play();
     play.status("a", "FAILED");
     play.give({ type: "forget", taskId: "a" });
@@ -171,14 +171,14 @@ describe("the first complete set of a session", () => {
     stored("other", { message: "older" }),
   ];
 
-  test("has what the manager lacks sent again, and nothing else", () => {
+  test("triggers a resend of only the statuses that the manager lacks", () => {
     const play = new Play();
     expect(play.register()).toEqual([]);
     play.give({ type: "complete-set", told, own });
     expect(play.wait()).toEqual(["behind RUNNING, other RUNNING"]);
   });
 
-  test("is the only one that is looked at, until the next session", () => {
+  test("is the only one that is compared until the next session", () => {
     const play = new Play();
     play.register();
     play.give({ type: "complete-set", told: own, own });

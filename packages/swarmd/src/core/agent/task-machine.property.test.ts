@@ -124,7 +124,7 @@ class World {
 
 const firstStates = fc.constantFrom<TaskState>("ASSIGNED", "PREPARING", "READY", "RUNNING");
 
-test("states never go back, one call is out at a time, and a stop always ends the task", () => {
+test("states are monotonic, one call is in flight at a time, and a stop always ends the task", () => {
   fc.assert(
     fc.property(firstStates, moves, (state, script) => {
       const world = new World(state);
@@ -137,7 +137,7 @@ test("states never go back, one call is out at a time, and a stop always ends th
   );
 });
 
-test("a removal always leaves nothing", () => {
+test("removal always cleans up everything", () => {
   fc.assert(
     fc.property(firstStates, moves, (state, script) => {
       const world = new World(state);

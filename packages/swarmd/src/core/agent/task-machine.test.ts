@@ -54,7 +54,7 @@ class Play {
   }
 }
 
-describe("a task that goes well", () => {
+describe("a successful task", () => {
   test("is accepted, prepared, started and waited for", () => {
     const play = new Play();
     expect(play.resume()).toBe("ACCEPTED PREPARING prepare");
@@ -64,7 +64,7 @@ describe("a task that goes well", () => {
     expect(play.machine.task.status.message).toBe("finished");
   });
 
-  test("carries container and ports from its start on", () => {
+  test("reports its container and ports once started", () => {
     const play = new Play({ status: { state: "STARTING" } });
     play.resume();
     const container = { containerId: "c1", pid: 7, exitCode: 0 };
@@ -72,14 +72,14 @@ describe("a task that goes well", () => {
     expect(play.machine.task.status).toMatchObject({ container, portStatus: { ports: [] } });
   });
 
-  test("waits in READY until more is wanted", () => {
+  test("waits in READY until its desired state advances", () => {
     const play = new Play({ desiredState: "READY" });
     play.resume();
     expect(play.finish("prepare")).toBe("READY");
     expect(play.want("RUNNING")).toBe("STARTING start");
   });
 
-  test("goes on where its stored status says after a restart", () => {
+  test("resumes from its stored status after a restart", () => {
     const state = (of: TaskState): string => new Play({ status: { state: of } }).resume();
     expect(state("PREPARING")).toBe("prepare");
     expect(state("READY")).toBe("STARTING start");
@@ -114,7 +114,7 @@ describe("a task that fails", () => {
     expect(play.finish("start", refused("no such program"))).toBe("FAILED");
   });
 
-  test("is FAILED with its exit code and cause when it ends badly", () => {
+  test("is FAILED with its exit code and cause when it exits with an error", () => {
     const play = new Play({ status: { state: "RUNNING" } });
     play.resume();
     const container = { containerId: "c1", pid: 0, exitCode: 137 };
@@ -126,7 +126,7 @@ describe("a task that fails", () => {
     });
   });
 
-  test("says that it is unhealthy before it is stopped, and fails afterwards", () => {
+  test("is reported unhealthy before it is stopped, and then fails", () => {
     const play = new Play({ status: { state: "RUNNING" } });
     play.resume();
     const unhealthy = { ...refused("unhealthy container: sick"), isUnhealthy: true };
@@ -148,7 +148,7 @@ describe("a task that fails", () => {
     expect(play.machine.task.status.err).toBe("");
   });
 
-  test("is tried again a second later when the executor is away, and says so once", () => {
+  test("is retried after a second if the executor is unavailable, and reports that once", () => {
     const play = new Play();
     play.resume();
     expect(play.finish("prepare", unavailable)).toBe("PREPARING");
@@ -161,7 +161,7 @@ describe("a task that fails", () => {
     expect(play.machine.task.status.err).toBe("");
   });
 
-  test("does not wait for its retry when something else is wanted", () => {
+  test("skips the retry delay when its desired state changes", () => {
     const play = new Play();
     play.resume();
     play.finish("prepare", unavailable);
@@ -170,8 +170,8 @@ describe("a task that fails", () => {
   });
 });
 
-describe("a task that is to stop", () => {
-  test("has its wait cancelled and is shut down", () => {
+describe("stopping a task", () => {
+  test("cancels its wait and shuts it down", () => {
     const play = new Play({ status: { state: "RUNNING" } });
     play.resume();
     expect(play.want("SHUTDOWN")).toBe("cancel");
@@ -179,21 +179,21 @@ describe("a task that is to stop", () => {
     expect(play.finish("shutdown")).toBe("SHUTDOWN");
   });
 
-  test("keeps its exit when that came before the cancellation did", () => {
+  test("keeps its exit status if it exited before the cancellation", () => {
     const play = new Play({ status: { state: "RUNNING" } });
     play.resume();
     play.want("SHUTDOWN");
     expect(play.finish("wait", ended(3))).toBe("FAILED");
   });
 
-  test("has preparing cut short", () => {
+  test("interrupts its preparation", () => {
     const play = new Play();
     play.resume();
     expect(play.want("SHUTDOWN")).toBe("cancel");
     expect(play.finish("prepare", refused("aborted"))).toBe("shutdown");
   });
 
-  test("is not cancelled twice, nor in its stop", () => {
+  test("does not cancel it twice, or during shutdown", () => {
     const play = new Play({ status: { state: "RUNNING" } });
     play.resume();
     expect(play.want("SHUTDOWN")).toBe("cancel");
@@ -203,21 +203,21 @@ describe("a task that is to stop", () => {
     expect(play.finish("shutdown")).toBe("SHUTDOWN remove");
   });
 
-  test("is killed when stopping it fails for good", () => {
+  test("kills it if graceful shutdown fails permanently", () => {
     const play = new Play({ status: { state: "RUNNING" }, desiredState: "SHUTDOWN" });
     expect(play.resume()).toBe("shutdown");
     expect(play.finish("shutdown", refused("stuck"))).toBe("terminate");
     expect(play.finish("terminate")).toBe("SHUTDOWN");
   });
 
-  test("stays as it is when it has ended already", () => {
+  test("changes nothing if it has already exited", () => {
     const play = new Play({ status: { state: "COMPLETE" } });
     expect(play.want("REMOVE")).toBe("");
     expect(play.machine.task.status.state).toBe("COMPLETE");
   });
 });
 
-describe("a task on a network between hosts that is to stop", () => {
+describe("stopping a task on an overlay network", () => {
   const addresses = ["10.0.1.7/24"];
   const networks = [{ network: { id: "back" }, addresses }];
   const aDrainingPlay = (): Play => {
@@ -228,7 +228,7 @@ describe("a task on a network between hosts that is to stop", () => {
     return play;
   };
 
-  test("runs until nobody is led to it any more, and a little longer", () => {
+  test("keeps it running until it has drained, and a little longer", () => {
     const play = aDrainingPlay();
     expect(play.give({ type: "drained" })).toBe("");
     expect(play.pass(lingerMs - 1)).toBe("");
@@ -236,7 +236,7 @@ describe("a task on a network between hosts that is to stop", () => {
     expect(play.finish("shutdown")).toBe("SHUTDOWN");
   });
 
-  test("is stopped after its time when nobody answers, or the answer is late", () => {
+  test("stops it after the drain timeout if the response is missing or late", () => {
     const silent = aDrainingPlay();
     expect(silent.want("REMOVE")).toBe("");
     expect(silent.pass(drainMsMax - 1)).toBe("");
@@ -248,11 +248,11 @@ describe("a task on a network between hosts that is to stop", () => {
     expect(late.pass(1)).toBe("shutdown");
   });
 
-  test("is removed at once when it is not assigned any more", () => {
+  test("removes it immediately if it is no longer assigned", () => {
     expect(aDrainingPlay().give({ type: "remove" })).toBe("remove");
   });
 
-  test("is stopped at once when it does not run yet, or is on a network of its node only", () => {
+  test("stops it immediately if it is not running yet or uses only local networks", () => {
     const starting = new Play({ status: { state: "STARTING" }, networks });
     starting.resume();
     starting.want("SHUTDOWN");
@@ -267,7 +267,7 @@ describe("a task on a network between hosts that is to stop", () => {
 });
 
 describe("removal", () => {
-  test("follows the end of what is running", () => {
+  test("waits for the operation in progress to end", () => {
     const play = new Play({ status: { state: "RUNNING" } });
     play.resume();
     expect(play.give({ type: "remove" })).toBe("cancel");
@@ -275,7 +275,7 @@ describe("removal", () => {
     expect(play.finish("remove")).toBe("removed");
   });
 
-  test("is tried until it succeeds", () => {
+  test("is retried until it succeeds", () => {
     const play = new Play({ status: { state: "FAILED" } });
     expect(play.give({ type: "remove" })).toBe("remove");
     expect(play.finish("remove", refused("device busy"))).toBe("");
@@ -285,7 +285,7 @@ describe("removal", () => {
 });
 
 describe("updates", () => {
-  test("that want less than before are refused", () => {
+  test("that lower the desired state are rejected", () => {
     const play = new Play({ desiredState: "SHUTDOWN", status: { state: "RUNNING" } });
     play.resume();
     expect(play.want("RUNNING")).toBe("");
@@ -299,7 +299,7 @@ describe("updates", () => {
     expect(play.give({ type: "update", task })).toBe("");
   });
 
-  test("of the specification reach the controller before the wait goes on", () => {
+  test("of the spec reach the controller before the wait resumes", () => {
     const play = new Play({ status: { state: "RUNNING" } });
     play.resume();
     const task = { ...play.machine.task, serviceId: "another" };
@@ -308,7 +308,7 @@ describe("updates", () => {
     expect(play.finish("update")).toBe("wait");
   });
 
-  test("do not cut short a preparation that is still wanted", () => {
+  test("do not interrupt a preparation that is still needed", () => {
     const play = new Play({ desiredState: "READY" });
     play.resume();
     expect(play.want("RUNNING")).toBe("");
@@ -317,7 +317,7 @@ describe("updates", () => {
 });
 
 describe("dependencies", () => {
-  test("that may still come are waited for", () => {
+  test("that may still arrive are awaited", () => {
     const play = new Play();
     play.dependencies = { type: "awaited" };
     expect(play.resume()).toBe("ACCEPTED PREPARING");
@@ -325,7 +325,7 @@ describe("dependencies", () => {
     expect(play.resume()).toBe("prepare");
   });
 
-  test("that will not come reject the task", () => {
+  test("that will not arrive reject the task", () => {
     const play = new Play();
     play.dependencies = { type: "missing", message: "secret s was not sent" };
     expect(play.resume()).toBe("ACCEPTED PREPARING REJECTED");

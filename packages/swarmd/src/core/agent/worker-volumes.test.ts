@@ -68,7 +68,7 @@ function running(): Play {
   return play;
 }
 
-test("a task waits for its volume, and is told where it is", () => {
+test("a task waits for its volume, and gets its mount path", () => {
   const play = new Play();
   expect(play.assign("COMPLETE", update({ task }))).toEqual([]);
   expect(play.status()?.state).toBe("PREPARING");
@@ -93,7 +93,7 @@ test("a task that was prepared before its host lost power does not start without
   expect(play.finishVolume(mounted)).toEqual(["start t1"]);
 });
 
-test("a volume that cannot be mounted is tried again, and its task says why it waits", () => {
+test("a failed mount is retried, and the task reports why it is waiting", () => {
   const play = new Play();
   play.assign("COMPLETE", update({ volume }), update({ task }));
   expect(play.finishVolume({ ok: false, message: "no such disk" })).toEqual([]);
@@ -107,7 +107,7 @@ test("a volume that cannot be mounted is tried again, and its task says why it w
   expect(play.status()).toMatchObject({ state: "STARTING", err: "" });
 });
 
-test("a volume is let go of when its last task here has ended, and the manager is told", () => {
+test("a volume is released and reported when its last local task has stopped", () => {
   const play = running();
   expect(play.assign("INCREMENTAL", remove({ volume }))).toEqual([]);
   expect(play.worker.nextDeadline()).toBeUndefined();
@@ -121,7 +121,7 @@ test("a volume is let go of when its last task here has ended, and the manager i
   expect(play.give({ type: "tick" })).toEqual([]);
 });
 
-test("a volume that comes back before it is gone is mounted again", () => {
+test("a volume that is reassigned before it is released is mounted again", () => {
   const play = new Play();
   play.assign("COMPLETE", update({ volume }));
   play.finishVolume(mounted);
@@ -130,7 +130,7 @@ test("a volume that comes back before it is gone is mounted again", () => {
   expect(play.finishVolume({ ok: true })).toEqual(["publish v1"]);
 });
 
-test("an agent that knows nothing of a volume lets go of it all the same when it is asked to", () => {
+test("an agent releases an unknown volume on request", () => {
   const play = new Play();
   expect(play.assign("COMPLETE", remove({ volume }))).toEqual(["unpublish v1"]);
 });
@@ -144,7 +144,7 @@ test("a volume that was released and mounted again is unmounted for its next rel
   expect(play.assign("INCREMENTAL", remove({ volume }))).toEqual(["unpublish v1"]);
 });
 
-test("what a complete set does not name goes, and nothing stays when the node leaves", () => {
+test("volumes missing from a complete set are released, and so are all when the node leaves", () => {
   const play = new Play();
   play.assign("COMPLETE", update({ volume }));
   play.finishVolume(mounted);

@@ -55,7 +55,7 @@ const remove = (id: string): AssignmentChange => ({
 });
 
 describe("a complete set", () => {
-  test("starts what is new, removes what is not in it, and looks for leftovers", () => {
+  test("starts new tasks, removes unlisted ones, and scans for orphaned containers", () => {
     const play = new Play();
     play.complete(update(anAssigned("a")));
     expect(play.complete(update(anAssigned("b")))).toEqual([
@@ -67,7 +67,7 @@ describe("a complete set", () => {
     ]);
   });
 
-  test("leaves alone what it names again", () => {
+  test("does not touch tasks that it lists again", () => {
     const play = new Play();
     play.complete(update(anAssigned("a")));
     expect(play.complete(update(anAssigned("a")))).toEqual(["list-traces"]);
@@ -104,7 +104,7 @@ describe("a task whose predecessor is stopping", () => {
   });
 });
 
-describe("credentials of a registry", () => {
+describe("registry credentials", () => {
   const private1 = { spec: { container: { pullOptions: { registryAuth: "secret" } } } };
 
   /** A restart, with what the journal keeps of the task. */
@@ -115,20 +115,20 @@ describe("credentials of a registry", () => {
     return play;
   }
 
-  test("a task that had not got its image waits for them after a restart", () => {
+  test("are awaited after a restart by a task that has not pulled its image", () => {
     const task = anAssigned("a", { ...private1, status: { state: "PREPARING" } });
     const play = restored(task);
     expect(play.give({ type: "tick" })).toEqual([]);
     expect(play.complete(update(task))).toEqual(["prepare a", "list-traces"]);
   });
 
-  test("a task that runs is told nothing when they come again", () => {
+  test("cause no update of a running task when they are resent", () => {
     const task = anAssigned("a", { ...private1, status: { state: "RUNNING" } });
     expect(restored(task).complete(update(task))).toEqual(["list-traces"]);
   });
 });
 
-describe("increments", () => {
+describe("incremental assignments", () => {
   test("add and remove without touching the rest", () => {
     const play = new Play();
     play.complete(update(anAssigned("a")), update(anAssigned("b")));
@@ -140,11 +140,11 @@ describe("increments", () => {
     ]);
   });
 
-  test("that remove a task nobody knows clear what a crash may have left of it", () => {
+  test("that remove an unknown task clean up what a crash may have left of it", () => {
     expect(new Play().increment(remove("gone"))).toEqual(["remove-orphan gone"]);
   });
 
-  test("that assign a task again while it is being removed run it afresh", () => {
+  test("that reassign a task during its removal restart it from scratch", () => {
     const play = new Play();
     play.complete(update(anAssigned("a", { status: { state: "FAILED" } })));
     expect(play.increment(remove("a"))).toEqual(["unassign a", "remove a"]);
@@ -154,7 +154,7 @@ describe("increments", () => {
 });
 
 describe("after a restart", () => {
-  test("stored tasks go on, and those that were being removed are removed", () => {
+  test("stored tasks resume, and interrupted removals complete", () => {
     const tasks = [
       { task: anAssigned("a", { status: { state: "RUNNING" } }), isAssigned: true },
       { task: anAssigned("b", { status: { state: "RUNNING" } }), isAssigned: false },
@@ -163,7 +163,7 @@ describe("after a restart", () => {
     expect(effects).toEqual(["wait a", "unassign b", "remove b"]);
   });
 
-  test("the stored status counts for more than the manager's", () => {
+  test("the stored status takes precedence over the manager's", () => {
     const play = new Play();
     const task = anAssigned("a", { status: { state: "RUNNING" } });
     play.give({ type: "restore", tasks: [{ task, isAssigned: true }] });
@@ -189,7 +189,7 @@ describe("after a restart", () => {
 });
 
 describe("dependencies", () => {
-  test("that a complete set lacks reject the task with what is missing", () => {
+  test("missing from a complete set reject the task, and the error names them", () => {
     const play = new Play();
     const spec = { container: { configs: [{ configId: "c1", configName: "web.conf" }] } };
     const task = anAssigned("a", { spec });
@@ -198,8 +198,8 @@ describe("dependencies", () => {
   });
 });
 
-describe("leftovers", () => {
-  test("of unknown tasks are removed once the manager has told all, of known ones kept", () => {
+describe("orphaned containers", () => {
+  test("of unknown tasks are removed after the complete set, and those of known tasks are kept", () => {
     const play = new Play();
     const traces = ["a", "b"].map((taskId) => ({ taskId, isRunning: true }));
     expect(play.give({ type: "traces-listed", traces })).toEqual([]);
@@ -207,7 +207,7 @@ describe("leftovers", () => {
     expect(play.give({ type: "traces-listed", traces })).toEqual(["remove-orphan b"]);
   });
 
-  test("of a task that has ended are stopped when they run, and its status stays", () => {
+  test("of a terminated task are stopped without changing its status", () => {
     const play = new Play();
     const status = { state: "FAILED", err: "task: non-zero exit (143)" } as const;
     play.complete(update(anAssigned("a", { status })));
@@ -223,7 +223,7 @@ describe("leftovers", () => {
     expect(play.worker.tasks()[0]?.status).toMatchObject(status);
   });
 
-  test("are looked for once a moment after any number of hints", () => {
+  test("are scanned for once, shortly after any number of hints", () => {
     const play = new Play();
     expect(play.give({ type: "strays-possible" })).toEqual([]);
     play.now += strayLookDelayMs;
@@ -232,7 +232,7 @@ describe("leftovers", () => {
     expect(play.worker.nextDeadline()).toBeUndefined();
   });
 
-  test("are looked for again after a failure", () => {
+  test("are scanned for again after a failure", () => {
     const play = new Play();
     play.give({ type: "traces-failed" });
     play.now += tracesRetryDelayMs;
@@ -243,7 +243,7 @@ describe("leftovers", () => {
 });
 
 describe("retries", () => {
-  test("come when the earliest of all tasks' deadlines has passed", () => {
+  test("fire at the earliest deadline of all tasks", () => {
     const play = new Play();
     play.complete(update(anAssigned("a")), update(anAssigned("b")));
     const outcome = { type: "failed", message: "away", isRetryable: true } as const;
@@ -254,8 +254,8 @@ describe("retries", () => {
   });
 });
 
-describe("leaving", () => {
-  test("removes every task, is told when that is done, and takes no more", () => {
+describe("leaving the swarm", () => {
+  test("removes every task, signals completion, and accepts no new tasks", () => {
     const play = new Play();
     play.complete(update(anAssigned("a", { status: { state: "FAILED" } })));
     expect(play.give({ type: "leave" })).toEqual(["unassign a", "remove a"]);
@@ -263,12 +263,12 @@ describe("leaving", () => {
     expect(play.finish("a", "remove")).toEqual(["forget a", "left"]);
   });
 
-  test("is done at once without tasks", () => {
+  test("completes immediately without tasks", () => {
     expect(new Play().give({ type: "leave" })).toEqual(["left"]);
   });
 });
 
-test("a step of one task costs as much among a thousand as among ten", () => {
+test("a task transition costs the same with 1,000 tasks as with 10", () => {
   const [few = 0, many] = [10, 1000].map((count) => {
     const play = new Play();
     play.complete(...Array.from({ length: count }, (_, number) => update(anAssigned(`${number}`))));

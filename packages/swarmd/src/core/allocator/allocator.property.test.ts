@@ -222,7 +222,7 @@ function check(view: ReadView): void {
   expect(overlapping).toEqual([]);
 }
 
-test.each(seeds)("nothing is given twice, nothing is lost: seed %i", (seed) => {
+test.each(seeds)("nothing is allocated twice or leaked: seed %i", (seed) => {
   const world = new World(seed);
   const { harness, prng } = world;
   for (let step = 0; step < stepCount; step += 1) {

@@ -25,7 +25,7 @@ function aPublishingTask(port: DeepPartial<PortConfig>, id = "task-1"): Task {
   return aTask({ id, endpoint: { spec: { ports: [port] } } });
 }
 
-describe("tasks without network needs", () => {
+describe("tasks without networks", () => {
   it("a NEW task becomes PENDING", () => {
     const harness = started();
     harness.create("service", aService());
@@ -38,7 +38,7 @@ describe("tasks without network needs", () => {
     });
   });
 
-  it("tasks that were there before the leader became one are passed at its start", () => {
+  it("existing tasks are allocated when a new leader starts", () => {
     const harness = new ComponentHarness([new Allocator()]);
     harness.create("task", aTask(), aTask({ id: "task-2", status: { state: "RUNNING" } }));
     expect(harness.get("task", "task-1").status.state).toBe("NEW");
@@ -47,13 +47,13 @@ describe("tasks without network needs", () => {
     expect(harness.get("task", "task-2").status.state).toBe("RUNNING");
   });
 
-  it("a task is written once: its own PENDING event sets nothing off", () => {
+  it("a task is written once: its own PENDING event triggers nothing", () => {
     const harness = started();
     harness.create("task", aTask());
     expect(harness.commits.length).toBe(2);
   });
 
-  it("a task that is gone in the newest state is left alone", () => {
+  it("a task that is deleted in the latest state is ignored", () => {
     const harness = started();
     harness.batch((store) => {
       store.update((transaction) => transaction.create("task", aTask()));
@@ -83,7 +83,7 @@ describe("host-mode ports", () => {
     expect(harness.get("task", "task-1").endpoint).toEqual(service.endpoint);
   });
 
-  it("a service without an endpoint spec is not written to, and loses ports that it had", () => {
+  it("a service without an endpoint spec is not written to, and loses its previous ports", () => {
     const harness = started();
     harness.create("service", aService());
     expect(harness.get("service", "service-1").endpoint).toBeUndefined();
@@ -96,7 +96,7 @@ describe("host-mode ports", () => {
     expect(harness.get("service", "service-1").endpoint?.ports).toEqual([]);
   });
 
-  it("a task of an older spec keeps its own endpoint, so that it is not taken for up to date", () => {
+  it("a task of an older spec keeps its endpoint, so that it does not appear up to date", () => {
     const harness = started();
     harness.create("service", aPublishingService(hostPort));
     const older = aPublishingTask({ ...hostPort, publishedPort: 9090 });

@@ -29,7 +29,7 @@ function started(now = testEpoch): ComponentHarness {
   return harness;
 }
 
-test("a swarm has three keys for gossip and three for IPSec, each with a time of its own", () => {
+test("a swarm has three gossip keys and three IPsec keys, each with its own Lamport time", () => {
   const harness = started();
   expect(timesOf(harness, "networking:gossip")).toEqual([1, 2, 3]);
   expect(timesOf(harness, "networking:ipsec")).toEqual([4, 5, 6]);
@@ -38,7 +38,7 @@ test("a swarm has three keys for gossip and three for IPSec, each with a time of
   expect(keys[0]).toMatchObject({ algorithm: "AES_128_GCM", key: { length: 16 } });
 });
 
-test("every 12 hours the oldest key of each goes, whoever leads", () => {
+test("the oldest key of each subsystem is rotated every 12 hours, across leader changes", () => {
   const harness = started(testEpoch - 1000);
   harness.advance(1000);
   expect(timesOf(harness, "networking:gossip")).toEqual([2, 3, 7]);

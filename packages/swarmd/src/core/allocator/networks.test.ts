@@ -80,7 +80,7 @@ describe("a network", () => {
     expect(poolOf(harness, "back")).toEqual(["overlay", "4097", "10.0.1.0/24 10.0.1.1"]);
   });
 
-  test("gets what it asks for", () => {
+  test("gets the settings that it requests", () => {
     const options = { [vxlanIdsOption]: "5000", encrypted: "" };
     const harness = started(
       aNetwork("own", {
@@ -132,7 +132,7 @@ describe("a network", () => {
     expect(poolOf(harness, "b")[2]).toBe("10.1.2.0/24 10.1.2.1");
   });
 
-  test("that is removed gives up its numbers when its last task has stopped", () => {
+  test("that is removed releases its allocations when its last task has stopped", () => {
     const harness = started(aNetwork("a"));
     const service = onNetworks("a");
     harness.create("service", service);
@@ -149,7 +149,7 @@ describe("a network", () => {
     }
   });
 
-  test("of the nodes' own has a driver and nothing else", () => {
+  test("with local scope gets only a driver", () => {
     const harness = started(aNetwork("host", { driverConfig: { name: "host" } }));
     expect(harness.get("network", "host")).toMatchObject({
       driverState: { name: "host", options: {} },
@@ -163,14 +163,14 @@ describe("a network", () => {
   });
 });
 
-test("a network keeps its options for IPAM, beside a subnet", () => {
+test("a network keeps its IPAM options along with its subnet", () => {
   const driver = { name: "default", options: { color: "blue" } };
   const harness = started(aNetwork("own", { ipam: { driver } }));
   expect(harness.get("network", "own").ipam?.driver).toEqual(driver);
   expect(poolOf(harness, "own")[2]).toBe("10.0.0.0/24 10.0.0.1");
 });
 
-test("a network of a single address gets none: only its gateway could live there", () => {
+test("a single-address subnet is not allocated, because only the gateway would fit", () => {
   const harness = started(withPool("tiny", "10.1.1.1/32"));
   expect(poolOf(harness, "tiny")).toEqual([undefined, undefined]);
   const service = onNetworks("tiny");
@@ -183,7 +183,7 @@ test("a network of a single address gets none: only its gateway could live there
 });
 
 describe("a service on networks", () => {
-  test("has an address on each, and so have its tasks, beside its endpoint", () => {
+  test("gets a virtual IP on each, and its tasks get addresses and its endpoint", () => {
     const harness = started(aNetwork("a"), aNetwork("b"));
     const service = onNetworks("a", "b");
     harness.create("service", service);
@@ -202,7 +202,7 @@ describe("a service on networks", () => {
     restarted(harness);
   });
 
-  test("keeps its address on a network that stays, and gives up the others", () => {
+  test("keeps its virtual IP on a remaining network, and releases the others", () => {
     const harness = started(aNetwork("a"), aNetwork("b"));
     harness.create("service", onNetworks("a", "b"));
     harness.patch("service", "service-1", { spec: onNetworks("b").spec });
@@ -213,7 +213,7 @@ describe("a service on networks", () => {
     restarted(harness);
   });
 
-  test("that does not exist holds its tasks back, until an update drops it", () => {
+  test("has its tasks blocked by a missing network until an update drops it", () => {
     const harness = started();
     const service = onNetworks("nosuch");
     harness.create("service", service);
@@ -234,7 +234,7 @@ describe("an address", () => {
     spec: { endpoint: { mode: "DNSRR" }, task: { networks: [{ target: "tiny" }] } },
   });
 
-  test("is free when its task has stopped, and goes to the next who waits", () => {
+  test("is released when its task has stopped, and goes to the next waiting task", () => {
     const harness = started(tiny);
     harness.create("service", service);
     const [first, ...others] = ["1", "2", "3", "4", "5"].map((id) => taskOf(service, id));
@@ -253,7 +253,7 @@ describe("an address", () => {
     restarted(harness);
   });
 
-  test("that somebody else has in the subnet is given to nobody", () => {
+  test("that is reserved in the subnet is never allocated", () => {
     const reserved = { router: "10.1.0.1", printer: "10.1.0.3" };
     const harness = started(withPool("tiny", "10.1.0.0/29", { reserved }));
     expect(harness.get("network", "tiny").ipam?.configs[0]?.gateway).toBe("10.1.0.2");
@@ -264,7 +264,7 @@ describe("an address", () => {
     restarted(harness);
   });
 
-  test("that is asked for is given to one; the first free one of several", () => {
+  test("that is requested is allocated once; of several, the first free one is used", () => {
     const harness = started(withPool("a", "10.1.0.0/24"));
     const wishing = (...addresses: readonly string[]): Service =>
       aService({
@@ -291,7 +291,7 @@ describe("an address", () => {
     expect(addressesOf(harness, "task-2")).toEqual([["a", "10.1.0.77/24"]]);
   });
 
-  test("that was given twice is free when both have let go of it", () => {
+  test("that was allocated twice is free once both holders release it", () => {
     const harness = started(withPool("a", "10.1.0.0/24"));
     const network = harness.get("network", "a");
     const networks = [{ network, addresses: ["10.1.0.5/24"] }];
@@ -314,7 +314,7 @@ describe("ports of the routing mesh", () => {
   const portsOf = (harness: ComponentHarness, id: string) =>
     harness.get("service", id).endpoint?.ports.map(({ publishedPort }) => publishedPort);
 
-  test("are chosen from 30000 on, and kept by updates", () => {
+  test("are allocated from 30000, and kept across updates", () => {
     const harness = started(aNetwork("ingress", { ingress: true }));
     const udp = { ...http, protocol: "UDP" } as const;
     harness.create("service", publishing("a", http, { ...http, publishedPort: 30_000 }, udp));
@@ -330,7 +330,7 @@ describe("ports of the routing mesh", () => {
     restarted(harness);
   });
 
-  test("belong to one service; the next one's tasks wait and say so", () => {
+  test("belong to one service, and a conflicting service's tasks wait with a reason", () => {
     const harness = started(aNetwork("ingress", { ingress: true }));
     const port = { ...http, publishedPort: 80 };
     const other = publishing("b", port);
@@ -382,7 +382,7 @@ describe("a node", () => {
     expect([attachments(harness), attachments(harness, "node-2")]).toEqual([[], []]);
   });
 
-  test("gets its place when the ingress network itself had to wait", () => {
+  test("gets its ingress attachment after the ingress network's allocation was delayed", () => {
     const harness = started(withPool("all", "10.0.0.0/8"), aNetwork("ingress", { ingress: true }));
     harness.create("node", aDockerNode("node-1"));
     expect(attachments(harness)).toEqual([]);
@@ -390,7 +390,7 @@ describe("a node", () => {
     expect(attachments(harness)).toEqual([["ingress", "10.0.0.2/24"]]);
   });
 
-  test("that finds no address gets one when there is one again", () => {
+  test("without a free address gets one when one is released", () => {
     const harness = started(
       aNetwork("ingress", { ingress: true, ipam: { configs: [{ subnet: "10.1.0.0/30" }] } }),
     );
@@ -404,7 +404,7 @@ describe("a node", () => {
   });
 });
 
-test("a container that was started by hand gets a place without a service", () => {
+test("a standalone container gets an endpoint without a service", () => {
   const harness = started(aNetwork("back", { attachable: true }));
   const spec = { container: undefined, attachment: { containerId: "c" } };
   const networks = [{ target: "back" }];
@@ -415,7 +415,7 @@ test("a container that was started by hand gets a place without a service", () =
   ]);
 });
 
-test("with IPv6 a place has two addresses, and the second follows from the first", () => {
+test("with IPv6 an endpoint has two addresses, the second derived from the first", () => {
   const back = aNetwork("back", { ipv6Enabled: true });
   const own = aNetwork("own", {
     ipv6Enabled: true,
@@ -434,7 +434,7 @@ test("with IPv6 a place has two addresses, and the second follows from the first
   restarted(harness);
 });
 
-describe("the hosts' own networks", () => {
+describe("host subnets", () => {
   function firstSubnet(ofLeader: string, ofNode: string): string | undefined {
     const readHostSubnets = () => [parseSubnet(ofLeader) ?? []].flat();
     const harness = new ComponentHarness([new Allocator({ readHostSubnets })]);
@@ -445,7 +445,7 @@ describe("the hosts' own networks", () => {
     return harness.view.get("network", "back")?.ipam?.configs[0]?.subnet;
   }
 
-  test("are left out of new subnets", () => {
+  test("are excluded from new subnets", () => {
     expect(firstSubnet("10.0.0.0/24", "10.0.1.7/32,10.0.2.0/23,nonsense")).toBe("10.0.4.0/24");
   });
 

@@ -56,8 +56,8 @@ beforeEach(() => {
   transact((transaction) => transaction.create("cluster", aCluster()));
 });
 
-describe("a machine without a token", () => {
-  test("is a worker-to-be without a certificate that waits for an operator", () => {
+describe("a node that joins without a token", () => {
+  test("becomes a pending worker without a certificate until an operator accepts it", () => {
     expect(apply("a")).toEqual({ ok: true, value: { nodeId: "id-2", state: "pending" } });
     expect(store.view().get("node", "id-2")).toMatchObject({
       role: "WORKER",
@@ -67,7 +67,7 @@ describe("a machine without a token", () => {
     });
   });
 
-  test("that wants to be a manager has no right to it, but the operator sees it", () => {
+  test("is not granted the manager role that it requests, but the operator sees the request", () => {
     apply("a", { wantsManager: true });
     expect(store.view().get("node", "id-2")).toMatchObject({
       role: "WORKER",
@@ -77,7 +77,7 @@ describe("a machine without a token", () => {
     });
   });
 
-  test("is the same node however often it asks, and another request is another", () => {
+  test("stays one node when it repeats its request, and a different request is a new node", () => {
     apply("a");
     const again = { ok: true, value: { nodeId: "id-2", state: "known" } };
     expect([apply("a"), apply("a", { nodeId: "id-2" })]).toEqual([again, again]);
@@ -86,13 +86,13 @@ describe("a machine without a token", () => {
     expect(waiting()).toHaveLength(2);
   });
 
-  test("finds its node when it was accepted in the meantime", () => {
+  test("finds its node if it was accepted in the meantime", () => {
     const certificate = { csr: Buffer.from("a"), status: { state: "ISSUED" } } as const;
     transact((transaction) => transaction.create("node", aNode({ id: "in", certificate })));
     expect(apply("a", { nodeId: "in" })).toMatchObject({ value: { nodeId: "in", state: "known" } });
   });
 
-  test("is told that it was rejected; one that gave way to others may ask anew", () => {
+  test("is refused once rejected, but may apply again after being evicted", () => {
     transact((transaction) => {
       const [cluster = aCluster()] = transaction.find("cluster", { by: "all" });
       transaction.update("cluster", { ...cluster, blacklistedCertificates: { rejected: {} } });
@@ -106,7 +106,7 @@ describe("a machine without a token", () => {
   });
 });
 
-describe("a swarm that accepts workers by itself", () => {
+describe("a swarm that auto-accepts workers", () => {
   beforeEach(() => {
     transact((transaction) => {
       const [cluster = aCluster()] = transaction.find("cluster", { by: "all" });
@@ -116,14 +116,14 @@ describe("a swarm that accepts workers by itself", () => {
     });
   });
 
-  test("takes a worker at once", () => {
+  test("accepts a worker immediately", () => {
     expect(apply("a")).toMatchObject({ value: { state: "accepted" } });
     expect(store.view().find("node", { by: "all" })).toMatchObject([
       { role: "WORKER", spec: { membership: "ACCEPTED" }, status: { message: "" } },
     ]);
   });
 
-  test("takes so many of one address in a day; what is beyond waits for an operator", () => {
+  test("limits accepted nodes per address and day, and the rest wait for an operator", () => {
     for (let count = 0; count < acceptedPerAddressMax; count += 1) {
       const host = `2001:db8::${count}`;
       expect(apply(`a${count}`, { host })).toMatchObject({ value: { state: "accepted" } });
@@ -135,22 +135,22 @@ describe("a swarm that accepts workers by itself", () => {
     expect(apply("d", near)).toMatchObject({ value: { state: "accepted" } });
   });
 
-  test("takes no more when it is full", () => {
+  test("accepts no more when it is full", () => {
     const anyone = aNode();
     const ids = Array.from({ length: nodesUnaskedMax }, (_, count) => `node-${count}`);
     store.restore({ ...store.save(), nodes: ids.map((id) => ({ ...anyone, id })) }, index);
     expect(apply("a")).toMatchObject({ value: { state: "pending" } });
   });
 
-  test("lets who wants to be a manager wait", () => {
+  test("leaves a node that requests the manager role pending", () => {
     expect(apply("a", { wantsManager: true })).toMatchObject({ value: { state: "pending" } });
   });
 });
 
-describe("strangers", () => {
+describe("unauthenticated applicants", () => {
   const full = { ok: false, code: "resource-exhausted" };
 
-  test("from one address get so many places and no more; others do not notice", () => {
+  test("are limited per source address, without affecting other addresses", () => {
     for (let count = 0; count < pendingPerAddressMax; count += 1) {
       expect(apply(`a${count}`).ok).toBe(true);
     }
@@ -159,7 +159,7 @@ describe("strangers", () => {
     expect(apply("b", { host: "10.0.0.2" }).ok).toBe(true);
   });
 
-  test("count as one by their /64 network in IPv6", () => {
+  test("are grouped by /64 prefix in IPv6", () => {
     for (let count = 0; count < pendingPerAddressMax; count += 1) {
       expect(apply(`a${count}`, { host: `2001:db8::${count}` }).ok).toBe(true);
     }
@@ -167,7 +167,7 @@ describe("strangers", () => {
     expect(apply("b", { host: "2001:db8:0:1::1" }).ok).toBe(true);
   });
 
-  test("displace the oldest of the most crowded address, and not in haste", () => {
+  test("evict the oldest of the address with most applicants, after a minimum wait", () => {
     apply("honest", { host: "10.1.0.1" });
     for (let count = 1; count < pendingNodesMax; count += 1) {
       now += 1;
@@ -184,12 +184,12 @@ describe("strangers", () => {
   });
 });
 
-describe("a node that waits", () => {
+describe("a pending node", () => {
   const certificate = { status: { state: "PENDING" } } as const;
   const pending = aNode({ certificate, spec: { membership: "PENDING" } });
   const member = aNode({ id: "member" });
 
-  test("is forgotten when its machine has not asked for long; members stay", () => {
+  test("expires when it stops polling, but members do not", () => {
     const harness = new ComponentHarness([new PendingNodeReaper()]);
     harness.create("node", member);
     harness.start();
@@ -200,7 +200,7 @@ describe("a node that waits", () => {
     expect(harness.view.find("node", { by: "all" }).map(({ id }) => id)).toEqual(["member"]);
   });
 
-  test("is written to once in a while when its machine asks, so that it is not forgotten", () => {
+  test("is refreshed periodically while it polls, so that it does not expire", () => {
     apply("a");
     const updatedAt = () => store.view().get("node", "id-2")?.meta.updatedAt?.seconds;
     now += pendingTouchMs - 1000;

@@ -38,7 +38,7 @@ function forwardedFor(nodeId: string, role: string): ForwardedMetadata {
 describe("forwarded calls", () => {
   const manager = aPeer("swarm-manager", "manager2");
 
-  test("a worker behind a manager acts as that worker, from the worker's address", () => {
+  test("a forwarded worker call has the worker's identity and address", () => {
     const decision = authorize(anyNode, manager, forwardedFor("worker1", "swarm-worker"), context);
     expect(decision).toEqual({
       ok: true,
@@ -52,12 +52,12 @@ describe("forwarded calls", () => {
     });
   });
 
-  test("a worker behind a manager may not what only managers may", () => {
+  test("a forwarded worker call cannot use manager-only methods", () => {
     const forwarded = forwardedFor("worker1", "swarm-worker");
     expect(authorize(managersOnly, manager, forwarded, context).ok).toBe(false);
   });
 
-  test("an anonymous joiner behind a manager stays anonymous", () => {
+  test("a forwarded anonymous call stays anonymous", () => {
     const forwarded = { ...direct, isForwarded: true, address: "10.0.0.9:1" };
     expect(authorize(open, manager, forwarded, context)).toEqual({
       ok: true,
@@ -71,14 +71,14 @@ describe("forwarded calls", () => {
     expect(authorize(anyNode, manager, forwarded, context).ok).toBe(false);
   });
 
-  test("a worker that claims to forward is refused, whoever it names", () => {
+  test("a worker that claims to forward is denied, whichever node it names", () => {
     const forwarded = forwardedFor("manager9", "swarm-manager");
     expect(authorize(anyNode, aPeer("swarm-worker"), forwarded, context).ok).toBe(false);
     const anonymous: Peer = { kind: "anonymous", address: "10.0.0.1:99" };
     expect(authorize(open, anonymous, forwarded, context).ok).toBe(false);
   });
 
-  test("a removed node is refused behind a manager too", () => {
+  test("a removed node is denied when its call is forwarded too", () => {
     const forwarded = forwardedFor("removed1", "swarm-worker");
     expect(authorize(anyNode, manager, forwarded, context).ok).toBe(false);
   });
@@ -119,7 +119,7 @@ describe("direct calls", () => {
     expect(authorize(managersOnly, local, direct, context)).toEqual({ ok: true, value: expected });
   });
 
-  test("a demoted manager is a worker, whatever its certificate says", () => {
+  test("a demoted manager is treated as a worker, regardless of its certificate", () => {
     const now = { ...context, isDemoted: (nodeId: string) => nodeId === "node1" };
     const demoted = aPeer("swarm-manager", "node1");
     expect(authorize(managersOnly, demoted, direct, now).ok).toBe(false);
@@ -127,12 +127,12 @@ describe("direct calls", () => {
     expect(decision).toMatchObject({ ok: true, value: { nodeId: "node1", role: "swarm-worker" } });
   });
 
-  test("a removed node counts as nobody where anybody may call", () => {
+  test("a removed node is anonymous on methods that allow anonymous calls", () => {
     const decision = authorize(open, aPeer("swarm-worker", "removed1"), direct, context);
     expect(decision.ok && decision.value.nodeId).toBe("");
   });
 
-  test("without a certificate the refusal says so, in SwarmKit's words", () => {
+  test("a missing certificate gives SwarmKit's error message", () => {
     const anonymous: Peer = { kind: "anonymous", address: "10.0.0.1:99" };
     expect(authorize(anyNode, anonymous, direct, context)).toEqual({
       ok: false,
@@ -142,7 +142,7 @@ describe("direct calls", () => {
     });
   });
 
-  test("the refusal says which role is missing, in SwarmKit's words", () => {
+  test("a missing role is named in SwarmKit's error message", () => {
     const decision = authorize(managersOnly, aPeer("swarm-worker"), direct, context);
     expect(decision).toEqual({
       ok: false,

@@ -53,7 +53,7 @@ beforeEach(() => {
 });
 
 describe("a new node", () => {
-  test("with the workers' token it becomes a worker that waits for its certificate", () => {
+  test("with the worker token becomes a worker with a pending certificate", () => {
     const outcome = issue({ token: "worker-token", availability: "DRAIN" });
     expect(outcome).toEqual({ ok: true, value: { nodeId: "fresh", nodeMembership: "ACCEPTED" } });
     expect(store.view().get("node", "fresh")).toMatchObject({
@@ -63,7 +63,7 @@ describe("a new node", () => {
     });
   });
 
-  test.each(["", "guess", "worker-token "])("with the token %j it is refused", (token) => {
+  test.each(["", "guess", "worker-token "])("with the token %j is rejected", (token) => {
     expect(issue({ token })).toEqual({
       ok: false,
       code: "invalid-argument",
@@ -72,13 +72,13 @@ describe("a new node", () => {
     expect(store.view().count("node")).toBe(1);
   });
 
-  test("the request's role gives no rights", () => {
+  test("gains no privileges from the role in its request", () => {
     const outcome = issue({ token: "worker-token", role: "MANAGER" });
     expect(outcome).toMatchObject({ ok: false, code: "invalid-argument" });
   });
 
   test.each(["WORKER", "MANAGER"] as const)(
-    "with the managers' token it becomes a manager, whether it asks to be a %s",
+    "with the manager token becomes a manager when it requests the role %s",
     (role) => {
       expect(issue({ token: "manager-token", role })).toMatchObject({ ok: true });
       expect(store.view().get("node", "fresh")).toMatchObject({
@@ -89,7 +89,7 @@ describe("a new node", () => {
     },
   );
 
-  test("that asks again with the same request is the same node, until it has failed", () => {
+  test("that repeats its request is the same node, until issuance has failed", () => {
     const [first, second] = [issue({ token: "worker-token" }), issue({ token: "worker-token" })];
     expect(second).toEqual(first);
     expect(store.view().count("node")).toBe(2);
@@ -102,18 +102,18 @@ describe("a new node", () => {
   test.each([
     ["another request", { token: "worker-token", csr: Buffer.from("CSR") }],
     ["the other role's token", { token: "manager-token" }],
-  ])("that asks again with %s is another node", (_what, request) => {
+  ])("that retries with %s is a different node", (_what, request) => {
     issue({ token: "worker-token" });
     issue(request);
     expect(store.view().count("node")).toBe(3);
   });
 
-  test("without a request to sign it is refused", () => {
+  test("without a CSR is rejected", () => {
     const outcome = issue({ token: "worker-token", csr: new Uint8Array() });
     expect(outcome).toMatchObject({ ok: false, code: "invalid-argument" });
   });
 
-  test("with a request that is far too large it is refused, unread", () => {
+  test("with an oversized CSR is rejected without parsing it", () => {
     const outcome = issue({ token: "worker-token", csr: new Uint8Array(8193) });
     expect(outcome).toMatchObject({ ok: false, code: "invalid-argument" });
   });
@@ -122,7 +122,7 @@ describe("a new node", () => {
 describe("a known node", () => {
   const caller: Caller = { ...anonymous, nodeId: "taken", role: "swarm-worker" };
 
-  test("renews without a token, in the role that its object has", () => {
+  test("renews without a token, in its stored role", () => {
     expect(issue({}, caller)).toMatchObject({ ok: true, value: { nodeId: "taken" } });
     expect(store.view().get("node", "taken")?.certificate).toMatchObject({
       role: "WORKER",
@@ -135,7 +135,7 @@ describe("a known node", () => {
     ["MANAGER", "WORKER", "MANAGER"],
     ["MANAGER", "MANAGER", "MANAGER"],
   ] as const)(
-    "of role %s that is to be %s renews as %s: its role decides, not its wish or certificate",
+    "with role %s and desired role %s renews as %s, regardless of request or certificate",
     (role, desiredRole, issued) => {
       transact((transaction) => {
         transaction.create("node", aNode({ id: "n", role, spec: { desiredRole } }));
@@ -176,18 +176,18 @@ test.each([
   ["ROTATE", false, true],
   ["FAILED", false, true],
   ["ISSUED", false, true],
-] as const)("in the state %s it awaits a signature: %s, and is settled: %s", (state, waits, is) => {
+] as const)("in the state %s awaits signing: %s, and is settled: %s", (state, waits, is) => {
   const node = aNode({ certificate: { status: { state } } });
   expect([isAwaitingSignature(node), isIssuanceSettled(node)]).toEqual([waits, is]);
 });
 
-test("the request of a node that nobody has accepted yet is not signed", () => {
+test("the CSR of a pending node is not signed", () => {
   const certificate = { status: { state: "PENDING" } } as const;
   const pending = aNode({ certificate, spec: { membership: "PENDING" } });
   expect([isAwaitingSignature(pending), isIssuanceSettled(pending)]).toEqual([false, false]);
 });
 
-test("a member renews though a client that knows no membership has updated it", () => {
+test("a member can renew after an update by a client that omits membership", () => {
   const certificate = { status: { state: "RENEW" } } as const;
   expect(isAwaitingSignature(aNode({ certificate, spec: { membership: "PENDING" } }))).toBe(true);
 });

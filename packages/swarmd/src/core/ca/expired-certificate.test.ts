@@ -36,7 +36,7 @@ function judge(
   return outcome.ok ? "renewed" : `${outcome.code}: ${outcome.message}`;
 }
 
-test("a node that was off for long is renewed within the grace, 30 days by default", () => {
+test("an expired certificate is renewed within the grace period, 30 days by default", () => {
   expect(judge({})).toBe("renewed");
   expect(judge({ notAfter: testEpoch - 30 * dayMs })).toBe("renewed");
   expect(judge({ notAfter: testEpoch - 31 * dayMs })).toBe(
@@ -44,7 +44,7 @@ test("a node that was off for long is renewed within the grace, 30 days by defau
   );
 });
 
-test("the operator sets the grace; what makes no sense is none", () => {
+test("the grace period is configurable, and an invalid value means zero", () => {
   const late = { notAfter: testEpoch - 300 * dayMs };
   expect(judge(late, { grace: String(301 * 86_400) })).toBe("renewed");
   for (const grace of ["0", "", "1h", "-1"]) {
@@ -52,12 +52,12 @@ test("the operator sets the grace; what makes no sense is none", () => {
   }
 });
 
-test("a node that was removed, and one of another swarm, are strangers", () => {
+test("a removed node and a node of another swarm are not recognized", () => {
   expect(judge({ nodeId: "gone" })).toBe("not-found: node gone not found");
   expect(judge({ organization: "other" })).toMatch(/^permission-denied: .* a different swarm/);
 });
 
-test("an old key is of no use once the node has had a newer one", () => {
+test("an old key is rejected once the node has had a newer one", () => {
   const newer = { notBefore: old.notBefore + dayMs, publicKey: Uint8Array.of(2) };
   expect(judge({}, { last: newer })).toMatch(
     /^permission-denied: .* been issued a newer certificate/,

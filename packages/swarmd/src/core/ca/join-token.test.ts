@@ -10,7 +10,7 @@ const digest = Uint8Array.from({ length: 32 }, (_, index) => index);
 const secret = Uint8Array.from({ length: 16 }, (_, index) => 255 - index);
 
 describe("join tokens", () => {
-  test("a token carries the root's digest and the secret, padded", () => {
+  test("a token contains the root CA digest and the secret, padded", () => {
     const token = formatJoinToken(digest, secret);
     expect(token).toMatch(/^SWMTKN-1-[0-9a-z]{50}-[0-9a-z]{25}$/);
     expect(parseJoinToken(token)).toEqual({
@@ -26,7 +26,7 @@ describe("join tokens", () => {
     expect(formatRootDigest(one)).toBe(`${"0".repeat(48)}10`);
   });
 
-  test("a version 2 token says whether the swarm demands FIPS mode", () => {
+  test("a version 2 token indicates whether the swarm requires FIPS mode", () => {
     const rest = formatJoinToken(digest, secret).slice("SWMTKN-1-".length);
     expect(parseJoinToken(`SWMTKN-2-1-${rest}`)?.isFips).toBe(true);
     expect(parseJoinToken(`SWMTKN-2-0-${rest}`)?.isFips).toBe(false);
@@ -42,7 +42,7 @@ describe("join tokens", () => {
     token.replace("-1-", "-3-"),
     token.replace("-1-", "-2-"),
     `${token}\n`,
-  ])("%j is none", (text) => {
+  ])("%j is not a valid token", (text) => {
     expect(parseJoinToken(text)).toBeUndefined();
   });
 });
@@ -51,13 +51,16 @@ describe("the hash of a root certificate", () => {
   const hex = Buffer.from(digest).toString("hex");
 
   test.each([formatRootDigest(digest), `sha256:${hex}`, hex, hex.toUpperCase()])(
-    "is understood as %s",
+    "is parsed from %s",
     (text) => {
       expect(parseRootDigest(text)).toBe(formatRootDigest(digest));
     },
   );
 
-  test.each(["", "sha256:", hex.slice(1), formatJoinToken(digest, secret)])("is not %j", (text) => {
-    expect(parseRootDigest(text)).toBeUndefined();
-  });
+  test.each(["", "sha256:", hex.slice(1), formatJoinToken(digest, secret)])(
+    "rejects %j",
+    (text) => {
+      expect(parseRootDigest(text)).toBeUndefined();
+    },
+  );
 });

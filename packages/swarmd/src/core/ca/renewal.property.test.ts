@@ -26,7 +26,7 @@ const answers = fc.infiniteStream(
   fc.record({ issueMs: delay(delayMs.answer), returnMs: delay(delayMs.answer) }),
 );
 
-test("a node gets the last role that the swarm gave it", () => {
+test("a node converges on the last role that the swarm assigned", () => {
   fc.assert(
     fc.property(changes, answers, (history, delays) => {
       const swarm = new RoleHistory(history);

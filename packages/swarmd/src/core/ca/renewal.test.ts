@@ -18,12 +18,12 @@ const half = (): number => 0.5;
 /** Where `half` puts the renewal: amid 50 % and 80 %. */
 const byAge = 90 * day * 0.65;
 
-describe("the time of a renewal", () => {
+describe("the renewal time", () => {
   test.each([
     [0, 45],
     [0.5, 58.5],
     [1, 72],
-  ])("with a draw of %d is after %d of 90 days", (draw, days) => {
+  ])("with a random value of %d is after %d of 90 days", (draw, days) => {
     expect(renewalTime(worker, () => draw)).toBe(days * day);
   });
 
@@ -35,7 +35,7 @@ describe("the time of a renewal", () => {
     expect(Math.max(...times)).toBeLessThanOrEqual(72 * day);
   });
 
-  test("of a certificate for minutes is at its half", () => {
+  test("of a certificate that is valid for minutes is at half its lifetime", () => {
     expect(renewalTime({ ...worker, notAfter: 100_000 }, half)).toBe(50_000);
   });
 });
@@ -47,17 +47,17 @@ describe("the schedule", () => {
     schedule = new RenewalSchedule(worker, { prng: half });
   });
 
-  test("follows the certificate's age when nothing happens", () => {
+  test("follows the certificate's age by default", () => {
     expect(schedule.nextDeadline()).toBe(byAge);
   });
 
-  test("leaves the manager in peace when a new certificate is old by the node's clock", () => {
+  test("pauses between renewals when clock skew makes a new certificate look old", () => {
     const hour = 3_600_000;
     schedule.issued({ ...worker, notBefore: now - 1.7 * hour, notAfter: now + 0.3 * hour }, now);
     expect(schedule.nextDeadline()).toBe(now + renewalPauseMsMin);
   });
 
-  test("renews soon when told to, once", () => {
+  test("renews promptly, and only once, when forced", () => {
     schedule.force(now);
     schedule.force(now + 100);
     expect(schedule.nextDeadline()).toBe(now + coalesceMs);
@@ -65,21 +65,21 @@ describe("the schedule", () => {
     expect(schedule.nextDeadline()).toBe(byAge);
   });
 
-  test("renews soon when the next certificate brings the wanted role", () => {
+  test("renews promptly when the desired role is ready to be issued", () => {
     schedule.expectRole("MANAGER", true, now);
     expect(schedule.nextDeadline()).toBe(now + coalesceMs);
     schedule.issued(manager, now + 600);
     expect(schedule.nextDeadline()).toBe(byAge);
   });
 
-  test("waits for the role to be given, and asks at the pace of failures meanwhile", () => {
+  test("polls at the back-off interval until the role is granted", () => {
     schedule.expectRole("MANAGER", false, now);
     expect(schedule.nextDeadline()).toBe(now + renewalBackoffMsMin);
     schedule.expectRole("MANAGER", true, now + 1000);
     expect(schedule.nextDeadline()).toBe(now + 1000 + coalesceMs);
   });
 
-  test("asks again, less and less often, until the role is there", () => {
+  test("retries with back-off until the certificate has the role", () => {
     schedule.expectRole("MANAGER", true, now);
     const delays = [1, 2, 3, 4, 5, 6].map(() => {
       schedule.issued(worker, now);
@@ -90,7 +90,7 @@ describe("the schedule", () => {
     expect(schedule.nextDeadline()).toBe(byAge);
   });
 
-  test("asks again after failures, less and less often", () => {
+  test("retries with back-off after failures", () => {
     schedule.force(now);
     schedule.failed(now);
     expect(schedule.nextDeadline()).toBe(now + 5000);
@@ -101,20 +101,20 @@ describe("the schedule", () => {
     expect(schedule.nextDeadline()).toBe(now + 5000);
   });
 
-  test("does not hear the same twice", () => {
+  test("ignores a repeated role notification", () => {
     schedule.expectRole("MANAGER", true, now);
     schedule.issued(worker, now);
     schedule.expectRole("MANAGER", true, now);
     expect(schedule.nextDeadline()).toBe(now + renewalBackoffMsMin);
   });
 
-  test("forgets a role that is not wanted any more", () => {
+  test("forgets a role that is no longer desired", () => {
     schedule.expectRole("MANAGER", false, now);
     schedule.expectRole("WORKER", true, now);
     expect(schedule.nextDeadline()).toBe(byAge);
   });
 
-  test("asks anew when a certificate brings a role that was taken back meanwhile", () => {
+  test("renews again when a certificate has a role that was revoked meanwhile", () => {
     schedule.expectRole("MANAGER", true, now);
     // The certificate for a manager is on its way.
     schedule.expectRole("WORKER", true, now + 600);
@@ -124,7 +124,7 @@ describe("the schedule", () => {
     expect(schedule.nextDeadline()).toBe(byAge);
   });
 
-  test("news in the midst of a wait do not put a renewal off", () => {
+  test("a role update does not postpone a scheduled renewal", () => {
     schedule.force(now);
     schedule.expectRole("MANAGER", false, now);
     expect(schedule.nextDeadline()).toBe(now + coalesceMs);

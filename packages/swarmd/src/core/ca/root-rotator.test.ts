@@ -73,7 +73,7 @@ function renew(id: string, root: string): void {
 }
 
 describe("without a rotation", () => {
-  test("nobody is told anything, and there is nothing to wait for", () => {
+  test("no node is asked to renew, and there is no deadline", () => {
     harness.create("node", nodeOf("other", "a"));
     harness.start();
     harness.advance(60_000);
@@ -83,7 +83,7 @@ describe("without a rotation", () => {
 });
 
 describe("a rotation", () => {
-  test("tells nodes with older certificates to renew, and ends when all have", () => {
+  test("asks nodes with old certificates to renew, and completes when all have", () => {
     harness.create("node", nodeOf("old", "a"), nodeOf("old", "b"), nodeOf("next", "c"));
     harness.start();
     rotateTo("next");
@@ -107,7 +107,7 @@ describe("a rotation", () => {
     expect(harness.commits).toHaveLength(count);
   });
 
-  test("tells 30 nodes every three seconds, managers first", () => {
+  test("asks 30 nodes to renew every three seconds, managers first", () => {
     const nodes = Array.from({ length: 2 * renewalsPerRound + 1 }, (_, at) =>
       nodeOf("old", `worker-${String(at).padStart(2, "0")}`),
     );
@@ -123,7 +123,7 @@ describe("a rotation", () => {
     expect(counts).toEqual([1, 31, 61, 62, 62]);
   });
 
-  test("without any node behind ends at once", () => {
+  test("completes immediately if no node needs to renew", () => {
     harness.create("node", nodeOf("next", "a"));
     harness.start();
     rotateTo("next");
@@ -133,7 +133,7 @@ describe("a rotation", () => {
 });
 
 describe("a rotation waits", () => {
-  test("for a node that has asked for a certificate, without telling it again", () => {
+  test("for a node with a pending certificate request, without asking it again", () => {
     const asking = (state: "PENDING" | "RENEW"): DeepPartial<Node> => ({
       certificate: { status: { state } },
     });
@@ -157,7 +157,7 @@ describe("a rotation waits", () => {
     expect(rootCa().caCert).toEqual(bytes("next"));
   });
 
-  test("not for nodes that nobody has accepted", () => {
+  test("for members only, not for pending nodes", () => {
     harness.create("node", nodeOf("next", "a"));
     const certificate = { status: { state: "PENDING" } } as const;
     harness.create("node", aNode({ id: "b", certificate, spec: { membership: "PENDING" } }));
@@ -167,7 +167,7 @@ describe("a rotation waits", () => {
     expect(rootCa().caCert).toEqual(bytes("next"));
   });
 
-  test("for a member whose membership Docker's client has left out, as it does on every update", () => {
+  test("for a member whose membership Docker's client omitted, as it does on every update", () => {
     harness.create("node", nodeOf("old", "a", { spec: { membership: "PENDING" } }));
     harness.start();
     rotateTo("next");
@@ -175,7 +175,7 @@ describe("a rotation waits", () => {
     expect(rootCa().caCert).toEqual(bytes("old"));
   });
 
-  test("for a node that came at the last moment", () => {
+  test("for a node that joined at the last moment", () => {
     harness.create("node", nodeOf("old", "a"));
     harness.start();
     rotateTo("next");
@@ -199,7 +199,7 @@ describe("a rotation waits", () => {
   });
 });
 
-describe("a rotation that changes its mind", () => {
+describe("a rotation that is changed midway", () => {
   beforeEach(() => {
     harness.create("node", nodeOf("old", "a"), nodeOf("old", "b"));
     harness.start();
@@ -208,7 +208,7 @@ describe("a rotation that changes its mind", () => {
     renew("a", "next");
   });
 
-  test("begins again with those who had followed already", () => {
+  test("restarts for nodes that had already renewed", () => {
     rotateTo("third");
     harness.advance(0);
     expect(told()).toEqual(["a", "b"]);
@@ -217,7 +217,7 @@ describe("a rotation that changes its mind", () => {
     expect(rootCa()).toMatchObject(key("third"));
   });
 
-  test("is over when it is called off", () => {
+  test("ends when it is canceled", () => {
     rotateTo(undefined);
     renew("b", "next");
     harness.advance(60_000);
@@ -225,7 +225,7 @@ describe("a rotation that changes its mind", () => {
   });
 });
 
-test("an external authority stays the old root's, whose key it has", () => {
+test("an external CA stays bound to the old root, whose key it holds", () => {
   const { spec } = harness.get("cluster", "cluster-1");
   const authority = { protocol: "CFSSL", url: "a", options: {} } as const;
   const externalCas = [
@@ -241,7 +241,7 @@ test("an external authority stays the old root's, whose key it has", () => {
   expect(after.map(({ caCert }) => caCert)).toEqual([bytes("old"), bytes("next")]);
 });
 
-test("the next leader goes on where the last one was", () => {
+test("a new leader resumes the rotation", () => {
   harness.create("node", nodeOf("old", "a"), nodeOf("next", "b"));
   rotateTo("next");
   harness.start();

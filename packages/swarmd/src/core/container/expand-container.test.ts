@@ -33,7 +33,7 @@ test("host name, environment and mounts are expanded, and nothing else", () => {
   expect(after).toEqual({ ok: true, value: expand(spec("2")).before });
 });
 
-test("a container without templates is given back as it is", () => {
+test("a container without templates is returned unchanged", () => {
   const { before, after } = expand({ env: ["A=1"], mounts: [{ type: "TMPFS", target: "/tmp" }] });
   expect(after.ok && after.value).toBe(before);
 });
@@ -42,7 +42,7 @@ test.each([
   [{ hostname: "{{.Nod.ID}}" }, "template in the hostname: line 1: can't evaluate field Nod"],
   [{ env: ["KEY=hush{{x}}"] }, 'template in environment variable KEY: line 1: function "x"'],
   [{ mounts: [{ target: "/a", source: "{{" }] }, 'template in the mount at /a: line 1: "{{" is'],
-])("a template that cannot be expanded is named: %j", (container, message) => {
+])("the error names a template that cannot be expanded: %j", (container, message) => {
   const { after } = expand(container);
   expect(after).toEqual({ ok: false, message: expect.stringContaining(message) });
 });

@@ -9,7 +9,7 @@ const monitorOf = (config: DeepPartial<HealthConfig> = {}) =>
 const sick = { isHealthy: false, output: " no answer\n" };
 const fine = { isHealthy: true, output: "" };
 
-test("without wishes a task is checked every 30 s, and three failures make it unhealthy", () => {
+test("by default a task is checked every 30 s, and three failures make it unhealthy", () => {
   const monitor = monitorOf({ interval: seconds(0) });
   for (const now of [30_000, 61_000]) {
     monitor.report(sick, now);
@@ -20,7 +20,7 @@ test("without wishes a task is checked every 30 s, and three failures make it un
   expect([monitor.health, monitor.output]).toEqual(["unhealthy", "no answer"]);
 });
 
-test("failures in a row count, not failures", () => {
+test("only consecutive failures count", () => {
   const monitor = monitorOf({ retries: 2 });
   for (const report of [sick, fine, sick, fine, sick]) monitor.report(report, 1000);
   expect(monitor.health).toBe("healthy");
@@ -28,7 +28,7 @@ test("failures in a row count, not failures", () => {
   expect(monitor.health).toBe("unhealthy");
 });
 
-test("while a task starts it is checked more often, and failures do not count", () => {
+test("during the start period checks are more frequent, and failures do not count", () => {
   const monitor = monitorOf({
     retries: 1,
     interval: seconds(60),
@@ -42,7 +42,7 @@ test("while a task starts it is checked more often, and failures do not count", 
   expect(monitor.health).toBe("unhealthy");
 });
 
-test("a task that has become healthy is no longer starting", () => {
+test("the start period ends once a task is healthy", () => {
   const monitor = monitorOf({ retries: 1, startPeriod: seconds(100) });
   monitor.report(fine, 5000);
   expect([monitor.health, monitor.nextAt]).toEqual(["healthy", 35_000]);

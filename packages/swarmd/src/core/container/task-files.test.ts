@@ -37,7 +37,7 @@ function config(name: string, file: object = { name }) {
   return { configId: name, configName: name, file };
 }
 
-test("a runtime of its own kind finds what it refers to by id", () => {
+test("a generic runtime gets its secrets and configs as files named by ID", () => {
   const resourceReferences = [
     { resourceId: "s1", resourceType: "SECRET" },
     { resourceId: "c1", resourceType: "CONFIG" },
@@ -77,7 +77,7 @@ test("each reference is a file with target, mode and owner", () => {
   });
 });
 
-test("a template sees the task, its environment and its other files; other bytes stay as they are", () => {
+test("a template can read the task, its environment and its other files; other bytes are kept", () => {
   const container = {
     env: ["CITY=Köln"],
     secrets: [secret("key")],
@@ -155,7 +155,7 @@ test.each([
   expect(files).toEqual({ ok: false, message });
 });
 
-test("a config that the runtime gets is no file of the task", () => {
+test("a config with a runtime target is not mounted as a file", () => {
   const configs = [{ configId: "c", configName: "c", runtime: {} }];
   const files = resolve(aTask({ spec: { container: { configs } } }), {
     configs: { c: { data: bytes("x") } },

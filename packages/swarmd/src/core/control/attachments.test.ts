@@ -38,7 +38,7 @@ function attach(harness: ComponentHarness, target: string, addresses: readonly s
   return write(harness, (tx) => attachNetwork(request, tx, context));
 }
 
-test("a container is attached by a task of its node, which goes when it is detached", () => {
+test("attaching a container creates a task on its node, and detaching removes it", () => {
   const harness = aStore();
   expect(attach(harness, "open", ["10.0.0.9"])).toEqual({
     ok: true,
@@ -71,7 +71,7 @@ test("a container is attached by a task of its node, which goes when it is detac
   ]);
 });
 
-test("only networks that are meant for it take containers", () => {
+test("only attachable networks accept containers", () => {
   const harness = aStore();
   expect([attach(harness, ""), attach(harness, "nosuch"), attach(harness, "closed-id")]).toEqual([
     invalidArgument,

@@ -23,7 +23,7 @@ function create(name: string, parts: DeepPartial<ServiceSpec> = {}): DeepPartial
   return { createdId: name, createService: { spec: specOf(name, parts) } };
 }
 
-test("a change sees those before it", () => {
+test("a change is validated against the preceding changes", () => {
   const network = { createdId: "back", createNetwork: { spec: { annotations: { name: "back" } } } };
   const web = create("web", {
     task: { container: { image: "web" }, networks: [{ target: "back" }] },
@@ -32,7 +32,7 @@ test("a change sees those before it", () => {
   expect(check([web, network])).toMatchObject([{ index: 0, field: "task.networks" }]);
 });
 
-test("every refusal is reported, with its field if it has one", () => {
+test("every validation error is reported, with its field if it has one", () => {
   const template = { task: { container: { image: "web", env: ["A={{ .Nothing }}"] } } };
   const again = { ...create("b"), createdId: "other" };
   expect(check([create("a", template), create("b"), again, {}])).toMatchObject([
@@ -42,7 +42,7 @@ test("every refusal is reported, with its field if it has one", () => {
   ]);
 });
 
-test("an update frees the ports that it gives up, whatever version it names", () => {
+test("an update frees the ports that it drops, regardless of its version", () => {
   const endpoint = {
     ports: [{ targetPort: 80, publishedPort: 80, publishMode: "INGRESS" as const }],
   };

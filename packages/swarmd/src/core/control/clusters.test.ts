@@ -33,7 +33,7 @@ const secretive = aCluster({
 });
 
 describe("reading clusters", () => {
-  test("shows tokens, and no key, in a get, a list and an update's answer", () => {
+  test("returns tokens but no keys from get, list and update", () => {
     const api = new ControlCaller().add("cluster", secretive);
     const got = api.resultOf("GetCluster", { clusterId: "cluster-1" }).cluster;
     expect(got).toMatchObject({
@@ -63,7 +63,7 @@ describe("reading clusters", () => {
     expect(api.store.view().get("cluster", "cluster-1")?.rootCa.caKey).toEqual(key);
   });
 
-  test("shows the network defaults in force", () => {
+  test("shows the effective network defaults", () => {
     const api = new ControlCaller().add("cluster", aCluster());
     const defaults = { defaultAddressPool: ["10.0.0.0/8"], subnetSize: 24, VXLANUDPPort: 4789 };
     expect(api.resultOf("GetCluster", { clusterId: "cluster-1" }).cluster).toMatchObject(defaults);
@@ -96,7 +96,7 @@ const update = (
     rotation,
   });
 
-describe("locking managers", () => {
+describe("autolock", () => {
   const gossip = { subsystem: "networking:gossip", key };
   const own = { subsystem: "swarm-manager", key };
   const after = (
@@ -112,7 +112,7 @@ describe("locking managers", () => {
   };
   const drawn = { subsystem: "swarm-manager", key: new Uint8Array(32).fill(1) };
 
-  test("makes a key, keeps it, replaces it on demand, and removes it with the setting", () => {
+  test("creates an unlock key, keeps it, rotates it on request, and removes it when disabled", () => {
     expect(after([], true)).toMatchObject([drawn]);
     expect(after([gossip, own], true)).toMatchObject([gossip, own]);
     expect(after([own, gossip], true, true)).toMatchObject([drawn, gossip]);
@@ -120,7 +120,7 @@ describe("locking managers", () => {
     expect(after([own], false, true)).toEqual([]);
   });
 
-  test("a key that is asked for together with the lock is made once", () => {
+  test("enabling autolock and rotating in one request creates one key", () => {
     expect(after([gossip], true, true)).toMatchObject([gossip, drawn]);
   });
 });
@@ -130,7 +130,7 @@ describe("rotating join tokens", () => {
   // 16 bytes of 1 in base 36, as Go's big.Int prints them.
   const secret = "0250za67mbtgh1tvq6ktn8q2p";
 
-  test("replaces the secret of the token that is asked for, and keeps the root's digest", () => {
+  test("replaces the secret of the requested token, and keeps the root CA digest", () => {
     const rotate = (rotation: DeepPartial<KeyRotation>): unknown => {
       const api = new ControlCaller().add("cluster", aCluster({ rootCa: { joinTokens } }));
       expect(update({}, rotation, api).ok).toBe(true);
@@ -177,7 +177,7 @@ describe("updating the cluster", () => {
     );
   });
 
-  test("takes the root certificate that was prepared for it", () => {
+  test("uses the prepared root certificate", () => {
     const caConfig = { forceRotate: 1 };
     const rootCa = getCodec("RootCA").create({ caCert: cert, lastForcedRotation: 1 });
     const prepared = (preparedRoot?: Outcome<RootCA>) =>
@@ -193,7 +193,7 @@ describe("updating the cluster", () => {
     );
   });
 
-  test("needs an id, a version and a spec, and a cluster", () => {
+  test("requires an ID, a version, a spec and an existing cluster", () => {
     const api = new ControlCaller();
     const spec = { annotations: { name: "default" } };
     const invalid = refuse("invalid-argument", "invalid argument");

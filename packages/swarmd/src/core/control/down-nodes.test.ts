@@ -5,7 +5,7 @@ import { findDownNodes } from "./down-nodes.ts";
 
 const hour = 3_600_000;
 
-test("only a worker that nothing waits for is removed, and only after the period", () => {
+test("a down node is removed only after the period, and only if it is a worker that nothing awaits", () => {
   const world = new StatefulWorld(4);
   world.deploy(1, { hasVolume: true, policies: { "sticky-volumes": "true" } });
   world.scale(0);

@@ -22,7 +22,7 @@ function add(api: ControlCaller, name: string, init: DeepPartial<Resource> = {})
   return api.resultOf("CreateResource", request).resource?.id ?? "";
 }
 
-test("an extension has a name of its own, and none of the swarm's own kinds", () => {
+test("an extension needs a unique name that is not a built-in kind", () => {
   const api = new ControlCaller();
   const create = (name: string) => api.call("CreateExtension", { annotations: { name } });
   const request = { annotations: { name: "car", labels: { a: "b" } }, description: "Cars." };
@@ -37,7 +37,7 @@ test("an extension has a name of its own, and none of the swarm's own kinds", ()
   ]);
 });
 
-test("an extension stays while there are resources of its kind, ten of which are named", () => {
+test("an extension with resources cannot be removed, and the error lists ten of them", () => {
   const api = aGarage();
   const remove = () => api.call("RemoveExtension", { extensionId: "id-1" });
   const first = add(api, "r0", { kind: "CAR" });
@@ -53,7 +53,7 @@ test("an extension stays while there are resources of its kind, ten of which are
   ]);
 });
 
-test("a resource has a name and a kind that is registered", () => {
+test("a resource requires a name and a registered kind", () => {
   const api = aGarage();
   const create = (init: object) =>
     api.call("CreateResource", { annotations: { name: "a" }, kind: "car", ...init });
@@ -73,7 +73,7 @@ test("a resource has a name and a kind that is registered", () => {
   expect(create({})).toEqual(refuse("already-exists", "A resource with name a already exists"));
 });
 
-test("a resource changes by what the request has, and only for who has seen the newest version", () => {
+test("a resource update changes only the given fields, and requires the latest version", () => {
   const api = aGarage();
   const resourceId = add(api, "a");
   const update = (index: number, init: object) =>
@@ -101,7 +101,7 @@ test("a resource changes by what the request has, and only for who has seen the 
   ]);
 });
 
-test("resources are listed by names or ids, and of those by labels and kind", () => {
+test("resources are listed by name or ID, then filtered by label and kind", () => {
   const api = aGarage();
   add(api, "red-car", { annotations: { labels: { colour: "red" } } });
   add(api, "blue-car", { annotations: { labels: { colour: "blue" } } });

@@ -25,7 +25,7 @@ const key = { secretId: "id-1", secretName: "key", file: { name: "key" } };
 const site = { configId: "id-2", configName: "site", file: { name: "/etc/site" } };
 const page = { configId: "id-3", configName: "page", file: { name: "/www/page" } };
 
-test("a service may use what exists, and templates that come to something", () => {
+test("a service may reference existing secrets and configs, and valid templates", () => {
   const { api, specOf } = prepare();
   const hostname = "{{.Node.Hostname}}-{{.Task.Slot}}";
   const spec = specOf({ hostname, secrets: [key], configs: [site, page] });
@@ -73,7 +73,7 @@ test.each<[string, DeepPartial<ContainerSpec>]>([
   expect(api.call("UpdateService", { ...update, spec: specOf(container) })).toEqual(refusal);
 });
 
-test("a credential spec comes from a config that the runtime is given, which is no file", () => {
+test("a credential spec must reference a config with a runtime target, not a file target", () => {
   const { api, specOf } = prepare();
   const privileges = { credentialSpec: { config: "id-2" } };
   const runtime = { configId: "id-2", configName: "site", runtime: {} };
@@ -91,7 +91,7 @@ test("a credential spec comes from a config that the runtime is given, which is 
   api.resultOf("CreateService", { spec: specOf({ privileges, configs: [runtime] }) });
 });
 
-test("another runtime's secrets and configs are named by id, exist, and stay", () => {
+test("a generic runtime references existing secrets and configs by ID, which blocks their removal", () => {
   const { api, specOf } = prepare();
   type References = readonly (readonly [string, ResourceType])[];
   const spec = (references: References) => ({
@@ -117,7 +117,7 @@ test("another runtime's secrets and configs are named by id, exist, and stay", (
   });
 });
 
-test("a config's template that cannot be expanded is refused when a service wants it", () => {
+test("a config whose template cannot be expanded is rejected when a service references it", () => {
   const { api, specOf } = prepare('{{secret "key"}}');
   expect(api.call("CreateService", { spec: specOf({ configs: [page] }) })).toMatchObject({
     code: "invalid-argument",
@@ -128,7 +128,7 @@ test("a config's template that cannot be expanded is refused when a service want
   api.resultOf("CreateService", { spec: specOf({ secrets: [key], configs: [page] }) });
 });
 
-test("a rollback to what is gone is refused", () => {
+test("a rollback to a spec whose references were removed is rejected", () => {
   const { api, specOf } = prepare();
   const created = api.resultOf("CreateService", { spec: specOf({ secrets: [key] }) }).service;
   const update = (index: number, rollback: "NONE" | "PREVIOUS") =>

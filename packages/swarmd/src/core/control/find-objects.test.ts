@@ -22,7 +22,7 @@ describe("an empty store", () => {
     ]);
   });
 
-  test("finds nothing, and asks for an id", () => {
+  test("finds nothing, and requires an ID", () => {
     expect([
       api.call("GetNetwork", { networkId: "x" }),
       api.call("GetNetwork", { name: "x" }),
@@ -49,7 +49,7 @@ describe("an empty store", () => {
   });
 });
 
-describe("objects taken over from SwarmKit", () => {
+describe("objects imported from SwarmKit", () => {
   test("networks are found by name, and volumes and resources by their own filters", () => {
     const annotations = { name: "net" };
     const api = new ControlCaller()

@@ -18,7 +18,7 @@ const withOption = (name: string, value: string): DeepPartial<NetworkSpec> =>
 const invalid = (why: string) => refuse("invalid-argument", why);
 const inUse = (why: string) => refuse("failed-precondition", why);
 
-test("a network is made, found by id or name, listed by every filter, and removed", () => {
+test("a network is created, found by ID or name, listed by every filter, and removed", () => {
   const api = new ControlCaller();
   const labels = { tier: "data" };
   const spec = aSpec({ annotations: { name: "back", labels }, attachable: true });
@@ -98,7 +98,7 @@ test.each([
     "permission-denied",
     "reserved for predefined networks",
   ],
-])("a spec is refused: %j", (spec, code, message) => {
+])("an invalid spec is rejected: %j", (spec, code, message) => {
   expect(new ControlCaller().call("CreateNetwork", { spec })).toEqual({
     ok: false,
     code,
@@ -117,7 +117,7 @@ test("the name none is reserved, but a stored network keeps it", () => {
   expect(api.call("RemoveNetwork", { name }).ok).toBe(true);
 });
 
-test("a subnet belongs to one network, and to it once", () => {
+test("subnets cannot overlap between networks or within one", () => {
   const api = new ControlCaller();
   const subnets = (name: string, ...configs: readonly string[]) => ({
     spec: {
@@ -153,7 +153,7 @@ describe("a network is not removed", () => {
     getCodec("Network").create({ id: "net", spec: aSpec(parts) });
   const remove = (api: ControlCaller) => api.call("RemoveNetwork", { networkId: "net" });
 
-  test("while a service asks for it, in either place", () => {
+  test("while a service references it in either spec field", () => {
     for (const spec of [
       { networks: [{ target: "net" }] },
       { task: { networks: [{ target: "net" }] } },
@@ -184,7 +184,7 @@ describe("a network is not removed", () => {
     expect(remove(api)).toEqual(inUse(why));
   });
 
-  test("when every engine has it by itself", () => {
+  test("when it is predefined", () => {
     const labels = { "com.docker.swarm.predefined": "true" };
     const api = new ControlCaller().add("network", aNetwork({ annotations: { labels } }));
     expect(remove(api)).toEqual(

@@ -27,7 +27,7 @@ function update(nodeId: string, spec: DeepPartial<NodeSpec>): Outcome<unknown> {
 }
 
 test.each(["WORKER", "MANAGER"] as const)(
-  "who accepts a pending node as a %s decides what its certificate says",
+  "accepting a pending node as a %s sets its certificate's role",
   (role) => {
     expect(update("stranger", { membership: "ACCEPTED", desiredRole: role }).ok).toBe(true);
     expect(read("stranger")).toMatchObject({
@@ -39,7 +39,7 @@ test.each(["WORKER", "MANAGER"] as const)(
   },
 );
 
-test("a pending node takes labels, and cannot be promoted", () => {
+test("a pending node can be labeled but not promoted", () => {
   const labels = { rack: "r1" };
   expect(update("stranger", { annotations: { labels } }).ok).toBe(true);
   expect(read("stranger")?.spec).toMatchObject({ membership: "PENDING", annotations: { labels } });
@@ -50,12 +50,12 @@ test("a pending node takes labels, and cannot be promoted", () => {
   });
 });
 
-test("a member stays one when a client leaves the membership out", () => {
+test("a member stays accepted when a client omits the membership", () => {
   expect(update("member", { availability: "DRAIN" }).ok).toBe(true);
   expect(read("member")?.spec).toMatchObject({ membership: "ACCEPTED", availability: "DRAIN" });
 });
 
-test("a rejected node is gone, and stays listed for a while only", () => {
+test("a rejected node is deleted, and stays blocklisted only temporarily", () => {
   expect(api.call("RemoveNode", { nodeId: "stranger" }).ok).toBe(true);
   expect(read("stranger")).toBeUndefined();
   const listed = api.store.view().get("cluster", "cluster-1")?.blacklistedCertificates;

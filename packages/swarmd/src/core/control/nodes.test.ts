@@ -33,14 +33,14 @@ describe("reading nodes", () => {
       .nodes.map(({ id }) => id)
       .join("");
 
-  test("managers show what Raft knows of them", () => {
+  test("managers include their Raft status", () => {
     const status = { raftId: "77", addr: "10.0.0.1:4242", leader: true, reachability: "REACHABLE" };
     expect(api.resultOf("GetNode", { nodeId: "m" }).node?.managerStatus).toEqual(status);
     const { nodes } = api.resultOf("ListNodes", {});
     expect(nodes.map(({ managerStatus }) => managerStatus)).toEqual([status, undefined, undefined]);
   });
 
-  test("they are listed by every filter", () => {
+  test("nodes are listed by every filter", () => {
     expect([
       list(),
       list({ names: ["host-m", "w"] }),
@@ -54,7 +54,7 @@ describe("reading nodes", () => {
     ]).toEqual(["mwx", "mw", "m", "x", "m", "w", "m", "mw", "x"]);
   });
 
-  test("an unknown one is not found", () => {
+  test("an unknown node is not found", () => {
     expect(api.call("GetNode", { nodeId: "y" })).toEqual(refuse("not-found", "node y not found"));
     expect(api.call("GetNode", {})).toEqual(invalidArgument);
   });
@@ -73,7 +73,7 @@ describe("updating a node", () => {
     expect(update(api, "w", spec)).toEqual(refuse("unknown", "update out of sequence"));
   });
 
-  test("needs an id, a version and a spec, and a node", () => {
+  test("requires an ID, a version, a spec and an existing node", () => {
     const api = new ControlCaller();
     expect([
       api.call("UpdateNode", { nodeVersion: { index: 1 }, spec: {} }),
@@ -126,7 +126,7 @@ describe("changing a node's role", () => {
     );
   };
 
-  test("is asked for in the spec; the role itself follows later", () => {
+  test("sets the desired role, and the actual role follows later", () => {
     const api = swarm("ab");
     expect(want(api, "w", "MANAGER").ok).toBe(true);
     expect(api.store.view().get("node", "w")).toMatchObject({
@@ -144,7 +144,7 @@ describe("changing a node's role", () => {
     ["abC", "b", quorum],
     ["abC", "c", undefined],
     ["abcDE", "a", quorum],
-  ] as const)("among the managers %s, %s is demoted unless the quorum would go", (...row) => {
+  ] as const)("among the managers %s, %s is demoted unless quorum would be lost", (...row) => {
     const [letters, id, refusal] = row;
     const outcome = want(swarm(letters), id, "WORKER");
     expect(outcome.ok ? undefined : outcome).toEqual(refusal);
@@ -156,7 +156,7 @@ describe("changing a node's role", () => {
     expect(want(api, "b", "WORKER")).toEqual(last);
   });
 
-  test("a manager that has not joined the others yet can be demoted again", () => {
+  test("a manager that has not joined the Raft group yet can be demoted", () => {
     const members = [raftMember("a")];
     const api = new ControlCaller({ members }).add("node", aManager({ id: "a" }), aManager());
     expect(want(api, "m", "WORKER").ok).toBe(true);
@@ -168,14 +168,14 @@ describe("changing a node's role", () => {
     expect(want(swarm("a"), "a", "WORKER", labels)).toEqual(last);
   });
 
-  test("the label does not outlive a promotion", () => {
+  test("a promotion removes the force-demotion label", () => {
     const api = swarm("ab");
     expect(want(api, "w", "MANAGER", { [forceDemotionLabel]: "true", zone: "a" }).ok).toBe(true);
     const labels = api.store.view().get("node", "w")?.spec.annotations.labels;
     expect(labels).toEqual({ zone: "a" });
   });
 
-  test("a demotion that is under way is not checked again by other updates", () => {
+  test("a demotion in progress is not revalidated by other updates", () => {
     const api = swarm("abC");
     expect(want(api, "b", "WORKER", { [forceDemotionLabel]: "true" }).ok).toBe(true);
     expect(want(api, "b", "WORKER", { zone: "a" }).ok).toBe(true);
@@ -185,7 +185,7 @@ describe("changing a node's role", () => {
 describe("removing a node", () => {
   const down = { id: "w", status: { state: "DOWN" } } as const;
 
-  test("lists its certificate, orphans its living tasks and deletes the object, at once", () => {
+  test("blocklists its certificate, orphans its active tasks and deletes it atomically", () => {
     const certificate = new TextEncoder().encode("a certificate");
     const expiry = testEpoch + 30 * day;
     const api = new ControlCaller({
@@ -228,7 +228,7 @@ describe("removing a node", () => {
     });
   });
 
-  test("is refused while it is a member of the managers, or ready, unless forced", () => {
+  test("is rejected while it is a Raft member, or ready, unless forced", () => {
     const api = new ControlCaller({ members: [member] })
       .add("cluster", aCluster())
       .add("node", aManager(), aNode({ id: "w" }));

@@ -53,15 +53,15 @@ function summary(outcome: Outcome<RootPlan>): unknown {
   return [change.kind, ...asked];
 }
 
-describe("an update that does not concern the root", () => {
-  test("changes nothing, and asks no external authority", () => {
+describe("an update that does not affect the root CA", () => {
+  test("changes nothing, and contacts no external CA", () => {
     expect(summary(plan(own, {}))).toEqual(["none"]);
     // SwarmKit refuses it while the authority is away.
     const externalCas = [authority("a")];
     expect(summary(plan(external, { externalCas }, { old: { externalCas } }))).toEqual(["none"]);
   });
 
-  test("of external authorities asks those that are needed from now on", () => {
+  test("of external CAs checks those that will be needed", () => {
     const externalCas = [authority("a"), authority("b", "next"), authority("c", "old")];
     expect(summary(plan(own, { externalCas }))).toEqual(["none"]);
     expect(summary(plan(external, { externalCas }))).toEqual(["none", "current a c"]);
@@ -71,13 +71,13 @@ describe("an update that does not concern the root", () => {
 });
 
 describe("a forced rotation", () => {
-  test("is one to a root that the swarm makes itself", () => {
+  test("rotates to a root that the swarm generates", () => {
     expect(plan(own, { forceRotate: 5 })).toEqual(
       succeed({ demands: [], change: { kind: "rotate", next: undefined, signers: [] } }),
     );
   });
 
-  test("from an external root is signed by its authority", () => {
+  test("from an external root is cross-signed by its CA", () => {
     const externalCas = [authority("a", "other"), authority("b")];
     const planned = plan(external, { forceRotate: 5, externalCas });
     expect(summary(planned)).toEqual(["rotate", "current b"]);
@@ -88,7 +88,7 @@ describe("a forced rotation", () => {
 describe("a desired root", () => {
   const desired = { signingCaCert: pem("new"), signingCaKey: key };
 
-  test("that is a new one begins a rotation", () => {
+  test("that is new starts a rotation", () => {
     expect(plan(own, desired)).toMatchObject({
       value: { demands: [], change: { kind: "rotate", next: { caCert: pem("new"), caKey: key } } },
     });
@@ -96,7 +96,7 @@ describe("a desired root", () => {
     expect(summary(plan(midst, desired))).toEqual(["rotate"]);
   });
 
-  test("without its key needs an authority that has it", () => {
+  test("without its key requires an external CA that has the key", () => {
     const wanted = {
       signingCaCert: pem("new"),
       externalCas: [authority("a"), authority("b", "new")],
@@ -104,7 +104,7 @@ describe("a desired root", () => {
     expect(summary(plan(own, wanted))).toEqual(["rotate", "desired b"]);
   });
 
-  test("that is the current one ends a rotation, whatever its text looks like", () => {
+  test("that is the current one cancels a rotation, regardless of PEM formatting", () => {
     const text = `a comment\n${new TextDecoder().decode(pem("old")).replace("old", "ol\nd")}\n`;
     const wanted = {
       signingCaCert: new TextEncoder().encode(text),
@@ -118,7 +118,7 @@ describe("a desired root", () => {
     expect(planned).toHaveProperty("value.change.rootCa.rootRotation", undefined);
   });
 
-  test("that is the current one brings its key, or takes it away", () => {
+  test("that is the current one adds or removes its key", () => {
     const same = { signingCaCert: pem("old") };
     expect(plan(external, { ...same, signingCaKey: key })).toMatchObject({
       value: { demands: [], change: { kind: "replace", rootCa: { caKey: key } } },
@@ -128,7 +128,7 @@ describe("a desired root", () => {
     expect(planned).toMatchObject({ value: { change: { rootCa: { caKey: empty } } } });
   });
 
-  test("that is the next one already replaces its key only", () => {
+  test("that is already the rotation target only replaces its key", () => {
     const other = new TextEncoder().encode("another key");
     const wanted = { signingCaCert: pem("next"), signingCaKey: other };
     const rootRotation = { caCert: pem("next"), caKey: other, crossSignedCaCert: pem("cross") };
@@ -148,11 +148,11 @@ describe("a desired root", () => {
       { signingCaCert: pem("new") },
       "rotating from one external CA to a different external CA is not supported: rotate to a swarm-managed root CA first (--rotate-ca)",
     ],
-  ])("is refused when it cannot be (%#)", (rootCa, wanted, message) => {
+  ])("is rejected if invalid (%#)", (rootCa, wanted, message) => {
     expect(plan(rootCa, wanted)).toEqual(refuse("invalid-argument", message));
   });
 
-  test("cannot follow the current one with its key, but may be the current one", () => {
+  test("cannot reuse the current root's key, unless it is the current root", () => {
     const sameKey = refuse("invalid-argument", "it has the same key");
     const checkRoot: CheckRoot = (_cert, _key, current) =>
       current === undefined ? succeed(testEpoch + year) : sameKey;
@@ -162,7 +162,7 @@ describe("a desired root", () => {
     expect(summary(plan(own, current, { checkRoot }))).toEqual(["replace"]);
   });
 
-  test("must be a root that lasts a year", () => {
+  test("must be a root certificate that is valid for at least a year", () => {
     const flaw = refuse("invalid-argument", "it is none");
     expect(plan(own, desired, { root: flaw })).toEqual(flaw);
     expect(summary(plan(own, desired, { root: succeed(testEpoch + year - 1) }))).toBe(

@@ -10,7 +10,7 @@ const none = new Uint8Array();
 const spec = { annotations: { name: "key", labels: { tier: "front" } }, data };
 const invalid = (message: string) => refuse("invalid-argument", message);
 
-test("a secret is kept, and no answer has its data", () => {
+test("a secret is stored, and no response contains its data", () => {
   const api = new ControlCaller();
   const answers = [
     api.resultOf("CreateSecret", { spec }).secret,
@@ -24,7 +24,7 @@ test("a secret is kept, and no answer has its data", () => {
   expect(api.store.view().get("secret", "id-1")?.spec.data).toEqual(data);
 });
 
-test("a config is kept, and shown with its data", () => {
+test("a config is stored, and returned with its data", () => {
   const api = new ControlCaller();
   const created = api.resultOf("CreateConfig", { spec }).config;
   expect(created?.spec.data).toEqual(data);
@@ -61,7 +61,7 @@ describe("lists", () => {
   });
 });
 
-test("a spec that breaks a rule is refused", () => {
+test("an invalid spec is rejected", () => {
   const api = new ControlCaller();
   const create = (init: object) => api.call("CreateSecret", { spec: { ...spec, ...init } });
   const named = (name: string) => create({ annotations: { name } });
@@ -96,7 +96,7 @@ test("a spec that breaks a rule is refused", () => {
   );
 });
 
-test("a secret with a driver needs no data, and a driver that can be used", () => {
+test("a secret with a driver needs no data, but needs a usable driver", () => {
   const driven = { annotations: { name: "key" }, driver: { name: "vault" } };
   const { secret } = new ControlCaller().resultOf("CreateSecret", { spec: driven });
   expect(secret?.spec.driver?.name).toBe("vault");
@@ -105,14 +105,14 @@ test("a secret with a driver needs no data, and a driver that can be used", () =
   expect(api.call("CreateSecret", { spec: driven })).toEqual(driverRefusal);
 });
 
-test("what is just within the limits is taken", () => {
+test("values just within the limits are accepted", () => {
   const api = new ControlCaller();
   const annotations = { name: `a.${"_".repeat(61)}z` };
   api.resultOf("CreateSecret", { spec: { annotations, data: new Uint8Array(511_999) } });
   api.resultOf("CreateConfig", { spec: { annotations, data: new Uint8Array(1_023_999) } });
 });
 
-test("a name is taken in whatever case, among objects of its kind", () => {
+test("names are unique per kind, ignoring case", () => {
   const api = new ControlCaller();
   api.resultOf("CreateSecret", { spec });
   const again = { ...spec, annotations: { name: "KEY" } };
@@ -122,7 +122,7 @@ test("a name is taken in whatever case, among objects of its kind", () => {
   api.resultOf("CreateConfig", { spec: again });
 });
 
-test("only labels can be changed, and only by who has seen the newest version", () => {
+test("only labels can be updated, and only with the latest version", () => {
   const api = new ControlCaller();
   api.resultOf("CreateSecret", { spec });
   const update = (init: object, index = 1) =>
@@ -156,7 +156,7 @@ test("only labels can be changed, and only by who has seen the newest version", 
   });
 });
 
-test("what a service uses cannot be removed", () => {
+test("a secret or config that a service uses cannot be removed", () => {
   const secrets = [{ secretId: "id-1", secretName: "key" }];
   const configs = [{ configId: "id-2", configName: "key" }];
   const service = (id: string, container: object) =>
@@ -182,7 +182,7 @@ test("what a service uses cannot be removed", () => {
   expect(api.call("RemoveSecret", {})).toEqual(invalid("secret ID must be provided"));
 });
 
-describe("what a service has given up for another can be removed", () => {
+describe("a secret or config that a service has replaced", () => {
   const named = { secrets: [{ secretId: "id-1", secretName: "key" }] };
   const aCaller = (service: DeepPartial<Service>, ...tasks: readonly DeepPartial<Task>[]) => {
     const api = new ControlCaller();
@@ -198,14 +198,14 @@ describe("what a service has given up for another can be removed", () => {
     return outcome.ok ? "removed" : outcome.message;
   };
 
-  test("once the update is completed", () => {
+  test("can be removed once the update has completed", () => {
     for (const state of ["COMPLETED", "ROLLBACK_COMPLETED"] as const) {
       expect(removal(aCaller({ ...before, updateStatus: { state } }))).toBe("removed");
     }
     expect(removal(aCaller(before))).toBe("removed");
   });
 
-  test("not while it may be rolled back", () => {
+  test("cannot be removed while the update may be rolled back", () => {
     for (const state of ["UPDATING", "ROLLBACK_STARTED"] as const) {
       expect(removal(aCaller({ ...before, updateStatus: { state } }))).toBe(
         `${inUse} (its update is in progress and may be rolled back: retry after the update completes)`,
@@ -218,7 +218,7 @@ describe("what a service has given up for another can be removed", () => {
     }
   });
 
-  test("not while a task may run with it", () => {
+  test("cannot be removed while a task may still use it", () => {
     const running = { status: { state: "RUNNING" } } as const;
     const replaced = "one of its tasks still uses it: retry after the task is replaced";
     expect(removal(aCaller({}, running))).toBe(`${inUse} (${replaced})`);
@@ -228,7 +228,7 @@ describe("what a service has given up for another can be removed", () => {
   });
 });
 
-test("nor can a secret that a volume's plug-in needs", () => {
+test("a secret that a volume's plugin needs cannot be removed", () => {
   const api = new ControlCaller();
   api.resultOf("CreateSecret", { spec });
   api.add("volume", aVolume({ spec: { secrets: [{ key: "password", secret: "id-1" }] } }));

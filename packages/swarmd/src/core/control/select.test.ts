@@ -25,39 +25,39 @@ const idsOfAny = (filters: Partial<CommonFilters>): string[] =>
   selectAny(view, traits, { ...none, ...filters }).map(({ id }) => id);
 
 describe("a list", () => {
-  test("has everything by id when there is no filter", () => {
+  test("returns everything sorted by ID without a filter", () => {
     expect([idsOfAll({}), selectAll(view, traits, undefined).length]).toEqual([
       ["a1", "a2", "b1"],
       3,
     ]);
   });
 
-  test("takes any value of one filter, each object once", () => {
+  test("matches any value of a filter, returning each object once", () => {
     expect(idsOfAll({ names: ["web", "DB", "nobody"] })).toEqual(["a2", "b1"]);
     expect(idsOfAll({ namePrefixes: ["web", "we"] })).toEqual(["a1", "b1"]);
     expect(idsOfAll({ idPrefixes: ["a", "a1"] })).toEqual(["a1", "a2"]);
   });
 
-  test("takes what passes all filters", () => {
+  test("returns only objects that match all filters", () => {
     expect(idsOfAll({ names: ["web", "DB"], idPrefixes: ["a"] })).toEqual(["a2"]);
     expect(idsOfAll({ namePrefixes: ["web"], labels: { tier: "back" } })).toEqual(["a1"]);
   });
 
-  test("compares names with their case", () => {
+  test("compares names case-sensitively", () => {
     expect(idsOfAll({ names: ["db"] })).toEqual([]);
     expect(idsOfAll({ namePrefixes: ["WEB"] })).toEqual([]);
   });
 });
 
 describe("a list of secrets, configs or resources", () => {
-  test("takes what passes one of names and prefixes, whatever the case, and has the labels", () => {
+  test("matches any name or prefix case-insensitively, and requires the labels", () => {
     expect(idsOfAny({ names: ["db"], idPrefixes: ["b"] })).toEqual(["a2", "b1"]);
     expect(idsOfAny({ namePrefixes: ["WEB"], labels: { tier: "front" } })).toEqual(["b1"]);
     expect(idsOfAny({})).toEqual(["a1", "a2", "b1"]);
   });
 });
 
-test("a label must be there, and have the value unless none is asked for", () => {
+test("a label filter requires the key, and the value if one is given", () => {
   const labels = { tier: "front", empty: "" };
   expect([
     matchesLabels(labels, {}),

@@ -4,7 +4,7 @@ import { ControlCaller } from "../../testing/control-caller.ts";
 import { listServicesInOrder } from "./service-lists.ts";
 import { pageMax } from "./task-lists.ts";
 
-test("services come by name, in pages", () => {
+test("services are sorted by name and paginated", () => {
   const services = Array.from({ length: pageMax + 1 }, (_, index) =>
     aService({ id: `s${index}`, spec: { annotations: { name: `n${9999 - index}` } } }),
   );

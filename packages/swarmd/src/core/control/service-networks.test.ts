@@ -14,7 +14,7 @@ const aSpec = (networks: readonly string[], more: object = {}): DeepPartial<Serv
 });
 const publishing = { endpoint: { ports: [{ targetPort: 80 }] } };
 
-test("a service has the networks that there are, by their ids", () => {
+test("a service's networks must exist, and are stored by ID", () => {
   const api = new ControlCaller().add("network", aNetwork("back", false), aNetwork("mesh", true));
   const create = (spec: DeepPartial<ServiceSpec>) => api.call("CreateService", { spec });
   expect([create(aSpec(["nosuch"])), create(aSpec(["mesh"]))]).toEqual([
@@ -32,7 +32,7 @@ test("a service has the networks that there are, by their ids", () => {
   expect(api.call("UpdateService", update)).toMatchObject({ ok: false, code: "not-found" });
 });
 
-test("ports are published through an ingress network, or on hosts", () => {
+test("published ports require an ingress network or host mode", () => {
   const spec = aSpec([], publishing);
   expect(new ControlCaller().call("CreateService", { spec })).toEqual(
     refuse(

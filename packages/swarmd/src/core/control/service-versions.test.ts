@@ -58,19 +58,19 @@ describe("a change of a service", () => {
   });
 
   test.each(["UPDATING", "PAUSED", "ROLLBACK_STARTED", "ROLLBACK_PAUSED"] as const)(
-    "passes over one that is %s",
+    "skips a version that is %s",
     (state) => {
       expect(keptBy(updated(state))).toBe("good");
     },
   );
 
-  test("keeps a version without a status that asks for the same tasks as the one before", () => {
+  test("keeps a version without a status whose task spec equals the previous one", () => {
     const spec = specOf("good", { replicated: { replicas: 7 } });
     const { previousSpec } = replaceSpec(updated(undefined, { spec }), third, moment);
     expect(previousSpec).toEqual(spec);
   });
 
-  test("keeps one without a status only if a task of it has run for a while", () => {
+  test("keeps a version without a status only if one of its tasks has run for a while", () => {
     const service = updated();
     expect(keptBy(service)).toBe("good");
     expect(keptBy(service, aMoment(aRunning(4_999)))).toBe("good");
@@ -82,7 +82,7 @@ describe("a change of a service", () => {
     expect(keptBy(slow, aMoment(aRunning(5_000)))).toBe("good");
   });
 
-  test("keeps that of a job only if one of its tasks has completed", () => {
+  test("keeps a job's version only if one of its tasks has completed", () => {
     const job = { replicated: undefined, replicatedJob: { maxConcurrent: 1, totalCompletions: 1 } };
     const run = { jobIteration: { index: 4 } };
     const service = updated(undefined, { spec: specOf("next", job), jobStatus: run });
@@ -93,12 +93,12 @@ describe("a change of a service", () => {
 });
 
 describe("a rollback", () => {
-  test("exchanges two versions that have both proved themselves", () => {
+  test("swaps two known-good versions", () => {
     const back = rollBack(updated("COMPLETED"), moment);
     expect([back.spec, back.previousSpec].map(imageOf)).toEqual(["good", "next"]);
   });
 
-  test("from a version that failed can be asked for again, and leads to the same one", () => {
+  test("from a failed version is idempotent", () => {
     const back = rollBack(updated("PAUSED"), moment);
     expect([back.spec, back.previousSpec].map(imageOf)).toEqual(["good", "good"]);
     expect(back.specVersion).toEqual({ index: 1 });
@@ -115,7 +115,7 @@ describe("a paused update", () => {
     expect(stateAfter(specOf("next", { replicated: { replicas: 9 } }))).toBe("PAUSED");
   });
 
-  test("goes on with the same spec, and with any other change", () => {
+  test("resumes when the same spec or any other change is submitted", () => {
     expect(stateAfter(paused.spec)).toBeUndefined();
     const both = { replicated: { replicas: 9 }, update: { order: "START_FIRST" } } as const;
     expect(stateAfter(specOf("next", both))).toBeUndefined();

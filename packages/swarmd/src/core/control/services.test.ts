@@ -19,7 +19,7 @@ function aSpec(init: DeepPartial<ServiceSpec> = {}): DeepPartial<ServiceSpec> {
 const hostPort = { targetPort: 80, publishedPort: 8080, publishMode: "HOST" } as const;
 
 describe("creating a service", () => {
-  test("stores it with an empty spec version and gives it back", () => {
+  test("stores it with an empty spec version and returns it", () => {
     const api = new ControlCaller();
     const { service } = api.resultOf("CreateService", { spec: aSpec() });
     expect(service).toMatchObject({
@@ -31,7 +31,7 @@ describe("creating a service", () => {
     expect(api.resultOf("GetService", { serviceId: "id-1" }).service).toEqual(service);
   });
 
-  test("is refused when its name is taken, in whatever case", () => {
+  test("is rejected if its name is taken, ignoring case", () => {
     const api = new ControlCaller();
     api.resultOf("CreateService", { spec: aSpec() });
     const again = api.call("CreateService", { spec: aSpec({ annotations: { name: "WEB" } }) });
@@ -44,7 +44,7 @@ describe("creating a service", () => {
     expect(api.store.view().count("service")).toBe(1);
   });
 
-  test("is refused without a spec, or with a bad one", () => {
+  test("is rejected with a missing or invalid spec", () => {
     const api = new ControlCaller();
     expect(api.call("CreateService", {})).toEqual(invalidArgument);
     expect(api.call("CreateService", { spec: aSpec({ replicated: undefined }) })).toEqual(
@@ -52,7 +52,7 @@ describe("creating a service", () => {
     );
   });
 
-  test("shares host ports with others, and never one that the routing mesh has", () => {
+  test("may share host-mode ports, but never a routing mesh port", () => {
     const api = new ControlCaller().add(
       "service",
       aService({
@@ -86,7 +86,7 @@ describe("creating a service", () => {
 });
 
 describe("reading services", () => {
-  test("an unknown one is not found, and no id is an invalid argument", () => {
+  test("an unknown service is not found, and a missing ID is an invalid argument", () => {
     const api = new ControlCaller();
     expect(api.call("GetService", {})).toEqual(invalidArgument);
     expect(api.call("GetService", { serviceId: "x" })).toEqual(
@@ -94,7 +94,7 @@ describe("reading services", () => {
     );
   });
 
-  test("defaults are written out when asked for, and not stored", () => {
+  test("defaults are inserted on request, and not stored", () => {
     const api = new ControlCaller();
     api.resultOf("CreateService", { spec: aSpec({ update: { parallelism: 0 } }) });
     const request = { serviceId: "id-1", insertDefaults: true };
@@ -151,7 +151,7 @@ const created = (init?: DeepPartial<ServiceSpec>): ControlCaller => {
 const at = (index: number) => ({ serviceId: "id-1", serviceVersion: { index } });
 
 describe("updating a service", () => {
-  test("keeps the spec before, and takes the caller's version as the spec's", () => {
+  test("keeps the previous spec, and uses the request's version as the spec version", () => {
     const api = created();
     const spec = aSpec({ replicated: { replicas: 12 } });
     const { service } = api.resultOf("UpdateService", { ...at(1), spec });
@@ -166,7 +166,7 @@ describe("updating a service", () => {
     expect(api.resultOf("GetService", { serviceId: "id-1" }).service).toEqual(service);
   });
 
-  test("keeps what managers let pass before they had a rule for it, and refuses more of it", () => {
+  test("keeps invalid values that predate a validation rule, and rejects new ones", () => {
     const mounted = (...targets: readonly string[]): DeepPartial<ServiceSpec> =>
       aSpec({
         task: {
@@ -197,7 +197,7 @@ describe("updating a service", () => {
     expect(api.store.view().get("service", "id-1")?.spec.replicated?.replicas).toBe(3);
   });
 
-  test("rolls back by exchanging the specs", () => {
+  test("rolls back by swapping the specs", () => {
     const api = created();
     const early = api.call("UpdateService", { ...at(1), spec: aSpec(), rollback: "PREVIOUS" });
     expect(early).toEqual(
@@ -267,7 +267,7 @@ describe("an update of a service", () => {
     );
   });
 
-  test("does not take its own ports for another's", () => {
+  test("does not treat its own ports as a conflict", () => {
     const endpoint = { ports: [{ ...hostPort, publishMode: "INGRESS" }] } as const;
     const service = aService({ id: "id-1", spec: { endpoint }, endpoint });
     const api = new ControlCaller().add("service", service);
@@ -275,7 +275,7 @@ describe("an update of a service", () => {
     expect(api.call("UpdateService", { ...at(1), spec }).ok).toBe(true);
   });
 
-  test("forgets how the update before it went", () => {
+  test("clears the previous update status", () => {
     const updateStatus = { state: "PAUSED", message: "update paused" } as const;
     const api = new ControlCaller().add("service", aService({ id: "id-1", updateStatus }));
     const { service } = api.resultOf("UpdateService", { ...at(1), spec: aSpec() });
@@ -283,7 +283,7 @@ describe("an update of a service", () => {
   });
 });
 
-test("every change of a job runs it again, and a rollback is one", () => {
+test("every update of a job reruns it, including a rollback", () => {
   const job = { replicated: undefined, replicatedJob: { maxConcurrent: 1, totalCompletions: 2 } };
   const api = new ControlCaller();
   const created = api.resultOf("CreateService", { spec: aSpec(job) }).service;
@@ -307,7 +307,7 @@ test("removing a service removes the object and leaves its tasks to the orchestr
   expect(api.store.view().count("task")).toBe(1);
 });
 
-test("statuses count tasks, of unknown services and of jobs' current runs too", () => {
+test("service statuses count tasks, including those of unknown services and current job runs", () => {
   const job = { jobIteration: { index: 2 } };
   const api = new ControlCaller()
     .add(
@@ -358,7 +358,7 @@ test("statuses count tasks, of unknown services and of jobs' current runs too", 
   ]);
 });
 
-test("a slot of a job that completed on two nodes counts once, a node of a global one for itself", () => {
+test("a job's completions count once per slot, and a global job's once per node", () => {
   const jobStatus = { jobIteration: { index: 0 } };
   const mode = { maxConcurrent: 1, totalCompletions: 1 };
   const api = new ControlCaller().add(

@@ -20,7 +20,7 @@ function aWorld() {
   return { counter, harness };
 }
 
-test("what a node that is down has said does not count, and idle services are left out", () => {
+test("tasks on a down node are not counted, and idle services are omitted", () => {
   const { counter, harness } = aWorld();
   harness.create(
     "service",
@@ -88,7 +88,7 @@ function countAnew({ view }: ComponentHarness): object {
   return { counts: listed.filter(({ running, wanted }) => running + wanted > 0) };
 }
 
-test("counts are the same as if all was counted each time", () => {
+test("incremental counts equal a full recount", () => {
   fc.assert(
     fc.property(fc.array(change, { maxLength: 40 }), (changes) => {
       const { counter, harness } = aWorld();

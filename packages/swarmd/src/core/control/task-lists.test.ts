@@ -26,11 +26,11 @@ function listIds(isAll: boolean): string {
   return pages.map((page) => page.map(({ id }) => id).join("")).join(" ");
 }
 
-test("tasks come by the names of their services and by slot, the newest of a slot first", () => {
+test("tasks are sorted by service name and slot, newest first within a slot", () => {
   expect([listIds(true), listIds(false)]).toEqual(["debca", "deba"]);
 });
 
-test("a long list comes in pages", () => {
+test("a long list is paginated", () => {
   const tasks = Array.from({ length: pageMax + 1 }, (_, slot) =>
     aTask({ id: `t${slot}`, serviceId: "1", slot }),
   );

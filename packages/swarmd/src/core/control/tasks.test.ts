@@ -45,11 +45,11 @@ test("tasks are listed by every filter and by their combination", () => {
   ]).toEqual(["abc", "abc", "ac", "ab", "b", "a", "abc", "c", "b", "ab", "b", "abc", ""]);
 });
 
-test("up to date are the tasks that the orchestrators would leave alone", () => {
+test("the up-to-date filter matches tasks that the orchestrators would not replace", () => {
   expect(list({ upToDate: true })).toBe("b");
 });
 
-test("a task is got and removed by its id", () => {
+test("a task is fetched and removed by ID", () => {
   const caller = new ControlCaller().add("task", aTask());
   expect(caller.resultOf("GetTask", { taskId: "task-1" }).task?.id).toBe("task-1");
   expect(caller.call("RemoveTask", { taskId: "task-1" })).toEqual({ ok: true, value: {} });

@@ -14,7 +14,7 @@ const aSpec = (spec: DeepPartial<VolumeSpec> = {}): DeepPartial<VolumeSpec> => (
 
 const invalid = (why: string) => refuse("invalid-argument", why);
 
-test("a volume is made, found, listed by every filter, and marked for its deletion", () => {
+test("a volume is created, found, listed by every filter, and marked for deletion", () => {
   const api = new ControlCaller();
   const labels = { tier: "db" };
   const spec = aSpec({ annotations: { name: "data", labels }, group: "fast" });
@@ -103,7 +103,7 @@ describe("updating a volume", () => {
     expect(update(change)).toEqual(invalid(`${part} cannot be updated`));
   });
 
-  test("wants an id, a spec and the newest version of a volume that is there", () => {
+  test("requires an ID, a spec and the latest version of an existing volume", () => {
     const api = new ControlCaller();
     const volumeVersion = { index: 1 };
     expect([
@@ -122,7 +122,7 @@ describe("updating a volume", () => {
   });
 });
 
-test("a volume that a node has goes by force only", () => {
+test("a volume that is published to a node can be removed only by force", () => {
   const volume = aVolume({ publishStatus: [{ nodeId: "node-1", state: "PUBLISHED" }] });
   const api = new ControlCaller().add("volume", volume);
   const volumeId = volume.id;

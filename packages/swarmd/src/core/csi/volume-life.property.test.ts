@@ -196,7 +196,7 @@ class World {
   }
 }
 
-test("volumes are where their tasks are, with whom they may be, and nowhere when all is over", () => {
+test("volumes follow their tasks, respect their access mode, and end up unpublished", () => {
   fc.assert(
     fc.property(fc.array(steps, { minLength: 30, maxLength: 60 }), (history) => {
       const world = new World();

@@ -80,7 +80,7 @@ const unmade = aVolume({ volumeInfo: undefined });
 const failure = { ok: false, message: "disk full" } as const;
 const volumeInfo = getCodec("VolumeInfo").create({ volumeId: "disk-1", capacityBytes: 10 });
 
-test("a volume is made, published to its node, withdrawn and deleted", () => {
+test("a volume is created, published to its node, unpublished and deleted", () => {
   const world = new World(unmade);
   expect(world.take()).toEqual(["create volume-1 "]);
   world.finish({ ok: true, volumeInfo });
@@ -105,7 +105,7 @@ test("a volume is made, published to its node, withdrawn and deleted", () => {
   expect(world.take()).toEqual([]);
 });
 
-test("plug-ins get the volume's secrets under their own names for them", () => {
+test("plugins get the volume's secrets under the configured keys", () => {
   const world = new World();
   const data = new Uint8Array([1, 2]);
   const spec = { annotations: { name: "key" }, data };
@@ -115,8 +115,8 @@ test("plug-ins get the volume's secrets under their own names for them", () => {
   expect(world.takeCalls()[0]?.secrets).toEqual(new Map([["password", data]]));
 });
 
-describe("what fails", () => {
-  test("is tried again, later each time, and its reason is kept with the node", () => {
+describe("a failed plugin call", () => {
+  test("is retried with back-off, and its error is stored in the node's publish status", () => {
     const world = new World(aVolume({ publishStatus: [on("node-1", "PENDING_PUBLISH")] }));
     const waits: number[] = [];
     for (let attempt = 0; attempt < 16; attempt += 1) {
@@ -137,7 +137,7 @@ describe("what fails", () => {
     expect(world.manager.nextDeadline()).toBeUndefined();
   });
 
-  test("is tried again at once when a node has another plug-in", () => {
+  test("is retried immediately when a node's plugins change", () => {
     const world = new World(aVolume({ publishStatus: [on("node-2", "PENDING_PUBLISH")] }));
     expect(world.takeCalls()).toMatchObject([{ pluginNodeId: undefined }]);
     world.finish(failure);
@@ -149,7 +149,7 @@ describe("what fails", () => {
   });
 });
 
-test("a volume for one node leaves it before it comes to the next; one for many does not wait", () => {
+test("a single-node volume is unpublished before it moves, and a multi-node one does not wait", () => {
   const publishStatus = [on("node-2", "PENDING_PUBLISH"), on("node-1", "PENDING_NODE_UNPUBLISH")];
   const world = new World(aVolume({ publishStatus }));
   expect(world.take()).toEqual([]);
@@ -162,7 +162,7 @@ test("a volume for one node leaves it before it comes to the next; one for many 
   expect(other.take()).toEqual(["publish volume-1 node-2"]);
 });
 
-test("what others write while a call is out is kept, and what they decided counts", () => {
+test("writes made while a call is in flight are kept, and take precedence", () => {
   const world = new World(aVolume({ publishStatus: [on("node-1", "PENDING_PUBLISH")] }));
   world.take();
   world.setStatus(on("node-1", "PENDING_UNPUBLISH"), on("node-2", "PENDING_PUBLISH"));
@@ -174,7 +174,7 @@ test("what others write while a call is out is kept, and what they decided count
   expect(world.take()).toEqual(["unpublish volume-1 node-1"]);
 });
 
-test("a volume is taken from a node that has left the swarm, by the plug-in's name for it", () => {
+test("a volume is unpublished from a removed node by the plugin's node ID", () => {
   const status = on("node-1", "PENDING_NODE_UNPUBLISH");
   const world = new World(aVolume({ publishStatus: [status] }));
   world.harness.remove("node", "node-1");
@@ -182,7 +182,7 @@ test("a volume is taken from a node that has left the swarm, by the plug-in's na
   expect(world.takeCalls()).toMatchObject([{ pluginNodeId: "csi-1" }]);
 });
 
-test("a new leader that never knew the node has the volume taken from all, if that node was the last", () => {
+test("a new leader unpublishes from all nodes if the volume's last node is unknown to it", () => {
   const gone = on("gone", "PENDING_UNPUBLISH");
   expect(new World(aVolume({ publishStatus: [gone] })).takeCalls()).toMatchObject([
     { pluginNodeId: "" },
@@ -193,7 +193,7 @@ test("a new leader that never knew the node has the volume taken from all, if th
   ]);
 });
 
-test("a volume has one call at a time, and all together have so many", () => {
+test("calls are limited to one per volume, and to a maximum overall", () => {
   const names = Array.from({ length: volumeCallsMax + 2 }, (_, index) => `v${index}`);
   const world = new World(
     ...names.map((id) =>
@@ -210,7 +210,7 @@ test("a volume has one call at a time, and all together have so many", () => {
   expect(world.manager.nextDeadline()).toBe(testEpoch + 200);
 });
 
-test("nothing is asked of a plug-in before it is committed", () => {
+test("no plugin is called before the change is committed", () => {
   const world = new World(aVolume());
   const { harness } = world;
   const publishStatus = [on("node-1", "PENDING_PUBLISH")];

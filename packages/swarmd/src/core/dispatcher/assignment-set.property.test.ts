@@ -105,7 +105,7 @@ class World {
   }
 }
 
-test("a node has the secrets and configs of its tasks, no others, and has them first", () => {
+test("a node gets exactly the secrets and configs of its tasks, before the tasks", () => {
   fc.assert(
     fc.property(fc.array(steps, { maxLength: 40 }), (history) => {
       const world = new World();

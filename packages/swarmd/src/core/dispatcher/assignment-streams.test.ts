@@ -23,7 +23,7 @@ function tellAll(nodeCount: number): readonly (readonly [atMs: number, messages:
   }
 }
 
-test("when many nodes are told something, those in line wait until the manager has caught up", () => {
+test("assignment messages to many nodes are paced until the manager has caught up", () => {
   const leadMax = assignmentLeadMsMax / assignmentMessageMs;
   expect(tellAll(leadMax)).toEqual([[0, leadMax]]);
   expect(tellAll(2 * leadMax)).toEqual([
@@ -33,7 +33,7 @@ test("when many nodes are told something, those in line wait until the manager h
   ]);
 });
 
-test("Docker's engine hears of its node's place on a network before a container of its own may join", () => {
+test("a Docker engine gets its node's network attachment before a standalone container may join", () => {
   const harness = new ComponentHarness([]);
   const streams = new AssignmentStreams();
   const engine = { plugins: [{ type: "Network", name: "overlay" }] };

@@ -97,7 +97,7 @@ describe("the first message", () => {
     expect(agent.takeChanges()).toEqual(["UPDATE task b", "UPDATE task c", "UPDATE task d"]);
   });
 
-  it("needs the session's id", () => {
+  it("requires the session ID", () => {
     const agent = new Agent();
     agent.world.openAssignments("node-1", "");
     agent.world.openAssignments("node-2", agent.sessionId);
@@ -127,8 +127,8 @@ describe("the first message", () => {
   });
 });
 
-describe("increments", () => {
-  it("chain by decimal numbers", () => {
+describe("incremental messages", () => {
+  it("are chained by decimal sequence numbers", () => {
     const agent = new Agent();
     agent.open();
     for (const id of ["a", "b"]) {
@@ -142,7 +142,7 @@ describe("increments", () => {
     ]);
   });
 
-  it("say nothing of a task before it is ASSIGNED", () => {
+  it("omit a task until it is ASSIGNED", () => {
     const agent = new Agent();
     agent.open();
     agent.take();
@@ -155,7 +155,7 @@ describe("increments", () => {
     expect(agent.takeChanges()).toEqual(["UPDATE task a"]);
   });
 
-  it("do not echo what the agent reports, but tell what others want", () => {
+  it("do not echo the agent's reports, but include changes made by others", () => {
     const agent = new Agent();
     agent.add(assigned("a"));
     agent.open();
@@ -171,7 +171,7 @@ describe("increments", () => {
     expect(agent.take()).toEqual([]);
   });
 
-  it("tell of any change while the task is still ASSIGNED", () => {
+  it("include any change while the task is still ASSIGNED", () => {
     const agent = new Agent();
     agent.add(assigned("a"));
     agent.open();
@@ -182,7 +182,7 @@ describe("increments", () => {
     expect(agent.takeChanges()).toEqual(["UPDATE task a"]);
   });
 
-  it("a commit that the committed state was ahead of tells nothing twice", () => {
+  it("a commit that was already visible in the state is not sent twice", () => {
     const agent = new Agent();
     agent.add(assigned("a"));
     agent.open();
@@ -195,7 +195,7 @@ describe("increments", () => {
     expect(agent.world.take()).toEqual([]);
   });
 
-  it("a removed task is named by its id alone", () => {
+  it("a removed task is identified only by its ID", () => {
     const agent = new Agent();
     agent.add(assigned("a"));
     agent.open();
@@ -213,7 +213,7 @@ describe("increments", () => {
 });
 
 describe("batches", () => {
-  it("a change after quiet goes at once, and what follows is gathered", () => {
+  it("the first change after idle is sent immediately, and later ones are batched", () => {
     const agent = new Agent();
     agent.open();
     agent.world.harness.advance(1000);
@@ -239,7 +239,7 @@ describe("batches", () => {
     expect(agent.take()).toEqual([]);
   });
 
-  it("the wait grows with what is sent, up to a tenth of a second", () => {
+  it("the batching delay grows with the amount sent, up to 100 ms", () => {
     const agent = new Agent();
     agent.open();
     agent.world.harness.advance(1000);
@@ -252,7 +252,7 @@ describe("batches", () => {
     expect(agent.takeChanges()).toEqual(["UPDATE task second"]);
   });
 
-  it("a full batch does not wait", () => {
+  it("a full batch is sent immediately", () => {
     const agent = new Agent();
     agent.open();
     agent.take();
@@ -266,8 +266,8 @@ describe("batches", () => {
   });
 });
 
-describe("a rush", () => {
-  it("while tasks are made in masses, a node waits for all of its own", () => {
+describe("a burst", () => {
+  it("while many tasks are created, a node's assignments are held until all are scheduled", () => {
     const agent = new Agent();
     agent.open();
     agent.take();
@@ -286,7 +286,7 @@ describe("a rush", () => {
     expect(agent.takeChanges()).toEqual(["UPDATE task t-0", "UPDATE task t-1"]);
   });
 
-  it("a node waits on when all have their places, but more are on their way into the log", () => {
+  it("assignments are still held when all tasks are scheduled but more are in flight", () => {
     const agent = new Agent();
     const { harness } = agent.world;
     agent.open();
@@ -309,7 +309,7 @@ describe("a rush", () => {
 });
 
 describe("secrets and configs", () => {
-  it("come before their task, once, and only what there is", () => {
+  it("are sent once, before their task, and only if they exist", () => {
     const agent = new Agent();
     agent.world.harness.create("secret", aSecret("s1"));
     agent.world.harness.create("config", aConfig("c1"));
@@ -347,7 +347,7 @@ describe("secrets and configs", () => {
     expect(agent.takeChanges()).toEqual(["REMOVE task b", "REMOVE secret s2"]);
   });
 
-  it("stay when one task hands them to another in the same message", () => {
+  it("are kept when one task replaces another that uses them in the same message", () => {
     const agent = new Agent();
     agent.world.harness.create("secret", aSecret("s1"));
     agent.add(assigned("a", needing(["s1"])));

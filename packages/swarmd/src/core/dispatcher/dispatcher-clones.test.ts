@@ -79,8 +79,8 @@ function clone(): readonly [FakeMachine, FakeMachine] {
   return [original, copy];
 }
 
-describe("of two machines that are one node", () => {
-  test("one has the tasks and the other none, for as long as both are there", () => {
+describe("two machines with the same node identity", () => {
+  test("only one gets the tasks while both are connected", () => {
     const [original, copy] = clone();
     expect(isSpareSessionId(copy.sessionId)).toBe(true);
     expect([original.tasks(), copy.tasks()]).toEqual([["task-1"], []]);
@@ -95,7 +95,7 @@ describe("of two machines that are one node", () => {
     expect(kinds.filter((kind) => kind === "clone-found")).toHaveLength(1);
   });
 
-  test("the node says where the other is, until that is gone", () => {
+  test("the node reports the clone's address until the clone is gone", () => {
     const [original] = clone();
     const { description, status } = world.node("node-1");
     expect([description?.hostname, status.addr, status.state]).toEqual(["one", "at one", "READY"]);
@@ -109,7 +109,7 @@ describe("of two machines that are one node", () => {
     expect(world.node("node-1").status.message).toBe("");
   });
 
-  test("the one that was there first keeps the tasks, whoever is quicker", () => {
+  test("the original keeps the tasks, whichever connects faster", () => {
     const original = new FakeMachine("one").register();
     world.harness.advance(registrationWindowMs + 1);
     const copy = new FakeMachine("two").register(false);
@@ -123,14 +123,14 @@ describe("of two machines that are one node", () => {
     expect([original.tasks(), copy.tasks()]).toEqual([["task-1"], []]);
   });
 
-  test("the other reports nothing about the tasks", () => {
+  test("the clone cannot report task status", () => {
     const [, copy] = clone();
     const call = { nodeId: "node-1", sessionId: copy.sessionId };
     expect(world.report(call, "task-1", { state: "FAILED" }).ok).toBe(true);
     expect(world.harness.get("task", "task-1").status.state).toBe("ASSIGNED");
   });
 
-  test("the other takes over when the first is lost", () => {
+  test("the clone takes over when the original is lost", () => {
     const [, copy] = clone();
     for (let round = 0; round < 5; round += 1) {
       world.harness.advance(5000);
@@ -140,7 +140,7 @@ describe("of two machines that are one node", () => {
     expect(copy.register().tasks()).toEqual(["task-1"]);
   });
 
-  test("a new leader knows the other from the beginning", () => {
+  test("a new leader recognizes the clone even if it registers first", () => {
     const [original, copy] = clone();
     world = startWorld();
     copy.register();
@@ -149,13 +149,13 @@ describe("of two machines that are one node", () => {
   });
 });
 
-describe("a single machine is no copy of itself", () => {
+describe("a single machine is not mistaken for a clone", () => {
   const expectOne = (machine: FakeMachine): void => {
     expect(kinds).not.toContain("clone-found");
     expect(machine.tasks()).toEqual(["task-1"]);
   };
 
-  test("when it starts anew again and again", () => {
+  test("when it restarts repeatedly", () => {
     let machine = new FakeMachine("one").register();
     for (let round = 0; round < 10; round += 1) {
       world.harness.advance(registrationWindowMs + 1);
@@ -164,7 +164,7 @@ describe("a single machine is no copy of itself", () => {
     expectOne(machine);
   });
 
-  test("when answers are lost, and it comes back with an older session each time", () => {
+  test("when responses are lost, and it reconnects with an older session each time", () => {
     const machine = new FakeMachine("one").register();
     const { sessionId } = machine;
     for (let round = 0; round < 10; round += 1) {
@@ -177,7 +177,7 @@ describe("a single machine is no copy of itself", () => {
     expectOne(machine.register());
   });
 
-  test("when an old call comes late", () => {
+  test("when an old request arrives late", () => {
     const late = new FakeMachine("one").register();
     const machine = new FakeMachine("one").register();
     late.register(false);

@@ -80,7 +80,7 @@ it("a task waits for its secret's driver, and others do not", () => {
   expect(worker.take()).toEqual(["INCREMENTAL: UPDATE secret key=hunter2, UPDATE task a"]);
 });
 
-it("the first message waits for all drivers: an agent stops what it leaves out", () => {
+it("the first message waits for all drivers, because an agent stops omitted tasks", () => {
   const worker = new Worker(needingKey("a"), needingKey("b"));
   expect(worker.take()).toEqual([]);
   expect(worker.takeAsked()).toEqual(["a", "b"]);
@@ -93,7 +93,7 @@ it("the first message waits for all drivers: an agent stops what it leaves out",
   expect(worker.takeAsked()).toEqual([]);
 });
 
-it("a value for one task only has an id of its own, and goes with the task", () => {
+it("a task-specific value has its own ID, and is removed with the task", () => {
   const worker = new Worker(needingKey("a"), needingKey("b"));
   worker.take();
   worker.answer("a", "1", true);
@@ -105,7 +105,7 @@ it("a value for one task only has an id of its own, and goes with the task", () 
   expect(worker.take()).toEqual(["INCREMENTAL: REMOVE secret key.a="]);
 });
 
-it("a value that may be shared goes with the last task that has it", () => {
+it("a shared value is removed with the last task that uses it", () => {
   const worker = new Worker(needingKey("a"), needingKey("b"));
   worker.take();
   worker.answer("a", "1");
@@ -117,20 +117,20 @@ it("a value that may be shared goes with the last task that has it", () => {
   expect(worker.take()).toEqual(["INCREMENTAL: REMOVE secret key="]);
 });
 
-it("a task whose driver gives nothing is sent without: it fails on its node, and says why", () => {
+it("a task whose driver returns no value is sent without it, so that it fails with a reason", () => {
   const worker = new Worker(needingKey("a"));
   worker.take();
   worker.answer("a");
   expect(worker.take()).toEqual(["COMPLETE: UPDATE task a"]);
 });
 
-it("no driver is asked for a task that runs already", () => {
+it("no driver is called for a task that is already running", () => {
   const worker = new Worker(needingKey("a", { status: { state: "RUNNING" } }));
   expect(worker.take()).toEqual(["COMPLETE: UPDATE task a"]);
   expect(worker.takeAsked()).toEqual([]);
 });
 
-it("an answer that comes after its task or stream has gone changes nothing", () => {
+it("a driver response is ignored after its task or stream is gone", () => {
   const worker = new Worker();
   worker.take();
   worker.add(needingKey("a"));

@@ -55,7 +55,7 @@ describe("registration", () => {
     ]);
   });
 
-  it("is answered at once, without a write, when nothing is new", () => {
+  it("responds immediately, without a write, when nothing has changed", () => {
     const world = started("node-1");
     world.register("node-1");
     const writes = world.harness.commits.length;
@@ -65,7 +65,7 @@ describe("registration", () => {
     expect(world.harness.commits.length).toBe(writes);
   });
 
-  it("a second one gives another session, and ends the first with its streams", () => {
+  it("a second one creates a new session, and closes the first with its streams", () => {
     const world = started("node-1");
     const first = world.register("node-1");
     const assignments = world.openAssignments("node-1", first);
@@ -84,7 +84,7 @@ describe("registration", () => {
   });
 });
 
-describe("registrations that are refused, and sessions that are resumed", () => {
+describe("rejected registrations and resumed sessions", () => {
   it("a node that does not exist is refused", () => {
     const world = started();
     const streamId = world.proposeSession("stranger");
@@ -99,7 +99,7 @@ describe("registrations that are refused, and sessions that are resumed", () => 
     });
   });
 
-  it("a fourth one in a row within eight seconds is refused, and the session goes on", () => {
+  it("a fourth registration within eight seconds is rate limited, and the session continues", () => {
     const world = started("node-1");
     world.register("node-1");
     world.register("node-1");
@@ -134,7 +134,7 @@ describe("registrations that are refused, and sessions that are resumed", () => 
 });
 
 describe("later session messages", () => {
-  it("come when the node changes, to that node", () => {
+  it("are sent to a node when it changes", () => {
     const world = started("node-1", "node-2");
     const sessionId = world.register("node-1");
     world.register("node-2");
@@ -152,7 +152,7 @@ describe("later session messages", () => {
     ]);
   });
 
-  it("come to all when managers, network keys or the trust root change, and not otherwise", () => {
+  it("are broadcast only when managers, network keys or the root CA change", () => {
     const world = started("node-1", "node-2");
     world.register("node-1");
     world.register("node-2");
@@ -181,7 +181,7 @@ describe("later session messages", () => {
     expect(world.take()).toEqual([]);
   });
 
-  it("stop with the stream; the session goes on", () => {
+  it("stop with the stream, but the session continues", () => {
     const world = started("node-1");
     const sessionId = world.register("node-1");
     world.dispatcher.closeStream(1, world.harness.now);
@@ -192,8 +192,8 @@ describe("later session messages", () => {
   });
 });
 
-describe("a manager that was held up", () => {
-  it("gives its nodes the time of a change of leaders before it takes them for silent", () => {
+describe("a manager that was stalled", () => {
+  it("grants its nodes the leader-change grace period before marking them down", () => {
     const world = started("back", "silent");
     const sessionId = world.register("back");
     world.register("silent");
@@ -207,7 +207,7 @@ describe("a manager that was held up", () => {
     expect(world.node("silent").status.state).toBe("DOWN");
   });
 
-  it("gives it to those too whose time was not over yet, and whose old heartbeats it reads", () => {
+  it("also extends it to nodes that had not expired yet or whose heartbeats were queued", () => {
     const world = started("late", "later", "unread");
     world.register("late");
     world.harness.advance(4000);
@@ -220,7 +220,7 @@ describe("a manager that was held up", () => {
     expect(states).toEqual(["READY", "READY", "READY"]);
   });
 
-  it("waits once only for a node that is not heard of", () => {
+  it("extends a silent node's timeout only once", () => {
     const world = started("node-1");
     world.register("node-1");
     wakeLate(world, 60_000);
@@ -230,7 +230,7 @@ describe("a manager that was held up", () => {
 });
 
 describe("heartbeats", () => {
-  it("are asked for at about the configured period, with jitter, also when it changes", () => {
+  it("are requested at the configured period with jitter, also after it changes", () => {
     const world = started("node-1");
     const sessionId = world.register("node-1");
     const periods = (): readonly number[] =>
@@ -255,7 +255,7 @@ describe("heartbeats", () => {
     expect(Math.min(...periods())).toBeGreaterThanOrEqual(4500);
   });
 
-  it("a node that is silent for three periods is DOWN, and its streams end", () => {
+  it("a node that misses three heartbeat periods is DOWN, and its streams close", () => {
     const world = started("node-1");
     const sessionId = world.register("node-1");
     const assignments = world.openAssignments("node-1", sessionId);
@@ -291,7 +291,7 @@ describe("heartbeats", () => {
 });
 
 describe("a new leader", () => {
-  it("takes nodes for UNKNOWN, and after six periods for DOWN", () => {
+  it("marks nodes UNKNOWN, and DOWN after six periods", () => {
     const world = new DispatcherWorld();
     world.harness.create("node", aNode({ id: "a" }), aNode({ id: "b", status: { state: "DOWN" } }));
     world.harness.start();
@@ -309,7 +309,7 @@ describe("a new leader", () => {
     });
   });
 
-  it("marks thousands of nodes a few at a time, and not those that are back by then", () => {
+  it("marks thousands of nodes in batches, skipping those that have reconnected", () => {
     const world = new DispatcherWorld();
     const ids = Array.from({ length: 250 }, (_, number) => `node-${1000 + number}`);
     world.harness.create("node", ...ids.map((id) => aNode({ id })));
@@ -335,7 +335,7 @@ describe("a new leader", () => {
     });
   });
 
-  it("knows no sessions of its predecessor's", () => {
+  it("does not recognize its predecessor's sessions", () => {
     const world = started("node-1");
     expect(world.dispatcher.heartbeat({ nodeId: "node-1", sessionId: "old" }, 0)).toEqual({
       ok: false,
@@ -344,7 +344,7 @@ describe("a new leader", () => {
     });
   });
 
-  it("does not wait for nodes that nobody has accepted yet", () => {
+  it("does not wait for pending nodes", () => {
     const world = new DispatcherWorld();
     const certificate = { status: { state: "PENDING" } } as const;
     const status = { state: "UNKNOWN", message: "waits" } as const;
@@ -383,7 +383,7 @@ describe("tasks of a node that is DOWN", () => {
     expect(world.harness.get("task", "RUNNING").status.appliedBy).toBe("leader-1");
   });
 
-  it("are kept when the node comes back before", () => {
+  it("are kept if the node comes back in time", () => {
     const world = withTasks();
     world.harness.advance(23 * hourMs);
     const sessionId = world.register("node-1");
@@ -397,8 +397,8 @@ describe("tasks of a node that is DOWN", () => {
   });
 });
 
-describe("the end", () => {
-  it("a removed node's streams end, and it is unknown from then on", () => {
+describe("node removal and shutdown", () => {
+  it("a removed node's streams close, and its later requests are rejected", () => {
     const world = started("node-1");
     const sessionId = world.register("node-1");
     world.harness.remove("node", "node-1");
@@ -407,7 +407,7 @@ describe("the end", () => {
     world.harness.advance(60_000);
   });
 
-  it("a stopped dispatcher sends all away and takes nothing more", () => {
+  it("a stopped dispatcher disconnects all agents and rejects new requests", () => {
     const world = started("node-1");
     const sessionId = world.register("node-1");
     world.record(world.dispatcher.stop());

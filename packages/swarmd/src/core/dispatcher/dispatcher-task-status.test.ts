@@ -28,7 +28,7 @@ function stateOf(world: DispatcherWorld, taskId = "task-1"): string {
 }
 
 describe("task status", () => {
-  it("is written at once after quiet, with the leader and its time", () => {
+  it("is written immediately after idle, with the leader's ID and timestamp", () => {
     const { world, call } = started();
     expect(world.report(call, "task-1", { state: "RUNNING", message: "started" })).toEqual({
       ok: true,
@@ -69,7 +69,7 @@ describe("task status", () => {
     expect(world.harness.get("task", "t").status.err).toBe("*** is not ***");
   });
 
-  it("what follows quickly is merged per task and written a little later", () => {
+  it("updates in quick succession are merged per task and written in a batch", () => {
     const { world, call } = started();
     world.report(call, "task-1", { state: "ACCEPTED" });
     const writes = world.harness.commits.length;
@@ -82,7 +82,7 @@ describe("task status", () => {
     expect(world.harness.commits.length).toBe(writes + 1);
   });
 
-  it("never goes back, neither in the store nor among what waits", () => {
+  it("never regresses, in the store or in the queue", () => {
     const { world, call } = started();
     world.report(call, "task-1", { state: "RUNNING" });
     world.report(call, "task-1", { state: "STARTING" });
@@ -92,7 +92,7 @@ describe("task status", () => {
     expect([stateOf(world), stateOf(world, "task-2")]).toEqual(["RUNNING", "RUNNING"]);
   });
 
-  it("the same report again, or a state from the future, writes nothing", () => {
+  it("a duplicate report or an unknown newer state writes nothing", () => {
     const { world, call } = started();
     world.report(call, "task-1", { state: "RUNNING", message: "started" });
     const writes = world.harness.commits.length;
@@ -105,8 +105,8 @@ describe("task status", () => {
   });
 });
 
-describe("reports that are refused, in part or in whole", () => {
-  it("another node's task spoils the whole report", () => {
+describe("partly or wholly rejected reports", () => {
+  it("a status for another node's task fails the whole report", () => {
     const { world, call } = started();
     const { status } = aTask({ status: { state: "RUNNING" } });
     const updates = [
@@ -125,7 +125,7 @@ describe("reports that are refused, in part or in whole", () => {
     expect(stateOf(world)).toBe("ASSIGNED");
   });
 
-  it("tasks that are gone, and updates without a status, are passed over", () => {
+  it("deleted tasks and updates without a status are ignored", () => {
     const { world, call } = started();
     const { status } = aTask({ status: { state: "RUNNING" } });
     const updates = [
@@ -140,7 +140,7 @@ describe("reports that are refused, in part or in whole", () => {
     expect([stateOf(world), stateOf(world, "task-2")]).toEqual(["RUNNING", "ASSIGNED"]);
   });
 
-  it("a task that is removed while its status waits is left alone", () => {
+  it("a queued status is dropped if its task is removed", () => {
     const { world, call } = started();
     world.report(call, "task-2", { state: "ACCEPTED" });
     world.report(call, "task-1", { state: "ACCEPTED" });
@@ -149,7 +149,7 @@ describe("reports that are refused, in part or in whole", () => {
     expect(world.harness.view.get("task", "task-1")).toBeUndefined();
   });
 
-  it("without a session is refused", () => {
+  it("a report without a session is rejected", () => {
     const { world, call } = started();
     expect(world.report({ ...call, nodeId: "node-2" }, "foreign", {})).toMatchObject({
       code: "not-found",
@@ -162,8 +162,8 @@ describe("reports that are refused, in part or in whole", () => {
   });
 });
 
-describe("bounds", () => {
-  it("a full queue does not wait", () => {
+describe("limits", () => {
+  it("a full queue is flushed immediately", () => {
     const { status } = aTask({ status: { state: "RUNNING" } });
     const world = new DispatcherWorld();
     world.harness.create("task", aTask({ nodeId: "node-1" }));
@@ -185,7 +185,7 @@ describe("bounds", () => {
     expect(queue.flushAt).toBeLessThan(testEpoch);
   });
 
-  it("there is a largest number of sessions; nodes that have one may still register", () => {
+  it("sessions are limited, but a node that has one may still register again", () => {
     let nextId = 0;
     const sessions = new SessionTable({ ids: () => `session-${nextId++}`, prng: () => 0.5 });
     for (let index = 0; index < sessionsMax; index += 1) sessions.register(`node-${index}`, 0);

@@ -37,7 +37,7 @@ class OldAgent {
   }
 }
 
-it("an old agent gets the node's tasks from ASSIGNED on, and all of them again at each change", () => {
+it("a legacy agent gets the node's tasks from ASSIGNED on, in full at each change", () => {
   const agent = new OldAgent();
   agent.add("a", "RUNNING");
   agent.add("b", "PENDING");
@@ -52,13 +52,13 @@ it("an old agent gets the node's tasks from ASSIGNED on, and all of them again a
   expect(agent.take()).toEqual([["b"]]);
 });
 
-it("an old agent gets an empty list when there is nothing to do", () => {
+it("a legacy agent gets an empty list when it has no tasks", () => {
   const agent = new OldAgent();
   agent.open();
   expect(agent.take()).toEqual([[]]);
 });
 
-it("an old agent does not hear what it reports itself", () => {
+it("a legacy agent's own reports are not echoed", () => {
   const agent = new OldAgent();
   agent.add("a", "ASSIGNED");
   agent.open();
@@ -71,7 +71,7 @@ it("an old agent does not hear what it reports itself", () => {
   expect(agent.take()).toEqual([["a"]]);
 });
 
-it("changes that come together make one list", () => {
+it("simultaneous changes are sent as one list", () => {
   const agent = new OldAgent();
   agent.open();
   agent.add("a", "ASSIGNED");
@@ -83,7 +83,7 @@ it("changes that come together make one list", () => {
   expect(agent.take()).toEqual([["a", "c"]]);
 });
 
-it("the list needs the session's id", () => {
+it("the task list requires the session ID", () => {
   const agent = new OldAgent();
   agent.world.openAssignments("node-1", "another", "tasks");
   expect(agent.world.take()).toMatchObject([{ kind: "close", message: "session invalid" }]);

@@ -78,8 +78,8 @@ const withSecret = (id: string, init: DeepPartial<Volume> = {}): Volume =>
     spec: { annotations: { name: id }, secrets: [{ key: "password", secret: "key" }] },
   });
 
-describe("a node is told of a volume", () => {
-  test("once the plug-in has published it there, after the secrets that it needs", () => {
+describe("a volume assignment is sent", () => {
+  test("once the plugin has published it to the node, after the secrets that it needs", () => {
     const agent = new Agent(withSecret("v1"));
     expect(agent.take()).toEqual([]);
     agent.setState({ v1: "PENDING_PUBLISH" });
@@ -103,7 +103,7 @@ describe("a node is told of a volume", () => {
     ]);
   });
 
-  test("in a stream's first message, also when it is to let go of it", () => {
+  test("in a stream's first message, even if the node must unpublish it", () => {
     const agent = new Agent(
       withSecret("v1", { publishStatus: [aStatus("PUBLISHED")] }),
       withSecret("v2", { publishStatus: [aStatus("PENDING_NODE_UNPUBLISH")] }),
@@ -113,7 +113,7 @@ describe("a node is told of a volume", () => {
     expect(agent.take()).toEqual(["UPDATE secret key", "UPDATE volume v1", "REMOVE volume v2"]);
   });
 
-  test("when it is to let go of it, once; its secrets go when nothing needs them", () => {
+  test("once when the node must unpublish it, and its secrets are removed when unused", () => {
     const agent = new Agent(withSecret("v1"), withSecret("v2"));
     agent.setState({ v1: "PUBLISHED" });
     agent.take();
@@ -126,7 +126,7 @@ describe("a node is told of a volume", () => {
   });
 });
 
-test("a node's word that it let go of a volume counts when it was asked for it", () => {
+test("a node's unpublish report counts only if the unpublish was requested", () => {
   const agent = new Agent(withSecret("v1", { publishStatus: [aStatus("PUBLISHED")] }));
   expect(agent.unpublished("v1").ok).toBe(true);
   expect(agent.stateOf("v1")).toBe("PUBLISHED");

@@ -53,7 +53,7 @@ class World {
   }
 }
 
-test("a node hears what it is to run once a quorum has confirmed the lead", () => {
+test("assignments are sent only after a quorum confirms leadership", () => {
   const world = new World();
   world.dispatcher.start();
   const streamId = world.askForAssignments();
@@ -62,7 +62,7 @@ test("a node hears what it is to run once a quorum has confirmed the lead", () =
   expect(world.effects).toMatchObject([[{ kind: "assignments-message", streamId }]]);
 });
 
-test("a node that has gone meanwhile is told nothing", () => {
+test("nothing is sent to a node that has disconnected meanwhile", () => {
   const world = new World();
   world.dispatcher.start();
   world.dispatcher.closeStream(world.askForAssignments());
@@ -70,7 +70,7 @@ test("a node that has gone meanwhile is told nothing", () => {
   expect(world.effects).toEqual([]);
 });
 
-test("a node is sent away when no quorum confirms the lead, or the lead has ended", () => {
+test("a node is disconnected if no quorum confirms leadership, or leadership is lost", () => {
   const world = new World();
   world.dispatcher.start();
   const streamId = world.askForAssignments();
@@ -84,7 +84,7 @@ test("a node is sent away when no quorum confirms the lead, or the lead has ende
   ]);
 });
 
-test("a manager that does not lead refuses all that agents ask", () => {
+test("a follower rejects all agent requests", () => {
   const { dispatcher } = new World();
   const call = { nodeId, sessionId: "session-1" };
   const session = { ...call, streamId: 1, address: "10.0.0.1", description: undefined };

@@ -30,7 +30,7 @@ function judge(...tasks: readonly Leftover[]): unknown {
   return judgeLeftovers({ tasks }, harness.view);
 }
 
-test("what a removed node has left has to end", () => {
+test("orphaned containers of a removed node must be stopped", () => {
   const value = { endedTaskIds: ["a"], unknownNodeIds: [] };
   expect(judge({ taskId: "a", nodeId: "removed" })).toEqual({ ok: true, value });
 });
@@ -40,7 +40,7 @@ test.each([
   ["awaited", []],
   ["down", ["down-replaced", "down-removed"]],
 ])(
-  "of a node that is %s, what it cannot end itself and others run instead has to end",
+  "of a node that is %s, replaced tasks that it cannot stop itself must be stopped",
   (nodeId, ended) => {
     const kinds = ["wanted", "replaced", "alone", "global", "removed", "unheard-of"];
     const tasks = kinds.map((kind) => ({ taskId: `${nodeId}-${kind}`, nodeId }));
@@ -49,12 +49,12 @@ test.each([
   },
 );
 
-test("a task that is another node's by now proves nothing", () => {
+test("a task that belongs to a different node is not stopped", () => {
   const value = { endedTaskIds: [], unknownNodeIds: [] };
   expect(judge({ taskId: "up-replaced", nodeId: "down" })).toEqual({ ok: true, value });
 });
 
-test("tasks of nodes that nobody knows are left alone, and each node is named once", () => {
+test("tasks of unknown nodes are kept, and each such node is reported once", () => {
   const tasks = ["a", "b"].map((taskId) => ({ taskId, nodeId: "foreign" }));
   const value = { endedTaskIds: [], unknownNodeIds: ["foreign"] };
   expect(judge(...tasks)).toEqual({ ok: true, value });

@@ -39,11 +39,11 @@ test.each([
   { counts: [74, 75, 0], weights: [10, 10, 100] },
   { counts: [24, 100, 25], weights: [55, 10, 55] },
   { counts: [20, 20, 0], weights: [10, 10, 10] },
-])("managers with $counts agents weigh $weights", ({ counts, weights }) => {
+])("managers with $counts agents get the weights $weights", ({ counts, weights }) => {
   expect(weightsIn(aSwarm(counts))).toEqual(weights);
 });
 
-test("an agent that has moved counts for its new manager alone", () => {
+test("an agent that has moved counts only for its new manager", () => {
   const world = aSwarm([49, 100, 0]);
   for (let number = 0; number < 50; number += 1) {
     world.proposeSession(`node-1-${number}`, { forwardedBy: "third" });
@@ -52,13 +52,13 @@ test("an agent that has moved counts for its new manager alone", () => {
   expect(weightsIn(world)).toEqual([10, 10, 10]);
 });
 
-test("agents that are removed count no more", () => {
+test("removed agents are no longer counted", () => {
   const world = aSwarm([74, 75, 75]);
   for (let number = 0; number < 75; number += 1) world.harness.remove("node", `node-2-${number}`);
   expect(weightsIn(world)).toEqual([10, 10, 100]);
 });
 
-test("agents that are DOWN count no more", () => {
+test("DOWN agents are no longer counted", () => {
   const world = aSwarm([75, 75, 0]);
   world.harness.advance(60_000);
   expect(weightsIn(world)).toEqual([10, 10, 10]);
@@ -84,7 +84,7 @@ function takeTold(world: DispatcherWorld): Readonly<Record<string, number>> {
   return told;
 }
 
-test("all agents hear of a manager that is gone for long, and that it is back", () => {
+test("all agents are notified when a manager is unreachable for long, and when it returns", () => {
   const world = aQuietSwarm(50, 100, 0);
   world.take();
   setUnreachable(world, "third");
@@ -100,7 +100,7 @@ test("all agents hear of a manager that is gone for long, and that it is back", 
   expect(takeTold(world)).toEqual({ "10 10 100": 150 });
 });
 
-test("nobody hears of a manager that is away for a while, however often", () => {
+test("brief manager outages are not announced, however frequent", () => {
   const world = aQuietSwarm(75, 75, 0);
   world.take();
   for (let count = 0; count < 3; count += 1) {

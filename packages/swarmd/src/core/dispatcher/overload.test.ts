@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Overload } from "./overload.ts";
 
-test("a manager that is behind has its agents beat less often, and more often when it keeps up", () => {
+test("an overloaded manager lengthens the heartbeat period, and shortens it on recovery", () => {
   const overload = new Overload();
   const periods = (isLate: boolean, fromS: number, toS: number): readonly number[] => {
     const seen = new Set<number>();
@@ -17,7 +17,7 @@ test("a manager that is behind has its agents beat less often, and more often wh
   expect(periods(false, 100, 400)).toEqual([60_000, 40_000, 20_000, 10_000, 5000]);
 });
 
-test("a period that is long already stays", () => {
+test("an already long heartbeat period is unchanged", () => {
   const overload = new Overload();
   overload.note(true, 0);
   expect(overload.stretch(90_000)).toBe(90_000);

@@ -11,14 +11,14 @@ function aTable(): SessionTable {
   return new SessionTable({ ids: createIdSource(prng), prng });
 }
 
-test("thousands of nodes that look for a new leader get the time that it takes to let them in", () => {
+test("the grace period after a leader change covers the registration of thousands of nodes", () => {
   const table = aTable();
   table.awaitNodes(nodeIds, periodMs, 0);
   expect(table.nextDeadline()).toBe(47_000);
   expect(table.takeExpired(47_000, periodMs)).toHaveLength(4700);
 });
 
-test("nobody is given up while the others still find the new leader", () => {
+test("no node expires while others are still reconnecting to the new leader", () => {
   const table = aTable();
   table.awaitNodes(nodeIds, periodMs, 0);
   for (const nodeId of nodeIds.slice(0, 4000)) table.register(nodeId, 46_000);
@@ -28,14 +28,14 @@ test("nobody is given up while the others still find the new leader", () => {
   expect(table.takeExpired(56_000, periodMs)).toHaveLength(700);
 });
 
-test("a node that looks for a new leader may wait between its tries, however short the period is", () => {
+test("the grace period allows for reconnect back-off, however short the heartbeat period", () => {
   const table = aTable();
   table.awaitNodes(["node-1"], 1000, 0);
   expect(table.takeExpired(9999, 1000)).toEqual([]);
   expect(table.takeExpired(10_000, 1000)).toEqual(["node-1"]);
 });
 
-test("thousands of nodes beat less often, 400 times a second in all", () => {
+test("heartbeats of thousands of nodes are limited to 400 per second in total", () => {
   const table = aTable();
   for (const nodeId of nodeIds) table.register(nodeId, 0);
   const periods = nodeIds.map((nodeId) => table.recordHeartbeat(nodeId, periodMs, 0));
@@ -43,7 +43,7 @@ test("thousands of nodes beat less often, 400 times a second in all", () => {
   expect(table.takeExpired(26_000, periodMs)).toEqual([]);
 });
 
-test("they beat some at a time, for which a manager wakes up once", () => {
+test("heartbeats are aligned in groups, so that a manager wakes once per group", () => {
   const table = aTable();
   for (const nodeId of nodeIds) table.register(nodeId, 0);
   const beats = nodeIds.map((nodeId, now) => now + table.recordHeartbeat(nodeId, periodMs, now));
@@ -51,7 +51,7 @@ test("they beat some at a time, for which a manager wakes up once", () => {
   expect(Math.max(...beats) - Math.min(...beats)).toBeGreaterThan(5000);
 });
 
-test("one of them that loses its connection is missed after the usual three periods", () => {
+test("in a large swarm a disconnected node expires after the usual three periods", () => {
   const table = aTable();
   for (const nodeId of nodeIds) table.register(nodeId, 0);
   for (const nodeId of nodeIds) table.recordHeartbeat(nodeId, periodMs, 0);
@@ -60,7 +60,7 @@ test("one of them that loses its connection is missed after the usual three peri
   expect(table.takeExpired(16_000, periodMs)).toEqual(["node-7"]);
 });
 
-test("the first of them to find a new leader beats no more often than all will, and may lose its connection again", () => {
+test("the first node to reach a new leader gets the large-swarm period, and survives a disconnect", () => {
   const table = aTable();
   table.awaitNodes(nodeIds, periodMs, 0);
   table.register("node-7", 0);
@@ -69,7 +69,7 @@ test("the first of them to find a new leader beats no more often than all will, 
   expect(table.takeExpired(30_000, periodMs)).toEqual([]);
 });
 
-test("a node that was asked to beat less often has the time for it, also when its manager is held up again", () => {
+test("a lengthened heartbeat period extends the timeout, also after another manager stall", () => {
   const table = aTable();
   for (const nodeId of nodeIds) table.register(nodeId, 0);
   let beatAt = 0;

@@ -34,18 +34,18 @@ function endAfter(...commits: readonly (readonly StoreEvent[])[]): number | unde
   return Number.isFinite(burst.endsAt) ? burst.endsAt - startedAt : undefined;
 }
 
-test("few tasks are no rush", () => {
+test("a few tasks are not a burst", () => {
   expect(endAfter(make(burstTasksMin - 1))).toBeUndefined();
   expect(endAfter(become(burstTasksMin, { nodeId: "node-1" }))).toBeUndefined();
 });
 
-test("many tasks are, until all of them have their places", () => {
+test("many tasks are a burst until all are scheduled", () => {
   const placed = become(100, { nodeId: "node-1" });
   expect(endAfter(make(200), placed)).toBe(burstMsMax);
   expect(endAfter(make(200), placed, placed)).toBe(20 + batchWaitMsMax);
 });
 
-test("the next step of a large service belongs to the same rush", () => {
+test("the next batch of a large service belongs to the same burst", () => {
   const placed = become(200, { nodeId: "node-1" });
   expect(endAfter(make(200), placed, make(200))).toBe(burstMsMax);
   expect(endAfter(make(200), placed, make(200), placed)).toBe(30 + batchWaitMsMax);
@@ -54,7 +54,7 @@ test("the next step of a large service belongs to the same rush", () => {
 test.each([
   [false, batchWaitMsMin],
   [true, batchWaitMsMax],
-])("when all have their places and more are written: %s, it ends after %i ms", (isMore, ms) => {
+])("with all tasks scheduled and more in flight: %s, the burst ends after %i ms", (isMore, ms) => {
   const burst = new TaskBurst();
   burst.observe({ index: 1, events: make(200) }, 0);
   burst.tick(false, 9);
@@ -65,13 +65,13 @@ test.each([
   expect([burst.endsAt, burst.mayEndAt]).toEqual([10 + ms, 10 + ms]);
 });
 
-test("tasks that have ended or are gone wait for no place", () => {
+test("terminated or deleted tasks do not count as unscheduled", () => {
   const { status } = aTask({ status: { state: "SHUTDOWN" } });
   const gone = make(100).map((event) => ({ ...event, kind: "remove" }) as StoreEvent);
   expect(endAfter(make(200), become(100, { status }), gone)).toBe(20 + batchWaitMsMax);
 });
 
-test("many tasks that are to stop or are gone are a rush, and each step of them prolongs it", () => {
+test("many stopping or deleted tasks are a burst, and each transition extends it", () => {
   const old = aTask({ nodeId: "node-1", desiredState: "RUNNING" });
   const object = aTask({ nodeId: "node-1", desiredState: "REMOVE" });
   const stop = (count: number): readonly StoreEvent[] =>

@@ -14,7 +14,7 @@ function eventOf(change: DeepPartial<WatchMessageEvent>): ClusterEvent {
   return event;
 }
 
-test("each action has the time at which it happened", () => {
+test("each action has its own timestamp", () => {
   const object = { service: aService({ meta }) };
   const events = (["CREATE", "UPDATE", "REMOVE"] as const).map((word) =>
     eventOf({ action: `WATCH_ACTION_${word}`, object }),
@@ -27,7 +27,7 @@ test("each action has the time at which it happened", () => {
   ]);
 });
 
-test("an update of a service says what is new", () => {
+test("a service update event lists what changed", () => {
   const container = (image: string) => ({ task: { container: { image } } });
   const old = aService({ spec: { ...container("shop:1"), replicated: { replicas: 1 } } });
   const changed = aService({
@@ -45,7 +45,7 @@ test("an update of a service says what is new", () => {
   });
 });
 
-test("a node is called by its host name, and tells of its state", () => {
+test("a node event has the hostname and the node's state", () => {
   const [old, changed] = (["READY", "DOWN"] as const).map((state) => aNode({ status: { state } }));
   const change = { object: { node: changed }, oldObject: { node: old } };
   expect(eventOf({ action: "WATCH_ACTION_UPDATE", ...change }).attributes).toEqual({
@@ -69,7 +69,7 @@ const event: ClusterEvent = {
   time: { seconds: 1_797_792_549, nanos: 64_596_550 },
 };
 
-test("an event is a line with all digits of its time", () => {
+test("an event is one line with a full-precision timestamp", () => {
   const text = writeEvent(event);
   expect(text).toContain('"time":1797792549,"timeNano":1797792549064596550}\n');
   expect(JSON.parse(text)).toMatchObject({
@@ -80,7 +80,7 @@ test("an event is a line with all digits of its time", () => {
   });
 });
 
-describe("filters of events", () => {
+describe("event filters", () => {
   test.each([
     ["{}", true],
     ['{"type":["service","node"]}', true],

@@ -11,14 +11,14 @@ function filtersOf(text: string | null): Filters {
 test.each([
   ["Go's clients", '{"label":{"a=b":true,"c":true},"name":{"web":true}}'],
   ["others", '{"label":["a=b","c"],"name":["web"]}'],
-])("%s are understood", (_, text) => {
+])("%s are parsed", (_, text) => {
   expect([...filtersOf(text)]).toEqual([
     ["label", ["a=b", "c"]],
     ["name", ["web"]],
   ]);
 });
 
-test.each([null, "", "{}"])("%j is no filter", (text) => {
+test.each([null, "", "{}"])("%j is not a valid filter", (text) => {
   expect(filtersOf(text).size).toBe(0);
 });
 
@@ -30,18 +30,18 @@ test.each(["nonsense", "[]", "null", "7", '{"name":7}', '{"name":[7]}', '{"name"
   },
 );
 
-test("a key that a list has not is refused", () => {
+test("a filter key that the list does not support is rejected", () => {
   const message = "invalid filter 'colour'";
   expect(readFilters('{"colour":["red"]}', ["name"])).toMatchObject({ ok: false, message });
 });
 
-test("more values than anybody needs are refused", () => {
+test("too many filter values are rejected", () => {
   const names = Array.from({ length: 10_001 }, (_, index) => `name${index}`);
   expect(readFilters(JSON.stringify({ name: names }))).toMatchObject({ ok: false });
   expect(readFilters(JSON.stringify({ name: names.slice(1) }))).toMatchObject({ ok: true });
 });
 
-test("any text gives filters or a refusal", () => {
+test("any text yields filters or an error", () => {
   const text = fc.oneof(
     fc.string(),
     fc.json(),
@@ -56,7 +56,7 @@ test("any text gives filters or a refusal", () => {
   );
 });
 
-test("both forms mean the same", () => {
+test("both filter formats are equivalent", () => {
   const words = fc.dictionary(fc.string(), fc.uniqueArray(fc.string()));
   fc.assert(
     fc.property(words, (lists) => {
@@ -83,13 +83,13 @@ test("labels may have an equals sign in their value", () => {
 describe("a value", () => {
   const filters = filtersOf('{"name":["^web$","db"],"id":["ab"]}');
 
-  test("fits by its beginning", () => {
+  test("matches by prefix", () => {
     expect(matchesPrefix(filters, "id", "abc")).toBe(true);
     expect(matchesPrefix(filters, "id", "cab")).toBe(false);
     expect(matchesPrefix(filters, "other", "cab")).toBe(true);
   });
 
-  test("fits by a part of it, or by its ends", () => {
+  test("matches by substring, or with anchors", () => {
     const fitting = ["web", "web2", "mydb2", "x"].filter((name) =>
       matchesPart(filters, "name", name),
     );

@@ -70,7 +70,7 @@ test("every way to mount a host's files is found, except for files that any host
   expect(hostPaths({ Binds, Mounts })).toEqual(["/a", "/b", "/c"]);
 });
 
-test("a container needs its own image and those that it mounts", () => {
+test("a container needs its own image and the images that it mounts", () => {
   const Mounts = [
     { Type: "image", Source: "data:1" },
     { Type: "volume", Source: "logs" },

@@ -8,7 +8,7 @@ function filtersOf(words: Readonly<Record<string, readonly string[]>>) {
   return outcome.value;
 }
 
-test("services are looked up by the beginning of their names, and plug-ins are hidden", () => {
+test("services are filtered by name prefix, and plugin services are hidden", () => {
   const filters = toServiceFilters(filtersOf({ name: ["web"], label: ["a=b"] }));
   const common = { namePrefixes: ["web"], idPrefixes: [], labels: { a: "b" } };
   expect(filters).toEqual({ ...common, runtimes: ["container"] });
@@ -33,7 +33,7 @@ test("nodes have two kinds of labels", () => {
   });
 });
 
-test("tasks may be asked for by whether they are as their service is now", () => {
+test("tasks can be filtered by whether they are up to date", () => {
   const words = { service: ["id1"], "desired-state": ["running"], "_up-to-date": ["true"] };
   expect(toTaskFilters(filtersOf(words))).toMatchObject({
     ok: true,
@@ -42,7 +42,7 @@ test("tasks may be asked for by whether they are as their service is now", () =>
   expect(toTaskFilters(filtersOf({}))).toMatchObject({ value: { upToDate: false } });
 });
 
-test("words that clients look for in an error", () => {
+test("invalid filter values give the error messages that clients match", () => {
   const refusals = [
     toNodeFilters(filtersOf({ role: ["boss"] })),
     toNodeFilters(filtersOf({ membership: ["none"] })),

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { readWishes } from "./run-wishes.ts";
 
-test("wishes are taken out of the environment and the labels", () => {
+test("constraints and affinities are extracted from the environment and labels", () => {
   const env = ["A=1", "constraint:disk==ssd", "affinity:container!=db", "constraint:node==~one"];
   const labels = { kept: "yes", "com.docker.swarm.constraints": '["rack==a*"]' };
   const read = readWishes(env, labels);
@@ -15,13 +15,13 @@ test("wishes are taken out of the environment and the labels", () => {
 });
 
 test.each(["constraint:disk=ssd", "constraint:==ssd", "affinity:db"])(
-  "%s is no wish",
+  "%s is not a valid constraint or affinity",
   (variable) => {
     expect(readWishes([variable], {})).toMatchObject({ ok: false, code: "invalid-argument" });
   },
 );
 
-test("labels that are no lists wish for nothing", () => {
+test("a label that is not a JSON list yields no constraints or affinities", () => {
   const read = readWishes([], { "com.docker.swarm.affinities": "image==db" });
   expect(read).toMatchObject({ ok: true, value: { wishes: [] } });
 });

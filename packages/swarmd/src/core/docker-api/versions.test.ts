@@ -17,7 +17,7 @@ test.each([
   ["1.24", 24],
   ["1.52", 52],
   ["1.41.2", 41],
-])("%s is understood", (text, version) => {
+])("%s is accepted", (text, version) => {
   expect(readVersion(text)).toEqual({ ok: true, value: version });
 });
 

@@ -31,7 +31,7 @@ function aSwarm(task: Partial<Task> = {}): ComponentHarness {
   return harness;
 }
 
-test("a task has drained when every node of its networks that is up has said so", () => {
+test("a task has drained when every live node on its networks has confirmed it", () => {
   const { view } = aSwarm();
   const tracker = new DrainTracker();
   expect(tracker.isDrained("web", view)).toBe(false);
@@ -49,7 +49,7 @@ test("a task waits for its own node, even if that was down when the others repor
   expect(tracker.report("down", ["web"], view)).toEqual(["web"]);
 });
 
-test("nodes may say so before anybody asks", () => {
+test("nodes may confirm a drain before it is awaited", () => {
   const { view } = aSwarm();
   const tracker = new DrainTracker();
   tracker.report("two", ["web"], view);
@@ -57,14 +57,14 @@ test("nodes may say so before anybody asks", () => {
   expect(tracker.isDrained("web", view)).toBe(true);
 });
 
-test("a task that is wanted does not drain", () => {
+test("a task whose desired state is running does not drain", () => {
   const { view } = aSwarm({ desiredState: "RUNNING" });
   const tracker = new DrainTracker();
   expect(tracker.report("one", ["web"], view)).toEqual([]);
   expect(tracker.isDrained("web", view)).toBeUndefined();
 });
 
-test("a task that has stopped is told once, and forgotten", () => {
+test("a stopped task is notified once, and then forgotten", () => {
   const harness = aSwarm();
   const tracker = new DrainTracker();
   tracker.isDrained("web", harness.view);

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { ControlCaller } from "../../testing/control-caller.ts";
 import { EndpointFollowers } from "./endpoint-followers.ts";
 
-test("nodes hear nothing from a manager that has less than they know, or nothing yet", () => {
+test("a manager sends no endpoints while it has no state or is behind the node", () => {
   const followers = new EndpointFollowers();
   const view = new ControlCaller().store.view();
   const fresh = followers.add("node-1", 0, view);

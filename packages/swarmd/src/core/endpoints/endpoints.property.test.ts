@@ -69,7 +69,7 @@ function toPlain({ networks, endpoints, services }: EndpointMap): object {
   return [networks, endpoints, services].map((records) => Object.fromEntries(records));
 }
 
-test.each(seeds)("a node knows its networks (seed %d)", (seed) => {
+test.each(seeds)("a node's endpoint map converges (seed %d)", (seed) => {
   const prng = createPrng(seed);
   const harness = new ComponentHarness([]);
   const followers = new EndpointFollowers();

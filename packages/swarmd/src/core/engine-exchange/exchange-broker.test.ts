@@ -58,8 +58,8 @@ function listen(listenerId: number, nodeId = "n1"): void {
   note(broker.openListener({ listenerId, nodeId }, harness.now));
 }
 
-describe("an exchange", () => {
-  test("is its node's, which hears of it and joins it once", () => {
+describe("a proxied request", () => {
+  test("is announced to its node, which alone can accept it, once", () => {
     listen(1);
     listen(2, "n2");
     const id = open();
@@ -73,13 +73,13 @@ describe("an exchange", () => {
     expect([events, broker.load.used]).toEqual([["1 hears"], 0]);
   });
 
-  test("that is given up ends at its node", () => {
+  test("is aborted on its node when it is canceled", () => {
     listen(1);
     note(broker.close(open(), { isWhole: false }));
     expect(events).toEqual(["1 hears", "1 gives up"]);
   });
 
-  test("waits a while for a node that comes back after a change of leaders", () => {
+  test("waits for a node that reconnects after a leader change", () => {
     open();
     harness.advance(connectMsMax - 1);
     listen(1);
@@ -91,7 +91,7 @@ describe("an exchange", () => {
     ]);
   });
 
-  test("ends when its node does not listen", () => {
+  test("fails when its node is not listening", () => {
     open();
     harness.advance(connectMsMax);
     expect(events).toEqual([
@@ -110,14 +110,14 @@ describe("an exchange", () => {
   });
 });
 
-describe("an exchange that its node takes part in", () => {
+describe("a proxied request that its node has accepted", () => {
   beforeEach(() => {
     listen(1);
     broker.join(open(), "n1");
     events = [];
   });
 
-  test("goes on when the node registers anew", () => {
+  test("continues when the node registers again", () => {
     broker.closeListener({ listenerId: 1, nodeId: "n1" });
     listen(2);
     listen(3);
@@ -125,7 +125,7 @@ describe("an exchange that its node takes part in", () => {
     expect(broker.load.used).toBe(1);
   });
 
-  test("ends when the node counts as down, or is removed", () => {
+  test("fails when the node is marked down or removed", () => {
     harness.patch("node", "n1", { status: { ...aNode().status, state: "DOWN" } });
     expect(events).toEqual([
       "close-listener: this node is marked as down: register again",
@@ -134,7 +134,7 @@ describe("an exchange that its node takes part in", () => {
   });
 });
 
-test("a node that registers anew hears again of what it has not answered", () => {
+test("unanswered requests are resent to a node that registers again", () => {
   listen(1);
   const id = open();
   broker.closeListener({ listenerId: 1, nodeId: "n1" });
@@ -143,7 +143,7 @@ test("a node that registers anew hears again of what it has not answered", () =>
   expect(broker.join(id, "n1").ok).toBe(true);
 });
 
-describe("there is no exchange", () => {
+describe("a proxied request is rejected", () => {
   test.each([
     ["nobody", undefined, "not-found: node nobody not found"],
     [
@@ -170,7 +170,7 @@ describe("there is no exchange", () => {
     expect(() => open(nodeId)).toThrow(reason);
   });
 
-  test("beyond the limits of a node and of the swarm", () => {
+  test("beyond the per-node and swarm-wide limits", () => {
     for (let count = 0; count < exchangesPerNodeMax; count += 1) open();
     expect(() => open()).toThrow(
       /^resource-exhausted: node host-n1 .* limit of 100 concurrent engine requests/,

@@ -24,7 +24,7 @@ test.each([
   expect(explainFailure(host, { type, detail })).toMatch(advice);
 });
 
-test("a message of 4,000 characters is kept, and its link stays a word of its own", () => {
+test("a message of 4,000 characters is kept, and its link stays separate", () => {
   const link = "https://ca.test/unpause?jwt=".padEnd(3994, "x");
   const explain = (detail: string) => explainFailure(host, { type: "rateLimited", detail });
   expect(explain(`Visit ${link}`).split(" ")).toContain(link);

@@ -37,7 +37,7 @@ test("a node without a gateway task gets no keys", () => {
   expect(prepare().next(new GatewayFollower("other", 0))).toBeUndefined();
 });
 
-test("a node gets nothing older than what it has seen", () => {
+test("a node never gets state older than it has already seen", () => {
   const { next } = prepare();
   const follower = new GatewayFollower("edge", 11);
   expect(next(follower, 10)).toBeUndefined();

@@ -32,7 +32,7 @@ test.each([
   expect(simulate(1, 2, () => answered(retryAfterMs))).toBe(`0@0 0@${seconds}`);
 });
 
-test("more certificates than fit into an interval take turns, a second apart", () => {
+test("certificates that exceed one interval are checked in rotation, a second apart", () => {
   const turns = Array.from({ length: 200 }, (_, second) => `${second % 100}@${second}`);
   expect(simulate(100, 200, () => answered(0))).toBe(turns.join(" "));
 });

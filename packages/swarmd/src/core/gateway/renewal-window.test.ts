@@ -126,7 +126,7 @@ test("only the current CA's valid certificates in service are checked", () => {
   ).toBe(0);
 });
 
-test("another CA is not told about a certificate", () => {
+test("after the CA changes, the old certificate is neither a predecessor nor checked for renewal", () => {
   const { api, plan } = prepare();
   expect(findPredecessor(api.store.view(), host)).toBe("chain");
   const settings = { directoryUrl: "https://other.test", email: "", rootsPem: "" };

@@ -39,11 +39,11 @@ function sights(): ReadonlySet<string> {
 
 const all = names.toSorted().join(" ");
 
-test("members find each other by the managers, and all see what each has written", () => {
+test("members discover each other through managers, and all entries replicate", () => {
   expect(sights()).toEqual(new Set([all]));
 });
 
-test("what is deleted is gone everywhere, and what comes again is there", () => {
+test("deletions and re-created entries propagate to all members", () => {
   const key = "m3";
   world.tell(key, ({ networks }, now) => networks.delete(network, { table, key }, now));
   world.advance(3000);
@@ -54,13 +54,13 @@ test("what is deleted is gone everywhere, and what comes again is there", () => 
 });
 
 describe("a member that is killed", () => {
-  test("is missed within half a minute, with all that it has written", () => {
+  test("is detected within 30 seconds, and its entries are removed", () => {
     world.kill("m5");
     world.advance(30_000);
     expect(sights()).toEqual(new Set([all.replace("m5 ", "")]));
   });
 
-  test("and starts again at once is missed by nobody", () => {
+  test("and restarts immediately is not declared dead", () => {
     world.kill("m5");
     world.advance(1000);
     enter("m5");
@@ -71,7 +71,7 @@ describe("a member that is killed", () => {
     }
   });
 
-  test("knows that it has heard all of it before it says anything anew", () => {
+  test("syncs its previous entries before it announces new ones", () => {
     world.kill("m5");
     world.advance(1000);
     world.start("m5");
@@ -82,7 +82,7 @@ describe("a member that is killed", () => {
     expect(see("m5")).toContain("m5");
   });
 
-  test("finds what it had written, keeps what still holds, and deletes the rest", () => {
+  test("recovers its entries, keeps the valid ones, and deletes the rest", () => {
     world.tell("m5", ({ networks }) => networks.write(network, { table, key: "old" }, value));
     world.advance(3000);
     world.kill("m5");
@@ -95,14 +95,14 @@ describe("a member that is killed", () => {
   });
 });
 
-test("one that leaves is gone at once", () => {
+test("a member that leaves is removed immediately", () => {
   world.tell("m4", (member, now) => member.leaveAll(now));
   world.advance(1000);
   world.kill("m4");
   expect(sights()).toEqual(new Set([all.replace("m4 ", "")]));
 });
 
-test("two sides that were cut off from each other see all again", () => {
+test("members converge after a network partition heals", () => {
   world.split((name) => names.indexOf(name) % 2);
   world.advance(60_000);
   expect(see("m0")).not.toContain("m1");

@@ -81,7 +81,7 @@ test.each<[string, (transaction: WriteTransaction) => unknown, readonly string[]
     [],
   ],
   ["a task", (transaction) => transaction.create("task", aTask({ spec: specOf(first) })), []],
-])("the collection of an image without a name that %s needs", (_, use, garbage) => {
+])("garbage collection of an untagged image that %s needs", (_, use, garbage) => {
   const view = viewOf((transaction) => {
     for (const digest of [first, second]) push(transaction, "web:1", digest);
     use(transaction);

@@ -55,7 +55,7 @@ test("a new swarm gets SwarmKit's default cluster and its manager's node", () =>
   });
 });
 
-test("a new swarm has the ingress network, and those that every engine has", () => {
+test("a new swarm has the ingress network and the predefined networks", () => {
   const store = new MemoryStore({ encodeAction: getCodec("StoreAction").encode });
   run(store, 1, true);
   const networks = store.view().find("network", { by: "all" });
@@ -73,7 +73,7 @@ test("a new swarm has the ingress network, and those that every engine has", () 
   ]);
 });
 
-test("an ingress network that was removed stays away", () => {
+test("a removed ingress network is not recreated", () => {
   const store = new MemoryStore({ encodeAction: getCodec("StoreAction").encode });
   run(store, 1, true);
   const ingress = store.view().find("network", { by: "name", name: "ingress" })[0]?.id ?? "";
@@ -85,7 +85,7 @@ test("an ingress network that was removed stays away", () => {
   expect(store.view().count("network")).toBe(2);
 });
 
-test("a later leadership changes nothing", () => {
+test("a later leader changes nothing", () => {
   const store = new MemoryStore({ encodeAction: getCodec("StoreAction").encode });
   run(store, 1, true);
   const before = store.view().get("cluster", "cluster1");
@@ -93,13 +93,13 @@ test("a later leadership changes nothing", () => {
   expect(store.view().get("cluster", "cluster1")).toBe(before);
 });
 
-test("an empty state with nothing to found is told apart", () => {
+test("an empty store without bootstrap data is reported as uninitialized", () => {
   const store = new MemoryStore({ encodeAction: getCodec("StoreAction").encode });
   expect(run(store, 1, false)).toBe(false);
   expect(store.view().count("node")).toBe(0);
 });
 
-test("every object of a founding survives the wire", () => {
+test("every bootstrap object round-trips through the wire format", () => {
   const store = new MemoryStore({ encodeAction: getCodec("StoreAction").encode });
   run(store, 1, true);
   for (const [table, name] of [

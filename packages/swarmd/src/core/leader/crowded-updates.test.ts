@@ -148,13 +148,13 @@ class Crowd {
 }
 
 describe.each(Object.entries(shortages))(
-  "with one node down and no room but for one: %s",
+  "with one node down and no spare capacity: %s",
   (_, shortage) => {
     test.each([
       ["one at a time", { parallelism: 1 }, 3],
       ["two at a time", { parallelism: 2 }, 4],
       ["all at once", { parallelism: 0 }, 3],
-    ] as const)("an update gets through, %s", (_name, update, nodes) => {
+    ] as const)("an update completes, %s", (_name, update, nodes) => {
       const crowd = new Crowd(nodes);
       crowd.create(nodes, shortage, update);
       expect(crowd.running).toHaveLength(nodes);
@@ -165,7 +165,7 @@ describe.each(Object.entries(shortages))(
       expect(crowd.service.updateStatus?.state).toBe("COMPLETED");
     });
 
-    test("an update gets through although the node is lost in the midst of it", () => {
+    test("an update completes even if the node is lost midway", () => {
       const crowd = new Crowd(4);
       crowd.create(4, shortage, { parallelism: 1, delay: { seconds: 60 } });
       crowd.setImage("app:2");
@@ -176,7 +176,7 @@ describe.each(Object.entries(shortages))(
       expect(crowd.service.updateStatus?.state).toBe("COMPLETED");
     });
 
-    test("it costs one task at a time and starts none of the old version, whoever leads", () => {
+    test("one task is down at a time and no old version starts, across leader changes", () => {
       const crowd = new Crowd(4);
       crowd.create(4, shortage, { parallelism: 1, delay: { seconds: 10 } });
       crowd.lose("node-1");
@@ -203,14 +203,17 @@ describe("start-first", () => {
     ["a port", 3],
     ["replicas per node", 1],
     ["replicas per node", 3],
-  ])("stops the old task first where the new one needs its place: %s, nodes: %i", (name, nodes) => {
-    const crowd = new Crowd(nodes);
-    crowd.create(nodes, shortages[name] ?? {}, startFirst);
-    crowd.setImage("app:2");
-    crowd.world.advance(minute);
-    expect(crowd.running).toEqual(Array(nodes).fill("app:2"));
-    expect(crowd.service.updateStatus?.state).toBe("COMPLETED");
-  });
+  ])(
+    "stops the old task first if the new one needs its resources: %s, nodes: %i",
+    (name, nodes) => {
+      const crowd = new Crowd(nodes);
+      crowd.create(nodes, shortages[name] ?? {}, startFirst);
+      crowd.setImage("app:2");
+      crowd.world.advance(minute);
+      expect(crowd.running).toEqual(Array(nodes).fill("app:2"));
+      expect(crowd.service.updateStatus?.state).toBe("COMPLETED");
+    },
+  );
 
   test("keeps the old task while another node can take the new one", () => {
     const crowd = new Crowd(4);
@@ -224,18 +227,21 @@ describe("start-first", () => {
     expect([fewest, ...crowd.running]).toEqual([3, "app:2", "app:2", "app:2"]);
   });
 
-  test.each(["memory", "CPUs", "a device"])("waits where others may make room: %s", (name) => {
-    const crowd = new Crowd(1);
-    crowd.create(1, shortages[name] ?? {}, startFirst);
-    crowd.setImage("app:2");
-    crowd.world.advance(9 * minute);
-    expect(crowd.running).toEqual(["app:1"]);
-    crowd.world.advance(2 * minute);
-    expect(crowd.service.updateStatus?.state).toBe("PAUSED");
-  });
+  test.each(["memory", "CPUs", "a device"])(
+    "waits if other tasks may free the resources: %s",
+    (name) => {
+      const crowd = new Crowd(1);
+      crowd.create(1, shortages[name] ?? {}, startFirst);
+      crowd.setImage("app:2");
+      crowd.world.advance(9 * minute);
+      expect(crowd.running).toEqual(["app:1"]);
+      crowd.world.advance(2 * minute);
+      expect(crowd.service.updateStatus?.state).toBe("PAUSED");
+    },
+  );
 
   test.each([2, "global"] as const)(
-    "of versions that wait for room only the newest goes on waiting: %s",
+    "only the newest version keeps waiting for resources: %s",
     (replicas) => {
       const crowd = new Crowd(2);
       crowd.create(replicas, shortages["memory"] ?? {}, { ...startFirst, parallelism: 2 });
@@ -251,7 +257,7 @@ describe("start-first", () => {
     },
   );
 
-  test("more tasks give way at once than one entry of the log holds", () => {
+  test("replaces more pending tasks at once than fit in one Raft entry", () => {
     const replicas = 32;
     const env = [`LONG=${"a".repeat(transactionBytesMax / replicas)}`];
     const crowd = new Crowd(1);
@@ -265,7 +271,7 @@ describe("start-first", () => {
     }
   });
 
-  test("gets through with a node down", () => {
+  test("completes with a node down", () => {
     const crowd = new Crowd(3);
     crowd.create(3, shortages["replicas per node"] ?? {}, startFirst);
     crowd.lose("node-1");
@@ -276,7 +282,7 @@ describe("start-first", () => {
   });
 });
 
-test("a version that no node can take holds up its update when nothing runs either", () => {
+test("an unschedulable version stalls its update even if no task is running", () => {
   const crowd = new Crowd(1);
   crowd.create(2, { task: { resources: { reservations: { memoryBytes: 9 * gib } } } }, {});
   crowd.setImage("app:2");

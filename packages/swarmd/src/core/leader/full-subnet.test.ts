@@ -97,7 +97,7 @@ test("the last address goes to a task on a node that is on the network already",
   expect(swarm.running("many")).toHaveLength(3);
 });
 
-test("a task for a node that is new to a full network waits, and runs when there is room", () => {
+test("a task for a node that is new to a full network waits until addresses are free", () => {
   const swarm = new TinyNetwork(2);
   swarm.deploy("first", 1, { node: "node-1" });
   swarm.deploy("second", 1, { node: "node-2" });
@@ -106,7 +106,7 @@ test("a task for a node that is new to a full network waits, and runs when there
   expect(swarm.running("second")).toHaveLength(1);
 });
 
-test("a task that no node can take does not keep addresses from one that fits", () => {
+test("an unschedulable task does not withhold addresses from a schedulable one", () => {
   const swarm = new TinyNetwork(3);
   swarm.deploy("stuck", 1, { node: "nowhere" });
   swarm.deploy("app", 1);

@@ -67,7 +67,7 @@ function createService(id: string): void {
   log.commitAll(store);
 }
 
-test("a component begins, is shown each commit, and is called at its deadlines", () => {
+test("a component starts, receives each commit, and is called at its deadlines", () => {
   begin();
   createService("service-1");
   for (const afterMs of [500, 1000, 1500, 2000, 2500]) loop.tick(testEpoch + afterMs);
@@ -75,7 +75,7 @@ test("a component begins, is shown each commit, and is called at its deadlines",
   expect(loop.nextDeadline()).toBe(testEpoch + 3000);
 });
 
-test("components begin one at a time, and each hears of what comes after that", () => {
+test("components start one at a time, and each receives only later commits", () => {
   expect(loop.nextDeadline()).toBe(testEpoch);
   loop.tick(testEpoch);
   createService("service-1");
@@ -91,7 +91,7 @@ test("components begin one at a time, and each hears of what comes after that", 
   expect(loop.components).toEqual([ticker, other]);
 });
 
-test("a stopped loop calls nobody and has no deadline", () => {
+test("a stopped loop calls no component and has no deadline", () => {
   begin();
   loop.stop();
   loop.tick(testEpoch + 1000);
@@ -99,7 +99,7 @@ test("a stopped loop calls nobody and has no deadline", () => {
   expect(ticker.calls).toEqual(["start"]);
 });
 
-test("a deadline that comes when this manager does not lead any more ends the loop", () => {
+test("a deadline that fires after leadership is lost stops the loop", () => {
   begin();
   log.isLeader = false;
   loop.tick(testEpoch + 1000);
@@ -110,7 +110,7 @@ test("a deadline that comes when this manager does not lead any more ends the lo
 test.each([
   [50_000, 600],
   [500_000, 1100],
-])("with %i tasks the first component begins after %i ms", (taskCount, waitMs) => {
+])("with %i tasks the first component starts after %i ms", (taskCount, waitMs) => {
   const options = { batch: () => true, components: [ticker], now: testEpoch, taskCount };
   expect(new LeaderLoop(options).nextDeadline()).toBe(testEpoch + waitMs);
 });

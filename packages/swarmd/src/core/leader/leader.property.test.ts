@@ -466,7 +466,7 @@ function removeAll(swarm: Swarm): void {
 }
 
 test.each(seeds)(
-  "whatever happens, nothing is given away twice and all comes to rest as asked (seed %i)",
+  "nothing is allocated twice, and the swarm converges under random faults (seed %i)",
   (seed) => {
     const swarm = new Swarm(seed);
     const { world, prng, history } = swarm;

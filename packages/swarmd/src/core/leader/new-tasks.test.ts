@@ -38,7 +38,7 @@ function created({ commits }: ComponentHarness): readonly Task[] {
     .flatMap((event) => (event.table === "task" && event.kind === "create" ? [event.object] : []));
 }
 
-test("a task is written twice until its node hears of it", () => {
+test("a task is written twice before it is dispatched", () => {
   const harness = aSwarm("10.1.0.0/24");
   addService(harness, 1);
   const states = harness.commits
@@ -47,7 +47,7 @@ test("a task is written twice until its node hears of it", () => {
   expect(states).toEqual(["PENDING", "ASSIGNED"]);
 });
 
-test("tasks begin with addresses of their own, and with their service's", () => {
+test("tasks are created with their own addresses and their service's virtual IPs", () => {
   const harness = aSwarm("10.1.0.0/24");
   addService(harness, 2, "net");
   const addresses = created(harness).map(({ endpoint, networks, status }) => [
@@ -61,7 +61,7 @@ test("tasks begin with addresses of their own, and with their service's", () => 
   ]);
 });
 
-test("a task for which no address is left begins as NEW, and says what it waits for", () => {
+test("a task without a free address is created as NEW, and reports why it waits", () => {
   const harness = aSwarm("10.1.0.0/29");
   addService(harness, 5, "net");
   const tasks = created(harness);

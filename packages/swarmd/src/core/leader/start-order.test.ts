@@ -125,7 +125,7 @@ describe("a first start", () => {
     ["global", { global: {} }],
     ["replicated job", { replicatedJob: { maxConcurrent: 3, totalCompletions: 3 } }],
     ["global job", { globalJob: {} }],
-  ])("waits for a healthy database, and goes on at once: %s", (_, mode) => {
+  ])("waits for a healthy database, and then proceeds immediately: %s", (_, mode) => {
     const shop = new Shop();
     shop.ail("db");
     shop.create("db", "");
@@ -140,7 +140,7 @@ describe("a first start", () => {
     expect(shop.started).toEqual(["db", "web", "web", "web"]);
   });
 
-  test("goes in the order of a whole chain, whichever way its services were made", () => {
+  test("follows a dependency chain, regardless of creation order", () => {
     const shop = new Shop();
     shop.ail("db");
     shop.create("db", "");
@@ -157,8 +157,8 @@ describe("a first start", () => {
   });
 });
 
-describe("what never comes holds nobody", () => {
-  test("a service that was removed, is not there, or has no replicas", () => {
+describe("unsatisfiable dependencies do not block", () => {
+  test("a dependency that was removed, does not exist, or has no replicas", () => {
     const shop = new Shop();
     shop.ail("db", "cache");
     shop.create("db", "");
@@ -175,7 +175,7 @@ describe("what never comes holds nobody", () => {
     expect(shop.tasks("web")).toEqual(["RUNNING"]);
   });
 
-  test("services that need each other in a circle", () => {
+  test("circular dependencies", () => {
     const shop = new Shop();
     shop.create("one", "three=healthy");
     shop.create("two", "one=healthy");
@@ -186,7 +186,7 @@ describe("what never comes holds nobody", () => {
     );
   });
 
-  test("a service that needs nothing any more", () => {
+  test("a service whose dependencies were dropped", () => {
     const shop = new Shop();
     shop.ail("db");
     shop.create("db", "");
@@ -196,7 +196,7 @@ describe("what never comes holds nobody", () => {
   });
 });
 
-describe("a service that runs", () => {
+describe("a running service", () => {
   function aRunningShop(replicas: number): Shop {
     const shop = new Shop();
     shop.create("db", "");
@@ -209,16 +209,19 @@ describe("a service that runs", () => {
     return shop;
   }
 
-  test.each([1, 3])("is updated and grows while its database is away, replicas: %i", (replicas) => {
-    const shop = aRunningShop(replicas);
-    shop.update("web", ({ task }) => ({ task: { ...task, forceUpdate: 1 } }));
-    shop.world.advance(minute);
-    expect(shop.service("web").updateStatus?.state).toBe("COMPLETED");
-    shop.update("web", () => ({ replicated: { replicas: 5 } }));
-    expect(shop.tasks("web")).toEqual(Array(5).fill("RUNNING"));
-  });
+  test.each([1, 3])(
+    "is updated and scaled up while its database is down, replicas: %i",
+    (replicas) => {
+      const shop = aRunningShop(replicas);
+      shop.update("web", ({ task }) => ({ task: { ...task, forceUpdate: 1 } }));
+      shop.world.advance(minute);
+      expect(shop.service("web").updateStatus?.state).toBe("COMPLETED");
+      shop.update("web", () => ({ replicated: { replicas: 5 } }));
+      expect(shop.tasks("web")).toEqual(Array(5).fill("RUNNING"));
+    },
+  );
 
-  test("gets successors for what fails", () => {
+  test("has its failed tasks replaced", () => {
     const shop = aRunningShop(3);
     shop.agents[0]?.loseAll();
     shop.world.advance(minute);
@@ -226,7 +229,7 @@ describe("a service that runs", () => {
   });
 });
 
-test("an update of a service that waits does not fail for it", () => {
+test("an update does not fail because its service waits for a dependency", () => {
   const shop = new Shop();
   shop.ail("db");
   shop.create("db", "");
@@ -243,7 +246,7 @@ test("an update of a service that waits does not fail for it", () => {
   expect(shop.service("web").updateStatus?.state).toBe("COMPLETED");
 });
 
-describe("when all hosts were off", () => {
+describe("after all hosts were powered off", () => {
   const orders = [
     [0, 1, 2],
     [0, 2, 1],

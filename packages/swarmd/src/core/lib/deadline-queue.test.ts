@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { DeadlineQueue } from "./deadline-queue.ts";
 
-it("gives the due keys, earliest first, once", () => {
+it("returns each due key once, earliest first", () => {
   const queue = new DeadlineQueue();
   queue.set("late", 30);
   queue.set("b", 10);
@@ -29,7 +29,7 @@ it("a deadline may be moved later, moved earlier and deleted", () => {
   expect(queue.takeDue(100)).toEqual([]);
 });
 
-it("stays right when keys come and go so often that stale entries are cleaned up", () => {
+it("stays correct when heavy churn triggers cleanup of stale entries", () => {
   const queue = new DeadlineQueue();
   for (let round = 0; round < 1000; round += 1) {
     queue.set("flapping", 1000 + round);
@@ -41,7 +41,7 @@ it("stays right when keys come and go so often that stale entries are cleaned up
   expect(queue.takeDue(9999)).toEqual(["steady"]);
 });
 
-it("agrees with a plain map whatever is done to it", () => {
+it("matches a plain map under random operations", () => {
   const step = fc.oneof(
     fc.record({ kind: fc.constant("set" as const), key: fc.nat(4), at: fc.nat(50) }),
     fc.record({ kind: fc.constant("delete" as const), key: fc.nat(4) }),

@@ -10,7 +10,7 @@ function drain(heap: Heap<number>): number[] {
   return items;
 }
 
-it("gives its items in ascending order, whether built or pushed", () => {
+it("pops items in ascending order, whether built or pushed", () => {
   fc.assert(
     fc.property(fc.array(fc.integer()), fc.array(fc.integer()), (initial, pushed) => {
       const heap = new Heap(ascending, [...initial]);
@@ -20,7 +20,7 @@ it("gives its items in ascending order, whether built or pushed", () => {
   );
 });
 
-it("finds the place of a top whose key has grown", () => {
+it("reorders the top item after its key has increased", () => {
   const items = [{ key: 1 }, { key: 2 }, { key: 3 }];
   const heap = new Heap<{ key: number }>((left, right) => left.key - right.key, [...items]);
   const top = heap.peek();
@@ -29,7 +29,7 @@ it("finds the place of a top whose key has grown", () => {
   expect([heap.pop()?.key, heap.pop()?.key, heap.pop()?.key]).toEqual([2, 3, 5]);
 });
 
-it("an empty heap gives undefined", () => {
+it("an empty heap returns undefined", () => {
   const heap = new Heap(ascending);
   expect(heap.peek()).toBeUndefined();
   expect(heap.pop()).toBeUndefined();

@@ -13,7 +13,7 @@ describe("ids", () => {
     }
   });
 
-  test("it is the middle of the number in base 36, as SwarmKit's are", () => {
+  test("an ID is the middle digits of the base-36 number, as in SwarmKit", () => {
     const bytes = fc.uint8Array({ minLength: idEntropyBytes, maxLength: idEntropyBytes });
     const property = fc.property(bytes, (entropy) => {
       const number = BigInt(`0x${Buffer.from(entropy).toString("hex")}`) | (1n << 135n);
@@ -22,20 +22,20 @@ describe("ids", () => {
     fc.assert(property, { seed: 1 });
   });
 
-  test("other entropy gives another id", () => {
+  test("different entropy gives a different ID", () => {
     const ids = createIdSource(createPrng(1));
     expect(new Set(Array.from({ length: 1000 }, ids)).size).toBe(1000);
   });
 });
 
 describe("the seeded generator", () => {
-  test("a seed gives its sequence again, another seed another one", () => {
+  test("the same seed repeats its sequence, and a different seed does not", () => {
     const draw = (seed: number) => Array.from({ length: 20 }, createPrng(seed));
     expect(draw(7)).toEqual(draw(7));
     expect(draw(7)).not.toEqual(draw(8));
   });
 
-  test("numbers fill [0, 1) evenly", () => {
+  test("numbers are uniform in [0, 1)", () => {
     const prng = createPrng(3);
     const counts = new Array<number>(10).fill(0);
     for (let draw = 0; draw < 10_000; draw += 1) {
@@ -47,20 +47,20 @@ describe("the seeded generator", () => {
   });
 });
 
-describe("the earliest of some instants", () => {
+describe("the earliest of several timestamps", () => {
   test("is the lowest of those that are set", () => {
     expect(earliest([undefined, 7, 3, undefined, 5])).toBe(3);
     expect(earliest(new Set([2, 0, 1]))).toBe(0);
   });
 
-  test("is unknown when none is set", () => {
+  test("is undefined when none is set", () => {
     expect(earliest([])).toBeUndefined();
     expect(earliest([undefined, undefined])).toBeUndefined();
   });
 });
 
-describe("times on the wire", () => {
-  test("a whole millisecond survives", () => {
+describe("protobuf timestamps", () => {
+  test("a whole millisecond round-trips", () => {
     fc.assert(
       fc.property(fc.integer({ min: -(2 ** 41), max: 2 ** 41 }), (ms) => {
         return Math.round(fromTimestamp(toTimestamp(ms))) === ms;
@@ -83,7 +83,7 @@ describe("equality", () => {
     expect(isEqual({ a: 1 }, { a: 1, b: null })).toBe(false);
   });
 
-  test("every value equals its copy, and no value a changed one", () => {
+  test("every value equals its copy, and differs from a modified copy", () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.jsonValue(), (left, right) => {
         const isSame = JSON.stringify(left) === JSON.stringify(right);

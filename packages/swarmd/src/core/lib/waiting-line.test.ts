@@ -7,23 +7,23 @@ function aLine(): WaitingLine<number> {
   return line;
 }
 
-test("first come, first served, as long as nobody waits for long", () => {
+test("the queue is FIFO while waits are short", () => {
   const line = aLine();
   expect([1, 2, 3, 4, 5].map(() => line.take(4000))).toEqual([0, 1, 2, 3, undefined]);
 });
 
-test("when all wait for long the newest come first, and none is lost", () => {
+test("the queue switches to LIFO when waits are long, and loses no entry", () => {
   const line = aLine();
   expect([1, 2, 3, 4, 5].map(() => line.take(9000))).toEqual([3, 2, 1, 0, undefined]);
 });
 
-test("who has waited for longer than anybody does is let go", () => {
+test("an entry that exceeds the maximum wait is dropped", () => {
   const line = aLine();
   expect([1, 2, 3].map(() => line.takeStale(61_500))).toEqual([0, 1, undefined]);
   expect(line.size).toBe(2);
 });
 
-test("thousands pass without being kept", () => {
+test("thousands of entries pass without being retained", () => {
   const line = new WaitingLine<number>(60_000);
   for (let count = 0; count < 5000; count += 1) {
     line.add(count, 0);

@@ -45,7 +45,7 @@ const anAct: fc.Arbitrary<Act> = fc
     world.harness.advance(waitMs);
   });
 
-test("whatever nodes do, logs that are not followed end, and no node is left with a subscription", () => {
+test("without follow, log streams always end and no subscription leaks, whatever nodes do", () => {
   fc.assert(
     fc.property(fc.array(anAct, { maxLength: 30 }), (acts) => {
       const world = new LogWorld();

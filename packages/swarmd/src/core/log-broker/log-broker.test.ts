@@ -39,7 +39,7 @@ describe("a subscription", () => {
     expect(refuse(selector, options)).toThrow(reason);
   });
 
-  test("reaches the nodes of the service's tasks that have run, and nobody else", () => {
+  test("reaches only the nodes where the service's tasks have run", () => {
     world.harness.create("node", aNode({ id: "n3" }), aNode({ id: "n4" }));
     world.harness.create("task", aTaskOn("n3", "c", 3, "PREPARING"));
     world.harness.create("task", aTask({ id: "d", nodeId: "n4", serviceId: "other" }));
@@ -57,7 +57,7 @@ describe("a subscription", () => {
     expect(world.wanted("n1")[0]?.options).toMatchObject({ follow: false, tail: 0 });
   });
 
-  test("ends when every node is done, and nodes are told to forget it", () => {
+  test("ends when every node is done, and is then closed on the nodes", () => {
     world.listen("n1");
     world.listen("n2");
     const subscriber = world.subscribe({ serviceIds: ["service-1"] });
@@ -81,7 +81,7 @@ describe("a subscription", () => {
   });
 });
 
-describe("what is missing is said, with the tasks and the reason", () => {
+describe("missing logs are reported with the tasks and the reason", () => {
   const cases: readonly (readonly [string, () => void, string])[] = [
     [
       "a node that is down",
@@ -103,7 +103,7 @@ describe("what is missing is said, with the tasks and the reason", () => {
   });
 });
 
-describe("what is missing of a node that should be there is said", () => {
+describe("missing logs of an expected node are reported", () => {
   test("a node that is up gets time to connect, as after a change of leaders", () => {
     const subscriber = world.subscribe({ taskIds: ["a"] });
     world.harness.advance(connectMsMax - 1);
@@ -121,7 +121,7 @@ describe("what is missing of a node that should be there is said", () => {
     );
   });
 
-  test("a node that comes and goes and sends nothing", () => {
+  test("a node that keeps reconnecting and sends nothing", () => {
     const subscriber = world.subscribe({ taskIds: ["a"] });
     for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
       expect(world.ended.has(subscriber)).toBe(false);
@@ -130,7 +130,7 @@ describe("what is missing of a node that should be there is said", () => {
     expect(world.ended.get(subscriber)).toMatch(/node n1 disconnected unexpectedly/);
   });
 
-  test("a node that breaks off amid its output", () => {
+  test("a node that disconnects mid-stream", () => {
     world.listen("n1");
     const subscriber = world.subscribe({ taskIds: ["a"] });
     const { streamId } = world.publish("n1", "a", ["one\n"]);
@@ -138,7 +138,7 @@ describe("what is missing of a node that should be there is said", () => {
     expect(world.ended.get(subscriber)).toMatch(/node n1 disconnected unexpectedly/);
   });
 
-  test("a node that goes down amid its output, whose connection nobody ended", () => {
+  test("a node that goes down mid-stream without closing its connection", () => {
     const listener = world.listen("n1");
     const subscriber = world.subscribe({ taskIds: ["a"] });
     const { streamId } = world.publish("n1", "a", ["one\n"]);
@@ -167,7 +167,7 @@ describe("what is missing of a node that should be there is said", () => {
     );
   });
 
-  test("no more than clients take in a header", () => {
+  test("the message is truncated to fit a header", () => {
     const taskIds = Array.from({ length: 1000 }, (_, index) => `x${index}`);
     const subscriber = world.subscribe({ taskIds });
     const warning = world.ended.get(subscriber) ?? "";
@@ -208,7 +208,7 @@ describe("a node publishes", () => {
     ]);
   });
 
-  test("under the service that the task belongs to, whatever it says", () => {
+  test("under the task's actual service, whichever service it claims", () => {
     const context = { nodeId: "n1", taskId: "a", serviceId: "forged" };
     const { outcome } = world.publish("n1", "a", [{ context }]);
     expect(outcome).toMatchObject({
@@ -216,7 +216,7 @@ describe("a node publishes", () => {
     });
   });
 
-  test("under one id that it was told", () => {
+  test("only under one subscription ID that it was given", () => {
     const [own] = world.wanted("n1");
     const { streamId } = world.publish("n1", "a", []);
     const refusals = [
@@ -233,14 +233,14 @@ describe("a node publishes", () => {
     ]);
   });
 
-  test("what belongs to a task that is gone from the store counts while it is remembered", () => {
+  test("logs of a deleted task, as long as the subscription remembers the task", () => {
     world.harness.remove("task", "a");
     expect(textsOf(world.publish("n1", "a", ["last words\n"]).outcome)).toEqual(["last words\n"]);
     expect(textsOf(world.publish("n1", "unheard-of", ["forged\n"]).outcome)).toEqual([]);
   });
 });
 
-describe("a subscription that follows", () => {
+describe("a subscription with follow", () => {
   const at = (seconds: number, text: string) => ({
     timestamp: { seconds, nanos: 0 },
     data: new TextEncoder().encode(text),
@@ -264,7 +264,7 @@ describe("a subscription that follows", () => {
     expect(world.wanted("n2")).toEqual([]);
   });
 
-  test("goes on after a node was away, without gaps and without repeating", () => {
+  test("resumes after a node reconnects, without gaps or duplicates", () => {
     world.harness.create("task", aTaskOn("n1", "c", 3));
     const listener = world.listen("n1");
     world.subscribe({ nodeIds: ["n1"] }, { follow: true, tail: -1 });
@@ -283,7 +283,7 @@ describe("a subscription that follows", () => {
     expect(textsOf(again.outcome)).toEqual(["c10\n"]);
   });
 
-  test("asks a node again whose output broke off while it listened, but not in a hurry", () => {
+  test("retries a connected node whose stream broke, after a delay", () => {
     world.listen("n1");
     world.subscribe({ taskIds: ["a"] }, { follow: true });
     world.endOutput(world.publish("n1", "a", ["one\n"]).streamId, { isWhole: false });
@@ -292,7 +292,7 @@ describe("a subscription that follows", () => {
     expect(world.wanted("n1").length).toBe(1);
   });
 
-  test("asks anew what a node was asked and had not answered when it hung up", () => {
+  test("resends requests that a node had not answered when it disconnected", () => {
     const listener = world.listen("n1");
     world.subscribe({ taskIds: ["a"] }, { follow: true });
     const [before] = world.wanted("n1");
@@ -302,7 +302,7 @@ describe("a subscription that follows", () => {
     expect([wanted.length, wanted[0]?.id === before?.id]).toEqual([1, false]);
   });
 
-  test("ends streams of a node's dead connection when it comes back on another", () => {
+  test("closes the streams of a node's dead connection when it reconnects", () => {
     const listener = world.listen("n1");
     world.subscribe({ taskIds: ["a"] }, { follow: true });
     const { streamId } = world.publish("n1", "a", ["one\n"]);
@@ -319,7 +319,7 @@ describe("a subscription that follows", () => {
     expect(world.closed.has(listener)).toBe(false);
   });
 
-  test("passes on why output is missing, as there is no end at which it could be said", () => {
+  test("reports missing logs inline, because the stream never ends", () => {
     world.listen("n1");
     world.subscribe({ taskIds: ["a"] }, { follow: true });
     const note = { stream: "LOG_STREAM_UNKNOWN", attrs: missingOutput("no reading") } as const;

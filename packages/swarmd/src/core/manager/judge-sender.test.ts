@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { judgeSender } from "./judge-sender.ts";
 
-test("whoever speaks as a member is taken for it while nobody answers at its address", () => {
+test("a sender is accepted as the member while nothing responds at the member's address", () => {
   expect(judgeSender("b", undefined)).toBe("member");
 });
 
@@ -10,7 +10,7 @@ test("the process that answers at a member's address is the member", () => {
   expect(judgeSender("a", { processId: "a", isAnswering: true })).toBe("member");
 });
 
-test("another process is a copy only if the member's own shows a sign of life after it came", () => {
+test("another process is a clone only if the member's own process still responds", () => {
   expect(judgeSender("b", { processId: "a", isAnswering: false })).toBe("unclear");
   expect(judgeSender("b", { processId: "a", isAnswering: true })).toBe("copy");
 });

@@ -4,7 +4,7 @@ import { replicaCodec } from "../../shell/manager/raft/replica-codec.ts";
 import { aNode, aTask } from "../../testing/builders.ts";
 import { ManagerCore, type ManagerCoreOptions } from "./manager-core.ts";
 
-test("a manager's election timeout factor follows the nodes and the tasks that it has", () => {
+test("a manager's election timeout factor scales with its node and task counts", () => {
   const observer = { committed: () => undefined };
   const options = { codec: replicaCodec, now: () => 0, observer };
   const core = new ManagerCore(options as unknown as ManagerCoreOptions);

@@ -26,7 +26,7 @@ test.each([
   ],
   ["POST", "/images/create?fromImage=a%2Fb&tag=7", "POST images/create", "a/b", true],
   ["GET", "/system/df", "GET system/df", "", false],
-] as const)("%s %s is let through", (method, path, name, target, isChange) => {
+] as const)("%s %s is allowed", (method, path, name, target, isChange) => {
   expect(readEngineRequest(method, path)).toMatchObject({
     ok: true,
     value: { name, target, isChange },
@@ -47,7 +47,7 @@ test.each([
   ["POST", "/plugins/pull"],
   ["get", "/info"],
   ["GET", "/v1.41"],
-])("%s %s is not let through", (method, path) => {
+])("%s %s is denied", (method, path) => {
   expect(readEngineRequest(method, path)).toMatchObject({ ok: false, code: "permission-denied" });
 });
 
@@ -66,11 +66,11 @@ test.each([
   "/info HTTP/1.1",
   "/info?a=\r\nhost:",
   "",
-])("%j is no path", (path) => {
+])("%j is not a valid path", (path) => {
   expect(readEngineRequest("GET", path)).toMatchObject({ ok: false, code: "invalid-argument" });
 });
 
-test("what was checked is what is sent", () => {
+test("the request that is sent is the one that was validated", () => {
   const pathOf = (path: string): unknown => readEngineRequest("GET", path);
   expect(pathOf("/v1.44/containers/%77eb/json?x=%2e")).toMatchObject({
     value: { path: "/v1.44/containers/web/json?x=%2e" },

@@ -17,7 +17,7 @@ test.each<[string, DeepPartial<Cluster["rootCa"]>, readonly string[]]>([
   ["before a rotation", { caCert: old }, ["unnamed", "old"]],
   ["during it", { caCert: old, rootRotation: { caCert: next } }, ["next", "next too"]],
   ["after it", { caCert: next }, ["unnamed", "next", "next too"]],
-])("%s those sign that have the root of new certificates", (_, rootCa, urls) => {
+])("%s only external CAs with the signing root are used", (_, rootCa, urls) => {
   const externalCas = [
     authority("unnamed"),
     authority("old", old),

@@ -19,10 +19,10 @@ test.each([
   ["RRR", "2 of 3 managers would remain and quorum requires 2, so the swarm could not tolerate"],
   ["RR-", "1 of 3 managers would remain and quorum requires 2, so the swarm would lose quorum"],
   ["RRRRR", "4 of 5 managers would remain and quorum requires 3, and this node would still count"],
-])("a manager of %s is told what its swarm would lose", (answering, said) => {
+])("a leaving manager of %s is warned what its swarm would lose", (answering, said) => {
   expect(whyManagerStays(groupOf(answering), "node0")).toContain(said);
 });
 
-test("a manager that knows no others yet is told to be demoted", () => {
+test("a leaving manager that knows no peers yet is told to demote itself first", () => {
   expect(whyManagerStays(undefined, "node0")).toContain("node demote self");
 });

@@ -32,6 +32,6 @@ test.each([
   expect(canRemoveMember(group(letters), raftId)).toBe(expected);
 });
 
-test("a stranger cannot leave", () => {
+test("a non-member cannot leave", () => {
   expect(canRemoveMember(group("ABC"), "x")).toBe(false);
 });

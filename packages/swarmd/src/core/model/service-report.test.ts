@@ -8,7 +8,7 @@ function manager(raftProgress: number): NodeCondition {
   return { isReady: true, text: "manager", raftProgress };
 }
 
-test("each thing is told once, when it changes", () => {
+test("each systemd notification is sent once, when it changes", () => {
   const report = new ServiceReport(undefined);
   const tell = (now: number, condition: NodeCondition): readonly string[] =>
     report.step(now, condition).assignments;
@@ -19,7 +19,7 @@ test("each thing is told once, when it changes", () => {
   expect(tell(1e9, starting)).toEqual(["STATUS=starts"]);
 });
 
-test("signs of life come four times as often as they have to, from when the node is ready", () => {
+test("watchdog pings are sent at four times the required rate once the node is ready", () => {
   const report = new ServiceReport(40_000);
   report.step(0, starting);
   expect(report.step(30_000, starting).assignments).toEqual([]);
@@ -30,7 +30,7 @@ test("signs of life come four times as often as they have to, from when the node
   expect(report.step(51_000, worker).assignments).toEqual(["WATCHDOG=1"]);
 });
 
-test("a manager whose log does not go on gives no sign of life until it does", () => {
+test("a manager sends no watchdog pings while its Raft log is stalled", () => {
   const report = new ServiceReport(40_000);
   report.step(0, manager(1));
   expect(report.step(10_000, manager(2))).toEqual({ assignments: ["WATCHDOG=1"], isStuck: false });

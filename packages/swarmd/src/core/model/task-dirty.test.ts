@@ -28,7 +28,7 @@ const otherCredentials = {
   container: { ...service.spec.task.container, pullOptions: { registryAuth: "secret" } },
 };
 
-test("a task of the same spec version is clean, whatever it looks like", () => {
+test("a task of the same spec version is clean, regardless of its contents", () => {
   expect(isDirty(otherImage, { specVersion: { index: 8 } })).toBe(false);
 });
 
@@ -64,7 +64,7 @@ test("new constraints do not hide another change", () => {
 });
 
 test.each(["READY", "STARTING", "RUNNING"] as const)(
-  "other credentials do not matter to a task that is %s: it has its image",
+  "changed credentials do not affect a task that is %s, because it has its image",
   (state) => {
     expect(isDirty(otherCredentials, { status: { state } })).toBe(false);
   },
@@ -74,6 +74,6 @@ test.each([
   { status: { state: "PREPARING" } } as const,
   { status: { state: "FAILED" } } as const,
   { status: { state: "RUNNING" }, desiredState: "SHUTDOWN" } as const,
-])("other credentials matter to a task in %j", (init) => {
+])("changed credentials make a task in %j dirty", (init) => {
   expect(isDirty(otherCredentials, init)).toBe(true);
 });

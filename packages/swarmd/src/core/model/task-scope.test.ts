@@ -23,7 +23,7 @@ test("a template can name the task, its service and its node", () => {
   expect(expand(own)).toEqual({ ok: true, value: "t1 web.3.t1 3" });
 });
 
-test("a task without a slot is its node's", () => {
+test("a task without a slot uses its node ID as the slot", () => {
   const task = aTask({ id: "t1", nodeId: "n1", slot: 0 });
   const scope = taskScope(task, { hostname: "alpha", platform: undefined });
   expect(expandTemplate("{{.Task.Slot}}", scope)).toEqual({ ok: true, value: "n1" });

@@ -23,7 +23,7 @@ const lockedBy = (unlockKey: Uint8Array | undefined, index: number): Cluster => 
 };
 
 describe("the text of an unlock key", () => {
-  test("is SwarmKit's, and is read back", () => {
+  test("uses SwarmKit's format, and round-trips", () => {
     expect(formatUnlockKey(key)).toBe(text);
     expect(parseUnlockKey(text)).toEqual(key);
     const full = new Uint8Array(32).fill(0xff);
@@ -37,13 +37,13 @@ describe("the text of an unlock key", () => {
     ]);
   });
 
-  test("must be whole", () => {
+  test("must be complete", () => {
     const wrong = ["", "SWMKEY-1-", text.slice(0, -1), `${text}A`, `${text}=`, text.toLowerCase()];
     expect(wrong.map(parseUnlockKey)).toEqual(wrong.map(() => undefined));
   });
 });
 
-describe("what a manager does about its key when the cluster changes", () => {
+describe("a manager's unlock key after a cluster update", () => {
   const unlocked = { key: undefined, version: 5 };
   const locked = { key, version: 5 };
 

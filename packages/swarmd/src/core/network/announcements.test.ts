@@ -50,7 +50,7 @@ function say(...endpoints: readonly (typeof task)[]): ReadonlyMap<string, unknow
   return new Map(said.map(({ key, names }) => [key, names?.isDisabled]));
 }
 
-test("engines hear of this node's own places only, with all that they ask for", () => {
+test("only this node's endpoints are announced, with all fields that engines need", () => {
   say(task, other);
   const [own, named] = readEndpoints(db.entriesOf("n1"));
   const host = "192.0.2.1";
@@ -69,25 +69,25 @@ test("engines hear of this node's own places only, with all that they ask for", 
   expect(db.entriesOf("n1")).toHaveLength(3);
 });
 
-test("a task is reached before it has names, and loses them before it is gone", () => {
+test("a task is reachable before it has DNS names, and loses them before it is removed", () => {
   expect([...say({ ...task, state: "REACHABLE" })]).toEqual([["k2", undefined]]);
   expect([...say(task)]).toEqual([["k2", false]]);
   expect([...say({ ...task, state: "DRAINING" })]).toEqual([["k2", true]]);
   expect([...say()]).toEqual([]);
 });
 
-test("one that takes connections again has another key", () => {
+test("a task that accepts connections again after draining gets a new key", () => {
   say(task);
   say({ ...task, state: "DRAINING" });
   expect([...say(task)]).toEqual([["k3", false]]);
 });
 
-test("one that has never had names gets none when it is to stop", () => {
+test("a task that never had DNS names gets none while it is stopping", () => {
   say({ ...task, state: "REACHABLE" });
   expect([...say({ ...task, state: "DRAINING" })]).toEqual([["k2", undefined]]);
 });
 
-test("what has been said already is not said again", () => {
+test("unchanged entries are not announced again", () => {
   say(task);
   while (db.takeBroadcasts("n1", 10_000, { copies: 1, overhead: 0 }).length > 0);
   say(task);

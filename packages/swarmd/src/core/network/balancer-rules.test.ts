@@ -4,11 +4,11 @@ import { balancerScript } from "./balancer-rules.ts";
 const web = { address: "10.0.1.9", targets: ["10.0.1.5", "10.0.1.6"], isSticky: false };
 const before = { balancers: [web], localAddresses: ["10.0.1.5"], version6Address: undefined };
 
-test("nothing is said when nothing changes", () => {
+test("no commands are generated when nothing changes", () => {
   expect(balancerScript(before, before)).toBe("");
 });
 
-test("the table is made anew when nobody knows what there is", () => {
+test("the table is recreated when its current state is unknown", () => {
   const script = balancerScript(undefined, before);
   expect(script).toContain("delete table ip swarmkit\ntable ip swarmkit {\n");
   const choice = "numgen random mod 2 map { 0 : 10.0.1.5, 1 : 10.0.1.6 }";
@@ -45,7 +45,7 @@ test("IPv6 has a table of its own", () => {
   expect(lines.filter((line) => line.includes("ip swarmkit") && line.includes("fd00"))).toEqual([]);
 });
 
-test("a sticky service chooses by its caller", () => {
+test("a sticky service selects its backend by source IP", () => {
   const sticky = { ...before, balancers: [{ ...web, isSticky: true }] };
   expect(balancerScript(before, sticky)).toBe(
     "flush chain ip swarmkit to-10.0.1.9\n" +

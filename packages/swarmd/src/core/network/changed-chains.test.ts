@@ -17,7 +17,7 @@ ${rules.map((rule) => `    ${rule}\n`).join("")}  }
 }
 `;
 
-test("rules are changed where they are others, and nothing else is touched", () => {
+test("only the rules that differ are changed", () => {
   const before = aScript(["tcp dport 80 accept", "tcp dport 81 accept"]);
   expect(changeChains(before, before)).toBe("");
   expect(changeChains(before, aScript(["tcp dport 80 drop"]))).toBe(
@@ -25,7 +25,7 @@ test("rules are changed where they are others, and nothing else is touched", () 
   );
 });
 
-test("whatever else is different, all is made anew", () => {
+test("any other difference recreates the whole table", () => {
   const [before, after] = [aScript([]), aScript([], "1.2.3.5")];
   expect(changeChains(before, after)).toBe(after);
   expect(changeChains(undefined, before)).toBe(before);

@@ -7,7 +7,7 @@ const own = aNodePlace("n1", "10.0.1.2/24", "192.0.2.1");
 const other = { ...aNodePlace("n2", "10.0.1.3/24", "192.0.2.2"), tunnelKey: "key2" };
 const without = aNodePlace("n3", "10.0.1.4/24", "192.0.2.3");
 
-test("a node talks to those in its encrypted networks whose keys it knows", () => {
+test("a node peers with the nodes on its encrypted networks whose keys it knows", () => {
   const map = aMapOf({ networks: [encrypted], endpoints: [own, other, without] });
   const plan = planEncryption(map, "n1");
   expect(plan).toEqual({
@@ -19,12 +19,12 @@ test("a node talks to those in its encrypted networks whose keys it knows", () =
   expect(text).toContain("PublicKey = key2\nPresharedKey = swarm\nAllowedIPs = 192.0.2.2/32\n");
 });
 
-test("other networks need no tunnel", () => {
+test("unencrypted networks need no tunnel", () => {
   const map = aMapOf({ networks: [aCarriedNetwork()], endpoints: [own, other] });
   expect(planEncryption(map, "n1")).toBeUndefined();
 });
 
-test("the key in use is the middle one, so that all have had it for a while", () => {
+test("the middle key is the active one, so that every node already has it", () => {
   const aKey = (lamportTime: string, subsystem = "networking:ipsec") => ({
     subsystem,
     algorithm: "AES_128_GCM",

@@ -131,7 +131,7 @@ function checkNames(map: EndpointMap): void {
   }
 }
 
-test.each(seeds)("names and plans are those of the whole map (seed %d)", (seed) => {
+test.each(seeds)("incremental names and plans equal a full recomputation (seed %d)", (seed) => {
   const prng = createPrng(seed);
   const map = new EndpointMap();
   const planner = new NetworkPlanner();

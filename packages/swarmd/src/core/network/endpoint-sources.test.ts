@@ -42,7 +42,7 @@ function hear(endpoints: readonly (typeof told)[]): void {
 
 const all = () => [...map.endpoints.values()];
 
-test("what only gossip knows is there, and goes with it", () => {
+test("an endpoint known only from gossip is added and removed with its gossip entry", () => {
   tell([]);
   hear([heard]);
   expect(all()).toEqual([heard]);
@@ -50,7 +50,7 @@ test("what only gossip knows is there, and goes with it", () => {
   expect(all()).toEqual([]);
 });
 
-test("managers' word counts, and the way is what the engine says", () => {
+test("manager data takes precedence, but MAC, node address and aliases come from gossip", () => {
   const { aliases, mac, nodeAddress } = heard;
   const both = [{ ...told, aliases, mac, nodeAddress }];
   hear([heard]);
@@ -65,14 +65,14 @@ test("managers' word counts, and the way is what the engine says", () => {
   expect(all()).toEqual([told]);
 });
 
-test("what gossip says of our own nodes' tasks changes nothing", () => {
+test("gossip about tasks on swarmd nodes is ignored", () => {
   const own = { ...told, byGossip: false };
   tell([own]);
   hear([heard]);
   expect(all()).toEqual([own]);
 });
 
-test("managers come and go, and nobody is missed", () => {
+test("no endpoint is lost when manager data disappears and returns", () => {
   tell([told]);
   hear([heard]);
   tell([]);

@@ -15,7 +15,7 @@ const keys = [1, 2, 3].map((time) => ({
   lamportTime: String(time),
 }));
 
-test("only Docker's nodes in encrypted networks are talked to by IPsec", () => {
+test("IPsec is used only with Docker nodes on encrypted networks", () => {
   const networks = [encrypted];
   expect(planIpsec(aMapOf({ networks, endpoints: [own, engine, other] }), "n1")).toMatchObject({
     host: "192.0.2.1",
@@ -27,7 +27,7 @@ test("only Docker's nodes in encrypted networks are talked to by IPsec", () => {
   expect(planIpsec(plain, "n1")).toBeUndefined();
 });
 
-test("what comes is opened by any key, and what goes is closed by the middle one", () => {
+test("inbound traffic is decrypted with any key, and outbound uses the middle key", () => {
   const lines = ipsecLines(plan, keys);
   const states = [...lines.keys()].filter((line) => line.startsWith("state"));
   expect(states.filter((line) => line.includes("src 192.0.2.2"))).toHaveLength(3);
@@ -38,7 +38,7 @@ test("what comes is opened by any key, and what goes is closed by the middle one
   expect(lines.get(policy)).toContain(/spi 0x[0-9a-f]{8}/.exec(out)?.[0]);
 });
 
-test("the kernel's list is read in the words in which it was written", () => {
+test("the kernel's IPsec state is parsed into the form in which it was written", () => {
   const [line = ""] = ipsecLines(plan, keys).keys();
   const [, from, to, spi] = /src (\S+) dst (\S+) proto esp spi (\S+)/.exec(line) ?? [];
   const shown = `src ${from} dst ${to}\n\tproto esp spi ${spi} reqid 13681891 mode transport\n`;
@@ -46,6 +46,6 @@ test("the kernel's list is read in the words in which it was written", () => {
   expect(readStates(`${shown}\treplay-window 0 \n${foreign}`)).toEqual([line]);
 });
 
-test("nothing of an encrypted network passes in clear", () => {
+test("no traffic of an encrypted network passes unencrypted", () => {
   expect(ipsecRules(plan)).toMatch(/@th,96,24 \{ 4097 \} rt ipsec missing drop/);
 });

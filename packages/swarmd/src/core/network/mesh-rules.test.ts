@@ -24,7 +24,7 @@ function elementsOf(script: string, name: string): string | undefined {
   return new RegExp(`(?:set|map) ${name} \\{[^}]*elements = \\{ ([^}]*) \\}`).exec(script)?.[1];
 }
 
-test("a port leads to one of its tasks, and one without tasks to a refusal", () => {
+test("a port routes to one of its tasks, and rejects connections if it has none", () => {
   const script = insideMeshScript({ ports, sourceIp: undefined });
   const choice = "numgen random mod 2 map { 0 : 10.0.0.5 . 80, 1 : 10.0.0.6 . 80 }";
   expect(script).toContain(`tcp dport 8080 dnat ip addr . port to ${choice}`);
@@ -32,7 +32,7 @@ test("a port leads to one of its tasks, and one without tasks to a refusal", () 
   expect(script).toContain(`iifname "host0" ct status dnat masquerade`);
 });
 
-test("tasks that answer strangers get them by the host, the others by way of this node's address", () => {
+test("tasks that can reply to clients directly keep the source IP, and others are masqueraded", () => {
   const inside = insideMeshScript({ ports, sourceIp });
   expect(elementsOf(inside, "here")).toBe("10.0.0.5");
   expect(elementsOf(inside, "elsewhere")).toBe("10.0.0.6");
@@ -45,7 +45,7 @@ test("tasks that answer strangers get them by the host, the others by way of thi
   expect(elementsOf(host, "ports")).toBe("tcp . 8080, tcp . 9090");
 });
 
-test("whoever took callers before and does so no more leaves no rule for it", () => {
+test("disabling source IP preservation removes its rules", () => {
   const script = insideMeshScript({ ports, sourceIp: undefined });
   expect(script).toContain("delete table bridge swarmkit-mesh");
   expect(script).not.toContain("table bridge swarmkit-mesh {");

@@ -23,7 +23,7 @@ function plan(network = ingress, own = ownTasks) {
   return planSourceIp(aMapOf({ networks: [network], endpoints }), network, "n1", own);
 }
 
-test("callers stay who they are on nodes that can hand them over", () => {
+test("the source IP is preserved on nodes that support it", () => {
   expect(plan()).toEqual({
     subnet: "10.0.1.0/24",
     tunnel: "vx4097",
@@ -37,13 +37,13 @@ test("callers stay who they are on nodes that can hand them over", () => {
   });
 });
 
-test("a task that answers strangers is known as such", () => {
+test("a task that can reply to clients directly is marked as such", () => {
   expect(plan(ingress, { ...ownTasks, answering: new Set(["t1"]) })?.here).toMatchObject([
     { taskId: "t1", isAnswering: true },
   ]);
 });
 
-test("in a network with more nodes than marks, or with several tunnels, no caller is kept", () => {
+test("the source IP is not preserved with more nodes than marks, or with several tunnels", () => {
   const [subnet] = ingress.subnets;
   expect(
     plan(aCarriedNetwork({ subnets: [{ ...subnet, subnet: "10.0.0.0/16" }] })),
@@ -52,7 +52,7 @@ test("in a network with more nodes than marks, or with several tunnels, no calle
   expect(plan(aCarriedNetwork({ subnets: [{ ...subnet }, second] }))).toBeUndefined();
 });
 
-test("called are a node's own running tasks on the mesh's network", () => {
+test("local backends are the node's running tasks on the ingress network", () => {
   const map = aMapOf({ networks: [ingress], endpoints });
   expect(meshBackendIds(map, "n1")).toEqual(["t1"]);
   expect(meshBackendIds(aMapOf({ networks: [aCarriedNetwork()], endpoints }), "n1")).toEqual([]);

@@ -53,24 +53,24 @@ test.each([
   expect(names.find(name, names.scopeOf(["10.0.1.4"]))).toEqual(expected);
 });
 
-test("who is not on the network learns nothing of it", () => {
+test("a client outside a network cannot resolve its names", () => {
   expect(names.find("web", names.scopeOf(["10.0.2.4"]))).toBeUndefined();
 });
 
-test("an address leads back to its owner's name", () => {
+test("a reverse lookup returns the owner's name", () => {
   const question = { type: "PTR", name: "5.1.0.10.in-addr.arpa" };
   expect(answerQuestion(names, question, names.scopeOf(["10.0.1.4"]))).toEqual([
     { ...question, ttl: 1, data: "web.1.t1.back" },
   ]);
 });
 
-test("a name that has no address of a kind is still a name", () => {
+test("a name without a record of the requested type gets an empty answer", () => {
   expect(answerQuestion(names, { type: "AAAA", name: "web" }, names.scopeOf(["10.0.1.4"]))).toEqual(
     [],
   );
 });
 
-test("on a network with IPv6 names have addresses of both kinds, and both lead back", () => {
+test("with IPv6, names have A and AAAA records, and both have reverse records", () => {
   const networks = [aCarriedNetwork({ version6Subnet: "fd00:1::/64" })];
   const dual = new Names(aMapOf({ networks, endpoints: places, services }));
   const ask = (type: string, name: string) =>
@@ -83,7 +83,7 @@ test("on a network with IPv6 names have addresses of both kinds, and both lead b
   expect(ask("PTR", `${reversed.replace("0.0.d.f", "1.0.d.f")}.ip6.arpa`)).toBeUndefined();
 });
 
-test("a service's ports are found by their names and numbers", () => {
+test("a service's ports resolve by name and by number", () => {
   const http = { name: "http", protocol: "TCP", targetPort: 8080, publishedPort: 80 } as const;
   const published = [aCarriedService({ ports: [http], places: [{ networkId: "x1" }] })];
   const all = new Names(
@@ -99,7 +99,7 @@ test("a service's ports are found by their names and numbers", () => {
   expect(ask("_ldap._tcp.example.org")).toBeUndefined();
 });
 
-test("tasks that have IPv6 only ask from there, and get no addresses of IPv4", () => {
+test("IPv6-only tasks query over IPv6, and get no A records", () => {
   const options = { "com.docker.network.enable_ipv4": "false" };
   const networks = [aCarriedNetwork({ version6Subnet: "fd00:1::/64", options })];
   const six = new Names(aMapOf({ networks, endpoints: places, services }));

@@ -19,7 +19,7 @@ const there = aTaskPlace({
   address: "10.0.1.6/24",
 });
 
-test("a network has a namespace, a tunnel, and ways to all who are elsewhere", () => {
+test("a network has a namespace, a tunnel, and routes to all remote endpoints", () => {
   const networks = [aCarriedNetwork({ id: "x1" })];
   const endpoints = [own, other, here, there];
   const [plan] = planNetworks(aMapOf({ networks, endpoints, services: [aCarriedService()] }), "n1");
@@ -46,7 +46,7 @@ test("a network has a namespace, a tunnel, and ways to all who are elsewhere", (
   });
 });
 
-test("a network's options say how large packets are, and by which port they go", () => {
+test("a network's options set its MTU and VXLAN port", () => {
   const mtu = { "com.docker.network.driver.mtu": "8950" };
   const tunnelOf = (options: Readonly<Record<string, string>>) => {
     const networks = [aCarriedNetwork({ options: { ...mtu, ...options } })];
@@ -59,7 +59,7 @@ test("a network's options say how large packets are, and by which port they go",
   expect(tunnelOf({ "data-path-port": "none" })).toEqual([8950, 4789]);
 });
 
-test("connections go to tasks that take them, and to none while there is none", () => {
+test("connections are routed only to tasks that accept them", () => {
   const starting = { ...here, state: "REACHABLE" } as const;
   const ending = { ...there, state: "DRAINING" } as const;
   const map = aMapOf({
@@ -73,7 +73,7 @@ test("connections go to tasks that take them, and to none while there is none", 
   expect(plan?.neighbors.map(({ address }) => address)).toEqual(["10.0.1.6"]);
 });
 
-test("with IPv6, whoever has an address has another one too", () => {
+test("with IPv6, every endpoint has a second address", () => {
   const networks = [aCarriedNetwork({ version6Subnet: "fd00:1::/64" })];
   const endpoints = [own, here, there];
   const [plan] = planNetworks(aMapOf({ networks, endpoints, services: [aCarriedService()] }), "n1");
@@ -91,25 +91,25 @@ test("with IPv6, whoever has an address has another one too", () => {
   expect(plan?.localAddresses).toEqual(["10.0.1.5", "fd00:1::a00:105"]);
 });
 
-test("engines choose addresses for containers of their own from different parts", () => {
+test("engines allocate addresses for standalone containers from separate ranges", () => {
   const ranges = ["10.0.1.2/24", "10.0.1.3/24", "10.0.1.15/24", "10.0.1.2/29"].map((address) =>
     chooseEngineRange({ address }),
   );
   expect(ranges).toEqual(["10.0.1.160/28", "10.0.1.176/28", "10.0.1.240/28", undefined]);
 });
 
-test("a network waits for the node's own place there", () => {
+test("a network waits for the node's own endpoint on it", () => {
   const map = aMapOf({ networks: [aCarriedNetwork()], endpoints: [other, there] });
   expect(planNetworks(map, "n1")).toEqual([]);
 });
 
-test("whoever makes a network chooses its MTU", () => {
+test("a network's MTU can be set at creation", () => {
   const options = { "com.docker.network.driver.mtu": "8950" };
   const map = aMapOf({ networks: [aCarriedNetwork({ options })], endpoints: [own] });
   expect(planNetworks(map, "n1")[0]?.mtu).toBe(8950);
 });
 
-test("on an encrypted network Docker's nodes have a tunnel of their own, which a host may have to do without", () => {
+test("on an encrypted network Docker nodes use a separate tunnel, which a host may lack", () => {
   const engine = { ...aNodePlace("d1", "10.0.1.4/24", "192.0.2.4"), byGossip: true };
   const endpoints = [
     aNodePlace("n1", "10.0.1.2/24", "192.0.2.1"),
@@ -131,7 +131,7 @@ test("on an encrypted network Docker's nodes have a tunnel of their own, which a
   expect(ways(plan && withoutForeign(plan))).toEqual([["vx4097", "192.0.2.3"]]);
 });
 
-test("between IPv6 hosts the tunnel is IPv6, packets are smaller, and IPv4 hosts are left out", () => {
+test("between IPv6 hosts the tunnel is IPv6, the MTU is smaller, and IPv4 hosts are excluded", () => {
   const endpoints = [
     { ...own, nodeAddress: "fd77::1" },
     other,
@@ -145,7 +145,7 @@ test("between IPv6 hosts the tunnel is IPv6, packets are smaller, and IPv4 hosts
   });
 });
 
-test("the data-path address is the source only if the other nodes are told that address", () => {
+test("the data-path address is the source only if it is advertised to the other nodes", () => {
   const sourceWith = (nodeAddress: string): string | undefined => {
     const map = aMapOf({ networks: [aCarriedNetwork()], endpoints: [{ ...own, nodeAddress }] });
     map.chosenDataPath = "198.51.100.1";

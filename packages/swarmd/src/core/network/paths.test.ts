@@ -8,7 +8,7 @@ const place = (nodeId: string, networkId: string, address: string) => ({
   networkId,
 });
 
-test("each other node is tried once, in the mesh's network if that has both", () => {
+test("each peer is probed once, on the ingress network if both nodes are on it", () => {
   const map = aMapOf({
     networks: [aCarriedNetwork({ id: "a" }), aCarriedNetwork({ id: "mesh", ingress: true })],
     endpoints: [
@@ -29,7 +29,7 @@ test("each other node is tried once, in the mesh's network if that has both", ()
   ]);
 });
 
-test("in a large swarm each node tries some, and each is tried by as many", () => {
+test("in a large swarm each node probes a subset, and is probed equally often", () => {
   const ids = Array.from({ length: 50 }, (_, index) => `n${100 + index}`);
   const endpoints = ids.map((id, index) => aNodePlace(id, `10.0.1.${index + 1}/24`));
   const map = aMapOf({ networks: [aCarriedNetwork()], endpoints });
@@ -38,7 +38,7 @@ test("in a large swarm each node tries some, and each is tried by as many", () =
   expect(new Set(counts)).toEqual(new Set([20]));
 });
 
-test("a way counts as broken when it fails twice, and as mended at once", () => {
+test("a path is broken after two failures, and recovers after one success", () => {
   const tracker = new PathTracker();
   const silent = { kind: "silent", networkId: "a" } as const;
   expect(tracker.note(new Map([["n1", silent]]))).toBe(false);
@@ -50,7 +50,7 @@ test("a way counts as broken when it fails twice, and as mended at once", () => 
   expect(tracker.faults.size).toBe(0);
 });
 
-test("networks with their own port and encrypted ones are tried too, one for each port", () => {
+test("encrypted networks and those with a custom port are probed too, one per port", () => {
   const networks = [
     aCarriedNetwork({ id: "a", options: { "data-path-port": "4790" } }),
     aCarriedNetwork({ id: "b", options: { encrypted: "" } }),

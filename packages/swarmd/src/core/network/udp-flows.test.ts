@@ -27,7 +27,7 @@ function staleOf(translations: Translations, flows: readonly string[]): readonly
   return stale.map((flow) => `${flow.address} ${flow.port} ${flow.backend}`);
 }
 
-test("a backend is masked when it sees the node instead of a client that it could answer", () => {
+test("a backend is masqueraded when it sees the node instead of a client that it could answer", () => {
   const line = (client: string, backend: string, replyTo: string) =>
     `udp      17 29 src=${client} dst=169.254.254.2 sport=4 dport=5514 [UNREPLIED] src=${backend} dst=${replyTo} sport=514 dport=4 mark=0\n`;
   const listing =

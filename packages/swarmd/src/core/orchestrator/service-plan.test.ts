@@ -6,7 +6,7 @@ import { RestartSupervisor } from "./restart/restart-supervisor.ts";
 import { carryOut } from "./service-plan.ts";
 import { addTaskAsItIs, setDesiredState } from "./writes.ts";
 
-test("a plan that is older than the state does no harm", () => {
+test("applying a stale plan is harmless", () => {
   const { harness, tasks } = aStartedWorldOfThree();
   const restarts = new RestartSupervisor({ newTaskId: countingIds("x") });
   const service = aService({ spec: { replicated: { replicas: 0 } } });

@@ -18,14 +18,14 @@ beforeEach(() => {
   plans = new StepwisePlans({ newTaskId, restarts, addTask: addTaskAsItIs });
 });
 
-test("a short plan is carried out at once", () => {
+test("a short plan is applied immediately", () => {
   begin(3);
   expect(tasks()).toHaveLength(3);
   expect(plans.isOpen("s")).toBe(false);
   expect(plans.nextDeadline()).toBeUndefined();
 });
 
-test("a long plan goes on when the last task of each step is committed", () => {
+test("a long plan continues when the last task of each step is committed", () => {
   begin(2 * stepInstancesMax + 1);
   expect(tasks()).toHaveLength(stepInstancesMax);
   expect(plans.nextDeadline()).toBe(harness.now + stepWaitMsMax);
@@ -41,7 +41,7 @@ test("a long plan goes on when the last task of each step is committed", () => {
   expect(plans.isOpen("s")).toBe(false);
 });
 
-test("a step whose last task is never committed holds up the next for a while only", () => {
+test("a step that is never committed delays the next one only until a timeout", () => {
   begin(stepInstancesMax + 1);
   expect(tick(stepWaitMsMax - 1)).toEqual([]);
   expect(plans.isOpen("s")).toBe(true);
@@ -49,14 +49,14 @@ test("a step whose last task is never committed holds up the next for a while on
   expect(tasks()).toHaveLength(stepInstancesMax + 1);
 });
 
-test("a service that has changed is planned again, and the old plan ends there", () => {
+test("a changed service is replanned, and the old plan is dropped", () => {
   begin(stepInstancesMax + 1);
   harness.patch("service", "s", { pendingDelete: true });
   expect(tick(stepWaitMsMax)).toEqual(["s"]);
   expect(tasks()).toHaveLength(stepInstancesMax);
 });
 
-test("what happens during a long plan has the service planned again after it", () => {
+test("events during a long plan trigger replanning after it", () => {
   begin(2 * stepInstancesMax + 1);
   plans.replan("s", harness.now);
   expect(tick(stepWaitMsMax)).toEqual([]);
@@ -64,7 +64,7 @@ test("what happens during a long plan has the service planned again after it", (
   expect(tasks()).toHaveLength(2 * stepInstancesMax + 1);
 });
 
-test("without an open plan a service is planned again at the first time that was asked for", () => {
+test("without an active plan, a service is replanned at the earliest requested time", () => {
   plans.replan("s", harness.now + 5);
   plans.replan("s", harness.now + 9);
   expect(tick(4)).toEqual([]);

@@ -8,6 +8,9 @@ test.each([
   [0, 90_000, 3],
   [2250, 45_000, 3],
   [100_000, 0, 4],
-])("a leader of %i nodes and %i tasks gets %i times the usual time", (nodes, tasks, factor) => {
-  expect(electionTimeoutFactor({ nodes, tasks })).toBe(factor);
-});
+])(
+  "with %i nodes and %i tasks, the election timeout is multiplied by %i",
+  (nodes, tasks, factor) => {
+    expect(electionTimeoutFactor({ nodes, tasks })).toBe(factor);
+  },
+);

@@ -107,7 +107,7 @@ function describe(effect: LogEffect): string {
   }
 }
 
-test("what promises a save is sent after it, the rest before, and entries are applied meanwhile", () => {
+test("messages that need durability are sent after the save, others before; entries apply meanwhile", () => {
   const log = new Log();
   log.has({ early: [heartbeat], entries: [entry(1), entry(2)], messages: [answer] });
   expect(log.tellAll({ type: "wake" }, { type: "save-begun" }, { type: "save-finished" })).toEqual([
@@ -118,7 +118,7 @@ test("what promises a save is sent after it, the rest before, and entries are ap
   expect(log.tell({ type: "wake" })).toBe("");
 });
 
-test("heartbeats that come during a save leave at the next tick", () => {
+test("heartbeats produced during a save are sent at the next tick", () => {
   const log = new Log();
   log.has({ entries: [entry(1)] });
   log.tell({ type: "wake" });
@@ -126,7 +126,7 @@ test("heartbeats that come during a save leave at the next tick", () => {
   expect(log.tell({ type: "tick" })).toBe("flush; send heartbeat");
 });
 
-test("what else comes during a save waits for the next one", () => {
+test("other work produced during a save waits for the next save", () => {
   const log = new Log();
   log.has({ entries: [entry(1)] });
   log.tell({ type: "wake" });
@@ -139,7 +139,7 @@ test("what else comes during a save waits for the next one", () => {
   ).toEqual(["", "apply", "", "saved", "save 2 3"]);
 });
 
-test("a leader's snapshot is on disk before anything else of its work is saved or applied", () => {
+test("a leader's snapshot is on disk before the rest of its batch is saved or applied", () => {
   const log = new Log();
   log.has({ snapshot: snapshotAt(9), entries: [entry(10)], messages: [answer] });
   expect(
@@ -157,7 +157,7 @@ test("a leader's snapshot is on disk before anything else of its work is saved o
   ]);
 });
 
-test("a leader's snapshot that cannot be saved is the end", () => {
+test("failing to save a leader's snapshot is fatal", () => {
   const log = new Log();
   log.has({ snapshot: snapshotAt(9) });
   expect(log.tellAll({ type: "wake" }, failed)).toEqual(["record 9", "fail: disk full"]);
@@ -171,7 +171,7 @@ function applyUpTo(log: Log, index: number): string {
   return log.tell({ type: "save-finished" });
 }
 
-test("an own snapshot is taken every so many entries, while the log goes on", () => {
+test("a local snapshot is taken at the entry interval, without blocking the log", () => {
   const log = new Log({ snapshotIntervalEntries: 5, slowFollowerEntries: 2, oldSnapshotsMax: 1 });
   expect(applyUpTo(log, 4)).toBe("saved");
   expect(applyUpTo(log, 5)).toBe("saved; encode-snapshot");
@@ -186,7 +186,7 @@ test("an own snapshot is taken every so many entries, while the log goes on", ()
   expect(log.tell({ type: "tick" })).toBe("flush; encode-snapshot");
 });
 
-test("an own snapshot is taken sooner when the entries are larger than that and the one before", () => {
+test("a local snapshot is taken early when entries exceed the byte interval and the last snapshot", () => {
   const log = new Log({ snapshotIntervalBytes: 10 });
   log.appliedBytes = 10;
   expect(applyUpTo(log, 1)).toBe("saved; encode-snapshot");
@@ -198,7 +198,7 @@ test("an own snapshot is taken sooner when the entries are larger than that and 
   expect(applyUpTo(log, 3)).toBe("saved; encode-snapshot");
 });
 
-test("unless told otherwise, a start has no more than 32 MiB of entries to apply", () => {
+test("by default a restart replays at most 32 MiB of entries", () => {
   const log = new Log();
   log.appliedBytes = 32 * 2 ** 20 - 1;
   expect(applyUpTo(log, 1)).toBe("saved");
@@ -206,7 +206,7 @@ test("unless told otherwise, a start has no more than 32 MiB of entries to apply
   expect(applyUpTo(log, 2)).toBe("saved; encode-snapshot");
 });
 
-test("a leader's snapshot waits until the own one is done, or has failed", () => {
+test("a leader's snapshot waits until the local one has finished or failed", () => {
   for (const [end, told] of [
     [removed, "over 5; record 9"],
     [failed, "over 5: disk full; record 9"],
@@ -220,7 +220,7 @@ test("a leader's snapshot waits until the own one is done, or has failed", () =>
   }
 });
 
-test("an own snapshot that cannot be saved is tried again after as many entries", () => {
+test("a local snapshot that cannot be saved is retried after another interval", () => {
   const log = new Log({ snapshotIntervalEntries: 5 });
   applyUpTo(log, 5);
   expect(log.tellAll(encoded, failed)).toEqual(["record 5", "over 5: disk full"]);
@@ -228,7 +228,7 @@ test("an own snapshot that cannot be saved is tried again after as many entries"
   expect(applyUpTo(log, 10)).toBe("saved; encode-snapshot");
 });
 
-test("a data key that was replaced is forgotten with the first snapshot that is under the new one", () => {
+test("a rotated data key is discarded after the first snapshot under the new key", () => {
   const log = new Log({ snapshotIntervalEntries: 0, oldSnapshotsMax: 3 });
   applyUpTo(log, 7);
   expect(log.tell({ type: "key-replaced", oldKeyIndex: 7 })).toBe("encode-snapshot");
@@ -245,7 +245,7 @@ test("a data key that was replaced is forgotten with the first snapshot that is 
   expect(log.tell({ type: "tick" })).toBe("flush");
 });
 
-test("a key that could not be forgotten goes with the next snapshot", () => {
+test("a key that could not be discarded is discarded after the next snapshot", () => {
   const log = new Log({ snapshotIntervalEntries: 5 });
   applyUpTo(log, 4);
   log.tell({ type: "key-replaced", oldKeyIndex: 4 });

@@ -126,7 +126,7 @@ function snapshotOf(ids: readonly string[], removed: readonly string[]): Uint8Ar
   return composeSnapshotData({ membership, store: new Uint8Array() });
 }
 
-test("a leader that learns of its successor by a snapshot leads no more before it is restored", () => {
+test("a leader that gets a snapshot from its successor steps down before restoring it", () => {
   const group = new Group(["1", "2", "3"]);
   const { replica, told } = group.elect();
   const from = replica.raftId === "1" ? "2" : "1";
@@ -138,7 +138,7 @@ test("a leader that learns of its successor by a snapshot leads no more before i
   expect(told).toEqual(["leads", "leads no more", "snapshot 100"]);
 });
 
-test("a proposal is deferred only behind entries that are not saved, and leaves with the next work", () => {
+test("a proposal is deferred only behind unsaved entries, and is sent with the next batch", () => {
   const leader = new Group(["1", "2", "3"]).elect();
   const { replica } = leader;
   const propose = (text: string) => () => void replica.propose(Buffer.from(text));
@@ -153,7 +153,7 @@ test("a proposal is deferred only behind entries that are not saved, and leaves 
   expect(replica.takeWork()?.entries.map(({ data }) => String(data))).toEqual(["second"]);
 });
 
-test("a member that a snapshot says was removed is told", () => {
+test("a member is notified when a snapshot shows that it was removed", () => {
   const group = new Group(["1", "2", "3"]);
   const leader = group.elect();
   const follower = group.member(leader.replica.raftId === "1" ? "2" : "1");
@@ -173,7 +173,7 @@ function noChange(raftId: string): ConfChange {
   return { id: "0", type: "update-node", nodeId: raftId, context: new Uint8Array() };
 }
 
-test("a removed member is told after the next membership change, by its log and by the others", () => {
+test("a removed member is notified after the next membership change, by its log and its peers", () => {
   const group = new Group(["1", "2"]);
   const { replica, told } = group.elect();
   const leaver = group.member(replica.raftId === "1" ? "2" : "1");
@@ -190,7 +190,7 @@ test("a removed member is told after the next membership change, by its log and 
   expect([leaver.told, told]).toEqual([["removed"], ["leads"]]);
 });
 
-test("a leader that removes itself leaves that to its successor, and goes when that one says so", () => {
+test("a leader that removes itself steps down, and is removed once its successor confirms it", () => {
   const group = new Group(["1", "2", "3"]);
   const { replica, told } = group.elect();
   expect(replica.proposeConfChange(removal(replica.raftId)).ok).toBe(true);
@@ -203,7 +203,7 @@ test("a leader that removes itself leaves that to its successor, and goes when t
   expect(told).toEqual(["leads", "leads no more", "removed"]);
 });
 
-test("a snapshot that is older than its receiver's joining has it as a voter, as etcd wants it", () => {
+test("a snapshot that predates its receiver's join lists it as a voter, as etcd requires", () => {
   const leader = new Member("1", ["1"]);
   const { replica, sent } = leader;
   leader.work();

@@ -39,7 +39,7 @@ function create(name: string) {
   };
 }
 
-test("the store is behind while much is in flight, until that is committed or given up", () => {
+test("the store reports a backlog until in-flight writes are committed or abandoned", () => {
   const labels = { text: "x".repeat(100_000) };
   const writeMuch = (name: string): void => {
     store.batch(testEpoch, (batch) => {
@@ -60,7 +60,7 @@ test("the store is behind while much is in flight, until that is committed or gi
 });
 
 describe("writes", () => {
-  test("a write is answered, and seen, only once it is committed", async () => {
+  test("a write is acknowledged and visible only once it is committed", async () => {
     let answer: unknown;
     const writing = write(create("a")).then((outcome) => {
       answer = outcome;
@@ -72,7 +72,7 @@ describe("writes", () => {
     expect([answer, store.view().count("service")]).toEqual([{ ok: true, value: "a" }, 1]);
   });
 
-  test("many are in flight at once, and each sees those before it", async () => {
+  test("writes are pipelined, and each sees the preceding ones", async () => {
     const writes = [write(create("a")), write(create("b")), write(create("a"))];
     expect(log.entries.length).toBe(2);
     log.commitAll(store);
@@ -117,7 +117,7 @@ describe("writes", () => {
     ]);
   });
 
-  test("a log that gives up while a commit is shown: each is answered once, and all that is committed is applied", () => {
+  test("if the log aborts during a commit callback, each write is answered once and commits still apply", () => {
     const answers: string[] = [];
     for (const name of ["a", "b", "c"]) {
       store.write(testEpoch, create(name), (outcome) =>
@@ -169,19 +169,19 @@ function scale(id: string, replicas: number, seen?: number) {
   };
 }
 
-describe("writes that come while the log saves", () => {
+describe("writes that arrive during a save", () => {
   beforeEach(() => {
     log.isSaving = true;
   });
 
-  test("share an entry, and each has its own answer", async () => {
+  test("share an entry, and each gets its own result", async () => {
     const writes = ["a", "b", "a", "c"].map((name) => write(create(name)));
     expect(log.entries).toEqual([]);
     expect(commitAll()).toEqual([["a", "b", "c"]]);
     expect((await Promise.all(writes)).map(({ ok }) => ok)).toEqual([true, true, false, true]);
   });
 
-  test("leave nothing in it when they are refused halfway, or throw", async () => {
+  test("leave nothing in the entry when they are rejected midway or throw", async () => {
     void write(create("a"));
     void write((transaction) =>
       create("b")(transaction).ok ? refuse("unknown", "no") : succeed(0),
@@ -195,7 +195,7 @@ describe("writes that come while the log saves", () => {
     expect(store.view().count("service")).toBe(1);
   });
 
-  test("give no two states of an object one version", async () => {
+  test("never give two states of an object the same version", async () => {
     void write(create("a"));
     const writes = [scale("a", 1), scale("a", 2), scale("a", 3, 2)].map(write);
     expect(commitAll()).toEqual([["a"], ["a"], ["a"]]);
@@ -206,14 +206,14 @@ describe("writes that come while the log saves", () => {
     ]);
   });
 
-  test("begin another entry when it has changes enough", () => {
+  test("start a new entry at the change limit", () => {
     for (let count = 0; count <= changesPerTransactionMax; count += 1) {
       void write(create(`s${count}`));
     }
     expect(commitAll().map(({ length }) => length)).toEqual([changesPerTransactionMax, 1]);
   });
 
-  test("begin another entry when it has bytes enough, and are refused as ever when none holds them", async () => {
+  test("start a new entry at the size limit, and are rejected if they fit in none", async () => {
     const writes = [0.3, 0.3, 0.3, 1].map((share, id) => {
       const labels = { text: "x".repeat(share * transactionBytesMax) };
       const service = aService({ id: `${id}`, spec: { annotations: { name: `s${id}`, labels } } });
@@ -224,7 +224,7 @@ describe("writes that come while the log saves", () => {
     expect(store.isBehind).toBe(false);
   });
 
-  test("keep their places among the leader's own updates", () => {
+  test("keep their order relative to the leader's own updates", () => {
     void write(create("a"));
     void batch(() => undefined);
     void write(create("b"));
@@ -233,7 +233,7 @@ describe("writes that come while the log saves", () => {
     expect(commitAll()).toEqual([["a", "b"], ["c"], ["d"]]);
   });
 
-  test("hold a membership change back no longer than themselves", () => {
+  test("are proposed together with a membership change that follows them", () => {
     void write(create("a"));
     const change = { id: "1", type: "add-node", nodeId: "7", context: new Uint8Array() } as const;
     store.changeMembership(change, () => undefined);
@@ -241,7 +241,7 @@ describe("writes that come while the log saves", () => {
     expect(log.entries.map(({ isConfChange }) => isConfChange)).toEqual([false, true]);
   });
 
-  test("may be repeated elsewhere when the lead is lost before they have left", async () => {
+  test("can be retried elsewhere if leadership is lost before they are proposed", async () => {
     const writes = [write(create("a")), write(create("b"))];
     log.takeWork();
     writes.push(write(create("c")), write(create("d")));
@@ -260,7 +260,7 @@ describe("writes that come while the log saves", () => {
 describe("lost leadership", () => {
   const lost = "raft: failed to process the request: node lost leader status";
 
-  test("what was in flight is refused, and leaves no trace", async () => {
+  test("in-flight writes fail, and leave no state behind", async () => {
     const writing = write(create("a"));
     store.abandon();
     expect(await writing).toEqual(refuse("unavailable", lost));
@@ -282,8 +282,8 @@ describe("lost leadership", () => {
   });
 });
 
-describe("a log that is closed", () => {
-  test("a batch of many entries is given up as a whole", async () => {
+describe("a closed log", () => {
+  test("a multi-entry batch is abandoned as a whole", async () => {
     log.isStopped = true;
     const done = batch((batch) => {
       for (let number = 0; number < 450; number += 1) {
@@ -299,7 +299,7 @@ describe("a log that is closed", () => {
 });
 
 describe("a full log", () => {
-  test("own updates wait for room and keep their order", () => {
+  test("internal updates wait for capacity and keep their order", () => {
     log.capacity = 2;
     for (let number = 0; number < 10; number += 1) {
       void batch((batch) => batch.update((tx) => void create(`s${number}`)(tx)));
@@ -312,7 +312,7 @@ describe("a full log", () => {
     expect(ids).toEqual(Array.from({ length: 10 }, (_, number) => `s${number}`));
   });
 
-  test("callers from outside are asked to come back", async () => {
+  test("external callers are told to retry", async () => {
     log.capacity = 1;
     for (let number = 0; number <= 65; number += 1) {
       void batch((batch) => batch.update((tx) => void create(`s${number}`)(tx)));
@@ -325,10 +325,10 @@ describe("a full log", () => {
   });
 });
 
-describe("what is refused, or changes nothing", () => {
+describe("a rejected or no-op write", () => {
   const lost = "raft: failed to process the request: node lost leader status";
 
-  test("is told only once all that it saw in flight is committed", async () => {
+  test("is answered only once the in-flight state that it read is committed", async () => {
     const made = write(create("a"));
     let answer: unknown;
     const again = write(create("a")).then((outcome) => {
@@ -341,7 +341,7 @@ describe("what is refused, or changes nothing", () => {
     expect(answer).toMatchObject({ ok: false, code: "already-exists" });
   });
 
-  test("is not told at all when what it saw is given up", async () => {
+  test("fails with a not-leader error if the state that it read is abandoned", async () => {
     const made = write(create("a"));
     const again = write(create("a"));
     store.abandon();
@@ -350,8 +350,8 @@ describe("what is refused, or changes nothing", () => {
   });
 });
 
-describe("fresh reads", () => {
-  test("wait for a quorum's word, and many share one question", async () => {
+describe("linearizable reads", () => {
+  test("wait for quorum confirmation, and share one request", async () => {
     const reads = [readFresh(), readFresh(), readFresh()];
     expect(log.reads.length).toBe(1);
     log.confirmRead(store);
@@ -360,7 +360,7 @@ describe("fresh reads", () => {
     expect((await Promise.all(reads)).map(({ ok }) => ok)).toEqual([true, true, true]);
   });
 
-  test("are asked for again when no answer comes", async () => {
+  test("are retried when there is no response", async () => {
     const read = readFresh();
     log.reads.length = 0;
     for (let tick = 0; tick < 5; tick += 1) store.tick();
@@ -368,7 +368,7 @@ describe("fresh reads", () => {
     expect((await read).ok).toBe(true);
   });
 
-  test("end with the leadership", async () => {
+  test("fail when leadership is lost", async () => {
     const reads = [readFresh(), readFresh()];
     store.abandon();
     for (const read of reads) expect(await read).toMatchObject({ ok: false, code: "not-leader" });
@@ -380,7 +380,7 @@ describe("membership changes", () => {
   const changed = (): Promise<Outcome<void>> =>
     new Promise((resolve) => store.changeMembership(change, resolve));
 
-  test("have their place in the log among the transactions", async () => {
+  test("are ordered with transactions in the log", async () => {
     const before = write(create("a"));
     const changing = changed();
     const after = write(create("b"));
@@ -394,7 +394,7 @@ describe("membership changes", () => {
     expect(store.view().count("service")).toBe(2);
   });
 
-  test("wait while transactions wait for room", async () => {
+  test("wait while transactions wait for capacity", async () => {
     log.capacity = 1;
     const writes = [write(create("a")), write(create("b"))];
     const changing = changed();
@@ -404,7 +404,7 @@ describe("membership changes", () => {
     await Promise.all(writes);
   });
 
-  test("are given up with the leadership, and say whether they may be repeated", async () => {
+  test("fail when leadership is lost, and report whether they can be retried", async () => {
     const logged = changed();
     log.isTransferring = true;
     const waiting = changed();
@@ -414,8 +414,8 @@ describe("membership changes", () => {
   });
 });
 
-describe("a leadership that is being handed over", () => {
-  test("holds proposals back, and takes them again when it came to nothing", async () => {
+describe("a leadership transfer", () => {
+  test("holds back proposals, and accepts them again if it fails", async () => {
     log.isTransferring = true;
     const writing = write(create("a"));
     expect(log.entries).toEqual([]);

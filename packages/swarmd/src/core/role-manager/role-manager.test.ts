@@ -102,21 +102,21 @@ class World {
 }
 
 describe("a promotion", () => {
-  test("gives the role at once, before the node is a member", () => {
+  test("sets the role immediately, before the node is a Raft member", () => {
     const world = new World("a").start(manager("a"), worker("b"));
     world.want("b", "MANAGER");
     expect(world.roleOf("b")).toBe("MANAGER");
     expect(world.isIdle).toBe(true);
   });
 
-  test("that an earlier leader left behind is done at the start", () => {
+  test("left by a previous leader is completed at startup", () => {
     const world = new World("a").start(manager("a"), worker("b", "MANAGER"));
     expect(world.roleOf("b")).toBe("MANAGER");
   });
 });
 
 describe("a demotion", () => {
-  test("takes the node out of the group first, and then the role from it", () => {
+  test("removes the node from the Raft group before it changes the role", () => {
     const world = new World("abc").start(manager("a"), manager("b"), manager("c"));
     world.want("b", "WORKER");
     expect(world.asked()).toEqual(["raft-b"]);
@@ -127,19 +127,19 @@ describe("a demotion", () => {
     expect(world.isIdle).toBe(true);
   });
 
-  test("that an earlier leader left behind goes on at the start", () => {
+  test("left by a previous leader resumes at startup", () => {
     const world = new World("abc").start(manager("a"), manager("b", "WORKER"), manager("c"));
     expect(world.asked()).toEqual(["raft-b"]);
   });
 
-  test("of a node that is no member takes the role at once", () => {
+  test("of a node that is not a Raft member changes the role immediately", () => {
     const world = new World("a").start(manager("a"), manager("b"));
     world.want("b", "WORKER");
     expect(world.roleOf("b")).toBe("WORKER");
     expect(world.asked()).toEqual([]);
   });
 
-  test("is asked for once, and again when nothing came of it", () => {
+  test("is requested once, and again if it had no effect", () => {
     const world = new World("abc").start(manager("a"), manager("b"), manager("c"));
     world.want("b", "WORKER");
     world.harness.patch("node", "c", { status: { ...manager("c").status, message: "news" } });
@@ -149,7 +149,7 @@ describe("a demotion", () => {
     expect(world.asked()).toEqual(["raft-b"]);
   });
 
-  test("that failed is tried again at the deadline, not before", () => {
+  test("that failed is retried at the deadline, not before", () => {
     const world = new World("abc").start(manager("a"), manager("b"), manager("c"));
     world.want("b", "WORKER");
     expect(world.asked()).toEqual(["raft-b"]);
@@ -160,7 +160,7 @@ describe("a demotion", () => {
     expect(world.asked()).toEqual(["raft-b"]);
   });
 
-  test("waits while the quorum would be lost, and goes on once it would not", () => {
+  test("waits as long as quorum would be lost", () => {
     const world = new World("abC").start(manager("a"), manager("b"), manager("c"));
     world.want("b", "WORKER");
     world.harness.advance(3 * roleRetryMs);
@@ -172,7 +172,7 @@ describe("a demotion", () => {
     expect(world.asked()).toEqual(["raft-b"]);
   });
 
-  test("that is taken back is forgotten", () => {
+  test("that is reverted is canceled", () => {
     const world = new World("abC").start(manager("a"), manager("b"), manager("c"));
     world.want("b", "WORKER");
     world.want("b", "MANAGER");
@@ -191,7 +191,7 @@ describe("a demotion", () => {
     expect(world.roleOf("a")).toBe("MANAGER");
   });
 
-  test("of several happens one after the other", () => {
+  test("of several managers proceeds one at a time", () => {
     const world = new World("abcde").start(...[..."abcde"].map((id) => manager(id)));
     world.want("b", "WORKER");
     world.want("c", "WORKER");
@@ -207,13 +207,13 @@ describe("a demotion", () => {
 describe("a forced demotion", () => {
   const labels = { [forceDemotionLabel]: "true", zone: "a" };
 
-  test("does not ask what becomes of the quorum", () => {
+  test("skips the quorum check", () => {
     const world = new World("abC").start(manager("a"), manager("b"), manager("c"));
     world.want("b", "WORKER", labels);
     expect(world.asked()).toEqual(["raft-b"]);
   });
 
-  test("is used up with the demotion, and the other labels stay", () => {
+  test("removes the force label, and keeps the other labels", () => {
     const world = new World("abC").start(manager("a"), manager("b"), manager("c"));
     world.want("b", "WORKER", labels);
     world.leave("b");
@@ -229,13 +229,13 @@ describe("a forced demotion", () => {
 });
 
 describe("the leader's own demotion", () => {
-  test("hands the leadership over and leaves the rest to the next", () => {
+  test("transfers leadership, and leaves the rest to the new leader", () => {
     const world = new World("abc").start(manager("a"), manager("b"), manager("c"));
     world.want("a", "WORKER");
     expect(world.asked()).toEqual(["transfer"]);
   });
 
-  test("comes after that of the others", () => {
+  test("comes after other demotions", () => {
     const world = new World("abcde").start(...[..."abcde"].map((id) => manager(id)));
     world.want("a", "WORKER");
     expect(world.asked()).toEqual(["transfer"]);
@@ -255,7 +255,7 @@ describe("the leader's own demotion", () => {
     expect(world.asked()).toEqual(["raft-a"]);
   });
 
-  test("never removes itself from a group of two, where the other may not hear of it", () => {
+  test("never removes itself from a group of two, where the other might miss the change", () => {
     const world = new World("ab").start(manager("a"), manager("b"));
     world.want("a", "WORKER");
     for (let attempt = 1; attempt <= 3; attempt += 1) {
@@ -266,7 +266,7 @@ describe("the leader's own demotion", () => {
   });
 });
 
-describe("a member that is not wanted", () => {
+describe("a stale Raft member", () => {
   test("without a node object is evicted at the start", () => {
     const world = new World("abc").start(manager("a"), manager("b"));
     expect(world.asked()).toEqual(["raft-c"]);
@@ -281,20 +281,20 @@ describe("a member that is not wanted", () => {
     expect(world.asked()).toEqual(["raft-c"]);
   });
 
-  test("is not evicted at the price of the quorum", () => {
+  test("is not evicted if quorum would be lost", () => {
     const world = new World("abC").start(manager("a"), manager("c"));
     world.harness.advance(roleRetryMs);
     expect(world.asked()).toEqual([]);
   });
 
-  test("because it was demoted and came back is evicted again", () => {
+  test("that rejoined after its demotion is evicted again", () => {
     const world = new World("ab").start(manager("a"), manager("b"), worker("c"));
     world.join("c");
     expect(world.asked()).toEqual(["raft-c"]);
   });
 });
 
-test("news that concern no role cost nothing", () => {
+test("events that affect no role trigger no work", () => {
   const world = new World("abc").start(manager("a"), manager("b"), manager("c"));
   const status = { state: "DOWN" } as const;
   world.harness.patch("node", "b", { status: { ...manager("b").status, ...status } });

@@ -44,7 +44,7 @@ describe("resources", () => {
     spec: { resources: { reservations: { nanoCpus, memoryBytes } } },
   });
 
-  it("a node is filled up and no further; what ends gives back what it had", () => {
+  it("a node is filled only to capacity, and terminated tasks release their resources", () => {
     const harness = started(big, small);
     expect(place(harness, "t1", { ...needs(3e9) })).toBe("big");
     expect(place(harness, "t2", { ...needs(2e9), specVersion: { index: 2 } })).toBe(
@@ -57,7 +57,7 @@ describe("resources", () => {
     expect(harness.get("task", "t2").nodeId).toBe("big");
   });
 
-  it("memory counts as CPUs do, and limits do not count", () => {
+  it("memory is counted like CPU, and limits are ignored", () => {
     const harness = started(big, small);
     expect(place(harness, "t1", needs(0, 500))).toBe("big");
     expect(place(harness, "t2", { ...needs(0, 501), specVersion: { index: 2 } })).toContain(
@@ -67,7 +67,7 @@ describe("resources", () => {
     expect(place(harness, "t3", { ...limits, specVersion: { index: 3 } })).toBe("small");
   });
 
-  it("a task that is being shut down keeps what it has until it has ended", () => {
+  it("a stopping task keeps its reservation until it has terminated", () => {
     const harness = started(small);
     place(harness, "t1", needs(1e9));
     harness.patch("task", "t1", { desiredState: "SHUTDOWN" });
@@ -76,7 +76,7 @@ describe("resources", () => {
     expect(harness.get("task", "t2").nodeId).toBe("small");
   });
 
-  it("a node that describes itself with more takes what waits", () => {
+  it("a node that reports more resources gets the pending tasks", () => {
     const harness = started(small);
     expect(place(harness, "t1", needs(2e9))).toContain("insufficient resources");
     const { description } = harness.get("node", "small");
@@ -88,7 +88,7 @@ describe("resources", () => {
 });
 
 describe("generic resources", () => {
-  it("discrete ones are counted, named ones given out in the node's order", () => {
+  it("discrete ones are counted, and named ones are assigned in the node's order", () => {
     const generic = [named("gpu", "a"), named("gpu", "b"), named("gpu", "c"), discrete("ssd", 3)];
     const harness = started(aNode({ description: { resources: { generic } } }));
     const wants = (...items: DeepPartial<GenericResource>[]): DeepPartial<Task> => ({
@@ -139,7 +139,7 @@ describe("generic resources", () => {
 });
 
 describe("constraints and platforms", () => {
-  it("only nodes that satisfy the constraints are taken", () => {
+  it("only nodes that satisfy the constraints are selected", () => {
     const harness = started(aNode({ id: "a" }), aNode({ id: "b" }));
     const on = (constraint: string): DeepPartial<Task> => ({
       spec: { placement: { constraints: [constraint] } },
@@ -151,7 +151,7 @@ describe("constraints and platforms", () => {
     expect(place(harness, "t3", { ...on("garbage"), specVersion: { index: 3 } })).toBe("a");
   });
 
-  it("a label that comes later lets the task go", () => {
+  it("a label that is added later unblocks the task", () => {
     const harness = started(aNode({ id: "a" }));
     place(harness, "t1", { spec: { placement: { constraints: ["node.labels.disk==ssd"] } } });
     const { spec } = harness.get("node", "a");
@@ -201,7 +201,7 @@ describe("ports, replicas per node, volumes and plugins", () => {
     endpoint: { ports: [{ protocol, targetPort: 80, publishedPort, publishMode: "HOST" }] },
   });
 
-  it("a host port is given to one task of a node", () => {
+  it("a host port is assigned to one task per node", () => {
     const harness = started(aNode());
     expect(place(harness, "t1", publishing(80))).toBe("node-1");
     expect(place(harness, "t2", publishing(80))).toBe(
@@ -216,7 +216,7 @@ describe("ports, replicas per node, volumes and plugins", () => {
     expect(harness.get("task", "t2").nodeId).toBe("node-1");
   });
 
-  it("no node gets more replicas than the service allows; one on its way out does not count", () => {
+  it("max replicas per node is enforced, not counting tasks that are stopping", () => {
     const harness = started(aNode({ id: "a" }), aNode({ id: "b" }));
     const limited = { spec: { placement: { maxReplicas: 1 } } };
     expect(place(harness, "t1", limited)).toBe("a");
@@ -256,7 +256,7 @@ describe("ports, replicas per node, volumes and plugins", () => {
 });
 
 describe("reasons", () => {
-  it("a node's own words say why it has no overlay networks", () => {
+  it("a node's own reason for lacking overlay networks is reported", () => {
     const labels = { "swarmkit.ts.networks": "nft not found on this host: install nftables" };
     const harness = started(
       aNode({ id: "a", description: { engine: { labels } } }),
@@ -269,7 +269,7 @@ describe("reasons", () => {
     );
   });
 
-  it("an encrypted network needs nodes that encrypt, as Docker's do", () => {
+  it("an encrypted network needs nodes that support encryption, as Docker's do", () => {
     const engine = (labels: Readonly<Record<string, string>>): DeepPartial<Node> => ({
       description: { engine: { labels, plugins: [{ type: "Network", name: "overlay" }] } },
     });
@@ -297,7 +297,7 @@ describe("reasons", () => {
     }
   });
 
-  it("what each node lacks is counted", () => {
+  it("nodes are counted per unmet requirement", () => {
     const gib = 2 ** 30;
     const has = (nanoCpus: number, memoryBytes: number): DeepPartial<Node> => ({
       description: { resources: { nanoCpus, memoryBytes } },

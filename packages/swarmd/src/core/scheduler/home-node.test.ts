@@ -59,7 +59,7 @@ describe("a task with a local volume", () => {
 });
 
 describe("with sticky volumes", () => {
-  test("a slot waits for its drained node and says so", () => {
+  test("a slot waits for its drained node and reports the reason", () => {
     const world = new StatefulWorld(2);
     world.deploy(1, sticky);
     world.drain("node-1");

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { aNode, aTask } from "../../testing/builders.ts";
 import { failureKeysMax, failuresMax, NodeInfo } from "./node-info.ts";
 
-it("counts a task once, however often it is put, and forgets it whole", () => {
+it("counts a task once however often it is added, and removes it completely", () => {
   const node = new NodeInfo(aNode());
   const spec = { resources: { reservations: { nanoCpus: 1e9, memoryBytes: 100 } } };
   const endpoint = {

@@ -59,7 +59,7 @@ describe("spreading over labels", () => {
     aLabelled("west-1", { zone: "west" }),
   ];
 
-  it("evens out the branches, not the nodes", () => {
+  it("balances the branches, not the nodes", () => {
     expect(place(fresh(zones), 6, { preferences: ["node.labels.zone"] })).toEqual({
       "east-1": 1,
       "east-2": 1,
@@ -68,13 +68,13 @@ describe("spreading over labels", () => {
     });
   });
 
-  it("without preferences, or with unknown ones, it evens out the nodes", () => {
+  it("balances the nodes when preferences are missing or unknown", () => {
     const even = { "east-1": 2, "east-2": 2, "east-3": 1, "west-1": 1 };
     expect(place(fresh(zones), 6)).toEqual(even);
     expect(place(fresh(zones), 6, { preferences: ["node.id", "node.labels."] })).toEqual(even);
   });
 
-  it("counts what a branch has already", () => {
+  it("counts a branch's existing tasks", () => {
     const nodes = fresh(zones);
     for (const id of ["a", "b", "c"]) nodes[0]?.put(aTask({ id, nodeId: "east-1" }));
     expect(place(nodes, 3, { preferences: ["node.labels.zone"] })).toEqual({ "west-1": 3 });
@@ -89,7 +89,7 @@ describe("spreading over labels", () => {
     });
   });
 
-  it("what a full branch cannot take goes to the others", () => {
+  it("tasks that do not fit in a full branch go to the others", () => {
     const preferences = ["node.labels.zone"];
     const filters = [upTo({ "west-1": 1 })];
     expect(place(fresh(zones), 7, { preferences, filters })).toEqual({
@@ -118,7 +118,7 @@ describe("spreading over labels", () => {
     });
   });
 
-  it("engine labels serve as well, and names of labels are exact", () => {
+  it("engine labels work too, and label names must match exactly", () => {
     const nodes = ["a", "b", "c"].map(
       (id) =>
         new NodeInfo(
@@ -131,8 +131,8 @@ describe("spreading over labels", () => {
   });
 });
 
-describe("a tree that is used up", () => {
-  it("gives no node, and has told of each once, with the filter that failed", () => {
+describe("an exhausted tree", () => {
+  it("returns no node, and reports each node once with the filter that failed", () => {
     const nodes = [aLabelled("a", { zone: "x" }), aLabelled("b", { zone: "y" })];
     const rejected: string[] = [];
     const never: Filter = { isStatic: true, passes: ({ id }) => id === "a", reason: "resources" };

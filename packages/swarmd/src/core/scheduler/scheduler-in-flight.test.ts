@@ -28,7 +28,7 @@ function proposeNode(parts: Partial<Node>): void {
   );
 }
 
-test("a node whose removal is in flight gets no task: nobody would ever report on it", () => {
+test("a node whose removal is in flight gets no task", () => {
   proposeTask();
   harness.batch((store) =>
     store.update((transaction) => void transaction.remove("node", "node-1")),
@@ -51,7 +51,7 @@ test("a node that is being drained gets no task while the change is in flight", 
   expect(harness.get("task", "task-1").nodeId).toBe("node-1");
 });
 
-test("a waiting task that is given up in flight gets no node", () => {
+test("a pending task whose shutdown is in flight is not scheduled", () => {
   proposeNode({ spec: aNode({ spec: { availability: "DRAIN" } }).spec });
   proposeTask();
   harness.settle();

@@ -45,7 +45,7 @@ type NodeShape = typeof nodeShape extends fc.Arbitrary<infer T> ? T : never;
 type ServiceShape = typeof serviceShape extends fc.Arbitrary<infer T> ? T : never;
 type Step = typeof stepShape extends fc.Arbitrary<infer T> ? T : never;
 
-it("never places what does not fit, and never leaves waiting what does", () => {
+it("never schedules a task that does not fit, and never leaves pending one that does", () => {
   fc.assert(
     fc.property(
       fc.array(nodeShape, { maxLength: 4 }),
@@ -63,7 +63,7 @@ it("never places what does not fit, and never leaves waiting what does", () => {
   );
 });
 
-it("where nothing restricts, node loads of a service differ by one at most", () => {
+it("without constraints, a service's task counts per node differ by at most one", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 12 }),

@@ -48,7 +48,7 @@ function end(harness: ComponentHarness, taskId: string, state: Task["status"]["s
 }
 
 describe("placement", () => {
-  it("a waiting task becomes ASSIGNED in the commit that brings it", () => {
+  it("a pending task becomes ASSIGNED in the commit that creates it", () => {
     const harness = started(nodes(1));
     harness.create("task", ...waiting(1));
     expect(harness.get("task", "task-01")).toMatchObject({
@@ -66,7 +66,7 @@ describe("placement", () => {
     expect(spread(harness, "more")).toEqual({ "node-4": 2 });
   });
 
-  it("a service's own balance counts more than the total load", () => {
+  it("per-service balance takes precedence over total load", () => {
     const harness = started(nodes(2));
     harness.create("service", aService({ id: "other", spec: { annotations: { name: "other" } } }));
     harness.create("task", ...waiting(5, { serviceId: "other", nodeId: "node-1" }, "other"));
@@ -75,7 +75,7 @@ describe("placement", () => {
     expect(spread(harness, "task")).toEqual({ "node-1": 2, "node-2": 1 });
   });
 
-  it("takes up at its start what waits and what runs already", () => {
+  it("loads pending and running tasks at startup", () => {
     const harness = new ComponentHarness([new Scheduler()]);
     harness.create("node", ...nodes(2));
     harness.create("service", aService());
@@ -92,7 +92,7 @@ describe("placement", () => {
     expect(harness.get("task", "task-01").nodeId).toBe("node-2");
   });
 
-  it("leaves alone tasks that are not wanted any more, and tasks that are still NEW", () => {
+  it("ignores tasks that are shut down or still NEW", () => {
     const harness = started(nodes(1));
     harness.create("task", ...waiting(1, { desiredState: "SHUTDOWN" }, "a"));
     harness.create("task", ...waiting(1, { desiredState: "REMOVE" }, "b"));
@@ -106,7 +106,7 @@ describe("placement", () => {
     expect(spread(harness)).toEqual({ "node-1": 2, "node-2": 2 });
   });
 
-  it("places tasks that come in masses together, a moment later", () => {
+  it("schedules a burst of tasks in one delayed batch", () => {
     const harness = started(nodes(2));
     harness.create("task", ...waiting(100, {}, "a"));
     harness.create("task", ...waiting(100, {}, "b"));
@@ -115,7 +115,7 @@ describe("placement", () => {
     expect(spread(harness)).toEqual({ "node-1": 100, "node-2": 100 });
   });
 
-  it("does not count twice what is proposed and not yet committed", () => {
+  it("does not double-count uncommitted proposals", () => {
     const [first] = nodes(1, { description: { resources: { nanoCpus: 2e9 } } });
     const harness = started(first === undefined ? [] : [first]);
     const reservation = { spec: { resources: { reservations: { nanoCpus: 1e9 } } } };
@@ -137,7 +137,7 @@ describe("placement", () => {
 });
 
 describe("nodes", () => {
-  it("none ready: the task waits and says so; it goes to the first that becomes ready", () => {
+  it("with no ready node, a task waits with a reason, and goes to the first ready node", () => {
     const harness = started(nodes(2, { status: { state: "DOWN" } }));
     harness.create("task", ...waiting(1));
     expect(harness.get("task", "task-01").status).toMatchObject({
@@ -152,7 +152,7 @@ describe("nodes", () => {
     });
   });
 
-  it("without any node the task says only that there is none", () => {
+  it("without any node, the task reports only that there is none", () => {
     const harness = started([]);
     harness.create("task", ...waiting(1));
     expect(harness.get("task", "task-01").status.err).toBe("no suitable node");
@@ -173,7 +173,7 @@ describe("nodes", () => {
     expect(spread(harness)).toEqual({ "node-2": 2 });
   });
 
-  it("after five failures in five minutes the others come first", () => {
+  it("a node with five failures in five minutes is deprioritized", () => {
     const harness = started(nodes(2));
     harness.create(
       "task",
@@ -194,7 +194,7 @@ describe("nodes", () => {
     expect(harness.get("task", "later-01").nodeId).toBe("node-1");
   });
 
-  it("a faulty node is still taken when there is no other", () => {
+  it("a faulty node is still used when there is no other", () => {
     const harness = started(nodes(1));
     for (let round = 1; round <= 6; round += 1) {
       harness.create("task", ...waiting(1, {}, `try-${round}`));
@@ -204,8 +204,8 @@ describe("nodes", () => {
   });
 });
 
-describe("explanations", () => {
-  it("an explanation follows the nodes, though not more than once a second", () => {
+describe("pending reasons", () => {
+  it("the reason is updated when nodes change, at most once a second", () => {
     const harness = started(nodes(3, { status: { state: "DOWN" } }));
     harness.create("task", ...waiting(1));
     harness.remove("node", "node-3");
@@ -221,7 +221,7 @@ describe("explanations", () => {
     expect(harness.commits.length).toBe(writes + 1);
   });
 
-  it("the more tasks wait, the less often all hear anew; newcomers hear soon", () => {
+  it("reasons are refreshed less often as more tasks wait, but new tasks get theirs promptly", () => {
     const harness = started(nodes(2, { status: { state: "DOWN" } }));
     harness.create("task", ...waiting(2000));
     harness.advance(1000);
@@ -237,10 +237,10 @@ describe("explanations", () => {
   });
 });
 
-describe("a node that waits to be accepted", () => {
+describe("a pending node", () => {
   const certificate = { status: { state: "PENDING" } } as const;
 
-  it("gets no tasks and is not counted among those that cannot take any", () => {
+  it("gets no tasks and is not counted among the unavailable nodes", () => {
     const harness = started([aNode({ certificate, spec: { membership: "PENDING" } })]);
     harness.create("task", ...waiting(1));
     expect(harness.get("task", "task-01").status).toMatchObject({
@@ -258,7 +258,7 @@ describe("a node that waits to be accepted", () => {
   });
 });
 
-describe("waiting tasks", () => {
+describe("pending tasks", () => {
   it("are dropped with their service", () => {
     const harness = started([]);
     harness.create("task", ...waiting(2));
@@ -267,7 +267,7 @@ describe("waiting tasks", () => {
     expect(spread(harness)).toEqual({ "": 2 });
   });
 
-  it("one of an older spec version that is not wanted any more is shut down", () => {
+  it("an unwanted task of an older spec version is shut down", () => {
     const harness = started([]);
     harness.create("task", ...waiting(2));
     harness.patch("service", "service-1", { specVersion: { index: 2 } });
@@ -276,7 +276,7 @@ describe("waiting tasks", () => {
     expect(harness.get("task", "task-02").status.state).toBe("PENDING");
   });
 
-  it("one of the newest spec version that is not wanted any more stays as it is", () => {
+  it("an unwanted task of the latest spec version is unchanged", () => {
     const harness = started([]);
     harness.create("task", ...waiting(1));
     harness.patch("task", "task-01", { desiredState: "SHUTDOWN" });
@@ -293,7 +293,7 @@ describe("waiting tasks", () => {
     expect(harness.commits.length).toBe(writes + 2);
   });
 
-  it("one that joins a blocked group hears why", () => {
+  it("a task that joins a blocked group gets the group's reason", () => {
     const harness = started(nodes(1, { status: { state: "DOWN" } }));
     harness.create("task", ...waiting(1, {}, "first"));
     harness.create("task", ...waiting(1, {}, "second"));
@@ -333,7 +333,7 @@ describe("preassigned tasks", () => {
     expect(harness.get("task", "task-01").status).toMatchObject({ state: "ASSIGNED", err: "" });
   });
 
-  it("go before the others", () => {
+  it("are scheduled before other tasks", () => {
     const harness = new ComponentHarness([new Scheduler()]);
     const resources = { reservations: { nanoCpus: 4e9 } };
     harness.create("node", ...nodes(1));
@@ -350,7 +350,7 @@ describe("preassigned tasks", () => {
     );
   });
 
-  it("their failures are not held against the node", () => {
+  it("do not count their failures against the node", () => {
     const harness = started(nodes(1));
     harness.create("service", global);
     const init = { serviceId: "global", nodeId: "node-1" };

@@ -99,7 +99,7 @@ test.each<[string, Scene]>([
     },
   ],
   ["the service runs itself", { needs: "db=healthy", db: {}, own: "RUNNING" }],
-])("a service may start when the other one: %s", (_, scene) => {
+])("a service may start when its dependency: %s", (_, scene) => {
   expect(judge(scene)).toBe("");
 });
 
@@ -156,6 +156,6 @@ test.each<[string, string, Scene]>([
       tasks: [at("FAILED", { ...thisRun, ...ended })],
     },
   ],
-])("a service waits while the other one: %s", (_, expected, scene) => {
+])("a service waits while its dependency: %s", (_, expected, scene) => {
   expect(judge(scene)).toBe(expected);
 });

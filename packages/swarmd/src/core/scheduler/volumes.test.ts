@@ -70,7 +70,7 @@ const shared = (sharing: "NONE" | "READ_ONLY" | "ONE_WRITER" | "ALL", scope = "M
 const blocked = (...reasons: readonly string[]): string =>
   `no suitable node (cannot fulfill requested CSI volume mounts on 2 nodes: ${reasons.join(", ")})`;
 
-test("a task gets its volume, and the node that it is on is to have it", () => {
+test("a task gets its volume, which is marked for publishing to its node", () => {
   const harness = started([aVolume()]);
   expect(place(harness, "t1", [mount("data")])).toBe("a");
   expect(harness.get("task", "t1").volumes).toEqual([
@@ -81,7 +81,7 @@ test("a task gets its volume, and the node that it is on is to have it", () => {
   ]);
 });
 
-test("every one of a task's volumes must be there", () => {
+test("all of a task's volumes must be available", () => {
   const harness = started([aVolume()]);
   expect(place(harness, "t1", [mount("data"), mount("logs")])).toBe(
     blocked("2 because there is no volume logs"),
@@ -90,7 +90,7 @@ test("every one of a task's volumes must be there", () => {
   expect(placeOf(harness, "t1")).toBe("a");
 });
 
-describe("who may use a volume at once", () => {
+describe("concurrent access to a volume", () => {
   test.each([
     ["one task, wherever", shared("NONE"), [mount("data"), mount("data", true)], "is in use"],
     ["only readers", shared("READ_ONLY"), [mount("data", true), mount("data")], "is read-only"],
@@ -101,7 +101,7 @@ describe("who may use a volume at once", () => {
     expect(place(harness, "t2", [second])).toBe(blocked(`2 because volume data ${reason}`));
   });
 
-  test("readers beside a writer, and everybody where all may", () => {
+  test("readers can share with a writer, and any task can share if the mode allows it", () => {
     const harness = started([shared("ONE_WRITER")]);
     expect(place(harness, "t1", [mount("data")])).toBe("a");
     expect(place(harness, "t2", [mount("data", true)])).toBe("b");
@@ -110,7 +110,7 @@ describe("who may use a volume at once", () => {
     expect(place(other, "t2", [mount("data")])).toBe("b");
   });
 
-  test("tasks on one node only, where the volume is for one node", () => {
+  test("a single-node volume is shared only by tasks on one node", () => {
     const harness = started([shared("ALL", "SINGLE_NODE")]);
     expect(place(harness, "t1", [mount("data")])).toBe("a");
     expect(place(harness, "t2", [mount("data")])).toBe("a");
@@ -136,7 +136,7 @@ test.each<[string, DeepPartial<Volume>, string]>([
   expect(place(harness, "t1", [mount("data")])).toBe(blocked(`2 because volume data ${reason}`));
 });
 
-test("a volume is used where it can be reached", () => {
+test("a volume is used only where its topology makes it accessible", () => {
   const accessibleTopology = [{ segments: { zone: "x", row: "1" } }, { segments: { zone: "y" } }];
   const volume = aVolume({ volumeInfo: { volumeId: "v", accessibleTopology } });
   const nodes = [withDisks("a", { zone: "x", row: "2" }), withDisks("b", { zone: "y", row: "2" })];
@@ -147,7 +147,7 @@ test("a volume is used where it can be reached", () => {
   expect(place(started([volume], withDisks("a")), "t1", [mount("data")])).toBe("a");
 });
 
-test("tasks are spread over a group, and its free volumes are enough for all mounts or for none", () => {
+test("tasks are spread over a volume group, and get volumes for all mounts or none", () => {
   const group = ["1", "2", "3"].map((id) =>
     aVolume({ id, spec: { annotations: { name: `disk-${id}` }, group: "fast" } }),
   );
@@ -167,7 +167,7 @@ test("tasks are spread over a group, and its free volumes are enough for all mou
   );
 });
 
-describe("a volume without users", () => {
+describe("an unused volume", () => {
   const statesOf = (harness: ComponentHarness) =>
     harness.get("volume", "volume-1").publishStatus.map(({ nodeId, state }) => [nodeId, state]);
   const publish = (harness: ComponentHarness, state: "PUBLISHED" | "PENDING_UNPUBLISH") => {
@@ -176,7 +176,7 @@ describe("a volume without users", () => {
     harness.patch("volume", "volume-1", { publishStatus: changed });
   };
 
-  test("is taken from its node, and given out again only when that is done", () => {
+  test("is unpublished from its node, and reassigned only afterwards", () => {
     const harness = started([aVolume()], withDisks("a"));
     place(harness, "t1", [mount("data")]);
     publish(harness, "PUBLISHED");
@@ -190,7 +190,7 @@ describe("a volume without users", () => {
     expect(placeOf(harness, "t2")).toBe("a");
   });
 
-  test("stays when its next user comes to the same node", () => {
+  test("stays published when its next task runs on the same node", () => {
     const harness = started([aVolume()], withDisks("a"));
     place(harness, "t1", [mount("data")]);
     publish(harness, "PUBLISHED");
@@ -200,7 +200,7 @@ describe("a volume without users", () => {
     expect(statesOf(harness)).toEqual([["a", "PUBLISHED"]]);
   });
 
-  test("leaves its node before it comes to the next", () => {
+  test("is unpublished from one node before it is published to the next", () => {
     const harness = started([aVolume()]);
     place(harness, "t1", [mount("data")], { nodeId: "a" });
     publish(harness, "PUBLISHED");
@@ -213,7 +213,7 @@ describe("a volume without users", () => {
     expect(placeOf(harness, "t2")).toBe("b");
   });
 
-  test("is not asked of a node that never got it, nor of one that is gone", () => {
+  test("skips node unpublish on a node that never got it or was removed", () => {
     const harness = started([aVolume()], withDisks("a"));
     place(harness, "t1", [mount("data")]);
     end(harness, "t1");
@@ -227,7 +227,7 @@ describe("a volume without users", () => {
   });
 });
 
-test("a task that was made for its node holds its volume, and waits for it", () => {
+test("a preassigned task reserves its volume, and waits for it", () => {
   const harness = started([aVolume()]);
   expect(place(harness, "t1", [mount("data")], { nodeId: "b" })).toBe("b");
   expect(place(harness, "t2", [mount("data")], { nodeId: "a" })).toContain("volume data is in use");
@@ -237,7 +237,7 @@ test("a task that was made for its node holds its volume, and waits for it", () 
   expect(placeOf(harness, "t2")).toBe("a");
 });
 
-test("a new leader knows what is in use", () => {
+test("a new leader knows which volumes are in use", () => {
   const harness = new ComponentHarness([new Scheduler()]);
   const publishStatus = [{ nodeId: "a", state: "PUBLISHED" }] as const;
   harness.create("node", withDisks("a"), withDisks("b"));

@@ -100,7 +100,7 @@ function expectModel(view: ReadView, model: Model): void {
 }
 
 describe("a store under random transactions", () => {
-  test("agrees with a plain map in both roots, and its followers and restores agree with it", () => {
+  test("matches a plain map in both roots, as do its followers and restored copies", () => {
     fc.assert(
       fc.property(operations, (ops) => {
         const store = new MemoryStore({ encodeAction });
@@ -153,7 +153,7 @@ describe("a store under random transactions", () => {
     );
   });
 
-  test("leaves every view as it was", () => {
+  test("never mutates an existing view", () => {
     fc.assert(
       fc.property(fc.array(fc.array(steps, { maxLength: 5 }), { maxLength: 8 }), (rounds) => {
         const store = new MemoryStore({ encodeAction });

@@ -31,7 +31,7 @@ function attempt(store: MemoryStore, change: (tx: WriteTransaction) => WriteResu
 }
 
 describe("writing", () => {
-  test("a created object has its entry's index as version, and both times", () => {
+  test("a created object has its entry's index as version, and both timestamps", () => {
     const store = aStore();
     write(store, 7, (tx) => tx.create("task", aTask({ id: "a" })));
     expect(store.view().get("task", "a")?.meta).toEqual({
@@ -80,7 +80,7 @@ describe("writing", () => {
     });
   });
 
-  test("stored objects are frozen to their depths", () => {
+  test("stored objects are deeply frozen", () => {
     const store = aStore();
     write(store, 1, (tx) =>
       tx.create("task", aTask({ id: "a", spec: { container: { env: ["A=1"] } } })),
@@ -91,8 +91,8 @@ describe("writing", () => {
   });
 });
 
-describe("refusals", () => {
-  test("refusals carry SwarmKit's texts", () => {
+describe("errors", () => {
+  test("errors have SwarmKit's messages", () => {
     const store = aStore();
     write(store, 5, (tx) => {
       tx.create("service", aService({ id: "s1", spec: { annotations: { name: "Web" } } }));
@@ -130,7 +130,7 @@ describe("refusals", () => {
     ]);
   });
 
-  test("a name may be taken back by its own object in another case", () => {
+  test("an object can change the case of its own name", () => {
     const store = aStore();
     write(store, 1, (tx) => tx.create("service", aService({ id: "s1" })));
     const web = store.view().get("service", "s1") ?? expect.fail("no service");
@@ -184,7 +184,7 @@ describe("names and kinds", () => {
 });
 
 describe("the two roots", () => {
-  test("a transaction is in the latest state at once, and in the committed one at its commit", () => {
+  test("a transaction enters the latest state immediately, and the committed state at commit", () => {
     const store = aStore();
     const done = store.transact({ index: 3, now: testEpoch }, (tx) => tx.create("task", aTask()));
     expect([store.view().count("task"), store.latest().count("task")]).toEqual([0, 1]);
@@ -211,7 +211,7 @@ describe("the two roots", () => {
     expect(seen).toEqual([1, 2, 3]);
   });
 
-  test("a commit out of turn ends the program", () => {
+  test("an out-of-order commit is fatal", () => {
     const store = aStore();
     store.transact({ index: 1, now: testEpoch }, (tx) => tx.create("task", aTask({ id: "a" })));
     const second = store.transact({ index: 2, now: testEpoch }, (tx) =>
@@ -221,8 +221,8 @@ describe("the two roots", () => {
   });
 });
 
-describe("what is not kept", () => {
-  test("abandoning forgets what is in flight, and its indexes may be used again", () => {
+describe("discarded writes", () => {
+  test("abandoning discards in-flight transactions, and their indexes can be reused", () => {
     const store = aStore();
     write(store, 1, (tx) => tx.create("task", aTask({ id: "a" })));
     store.transact({ index: 2, now: testEpoch }, (tx) => tx.remove("task", "a"));
@@ -235,7 +235,7 @@ describe("what is not kept", () => {
     expect(store.view().count("task")).toBe(2);
   });
 
-  test("nothing is kept of a change that throws, or that its caller does not want", () => {
+  test("a change that throws or that its caller cancels is discarded", () => {
     const store = aStore();
     const failing = (tx: WriteTransaction): never => {
       tx.create("task", aTask());
@@ -270,8 +270,8 @@ describe("what is not kept", () => {
   });
 });
 
-describe("entries of others", () => {
-  test("they keep the meta that they bring", () => {
+describe("entries from other managers", () => {
+  test("an entry keeps its own metadata", () => {
     const leader = aStore();
     const follower = aStore();
     const done = leader.transact({ index: 8, now: testEpoch }, (tx) => tx.create("task", aTask()));
@@ -285,7 +285,7 @@ describe("entries of others", () => {
     expect(follower.view().get("task", "task-1")).toEqual(leader.view().get("task", "task-1"));
   });
 
-  test("one that contradicts the state ends the program", () => {
+  test("an entry that contradicts the state is fatal", () => {
     const store = aStore();
     const remove = { action: "STORE_ACTION_REMOVE", task: aTask() } as const;
     expect(() => store.apply({ index: 1, actions: [remove] })).toThrow(
@@ -296,7 +296,7 @@ describe("entries of others", () => {
     );
   });
 
-  test("none is applied with proposals in flight", () => {
+  test("no entry is applied while proposals are in flight", () => {
     const store = aStore();
     store.transact({ index: 1, now: testEpoch }, (tx) => tx.create("task", aTask()));
     expect(() => store.apply({ index: 2, actions: [] })).toThrow("with proposals in flight");
@@ -304,7 +304,7 @@ describe("entries of others", () => {
 });
 
 describe("snapshots", () => {
-  test("a snapshot stays as it was while writes go on, and restores to an equal state", () => {
+  test("a snapshot is isolated from later writes, and restores to an equal state", () => {
     const store = aStore();
     write(store, 1, (tx) => {
       tx.create("cluster", aCluster());
@@ -322,7 +322,7 @@ describe("snapshots", () => {
     expect(other.save()).toEqual(before);
   });
 
-  test("a restore's events are the difference", () => {
+  test("a restore emits the difference as events", () => {
     const store = aStore();
     write(store, 1, (tx) => {
       for (const id of ["changed", "gone", "same"]) tx.create("task", aTask({ id }));
@@ -395,7 +395,7 @@ describe("the entries of a batch", () => {
     expect(ids).toEqual(["ab", "c", "d", "e"]);
   });
 
-  test("an update that no entry can hold is left out alone, and told of once", () => {
+  test("an update that fits in no entry is skipped on its own, and reported once", () => {
     const store = aStore();
     const proposals = store.batch(at, (batch) => {
       batch.update((tx) => tx.create("task", aTask({ id: "a" })));
@@ -419,7 +419,7 @@ describe("the entries of a batch", () => {
 });
 
 describe("updates of a batch", () => {
-  test("a left out update leaves what it wrote over as it was", () => {
+  test("a skipped update leaves the objects that it overwrote unchanged", () => {
     const store = aStore();
     write(store, 1, (tx) => {
       for (const id of ["changed", "removed"]) tx.create("task", aTask({ id }));

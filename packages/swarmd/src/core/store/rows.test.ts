@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Rows } from "./rows.ts";
 
-test("rows agree with a plain array, and no copy sees what others write later", () => {
+test("rows match a plain array, and copies are isolated from later writes", () => {
   const writes = fc.array(fc.tuple(fc.nat(40_000), fc.option(fc.nat(), { nil: undefined })));
   fc.assert(
     fc.property(fc.array(writes, { maxLength: 8 }), (rounds) => {
@@ -29,7 +29,7 @@ test("rows agree with a plain array, and no copy sees what others write later", 
   );
 });
 
-test("what was never written is undefined", () => {
+test("an unwritten row is undefined", () => {
   const rows = new Rows<string>();
   rows.set(33, "a");
   expect([0, 1, 33, 34, 1024, 2 ** 30].map((row) => rows.get(row))).toEqual([

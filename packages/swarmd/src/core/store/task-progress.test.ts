@@ -10,18 +10,18 @@ function isProgressTo(parts: Partial<Task>, state: Task["status"]["state"] = "RU
   return isMereProgress({ table: "task", kind: "update", object, old });
 }
 
-test("a report of a task that comes along is mere progress", () => {
+test("a routine status report counts as progress only", () => {
   expect(isProgressTo({})).toBe(true);
 });
 
-test("a task that ends, or is told something, is more than that", () => {
+test("termination, or a new desired state, node or networks, is more than progress", () => {
   expect(isProgressTo({}, "FAILED")).toBe(false);
   expect(isProgressTo({ desiredState: "SHUTDOWN" })).toBe(false);
   expect(isProgressTo({ nodeId: "node-2" })).toBe(false);
   expect(isProgressTo({ networks: [] })).toBe(false);
 });
 
-test("so are tasks that come, go, or get their node", () => {
+test("a task that is created, deleted or assigned is more than progress", () => {
   expect(isMereProgress({ table: "task", kind: "create", object: old })).toBe(false);
   expect(isMereProgress({ table: "task", kind: "remove", object: old })).toBe(false);
   const pending = { ...old, nodeId: "", status: { ...old.status, state: "PENDING" } } as const;

@@ -42,7 +42,7 @@ test("of several entries one must match, in its kind and its actions", () => {
   expect(passes(entries, created["service"] as Change)).toBe(false);
 });
 
-test("a word that is no table means resources of that kind", () => {
+test("a kind that is not a built-in table selects resources of that kind", () => {
   expect(passes([entry({ kind: "gpu" })], created["gpu"] as Change)).toBe(true);
   expect(passes([entry({ kind: "resource" })], created["gpu"] as Change)).toBe(false);
 });
@@ -79,7 +79,7 @@ test.each(conditions)("%s by %j, not by %j", (kind, fits, fitsNot) => {
   expect(passes([entry({ kind, filters: [fits, other] })], change)).toBe(false);
 });
 
-describe("what is refused", () => {
+describe("invalid filters", () => {
   const refused: readonly [string, readonly WatchRequestWatchEntry[], string][] = [
     ["nothing", [], "no object kind was specified"],
     ["too much", new Array(101).fill(entry({})), "the request has 101 entries; the limit is 100"],

@@ -27,7 +27,7 @@ const log = {
   },
 } as const;
 
-test("the log tells what has changed since a version, to its end", () => {
+test("the log returns all changes since a version", () => {
   const indexes: number[] = [];
   const ends: (number | undefined)[] = [];
   for (let after: number | undefined = 9; after !== undefined; ) {
@@ -42,7 +42,7 @@ test("the log tells what has changed since a version, to its end", () => {
   expect(ends).toEqual([11, 13, 14, undefined]);
 });
 
-test("what the log does not hold any more, or not yet, is refused with what to do", () => {
+test("a compacted or future version is rejected with advice", () => {
   const refusalOf = (after: number) => {
     const past = readPastChanges(log, decodeEntry, after);
     return past.ok ? undefined : [past.code, past.message];

@@ -7,7 +7,7 @@ const object = aTask({ id: "new" });
 const old = aTask({ id: "old" });
 const update: StoreEvent = { table: "task", kind: "update", object, old };
 
-test("a reader gets one message for each entry that changed something for him", () => {
+test("a watcher gets one message for each entry with a matching change", () => {
   const filter = ({ kind }: { readonly kind: string }) => kind === "update";
   const queue = new WatchQueue({ filter, includeOldObject: true });
   queue.add({ index: 5, events: [{ table: "task", kind: "create", object }, update] });
@@ -19,7 +19,7 @@ test("a reader gets one message for each entry that changed something for him", 
   expect(queue.take()).toBeUndefined();
 });
 
-test("what it was before is told only to who asks for it", () => {
+test("the old object is included only on request", () => {
   const queue = new WatchQueue({ filter: () => true, includeOldObject: false });
   queue.add({ index: 5, events: [update] });
   expect(queue.take()?.events).toEqual([
@@ -27,7 +27,7 @@ test("what it was before is told only to who asks for it", () => {
   ]);
 });
 
-test("a reader is given up when too many changes wait, and reading makes room", () => {
+test("a watcher is dropped when its queue overflows, and reading frees capacity", () => {
   const queue = new WatchQueue({ filter: () => true, includeOldObject: false });
   const half = new Array<StoreEvent>(waitingChangesMax / 2).fill(update);
   expect(queue.add({ index: 1, events: half })).toBe(true);

@@ -6,19 +6,19 @@ test.each([
   ["[::1]:4242", "::1", 4242],
   [":4242", "", 4242],
   ["manager-1.example:65535", "manager-1.example", 65535],
-])("%j is a host and a port, and is written as it was", (text, host, port) => {
+])("%j is parsed as host and port, and round-trips", (text, host, port) => {
   expect(parseHostPort(text)).toEqual({ host, port });
   expect(formatHostPort({ host, port })).toBe(text);
 });
 
 test.each(["", "4242", "host", "host:", "host:0", "host:65536", "::1:4242", "[::1:4242", "a:b"])(
-  "%j is no address",
+  "%j is not a valid address",
   (text) => {
     expect(parseHostPort(text)).toBeUndefined();
   },
 );
 
-test("a host that nobody else can connect to is recognised", () => {
+test("a host that other machines cannot connect to is recognized", () => {
   for (const host of ["", "0.0.0.0", "::", "0:0:0:0:0:0:0:0"]) {
     expect(isUnspecifiedHost(host)).toBe(true);
   }

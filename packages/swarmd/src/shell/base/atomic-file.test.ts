@@ -14,7 +14,7 @@ afterEach(() => {
   directory.remove();
 });
 
-test("a file is replaced as a whole, with its mode, and nothing is left beside it", async () => {
+test("a file is replaced atomically, with its mode, and leaves no temporary file", async () => {
   const path = join(directory.path, "state.json");
   await atomicWrite(path, "old", 0o644);
   await atomicWrite(path, Buffer.from("new"), 0o600);
@@ -23,7 +23,7 @@ test("a file is replaced as a whole, with its mode, and nothing is left beside i
   expect(readdirSync(directory.path)).toEqual(["state.json"]);
 });
 
-test("writes at the same time leave one of the contents", async () => {
+test("concurrent writes leave one of the contents", async () => {
   const path = join(directory.path, "file");
   const contents = Array.from({ length: 20 }, (_, index) => `${index}`.repeat(5000));
   await Promise.all(contents.map((content) => atomicWrite(path, content, 0o600)));
@@ -42,7 +42,7 @@ test("a failed write keeps the old file and names the path", async () => {
   expect(readdirSync(directory.path)).toEqual(["sub"]);
 });
 
-test("a file that is not there reads as undefined, another failure does not", async () => {
+test("a missing file reads as undefined, but other errors do not", async () => {
   expect(await readFileIfAny(join(directory.path, "none"))).toBeUndefined();
   await expect(readFileIfAny(directory.path)).rejects.toMatchObject({ code: "disk-failed" });
 });

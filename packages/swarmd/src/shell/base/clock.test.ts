@@ -3,7 +3,7 @@ import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { expect, test } from "vitest";
 import { systemClock } from "./clock.ts";
 
-test("a timer fires when its time has come, not before", async () => {
+test("a timer fires at its deadline, not before", async () => {
   const atMs = systemClock.now() + 5;
   const firedAt = await new Promise<number>((resolve) => {
     systemClock.setTimer(atMs, () => resolve(systemClock.now()));
@@ -31,7 +31,7 @@ test("a cancelled timer does not fire, and the order of deadlines holds", async 
   expect(fired).toEqual(["first", "second"]);
 });
 
-test("a deadline beyond the reach of Node's timers does not fire at once", async () => {
+test("a deadline beyond the range of Node's timers does not fire immediately", async () => {
   let hasFired = false;
   const cancel = systemClock.setTimer(systemClock.now() + 2 ** 32, () => {
     hasFired = true;
@@ -41,7 +41,7 @@ test("a deadline beyond the reach of Node's timers does not fire at once", async
   expect(hasFired).toBe(false);
 });
 
-test("what has arrived while the process was held up is heard before its timers", async () => {
+test("I/O that arrived while the process was stalled is handled before timers", async () => {
   const heard: string[] = [];
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");

@@ -16,7 +16,7 @@ test("the checksum agrees with the published vectors", () => {
   expect(crc32c(readCommand)).toBe(0xd9963a56);
 });
 
-test("a checksum continued at any split is that of the whole", () => {
+test("an incremental checksum equals the one-shot checksum at any split", () => {
   const bytes = Uint8Array.from({ length: 67 }, (_, index) => (index * 37) & 0xff);
   for (let split = 0; split <= bytes.length; split += 1) {
     const continued = crc32c(bytes.subarray(split), crc32c(bytes.subarray(0, split)));

@@ -20,14 +20,14 @@ function armIn(delayMs: number | undefined): number | undefined {
   return deadlineMs;
 }
 
-test("a machine is called once, at its deadline", () => {
+test("the callback runs once, at its deadline", () => {
   const atMs = armIn(50);
   timer.arm();
   clock.advance(1000);
   expect(ticks).toEqual([atMs]);
 });
 
-test("the timer moves with the deadline, in both directions, and goes with it", () => {
+test("the timer follows the deadline in both directions, and is cleared with it", () => {
   armIn(50);
   armIn(100);
   expect(clock.nextTimer()).toBe(deadlineMs);
@@ -38,7 +38,7 @@ test("the timer moves with the deadline, in both directions, and goes with it", 
   expect(ticks).toEqual([]);
 });
 
-test("after its call, and after it was cancelled, a timer can be armed for the same time again", () => {
+test("a timer can be rearmed for the same time after it fired or was canceled", () => {
   const atMs = armIn(0);
   clock.advance(0);
   timer.arm();

@@ -7,7 +7,7 @@ import { inTurn, takeTurn } from "./host-turn.ts";
 const name = `test-${process.pid}`;
 const never = new Promise<never>(() => undefined);
 
-test("of those who ask at once, each works alone", async () => {
+test("concurrent callers hold the lock one at a time", async () => {
   let working = 0;
   const numbers = Array.from({ length: 20 }, (_, index) => index);
   const work = async (number: number): Promise<number> => {
@@ -21,7 +21,7 @@ test("of those who ask at once, each works alone", async () => {
   expect(await Promise.all(done)).toEqual(numbers);
 });
 
-test("whoever fails, or does not want to wait any more, holds nobody up", async () => {
+test("a caller that fails or aborts does not block the others", async () => {
   const failing = inTurn(name, undefined, () => Promise.reject(new Error("no")));
   await expect(failing).rejects.toThrow("no");
   const [started, freed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
@@ -40,7 +40,7 @@ test("whoever fails, or does not want to wait any more, holds nobody up", async 
 });
 
 test.runIf(process.platform === "linux")(
-  "another process's turn is waited for, and ends with that process",
+  "a lock held by another process is awaited, and released when that process exits",
   async () => {
     const script = `require("node:net").createServer().listen("\\0swarmd-${name}", () => process.send("mine"));`;
     const other = fork("-e", [script], { execArgv: [] });
@@ -57,7 +57,7 @@ test.runIf(process.platform === "linux")(
 );
 
 test.runIf(process.platform === "linux")(
-  "a name that nobody answers for stops no work",
+  "a lock name whose holder does not respond does not block work",
   async () => {
     // Closed to newcomers, and not to be had either.
     const server = createServer({ pauseOnConnect: true }, (socket) => socket.destroy());
@@ -68,7 +68,7 @@ test.runIf(process.platform === "linux")(
   },
 );
 
-test("a turn that is kept is the next one's as soon as it ends", async () => {
+test("a held lock passes to the next waiter as soon as it is released", async () => {
   const { signal } = new AbortController();
   const first = await takeTurn(`${name}-kept`, signal);
   let isTaken = false;

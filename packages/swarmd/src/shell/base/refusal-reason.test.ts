@@ -16,7 +16,7 @@ test.each([
   ["nothing", "", ""],
   ["lines and colours", "one\r\n\u001b[31mtwo", "one [31mtwo"],
   ["a URL with a password", "Get https://me:hunter2@vault/: no", "Get https://vault/: no"],
-])("the reason in %s", (_what, body, reason) => {
+])("the error reason is extracted from %s", (_what, body, reason) => {
   expect(findReason(body)).toBe(reason);
 });
 

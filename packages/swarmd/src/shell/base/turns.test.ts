@@ -2,7 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { Turns } from "./turns.ts";
 
-test("a few go in each turn, in order, also after all had gone", async () => {
+test("waiters are released in order, a few per event loop tick, also after the queue empties", async () => {
   const turns = new Turns(2);
   const gone: number[] = [];
   for (const number of [1, 2, 3]) void turns.next().then(() => gone.push(number));

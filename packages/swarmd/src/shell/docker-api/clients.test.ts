@@ -70,7 +70,7 @@ function filtered(path: string, filters: object): string {
   return `${path}?filters=${encodeURIComponent(JSON.stringify(filters))}`;
 }
 
-test("Traefik finds addresses, by the version that it has always asked for", async () => {
+test("Traefik finds addresses with its pinned API version", async () => {
   expect(await world.read("/v1.24/version")).toMatchObject({ ApiVersion: "1.52" });
   const [service] = (await world.read("/v1.24/services")) as readonly object[];
   expect(service).toMatchObject({
@@ -113,7 +113,7 @@ test("Prometheus can read every address", async () => {
 });
 
 describe("Portainer", () => {
-  test("takes the socket for a manager's", async () => {
+  test("recognizes the socket as a manager's", async () => {
     const ping = await world.ask({ path: "/v1.41/_ping" });
     expect([ping.status, ping.text]).toEqual([200, "OK"]);
     expect(await world.read("/info")).toMatchObject({
@@ -121,7 +121,7 @@ describe("Portainer", () => {
     });
   });
 
-  test("sends whole objects back, with fields that are none of theirs", async () => {
+  test("can send whole objects back with unknown fields", async () => {
     const node = (await world.read("/nodes/node2")) as { ID: string; Version: { Index: number } };
     const body = { Id: node.ID, Version: node.Version, Name: "", Labels: { zone: "a" } };
     const place = { Role: "worker", Availability: "active" };
@@ -132,7 +132,7 @@ describe("Portainer", () => {
   });
 });
 
-test("Terraform waits until a service says how it is reached, and reads what is gone", async () => {
+test("Terraform can wait for a service's endpoint, and read removed objects", async () => {
   const body = { Name: "db", TaskTemplate: { ContainerSpec: { Image: "db:1" } }, EndpointSpec: {} };
   const headers = { "x-registry-auth": "e30=" };
   const made = await world.ask({ method: "POST", path: "/v1.44/services/create", body, headers });
@@ -143,7 +143,7 @@ test("Terraform waits until a service says how it is reached, and reads what is 
   expect(await world.ask({ path: `/v1.44/services/${ID}` })).toMatchObject({ status: 404 });
 });
 
-test("Ansible and docker-py find no null where a key may be missing, and hear of a lost race", async () => {
+test("Ansible and docker-py get no null for optional keys, and see version conflicts", async () => {
   const labels = { label: ["traefik.enable=true"] };
   const [service] = (await world.read(filtered("/v1.51/services", labels))) as [
     { Version: { Index: number }; Spec: object },

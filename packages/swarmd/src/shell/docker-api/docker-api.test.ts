@@ -59,18 +59,18 @@ async function ping(identity?: NodeIdentity, more: RequestOptions = {}): Promise
 }
 
 describe("over TCP", () => {
-  test("a client with a certificate gets in", async () => {
+  test("a client with a certificate is accepted", async () => {
     expect(await ping(own.issue("swarm-worker"))).toBe(200);
   });
 
-  test("a client without one does not, nor with another authority's or one that has run out", async () => {
+  test("a client with a missing, untrusted or expired certificate is rejected", async () => {
     await expect(ping()).rejects.toThrow();
     await expect(ping(foreign.issue("swarm-manager"))).rejects.toThrow();
     await expect(ping(own.issue("swarm-worker", { validityMs: -3_600_000 }))).rejects.toThrow();
     expect(await ping(own.issue("swarm-worker"))).toBe(200);
   });
 
-  test("old TLS is refused", async () => {
+  test("old TLS versions are rejected", async () => {
     const old = {
       minVersion: "TLSv1.1",
       maxVersion: "TLSv1.1",
@@ -79,7 +79,7 @@ describe("over TCP", () => {
     await expect(ping(own.issue("swarm-worker"), old)).rejects.toThrow();
   });
 
-  test("whoever speaks plain HTTP hears nothing", async () => {
+  test("a plain HTTP client gets no response", async () => {
     const socket = connect(port, "127.0.0.1");
     const chunks: Buffer[] = [];
     socket.on("data", (chunk) => chunks.push(chunk)).on("error", () => undefined);
@@ -89,7 +89,7 @@ describe("over TCP", () => {
   });
 });
 
-test("a port that is taken is said to be", async () => {
+test("a port that is in use is reported", async () => {
   const second = create(port);
   await expect(second.open()).rejects.toMatchObject({
     code: "address-in-use",

@@ -52,20 +52,20 @@ async function untilSeen(member: SwarmGossip, wanted: readonly string[]): Promis
   await vi.waitFor(() => expect(see(member)).toEqual(wanted), { timeout: 20_000, interval: 50 });
 }
 
-test("nodes find each other by way of a manager, and hear what each has said", async () => {
+test("nodes discover each other through a manager, and receive each other's entries", async () => {
   const [one, two] = [start(first), start(second)];
   await untilSeen(one, [first, second]);
   await untilSeen(two, [first, second]);
 });
 
-test("who has none of the swarm's keys is nobody", async () => {
+test("a peer without any of the swarm's keys is ignored", async () => {
   const [one, two, stranger] = [start(first), start(second), start(third, [otherKey])];
   await untilSeen(one, [first, second]);
   await untilSeen(two, [first, second]);
   expect(see(stranger)).toEqual([third]);
 });
 
-test("whatever bytes come, by whomever, change nothing", async () => {
+test("arbitrary bytes from any sender change nothing", async () => {
   const [one, two] = [start(first), start(second)];
   await untilSeen(one, [first, second]);
   const socket = createSocket("udp4");

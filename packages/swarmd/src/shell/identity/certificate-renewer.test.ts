@@ -65,14 +65,14 @@ test("a certificate is renewed at half its validity, however long that is", asyn
   expect(askedAt).toHaveLength(2);
 });
 
-test("a promotion brings the manager's certificate", async () => {
+test("a promotion fetches a manager certificate", async () => {
   answers = [() => Promise.resolve(manager)];
   renewer.expectRole("MANAGER", true);
   await pass(coalesceMs);
   expect(security.identity.role).toBe("swarm-manager");
 });
 
-test("while the role is not given yet the answer is the old one, and it is asked again", async () => {
+test("renewal is retried while the certificate still has the old role", async () => {
   renewer.expectRole("MANAGER", true);
   await pass(coalesceMs);
   expect(security.identity.role).toBe("swarm-worker");
@@ -81,7 +81,7 @@ test("while the role is not given yet the answer is the old one, and it is asked
   expect(security.identity.role).toBe("swarm-manager");
 });
 
-test("a failure is followed by another attempt, later", async () => {
+test("a failed renewal is retried after a delay", async () => {
   answers = [() => Promise.reject(new Error("nobody answers")), () => Promise.resolve(manager)];
   renewer.force();
   await pass(coalesceMs);
@@ -93,7 +93,7 @@ test("a failure is followed by another attempt, later", async () => {
 });
 
 test.each(["node-removed", "certificate-expired"] as const)(
-  "that there is no certificate any more is told: %s",
+  "a permanent refusal to renew is reported: %s",
   async (code) => {
     const removed = new SwarmdError(code, "the swarm says no");
     answers = [() => Promise.reject(new Error("nobody answers")), () => Promise.reject(removed)];
@@ -105,7 +105,7 @@ test.each(["node-removed", "certificate-expired"] as const)(
   },
 );
 
-test("what comes during a renewal waits for it, and is not forgotten", async () => {
+test("a trigger during a renewal is queued, not lost", async () => {
   const first = Promise.withResolvers<NodeIdentity>();
   answers = [() => first.promise, () => Promise.resolve(manager)];
   renewer.force();
@@ -120,7 +120,7 @@ test("what comes during a renewal waits for it, and is not forgotten", async () 
   expect(security.identity.role).toBe("swarm-manager");
 });
 
-test("a renewer that was stopped asks nobody, and takes nothing", async () => {
+test("a stopped renewer sends no request and adopts no certificate", async () => {
   const late = Promise.withResolvers<NodeIdentity>();
   answers = [() => late.promise];
   renewer.force();

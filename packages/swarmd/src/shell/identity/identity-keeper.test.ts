@@ -64,7 +64,7 @@ function makeLog(): void {
 }
 
 describe("a renewed certificate", () => {
-  test("is on disk before anybody uses it", async () => {
+  test("is on disk before it is used", async () => {
     await begin(worker);
     const next = swarm.issue("swarm-worker");
     let seen: NodeIdentity | undefined;
@@ -78,7 +78,7 @@ describe("a renewed certificate", () => {
     expect(await onDisk()).toEqual(next);
   });
 
-  test("of another root is refused, and nothing changes", async () => {
+  test("from another root CA is rejected, and nothing changes", async () => {
     await begin(worker);
     await expect(keeper.adopt(other.issue("swarm-worker"))).rejects.toThrow("is unusable");
     expect(security.identity).toBe(worker);
@@ -87,7 +87,7 @@ describe("a renewed certificate", () => {
 });
 
 describe("a promotion", () => {
-  test("lets the node join the Raft group, and clears what an earlier time left behind", async () => {
+  test("lets the node join the Raft group, and clears stale manager state", async () => {
     await begin(worker);
     makeLog();
     const old = await security.keys.loadDataKeys({ create: true });
@@ -96,7 +96,7 @@ describe("a promotion", () => {
     expect(await security.keys.loadDataKeys({ create: true })).not.toEqual(old);
   });
 
-  test("in a locked swarm locks the key before the new one is written", async () => {
+  test("in a locked swarm encrypts the key before the new one is written", async () => {
     const key = new Uint8Array(32).fill(4);
     fetchUnlockKey = () => Promise.resolve({ key, version: 9 });
     await begin(worker);
@@ -118,7 +118,7 @@ describe("a promotion", () => {
 });
 
 describe("a demotion", () => {
-  test("leaves the log to the manager that still has to stop", async () => {
+  test("does not remove the Raft log while the manager is still stopping", async () => {
     await begin(manager);
     makeLog();
     await keeper.adopt(worker);
@@ -126,7 +126,7 @@ describe("a demotion", () => {
     expect(hasLog(paths)).toBe(true);
   });
 
-  test("is complete when nothing of the manager is left", async () => {
+  test("is complete when all manager state is removed", async () => {
     const key = new Uint8Array(32).fill(4);
     await begin(manager, { key, version: 1 });
     makeLog();
@@ -142,8 +142,8 @@ describe("a demotion", () => {
   });
 });
 
-describe("a trust root from a manager", () => {
-  test("that still vouches for this node is taken and kept", async () => {
+describe("a root CA from a manager", () => {
+  test("that still validates this node's certificate is adopted and saved", async () => {
     await begin(worker);
     const bundle = `${rootPem}${other.authority.certificatePem}`;
     await keeper.adoptRoot(Buffer.from(bundle));
@@ -152,7 +152,7 @@ describe("a trust root from a manager", () => {
   });
 
   test.each([other.authority.certificatePem, "no certificate", ""])(
-    "that does not is left alone (%#)",
+    "that does not validate this node's certificate is ignored (%#)",
     async (text) => {
       await begin(worker);
       await keeper.adoptRoot(Buffer.from(text));
@@ -161,7 +161,7 @@ describe("a trust root from a manager", () => {
     },
   );
 
-  test("holds for a certificate that was asked for before it came", async () => {
+  test("also applies to a certificate that was requested before it arrived", async () => {
     await begin(worker);
     const next = swarm.issue("swarm-worker");
     const bundle = `${other.authority.certificatePem}${rootPem}`;
@@ -171,7 +171,7 @@ describe("a trust root from a manager", () => {
   });
 });
 
-describe("a trust root that a stranger shows", () => {
+describe("a root CA from an unauthenticated peer", () => {
   const next = new SwarmAuthority();
   const nextPem = next.authority.certificatePem;
   const vouched = crossSign(swarm.authority, nextPem);
@@ -183,7 +183,7 @@ describe("a trust root that a stranger shows", () => {
     rootPem,
   };
 
-  test("is taken if it has issued this node's certificate", async () => {
+  test("is adopted if it issued this node's certificate", async () => {
     await begin(away);
     expect(await keeper.adoptUnprovenRoot(nextPem)).toBe(true);
     expect(security.identity).toEqual({ ...away, rootPem: nextPem });
@@ -201,7 +201,7 @@ describe("a trust root that a stranger shows", () => {
   });
 });
 
-test("a node may join the Raft group from the mark until it has a log", async () => {
+test("the joining marker is set and cleared idempotently", async () => {
   expect(isJoining(paths)).toBe(false);
   await unmarkJoining(paths);
   await markJoining(paths);

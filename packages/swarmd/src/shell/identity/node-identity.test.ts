@@ -53,19 +53,19 @@ async function codeOf(promise: Promise<unknown>): Promise<unknown> {
 }
 
 describe("a node's files", () => {
-  test("say after a restart what was saved", async () => {
+  test("are loaded after a restart as they were saved", async () => {
     await createNodeCredentials(paths, manager);
     expect(await load()).toEqual(manager);
   });
 
-  test("can be read by everybody, but for the key", async () => {
+  test("are world-readable, except for the key", async () => {
     await createNodeCredentials(paths, manager);
     const files = [paths.rootCertificate, paths.nodeCertificate, paths.nodeKey];
     const modes = files.map((path) => statSync(path).mode & 0o777);
     expect(modes).toEqual([0o644, 0o644, 0o600]);
   });
 
-  test("of an incomplete set, as a crash while joining leaves it, say nothing", async () => {
+  test("are ignored if a crash during the join left them incomplete", async () => {
     expect(await load()).toBeUndefined();
     writeFileSync(paths.nodeCertificate, manager.certificatePem);
     expect(await load()).toBeUndefined();
@@ -73,7 +73,7 @@ describe("a node's files", () => {
     expect(await load()).toBeUndefined();
   });
 
-  test("under an unlock key need it", async () => {
+  test("require the unlock key when they are locked", async () => {
     const unlockKey = new Uint8Array(32).fill(7);
     await createNodeCredentials(paths, manager, { key: unlockKey, version: 3 });
     expect(readFileSync(paths.nodeKey, "latin1")).toContain("ENCRYPTED PRIVATE KEY");
@@ -109,7 +109,7 @@ describe("a node's files", () => {
     expect(await codeOf(load())).toBe("identity-invalid");
   });
 
-  test("with an expired certificate are loaded: somebody may renew it", async () => {
+  test("with an expired certificate are loaded, so that it can be renewed", async () => {
     const expired = swarm.issue("swarm-worker", { validityMs: -1000 });
     await createNodeCredentials(paths, expired);
     expect(await load()).toEqual(expired);
@@ -126,13 +126,13 @@ describe("a renewal", () => {
     expect(again?.keys.dataKeys).toEqual(dataKeys);
   });
 
-  test("that was cut short before its key was written never was", async () => {
+  test("that was interrupted before its key was written has no effect", async () => {
     await createNodeCredentials(paths, worker);
     writeFileSync(pendingPath, manager.certificatePem);
     expect(await load()).toEqual(worker);
   });
 
-  test("that was cut short after its key was written is finished at the next start", async () => {
+  test("that was interrupted after its key was written completes at the next start", async () => {
     const { keys } = await createNodeCredentials(paths, worker);
     const before = join(directory, "before");
     copyFileSync(paths.nodeCertificate, before);
@@ -145,14 +145,14 @@ describe("a renewal", () => {
     expect(await load()).toEqual(manager);
   });
 
-  test("a left-over of an older one is of no account", async () => {
+  test("ignores a stale file from an earlier renewal", async () => {
     await createNodeCredentials(paths, worker);
     writeFileSync(pendingPath, "half a certif");
     expect(await load()).toEqual(worker);
   });
 });
 
-test("a certificate's facts are its role and validity", () => {
+test("a certificate's role and validity period are read", () => {
   expect(readCertificateFacts(manager)).toEqual({
     role: "MANAGER",
     notBefore: testEpoch - 3_600_000,

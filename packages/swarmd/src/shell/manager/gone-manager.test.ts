@@ -40,7 +40,7 @@ class SkippingClock implements Clock {
   }
 }
 
-test("agents are told when a manager has not been reached for long", async () => {
+test("agents are notified when a manager has been unreachable for a long time", async () => {
   const clock = new SkippingClock();
   const swarm = await RealManagers.bootstrap({ clock });
   onTestFinished(() => swarm.stop());

@@ -31,7 +31,7 @@ beforeEach(() => {
 });
 afterEach(() => directory.remove());
 
-test("stopped at any moment of its start, it leaves nothing behind that runs", async () => {
+test("a manager that is stopped at any point of startup leaves nothing running", async () => {
   for (let turns = 0, hasStarted = false; !hasStarted; turns = turns * 2 + 1) {
     const { manager, flags, fatal } = await createManager({
       path: `${directory.path}/${turns}`,

@@ -14,7 +14,7 @@ function member(nodeId: string, isLeader: boolean): ClusterMember {
   return { raftId: "1", nodeId, addr: `${nodeId}:4242`, isLeader, reachability: "REACHABLE" };
 }
 
-test("a node is ready when it has started, or waits to be accepted", () => {
+test("a node is ready once it has started or is waiting to be accepted", () => {
   const keeper = new ConditionKeeper();
   expect(keeper.look(undefined)).toMatchObject({ isReady: false, text: "starting" });
   keeper.applied("abc");
@@ -28,7 +28,7 @@ test("a node is ready when it has started, or waits to be accepted", () => {
   });
 });
 
-test("a node says what its part is, and what it lacks", async () => {
+test("a node's status text gives its role and any problem", async () => {
   const keeper = new ConditionKeeper();
   keeper.started();
   const tell = (facts: Partial<SwarmFacts>): string => keeper.look({ ...worker, ...facts }).text;

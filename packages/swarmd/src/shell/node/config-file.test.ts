@@ -40,7 +40,7 @@ listen-docker-api = unix:///a.sock
 listen-docker-api = unix:///b.sock
 `;
 
-test("a file's flags are read as those of a command line", () => {
+test("flags in a file are parsed like command-line flags", () => {
   const argv = text.split("\n").flatMap((line) => {
     const [, name, value] = /^([a-z-]+) = (.*)$/.exec(line) ?? [];
     if (name === undefined || value === "false") return [];
@@ -50,7 +50,7 @@ test("a file's flags are read as those of a command line", () => {
   expect(flagsOf(text)).toEqual(command.kind === "run" && command.flags);
 });
 
-test("files are read in the encodings in which editors save them", () => {
+test("files are read in common editor encodings", () => {
   const expected = flagsOf(text);
   const little = Buffer.from(`\ufeff${text}`, "utf16le");
   for (const bytes of [`\ufeff${text}`, little, Buffer.from(little).swap16()])
@@ -81,15 +81,15 @@ test.each([
   ],
   ["config-file = /a", ':1: unknown flag "config-file"'],
   ["hostnam = a", ':1: unknown flag "hostnam": did you mean hostname?'],
-])("%j is refused with its place", (content, refusal) => {
+])("%j is rejected with its location", (content, refusal) => {
   expect(() => run(content)).toThrow(`${file}${refusal}`);
 });
 
-test("what is wrong on the command line is not the file's fault", () => {
+test("a command-line error is not attributed to the file", () => {
   expect(() => run("hostname = a", "--election-tick", "1")).toThrow(/^--election-tick 1 must/);
 });
 
-test("a file that is missing, or another one, is refused with what to do", () => {
+test("a missing, unreadable or oversized file is rejected with the reason", () => {
   const missing = join(folder, "none");
   expect(() => parseFlags(["--config-file", missing])).toThrow(`${missing} does not exist: create`);
   expect(() => parseFlags(["--config-file", folder])).toThrow(`${folder} cannot be read: EISDIR`);
@@ -104,7 +104,7 @@ test.each([
   expect(() => parseFlags([flag, "/dev/zero"])).toThrow(`is larger than ${bytes} bytes`);
 });
 
-test("a secret that everybody can read is warned of, without the secret", () => {
+test("a world-readable secret causes a warning that omits the secret", () => {
   expect(run(text).warning).toBeUndefined();
   chmodSync(file, 0o644);
   const warning = `the join-token in ${file} is readable by every user on this host: run chmod 600 ${file}`;

@@ -8,7 +8,7 @@ import { FakeExecutor } from "../worker/executor/fake.ts";
 import { describeNode } from "./describe-node.ts";
 import { parseFlags } from "./flags.ts";
 
-test("a node tells its managers which swarmd it runs, beside the engine's own labels", async () => {
+test("a node reports its swarmd version along with the engine's labels", async () => {
   const command = parseFlags(["--hostname", "alpha"]);
   if (command.kind !== "run") throw new Error("no flags");
   const identity = new SwarmAuthority().issue("swarm-worker");

@@ -22,11 +22,11 @@ function refusalOf(...argv: readonly string[]): string {
   throw new Error(`accepted: ${argv.join(" ")}`);
 }
 
-test("nothing is served unless it is asked for", () => {
+test("the Docker API is disabled by default", () => {
   expect(read()).toEqual([]);
 });
 
-test("sockets for all and for readers, as many as one likes", () => {
+test("any number of read-write and read-only sockets can be configured", () => {
   const found = read(
     "--listen-docker-api",
     "unix:///run/a.sock",
@@ -45,7 +45,7 @@ test("sockets for all and for readers, as many as one likes", () => {
 });
 
 test.each(["unix://docker.sock", "docker.sock", "http://host:1", "tcp://host", "tcp://:x", ""])(
-  "%j is no place to listen",
+  "%j is not a valid listen address",
   (text) => {
     expect(refusalOf("--listen-docker-api", text)).toBe(
       `flag-invalid: --listen-docker-api "${text}" is invalid: use unix:///PATH or tcp://HOST:PORT`,
@@ -53,7 +53,7 @@ test.each(["unix://docker.sock", "docker.sock", "http://host:1", "tcp://host", "
   },
 );
 
-test("a path that no socket has is refused", () => {
+test("an invalid socket path is rejected", () => {
   const reason = "must be a path of 1 to 107 bytes";
   expect(refusalOf("--listen-docker-api", `/${"x".repeat(107)}`)).toContain(reason);
 });
@@ -91,7 +91,7 @@ describe("over TCP", () => {
   });
 
   test.each(["--listen-docker-api", "--listen-docker-api-readonly"])(
-    "%s without them is refused with the reason",
+    "%s without certificates is rejected with the reason",
     (flag) => {
       const missing = "--docker-api-tls-cert, --docker-api-tls-key, --docker-api-tls-ca";
       const why =
@@ -112,13 +112,13 @@ describe("over TCP", () => {
     ["no key at all", { key: "nonsense" }, "are not a valid certificate and key pair"],
     ["no certificate", { cert: "nonsense" }, "are not a valid certificate and key pair"],
     ["nobody to trust", { ca: "nonsense" }, "contains no certificate"],
-  ])("%s is noticed at once", (_, wrong, reason) => {
+  ])("%s is detected at startup", (_, wrong, reason) => {
     const refusal = refusalOf(...listen, ...flagsFor({ ...files, ...wrong }));
     expect(refusal).toContain(reason);
     expect(refusal).not.toContain("PRIVATE KEY");
   });
 
-  test("a file that is missing is named", () => {
+  test("a missing file is named in the error", () => {
     const flags = flagsFor(files).map((word) => word.replace("key.pem", "lost.pem"));
     expect(refusalOf(...listen, ...flags)).toContain("lost.pem cannot be read: ENOENT");
   });

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { SwarmdError } from "../base/errors.ts";
 import { exitStatuses, exitStatusOf } from "./exit-status.ts";
 
-test("systemd starts swarmd again only where that may help", () => {
+test("systemd restarts swarmd only when a restart may help", () => {
   const unit = readFileSync(new URL("../../../systemd/swarmd.service", import.meta.url), "utf8");
   const final = /^RestartPreventExitStatus=(.*)$/m.exec(unit)?.[1]?.split(" ").map(Number);
   expect(final).toEqual([exitStatuses.misused, exitStatuses.needsOperator]);
@@ -13,7 +13,7 @@ test("systemd starts swarmd again only where that may help", () => {
   expect(statusOf(new Error("a defect"))).toBe(exitStatuses.failed);
 });
 
-test("other supervisors know one status for all failures", () => {
+test("other supervisors get one exit status for all failures", () => {
   const error = new SwarmdError("node-removed", "");
   expect(exitStatusOf(error, { isSystemd: false })).toBe(exitStatuses.failed);
 });

@@ -35,7 +35,7 @@ test("the unlock key comes from a flag, a file, or else the environment", () => 
   expect(keyOf(["--unlock-key", first], second)).toBe(first);
 });
 
-test("what is wrong with a key's source is said without the key", () => {
+test("an invalid key source is reported without the key", () => {
   const none = "a valid unlock key: provide the complete SWMKEY-1-... value and nothing else";
   expect(() => keyOf([], "SWMKEY-1-x")).toThrow(`$SWARMD_UNLOCK_KEY does not contain ${none}`);
   writeFileSync(file, "");
@@ -49,7 +49,7 @@ test("what is wrong with a key's source is said without the key", () => {
   expect(() => keyOf(both)).toThrow("--unlock-key and --unlock-key-file cannot be used together");
 });
 
-test("a group is named by its name or number", () => {
+test("a group is given by name or GID", () => {
   const groupOf = (group: string): number | undefined => {
     const command = parseFlags(["--control-socket-group", group]);
     return command.kind === "run" ? command.flags.controlSocketGroup : undefined;

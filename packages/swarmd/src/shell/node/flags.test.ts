@@ -20,7 +20,7 @@ function refusalOf(...argv: readonly string[]): string {
 }
 
 describe("defaults", () => {
-  test("without flags all is as in SwarmKit", () => {
+  test("the defaults match SwarmKit's", () => {
     expect(run()).toEqual({
       allowed: [],
       signatureKeys: [],
@@ -51,30 +51,30 @@ describe("defaults", () => {
     });
   });
 
-  test("without a host, metrics are for all who ask, and profiles for this machine", () => {
+  test("without a host, metrics listen on all interfaces, and profiles on loopback", () => {
     const flags = run("--listen-metrics", ":9323", "--listen-debug", ":6060");
     expect(flags.listenMetrics).toEqual({ host: "", port: 9323 });
     expect(flags.listenDebug).toEqual({ host: "127.0.0.1", port: 6060 });
     expect(run("--listen-debug", "10.0.0.1:1").listenDebug?.host).toBe("10.0.0.1");
   });
 
-  test("an engine that was named must be there", () => {
+  test("an explicitly named engine is required", () => {
     expect(run("--engine-addr", "unix:///x.sock").executor).toBe("docker");
     expect(run("--engine-addr", "unix:///x.sock", "--executor", "fake").executor).toBe("fake");
   });
 
-  test("a lost quorum and a backup are asked for by flags of their own", () => {
+  test("quorum recovery and restore each have their own flag", () => {
     expect(run("--force-new-cluster")).toMatchObject({ forceNewCluster: true });
     expect(run("--restore", "/backup")).toMatchObject({ restore: "/backup" });
   });
 
-  test("an unlock key is read, and locking is asked for by a switch", () => {
+  test("an unlock key is parsed, and autolock is a boolean flag", () => {
     const unlockKey = Uint8Array.from({ length: 32 }, (_, index) => index * 8);
     const text = "SWMKEY-1-AAgQGCAoMDhASFBYYGhweICIkJigqLC4wMjQ2ODo8Pg";
     expect(run("--autolock", "--unlock-key", text)).toMatchObject({ autolock: true, unlockKey });
   });
 
-  test("IPv6 addresses stand in brackets", () => {
+  test("IPv6 addresses are written in brackets", () => {
     const flags = run("--listen-remote-api", "[::1]:4242");
     expect(flags.listenRemoteApi).toEqual({ host: "::1", port: 4242 });
   });
@@ -118,7 +118,7 @@ describe("joining", () => {
   });
 });
 
-describe("refusals", () => {
+describe("invalid flags", () => {
   const cases: readonly (readonly [readonly string[], string])[] = [
     [["--no-such-flag"], "flag-invalid: unknown option '--no-such-flag'; see swarmd --help"],
     [

@@ -36,18 +36,18 @@ async function know(...nodeIds: readonly string[]): Promise<void> {
 
 const remote = (nodeId: string) => ({ kind: "remote", address: `${nodeId}.example:4242` });
 
-test("the own manager comes first", async () => {
+test("the local manager is preferred", async () => {
   await know("self", "other");
   expect(route.next()).toEqual(own);
 });
 
-test("while the own manager does not serve, another is asked", async () => {
+test("another manager is used while the local one is not serving", async () => {
   await know("self", "other");
   ownSocket = undefined;
   expect(route.next()).toEqual(remote("other"));
 });
 
-test("an own manager that cannot help is passed over once", async () => {
+test("a local manager that fails is skipped once", async () => {
   await know("other");
   expect(route.next()).toEqual(own);
   route.lost();
@@ -56,7 +56,7 @@ test("an own manager that cannot help is passed over once", async () => {
   expect(route.next()).toEqual(own);
 });
 
-test("a session that ends, as when another leads, goes on with the own manager", async () => {
+test("a session that ends, as on a leader change, reconnects to the local manager", async () => {
   await know("other");
   route.next();
   expect(route.isReached).toBe(false);
@@ -67,13 +67,13 @@ test("a session that ends, as when another leads, goes on with the own manager",
   expect(route.next()).toEqual(own);
 });
 
-test("without others the own manager is asked again", () => {
+test("the local manager is retried if there are no others", () => {
   route.next();
   route.lost();
   expect(route.next()).toEqual(own);
 });
 
-test("a remote manager that was lost is not the next to be asked", async () => {
+test("a remote manager that was lost is not tried next", async () => {
   await know("n1", "n2");
   ownSocket = undefined;
   for (let round = 0; round < 10; round += 1) {
@@ -85,14 +85,14 @@ test("a remote manager that was lost is not the next to be asked", async () => {
   }
 });
 
-test("nobody is known", () => {
+test("there is no route when no manager is known", () => {
   ownSocket = undefined;
   expect(route.next()).toBeUndefined();
   expect(route.renewalTargets()).toEqual([]);
   expect(route.remote()).toBeUndefined();
 });
 
-test("certificates are asked for at the own manager, then at some others", async () => {
+test("certificates are requested from the local manager, then from some others", async () => {
   await know("other");
   expect(route.renewalTargets()).toEqual([own, remote("other")]);
   await know("self", "n1", "n2", "n3", "n4", "n5", "n6", "n7");
@@ -102,7 +102,7 @@ test("certificates are asked for at the own manager, then at some others", async
   expect(targets).not.toContainEqual(remote("self"));
 });
 
-test("managers are chosen by their weights, but none that has just failed", async () => {
+test("managers are chosen by weight, excluding any that just failed", async () => {
   await know("full", "empty");
   ownSocket = undefined;
   const weights = { full: 10, empty: 100 };

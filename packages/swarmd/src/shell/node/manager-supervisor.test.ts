@@ -78,27 +78,27 @@ async function happened(): Promise<readonly string[]> {
 }
 
 describe("a node that starts", () => {
-  test("as a manager has one", async () => {
+  test("as a manager starts its manager", async () => {
     supervise(manager);
     expect(await supervisor.start({ isPatient: false })).toBe("serving");
     expect(supervisor.isServing).toBe(true);
     expect(await happened()).toEqual(["start manager 1", "started"]);
   });
 
-  test("as a worker has none", async () => {
+  test("as a worker starts no manager", async () => {
     supervise(worker);
     expect(await supervisor.start({ isPatient: false })).toBe("not-a-manager");
     expect(supervisor.isServing).toBe(false);
     expect(await happened()).toEqual([]);
   });
 
-  test("and cannot start its manager says why", async () => {
+  test("and cannot start its manager reports why", async () => {
     starts = [() => Promise.reject(new Error("the port is in use"))];
     supervise(manager);
     await expect(supervisor.start({ isPatient: false })).rejects.toThrow("the port is in use");
   });
 
-  test("with the log of a swarm that never was says so, and leaves no manager behind", async () => {
+  test("with an uninitialized log reports that, and stops its manager", async () => {
     starts = [() => Promise.resolve("uninitialized")];
     supervise(manager);
     expect(await supervisor.start({ isPatient: false })).toBe("uninitialized");
@@ -128,7 +128,7 @@ describe("a node that starts", () => {
     expect(await happened()).toEqual(["may register"]);
   });
 
-  test("patiently does not wait for its manager, and tries again when it cannot start", async () => {
+  test("in retry mode does not wait for its manager, and retries a failed start", async () => {
     starts = [() => Promise.reject(new Error("nobody answers"))];
     supervise(manager);
     expect(await supervisor.start({ isPatient: true })).toBe("starting");
@@ -150,7 +150,7 @@ describe("a promotion", () => {
     expect(supervisor.isServing).toBe(true);
   });
 
-  test("whose manager cannot start is not the end of the node", async () => {
+  test("whose manager cannot start does not stop the node", async () => {
     starts = [() => Promise.reject(new Error("the port is in use"))];
     supervise(worker);
     await supervisor.start({ isPatient: false });
@@ -160,7 +160,7 @@ describe("a promotion", () => {
     expect(await happened()).toEqual(["start manager 2", "started"]);
   });
 
-  test("that is taken back before its manager has started stops it", async () => {
+  test("that is reverted before its manager has started stops the manager", async () => {
     starts = [() => new Promise(() => undefined)];
     supervise(worker);
     await supervisor.start({ isPatient: false });
@@ -179,14 +179,14 @@ describe("a demotion", () => {
     await happened();
   });
 
-  test("stops the manager and forgets its share", async () => {
+  test("stops the manager and deletes its state", async () => {
     security.replace(worker);
     expect(supervisor.isServing).toBe(true);
     expect(await happened()).toEqual(["stop manager 1", "forget"]);
     expect(supervisor.isServing).toBe(false);
   });
 
-  test("is noticed by the removal, before the certificate says so", async () => {
+  test("is detected from the Raft removal, before the certificate changes", async () => {
     expel("removed");
     expect(await happened()).toEqual(["stop manager 1", "forget", "renew"]);
     expect(supervisor.isServing).toBe(false);
@@ -196,7 +196,7 @@ describe("a demotion", () => {
     expect(await happened()).toEqual([]);
   });
 
-  test("and a promotion later make a manager again", async () => {
+  test("followed by a promotion starts a manager again", async () => {
     security.replace(worker);
     await happened();
     security.replace(manager);
@@ -209,7 +209,7 @@ describe("a demotion", () => {
     expect(supervisor.isServing).toBe(true);
   });
 
-  test("that was taken back meanwhile is followed by a new manager at once", async () => {
+  test("that was reverted meanwhile starts a new manager immediately", async () => {
     expel("removed");
     expect(await happened()).toEqual(["stop manager 1", "forget", "renew"]);
     isWanted = true;
@@ -218,7 +218,7 @@ describe("a demotion", () => {
     expect(await happened()).toEqual(["start manager 2", "started"]);
   });
 
-  test("a manager that is there twice ends, keeps its state, and is not started again", async () => {
+  test("a cloned manager stops, keeps its state, and is not restarted", async () => {
     expel("copied");
     expect(await happened()).toEqual(["stop manager 1"]);
     clock.advance(restartDelayMs + roleChangeTimeoutMs);
@@ -226,7 +226,7 @@ describe("a demotion", () => {
     expect(supervisor.isServing).toBe(false);
   });
 
-  test("a manager that was removed and stays one by its certificate joins anew", async () => {
+  test("a removed manager that still has a manager certificate rejoins", async () => {
     expel("removed");
     await happened();
     clock.advance(roleChangeTimeoutMs);
@@ -236,8 +236,8 @@ describe("a demotion", () => {
   });
 });
 
-describe("the end", () => {
-  test("stops the manager and forgets nothing", async () => {
+describe("shutdown", () => {
+  test("stops the manager and keeps its state", async () => {
     supervise(manager);
     await supervisor.start({ isPatient: false });
     await happened();
@@ -248,7 +248,7 @@ describe("the end", () => {
     expect(await happened()).toEqual([]);
   });
 
-  test("comes also while a manager waits to be started again", async () => {
+  test("completes while a manager is waiting to restart", async () => {
     starts = [() => Promise.reject(new Error("nobody answers"))];
     supervise(manager);
     await supervisor.start({ isPatient: true });
@@ -258,7 +258,7 @@ describe("the end", () => {
     expect(await happened()).toEqual([]);
   });
 
-  test("comes to a worker too", async () => {
+  test("completes on a worker", async () => {
     supervise(worker);
     await supervisor.start({ isPatient: false });
     await supervisor.stop();

@@ -33,7 +33,7 @@ function found(): Promise<NodeMembership> {
   return findMembership({ flags, paths, ids: () => "id", nowMs: Date.now(), log: silentLogger });
 }
 
-test("a node that waits for one swarm does not found another because a flag is forgotten", async () => {
+test("a node with a pending join does not initialize a new swarm when a flag is omitted", async () => {
   const request = createJoinRequest("the root");
   await saveJoinRequest(state.paths, request);
   await expect(found()).rejects.toMatchObject({
@@ -45,7 +45,7 @@ test("a node that waits for one swarm does not found another because a flag is f
 });
 
 test.each(["", "{", "[]", '{"keyPem": "secret"}'])(
-  "of a damaged request %j nothing is shown",
+  "a corrupt join request %j is not quoted",
   async (text) => {
     writeFileSync(state.paths.joinRequest, text);
     const loading = loadJoinRequest(state.paths);
@@ -56,7 +56,7 @@ test.each(["", "{", "[]", '{"keyPem": "secret"}'])(
   },
 );
 
-test("a member has no request any more, though a crash has left it", async () => {
+test("a member's join request that a crash left behind is removed", async () => {
   await found();
   await saveJoinRequest(state.paths, createJoinRequest("the root"));
   expect((await found()).founding).toBeUndefined();

@@ -9,7 +9,7 @@ const interfaces = {
   wg0: [{ address: "fe80::1" }, { address: "fd77::1" }],
 };
 
-test("an interface stands for its IPv4 address, or else for a routable IPv6 address", () => {
+test("an interface resolves to its IPv4 address, or else to a routable IPv6 address", () => {
   const values = ["eth0", "wg0", "198.51.100.1", "fd00::2"];
   const resolved = values.map((text) => resolveDataPath(text, interfaces));
   expect(resolved).toEqual(["192.0.2.1", "fd77::1", "198.51.100.1", "fd00::2"]);

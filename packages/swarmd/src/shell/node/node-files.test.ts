@@ -40,7 +40,7 @@ async function codeOf(promise: Promise<unknown>): Promise<string> {
   return "none";
 }
 
-test("a founder is a manager of the swarm that it founds", () => {
+test("the node that initializes a swarm is its manager", () => {
   const ids = createIdSource(createPrng(1));
   const founding = bootstrapSwarm({ ids, nowMs: testEpoch, heartbeatTicks: 1, electionTicks: 10 });
   expect(founding.identity.role).toBe("swarm-manager");
@@ -50,7 +50,7 @@ test("a founder is a manager of the swarm that it founds", () => {
 describe("known managers", () => {
   const prng = createPrng(1);
 
-  test("what a manager told is there after a restart", async () => {
+  test("the manager list survives a restart", async () => {
     const remotes = await Remotes.open(paths.stateFile, ["10.0.0.1:4242"]);
     await remotes.observe([{ nodeId: "n1", addr: "10.0.0.7:4242" }]);
     expect(readFileSync(paths.stateFile, "utf8")).toBe('[{"node_id":"n1","addr":"10.0.0.7:4242"}]');
@@ -58,7 +58,7 @@ describe("known managers", () => {
     expect(again.pick(prng)).toBe("10.0.0.7:4242");
   });
 
-  test("one that did not answer is not asked next, and each is asked before any again", async () => {
+  test("an unresponsive manager is not tried next, and all are tried before any is retried", async () => {
     const remotes = await Remotes.open(paths.stateFile);
     const names = ["n1", "n2", "n3"];
     await remotes.observe(names.map((nodeId) => ({ nodeId, addr: `${nodeId}.example:4242` })));
@@ -72,7 +72,7 @@ describe("known managers", () => {
     for (const [index, address] of asked.entries()) expect(address).not.toBe(asked[index - 1]);
   });
 
-  test("a lone one is asked again and again", async () => {
+  test("a sole manager is retried repeatedly", async () => {
     const remotes = await Remotes.open(paths.stateFile, ["10.0.0.1:4242"]);
     for (let round = 0; round < 3; round += 1) {
       expect(remotes.pick(prng)).toBe("10.0.0.1:4242");
@@ -80,7 +80,7 @@ describe("known managers", () => {
     }
   });
 
-  test("the node itself is none of them", async () => {
+  test("the node itself is excluded", async () => {
     const remotes = await Remotes.open(paths.stateFile);
     await remotes.observe([{ nodeId: "self", addr: "10.0.0.1:4242" }]);
     expect(remotes.pick(prng, { except: "self" })).toBeUndefined();
@@ -94,7 +94,7 @@ describe("known managers", () => {
     }
   });
 
-  test("an address that makes no sense does not cost the others", async () => {
+  test("an invalid address does not discard the others", async () => {
     const remotes = await Remotes.open(paths.stateFile, ["10.0.0.1:4242"]);
     const peers = [
       { nodeId: "n1", addr: "10.0.0.7" },
@@ -114,18 +114,18 @@ describe("known managers", () => {
     expect((await Remotes.open(paths.stateFile)).pick(prng)).toBe("10.0.0.8:4242");
   });
 
-  test("a file of managers that is no list is refused with its name", async () => {
+  test("a managers file that is not a list is rejected with its name", async () => {
     writeFileSync(paths.stateFile, "{}");
     expect(await codeOf(Remotes.open(paths.stateFile))).toBe("identity-invalid");
   });
 
-  test("an address that nobody can dial does not replace the one in use", async () => {
+  test("an undialable address does not replace the one in use", async () => {
     const remotes = await Remotes.open(paths.stateFile, ["10.0.0.1:4242"]);
     await remotes.observe([{ nodeId: "n1", addr: "0.0.0.0:4242" }]);
     expect(remotes.pick(prng)).toBe("10.0.0.1:4242");
   });
 
-  test("a damaged file is refused with what to do", async () => {
+  test("a corrupt file is rejected with advice", async () => {
     appendFileSync(paths.stateFile, "[{");
     expect(await codeOf(Remotes.open(paths.stateFile))).toBe("identity-invalid");
   });

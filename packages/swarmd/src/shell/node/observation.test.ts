@@ -30,12 +30,12 @@ async function get(flag: string, path: string, init: RequestInit = {}): Promise<
 
 afterEach(() => observation?.close());
 
-test("nobody is answered unless the operator wants it", async () => {
+test("metrics and profiles are disabled by default", async () => {
   await open({});
   expect(ports).toEqual({});
 });
 
-test("metrics are at /metrics, and nothing else is there", async () => {
+test("metrics are served only at /metrics", async () => {
   const { meter } = await open({ metrics: true });
   meter.observe("store_write_tx_latency", 20);
   const response = await get("--listen-metrics", "/metrics");
@@ -49,14 +49,14 @@ test("metrics are at /metrics, and nothing else is there", async () => {
   expect(posted.status).toBe(405);
 });
 
-test("profiles are V8's", async () => {
+test("profiles are in V8's format", async () => {
   await open({ debug: true });
   const record = (kind: string) => get("--listen-debug", `/debug/pprof/${kind}?seconds=0.01`);
   expect(Object.keys((await (await record("profile")).json()) as object)).toContain("samples");
   expect(Object.keys((await (await record("heap")).json()) as object)).toContain("head");
 });
 
-test("variables say nothing of the command line or the environment", async () => {
+test("debug variables expose neither the command line nor the environment", async () => {
   await open({ debug: true });
   const variables = (await (await get("--listen-debug", "/debug/vars")).json()) as object;
   expect(Object.keys(variables)).toEqual([

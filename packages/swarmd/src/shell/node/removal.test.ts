@@ -26,19 +26,19 @@ function createRemoval(): Removal {
   });
 }
 
-test("a node that no manager has on its list keeps its tasks", async () => {
+test("a node that no manager lists as removed keeps its tasks", async () => {
   expect(await createRemoval().judge()).toBe(false);
   expect(steps).toEqual([]);
 });
 
-test("a node that was removed ends its tasks first, and itself once", async () => {
+test("a removed node stops its tasks first, and then exits once", async () => {
   sure = ["two"];
   const removal = createRemoval();
   expect(await Promise.all([removal.judge(), removal.judge()])).toEqual([true, true]);
   expect(steps).toEqual(["tasks end", expect.stringContaining("(node1) was removed from")]);
 });
 
-test("a node that is taken out ends its tasks once, and whoever asked ends the process", async () => {
+test("a node that leaves stops its tasks once, and the caller exits the process", async () => {
   sure = ["one"];
   const removal = createRemoval();
   expect(await Promise.all([removal.leave(), removal.leave()])).toEqual([true, false]);

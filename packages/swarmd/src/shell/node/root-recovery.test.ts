@@ -37,17 +37,17 @@ async function recover(code: ManagerFailureCode, isOurs = true): Promise<void> {
   });
 }
 
-test("a node that does not trust the manager's certificate asks for the root", async () => {
+test("a node that does not trust the manager's certificate fetches the root CA", async () => {
   await recover("untrusted-manager");
   expect([adopted, refusals]).toEqual([["the next root"], []]);
 });
 
-test("a root that did not issue this node's certificate is another swarm's", async () => {
+test("a root CA that did not issue this node's certificate belongs to another swarm", async () => {
   await recover("untrusted-manager", false);
   expect([adopted, refusals]).toEqual([[], ["root-mismatch"]]);
 });
 
-test("a node whose session ended otherwise does not", async () => {
+test("a node whose session failed for another reason does not fetch the root CA", async () => {
   await recover("unavailable");
   expect([askedCount, adopted]).toEqual([0, []]);
 });

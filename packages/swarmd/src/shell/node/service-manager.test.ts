@@ -66,7 +66,7 @@ function manage(clock: Clock, variables: Record<string, string>): ServiceManager
 
 const worker: NodeCondition = { isReady: true, text: "a worker", raftProgress: undefined };
 
-test("systemd hears what is new, signs of life, and the last words", async () => {
+test("systemd gets status changes, watchdog pings, and the final status", async () => {
   installProgram();
   const clock = new LookClock();
   const variables = { NOTIFY_SOCKET: "/notify", WATCHDOG_USEC: "8000000" };
@@ -83,7 +83,7 @@ test("systemd hears what is new, signs of life, and the last words", async () =>
   expect(warnings).toEqual([]);
 });
 
-test("what may not have arrived is told again, and the log hears of it once", async () => {
+test("a notification that may have been lost is resent, and logged once", async () => {
   installProgram(1);
   const clock = new LookClock();
   manage(clock, { NOTIFY_SOCKET: "/notify" }).follow(() => worker);
@@ -93,7 +93,7 @@ test("what may not have arrived is told again, and the log hears of it once", as
   expect(warnings).toEqual(["failed to notify systemd"]);
 });
 
-test("without systemd's program the node says so once, and goes on", async () => {
+test("a missing systemd-notify is logged once, and the node continues", async () => {
   const warned = Promise.withResolvers<string>();
   const log = { ...silentLogger, warn: warned.resolve };
   const environment = { PATH: folder, NOTIFY_SOCKET: "/notify" };
@@ -103,7 +103,7 @@ test("without systemd's program the node says so once, and goes on", async () =>
   manager.end("gone");
 });
 
-test("nobody is told anything where systemd has not asked", () => {
+test("no notification is sent unless systemd requested it", () => {
   const manager = manage(new LookClock(), {});
   manager.follow(() => {
     throw new Error("nobody wants to know");

@@ -52,12 +52,15 @@ test.each([
   ["WORKER", "MANAGER", "MANAGER not ready"],
   ["MANAGER", "MANAGER", "MANAGER ready"],
   ["MANAGER", "WORKER", "WORKER not ready"],
-] as const)("of role %s and to be %s it is expected to be %s", (role, desiredRole, expected) => {
-  expect(tell({ node: { role, spec: { desiredRole } } })).toEqual([expected]);
-  expect(updates.isManagerWanted).toBe(role === "MANAGER" && desiredRole === "MANAGER");
-});
+] as const)(
+  "with role %s and desired role %s, the expected role is %s",
+  (role, desiredRole, expected) => {
+    expect(tell({ node: { role, spec: { desiredRole } } })).toEqual([expected]);
+    expect(updates.isManagerWanted).toBe(role === "MANAGER" && desiredRole === "MANAGER");
+  },
+);
 
-test("a certificate that is to be rotated is renewed, and once only", () => {
+test("a certificate that is marked for rotation is renewed exactly once", () => {
   const inState = (state: "ISSUED" | "ROTATE" | "RENEW") =>
     tell({ node: { certificate: { status: { state } } } }).includes("renew");
   expect([inState("ISSUED"), inState("ROTATE"), inState("ROTATE")]).toEqual([false, true, false]);
@@ -66,7 +69,7 @@ test("a certificate that is to be rotated is renewed, and once only", () => {
   expect([inState("ROTATE"), inState("ROTATE"), inState("RENEW")]).toEqual([true, false, false]);
 });
 
-test("a root that is known is no updates, and neither is none", () => {
+test("a known or empty root CA is not an update", () => {
   expect(tell({ RootCA: Buffer.from(identity.rootPem) })).toEqual([]);
   expect(tell({ RootCA: new Uint8Array() })).toEqual([]);
   expect(tell({ RootCA: Buffer.from("another") })).toEqual(["root another"]);

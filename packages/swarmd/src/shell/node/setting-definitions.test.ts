@@ -71,7 +71,7 @@ test("the definitions name every flag that a settings file may have", () => {
   ).toEqual(names.sort());
 });
 
-test.each(checked)("$name takes the values that swarmd takes", ({ name, kind }) => {
+test.each(checked)("$name accepts the same values as swarmd", ({ name, kind }) => {
   const byUs = values.filter((value) => isValid([[name, value]]));
   expect(byUs).toEqual(values.filter((value) => isAcceptedOnSomeHost([[name, value]])));
   const line = [name, byUs[0] ?? ""] as const;
@@ -79,7 +79,7 @@ test.each(checked)("$name takes the values that swarmd takes", ({ name, kind }) 
   expect(isValid([line, line])).toBe(kind === "values");
 });
 
-test("pairs of settings conflict where swarmd says so", () => {
+test("pairs of settings conflict as they do in swarmd", () => {
   const lines: Lines = [
     ["heartbeat-tick", "5"],
     ["election-tick", "5"],

@@ -35,7 +35,7 @@ async function ask(): Promise<unknown> {
   return JSON.parse(await text(connect(`${path}.status`)));
 }
 
-test("everybody on the host is told how the node is now, and no control socket appears", async () => {
+test("any local user can read the node's status, and no control socket is created", async () => {
   const socket = await open();
   expect(await ask()).toEqual(status);
   status = { state: "worker", managers: [] };
@@ -46,7 +46,7 @@ test("everybody on the host is told how the node is now, and no control socket a
   expect(existsSync(`${path}.status`)).toBe(false);
 });
 
-test("a socket that a killed process left is replaced, and nothing else is", async () => {
+test("only a stale socket from a killed process is replaced", async () => {
   const left = createServer().listen(`${path}.status`);
   await new Promise((resolve) => left.once("listening", resolve));
   await open();

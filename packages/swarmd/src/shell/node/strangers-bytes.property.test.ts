@@ -30,7 +30,7 @@ function damaged(original: Buffer): fc.Arbitrary<Buffer> {
 
 const anyBytes = fc.uint8Array({ maxLength: 300 }).map((bytes) => Buffer.from(bytes));
 
-test("a damaged certificate request is none, or proves its key all the same", () => {
+test("a corrupted CSR is rejected, or still proves possession of its key", () => {
   const bytes = fc.oneof(damaged(requestDer), anyBytes);
   fc.assert(
     fc.property(bytes, (der) => {
@@ -43,7 +43,7 @@ test("a damaged certificate request is none, or proves its key all the same", ()
   );
 });
 
-test("text that is no PEM is no request and no certificate", () => {
+test("non-PEM text is neither a CSR nor a certificate", () => {
   fc.assert(
     fc.property(fc.oneof(fc.string(), damaged(Buffer.from(request)).map(String)), (text) => {
       readCertificateRequest(text);
@@ -53,7 +53,7 @@ test("text that is no PEM is no request and no certificate", () => {
   );
 });
 
-test("a join token is read only when it is whole", () => {
+test("a join token is parsed only if it is intact", () => {
   const token = `SWMTKN-1-${"0".repeat(50)}-${"a".repeat(25)}`;
   const text = fc.oneof(fc.string(), damaged(Buffer.from(token)).map(String));
   fc.assert(
@@ -65,7 +65,7 @@ test("a join token is read only when it is whole", () => {
   );
 });
 
-test("header blocks and frames are understood, or refused by their own errors", () => {
+test("header blocks and frames are parsed, or rejected with their own error types", () => {
   const bytes = fc.oneof(damaged(headers), anyBytes);
   fc.assert(
     fc.property(bytes, (block) => {
@@ -76,7 +76,7 @@ test("header blocks and frames are understood, or refused by their own errors", 
   );
 });
 
-test("a connection whose frames make no sense ends with an error, and throws none", async () => {
+test("a connection with invalid frames closes with an error, without throwing", async () => {
   const preface = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
   const frame = Buffer.concat([Buffer.from([0, 0, headers.length, 1, 4, 0, 0, 0, 1]), headers]);
   await fc.assert(

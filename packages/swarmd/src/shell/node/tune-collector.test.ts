@@ -20,6 +20,6 @@ function countCollections(tuning: string): number {
   return stdout.slice(stdout.indexOf("buffers")).split("Mark-Compact").length - 1;
 }
 
-test("buffers that come and go have a large heap collected less often", () => {
+test("tuning makes buffer churn trigger fewer garbage collections of a large heap", () => {
   expect(countCollections("tuneCollector()")).toBeLessThan(countCollections("") * 0.7);
 });

@@ -60,7 +60,7 @@ test("a plugin that the engine manages has its socket in a directory of its own"
   expect(await find("me/other")).toBe('plugin "me/other" not found: install it on every manager');
 });
 
-test("one that is disabled or can do something else is refused", async () => {
+test("a plugin that is disabled or lacks the capability is rejected", async () => {
   managed = [
     aManaged({ Name: "off:latest", Enabled: false }),
     aManaged({ Name: "disks:latest", types: ["docker.volumedriver/1.0"] }),
@@ -71,7 +71,7 @@ test("one that is disabled or can do something else is refused", async () => {
   expect(await find("disks")).toBe('plugin "disks" does not implement secretprovider');
 });
 
-test("a socket in the directory of plugins is asked what it can do, with or without an engine", async () => {
+test("a socket in the plugin directory is asked for its capabilities, with or without an engine", async () => {
   const vault = await listen("vault.sock", "VolumeDriver", "secretprovider");
   await listen("nested/nested.sock", "secretprovider");
   await listen("disks.sock", "VolumeDriver");
@@ -88,7 +88,7 @@ test("a socket in the directory of plugins is asked what it can do, with or with
   ]);
 });
 
-test("a file may say where a plugin is, in the places and ways of the engine", async () => {
+test("a spec file can give a plugin's address, in the engine's locations and formats", async () => {
   await listen("elsewhere/a b.sock", "secretprovider");
   const socket = `unix://${directory.path}/elsewhere/a b.sock`;
   mkdirSync(join(directory.path, "etc"));
@@ -101,13 +101,13 @@ test("a file may say where a plugin is, in the places and ways of the engine", a
   expect(await find("odd")).toMatch(/invalid plugin spec file .*odd\.json: /);
 });
 
-test("a name cannot lead out of the directory", async () => {
+test("a plugin name cannot escape the directory", async () => {
   await listen("vault.sock", "secretprovider");
   const name = `../${directory.path.split("/").at(-1)}/vault`;
   expect(await find(name)).toContain("not found");
 });
 
-test("what was found is used for ten seconds, and then looked for anew", async () => {
+test("a lookup is cached for ten seconds", async () => {
   managed = [aManaged({})];
   await find("vault");
   managed = [aManaged({ Id: "id2" })];

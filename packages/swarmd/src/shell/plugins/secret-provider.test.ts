@@ -68,7 +68,7 @@ async function get(wanted: Task = task): Promise<unknown> {
   return value instanceof Error ? value.message : { ...value, data: String(value.data) };
 }
 
-test("a plugin is told for whom the secret is, in Docker's words", async () => {
+test("a plugin gets the secret's consumer in Docker's request format", async () => {
   answer = { Value: Buffer.from("hunter2").toString("base64") };
   expect(await get()).toEqual({ data: "hunter2", doNotReuse: false });
   expect(plugin.calls.at(-1)).toEqual({
@@ -93,7 +93,7 @@ test("a plugin is told for whom the secret is, in Docker's words", async () => {
   });
 });
 
-test("a plugin may keep a value to one task", async () => {
+test("a plugin can restrict a value to one task", async () => {
   answer = { Value: "MQ==", DoNotReuse: true };
   expect(await get()).toEqual({ data: "1", doNotReuse: true });
 });
@@ -106,12 +106,12 @@ test.each([
     "the plugin returned 512000 bytes: a secret must be non-empty and smaller than 512000 bytes",
   ],
   ["hunter2", "the plugin's response is not valid JSON"],
-])("what is no secret is refused: %o", async (said, reason) => {
+])("a response that is not a valid secret is rejected: %o", async (said, reason) => {
   answer = said;
   expect(await get()).toBe(reason);
 });
 
-test("a plugin that fails says why, as most do, by an error of HTTP", async () => {
+test("a plugin's HTTP error is reported with its reason", async () => {
   answer = { Value: "MQ==" };
   await get();
   plugin.status = 500;
@@ -121,7 +121,7 @@ test("a plugin that fails says why, as most do, by an error of HTTP", async () =
   expect(await get()).toBe("the server returned HTTP status 500");
 });
 
-test("a plugin that is starting again does not cost a task its secret", async () => {
+test("a task still gets its secret while the plugin restarts", async () => {
   answer = { Value: "MQ==" };
   await get();
   plugin.close();
@@ -132,7 +132,7 @@ test("a plugin that is starting again does not cost a task its secret", async ()
   expect(await waiting).toEqual({ data: "1", doNotReuse: false });
 });
 
-test("a driver that is not on this manager is named", async () => {
+test("a driver that is missing on this manager is named in the error", async () => {
   const found = await provider.check({ name: "nowhere", options: {} });
   expect(found?.message).toBe('plugin "nowhere" not found: install it on every manager');
   expect(await provider.check({ name: "vault", options: {} })).toBeUndefined();

@@ -39,23 +39,23 @@ describe("trust", () => {
     expect(isIssuedUnder(worker.certificatePem, bundle)).toBe(expected);
   });
 
-  test("is not lent by a certificate that merely stands beside", () => {
+  test("is not granted by an unrelated certificate in the chain", () => {
     const stranger = other.issue("swarm-worker");
     const chain = `${stranger.certificatePem}${worker.certificatePem}`;
     expect(isIssuedUnder(chain, rootPem)).toBe(false);
   });
 
-  test("is not lent by a node, which could sign whatever it likes", () => {
+  test("is not granted by a node certificate that acts as an issuer", () => {
     const node: Authority = { certificatePem: worker.certificatePem, key: readKey(worker.keyPem) };
     const forged = `${issue(node)}${worker.certificatePem}`;
     expect(isIssuedUnder(forged, rootPem)).toBe(false);
   });
 });
 
-describe("the next root, signed by the current one", () => {
+describe("the next root, cross-signed by the current one", () => {
   const chain = `${issue(other.authority)}${crossSign(swarm.authority, otherPem)}`;
 
-  test("lends its nodes the trust of both", () => {
+  test("makes its nodes trusted under both roots", () => {
     expect([rootPem, otherPem].map((root) => isIssuedUnder(chain, root))).toEqual([true, true]);
     const stranger = new SwarmAuthority(testEpoch).authority.certificatePem;
     expect(isIssuedUnder(chain, stranger)).toBe(false);
@@ -75,7 +75,7 @@ describe("the next root, signed by the current one", () => {
     expect(after).toEqual(before);
   });
 
-  test("is trusted no longer than it is valid", () => {
+  test("is trusted only while it is valid", () => {
     const certificates = chain
       .split(/(?<=-----END CERTIFICATE-----\n)/)
       .map((pem) => new X509Certificate(pem));

@@ -27,17 +27,20 @@ test.each([
   ["SwarmKit's", "old", old, true],
   ["SwarmKit's", "next", next, true],
   ["SwarmKit's", "foreign", foreign, false],
-] as const)("a chain as %s is judged under the %s root: %#", async (kind, _, root, expected) => {
-  const identity = aNode(chains[kind], root.certificatePem);
-  const { client, server, close } = await shakeHands(identity);
-  expect([client, server].map((socket) => isPeerTrusted(socket, root.certificatePem))).toEqual([
-    expected,
-    expected,
-  ]);
-  close();
-});
+] as const)(
+  "a chain as %s is verified against the %s root: %#",
+  async (kind, _, root, expected) => {
+    const identity = aNode(chains[kind], root.certificatePem);
+    const { client, server, close } = await shakeHands(identity);
+    expect([client, server].map((socket) => isPeerTrusted(socket, root.certificatePem))).toEqual([
+      expected,
+      expected,
+    ]);
+    close();
+  },
+);
 
-test("a server that is trusted must still be the one that was called", async () => {
+test("a trusted server must still match the dialed name", async () => {
   const identity = aNode(chains["SwarmKit's"], old.certificatePem);
   const { client, close } = await shakeHands(identity);
   const flawFor = (name: string): string | undefined =>
@@ -49,7 +52,7 @@ test("a server that is trusted must still be the one that was called", async () 
   close();
 });
 
-test("after the handshake other roots can be asked about, which must have issued the certificate themselves", async () => {
+test("after the handshake a peer can be checked against other roots, which must be its direct issuer", async () => {
   const { server, close } = await shakeHands(aNode(chains.ours, old.certificatePem));
   const roots = [old, next, foreign].map(({ certificatePem }) => certificatePem);
   expect(roots.map((root) => isIssuedByRoot(server, root))).toEqual([false, true, false]);

@@ -48,13 +48,13 @@ describe("node certificates", () => {
 });
 
 describe("certificate requests", () => {
-  test("the key of a genuine request is found", () => {
+  test("the public key of a valid CSR is extracted", () => {
     const key = createPrivateKey();
     const publicKey = readCertificateRequest(createCertificateRequest(key));
     expect(publicKey?.equals(createPublicKey(key))).toBe(true);
   });
 
-  test("a request whose key was swapped is not genuine", () => {
+  test("a CSR whose key was swapped is invalid", () => {
     const request = createCertificateRequest(createPrivateKey());
     const bytes = Buffer.from(request.split("\n").slice(1, -2).join(""), "base64");
     // Inside the public key: past the version, the empty subject and the algorithm.
@@ -63,7 +63,7 @@ describe("certificate requests", () => {
     expect(readCertificateRequest(forged)).toBeUndefined();
   });
 
-  test("a key that other nodes would not accept is refused, however genuine", () => {
+  test("a key that other nodes would not accept is rejected, even in a valid CSR", () => {
     const weak = generateKeyPairSync("rsa", { modulusLength: 1024 }).privateKey;
     const uncommon = generateKeyPairSync("ec", { namedCurve: "secp256k1" }).privateKey;
     const common = generateKeyPairSync("ec", { namedCurve: "P-384" }).privateKey;
@@ -72,7 +72,7 @@ describe("certificate requests", () => {
     expect(readCertificateRequest(createCertificateRequest(common))).toBeDefined();
   });
 
-  test("anything else is refused", () => {
+  test("input that is not a CSR is rejected", () => {
     expect(readCertificateRequest("")).toBeUndefined();
     expect(
       readCertificateRequest(

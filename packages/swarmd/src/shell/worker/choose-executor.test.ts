@@ -83,7 +83,7 @@ async function choose(isEngineUp: boolean | "hangs", ...argv: readonly string[])
   return (await chooseExecutor(flags(...argv), factory, options)).kind;
 }
 
-test("an engine that answers is used", async () => {
+test("a reachable engine is used", async () => {
   expect(await choose(true)).toBe("docker");
 });
 
@@ -98,31 +98,31 @@ test("a host without an engine waits for one, and suggests --executor process", 
   expect(await choose("hangs")).toBe("docker");
 });
 
-test("a host of containers stays one while its engine is down", async () => {
+test("a Docker host keeps its executor while its engine is down", async () => {
   await choose(true);
   expect(await choose(false)).toBe("docker");
 });
 
-test("an engine that hangs does not keep a host of containers from starting", async () => {
+test("a hung engine does not block a Docker host from starting", async () => {
   await choose(true);
   expect(await choose("hangs")).toBe("docker");
 });
 
-test("a host that was to run processes goes on so without the flag", async () => {
+test("a host keeps the process executor when restarted without the flag", async () => {
   await choose(true, "--executor", "process");
   expect(await choose(true)).toBe("process");
   expect(imagesAreOut).toBe(false);
   expect(removed).toEqual([]);
 });
 
-test("a host that took processes by itself runs containers once an engine answers", async () => {
+test("a host that fell back to processes switches to containers once an engine responds", async () => {
   noteProcesses();
   expect(await choose(true)).toBe("docker");
   expect(removed).toEqual(["process t1"]);
   expect(await choose(false)).toBe("docker");
 });
 
-test("until then its processes go on, and images are refused", async () => {
+test("until an engine responds, processes keep running and images are rejected", async () => {
   noteProcesses();
   expect(await choose(false)).toBe("process");
   expect(imagesAreOut).toBe(true);
@@ -132,12 +132,12 @@ test("until then its processes go on, and images are refused", async () => {
   expect(imagesAreOut).toBe(false);
 });
 
-test("an engine that was named and is not there is refused", async () => {
+test("an explicitly named engine that is unreachable is an error", async () => {
   const engine = ["--engine-addr", "unix:///no.sock"];
   await expect(choose(false, ...engine)).rejects.toMatchObject({ code: "engine-unreachable" });
 });
 
-test("a flag changes the choice", async () => {
+test("a flag overrides the stored executor", async () => {
   await choose(true);
   expect(await choose(true, "--executor", "process")).toBe("process");
   expect(existsSync(join(paths.worker, "tasks"))).toBe(false);

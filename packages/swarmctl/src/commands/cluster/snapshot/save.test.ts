@@ -48,7 +48,7 @@ test("a backup is saved and described, and replaces a file only with --force", a
   expect(Buffer.from(files.get("/backup") ?? [])).toEqual(content);
 });
 
-test("a locked swarm's backup says what it takes to read it", async () => {
+test("the backup of a locked swarm notes that it requires the unlock key", async () => {
   const handlers = serving(chunksOf(content, true));
   const { stdout } = await runSwarmctl("cluster snapshot save /backup", { handlers });
   expect(stdout).toContain("anyone with the current unlock key");
@@ -61,7 +61,7 @@ test.each([
   ["it is truncated", chunksOf(content).slice(1)],
   ["it is truncated", []],
   ["data arrived after the end marker", [...chunksOf(content), { data: content }]],
-] as const)("a stream that is not whole is not kept: %s", async (why, chunks) => {
+] as const)("an incomplete stream is not saved: %s", async (why, chunks) => {
   const files = new Map<string, Uint8Array>();
   const options = { handlers: serving(chunks), files };
   const { exitCode, stderr } = await runSwarmctl("cluster snapshot save /backup", options);
@@ -70,7 +70,7 @@ test.each([
   expect(files.size).toBe(0);
 });
 
-test("a refusal amid the stream leaves nothing", async () => {
+test("an error mid-stream leaves no file", async () => {
   const files = new Map<string, Uint8Array>();
   function* saveSnapshot() {
     yield* chunksOf(content).slice(0, 2);

@@ -20,7 +20,7 @@ function describeHost(host: DesiredHost): string {
 }
 
 describe("an inventory", () => {
-  test("of our own says what is for all hosts, and what for one", () => {
+  test("in our format has global and per-host settings", () => {
     const text = `
 user: admin
 settings: {executor: process}
@@ -49,7 +49,7 @@ hosts:
     expect(hosts.map(describeHost)).toEqual(["a @a: - - -", "me@b:22 me@b:22 - - -"]);
   });
 
-  test("of Ansible in YAML has groups below groups", () => {
+  test("in Ansible's YAML format has nested groups", () => {
     const text = `
 all:
   vars: {ansible_user: admin, swarmkit_zone: a}
@@ -73,7 +73,7 @@ web:
     ]);
   });
 
-  test("of Ansible in INI has sections", () => {
+  test("in Ansible's INI format has sections", () => {
     const text = `
 lone ansible_port=2200   # a comment
 [managers]
@@ -100,7 +100,7 @@ ansible_user="admin"
   });
 });
 
-describe("what is no inventory", () => {
+describe("an invalid inventory", () => {
   test.each([
     [
       "a.yaml",
@@ -140,7 +140,7 @@ describe("what is no inventory", () => {
   });
 });
 
-test.each(["a.yaml", "a.ini"])("whatever text %s has is read or refused", (name) => {
+test.each(["a.yaml", "a.ini"])("arbitrary text in %s is parsed or rejected", (name) => {
   const pieces = [
     "a",
     "b1",

@@ -72,7 +72,7 @@ describe("an inventory is refused with its line", () => {
     expect(read(name, text).messages).toEqual([expect.stringMatching(`^error ${name}:${message}`)]);
   });
 
-  test("when a file of variables that applies is encrypted", () => {
+  test("when an applicable variables file is encrypted", () => {
     const file = { name: "group_vars/all", text: "$ANSIBLE_VAULT;1.1;AES256\n3132" };
     const beside = { group_vars: { name: "group_vars", entries: new Map([["all", file]]) } };
     expect(read("a.ini", "a", beside).messages).toEqual([
@@ -81,7 +81,7 @@ describe("an inventory is refused with its line", () => {
   });
 });
 
-describe("what has no effect gets a warning", () => {
+describe("a value that has no effect causes a warning", () => {
   test.each([
     ["a ansible_private_key_file=key", "1:1 ansible_private_key_file of a is ignored"],
     ["a ansible_become_password=word", "1:1 ansible_become_password of a is ignored"],

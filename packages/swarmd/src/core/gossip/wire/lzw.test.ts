@@ -39,7 +39,7 @@ function encodeLzw(bytes: Uint8Array): Buffer {
   return Buffer.from([...packed, bits]);
 }
 
-test("what was packed comes out again", () => {
+test("compression round-trips", () => {
   const texts = fc.array(fc.constantFrom(...Buffer.from("Node")), { maxLength: 3000 });
   fc.assert(
     fc.property(texts, (bytes) => {
@@ -54,7 +54,7 @@ test("what was packed comes out again", () => {
   expect(decodeLzw(encodeLzw(long), long.length)).toEqual(Uint8Array.from(long));
 });
 
-test("what is too long, cut off or made up is refused", () => {
+test("oversized, truncated or malformed input is rejected", () => {
   const packed = encodeLzw(Buffer.alloc(1000));
   expect(decodeLzw(packed, 999)).toBeUndefined();
   expect(decodeLzw(packed.subarray(0, -3), 1000)).toBeUndefined();

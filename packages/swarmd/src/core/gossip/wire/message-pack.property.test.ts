@@ -31,12 +31,12 @@ test.each([
   expect(read(bytes)).toEqual(value);
 });
 
-test("a list that claims to be endless is refused at once", () => {
+test("an array with an impossible length is rejected immediately", () => {
   expect(() => read("ddffffffff")).toThrow(RangeError);
   expect(() => read("dfffffffff")).toThrow(RangeError);
 });
 
-test("any bytes are a record within them, or a RangeError", () => {
+test("arbitrary bytes decode within bounds or throw a RangeError", () => {
   // Half of them begin as a record does: others end at their first byte.
   const start = fc.constantFrom([], [0x82, 0xa1, 0x61], [0xdf, 0, 0, 0, 3]);
   const bytes = fc.tuple(start, fc.uint8Array({ maxLength: 200 }));

@@ -60,7 +60,7 @@ test.each([
   "No such image: pull access denied",
   "failed to mount local volume: permission denied",
   "invalid mount config: bind source path does not exist",
-])("%j survives values that are its own words", (message) => {
+])("%j stays unmasked even if its words are secret values", (message) => {
   const words = message.split(/[ :()]+/);
   const env = words.map((word) => `TOKEN=${word}`);
   expect(mask(message, env, ...words)).toBe(message);

@@ -46,7 +46,7 @@ test("a task is rejected when its node loses a label that its service asks for",
   });
 });
 
-test("a new leader's enforcer looks at all nodes", () => {
+test("a new leader's enforcer checks all nodes", () => {
   const harness = new ComponentHarness([new ConstraintEnforcer()]);
   harness.create("node", aNode());
   harness.create("service", aService({ spec: { task: onSsd } }));
@@ -55,7 +55,7 @@ test("a new leader's enforcer looks at all nodes", () => {
   expect(state(harness)).toBe("REJECTED");
 });
 
-test("the service's constraints count, not those that the task was made with", () => {
+test("the service's current constraints apply, not those that the task was created with", () => {
   const harness = aHarness({ spec: { placement: { constraints: ["node.labels.disk==hdd"] } } });
   patchNode(harness, { spec: { annotations: { labels: { disk: "ssd", rack: "7" } } } });
   expect(state(harness)).toBe("RUNNING");
@@ -83,7 +83,7 @@ test.each([
   expect(state(harness)).toBe(init.status.state);
 });
 
-test("a node that shrinks loses the tasks that it has no room for, the youngest first", () => {
+test("a node with reduced resources evicts the tasks that no longer fit, newest first", () => {
   const harness = new ComponentHarness([new ConstraintEnforcer()]);
   harness.create("node", aNode());
   harness.start();
@@ -124,7 +124,7 @@ test.each([
   },
   { what: "some of a count", before: [discrete(4)], after: [discrete(1)], held: [discrete(2)] },
   { what: "a count for names", before: [discrete(1)], after: [named("a")], held: [discrete(1)] },
-])("a node that gives up $what loses the task that holds it, and no other", (example) => {
+])("a node that loses $what evicts only the task that holds it", (example) => {
   const { before, after, held } = example;
   const harness = new ComponentHarness([new ConstraintEnforcer()]);
   harness.create("node", aNode({ description: { resources: { generic: before } } }));
@@ -136,7 +136,7 @@ test.each([
   expect([state(harness, "holder"), state(harness, "other")]).toEqual(["REJECTED", "RUNNING"]);
 });
 
-test("a global service's task that waits for room takes none from those that run", () => {
+test("a global task that waits for resources evicts no running task", () => {
   const resources = { reservations: { nanoCpus: 4e9 } };
   const harness = new ComponentHarness([new ConstraintEnforcer()]);
   harness.create("node", aNode());
@@ -158,7 +158,7 @@ test("a second violation on a node is found too", () => {
   expect([state(harness, "first"), state(harness, "second")]).toEqual(["REJECTED", "REJECTED"]);
 });
 
-test("a rejected task runs again where the constraints are met", () => {
+test("a rejected task is rescheduled where the constraints are met", () => {
   const orchestrator = new Orchestrator({ newTaskId: countingIds() });
   const world = new OrchestrationWorld({ components: [orchestrator, new ConstraintEnforcer()] });
   for (const id of ["node-2", "node-3"]) patchNode(world.harness, { id, spec: ssd });
@@ -171,7 +171,7 @@ test("a rejected task runs again where the constraints are met", () => {
   expect(world.wanted()[0]?.nodeId).not.toBe(nodeId);
 });
 
-test("without an enforcer such a task would stay", () => {
+test("without an enforcer a task that violates its constraints keeps running", () => {
   const world = anOrchestratedWorld({ nodes: 1 });
   patchNode(world.harness, { spec: ssd });
   world.harness.start();

@@ -34,7 +34,7 @@ const stranger = aNode({
   certificate: { status: { state: "PENDING" } },
 });
 
-test("a machine that waits to be accepted gets no task before it is a member", () => {
+test("a pending node gets no task until it is accepted", () => {
   const world = aGlobalWorld();
   world.harness.create("node", stranger);
   expect(world.places()).toEqual(everywhere);
@@ -44,7 +44,7 @@ test("a machine that waits to be accepted gets no task before it is a member", (
   expect(world.places()).toEqual([...everywhere, "stranger RUNNING/RUNNING"]);
 });
 
-test("a machine that waits to be accepted holds up no update", () => {
+test("a pending node does not block an update", () => {
   const world = aGlobalWorld();
   world.workers.conductOf = ({ nodeId }) => (nodeId === "stranger" ? "never-starts" : "runs");
   world.harness.create("node", stranger);
@@ -53,7 +53,7 @@ test("a machine that waits to be accepted holds up no update", () => {
   expect(world.service().updateStatus?.state).toBe("COMPLETED");
 });
 
-test("a new leader gives up the task that another has made for a machine that waits to be accepted", () => {
+test("a new leader shuts down a task that its predecessor created for a pending node", () => {
   const world = aWorld();
   world.createService({ spec: { global: {} } });
   const { spec } = world.service();
@@ -67,7 +67,7 @@ test("a new leader gives up the task that another has made for a machine that wa
   expect(world.wanted().map(({ nodeId }) => nodeId)).toEqual(["node-1", "node-2", "node-3"]);
 });
 
-test("a node that is deleted takes its tasks with it", () => {
+test("deleting a node removes its tasks", () => {
   const world = aGlobalWorld();
   world.harness.remove("node", "node-3");
   expect(world.places()).toEqual(everywhere.slice(0, 2));
@@ -114,18 +114,21 @@ test("a paused node keeps its task, and gets no other until it is active", () =>
 });
 
 // The updater watches for failures until five seconds after its last task.
-test.each([1, 60])("a node that is paused for %i s of an update makes up for it", (seconds) => {
-  const world = aGlobalWorld();
-  world.setNode("node-1", { availability: "PAUSE" });
-  world.setImage("new:1");
-  world.harness.advance(seconds * second);
-  const images = () => world.wanted().map(({ spec }) => spec.container?.image);
-  expect(images().toSorted()).toEqual(["new:1", "new:1", "swarmkit-test:latest"]);
-  world.setNode("node-1", { availability: "ACTIVE" });
-  expect(images()).toEqual(["new:1", "new:1", "new:1"]);
-});
+test.each([1, 60])(
+  "a node that is paused for %i s of an update catches up afterwards",
+  (seconds) => {
+    const world = aGlobalWorld();
+    world.setNode("node-1", { availability: "PAUSE" });
+    world.setImage("new:1");
+    world.harness.advance(seconds * second);
+    const images = () => world.wanted().map(({ spec }) => spec.container?.image);
+    expect(images().toSorted()).toEqual(["new:1", "new:1", "swarmkit-test:latest"]);
+    world.setNode("node-1", { availability: "ACTIVE" });
+    expect(images()).toEqual(["new:1", "new:1", "new:1"]);
+  },
+);
 
-test("nodes that come back one after the other all make up for the update", () => {
+test("nodes that return one by one all catch up with the update", () => {
   const delay = { seconds: 10 };
   const world = aWorldWithService({ global: {}, update: { parallelism: 1, delay } });
   for (const id of ["node-1", "node-2", "node-3"]) world.setNode(id, { availability: "PAUSE" });
@@ -171,7 +174,7 @@ test("a task that fails is restarted on its node, after the delay", () => {
   expect(world.places()).toEqual([first, "node-2 SHUTDOWN/FAILED", ...everywhere.slice(1)]);
 });
 
-test("attempts are counted for each node", () => {
+test("restart attempts are counted per node", () => {
   const restart = { condition: "ANY", delay: { seconds: 0 }, maxAttempts: 1 } as const;
   const world = aWorldWithService({ global: {}, task: { restart } });
   const fail = (nodeId: string) => {
@@ -185,7 +188,7 @@ test("attempts are counted for each node", () => {
   expect(world.wanted().map(({ nodeId }) => nodeId)).toEqual(["node-3", "node-2"]);
 });
 
-test("a deleted task is made anew on its node, and a deleted service leaves nothing wanted", () => {
+test("a deleted task is recreated on its node, and deleting the service stops all tasks", () => {
   const world = aGlobalWorld();
   world.harness.remove("task", world.tasks()[0]?.id ?? "");
   expect(world.places()).toEqual(everywhere);
@@ -220,7 +223,7 @@ test("a failing update is rolled back on every node", () => {
   expect(images).toEqual(new Set(["swarmkit-test:latest"]));
 });
 
-test("an update passes over a node that is drained when its turn comes", () => {
+test("an update skips a node that is drained before it is reached", () => {
   const delay = { seconds: 10 };
   const world = aWorldWithService({ global: {}, update: { parallelism: 1, delay } });
   world.setImage("new:1");
@@ -230,7 +233,7 @@ test("an update passes over a node that is drained when its turn comes", () => {
   expect(world.service().updateStatus?.state).toBe("COMPLETED");
 });
 
-test("a new leader deals with what it finds: ended, surplus, missing and ownerless tasks", () => {
+test("a new leader reconciles terminated, surplus, missing and orphaned tasks", () => {
   const world = aWorld({ nodes: 4 });
   world.createService({ spec: { global: {} } });
   const { spec } = world.service();
@@ -257,7 +260,7 @@ test("a new leader deals with what it finds: ended, surplus, missing and ownerle
   expect(world.harness.view.get("task", "f")).toBeUndefined();
 });
 
-test("a node that joins while a very large service is still being spread gets one task", () => {
+test("a node that joins during the rollout of a very large service gets one task", () => {
   const world = aWorld({ nodes: 2100, isWithoutWorkers: true });
   world.harness.start();
   world.createService({ spec: { global: {} } });

@@ -25,7 +25,7 @@ function slots(world: OrchestrationWorld): readonly number[] {
   return world.wanted().map(({ slot }) => slot);
 }
 
-test("a replicated job runs so many tasks at a time, in slots from 0, until all have completed", () => {
+test("a replicated job runs up to its concurrency limit, in slots from 0, until all complete", () => {
   const world = aJob({ maxConcurrent: 2, totalCompletions: 5 });
   expect(world.summary()).toEqual(["0 COMPLETE/RUNNING", "1 COMPLETE/RUNNING"]);
   complete(world, 1);
@@ -39,11 +39,11 @@ test("a replicated job runs so many tasks at a time, in slots from 0, until all 
   expect(world.summary()).toEqual([0, 1, 2, 3, 4].map((slot) => `${slot} COMPLETE/COMPLETE`));
 });
 
-test("never more tasks run than completions are missing", () => {
+test("running tasks never exceed the remaining completions", () => {
   expect(slots(aJob({ maxConcurrent: 7, totalCompletions: 2 }))).toEqual([0, 1]);
 });
 
-test("a job that is changed runs again, and what is left of the last run goes", () => {
+test("an updated job reruns, and the tasks of its previous run are removed", () => {
   const world = aJob({ maxConcurrent: 2, totalCompletions: 2 });
   complete(world);
   world.updateSpec(() => ({}));
@@ -66,7 +66,7 @@ test("a task of the last run that is still stopping is waited for", () => {
 });
 
 test.each(["ANY", "ON_FAILURE"] as const)(
-  "a task that fails is tried again in its slot, with condition %s",
+  "a failed task is retried in its slot, with restart condition %s",
   (condition) => {
     const restart = { condition, delay: { seconds: 5 } };
     const world = aJob({ maxConcurrent: 1, totalCompletions: 2 }, { restart });
@@ -82,7 +82,7 @@ test.each(["ANY", "ON_FAILURE"] as const)(
   },
 );
 
-test("a slot that is never restarted stays given up, and the others go on", () => {
+test("a slot that is never restarted stays failed, and the other slots continue", () => {
   const world = aJob({ maxConcurrent: 1, totalCompletions: 3 }, { restart: { condition: "NONE" } });
   world.report(world.tasks()[0]?.id ?? "", "FAILED");
   complete(world);
@@ -94,7 +94,7 @@ test("a slot that is never restarted stays given up, and the others go on", () =
   ]);
 });
 
-test("attempts are limited in each slot and each run", () => {
+test("restart attempts are limited per slot and run", () => {
   const restart = { condition: "ON_FAILURE", delay: { seconds: 0 }, maxAttempts: 1 } as const;
   const world = aJob({ maxConcurrent: 1, totalCompletions: 1 }, { restart });
   const fail = () => world.report(world.wanted()[0]?.id ?? "", "FAILED");
@@ -106,7 +106,7 @@ test("attempts are limited in each slot and each run", () => {
   expect(world.wanted()).toHaveLength(1);
 });
 
-test("a task that completes on a node that was given up ends the work of its successor", () => {
+test("a task that completes on a down node shuts down its replacement", () => {
   const world = aJob({ maxConcurrent: 1, totalCompletions: 1 });
   const [first] = world.tasks();
   world.setNode(first?.nodeId ?? "", { state: "DOWN" });
@@ -116,7 +116,7 @@ test("a task that completes on a node that was given up ends the work of its suc
   expect(world.summary()).toEqual(["0 SHUTDOWN/COMPLETE", "0 SHUTDOWN/SHUTDOWN"]);
 });
 
-test("a deleted job leaves nothing wanted, and other jobs go on", () => {
+test("deleting a job stops all its tasks, and other jobs continue", () => {
   const world = aJob({ maxConcurrent: 1, totalCompletions: 2 });
   const spec: DeepPartial<ServiceSpec> = {
     annotations: { name: "two" },
@@ -128,7 +128,7 @@ test("a deleted job leaves nothing wanted, and other jobs go on", () => {
   expect(world.wanted("service-2")).toHaveLength(1);
 });
 
-test("a global job runs once on every node, also on those that come later", () => {
+test("a global job runs once on every node, including nodes that join later", () => {
   const world = aWorldWithService({ globalJob: {} });
   world.workers.conductOf = () => "completes";
   world.setNode("node-3", { availability: "PAUSE" });
@@ -164,7 +164,7 @@ test("a global job's attempts are limited on each node", () => {
   expect(world.places()).toEqual(["node-1 SHUTDOWN/FAILED", "node-1 SHUTDOWN/FAILED"]);
 });
 
-test("a new leader goes on with a job where it was", () => {
+test("a new leader resumes a job", () => {
   const world = aJob({ maxConcurrent: 2, totalCompletions: 4 });
   complete(world);
   complete(world);
@@ -179,7 +179,7 @@ test("a new leader goes on with a job where it was", () => {
   expect(leader.summary()).toEqual([0, 1, 2, 3].map((slot) => `${slot} COMPLETE/COMPLETE`));
 });
 
-test("a job that has no status keeps no other from going on under a new leader", () => {
+test("a job without a status does not block other jobs under a new leader", () => {
   const world = aWorld();
   const replicatedJob = { maxConcurrent: 1, totalCompletions: 1 };
   const [odd, other] = ["a", "b"].map((id) =>
@@ -190,7 +190,7 @@ test("a job that has no status keeps no other from going on under a new leader",
   expect(world.summary("b")).toEqual(["0 COMPLETE/RUNNING"]);
 });
 
-test("a successor is not started once its predecessor has completed, heard of or not", () => {
+test("a replacement does not start after its predecessor completed, even before that event arrives", () => {
   const world = aJob({ maxConcurrent: 1, totalCompletions: 1 });
   world.workers.conductOf = () => "never-stops";
   const [first] = world.tasks();
@@ -208,7 +208,7 @@ test("a successor is not started once its predecessor has completed, heard of or
   expect(told).toEqual([]);
 });
 
-test("the next tasks of a very large job come together, a moment later", () => {
+test("the next tasks of a very large job are created in a delayed batch", () => {
   const world = aJob({ maxConcurrent: 3, totalCompletions: 5_000 });
   complete(world);
   complete(world);

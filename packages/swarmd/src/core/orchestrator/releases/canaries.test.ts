@@ -31,7 +31,7 @@ test("an update stops at its canaries, and continues when they are promoted", ()
   expect(() => world.request("promote")).toThrow("has no canaries to promote");
 });
 
-test("scaling, labels and a leader change promote nothing, and new replicas get the proven version", () => {
+test("scaling, labels and a leader change promote nothing, and new replicas get the stable version", () => {
   const world = aHeldWorld(2);
   world.scale(4);
   world.setPolicies({ "update-canary": "0" });
@@ -40,7 +40,7 @@ test("scaling, labels and a leader change promote nothing, and new replicas get 
   expect([world.versions(), world.holdReason()]).toEqual(["2 1 1 1", "promotion"]);
 });
 
-test("the next version takes the place of the held one, whose tasks never become the proven version", () => {
+test("a new version replaces the held one, whose tasks never become the stable version", () => {
   const world = aHeldWorld(3);
   world.setImage("web:3");
   world.harness.advance(minuteMs);
@@ -67,7 +67,7 @@ test("a failing canary leaves nine of ten old tasks untouched", () => {
   expect(() => world.request("promote")).toThrow("has a failed canary");
 });
 
-test("canaries are promoted after running without a break, whoever leads", () => {
+test("canaries are promoted after running uninterrupted, across leader changes", () => {
   const world = aHeldWorld(
     3,
     { "update-promote-after": "5m" },
@@ -103,7 +103,7 @@ test("a canary that crashes long after the monitor period still takes the failur
   ]);
 });
 
-test("a paused update gives restarts and new replicas the proven version until it is resumed", () => {
+test("a paused update gives restarts and new replicas the stable version until it is resumed", () => {
   const world = new ReleaseWorld();
   world.create(3, {}, { update: { parallelism: 1, delay: { seconds: 30, nanos: 0 } } });
   expect(() => world.request("pause")).toThrow("has no update in progress");
@@ -118,7 +118,7 @@ test("a paused update gives restarts and new replicas the proven version until i
   expect(world.versions()).toBe("2 2 2 2");
 });
 
-test("a global service's canary is one node, and a node that joins gets the proven version", () => {
+test("a global service's canary is one node, and a node that joins gets the stable version", () => {
   const world = aHeldWorld("global");
   world.setNode("node-3", { state: "DOWN" });
   world.setNode("node-3", { state: "READY" });
@@ -139,15 +139,15 @@ test("a hold is dropped if a leader that ignores holds has updated the service",
   ).toEqual([]);
 });
 
-describe("faults that Nomad's canaries have had", () => {
-  test("5619: an old task that fails during the hold comes back in the proven version", () => {
+describe("regressions from Nomad's canary issues", () => {
+  test("5619: an old task that fails during the hold restarts in the stable version", () => {
     const world = aHeldWorld(3);
     world.report(world.taskOf(3).id, "FAILED");
     world.harness.advance(minuteMs);
     expect([world.versions(), world.holdReason()]).toEqual(["2 1 1", "promotion"]);
   });
 
-  test("6939: so does an old task that is lost with its node", () => {
+  test("6939: an old task that is lost with its node restarts in the stable version", () => {
     const world = aHeldWorld(3);
     world.setNode(world.taskOf(3).nodeId, { state: "DOWN" });
     world.harness.advance(minuteMs);
@@ -211,7 +211,7 @@ describe("faults that Nomad's canaries have had", () => {
   });
 });
 
-test("scaling down keeps a replica of the proven version", () => {
+test("scaling down keeps a replica of the stable version", () => {
   const world = aHeldWorld(4, { "update-canary": "2" });
   world.scale(2);
   expect(world.versions()).toBe("2 1");

@@ -89,7 +89,7 @@ test("a replacing run waits until the old one has stopped", () => {
   expect(describeRuns(world)).toEqual(["00:10 replaced", "00:20 running"]);
 });
 
-test("a run that exceeds its timeout is stopped, and says what it waited for", () => {
+test("a run that exceeds its timeout is stopped, and reports what it waited for", () => {
   const world = aCronWorld({ "cron-timeout": "1m" }, "runs");
   for (const id of ["node-1", "node-2", "node-3"]) world.setNode(id, { availability: "PAUSE" });
   world.harness.advance(12 * minuteMs);

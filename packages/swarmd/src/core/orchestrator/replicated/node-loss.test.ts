@@ -7,7 +7,7 @@ import {
 test.each([
   { change: { state: "DOWN" } as const, what: "goes down" },
   { change: { availability: "DRAIN" } as const, what: "is drained" },
-])("the tasks of a node that $what run elsewhere at once, without the delay", ({ change }) => {
+])("the tasks of a node that $what are rescheduled without the restart delay", ({ change }) => {
   const world = aStartedWorld(3);
   world.setNode("node-1", change);
   const running = world.wanted();
@@ -16,7 +16,7 @@ test.each([
   expect(running.map((task) => task.status.state)).toEqual(["RUNNING", "RUNNING", "RUNNING"]);
 });
 
-test("the tasks of a deleted node run elsewhere", () => {
+test("the tasks of a deleted node are rescheduled", () => {
   const world = aStartedWorld(3);
   world.harness.remove("node", "node-2");
   expect(world.wanted().map((task) => task.nodeId)).not.toContain("node-2");
@@ -48,7 +48,7 @@ test("a task that lands on a drained node is moved", () => {
   expect(world.summary()).toEqual(["1 SHUTDOWN/ASSIGNED", "1 READY/NEW"]);
 });
 
-test("a drained node's task stops before its successor runs", () => {
+test("a drained node's task stops before its replacement runs", () => {
   const world = aStartedWorld(1, { nodes: 2 });
   world.workers.conductOf = () => "never-stops";
   world.setNode(world.tasks()[0]?.nodeId ?? "", { availability: "DRAIN" });

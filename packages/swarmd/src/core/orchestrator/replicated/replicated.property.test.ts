@@ -132,7 +132,7 @@ function expectWhole(world: OrchestrationWorld, context: string): void {
 }
 
 test.each(Array.from({ length: 40 }, (_, seed) => seed))(
-  "whatever happens, the service ends with its replicas running once each (seed %i)",
+  "the service converges to one running task per replica under random faults (seed %i)",
   (seed) => {
     const prng = createPrng(seed);
     const world = aWorld(prng);

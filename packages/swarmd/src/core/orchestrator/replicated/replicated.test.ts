@@ -10,7 +10,7 @@ test("a new service gets one task for each replica, in slots from 1", () => {
   expect(world.summary()).toEqual(["1 RUNNING/RUNNING", "2 RUNNING/RUNNING", "3 RUNNING/RUNNING"]);
 });
 
-test("a service that was there before the leader gets its tasks", () => {
+test("a service that predates the leader gets its tasks", () => {
   const world = aWorld();
   world.createService({ spec: { replicated: { replicas: 2 } } });
   expect(world.summary()).toEqual([]);
@@ -18,7 +18,7 @@ test("a service that was there before the leader gets its tasks", () => {
   expect(world.wanted()).toHaveLength(2);
 });
 
-test("a task is made from its service's spec and version", () => {
+test("a task is created from its service's spec and version", () => {
   const world = aWorld({ isWithoutWorkers: true });
   world.harness.start();
   const endpoint = { mode: "DNSRR", ports: [] } as const;
@@ -48,7 +48,7 @@ test("the cluster's log driver is used where the service names none", () => {
   expect(world.tasks("service-2")[0]?.logDriver?.name).toBe("json-file");
 });
 
-test("a very large service gets its tasks in steps, with time for others in between", () => {
+test("a very large service's tasks are created in batches, yielding in between", () => {
   const world = aWorld({ isWithoutWorkers: true });
   world.harness.start();
   world.createService({ spec: { replicated: { replicas: 3000 } } });
@@ -57,7 +57,7 @@ test("a very large service gets its tasks in steps, with time for others in betw
   expect(new Set(world.tasks().map((task) => task.slot)).size).toBe(3000);
 });
 
-test("a very large service that is removed has its tasks told in steps", () => {
+test("a very large service's tasks are removed in batches", () => {
   const world = aWorld({ isWithoutWorkers: true });
   world.harness.start();
   world.createService({ spec: { replicated: { replicas: 3000 } } });
@@ -70,7 +70,7 @@ test("a very large service that is removed has its tasks told in steps", () => {
   expect(countTold()).toBe(3000);
 });
 
-test("a step in which nothing is left to write does not hold up the next", () => {
+test("an empty batch does not delay the next one", () => {
   const world = aWorld({ isWithoutWorkers: true });
   world.harness.start();
   world.createService({ spec: { replicated: { replicas: 5000 } } });
@@ -85,7 +85,7 @@ test("a step in which nothing is left to write does not hold up the next", () =>
   expect(world.tasks().every(({ desiredState }) => desiredState === "REMOVE")).toBe(true);
 });
 
-test("a new leader of very many tasks looks at its services when it has taken the tasks over", () => {
+test("with very many tasks, a new leader reconciles services after it has adopted the tasks", () => {
   const world = aWorld({ isWithoutWorkers: true });
   const nodeId = "node-1";
   const running = { nodeId, status: { state: "RUNNING" } } as const;
@@ -106,7 +106,7 @@ test("a new leader of very many tasks looks at its services when it has taken th
   expect(world.tasks()).toHaveLength(20_001);
 });
 
-test("a very large service that changes while its tasks are made is planned anew", () => {
+test("a very large service that changes during task creation is replanned", () => {
   const world = aWorld({ isWithoutWorkers: true });
   world.harness.start();
   world.createService({ spec: { replicated: { replicas: 5000 } } });
@@ -116,27 +116,27 @@ test("a very large service that changes while its tasks are made is planned anew
   expect(new Set(world.wanted().map(({ slot }) => slot)).size).toBe(2500);
 });
 
-test("a service that grows gets tasks in the lowest free slots", () => {
+test("scaling up fills the lowest free slots", () => {
   const world = aStartedWorld(2);
   world.scale(4);
   expect(world.wanted().map((task) => task.slot)).toEqual([1, 2, 3, 4]);
 });
 
-test("a service that shrinks has its surplus removed", () => {
+test("scaling down removes the surplus tasks", () => {
   const world = aStartedWorld(4);
   world.scale(1);
   expect(world.wanted()).toHaveLength(1);
   expect(world.summary().filter((line) => line.includes("REMOVE"))).toHaveLength(3);
 });
 
-test("a slot that was scaled away is filled again although its old task is still there", () => {
+test("a scaled-down slot is refilled even though its old task still exists", () => {
   const world = aStartedWorld(2);
   world.scale(1);
   world.scale(2);
   expect(world.wanted().map((task) => task.slot)).toEqual([1, 2]);
 });
 
-test("a slot of a service that is never restarted is filled again after it was scaled away", () => {
+test("a scaled-down slot is refilled even if the service never restarts tasks", () => {
   const world = aStartedWorld(2, { service: { task: { restart: { condition: "NONE" } } } });
   world.setImage("new:1");
   world.harness.advance(60_000);
@@ -145,7 +145,7 @@ test("a slot of a service that is never restarted is filled again after it was s
   expect(world.wanted().map((task) => task.slot)).toEqual([1, 2]);
 });
 
-test("the history of a slot that is scaled away goes with it", () => {
+test("scaling down removes the slot's task history", () => {
   const world = aStartedWorld(2);
   world.setImage("new:1");
   world.scale(1);
@@ -157,7 +157,7 @@ test("the history of a slot that is scaled away goes with it", () => {
   ]);
 });
 
-test("what is left of slots that were scaled away is taken out at the next change", () => {
+test("remaining tasks of scaled-down slots are removed at the next change", () => {
   const world = aStartedWorld(3);
   world.scale(1);
   expect(world.tasks()).toHaveLength(3);
@@ -165,7 +165,7 @@ test("what is left of slots that were scaled away is taken out at the next chang
   expect(world.summary()).toEqual(["1 RUNNING/RUNNING"]);
 });
 
-test("a task of such a slot that has not stopped yet is kept until it has", () => {
+test("a task of a scaled-down slot is kept until it has stopped", () => {
   const world = aStartedWorld(2);
   world.workers.conductOf = () => "never-stops";
   world.scale(1);
@@ -173,13 +173,13 @@ test("a task of such a slot that has not stopped yet is kept until it has", () =
   expect(world.summary()).toEqual(["1 RUNNING/RUNNING", "2 REMOVE/RUNNING"]);
 });
 
-test("zero replicas leave nothing wanted", () => {
+test("scaling to zero stops all tasks", () => {
   const world = aStartedWorld(2);
   world.scale(0);
   expect(world.wanted()).toEqual([]);
 });
 
-test("a deleted task is made anew in its slot", () => {
+test("a deleted task is recreated in its slot", () => {
   const world = aStartedWorld(3);
   const second = world.tasks()[1];
   world.harness.remove("task", second?.id ?? "");
@@ -203,7 +203,7 @@ test("a slot that is filled again waits for its old task to stop", () => {
   expect(world.wanted()).toMatchObject([{ slot: 1 }, { slot: 2, desiredState: "RUNNING" }]);
 });
 
-test("an event that comes late, after its service is gone, makes no tasks", () => {
+test("a late event for a removed service creates no tasks", () => {
   const world = aWorld({ isWithoutWorkers: true });
   world.harness.start();
   world.harness.batch((store) => {

@@ -16,27 +16,27 @@ function order(...slots: readonly Slot[]): readonly number[] {
   return orderByWorth(slots).map(slotNumber);
 }
 
-describe("slots are given up", () => {
-  test("that have no node before others that do not run", () => {
+describe("scaling down removes slots", () => {
+  test("without a node before other slots that are not running", () => {
     const waiting = aSlot(1, "", "PENDING");
     expect(order(waiting, aSlot(2, "a", "READY"), aSlot(3, "a"))).toEqual([3, 2, 1]);
   });
 
-  test("on the nodes that have the most", () => {
+  test("from the nodes with the most tasks first", () => {
     expect(order(aSlot(1, "a"), aSlot(2, "a"), aSlot(3, "a"), aSlot(4, "b"))).toEqual([1, 4, 2, 3]);
   });
 
-  test("that do not run before all that do, however the nodes are filled then", () => {
+  test("that are not running before running ones, regardless of node balance", () => {
     const slots = [aSlot(1, "a"), aSlot(2, "a"), aSlot(3, "b", "PREPARING")];
     expect(order(...slots)).toEqual([1, 2, 3]);
   });
 
-  test("of one node in the order of their numbers, the highest first", () => {
+  test("of one node in descending order", () => {
     const slots = [aSlot(1, "a", "STARTING"), aSlot(2, "a"), aSlot(3, "a")];
     expect(order(...slots)).toEqual([2, 3, 1]);
   });
 
-  test("by the node of the task that runs when there are two", () => {
+  test("by the node of the running task when a slot has two tasks", () => {
     const double = [...aSlot(1, "a", "READY"), ...aSlot(1, "b")];
     expect(order(double, aSlot(2, "b"), aSlot(3, "a"))).toEqual([1, 3, 2]);
     const unplaced = [...aSlot(1, "a"), ...aSlot(1, "", "PENDING")];
@@ -44,14 +44,14 @@ describe("slots are given up", () => {
   });
 });
 
-describe("a slot recovers", () => {
+describe("a slot is recovering", () => {
   const at = (ageMs: number, state: TaskState, init: DeepPartial<Task> = {}): Task => {
     const time = toTimestamp(testEpoch - ageMs);
     const id = `${state}-${ageMs}`;
     return aTask({ id, meta: { createdAt: time }, status: { state, appliedAt: time }, ...init });
   };
 
-  test("when its task runs for a short time since another ended by itself", () => {
+  test("when its task has run only briefly since the previous one exited", () => {
     for (const state of ["FAILED", "REJECTED", "COMPLETE"] as const) {
       const ended = at(60 * second, state);
       expect(isRecovering([ended, at(29 * second, "RUNNING")], testEpoch)).toBe(true);
@@ -59,7 +59,7 @@ describe("a slot recovers", () => {
     }
   });
 
-  test("not when the other was told to stop, or there was none", () => {
+  test("unless the previous task was shut down, or there was none", () => {
     const young = at(second, "RUNNING");
     expect(isRecovering([at(9 * second, "SHUTDOWN"), young], testEpoch)).toBe(false);
     expect(
@@ -68,7 +68,7 @@ describe("a slot recovers", () => {
     expect(isRecovering([young], testEpoch)).toBe(false);
   });
 
-  test("and is given up before those that run, and after those that do not", () => {
+  test("and is removed before running slots, but after slots that are not running", () => {
     const slots = [aSlot(1, "a"), aSlot(2, "b"), aSlot(3, "b"), aSlot(4, "c", "READY")];
     const ordered = orderByWorth(slots, (slot) => slotNumber(slot) === 1);
     expect(ordered.map(slotNumber)).toEqual([2, 3, 1, 4]);
@@ -83,14 +83,14 @@ describe("a service whose tasks fail on one of two nodes", () => {
   const places = (world: OrchestrationWorld): readonly string[] =>
     world.wanted().map(({ nodeId, status }) => `${nodeId} ${status.state}`);
 
-  test("keeps those that run when it shrinks", () => {
+  test("keeps the healthy tasks when it is scaled down", () => {
     const world = aWorld();
     world.harness.advance(second);
     world.scale(2);
     expect(places(world)).toEqual(["node-2 RUNNING", "node-2 RUNNING"]);
   });
 
-  test("keeps them also when the others happen to run", () => {
+  test("keeps the healthy tasks even while the failing ones are briefly running", () => {
     const world = aWorld();
     world.harness.advance(9 * second);
     world.workers.conductOf = () => "never-starts";

@@ -26,7 +26,7 @@ function aCrashingWorld(crashes: number, policies: Record<string, string> = {}) 
   return world;
 }
 
-test("delays double from the restart delay, vary by a fifth, and never exceed the limit", () => {
+test("delays double from the restart delay, have 20% jitter, and never exceed the limit", () => {
   const world = aCrashingWorld(0);
   const delays = Array.from({ length: 12 }, () => crash(world).delayMs / 1000);
   const centers = [0, 5, 10, 20, 40, 50, 50, 50, 50, 50, 50, 50];
@@ -62,14 +62,14 @@ test("a long run resets the count, but scaling and a lost node leave it alone", 
   expect(crash(world)).toEqual({ crashes: 1, delayMs: 0 });
 });
 
-test("an update ends the wait", () => {
+test("an update ends the back-off", () => {
   const world = aCrashingWorld(5);
   world.report(current(world).id, "FAILED");
   world.force();
   expect([current(world).status.state, backOffOf(current(world))]).toEqual(["RUNNING", undefined]);
 });
 
-test("a dependency that recovers ends the wait", () => {
+test("a dependency that recovers ends the back-off", () => {
   const world = aCrashingWorld(5, { "depends-on": "db=healthy" });
   world.report(current(world).id, "FAILED");
   world.createService({

@@ -29,7 +29,7 @@ test.each(["FAILED", "COMPLETE", "REJECTED"] as const)(
   },
 );
 
-test("the delay is the policy's", () => {
+test("the restart delay comes from the policy", () => {
   const world = aWorldWith({ condition: "ANY", delay: { seconds: 30 } });
   endTask(world, "FAILED");
   world.harness.advance(30 * second - 1);
@@ -66,7 +66,7 @@ test.each([{ condition: "NONE" } as const, {}])(
   },
 );
 
-test("attempts are limited, and counted anew when the spec changes", () => {
+test("restart attempts are limited, and reset when the spec changes", () => {
   const world = aWorldWith({ condition: "ANY", delay: { seconds: 0 }, maxAttempts: 2 });
   for (const expected of [1, 1, 0]) {
     endTask(world, "FAILED");
@@ -116,7 +116,7 @@ test("a task whose node came back during the delay is started after all", () => 
   expect(world.wanted()).toMatchObject([{ id: waiting?.id, desiredState: "RUNNING" }]);
 });
 
-test("a predecessor that does not stop is waited for a minute, the delay included", () => {
+test("the wait for a predecessor to stop times out after a minute, including the delay", () => {
   const world = aWorldWith({ condition: "ANY", delay: { seconds: 5 } });
   world.workers.conductOf = () => "never-stops";
   world.setNode(world.wanted()[0]?.nodeId ?? "", { availability: "DRAIN" });
@@ -126,21 +126,18 @@ test("a predecessor that does not stop is waited for a minute, the delay include
   expect(world.wanted()[0]?.desiredState).toBe("RUNNING");
 });
 
-test.each(["down", "gone"])(
-  "a predecessor is not waited for any more once its node is %s",
-  (change) => {
-    const world = aWorldWith(undefined);
-    world.workers.conductOf = () => "never-stops";
-    const nodeId = world.wanted()[0]?.nodeId ?? "";
-    world.setNode(nodeId, { availability: "DRAIN" });
-    expect(world.wanted()[0]?.desiredState).toBe("READY");
-    if (change === "gone") world.harness.remove("node", nodeId);
-    else world.setNode(nodeId, { state: "DOWN" });
-    expect(world.wanted()[0]?.desiredState).toBe("RUNNING");
-  },
-);
+test.each(["down", "gone"])("the wait for a predecessor ends once its node is %s", (change) => {
+  const world = aWorldWith(undefined);
+  world.workers.conductOf = () => "never-stops";
+  const nodeId = world.wanted()[0]?.nodeId ?? "";
+  world.setNode(nodeId, { availability: "DRAIN" });
+  expect(world.wanted()[0]?.desiredState).toBe("READY");
+  if (change === "gone") world.harness.remove("node", nodeId);
+  else world.setNode(nodeId, { state: "DOWN" });
+  expect(world.wanted()[0]?.desiredState).toBe("RUNNING");
+});
 
-test("a task that failed by itself is delayed although its node is lost afterwards", () => {
+test("a failed task keeps its restart delay even if its node is lost afterwards", () => {
   const world = aWorldWith(undefined);
   const [task] = world.wanted();
   world.harness.batch((store) => {
@@ -156,7 +153,7 @@ test("a task that failed by itself is delayed although its node is lost afterwar
   expect(world.wanted()[0]?.desiredState).toBe("READY");
 });
 
-test("a failure that is reported twice before it commits leads to one successor", () => {
+test("a failure that is reported twice before it commits creates one replacement", () => {
   const world = aWorldWith(undefined);
   const id = world.wanted()[0]?.id ?? "";
   for (const message of ["once", "twice"]) {
@@ -181,7 +178,7 @@ test("a removed service's delayed start never happens", () => {
   expect(world.summary()).toEqual(["1 REMOVE/FAILED", "1 REMOVE/SHUTDOWN"]);
 });
 
-test("a task whose node is drained during the delay is never told to run there", () => {
+test("a task whose node is drained during the delay never starts there", () => {
   const world = aWorldWith({ condition: "ANY", delay: { seconds: 5 } });
   endTask(world, "FAILED");
   const [waiting] = world.wanted();

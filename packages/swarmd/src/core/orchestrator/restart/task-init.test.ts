@@ -28,7 +28,7 @@ test("a new leader moves tasks off a node that went down meanwhile", () => {
   expect(world.wanted()[0]?.nodeId).not.toBe("lost");
 });
 
-test("a new leader lets a delayed start wait for what is left of its delay", () => {
+test("a new leader honors the remainder of a restart delay", () => {
   const world = aWorld();
   world.createService({
     spec: { task: { restart: { condition: "ANY", delay: { seconds: 100 } } } },
@@ -59,7 +59,7 @@ test("a new leader does not start a task beside the one that it replaces", () =>
   expect(world.harness.get("task", "b").desiredState).toBe("RUNNING");
 });
 
-test("a new leader clears up after services that are gone; what runs goes through REMOVE", () => {
+test("a new leader cleans up tasks of removed services, and running ones go through REMOVE", () => {
   const world = aWorld({ isWithoutWorkers: true });
   world.harness.create(
     "task",
@@ -105,7 +105,7 @@ test("a new leader counts the restarts that an earlier leader made", () => {
   expect(world.tasks()).toHaveLength(3);
 });
 
-test("a new leader keeps of two tasks in a slot the one that is to run already", () => {
+test("of two tasks in a slot, a new leader keeps the one whose desired state is running", () => {
   const world = aWorld();
   world.createService();
   const task = { spec: world.service().spec.task, nodeId: "node-1" };

@@ -27,7 +27,7 @@ function startWith(...services: readonly Service[]) {
   return { end, harness, names };
 }
 
-test("a service that was to run once goes when its output has been read, and no other", () => {
+test("only a finished run-once service is removed, after time to read its logs", () => {
   const { end, harness, names } = startWith(once("once"), aService({ id: "usual" }), once("runs"));
   end("once");
   end("usual");
@@ -37,7 +37,7 @@ test("a service that was to run once goes when its output has been read, and no 
   expect(names()).toEqual(["runs", "usual"]);
 });
 
-test("one that is started again stays", () => {
+test("a run-once service that is restarted is kept", () => {
   const { end, harness, names } = startWith(once("once"));
   end("once");
   harness.create("task", aTask({ id: "next", serviceId: "once", status: { state: "PREPARING" } }));

@@ -34,7 +34,7 @@ function ids(harness: ComponentHarness): readonly string[] {
   return harness.view.find("task", { by: "all" }).map((task) => task.id);
 }
 
-test("a slot keeps its newest tasks, as many as the swarm's history says", () => {
+test("a slot keeps its newest tasks up to the task history limit", () => {
   const harness = aHarness(2);
   harness.start();
   harness.create("task", aPast("c", 3), aPast("a", 2), aPast("b", 1), aLive("d"));
@@ -79,7 +79,7 @@ test("a negative limit keeps all tasks", () => {
   expect(ids(harness)).toHaveLength(4);
 });
 
-test("with limited restarts one more task than their number is kept", () => {
+test("with limited restarts, max attempts plus one tasks are kept", () => {
   const harness = aHarness(1);
   harness.patch("service", "service-1", {
     spec: aService({ spec: { task: { restart: { condition: "ANY", maxAttempts: 2 } } } }).spec,
@@ -90,7 +90,7 @@ test("with limited restarts one more task than their number is kept", () => {
   expect(ids(harness)).toEqual(["b", "c", "d"]);
 });
 
-test("tasks that still run are kept, and go when they have stopped", () => {
+test("running tasks are kept until they have stopped", () => {
   const harness = aHarness(1);
   harness.start();
   harness.create("task", aLive("a", { desiredState: "SHUTDOWN" }), aLive("b"));
@@ -120,7 +120,7 @@ test("the newest task of a slot that is not filled again is kept even without hi
   expect(ids(harness)).toEqual(["b"]);
 });
 
-test("a task that never got a node and is not wanted any more is history", () => {
+test("an unassigned task that was shut down counts as history", () => {
   const harness = aHarness(1);
   harness.start();
   const init = { nodeId: "", status: { state: "PENDING" } } as const;
@@ -130,7 +130,7 @@ test("a task that never got a node and is not wanted any more is history", () =>
 });
 
 test.each(["NEW", "PENDING", "COMPLETE", "SHUTDOWN", "FAILED", "REJECTED", "ORPHANED"] as const)(
-  "a task to be removed goes when it is %s",
+  "a task marked for removal is deleted when it is %s",
   (state) => {
     const harness = aHarness(5);
     harness.start();
@@ -141,7 +141,7 @@ test.each(["NEW", "PENDING", "COMPLETE", "SHUTDOWN", "FAILED", "REJECTED", "ORPH
 );
 
 test.each(["ASSIGNED", "RUNNING"] as const)(
-  "a task to be removed stays while it is %s",
+  "a task marked for removal is kept while it is %s",
   (state) => {
     const harness = aHarness(5);
     harness.start();
@@ -151,7 +151,7 @@ test.each(["ASSIGNED", "RUNNING"] as const)(
   },
 );
 
-test("an orphaned task goes at once only if it has no service", () => {
+test("an orphaned task is deleted immediately only if it has no service", () => {
   const harness = aHarness(5);
   harness.start();
   const status = { state: "ORPHANED" } as const;
@@ -160,7 +160,7 @@ test("an orphaned task goes at once only if it has no service", () => {
   expect(ids(harness)).toEqual(["b"]);
 });
 
-test("a new leader's reaper takes out at once what was left", () => {
+test("a new leader's reaper immediately deletes remaining dead tasks", () => {
   const harness = aHarness(1);
   harness.create(
     "task",
@@ -172,7 +172,7 @@ test("a new leader's reaper takes out at once what was left", () => {
   expect(ids(harness)).toEqual(["b"]);
 });
 
-test("many marks are worked off without a delay", () => {
+test("a large backlog of marked tasks is reaped without a delay", () => {
   const harness = aHarness(5);
   harness.start();
   const count = reaperMarksMax + 1;
@@ -186,7 +186,7 @@ test("many marks are worked off without a delay", () => {
   expect(ids(harness)).toEqual([]);
 });
 
-test("a service that shrinks, and one that is removed, leave no tasks behind", () => {
+test("scaling down and removing a service leave no tasks behind", () => {
   const orchestrator = new Orchestrator({ newTaskId: countingIds() });
   const world = new OrchestrationWorld({ components: [orchestrator, new TaskReaper()] });
   world.harness.start();
@@ -199,7 +199,7 @@ test("a service that shrinks, and one that is removed, leave no tasks behind", (
   expect(world.harness.view.count("task")).toBe(0);
 });
 
-test("of a job what has been done stays until it runs again, and failures are history", () => {
+test("a job's completed tasks are kept until it reruns, and failed ones count as history", () => {
   const harness = aHarness(1);
   harness.start();
   const jobStatus = { jobIteration: { index: 1 } };

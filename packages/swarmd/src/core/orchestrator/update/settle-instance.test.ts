@@ -29,17 +29,17 @@ function settle(trigger: string, ...tasks: readonly DeepPartial<Task>[]): readon
   return all.filter((task) => task.desiredState === "RUNNING").map((task) => task.id);
 }
 
-test("the task that is as the spec wants it stays alone", () => {
+test("only the up-to-date task is kept", () => {
   expect(settle("b", { ...dirty, ...running }, { ...clean, ...running })).toEqual(["b"]);
   expect(settle("b", { ...clean, ...running }, { ...dirty, ...running })).toEqual(["a"]);
   expect(settle("a", { ...clean, ...running }, { ...dirty, ...preparing })).toEqual(["a"]);
 });
 
-test("of two that run and are not as the spec wants them, the newest stays", () => {
+test("of two outdated running tasks, the newest is kept", () => {
   expect(settle("a", { ...dirty, ...running }, { ...dirty, ...running })).toEqual(["b"]);
 });
 
-test("a replacement that is still on its way is left alone", () => {
+test("a replacement that is still starting is left alone", () => {
   expect(settle("a", { ...dirty, ...running }, { ...clean, ...preparing })).toEqual(["a", "b"]);
   const tasks = [
     { ...dirty, ...running },
@@ -49,7 +49,7 @@ test("a replacement that is still on its way is left alone", () => {
   expect(settle("b", ...tasks)).toEqual(["b", "c"]);
 });
 
-test("nothing happens on account of a task that does not run, or is to stop", () => {
+test("a task that is not running or is stopping triggers nothing", () => {
   const both = [
     { ...dirty, ...running },
     { ...dirty, ...running },
@@ -61,14 +61,14 @@ test("nothing happens on account of a task that does not run, or is to stop", ()
   ]);
 });
 
-test("other slots are no business of this one's", () => {
+test("other slots are not affected", () => {
   expect(settle("a", { ...clean, ...running }, { ...clean, ...running, slot: 2 })).toEqual([
     "a",
     "b",
   ]);
 });
 
-test("a move's task stays even if a clock that is behind has made it look older", () => {
+test("a move's task is kept even if clock skew makes it look older", () => {
   const harness = new ComponentHarness([]);
   const service = aService({ specVersion: { index: 2 }, spec: { task: clean.spec } });
   for (const id of ["moved", "source"]) {

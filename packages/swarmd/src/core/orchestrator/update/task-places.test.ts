@@ -35,20 +35,20 @@ function isNeeded({ old, next, node, others = [], sharing = "NONE" }: Situation)
 
 const samePort: Situation = { old: ports(8080), next: ports(8080) };
 
-describe("a new task needs the place of the old one", () => {
-  test("when they publish the same port of the host", () => {
+describe("the old task must stop to make room for the new one", () => {
+  test("when they publish the same host port", () => {
     expect(isNeeded(samePort)).toBe(true);
     expect(isNeeded({ old: ports(8080), next: ports(9090) })).toBe(false);
     expect(isNeeded({})).toBe(false);
   });
 
-  test("when the node has all the replicas that it may have", () => {
+  test("when the node is at its maximum replicas", () => {
     const next = { spec: { placement: { maxReplicas: 2 } } };
     expect(isNeeded({ next, others: [{}] })).toBe(true);
     expect(isNeeded({ next, others: [{ desiredState: "SHUTDOWN" }] })).toBe(false);
   });
 
-  test("when they take turns with a volume", () => {
+  test("when they cannot share a volume", () => {
     const old = { volumes: [{ id: "v", source: "data", target: "/data" }] };
     const next = mounting("data");
     expect(isNeeded({ old, next })).toBe(true);
@@ -58,7 +58,7 @@ describe("a new task needs the place of the old one", () => {
     expect(isNeeded({ old, next: mounting("logs") })).toBe(false);
   });
 
-  test("unless the place would not do", () => {
+  test("unless the new task could not run on that node anyway", () => {
     const reserving = (memoryBytes: number): DeepPartial<Task> => ({
       spec: { resources: { reservations: { memoryBytes } } },
     });

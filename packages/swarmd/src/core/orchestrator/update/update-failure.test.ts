@@ -48,7 +48,7 @@ test("a failure pauses the update, and the rest of the slots keep their tasks", 
   });
 });
 
-test("the same spec once more makes a paused update go on", () => {
+test("resubmitting the same spec resumes a paused update", () => {
   const world = withUpdate({ failureAction: "PAUSE" });
   world.setImage("bad:1");
   world.workers.conductOf = () => "runs";
@@ -58,7 +58,7 @@ test("the same spec once more makes a paused update go on", () => {
   expect(world.service().updateStatus?.state).toBe("COMPLETED");
 });
 
-test("with CONTINUE failures are passed over", () => {
+test("with CONTINUE, failures are ignored", () => {
   const world = withUpdate({ failureAction: "CONTINUE", parallelism: 0 });
   world.setImage("bad:1");
   world.harness.advance(60 * second);
@@ -78,7 +78,7 @@ test("failures up to the ratio are tolerated", () => {
   expect(world.service().updateStatus?.state).toBe("PAUSED");
 });
 
-test("a task that ends within the time of monitoring has failed the update", () => {
+test("a task that exits within the monitor period fails the update", () => {
   const world = withUpdate({ parallelism: 0, monitor: { seconds: 30 } });
   world.setImage("new:1");
   world.harness.advance(29 * second);
@@ -90,7 +90,7 @@ test("a task that ends within the time of monitoring has failed the update", () 
   });
 });
 
-test("a task that ends later is the restart supervisor's alone", () => {
+test("a task that exits after the monitor period is only restarted", () => {
   const world = withUpdate({ delay: { seconds: 20 }, monitor: { seconds: 30 } });
   world.setImage("new:1");
   world.harness.advance(31 * second);
@@ -99,7 +99,7 @@ test("a task that ends later is the restart supervisor's alone", () => {
   expect(world.service().updateStatus?.state).toBe("COMPLETED");
 });
 
-test("a task that is stopped on account of its node has not failed the update", () => {
+test("a task that is stopped because of its node does not fail the update", () => {
   const world = withUpdate({ parallelism: 0, monitor: { seconds: 30 } });
   world.setImage("new:1");
   world.setNode("node-1", { availability: "DRAIN" });
@@ -165,7 +165,7 @@ test("a user may roll back an update that has paused", () => {
   expect(world.service().updateStatus?.state).toBe("ROLLBACK_COMPLETED");
 });
 
-test("start-first rolled back keeps the tasks that never stopped", () => {
+test("a start-first rollback keeps the tasks that never stopped", () => {
   const world = withUpdate({ failureAction: "ROLLBACK", order: "START_FIRST", parallelism: 0 });
   const before = world.wanted().map((task) => task.id);
   world.setImage("bad:1");
@@ -173,7 +173,7 @@ test("start-first rolled back keeps the tasks that never stopped", () => {
   expect(world.wanted().map((task) => task.id)).toEqual(before);
 });
 
-test("start-first that paused ends with the new task alone once that runs", () => {
+test("a paused start-first update keeps only the new task once it runs", () => {
   const world = withUpdate({ failureAction: "PAUSE", order: "START_FIRST" });
   world.setImage("bad:1");
   expect(world.service().updateStatus?.state).toBe("PAUSED");
@@ -182,7 +182,7 @@ test("start-first that paused ends with the new task alone once that runs", () =
   expect(images(world)).toEqual(["bad:1", old, old, old]);
 });
 
-test("start-first that paused keeps the old task beside one that runs for a moment only", () => {
+test("a paused start-first update keeps the old task if the new one runs only briefly", () => {
   const world = withUpdate({ failureAction: "PAUSE", order: "START_FIRST" });
   world.setImage("bad:1");
   world.workers.conductOf = () => "runs";
@@ -195,7 +195,7 @@ test("start-first that paused keeps the old task beside one that runs for a mome
   expect(world.wanted()).toContainEqual(kept);
 });
 
-test("a new leader ends what start-first has begun in an update that is paused", () => {
+test("a new leader finishes start-first replacements of a paused update", () => {
   const world = withUpdate({ failureAction: "PAUSE", order: "START_FIRST" });
   world.setImage("bad:1");
   world.workers.conductOf = () => "runs";
@@ -209,7 +209,7 @@ test("a new leader ends what start-first has begun in an update that is paused",
   expect(images(leader)).toEqual(["bad:1", old, old, old]);
 });
 
-test("a service that is scaled leaves its update paused, and gives up what does not run", () => {
+test("scaling keeps an update paused, and removes the tasks that are not running", () => {
   const world = withUpdate({ failureAction: "PAUSE" });
   world.setImage("bad:1");
   const { updateStatus } = world.service();
@@ -238,7 +238,7 @@ test("a service that is scaled to one task after start-first has failed keeps on
   }
 });
 
-test("a rollback passes over versions whose updates have failed", () => {
+test("a rollback skips versions whose updates have failed", () => {
   for (const failureAction of ["PAUSE", "ROLLBACK"] as const) {
     const world = withUpdate({ failureAction: "PAUSE" });
     world.workers.conductOf = (task) => (imageOf(task).startsWith("bad") ? "fails" : "runs");
@@ -367,7 +367,7 @@ test("a manual rollback that fails pauses and is not rolled forward", () => {
   expect(world.service().spec.task.container?.image).toBe(old);
 });
 
-test("a failure that is heard after the spec has changed does not stop the new update", () => {
+test("a failure that is reported after the spec has changed does not stop the new update", () => {
   const world = withUpdate({});
   world.workers.conductOf = () => "never-starts";
   world.setImage("bad:1");
@@ -380,7 +380,7 @@ test("a failure that is heard after the spec has changed does not stop the new u
   expect(world.service().updateStatus?.state).toBe("COMPLETED");
 });
 
-test("the same spec once more turns a rollback into an update", () => {
+test("resubmitting the same spec turns a rollback into an update", () => {
   const rollback = { parallelism: 1, delay: { seconds: 1_000 } };
   const world = aWorldWith({ update: { parallelism: 0 }, rollback });
   world.setImage("new:1");
@@ -390,7 +390,7 @@ test("the same spec once more turns a rollback into an update", () => {
   expect(images(world)).toEqual([old, old, old, old]);
 });
 
-test("a rollback brings slots back that had been over for good", () => {
+test("a rollback refills slots that had terminated permanently", () => {
   const world = aWorldWith({ task: { restart: { condition: "NONE" } } }, 2);
   world.workers.conductOf = () => "never-starts";
   world.setImage("new:1");
@@ -417,7 +417,7 @@ function anUnplaceable(update: DeepPartial<UpdateConfig>, rest: DeepPartial<Serv
   return world;
 }
 
-test("a new task that finds no node holds up its update for ten minutes, and the status says it", () => {
+test("an unschedulable task stalls its update for ten minutes, and the status reports it", () => {
   const world = anUnplaceable({ order: "START_FIRST" });
   world.harness.advance(10 * minute - 1);
   expect(world.service().updateStatus?.message).toBe("update in progress");
@@ -432,7 +432,7 @@ test("a new task that finds no node holds up its update for ten minutes, and the
   expect(images(world).filter((image) => image === old)).toHaveLength(2);
 });
 
-test("a new task may take an hour to run, so that slow pulls do no harm", () => {
+test("a new task may take an hour to start, to allow for slow pulls", () => {
   const world = withUpdate({ order: "START_FIRST" });
   world.workers.conductOf = () => "never-starts";
   world.setImage("slow:1");
@@ -444,7 +444,7 @@ test("a new task may take an hour to run, so that slow pulls do no harm", () => 
   );
 });
 
-test("an update that may fail goes on without such a task, and says so", () => {
+test("an update that tolerates failures continues past a stalled task, and reports it", () => {
   const world = anUnplaceable({ failureAction: "CONTINUE", order: "START_FIRST" });
   world.harness.advance(10 * minute);
   expect(world.service().updateStatus?.message).toMatch(
@@ -454,14 +454,14 @@ test("an update that may fail goes on without such a task, and says so", () => {
   expect(world.service().updateStatus?.state).toBe("COMPLETED");
 });
 
-test("such a task is rolled back like one that fails", () => {
+test("a stalled task triggers a rollback like a failed one", () => {
   const world = anUnplaceable({ failureAction: "ROLLBACK" });
   world.harness.advance(11 * minute);
   expect(world.service().updateStatus?.state).toBe("ROLLBACK_COMPLETED");
   expect(images(world)).toEqual([old, old]);
 });
 
-test("the same update once more waits anew", () => {
+test("resubmitting the same update resets the progress deadline", () => {
   const world = anUnplaceable({ order: "START_FIRST" });
   world.harness.advance(30 * minute);
   world.updateSpec(() => ({}));
@@ -471,7 +471,7 @@ test("the same update once more waits anew", () => {
   expect(world.service().updateStatus?.state).toBe("PAUSED");
 });
 
-test("a new leader does not begin to wait anew", () => {
+test("a new leader does not reset the progress deadline", () => {
   const world = anUnplaceable({ order: "START_FIRST" });
   const leader = anOrchestratedWorld({ idPrefix: "u" });
   leader.harness.create("service", world.service());
@@ -482,7 +482,7 @@ test("a new leader does not begin to wait anew", () => {
   expect(leader.service().updateStatus?.state).toBe("PAUSED");
 });
 
-test("an update that pauses while it takes up its slots begins with no other one", () => {
+test("an update that pauses while it resumes its slots starts no further slot", () => {
   const world = withUpdate({ order: "START_FIRST", parallelism: 2 });
   world.workers.conductOf = () => "never-starts";
   world.setImage("slow:1");

@@ -24,7 +24,7 @@ function images(world: OrchestrationWorld): readonly string[] {
 
 const old = "swarmkit-test:latest";
 
-test("all tasks are replaced, and the update is completed after the time of monitoring", () => {
+test("all tasks are replaced, and the update completes after the monitor period", () => {
   const world = aWorldWith({ monitor: { seconds: 5 } });
   world.setImage("new:1");
   expect(images(world)).toEqual(["new:1", "new:1", "new:1"]);
@@ -42,7 +42,7 @@ test("all tasks are replaced, and the update is completed after the time of moni
   });
 });
 
-test("a service without a configuration is updated one slot at a time, old task first", () => {
+test("without an update config, slots are updated one at a time, stop-first", () => {
   const world = aStartedWorld(3);
   world.workers.conductOf = (task) => (imageOf(task) === old ? "never-stops" : "runs");
   world.setImage("new:1");
@@ -80,7 +80,7 @@ test("each worker pauses for the delay between two slots", () => {
   expect(images(world)).toEqual(["new:1", "new:1", old]);
 });
 
-test("a delay that outlasts the monitoring makes that a second longer than itself", () => {
+test("a delay longer than the monitor period extends that period to the delay plus a second", () => {
   const world = aWorldWith({ delay: { seconds: 10 }, monitor: { seconds: 1 } }, 1);
   world.setImage("new:1");
   world.harness.advance(21 * second - 1);
@@ -98,7 +98,7 @@ test("start-first keeps the old task until the new one runs", () => {
   expect(world.summary()).toEqual(["1 SHUTDOWN/SHUTDOWN", "1 RUNNING/RUNNING"]);
 });
 
-test("an old task that never stops is waited for a minute", () => {
+test("the wait for an old task to stop times out after a minute", () => {
   const world = aWorldWith({}, 1);
   world.workers.conductOf = () => "never-stops";
   world.setImage("new:1");
@@ -120,7 +120,7 @@ test("a task whose node meets the new constraints is left alone", () => {
   expect(world.wanted()).toMatchObject([{ nodeId: "node-3" }]);
 });
 
-test("a new spec ends the update that is under way, and takes over its tasks", () => {
+test("a new spec cancels the running update, and takes over its tasks", () => {
   const world = aWorldWith({ parallelism: 1 });
   world.workers.conductOf = () => "never-starts";
   world.setImage("bad:1");
@@ -132,7 +132,7 @@ test("a new spec ends the update that is under way, and takes over its tasks", (
   expect(world.service().updateStatus?.state).toBe("COMPLETED");
 });
 
-test("the same spec once more leaves the running update as it is", () => {
+test("resubmitting the same spec does not affect the running update", () => {
   const world = aWorldWith({ delay: { seconds: 10 } });
   world.setImage("new:1");
   world.setImage("new:1");
@@ -149,7 +149,7 @@ test("a service can be scaled in the middle of an update", () => {
   expect(world.service().updateStatus?.state).toBe("COMPLETED");
 });
 
-test("a slot whose new task has to move before it runs is waited for there", () => {
+test("an update waits for a new task that is rescheduled before it runs", () => {
   const world = aWorldWith({ parallelism: 1 });
   world.workers.conductOf = (task) => (imageOf(task) === "new:1" ? "never-starts" : "runs");
   world.setImage("new:1");
@@ -166,7 +166,7 @@ test("a slot whose new task has to move before it runs is waited for there", () 
   expect(images(world)).toEqual(["new:1", "new:1", "new:1"]);
 });
 
-test("a new leader goes on with an update", () => {
+test("a new leader resumes an update", () => {
   const world = aWorldWith({ delay: { seconds: 10 } });
   world.setImage("new:1");
   const leader = anOrchestratedWorld({ idPrefix: "u" });
@@ -178,7 +178,7 @@ test("a new leader goes on with an update", () => {
   expect(leader.service().updateStatus?.state).toBe("COMPLETED");
 });
 
-test("a new leader waits for the slot whose new task does not run yet, the last one too", () => {
+test("a new leader waits for a slot whose new task is not running yet, even the last slot", () => {
   const world = aWorldWith({}, 2);
   const isNew = (task: Task): boolean => imageOf(task) === "new:1";
   world.workers.conductOf = (task) => (isNew(task) ? "never-starts" : "runs");
@@ -200,7 +200,7 @@ test("a new leader waits for the slot whose new task does not run yet, the last 
   }
 });
 
-test("a service that is removed in the middle of an update leaves nothing wanted", () => {
+test("removing a service during an update stops all its tasks", () => {
   const world = aWorldWith({ delay: { seconds: 10 } });
   world.setImage("new:1");
   world.harness.remove("service", "service-1");
@@ -208,7 +208,7 @@ test("a service that is removed in the middle of an update leaves nothing wanted
   expect(world.wanted()).toEqual([]);
 });
 
-test("start-first does not wait for what an earlier update is still stopping", () => {
+test("start-first does not wait for tasks that an earlier update is still stopping", () => {
   const world = aWorldWith({ order: "START_FIRST" }, 1);
   world.workers.conductOf = () => "never-stops";
   world.setImage("new:1");
@@ -220,7 +220,7 @@ test("start-first does not wait for what an earlier update is still stopping", (
   ]);
 });
 
-test("stop-first waits for what an earlier update is still stopping", () => {
+test("stop-first waits for tasks that an earlier update is still stopping", () => {
   const world = aWorldWith({}, 1);
   world.workers.conductOf = (task) => (imageOf(task) === old ? "never-stops" : "runs");
   world.setImage("new:1");
@@ -235,7 +235,7 @@ test.each([
   ["PAUSE", "PAUSED", [old]],
   ["CONTINUE", "UPDATING", [old, "new:1"]],
 ] as const)(
-  "a task that takes the place which the update has given up, and fails, is a failure: %s",
+  "the failure of a task that refills a slot vacated by the update counts against it: %s",
   (failureAction, state, left) => {
     const service = { update: { parallelism: 1, failureAction } };
     const world = aStartedWorld(2, { service, isWithoutWorkers: true });

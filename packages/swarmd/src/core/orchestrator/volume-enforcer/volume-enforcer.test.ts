@@ -42,7 +42,7 @@ test("tasks that use a volume are rejected when it is drained, and no others", (
   });
 });
 
-test("a new leader rejects those that the old one did not come to", () => {
+test("a new leader rejects the tasks that its predecessor missed", () => {
   const harness = new ComponentHarness([new VolumeEnforcer()]);
   harness.create("task", ...users);
   harness.create("volume", aVolume({ spec: { availability: "DRAIN" }, publishStatus }));

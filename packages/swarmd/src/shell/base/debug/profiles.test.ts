@@ -7,7 +7,7 @@ function seconds(value: string): URLSearchParams {
   return new URLSearchParams({ seconds: value });
 }
 
-test("one profile is recorded at a time, until its reader goes", async () => {
+test("one profile is recorded at a time, until its client disconnects", async () => {
   const profiler = new Profiler();
   const gone = new AbortController();
   const recording = profiler.record("cpu", seconds("300"), gone.signal);

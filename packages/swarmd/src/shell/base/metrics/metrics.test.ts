@@ -27,7 +27,7 @@ async function read(prefix: string): Promise<readonly string[]> {
   return text.split("\n").filter((line) => line.startsWith(prefix));
 }
 
-test("a manager shows what is in its store, by SwarmKit's names", async () => {
+test("a manager exports its store's objects under SwarmKit's metric names", async () => {
   const create = getCodec("CreateConfigRequest").create;
   for (const name of ["one", "two"]) {
     const spec = { annotations: { name }, data: Uint8Array.of(1) };
@@ -57,7 +57,7 @@ test("writes and reads are timed", async () => {
   expect(toNumber(await read("swarm_raft_transaction_latency_seconds_count"))).toBeGreaterThan(0);
 });
 
-test("calls are counted by how they ended", async () => {
+test("calls are counted by status code", async () => {
   await expect(client.call(Control.GetTask, { taskId: "x" }, limits)).rejects.toThrow("not found");
   const labels =
     'grpc_type="unary",grpc_service="docker.swarmkit.v1.Control",grpc_method="GetTask"';
@@ -69,7 +69,7 @@ test("calls are counted by how they ended", async () => {
   ]);
 });
 
-test("whatever has a bound shows how full it is", async () => {
+test("every bounded resource exports its usage", async () => {
   const used = await read("swarm_manager_load{");
   const max = await read("swarm_manager_load_max{");
   const names = used.map((line) => /name="([^"]+)"/.exec(line)?.[1]);
@@ -92,7 +92,7 @@ test("whatever has a bound shows how full it is", async () => {
   expect(used).toContain('swarm_manager_load{name="control-connections"} 1');
 });
 
-test("the leader exports its members, and a series for each service that exists and is no job", async () => {
+test("the leader exports its members, and a series for each existing service except jobs", async () => {
   expect(await read("swarm_manager_members")).toEqual([
     'swarm_manager_members{state="reachable"} 1',
     'swarm_manager_members{state="unreachable"} 0',

@@ -3,7 +3,7 @@ import { toTimestamp } from "../../../core/lib/time.ts";
 import { aTask, testEpoch } from "../../../testing/builders.ts";
 import { schedulingDelays } from "./scheduling-delay.ts";
 
-test("a task's delay is counted once, from when it was made until it runs", () => {
+test("a task's scheduling delay is recorded once, from creation until it runs", () => {
   const made = { version: { index: 1 }, createdAt: toTimestamp(testEpoch) };
   const old = aTask({ meta: made, status: { state: "STARTING" } });
   const appliedAt = toTimestamp(testEpoch + 1500);

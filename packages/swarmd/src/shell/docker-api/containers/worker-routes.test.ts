@@ -84,7 +84,7 @@ test("a worker's info has its node ID and hostname, and no other engine settings
   expect(text).not.toMatch(/hush|hidden/);
 });
 
-test("a promoted node answers for the swarm", async () => {
+test("a promoted node serves swarm requests", async () => {
   world.isManager = true;
   expect(await world.read("/containers/json")).toEqual([]);
   expect(received).toEqual([]);

@@ -97,7 +97,7 @@ function messageOf({ text }: HttpAnswer): string {
 }
 
 describe("a request", () => {
-  test("has the headers that clients read in its answer", async () => {
+  test("gets the response headers that clients expect", async () => {
     const { headers, status, text } = await typed({ path: "/v1.30/_ping" });
     expect([status, text]).toEqual([200, "OK"]);
     expect(headers).toMatchObject({
@@ -108,7 +108,7 @@ describe("a request", () => {
     });
   });
 
-  test("for the headers alone is answered without a body", async () => {
+  test("with the HEAD method gets no body", async () => {
     const { headers, status, text } = await typed({ method: "HEAD", path: "/_ping" });
     expect([status, text, headers["api-version"]]).toEqual([200, "", "1.52"]);
   });
@@ -121,7 +121,7 @@ describe("a request", () => {
     ["GET", "/v1.51"],
     ["GET", "//"],
     ["GET", "/names/%ff/json"],
-  ])("%s %s is no page", async (method, path) => {
+  ])("%s %s returns 404", async (method, path) => {
     const answer = await typed({ method, path });
     expect(answer.status).toBe(404);
     if (method !== "HEAD") expect(messageOf(answer)).toBe("page not found");
@@ -134,7 +134,7 @@ describe("a request", () => {
     ],
     ["/v1.99/_ping", "client version 1.99 is too new. Maximum supported API version is 1.52"],
     ["/v1.41/young", "GET /young requires minimum API version 1.42"],
-  ])("%s is refused for its version", async (path, reason) => {
+  ])("%s is rejected for its API version", async (path, reason) => {
     const answer = await typed({ path });
     expect(answer.status).toBe(400);
     expect(answer.headers["api-version"]).toBe("1.52");
@@ -164,7 +164,7 @@ describe("a body", () => {
   });
 
   test.each(["text/plain", "application/x-www-form-urlencoded", "application/jsonp"])(
-    "is refused as %s, which browsers send without asking",
+    "is rejected as %s, which browsers send without a CORS preflight",
     async (type) => {
       const question = { method: "POST", path, body: "{}", headers: { "content-type": type } };
       const answer = await typed(question);
@@ -176,21 +176,21 @@ describe("a body", () => {
     },
   );
 
-  test("that is too large is refused, and the sender gets to read it", async () => {
+  test("that is too large is rejected, and the client can read the error", async () => {
     const answer = await typed({ method: "POST", path, body: "x".repeat(3_000_000) });
     expect(answer.status).toBe(413);
     expect(messageOf(answer)).toBe("the request body exceeds 1000 bytes");
     expect(done).toEqual([]);
   });
 
-  test("that does not come is not waited for", async () => {
+  test("that never arrives times out", async () => {
     const answer = await talk(`${headOf("POST", path)}Content-Length: 10\r\n\r\n{`, "hasty");
     expect(answer).toMatch(/^HTTP\/1\.1 408 /);
     expect(answer).toContain("timed out after 0.1 s waiting for the request body");
     expect(done).toEqual([]);
   });
 
-  test("whose sender leaves is not used", async () => {
+  test("is discarded if the client disconnects", async () => {
     const socket = connect(socketPath());
     socket.write(`${headOf("POST", path)}Content-Length: 10\r\n\r\n{`);
     await once(server.server, "request");
@@ -229,7 +229,7 @@ describe("a connection", () => {
     expect(await talk("GET /_ping HTTP/1.1\r\nHost: ", "hasty")).toMatch(/^HTTP\/1\.1 408 /);
   });
 
-  test("that speaks no HTTP is closed", async () => {
+  test("that does not speak HTTP is closed", async () => {
     expect(await talk("\x16\x03\x01nonsense\r\n\r\n")).toMatch(/^HTTP\/1\.1 400 /);
   });
 
@@ -242,7 +242,7 @@ describe("a connection", () => {
     expect((await typed({ path: `/_ping?TaskTemplate=${"x".repeat(900_000)}` })).status).toBe(200);
   });
 
-  test("goes on after refusals", async () => {
+  test("stays open after error responses", async () => {
     const agent = new Agent({ keepAlive: true, maxSockets: 1 });
     const send = async (method: string, path: string, body = ""): Promise<number | undefined> => {
       const outgoing = request({ socketPath: socketPath(), agent, method, path });
@@ -263,7 +263,7 @@ describe("a connection", () => {
     agent.destroy();
   });
 
-  test("beyond the most that there may be is closed", async () => {
+  test("beyond the connection limit is closed", async () => {
     const sockets = Array.from({ length: connectionsMax }, () => connect(socketPath()));
     await expect.poll(() => server.load.used).toBe(connectionsMax);
     expect(await talk(`${headOf("GET", "/_ping")}\r\n`)).toBe("");
@@ -273,13 +273,13 @@ describe("a connection", () => {
   });
 });
 
-describe("a long answer", () => {
-  test("comes whole", async () => {
+describe("a long response", () => {
+  test("arrives complete", async () => {
     const { text } = await typed({ path: "/numbers" });
     expect(JSON.parse(text)).toHaveLength(100_000);
   });
 
-  test("ends with its reader", async () => {
+  test("stops when the client disconnects", async () => {
     for (const path of ["/numbers", "/endless"]) {
       const socket = connect(socketPath());
       socket.write(`${headOf("GET", path)}\r\n`);
@@ -291,7 +291,7 @@ describe("a long answer", () => {
   });
 });
 
-test("a socket for reading takes no other requests", async () => {
+test("a read-only socket rejects write requests", async () => {
   const reading = await serve("readonly", { isReadOnly: true });
   const path = socketPath("readonly");
   const answer = await ask(path, { method: "POST", path: "/things/create", body: {} });

@@ -33,7 +33,7 @@ afterEach(() => {
   plugin.close();
 });
 
-test("a plugin sees requests and answers, but no credentials", async () => {
+test("a plugin sees requests and responses, but no credentials", async () => {
   const headers = { "x-registry-auth": "hush", "x-own": "seen" };
   const { status } = await world.ask({
     method: "POST",
@@ -62,7 +62,7 @@ test("a plugin sees requests and answers, but no credentials", async () => {
   expect(JSON.parse(atob(told?.request["ResponseBody"] ?? ""))).toEqual({ ID: expect.any(String) });
 });
 
-test("a plugin sees no body of a login", async () => {
+test("a plugin does not see the body of a login request", async () => {
   await world.ask({ method: "POST", path: "/v1.41/auth", body: { password: "hush" } });
   expect(plugin.calls).toMatchObject([
     { request: { RequestUri: "/v1.41/auth" } },
@@ -71,7 +71,7 @@ test("a plugin sees no body of a login", async () => {
   expect(JSON.stringify(plugin.calls)).not.toContain("Body");
 });
 
-describe("nothing is done, or shown, when a plugin", () => {
+describe("a request is denied when a plugin", () => {
   const create = { method: "POST", path: "/secrets/create", body: secret };
   const count = async () => ((await world.read("/secrets")) as unknown[]).length;
 
@@ -93,7 +93,7 @@ describe("nothing is done, or shown, when a plugin", () => {
     expect(await count()).toBe(0);
   });
 
-  test("does not like the answer", async () => {
+  test("rejects the response", async () => {
     verdicts["/AuthZPlugin.AuthZRes"] = { Allow: false, Msg: "too much" };
     expect(await world.ask({ path: "/nodes" })).toMatchObject({ status: 403 });
   });

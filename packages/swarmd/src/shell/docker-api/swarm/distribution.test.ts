@@ -31,7 +31,7 @@ test.each([
   ["failed-precondition", 401],
   ["invalid-argument", 400],
   ["unavailable", 500],
-] as const)("a registry's %s is status %i", async (code, status) => {
+] as const)("a registry's %s maps to status %i", async (code, status) => {
   world.describeImage = async () => {
     throw new RefusalError(code, "manifest unknown");
   };

@@ -66,7 +66,7 @@ function namesIn(lines: unknown): readonly string[] {
   return events.map(({ Actor }) => Actor.Attributes.name);
 }
 
-test("readers hear of what they have asked for, in order", async () => {
+test("subscribers get the events that match their filters, in order", async () => {
   const [all, some] = [read(""), read('{"service":["b"]}')];
   const first = [all.next(), some.next()];
   await create("a", "b");
@@ -77,7 +77,7 @@ test("readers hear of what they have asked for, in order", async () => {
   expect(namesIn((await some.next()).value)).toEqual(["bb"]);
 });
 
-test("who asks for the past gets the newest that there are, also when it is over", async () => {
+test("a history request gets the newest events, even if the stream has already ended", async () => {
   await create(...Array.from({ length: 10_500 }, (_, index) => `s${index}`));
   const lines: string[] = [];
   for await (const text of read("", { past: allPast, signal: AbortSignal.abort() }))
@@ -106,7 +106,7 @@ function aContainerEvent(action: string, seconds: number): ClusterEvent {
   };
 }
 
-test("what engines remember comes once, and in its order", async () => {
+test("past engine events are delivered once, in order", async () => {
   await create("a");
   const now = Date.now() / 1000;
   const happened = aContainerEvent("start", now - 1);
@@ -124,7 +124,7 @@ test("what engines remember comes once, and in its order", async () => {
   expect(asked).toEqual([{ since: 1000, until: expect.closeTo(now * 1000, -4) }]);
 });
 
-test("a reader that is too slow is sent away, and others are not", async () => {
+test("a slow subscriber is disconnected without affecting others", async () => {
   const [slow, quick] = [read(""), read("")];
   const first = [slow.next(), quick.next()];
   await create("a");
@@ -141,7 +141,7 @@ test("a reader that is too slow is sent away, and others are not", async () => {
   expect(await slow.next()).toEqual({ done: true, value: undefined });
 });
 
-test("a thousand readers cost nothing when they have left", async () => {
+test("a thousand subscribers leak nothing after they disconnect", async () => {
   const leaving = new AbortController();
   const readers = Array.from({ length: 1000 }, () => read("", { signal: leaving.signal }));
   const ends = readers.map((reader) => reader.next());

@@ -54,7 +54,7 @@ test.each(paths)("GET %s shows no secret", async (path) => {
   for (const secret of [hidden, encoded, "SWMTKN"]) expect(text).not.toContain(secret);
 });
 
-test("who may change the swarm sees them", async () => {
+test("a client with write access sees the secrets", async () => {
   expect(JSON.stringify(await world.read("/services/web")).split(hidden)).toHaveLength(4);
   expect(JSON.stringify(await world.read("/configs/conf"))).toContain(encoded);
 });
@@ -78,7 +78,7 @@ test.each([
   }
 });
 
-test("the details of log lines are only the ids that Docker's client needs", async () => {
+test("log details contain only the IDs that Docker's client needs", async () => {
   const attrs = [{ key: "PASSWORD", value: hidden }];
   world.output = async function* () {
     yield { messages: [getCodec("LogMessage").create({ attrs, data: Buffer.from("hi\n") })] };
@@ -90,7 +90,7 @@ test("the details of log lines are only the ids that Docker's client needs", asy
   expect(text).not.toContain(hidden);
 });
 
-test("the key of the managers is not for reading, nor are registries asked", async () => {
+test("a read-only client cannot get the unlock key or query registries", async () => {
   expect((await world.look({ path: "/swarm/unlockkey" })).status).toBe(403);
   expect((await world.look({ path: "/distribution/shop:1/json" })).status).toBe(403);
 });

@@ -15,24 +15,24 @@ function aLine(init: DeepPartial<LogMessage> = {}): LogMessage {
   });
 }
 
-test("a line has its stream and its length before it", () => {
+test("a frame header has the stream and the length", () => {
   expect([...toLogLine(aLine(), plain).subarray(0, 8)]).toEqual([1, 0, 0, 0, 0, 0, 0, 6]);
   expect(toLogLine(aLine(), plain).subarray(8).toString()).toBe("out 1\n");
   expect(toLogLine(aLine({ stream: "LOG_STREAM_STDERR" }), plain)[0]).toBe(2);
   expect(toFailureFrame("gone").toString("latin1")).toBe("\x03\0\0\0\0\0\0\x04gone");
 });
 
-test("a long line has all four bytes of its length", () => {
+test("a long line uses all four length bytes", () => {
   const frame = toLogLine(aLine({ data: Buffer.alloc(70_000) }), plain);
   expect([...frame.subarray(4, 8)]).toEqual([0, 1, 0x11, 0x70]);
 });
 
-test("a terminal's output is as it is, whatever its bytes", () => {
+test("TTY output is passed through unchanged", () => {
   const data = Buffer.of(0, 255, 10, 195);
   expect([...toLogLine(aLine({ data }), { ...plain, isRaw: true })]).toEqual([...data]);
 });
 
-test("times have nine digits, and details are sorted and escaped", () => {
+test("timestamps have nine fractional digits, and details are sorted and escaped", () => {
   const attrs = [
     { key: "z", value: "1,2" },
     { key: "a b", value: "ü=" },

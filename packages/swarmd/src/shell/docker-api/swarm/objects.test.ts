@@ -29,7 +29,7 @@ function messageOf({ text }: HttpAnswer): string {
 describe.each(["secret", "config"])("a %s", (kind) => {
   const list = `/${kind}s`;
 
-  test("is made, found, given labels and removed", async () => {
+  test("is created, found, labeled and removed", async () => {
     const made = await post(`${list}/create`, { Name: "key", Data: data });
     const { ID } = JSON.parse(made.text);
     expect([made.status, made.text]).toEqual([201, `{"ID":"${ID}"}\n`]);
@@ -52,7 +52,7 @@ describe.each(["secret", "config"])("a %s", (kind) => {
 describe("a network", () => {
   const body = { Name: "front", Driver: "overlay", Labels: { tier: "front" } };
 
-  test("is made once, found by a part of its name, and removed", async () => {
+  test("is created once, found by partial name, and removed", async () => {
     expect(await post("/networks/create", body)).toMatchObject({ status: 201 });
     const again = await post("/networks/create", body);
     expect([again.status, messageOf(again)]).toEqual([
@@ -157,7 +157,7 @@ describe("a node", () => {
     world.control.add("node", aNode({ id: "node2" }), aNode({ id: "node22" }));
   });
 
-  test("is found by its id, its name or the beginning of its id", async () => {
+  test("is found by ID, name or ID prefix", async () => {
     expect(await world.read("/nodes/node2")).toMatchObject({ ID: "node2" });
     expect(await world.read("/nodes/node1")).toMatchObject({ ManagerStatus: { Leader: true } });
     const unclear = await world.ask({ path: "/nodes/node" });
@@ -167,7 +167,7 @@ describe("a node", () => {
     ]);
   });
 
-  test("is updated as a whole, and only by who has read it", async () => {
+  test("is updated as a whole, and only with its current version", async () => {
     const spec = { Role: "worker", Availability: "drain", Labels: { disk: "fast" } };
     const { Version } = (await world.read("/nodes/node2")) as { Version: { Index: number } };
     expect((await post(`/nodes/node2/update?version=${Version.Index}`, spec)).status).toBe(200);
@@ -181,7 +181,7 @@ describe("a node", () => {
     expect([half.status, messageOf(half)]).toEqual([400, 'invalid Availability: ""']);
   });
 
-  test("that is there is not removed", async () => {
+  test("that is up is removed only with force", async () => {
     expect(await statusOf("DELETE", "/nodes/node2")).toBe(400);
     expect(await statusOf("DELETE", "/nodes/node2?force=1")).toBe(200);
   });
@@ -199,25 +199,25 @@ describe("tasks", () => {
     world.control.add("task", ...tasks, aTask({ id: "other", serviceId: "s2", nodeId: "node1" }));
   });
 
-  test("of a service by its name, however many", async () => {
+  test("are listed by service name, however many there are", async () => {
     const filters = encodeURIComponent('{"service":{"web":true}}');
     expect(await world.read(`/tasks?filters=${filters}`)).toHaveLength(250);
   });
 
-  test("of a node", async () => {
+  test("are listed by node", async () => {
     const filters = encodeURIComponent('{"node":["node1"]}');
     expect(await world.read(`/tasks?filters=${filters}`)).toMatchObject([{ ID: "other" }]);
     expect(await world.read("/tasks/other")).toMatchObject({ ID: "other" });
   });
 
-  test("of a service that does not exist are an error", async () => {
+  test("of an unknown service return an error", async () => {
     const filters = encodeURIComponent('{"service":["nothing"]}');
     const answer = await world.ask({ path: `/tasks?filters=${filters}` });
     expect([answer.status, messageOf(answer)]).toEqual([404, "service nothing not found"]);
   });
 });
 
-test("volumes of the cluster are there for clients that know them", async () => {
+test("cluster volumes are shown to clients that support them", async () => {
   const ClusterVolumeSpec = { AccessMode: { MountVolume: {} }, Availability: "active" };
   const made = await post("/volumes/create", { Name: "data", Driver: "disks", ClusterVolumeSpec });
   expect(made.status).toBe(201);

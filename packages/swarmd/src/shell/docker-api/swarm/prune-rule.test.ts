@@ -24,6 +24,6 @@ test.each([
   [{ until: [String(now / 1000 - 7300)] }, [false, false]],
   [{ until: ["1h", "2h"] }, "more than one until filter specified"],
   [{ until: ["soon"] }, expect.stringContaining("invalid filter until=soon")],
-])("with %j it takes the old one, the young one: %j", (filters, expected) => {
+])("with filters %j, whether the old and the new object are pruned: %j", (filters, expected) => {
   expect(choose(filters)).toEqual(expected);
 });

@@ -28,7 +28,7 @@ function credentials(): string | undefined {
   return service?.spec.task.container?.pullOptions?.registryAuth;
 }
 
-test("a service is made, shown and removed", async () => {
+test("a service is created, inspected and removed", async () => {
   const made = await create(spec);
   expect(made.status).toBe(201);
   const { ID } = JSON.parse(made.text);
@@ -47,7 +47,7 @@ test("a service without a name gets one", async () => {
   ]);
 });
 
-test("a list is narrowed by mode, and counts tasks if asked to", async () => {
+test("a list is filtered by mode, and counts tasks on request", async () => {
   await create(spec);
   await create({ ...spec, Name: "agent", Mode: { Global: {} } });
   const modes = encodeURIComponent('{"mode":["global"]}');
@@ -60,17 +60,17 @@ test("a list is narrowed by mode, and counts tasks if asked to", async () => {
   expect(old).not.toHaveProperty("ServiceStatus");
 });
 
-describe("credentials for the registry", () => {
+describe("registry credentials", () => {
   beforeEach(() => create(spec, { "x-registry-auth": "first" }));
 
-  test("stay when an update brings none", async () => {
+  test("are kept when an update has none", async () => {
     expect(credentials()).toBe("first");
     await update(spec);
     expect(credentials()).toBe("first");
     expect(JSON.stringify(await world.read("/services"))).not.toContain("first");
   });
 
-  test("come with an update, or from the spec before", async () => {
+  test("come from the update, or from the previous spec", async () => {
     await update(spec, "", { "x-registry-auth": "second" });
     expect(credentials()).toBe("second");
     await update(spec, "&registryAuthFrom=previous-spec");
@@ -79,7 +79,7 @@ describe("credentials for the registry", () => {
   });
 });
 
-test("old clients leave it to the manager to find out which image is meant", async () => {
+test("the manager resolves the image digest for old clients", async () => {
   await create(spec, {}, "1.29");
   expect(await world.read("/services/web")).toMatchObject({
     Spec: { TaskTemplate: { ContainerSpec: { Image: `${image}@${testDigest}` } } },
@@ -89,14 +89,17 @@ test("old clients leave it to the manager to find out which image is meant", asy
 test.each([
   ["docker.io/library/shop:1", image],
   ["docker.io/library/shop:2", "docker.io/library/shop:2"],
-])("an update to %s stores %s, so that a spelling is not a new version", async (Image, stored) => {
-  await create(spec);
-  await update({ ...spec, TaskTemplate: { ContainerSpec: { Image } } });
-  const [service] = world.control.resultOf("ListServices", {}).services;
-  expect(service.spec.task.container.image).toBe(stored);
-});
+])(
+  "an update to %s stores %s, so that an equivalent reference is not a new version",
+  async (Image, stored) => {
+    await create(spec);
+    await update({ ...spec, TaskTemplate: { ContainerSpec: { Image } } });
+    const [service] = world.control.resultOf("ListServices", {}).services;
+    expect(service.spec.task.container.image).toBe(stored);
+  },
+);
 
-test("networks may be named", async () => {
+test("networks can be referenced by name", async () => {
   const body = { Name: "front", Driver: "overlay" };
   const made = await world.ask({ method: "POST", path: "/networks/create", body });
   const { Id } = JSON.parse(made.text);
@@ -113,7 +116,7 @@ test("networks may be named", async () => {
   ]);
 });
 
-describe("refusals that clients know", () => {
+describe("errors that clients match", () => {
   beforeEach(() => create(spec));
 
   test.each([
@@ -133,7 +136,7 @@ describe("refusals that clients know", () => {
     expect(JSON.parse(answer.text).message).toContain(reason);
   });
 
-  test("a rollback needs a spec before", async () => {
+  test("a rollback requires a previous spec", async () => {
     expect((await update(spec, "&rollback=previous")).status).toBe(400);
     const changed = { ...spec, Labels: { a: "b" } };
     expect((await update(changed)).text).toBe('{"Warnings":null}\n');

@@ -32,7 +32,7 @@ function aLine(text: string): LogMessage {
   return getCodec("LogMessage").create({ data: Buffer.from(text), stream: "LOG_STREAM_STDOUT" });
 }
 
-test("output comes in frames, and so does what went wrong", async () => {
+test("logs and errors are sent as multiplexed frames", async () => {
   const { headers, text } = await world.ask({ path: "/services/plain/logs?stdout=1" });
   expect(headers["content-type"]).toBe("application/vnd.docker.multiplexed-stream");
   const failure = "Error grabbing logs: some output is missing";
@@ -41,12 +41,12 @@ test("output comes in frames, and so does what went wrong", async () => {
   );
 });
 
-test("clients of before 1.42 are told of no frames", async () => {
+test("clients before API 1.42 do not get the multiplexed content type", async () => {
   const { headers } = await world.ask({ path: "/v1.41/services/plain/logs?stdout=1" });
   expect(headers["content-type"]).toBe("application/vnd.docker.raw-stream");
 });
 
-test("a terminal's output is raw", async () => {
+test("TTY output is raw", async () => {
   world.output = async function* () {
     yield { messages: [aLine("one\r\n")] };
   };
@@ -58,12 +58,12 @@ test.each([
   ["", 400, "must specify at least one of 'stdout' or 'stderr'"],
   ["?stdout=1&tail=-3", 500, 'tail value must be a positive integer or "all"'],
   ["?stdout=1&since=now", 400, "invalid value for since: now"],
-])("of the wish %j is said %i %s", async (query, status, message) => {
+])("the logs query %j returns %i %s", async (query, status, message) => {
   const answer = await world.ask({ path: `/services/plain/logs${query}` });
   expect([answer.status, JSON.parse(answer.text).message]).toEqual([status, message]);
 });
 
-test("events until a moment that is over end at once", async () => {
+test("an event stream whose until is in the past ends immediately", async () => {
   const { headers, status, text } = await world.ask({ path: "/events?since=0&until=1.5" });
   expect([status, text, headers["content-type"]]).toEqual([200, "", "application/json"]);
   expect((await world.ask({ path: "/events?since=yesterday" })).status).toBe(400);
@@ -73,7 +73,7 @@ test("events until a moment that is over end at once", async () => {
   );
 });
 
-test("many listen to events at once, and leave", async () => {
+test("many clients can stream events concurrently and disconnect", async () => {
   const listeners = await Promise.all(
     Array.from({ length: 300 }, async () => {
       const outgoing = request({ socketPath: world.socketPath, path: "/events", agent: false });

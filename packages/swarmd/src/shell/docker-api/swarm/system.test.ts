@@ -10,7 +10,7 @@ beforeEach(async () => {
 });
 afterEach(() => world.close());
 
-test("a ping says what the node is", async () => {
+test("a ping reports the node's role", async () => {
   const headers = { "cache-control": "no-cache, no-store, must-revalidate", pragma: "no-cache" };
   const answer = await world.ask({ path: "/_ping" });
   expect(answer).toMatchObject({ text: "OK", headers: { ...headers, swarm: "active/manager" } });
@@ -19,7 +19,7 @@ test("a ping says what the node is", async () => {
   expect(found["swarm"]).toBe("active/worker");
 });
 
-test("the version names the engine first", async () => {
+test("the version lists the engine component first", async () => {
   expect(await world.read("/version")).toMatchObject({
     ApiVersion: "1.52",
     MinAPIVersion: "1.24",
@@ -27,7 +27,7 @@ test("the version names the engine first", async () => {
   });
 });
 
-test("browsers that ask for leave get none", async () => {
+test("a CORS preflight gets no access-control headers", async () => {
   const { headers, status, text } = await world.ask({
     method: "OPTIONS",
     path: "/services/create",
@@ -36,7 +36,7 @@ test("browsers that ask for leave get none", async () => {
   expect(Object.keys(headers).filter((name) => name.startsWith("access-control"))).toEqual([]);
 });
 
-test("a manager tells of the whole swarm, without its tokens", async () => {
+test("a manager's info describes the whole swarm, without its tokens", async () => {
   const info = await world.read("/info");
   expect(info).toMatchObject({
     NCPU: 4,
@@ -58,7 +58,7 @@ describe("a worker", () => {
     world.isManager = false;
   });
 
-  test("says that it is one", async () => {
+  test("reports that it is a worker", async () => {
     expect(await world.read("/info")).toMatchObject({
       Swarm: { LocalNodeState: "active", ControlAvailable: false },
     });
@@ -75,13 +75,13 @@ describe("a worker", () => {
     },
   );
 
-  test("leaves without being forced", async () => {
+  test("leaves without force", async () => {
     expect((await world.ask({ method: "POST", path: "/swarm/leave" })).status).toBe(200);
   });
 });
 
 describe("the swarm", () => {
-  test("has tokens, and is changed as a whole", async () => {
+  test("has join tokens, and is updated as a whole", async () => {
     const { ID, JoinTokens, Spec, Version } = (await world.read("/swarm")) as {
       readonly ID: string;
       readonly JoinTokens: object;

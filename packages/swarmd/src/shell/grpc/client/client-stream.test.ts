@@ -56,7 +56,7 @@ afterEach(() => {
   server.close();
 });
 
-test("messages arrive in order, and the answer comes when the sender is done", async () => {
+test("messages arrive in order, and the response follows the end of the stream", async () => {
   const received: string[] = [];
   handler = async (messages) => {
     for await (const { subscriptionId } of messages) received.push(subscriptionId);
@@ -71,7 +71,7 @@ test("messages arrive in order, and the answer comes when the sender is done", a
   expect(received).toEqual(sent);
 });
 
-test("a stream of nothing is answered", async () => {
+test("an empty stream gets a response", async () => {
   handler = async (messages) => {
     for await (const _ of messages) throw new Error("there is nothing");
     return {};
@@ -79,7 +79,7 @@ test("a stream of nothing is answered", async () => {
   expect(await client.openClientStream(PublishLogs).finish()).toEqual({});
 });
 
-test("a refusal ends the stream while the sender still sends", async () => {
+test("an error ends the stream while the client is still sending", async () => {
   handler = async (messages) => {
     for await (const _ of messages) break;
     throw new RpcError("not-found", "no such subscription");
@@ -93,41 +93,44 @@ test("a refusal ends the stream while the sender still sends", async () => {
   await expect(stream.finish()).rejects.toMatchObject(refusal);
 });
 
-test("who may not call is told so before his messages are read", async () => {
+test("an unauthorized client is rejected before its messages are read", async () => {
   peer = { kind: "anonymous", address: "there" };
   handler = () => Promise.reject(new Error("the handler ran"));
   const stream = client.openClientStream(PublishLogs);
   await expect(stream.finish()).rejects.toMatchObject({ code: "permission-denied" });
 });
 
-test.each(["cancel", "signal", "timeout"])("a sender that leaves by %s is noticed", async (how) => {
-  const started = Promise.withResolvers<void>();
-  const ended = Promise.withResolvers<unknown>();
-  handler = async (messages, { signal }) => {
-    started.resolve();
-    try {
-      for await (const _ of messages);
-      ended.resolve("the stream seemed whole");
-    } catch (error) {
-      ended.resolve([(error as RpcError).code, signal.aborted]);
-    }
-    return {};
-  };
-  const abort = new AbortController();
-  const stream = client.openClientStream(PublishLogs, {
-    signal: abort.signal,
-    ...(how === "timeout" ? { timeoutMs: 50 } : {}),
-  });
-  stream.send(aMessage("subscription1"));
-  await started.promise;
-  if (how === "cancel") stream.cancel();
-  if (how === "signal") abort.abort();
-  await expect(stream.response).rejects.toThrow(RpcError);
-  expect(await ended.promise).toEqual(["aborted", true]);
-});
+test.each(["cancel", "signal", "timeout"])(
+  "a client that disconnects by %s is detected",
+  async (how) => {
+    const started = Promise.withResolvers<void>();
+    const ended = Promise.withResolvers<unknown>();
+    handler = async (messages, { signal }) => {
+      started.resolve();
+      try {
+        for await (const _ of messages);
+        ended.resolve("the stream seemed whole");
+      } catch (error) {
+        ended.resolve([(error as RpcError).code, signal.aborted]);
+      }
+      return {};
+    };
+    const abort = new AbortController();
+    const stream = client.openClientStream(PublishLogs, {
+      signal: abort.signal,
+      ...(how === "timeout" ? { timeoutMs: 50 } : {}),
+    });
+    stream.send(aMessage("subscription1"));
+    await started.promise;
+    if (how === "cancel") stream.cancel();
+    if (how === "signal") abort.abort();
+    await expect(stream.response).rejects.toThrow(RpcError);
+    expect(await ended.promise).toEqual(["aborted", true]);
+  },
+);
 
 test.each(["messages waiting", "no message waiting"])(
-  "a connection that is lost is no end of the stream, with %s",
+  "a lost connection is not treated as a clean end of stream, with %s",
   async (which) => {
     const first = Promise.withResolvers<void>();
     const lost = Promise.withResolvers<void>();
@@ -156,7 +159,7 @@ test.each(["messages waiting", "no message waiting"])(
   },
 );
 
-test("a slow handler slows the sender down", async () => {
+test("a slow handler applies backpressure to the client", async () => {
   const release = Promise.withResolvers<void>();
   handler = async (messages) => {
     await release.promise;

@@ -19,7 +19,7 @@ test.each([
   ["swarm-worker", "swarm-ca", false],
   ["swarm-manager", "swarm-manager", true],
   ["swarm-manager", "swarm-ca", true],
-] as const)("a %s that is called as %s is spoken to: %s", async (role, serverName, isTrusted) => {
+] as const)("a %s that is dialed as %s is accepted: %s", async (role, serverName, isTrusted) => {
   const { certificatePem: cert, keyPem: key, rootPem } = authority.issue(role);
   const server = createServer({ cert, key, ALPNProtocols: ["h2"] }, (socket) => {
     socket.on("error", () => undefined).write(settingsFrame);
@@ -37,7 +37,7 @@ test.each([
   server.close();
 });
 
-test("the kernel probes an idle connection, which the server may have dropped", async () => {
+test("TCP keepalive probes an idle connection, which the server may have dropped", async () => {
   const server = createPlainServer((socket) => socket.on("error", () => undefined).resume());
   await once(server.listen(0, "127.0.0.1"), "listening");
   const { port } = server.address() as AddressInfo;
@@ -49,7 +49,7 @@ test("the kernel probes an idle connection, which the server may have dropped", 
   server.close();
 });
 
-test("a connection has room for the data of many calls, and each for as much as is asked", async () => {
+test("flow control windows fit many calls per connection, and the requested size per call", async () => {
   const callWindowBytes = 100_000;
   const server = createHttp2Server().listen(0, "127.0.0.1");
   await once(server, "listening");
@@ -91,7 +91,7 @@ const server = require("node:http2").createServer().listen(0, "127.0.0.1", () =>
   require("node:worker_threads").parentPort.postMessage(server.address().port);
 });`;
 
-test("of connections on which calls waited in vain, only one that does not answer is given up", async () => {
+test("of connections with timed-out calls, only an unresponsive one is closed", async () => {
   const worker = new Worker(serverElsewhere, { eval: true });
   const [answeringPort] = await once(worker, "message");
   const silentServer = createPlainServer((socket) => {

@@ -61,14 +61,14 @@ test.each([
   expect(await end).toMatchObject({ code, knowledge });
 });
 
-test("a connection that is lost leaves open what was done", async () => {
+test("a lost connection leaves the call's outcome unknown", async () => {
   answer = () => sessions[0]?.socket.destroy();
   const { call, end } = await open();
   call.end(Buffer.of());
   expect(await end).toMatchObject({ code: status.UNAVAILABLE, knowledge: "unknown" });
 });
 
-test("a connection that the other end leaves ends its calls, and takes no new ones", async () => {
+test("a connection that the peer closes ends its calls, and accepts no new ones", async () => {
   const streams: ServerHttp2Stream[] = [];
   answer = (stream) => {
     streams.push(stream);
@@ -88,14 +88,14 @@ test("a connection that the other end leaves ends its calls, and takes no new on
 test.each([
   [{ "grpc-status": "14", [notExecutedTrailer]: "1" }, "not-executed"],
   [{ "grpc-status": "14" }, "answered"],
-] as const)("%j says %s", async (headers, knowledge) => {
+] as const)("the response headers %j give the outcome %s", async (headers, knowledge) => {
   answer = (stream) => stream.respond(headers, { endStream: true });
   const { call, end } = await open();
   call.end(Buffer.of());
   expect(await end).toMatchObject({ code: status.UNAVAILABLE, knowledge });
 });
 
-test("an answer that is cut is an error, even when it says that all is well", async () => {
+test("a truncated response is an error, even with status OK", async () => {
   answer = (stream) => {
     stream.respond({ ":status": 200 }, { waitForTrailers: true });
     stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": "0" }));
@@ -106,7 +106,7 @@ test("an answer that is cut is an error, even when it says that all is well", as
   expect(await end).toMatchObject({ code: status.INTERNAL });
 });
 
-test("whoever does not speak gRPC is told apart", async () => {
+test("a server that does not speak gRPC is detected", async () => {
   answer = (stream) => stream.respond({ ":status": 503 }, { endStream: true });
   const { call, end } = await open();
   call.end(Buffer.of());
@@ -114,7 +114,7 @@ test("whoever does not speak gRPC is told apart", async () => {
 });
 
 test.each(["cancel", "deadline"])(
-  "a stream that is given up by %s never seems whole",
+  "a stream that is aborted by %s never appears complete",
   async (how) => {
     const seen: string[] = [];
     const closed = Promise.withResolvers<void>();
@@ -132,12 +132,12 @@ test.each(["cancel", "deadline"])(
   },
 );
 
-test("who cannot be connected to has seen nothing", async () => {
+test("a call that cannot connect is known not to have been sent", async () => {
   server.close();
   await expect(open()).rejects.toMatchObject({ code: "unavailable" });
 });
 
-test("a call whose time is over before there was a connection is not made", async () => {
+test("a call whose deadline passes before it connects is not sent", async () => {
   answer = () => expect.fail("it was made");
   await expect(open(Date.now() - 1)).rejects.toMatchObject({ code: "unavailable" });
 });
@@ -159,7 +159,7 @@ server.on("stream", (stream) => {
   }));
 });`;
 
-test("a call whose answer came while the process was held up has not expired", async () => {
+test("a call whose response arrived while the process was stalled does not time out", async () => {
   const turn = new Int32Array(new SharedArrayBuffer(4));
   const worker = new Worker(serverElsewhere, { eval: true, workerData: turn });
   const [port] = await once(worker, "message");

@@ -14,7 +14,7 @@ beforeEach(async () => {
 afterEach(() => swarm.close());
 
 describe("the leader changes", () => {
-  test("an answer that was lost is not asked for again", async () => {
+  test("a call whose response was lost is not retried", async () => {
     swarm.behaviourOf(0).getNode = () => {
       swarm.first.kill();
       swarm.second.route.setLeader("self");
@@ -41,7 +41,7 @@ describe("the leader changes", () => {
     expect(swarm.seenNodes()).toEqual([["before"], ["after"], []]);
   });
 
-  test("the manager that takes over answers itself", async () => {
+  test("a manager that becomes leader handles the call itself", async () => {
     swarm.first.kill();
     const answer = swarm.getNode("node1");
     await waitFor(() => swarm.follower.route.load.used > 0);
@@ -50,7 +50,7 @@ describe("the leader changes", () => {
     expect(swarm.seenNodes()).toEqual([[], [], ["node1"]]);
   });
 
-  test("a leader that leads no more passes the call back", async () => {
+  test("a deposed leader hands the call back", async () => {
     swarm.behaviourOf(0).getNode = () => {
       swarm.follower.route.setLeader(swarm.second.member);
       return Promise.reject(new RpcError("not-leader", "node lost leader status"));
@@ -60,7 +60,7 @@ describe("the leader changes", () => {
     expect(swarm.seenNodes()).toEqual([["node1"], ["node1"], []]);
   });
 
-  test("this manager, when it leads no more, passes the call on", async () => {
+  test("this manager forwards the call after it loses leadership", async () => {
     swarm.follower.route.setLeader("self");
     swarm.behaviourOf(2).getNode = () => {
       swarm.follower.route.setLeader(swarm.first.member);
@@ -70,7 +70,7 @@ describe("the leader changes", () => {
     expect(swarm.seenNodes()).toEqual([["node1"], [], ["node1"]]);
   });
 
-  test("a write that may have been made is not made again by this manager either", async () => {
+  test("a write with an unknown outcome is not retried locally either", async () => {
     swarm.follower.route.setLeader("self");
     swarm.behaviourOf(2).getNode = () => {
       swarm.follower.route.setLeader(swarm.first.member);
@@ -80,7 +80,7 @@ describe("the leader changes", () => {
     expect(swarm.seenNodes()).toEqual([[], [], ["node1"]]);
   });
 
-  test("the manager that the call was passed on to does not pass it on", async () => {
+  test("a forwarded call is not forwarded again", async () => {
     swarm.first.route.setLeader(swarm.second.member);
     swarm.second.route.setLeader("self");
     const answer = swarm.getNode("node1");
@@ -91,7 +91,7 @@ describe("the leader changes", () => {
   });
 });
 
-test("a manager that may lead next is connected to before there is a call for it", async () => {
+test("a potential next leader is connected to in advance", async () => {
   swarm.follower.route.prepare([swarm.first.member, swarm.second.member]);
   swarm.second.route.setLeader("self");
   swarm.follower.route.setLeader(swarm.second.member);
@@ -100,7 +100,7 @@ test("a manager that may lead next is connected to before there is a call for it
   expect(swarm.seenNodes()).toEqual([[], ["node1"], []]);
 });
 
-test("streams go on while no leader is known, and end with the next one", async () => {
+test("streams stay open while no leader is known, and close when one is elected", async () => {
   swarm.behaviourOf(0).session = (_, send) => {
     send("session1");
     return new Promise(() => {});
@@ -120,7 +120,7 @@ test("streams go on while no leader is known, and end with the next one", async 
   expect(await end).toBe("unavailable");
 });
 
-test("more streams than end in one turn all end with the next leader", async () => {
+test("all streams close on a new leader, even more than close in one event loop tick", async () => {
   swarm.behaviourOf(0).session = (_, send) => {
     send("session1");
     return new Promise(() => {});
@@ -137,7 +137,7 @@ test("more streams than end in one turn all end with the next leader", async () 
   expect(await Promise.all(ends)).toEqual(streams.map(() => "unavailable"));
 });
 
-test("streams go on when this manager's certificate is renewed", async () => {
+test("streams stay open when this manager's certificate is renewed", async () => {
   swarm.behaviourOf(0).session = (_, send) => {
     send("session1");
     return new Promise(() => {});
@@ -162,7 +162,7 @@ describe("no leader", () => {
     );
   });
 
-  test("calls wait for one", async () => {
+  test("calls wait for a leader", async () => {
     swarm.follower.route.setLeader(undefined);
     const answer = swarm.getNode("node1");
     await waitFor(() => swarm.follower.route.load.used > 0);
@@ -171,7 +171,7 @@ describe("no leader", () => {
     expect(swarm.behaviourOf(0).nodes).toEqual(["node1"]);
   });
 
-  test("when there is none for long, calls are refused with SwarmKit's words", async () => {
+  test("calls time out with SwarmKit's error message", async () => {
     swarm.follower.route.setLeader(undefined);
     const waited = swarm.getNode("node1");
     const refusal = {
@@ -188,7 +188,7 @@ describe("no leader", () => {
     await expect(swarm.getNode("node2")).rejects.toMatchObject(refusal);
   });
 
-  test("a caller that goes away waits no more", async () => {
+  test("a canceled call stops waiting", async () => {
     swarm.follower.route.setLeader(undefined);
     await expect(swarm.getNode("node1", { limitMs: 50 })).rejects.toMatchObject({
       code: "unavailable",

@@ -15,7 +15,7 @@ beforeEach(async () => {
 });
 afterEach(() => swarm.close());
 
-describe("who the leader sees", () => {
+describe("the caller identity that the leader sees", () => {
   const forged = {
     redirect: undefined,
     forwarded_cert: "true",
@@ -61,7 +61,7 @@ describe("who the leader sees", () => {
   });
 
   test.each(["worker", undefined] as const)(
-    "%s with a forged manager may do no more",
+    "%s gains no privileges by forging a manager identity",
     async (who) => {
       const identity = who === undefined ? undefined : certificates[who];
       const call = { path: Control.GetNode.path, who: identity, metadata: forgedWithoutRedirect() };
@@ -71,7 +71,7 @@ describe("who the leader sees", () => {
   );
 
   test.each(["manager", "removed"] as const)(
-    "a %s that speaks for somebody is not the caller",
+    "a %s that sends forwarding metadata is not treated as the caller",
     async (who) => {
       const call = {
         path: CA.GetRootCACertificate.path,
@@ -88,7 +88,7 @@ describe("who the leader sees", () => {
   }
 });
 
-test("a call is passed on once", async () => {
+test("a call is forwarded only once", async () => {
   const call = {
     path: Control.GetNode.path,
     who: aLeaf({ nodeId: "caller1", role: "swarm-manager" }),
@@ -101,7 +101,7 @@ test("a call is passed on once", async () => {
   });
 });
 
-test("metadata of the caller's own come along, and SwarmKit's names tell who he is", async () => {
+test("caller metadata is forwarded, with the identity under SwarmKit's keys", async () => {
   const seen = Promise.withResolvers<Record<string, unknown>>();
   const path = "/test/Seen";
   const passBytes = (bytes: Buffer): Buffer => bytes;

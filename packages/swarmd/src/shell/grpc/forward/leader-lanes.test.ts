@@ -56,7 +56,7 @@ afterEach(() => {
   line.close();
 });
 
-test("users and single calls of nodes do not wait while streams wait for a connection", async () => {
+test("user calls and unary node calls do not wait behind streams that need a connection", async () => {
   line.isHolding = true;
   let sessions = 0;
   swarm.behaviourOf(0).session = async ({ signal }) => {
@@ -77,7 +77,7 @@ test("users and single calls of nodes do not wait while streams wait for a conne
   agents.close();
 });
 
-test("the output of tasks does not share a connection with heartbeats", () => {
+test("task logs do not share a connection with heartbeats", () => {
   const all = new LeaderLanes(leader.addr, asCaller());
   const { Dispatcher, LogBroker } = services;
   expect(all.poolFor(LogBroker.PublishLogs)).toBe(all.poolFor(Dispatcher.Session));
@@ -90,7 +90,7 @@ test("proxied engine requests do not share a connection with sessions", () => {
   expect(all.poolFor(EngineExchanges.AnswerExchange)).not.toBe(all.poolFor(Dispatcher.Session));
 });
 
-test("a connection that the leader's machine has forgotten costs no call its answer", async () => {
+test("a half-open connection to the leader fails no call", async () => {
   await swarm.getNode("before");
   line.forget();
   swarm.follower.route.setLeader(undefined);

@@ -16,13 +16,13 @@ beforeEach(async () => {
 afterEach(() => swarm.close());
 
 describe("each kind of call is answered by the leader", () => {
-  test("one request, one answer", async () => {
+  test("unary", async () => {
     const answer = await swarm.aClient().call(Control.GetNode, { nodeId: "node7" }, { timeoutMs });
     expect(answer.node?.id).toBe("node7");
     expect(swarm.seenNodes()).toEqual([["node7"], [], []]);
   });
 
-  test("a stream of answers", async () => {
+  test("server streaming", async () => {
     const sent = Array.from({ length: 50 }, (_, index) => `session${index}`);
     swarm.behaviourOf(0).session = async (_, send) => {
       for (const text of sent) send(text);
@@ -36,7 +36,7 @@ describe("each kind of call is answered by the leader", () => {
     expect(received).toEqual(sent);
   });
 
-  test("a stream of requests", async () => {
+  test("client streaming", async () => {
     const received: string[] = [];
     swarm.behaviourOf(0).publish = async (messages) => {
       for await (const { subscriptionId } of messages) received.push(subscriptionId);
@@ -48,7 +48,7 @@ describe("each kind of call is answered by the leader", () => {
     expect(received).toEqual(sent);
   });
 
-  test("both streams", async () => {
+  test("bidirectional streaming", async () => {
     const received: string[] = [];
     const ended = Promise.withResolvers<CallStatus>();
     const call = await swarm.openRaw(
@@ -69,7 +69,7 @@ describe("each kind of call is answered by the leader", () => {
   });
 });
 
-test("refusals come through as they are", async () => {
+test("errors are passed through unchanged", async () => {
   swarm.behaviourOf(0).getNode = () =>
     Promise.reject(new RpcError("not-found", "no such nöde 100%"));
   await expect(swarm.getNode("node1")).rejects.toMatchObject({
@@ -88,8 +88,8 @@ test("a malformed request is refused by the leader, with the reason", async () =
   });
 });
 
-describe("cancelling and time", () => {
-  test("a caller that goes away is noticed by the leader", async () => {
+describe("cancellation and deadlines", () => {
+  test("a caller's cancellation reaches the leader", async () => {
     const started = Promise.withResolvers<void>();
     const cancelled = Promise.withResolvers<void>();
     swarm.behaviourOf(0).session = ({ signal }, send) => {
@@ -106,7 +106,7 @@ describe("cancelling and time", () => {
     await cancelled.promise;
   });
 
-  test("a stream of requests that is given up is not whole for the leader", async () => {
+  test("an aborted request stream does not appear complete to the leader", async () => {
     const started = Promise.withResolvers<void>();
     const ended = Promise.withResolvers<string>();
     swarm.behaviourOf(0).publish = async (messages) => {
@@ -124,7 +124,7 @@ describe("cancelling and time", () => {
     expect(await ended.promise).toBe("aborted");
   });
 
-  test("a leader that ends a stream of requests early ends it for the caller", async () => {
+  test("the caller's request stream closes when the leader ends it early", async () => {
     swarm.behaviourOf(0).publish = async (messages) => {
       for await (const _ of messages) throw new RpcError("not-found", "no such subscription");
     };
@@ -133,7 +133,7 @@ describe("cancelling and time", () => {
     await expect(stream.response).rejects.toMatchObject({ code: "not-found" });
   });
 
-  test("the leader knows the caller's deadline", async () => {
+  test("the caller's deadline reaches the leader", async () => {
     const cancelled = Promise.withResolvers<void>();
     const client = swarm.aClient();
     // A call that has to wait for its connection may never get to the leader.
@@ -149,8 +149,8 @@ describe("cancelling and time", () => {
   });
 });
 
-describe("slow and many", () => {
-  test("a slow reader is felt by the leader", async () => {
+describe("backpressure and concurrency", () => {
+  test("a slow reader applies backpressure to the leader", async () => {
     const text = "s".repeat(10_000);
     const refused = Promise.withResolvers<number>();
     swarm.behaviourOf(0).session = async ({ signal }, send) => {
@@ -178,7 +178,7 @@ describe("slow and many", () => {
     expect((await ended.promise).details).toMatch(/^the client is reading too slowly/);
   });
 
-  test("a slow leader is felt by the sender", async () => {
+  test("a slow leader applies backpressure to the sender", async () => {
     const release = Promise.withResolvers<void>();
     swarm.behaviourOf(0).publish = async (messages) => {
       await release.promise;
@@ -197,7 +197,7 @@ describe("slow and many", () => {
     expect(await stream.finish()).toEqual({});
   });
 
-  test("more calls than one connection takes are under way at once", async () => {
+  test("concurrent calls can exceed one connection's stream limit", async () => {
     const count = 2000;
     const release = Promise.withResolvers<void>();
     swarm.behaviourOf(0).getNode = () => release.promise;

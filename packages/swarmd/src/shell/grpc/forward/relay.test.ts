@@ -17,7 +17,7 @@ function aRelay(output: PassThrough) {
   return createRelay({ request: message, requests: undefined, output, progress });
 }
 
-test("a caller that reads slowly slows the leader down until it has caught up", async () => {
+test("a slow caller applies backpressure to the leader until it has caught up", async () => {
   const output = new PassThrough({ highWaterMark: 1000 });
   const relay = aRelay(output);
   const { raw, told } = aCall();
@@ -31,7 +31,7 @@ test("a caller that reads slowly slows the leader down until it has caught up", 
   expect(told).toEqual(["end", "pause", "resume"]);
 });
 
-test("attempts that came to nothing leave nothing with the caller's stream", async () => {
+test("failed attempts leak nothing on the caller's stream", async () => {
   const output = new PassThrough();
   const before = output.listenerCount("drain");
   for (let count = 0; count < 20; count += 1) await aRelay(output).feed(aCall().raw);

@@ -61,7 +61,7 @@ describe("Huffman strings", () => {
 });
 
 describe("header blocks", () => {
-  test("a block that ends too early is refused", () => {
+  test("a truncated header block is rejected", () => {
     expect(() => rewriteAuthority(Uint8Array.of(0x41, 0x05, 0x61), (value) => value)).toThrow(
       HpackError,
     );
@@ -76,7 +76,7 @@ describe("header blocks", () => {
 });
 
 describe("repaired connections", () => {
-  test("a client whose authority is a path is served, call after call", async () => {
+  test("a client whose authority is a path is served on consecutive calls", async () => {
     const server: Http2Server = createServer();
     const seen: string[] = [];
     server.on("stream", (stream: ServerHttp2Stream, headers) => {
@@ -97,7 +97,7 @@ describe("repaired connections", () => {
     expect(seen).toEqual(Array(3).fill("-run-swarmd.sock"));
   });
 
-  test("a client that goes away ends its session, also in the middle of an answer", async () => {
+  test("a client disconnect closes its session, even during a response", async () => {
     await using host = await serveRepaired();
     for (const leave of [(socket: Socket) => socket.end(), (socket: Socket) => socket.destroy()]) {
       const socket = dial(host.port);
@@ -118,7 +118,7 @@ describe("repaired connections", () => {
     }
   });
 
-  test("bytes that arrive one by one are repaired all the same", async () => {
+  test("bytes that arrive one at a time are still repaired", async () => {
     const bytes = await captureRequest({ ":authority": "/run/swarmd.sock" });
     const whole = await repairInPieces([bytes]);
     const pieces = await repairInPieces(Array.from(bytes, (byte) => Buffer.of(byte)));
@@ -179,7 +179,7 @@ function duplexPair(): { readonly near: Duplex; readonly far: Duplex } {
   return { near, far };
 }
 
-test("headers that never end are given up, though they hold nothing", async () => {
+test("an endless header block is aborted, even if its frames are empty", async () => {
   const repair = new AuthorityRepair().resume();
   const failed = once(repair, "error");
   const frame = (type: number): Buffer => Buffer.from([0, 0, 0, type, 0, 0, 0, 0, 1]);

@@ -2,7 +2,7 @@ import { Socket } from "node:net";
 import { expect, test } from "vitest";
 import { ConnectionShares } from "./connection-shares.ts";
 
-test("the owner with most connections makes room for others, and not for itself", async () => {
+test("the owner with the most connections is evicted for others, but not for itself", async () => {
   const shares = new ConnectionShares();
   const add = (owner: string): Socket => {
     const socket = new Socket();

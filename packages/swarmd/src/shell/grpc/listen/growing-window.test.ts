@@ -14,14 +14,20 @@ function windowOn(line: { readonly bytesPerSecond: number; readonly roundTripMs:
   return bytes;
 }
 
-test.each([1, 50, 250])("on a wide line of %i ms it grows to 4 MiB", (roundTripMs) => {
-  expect(windowOn({ bytesPerSecond: 1e8, roundTripMs })).toBe(4 * 1024 * 1024);
-});
+test.each([1, 50, 250])(
+  "on a high-bandwidth link with %i ms latency, the window grows to 4 MiB",
+  (roundTripMs) => {
+    expect(windowOn({ bytesPerSecond: 1e8, roundTripMs })).toBe(4 * 1024 * 1024);
+  },
+);
 
 test.each([
   [100_000, 65_535],
   [300_000, 131_070],
   [1_250_000, 524_280],
-])("at %i bytes a second it stays at %i: less than a second carries", (bytesPerSecond, bytes) => {
-  expect(windowOn({ bytesPerSecond, roundTripMs: 20 })).toBe(bytes);
-});
+])(
+  "at %i bytes per second the window stays at %i, less than a second of data",
+  (bytesPerSecond, bytes) => {
+    expect(windowOn({ bytesPerSecond, roundTripMs: 20 })).toBe(bytes);
+  },
+);

@@ -8,7 +8,7 @@ const begun: Socket[] = [];
 const queue = new HandshakeQueue((socket) => begun.push(socket));
 afterEach(() => queue.close());
 
-test("of many that come at once, a few begin in each turn of the event loop, in their order", async () => {
+test("a burst of handshakes starts in order, a few per event loop tick", async () => {
   const sockets = Array.from({ length: 10 }, () => new Socket());
   for (const socket of sockets) queue.acceptor.emit("connection", socket);
   sockets[1]?.destroy();

@@ -41,7 +41,7 @@ function listen(group?: number): Promise<void> {
   return listener.listen();
 }
 
-test.each([0, 0o077])("owner and group alone may open the socket, with umask %i", async (umask) => {
+test.each([0, 0o077])("only owner and group can open the socket, with umask %i", async (umask) => {
   const before = process.umask(umask);
   try {
     const listening = listen();
@@ -55,7 +55,7 @@ test.each([0, 0o077])("owner and group alone may open the socket, with umask %i"
   }
 });
 
-test("the socket is given to the group that is asked for, if this process may do so", async () => {
+test("the socket gets the requested group, if the process has permission", async () => {
   const isRoot = process.getuid?.() === 0;
   const other = 4242;
   if (isRoot) {
@@ -68,7 +68,7 @@ test("the socket is given to the group that is asked for, if this process may do
   }
 });
 
-test("a new certificate is presented to who comes next", async () => {
+test("a new certificate is presented to new connections", async () => {
   await listen();
   const presented = async (): Promise<string> => {
     const socket = connect({ path, rejectUnauthorized: false, ALPNProtocols: ["h2"] });
@@ -84,7 +84,7 @@ test("a new certificate is presented to who comes next", async () => {
   expect(await presented()).not.toBe(before);
 });
 
-test("a socket that somebody listens on is left to him", async () => {
+test("a socket that is in use is not replaced", async () => {
   await listen();
   await expect(listen()).rejects.toMatchObject({ code: "address-in-use" });
   expect(statSync(path).isSocket()).toBe(true);

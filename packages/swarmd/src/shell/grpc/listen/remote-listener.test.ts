@@ -33,7 +33,7 @@ afterEach(() => {
   grpc.forceShutdown();
 });
 
-test("who calls before the manager serves is answered once it does", async () => {
+test("a call that arrives before the manager serves is answered once it does", async () => {
   const port = await listener.listen("127.0.0.1", 0);
   const socket = connectTls({
     host: "127.0.0.1",
@@ -66,7 +66,7 @@ test("who calls before the manager serves is answered once it does", async () =>
   session.destroy();
 });
 
-test("a connection whose handshake ends after the listener is not served", async () => {
+test("a connection whose handshake completes after the listener closed is not served", async () => {
   const port = await listener.listen("127.0.0.1", 0);
   listener.serve();
   // By TLS 1.3 the caller is done a message before the listener.
@@ -101,7 +101,7 @@ test.each(["TLSv1.2", "TLSv1.3"] as const)("no %s session is resumed", async (ve
   second.destroy();
 });
 
-test("a caller that offers no protocol, as dockerd after a renewal, is answered in HTTP/2", async () => {
+test("a client without ALPN, like dockerd after a renewal, is served over HTTP/2", async () => {
   const port = await listener.listen("127.0.0.1", 0);
   listener.serve();
   const { certificatePem: cert, keyPem: key } = identity;
@@ -114,7 +114,7 @@ test("a caller that offers no protocol, as dockerd after a renewal, is answered 
   socket.destroy();
 });
 
-test("a second connection from the same address and port is refused, not mistaken", async () => {
+test("a second connection from the same address and port is rejected, not misidentified", async () => {
   const port = await listener.listen("0.0.0.0", 0);
   const from = { port, localAddress: "127.0.0.1", localPort: await freePort() };
   const first = dial({ ...from, host: "127.0.0.1" });
@@ -127,7 +127,7 @@ test("a second connection from the same address and port is refused, not mistake
   first.destroy();
 });
 
-test("a new identity is presented to who comes next, and the others stay", async () => {
+test("a new identity is presented to new connections, and existing ones stay open", async () => {
   const port = await listener.listen("127.0.0.1", 0);
   const before = dial({ port });
   await once(before, "secureConnect");
@@ -146,7 +146,7 @@ test("a new identity is presented to who comes next, and the others stay", async
   for (const socket of [before, after, member]) socket.destroy();
 });
 
-test("a connection ends with its certificate, or when nothing comes any more", async () => {
+test("a connection closes when its certificate expires or it goes idle", async () => {
   const port = await listener.listen("127.0.0.1", 0);
   const { certificatePem: cert, keyPem: key } = identity;
   const member = dial({ port, cert, key }).resume();
@@ -164,7 +164,7 @@ test("a connection ends with its certificate, or when nothing comes any more", a
   await once(anonymous.resume(), "close");
 });
 
-test("of too many connections of one worker the oldest gives way, and managers may have more", async () => {
+test("a worker's oldest connection is evicted at the limit, and managers have a higher limit", async () => {
   const port = await listener.listen("127.0.0.1", 0);
   const closed: string[] = [];
   for (const [role, count] of Object.entries({ "swarm-manager": 17, "swarm-worker": 17 })) {
@@ -180,7 +180,7 @@ test("of too many connections of one worker the oldest gives way, and managers m
   expect(closed).toEqual(["swarm-worker 1"]);
 });
 
-test("a new trust root ends connections that it does not vouch for, and lets none in", async () => {
+test("a new root CA closes and rejects connections whose certificates it does not trust", async () => {
   const [old, next] = [createRootAuthority(Date.now()), createRootAuthority(Date.now())];
   const vouched = crossSign(old, next.certificatePem);
   const late = aNode("swarm-worker", old);
@@ -208,7 +208,7 @@ test("a new trust root ends connections that it does not vouch for, and lets non
   rotatedSocket.destroy();
 });
 
-test("callers that vanish in the middle of a call leave no connection behind", async () => {
+test("clients that disappear during a call leak no connection", async () => {
   addCa(Buffer.from(identity.rootPem));
   const port = await listener.listen("127.0.0.1", 0);
   listener.serve();
@@ -250,23 +250,26 @@ test.each([
   ["swarm-manager", services.LogBroker.PublishLogs.path, false],
   ["swarm-worker", services.RaftLink.Link.path, false],
   ["swarm-worker", services.EngineExchanges.AnswerExchange.path, true],
-])("a %s that sends much to %s gets a wider window: %s", async (role, path, isWider) => {
-  const same = (bytes: Buffer): Buffer => bytes;
-  const take: handleClientStreamingCall<Buffer, Buffer> = (call, answer) =>
-    void call.resume().once("end", () => answer(null, Buffer.of()));
-  grpc.register(path, take, same, same, "clientStream");
-  const port = await listener.listen("127.0.0.1", 0);
-  listener.serve();
-  const { certificatePem: cert, keyPem: key } = aNode(role, authority);
-  const socket = dial({ port, cert, key });
-  const session = connect("https://swarm-ca", { createConnection: () => socket });
-  const headers = { ":method": "POST", ":path": path, "content-type": "application/grpc" };
-  const request = session.request(headers).end(encodeFrame(new Uint8Array(2_000_000)));
-  await once(request.resume(), "close");
-  const windows = [session.remoteSettings.initialWindowSize, session.state.remoteWindowSize];
-  expect(windows.map((bytes = 0) => bytes > 65_535)).toEqual([isWider, isWider]);
-  session.destroy();
-});
+])(
+  "a %s that sends a lot to %s gets a larger flow control window: %s",
+  async (role, path, isWider) => {
+    const same = (bytes: Buffer): Buffer => bytes;
+    const take: handleClientStreamingCall<Buffer, Buffer> = (call, answer) =>
+      void call.resume().once("end", () => answer(null, Buffer.of()));
+    grpc.register(path, take, same, same, "clientStream");
+    const port = await listener.listen("127.0.0.1", 0);
+    listener.serve();
+    const { certificatePem: cert, keyPem: key } = aNode(role, authority);
+    const socket = dial({ port, cert, key });
+    const session = connect("https://swarm-ca", { createConnection: () => socket });
+    const headers = { ":method": "POST", ":path": path, "content-type": "application/grpc" };
+    const request = session.request(headers).end(encodeFrame(new Uint8Array(2_000_000)));
+    await once(request.resume(), "close");
+    const windows = [session.remoteSettings.initialWindowSize, session.state.remoteWindowSize];
+    expect(windows.map((bytes = 0) => bytes > 65_535)).toEqual([isWider, isWider]);
+    session.destroy();
+  },
+);
 
 function dial(options: ConnectionOptions): TLSSocket {
   const socket = connectTls({

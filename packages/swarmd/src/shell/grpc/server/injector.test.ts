@@ -46,7 +46,7 @@ afterEach(() => {
 test.each([
   ["a method that is not there", Buffer.concat([requestHeaders, grpcType])],
   ["something that is not gRPC", requestHeaders],
-])("a caller that cancels %s in the same packet harms nobody", async (_what, headers) => {
+])("a client that cancels %s in the same packet causes no error", async (_what, headers) => {
   const socket = connect(port, "127.0.0.1");
   const streams = Array.from({ length: 50 }, (_, index) => 2 * index + 1);
   const calls = streams.flatMap((id) => [
@@ -85,7 +85,7 @@ function frame(
   return Buffer.concat([header, payload]);
 }
 
-test("a caller that is silent is pinged, and one that speaks is not", async () => {
+test("an idle client is pinged, and an active one is not", async () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "performance"] });
   const silent = connectHttp2(`http://127.0.0.1:${port}`);
   const speaking = connectHttp2(`http://127.0.0.1:${port}`);

@@ -2,11 +2,11 @@ import type { ServerInterceptingCallInterface, ServerMethodDefinition } from "@g
 import { expect, test } from "vitest";
 import { promptStatus } from "./prompt-status.ts";
 
-test("the status of a call that is answered once does not wait until the answer has left", () => {
+test("a unary call's status is sent without waiting for the response to flush", () => {
   expect(sendWith({ responseStream: false })).toEqual(["message", "sent"]);
 });
 
-test("a stream's messages count as sent when they have left, so that a slow reader shows", () => {
+test("stream messages count as sent only once flushed, so that backpressure works", () => {
   expect(sendWith({ responseStream: true })).toEqual(["message"]);
 });
 

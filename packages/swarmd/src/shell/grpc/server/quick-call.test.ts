@@ -125,26 +125,29 @@ describe("a call", () => {
     ["a worker that claims to be behind a manager", worker, encodeFrame(request), forwarded],
     ["a request that cannot be read", worker, encodeFrame(Buffer.from([0x0a, 0x7f])), {}],
     ["a stranger", { kind: "anonymous", address: "there" } as const, encodeFrame(request), {}],
-  ])("of %s is answered as the library would", async (_what, caller, message, headers) => {
-    peer = caller;
-    const answers: unknown[] = [];
-    for (const way of ["library", "at-once", "later"] as const) {
-      await start(way);
-      answers.push(await call(message, headers));
-      end();
-    }
-    expect(byLibrary).toBe(1);
-    expect(answers).toEqual([answers[0], answers[0], answers[0]]);
-  });
+  ])(
+    "of %s gets the same response as from the gRPC library",
+    async (_what, caller, message, headers) => {
+      peer = caller;
+      const answers: unknown[] = [];
+      for (const way of ["library", "at-once", "later"] as const) {
+        await start(way);
+        answers.push(await call(message, headers));
+        end();
+      }
+      expect(byLibrary).toBe(1);
+      expect(answers).toEqual([answers[0], answers[0], answers[0]]);
+    },
+  );
 
-  test("in two parts goes the library's way, whole", async () => {
+  test("split into two parts falls back to the gRPC library intact", async () => {
     await start("later");
     const [first, second] = [encodeFrame(request).subarray(0, 7), encodeFrame(request).subarray(7)];
     expect(await call(second, {}, first)).toEqual(await call(encodeFrame(request)));
     expect(byLibrary).toBe(1);
   });
 
-  test("that is too long for the server is refused", async () => {
+  test("that exceeds the server's size limit is rejected", async () => {
     await start("later");
     expect(await call(encodeFrame(Buffer.alloc(5 * 1024 * 1024)))).toContain("8");
   });
@@ -155,7 +158,7 @@ describe("a call", () => {
     expect(byLibrary).toBe(0);
   });
 
-  test.each(["at-once", "later"] as const)("that is cancelled harms nobody, %s", async (way) => {
+  test.each(["at-once", "later"] as const)("that is canceled causes no error, %s", async (way) => {
     await start(way);
     const headers = { ":method": "POST", ":path": path, "content-type": "application/grpc" };
     for (let count = 0; count < 50; count += 1) {
@@ -166,12 +169,12 @@ describe("a call", () => {
     expect(await call(encodeFrame(request))).toContain("0");
   });
 
-  test("with a time that is none is refused", async () => {
+  test("with an invalid timeout is rejected", async () => {
     await start("later");
     expect(await call(encodeFrame(request), { "grpc-timeout": "soon" })).toContain("13");
   });
 
-  test("that is compressed goes the library's way", async () => {
+  test("that is compressed falls back to the gRPC library", async () => {
     await start("later");
     await call(encodeFrame(request), { "grpc-encoding": "gzip" });
     expect(byLibrary).toBe(1);
@@ -185,8 +188,8 @@ function nextSlowCall(): Promise<AbortSignal> {
   });
 }
 
-describe("a call that takes its time", () => {
-  test("whose caller goes away is given up", async () => {
+describe("a slow call", () => {
+  test("is aborted when its client disconnects", async () => {
     await start("later");
     const signal = nextSlowCall();
     const headers = { ":method": "POST", ":path": slowPath, "content-type": "application/grpc" };
@@ -198,7 +201,7 @@ describe("a call that takes its time", () => {
     await once(heard, "abort");
   });
 
-  test("that takes longer than its caller waits is answered so, as the library would", async () => {
+  test("that exceeds its deadline gets the same status as from the gRPC library", async () => {
     const answers: unknown[] = [];
     for (const way of ["library", "later"] as const) {
       await start(way);

@@ -48,12 +48,12 @@ test("a malformed request is an invalid argument, with the reason", async () => 
   ]);
 });
 
-test("a malformed request tells a stranger nothing but that he may not call", async () => {
+test("a malformed request from an unauthenticated peer gets only an authorization error", async () => {
   peer = { kind: "anonymous", address: "there" };
   expect((await getNode(Buffer.from([0x0a, 0x7f])))[0]).toBe("7");
 });
 
-test("a refusal that ends in half a character is still answered", async () => {
+test("an error message that ends in a partial character is still sent", async () => {
   refusal = "no such node \ud83d";
   expect(await getNode(Buffer.alloc(0))).toEqual(["5", "no such node \ufffd"]);
 });

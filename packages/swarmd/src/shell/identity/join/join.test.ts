@@ -42,16 +42,19 @@ test.each([
     /this host's clock reads 20..-..-.. ..:.. UTC, and the swarm's certificate is not valid until 20..-/,
   ],
   ["ahead", -400 * 24 * hourMs, /the swarm's certificate expired at 20..-..-.. ..:.. UTC: correct/],
-])("a machine whose clock is %s of the swarm's is told so at once", async (_, offsetMs, said) => {
-  const address = await startManager(Date.now() + offsetMs);
-  const { digest } = await fetchRoot(address);
-  const joining = joinSwarm({
-    managers: new JoinAddresses([address, address]),
-    token: `SWMTKN-1-${digest}-${"a".repeat(25)}`,
-    mustBeManager: false,
-  });
-  await expect(joining).rejects.toMatchObject({
-    code: "join-failed",
-    message: expect.stringMatching(said),
-  });
-});
+])(
+  "a node whose clock is %s of the swarm's gets an immediate clock skew error",
+  async (_, offsetMs, said) => {
+    const address = await startManager(Date.now() + offsetMs);
+    const { digest } = await fetchRoot(address);
+    const joining = joinSwarm({
+      managers: new JoinAddresses([address, address]),
+      token: `SWMTKN-1-${digest}-${"a".repeat(25)}`,
+      mustBeManager: false,
+    });
+    await expect(joining).rejects.toMatchObject({
+      code: "join-failed",
+      message: expect.stringMatching(said),
+    });
+  },
+);

@@ -6,7 +6,7 @@ import { isSealed, seal, unseal, wrapClear } from "./encryption.ts";
 const key = Uint8Array.from({ length: 32 }, (_, index) => index);
 const codec = getCodec("MaybeEncryptedRecord");
 
-test("what was sealed is a secretbox record, and opens under its key only", () => {
+test("encrypted data is a secretbox record that only its key decrypts", () => {
   for (const length of [0, 1, 63, 64, 1000]) {
     const plain = new Uint8Array(length).fill(7);
     const sealed = seal(plain, key);
@@ -22,7 +22,7 @@ test("what was sealed is a secretbox record, and opens under its key only", () =
   }
 });
 
-test("a box made by another implementation of NaCl opens", () => {
+test("a box from another NaCl implementation is decrypted", () => {
   // The test vector of NaCl's own documentation ("secretbox3" in its test suite).
   const naclKey = "1b27556473e985d462cd51197a9a46c76009549eac6474f206c4ee0844f68389";
   const nonce = "69696ee955b62b73cd62bda875fc73d68219e0036b7a0b37";
@@ -48,14 +48,14 @@ test("no two records have the same nonce", () => {
   expect(new Set(nonces.map((nonce) => Buffer.from(nonce).toString("hex"))).size).toBe(1000);
 });
 
-test("clear records are read, and told from encrypted ones", () => {
+test("plaintext records are read, and distinguished from encrypted ones", () => {
   const plain = Uint8Array.of(1, 2, 3);
   expect(Buffer.from(unseal(wrapClear(plain), [key], "it"))).toEqual(Buffer.from(plain));
   expect([isSealed(seal(plain, key)), isSealed(wrapClear(plain))]).toEqual([true, false]);
   expect(() => isSealed(Uint8Array.of(0xff))).toThrow(WireError);
 });
 
-test("an algorithm of FIPS nodes is refused by name", () => {
+test("a FIPS algorithm is rejected by name", () => {
   const sealed = codec.encode(codec.create({ algorithm: "FERNET_AES_128_CBC" }));
   expect(() => unseal(sealed, [key], "entry 5")).toThrow(/entry 5 is encrypted with .*Fernet/);
 });

@@ -20,14 +20,14 @@ test("Go's key file is read and written back byte for byte", () => {
   expect(formatKeyFile(keyFile)).toBe(withGoHeaders);
 });
 
-test("headers that are not known are kept, and others can be changed and removed", () => {
+test("unknown headers are kept, and known ones can be changed and removed", () => {
   const keyFile = withHeaders(parseKeyFile(pem, path), { "x-own": "1: 2", "raft-dek": "AA==" });
   const again = parseKeyFile(formatKeyFile(keyFile), path);
   expect(again).toEqual(keyFile);
   expect(withHeaders(again, { "raft-dek": undefined }).headers).toEqual({ "x-own": "1: 2" });
 });
 
-test("a file that is no key file is named, and never quoted", () => {
+test("an invalid key file is named in the error, but never quoted", () => {
   for (const text of ["", "secret", pem.slice(0, -10), "-----BEGIN A-----\n-----END A-----\n"]) {
     expect(() => parseKeyFile(text, path)).toThrow(`the key file ${path} is corrupt`);
   }

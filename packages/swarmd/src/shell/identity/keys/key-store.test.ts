@@ -43,8 +43,8 @@ async function reopened(withKey?: Uint8Array): Promise<KeyStore> {
   return openKeyStore(path, withKey);
 }
 
-describe("keys in clear", () => {
-  test("a new file is its owner's only, and says no more than the private key", async () => {
+describe("unencrypted keys", () => {
+  test("a new file is readable only by its owner, and contains only the private key", async () => {
     await KeyStore.create(path, pem);
     expect(statSync(path).mode & 0o777).toBe(0o600);
     expect(headersOf()).toEqual({ "kek-version": "0" });
@@ -54,20 +54,20 @@ describe("keys in clear", () => {
     expect(store.unlockKey).toEqual({ key: undefined, version: 0 });
   });
 
-  test("Go's data key is read, and an unlock key that is not needed is not looked at", async () => {
+  test("Go's data key is read, and an unneeded unlock key is ignored", async () => {
     writeFileSync(path, pem.replace("KEY-----\n", goHeaders));
     const store = await reopened(key);
     expect(hexOf((await store.loadDataKeys({ create: false })).current)).toBe(goDataKey);
     expect(store.unlockKey).toEqual({ key: undefined, version: 12 });
   });
 
-  test("a first data key is drawn where there may be one, and stays", async () => {
+  test("a first data key is generated when allowed, and persists", async () => {
     const created = await (await KeyStore.create(path, pem)).loadDataKeys({ create: true });
     expect(created.current).toHaveLength(32);
     expect((await reopened()).dataKeys).toEqual(created);
   });
 
-  test("no new key is made for a log that needs its old one", async () => {
+  test("no new key is generated for a log that needs its old one", async () => {
     const store = await KeyStore.create(path, pem);
     await expect(store.loadDataKeys({ create: false })).rejects.toMatchObject({
       code: "key-file-invalid",
@@ -76,7 +76,7 @@ describe("keys in clear", () => {
     expect(await KeyStore.open(`${path}x`)).toBeUndefined();
   });
 
-  test("damage is named", async () => {
+  test("corruption is reported", async () => {
     const damages: readonly (readonly [string, string])[] = [
       ["raft-dek: EiAX", "its raft-dek header is corrupt"],
       ["raft-dek-pending: EgEB", "its raft-dek-pending header is corrupt"],
@@ -95,8 +95,8 @@ describe("keys in clear", () => {
   });
 });
 
-describe("the data key's replacement", () => {
-  test("the new key is on disk beside the old one before anybody has it, then alone", async () => {
+describe("data key rotation", () => {
+  test("the new key is saved beside the old one before it is used, and then replaces it", async () => {
     const store = await KeyStore.create(path, pem);
     const { current } = await store.loadDataKeys({ create: true });
     const pending = await store.beginDataKeyRotation();
@@ -106,7 +106,7 @@ describe("the data key's replacement", () => {
     expect(Object.keys(headersOf())).not.toContain("raft-dek-pending");
   });
 
-  test("a call for one that comes amid another outlives it", async () => {
+  test("a rotation that is requested during another one stays pending", async () => {
     const store = await KeyStore.create(path, pem);
     await store.loadDataKeys({ create: true });
     await store.beginDataKeyRotation();
@@ -117,7 +117,7 @@ describe("the data key's replacement", () => {
     expect((await reopened(key)).needsRotation).toBe(false);
   });
 
-  test("changes that are asked for at once are all made", async () => {
+  test("concurrent changes are all applied", async () => {
     const store = await KeyStore.create(path, pem);
     const other = makePem();
     await Promise.all([
@@ -132,7 +132,7 @@ describe("the data key's replacement", () => {
     expect(after.dataKeys?.pending).toHaveLength(32);
   });
 
-  test("a worker that was a manager keeps none", async () => {
+  test("a demoted manager keeps no data key", async () => {
     const store = await KeyStore.create(path, pem);
     await store.loadDataKeys({ create: true });
     await store.dropDataKeys();
@@ -141,7 +141,7 @@ describe("the data key's replacement", () => {
 });
 
 describe("a locked node", () => {
-  test("has nothing in clear, and opens under its key only", async () => {
+  test("stores nothing in plaintext, and opens only with its unlock key", async () => {
     const store = await KeyStore.create(path, pem);
     const { current } = await store.loadDataKeys({ create: true });
     await store.changeUnlockKey(unlockKey);
@@ -172,7 +172,7 @@ describe("a locked node", () => {
     }
   });
 
-  test("changes its key without a new data key, and can be unlocked", async () => {
+  test("changes its unlock key without a new data key, and can be unlocked", async () => {
     const store = await KeyStore.create(path, pem, unlockKey);
     await store.loadDataKeys({ create: true });
     await store.changeUnlockKey({ key: otherKey, version: 4 });
@@ -193,7 +193,7 @@ describe("a locked node", () => {
     expect([after.privateKeyPem, after.dataKeys]).toEqual([renewed, dataKeys]);
   });
 
-  test("damage is told from a wrong key by the data key's checksum", async () => {
+  test("the data key's checksum distinguishes corruption from a wrong key", async () => {
     const store = await KeyStore.create(path, pem, unlockKey);
     await store.loadDataKeys({ create: true });
     const text = readFileSync(path, "utf8");
@@ -203,7 +203,7 @@ describe("a locked node", () => {
     await expect(reopened(otherKey)).rejects.toMatchObject({ code: "node-locked" });
   });
 
-  test("an old kind of encrypted key is read, and written as the new kind", async () => {
+  test("a legacy encrypted key is read, and rewritten in the new format", async () => {
     const legacy = createPrivateKey(pem).export({
       type: "sec1",
       format: "pem",

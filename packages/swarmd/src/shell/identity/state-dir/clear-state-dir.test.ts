@@ -14,7 +14,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { clearStateDir } from "./clear-state-dir.ts";
 import { openStateDir } from "./state-dir.ts";
 
-test("nothing of the swarm stays, and what is mounted for the host is left alone", async () => {
+test("all swarm state is removed, and host mounts are left alone", async () => {
   const root = mkdtempSync(join(tmpdir(), "left-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const { paths, close } = await openStateDir(root);

@@ -16,7 +16,7 @@ afterEach(() => {
   directory.remove();
 });
 
-test("a new state directory is this user's alone and has SwarmKit's layout", async () => {
+test("a new state directory is private to its owner and has SwarmKit's layout", async () => {
   const root = join(directory.path, "a", "state");
   const { close, paths } = await openStateDir(root);
   expect(statSync(root).mode & 0o777).toBe(0o700);
@@ -41,7 +41,7 @@ test("a directory in use is refused, and free again after a close", async () => 
   await second.close();
 });
 
-test("the lock of a killed process is gone with it", async () => {
+test("the lock is released when its process is killed", async () => {
   const script = `
     import { openStateDir } from ${JSON.stringify(import.meta.resolve("./state-dir.ts"))};
     await openStateDir(${JSON.stringify(directory.path)});
@@ -60,7 +60,7 @@ test("the lock of a killed process is gone with it", async () => {
   await close();
 });
 
-test("without the flock program the lock is a socket, and as strict", async () => {
+test("without the flock program, a socket provides an equally strict lock", async () => {
   const { PATH: path } = process.env;
   Object.assign(process.env, { PATH: "" });
   try {
@@ -84,7 +84,7 @@ test("a path that cannot be a directory is refused with its name", async () => {
   }
 });
 
-test("a directory on a file system that takes no files is refused with the remedy", async () => {
+test("a directory on an unwritable file system is rejected with advice", async () => {
   await expect(openStateDir("/sys/kernel/swarmd-state")).rejects.toMatchObject({
     code: "state-dir-unwritable",
     message: expect.stringMatching(

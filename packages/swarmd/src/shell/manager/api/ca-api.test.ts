@@ -22,7 +22,7 @@ beforeEach(() => {
   ca.start();
 });
 
-test("who waits for a certificate is answered once it is signed", async () => {
+test("a pending certificate request is answered once it is signed", async () => {
   const answer = ca.getStatus({ nodeId: "node7" }, new AbortController().signal);
   log.confirmRead(store);
   while (ca.load.used === 0) await new Promise(setImmediate);
@@ -39,7 +39,7 @@ test("who waits for a certificate is answered once it is signed", async () => {
   expect(ca.load.used).toBe(0);
 });
 
-test("a manager that leads no more says so to all who wait", async () => {
+test("a manager that loses leadership fails all pending requests", async () => {
   const answer = ca.getStatus({ nodeId: "node7" }, new AbortController().signal);
   log.confirmRead(store);
   while (ca.load.used === 0) await new Promise(setImmediate);
@@ -47,7 +47,7 @@ test("a manager that leads no more says so to all who wait", async () => {
   expect(await answer).toMatchObject({ ok: false, code: "not-leader" });
 });
 
-test("a caller that goes away before a quorum has answered takes nobody's place", async () => {
+test("a request that is canceled before quorum confirmation releases its capacity", async () => {
   const caller = new AbortController();
   const answer = ca.getStatus({ nodeId: "node7" }, caller.signal);
   caller.abort();

@@ -87,14 +87,14 @@ async function outcomeOf<T>(call: Promise<T>): Promise<T> {
   return await outcome;
 }
 
-test("a read is answered once a quorum has confirmed the lead", async () => {
+test("a read is answered only after a quorum confirms leadership", async () => {
   const answer = call("GetNode", { nodeId: "worker1" });
   expect(log.reads).toHaveLength(1);
   log.confirmRead(store);
   expect(await answer).toMatchObject({ ok: true, value: { node: { id: "worker1" } } });
 });
 
-test("a write is answered with what was committed", async () => {
+test("a write returns the committed object", async () => {
   const spec = { annotations: { name: "motd" }, data: Buffer.from("hello") };
   const request = getCodec("CreateConfigRequest").create({ spec });
   const answer = await outcomeOf(call("CreateConfig", request));
@@ -102,19 +102,19 @@ test("a write is answered with what was committed", async () => {
   expect(asked).toEqual([]);
 });
 
-test("a refusal is an outcome", async () => {
+test("an API error is returned as a result", async () => {
   const answer = await outcomeOf(call("GetNode", { nodeId: "nobody" }));
   expect(answer).toEqual(refuse("not-found", "node nobody not found"));
 });
 
-test("a manager that does not lead says so, and does nothing", async () => {
+test("a follower returns a not-leader error, and changes nothing", async () => {
   log.isLeader = false;
   const answer = await call("RemoveNode", { nodeId: "worker1", force: true });
   expect(answer).toMatchObject({ ok: false, code: "not-leader" });
   expect(store.view().get("node", "worker1")).toBeDefined();
 });
 
-test("the driver of a new secret is looked for beforehand, and only if it has one", async () => {
+test("a new secret's driver is looked up first, and only if it has one", async () => {
   const { create } = getCodec("CreateSecretRequest");
   const annotations = { name: "password" };
   const driven = create({ spec: { annotations, driver: { name: "vault" } } });
@@ -137,7 +137,7 @@ test("the root certificate is prepared before an update of the cluster", async (
   expect(asked).toEqual(["root"]);
 });
 
-test("a dry run reports each refusal, and stores nothing", async () => {
+test("a dry run reports each validation error, and stores nothing", async () => {
   const secret = (spec: object) => ({ createdId: "id", createSecret: { spec } });
   const annotations = { name: "password" };
   const changes = [

@@ -65,7 +65,7 @@ function register(): Promise<void> {
   return session;
 }
 
-test("an agent has a session and a heartbeat until it goes away", async () => {
+test("an agent has a session and heartbeats until it disconnects", async () => {
   const session = register();
   expect(told).toMatchObject([{ sessionId: "session1" }]);
   expect(store.view().get("node", "worker1")?.status).toMatchObject({ addr: "fd00::7" });
@@ -75,7 +75,7 @@ test("an agent has a session and a heartbeat until it goes away", async () => {
   await session;
 });
 
-test("what is said in another session's name is refused", () => {
+test("a request with another session's ID is rejected", () => {
   void register();
   const refused = { ok: false, code: "invalid-argument" };
   const call = { sessionId: "session2", updates: [] };
@@ -84,13 +84,13 @@ test("what is said in another session's name is refused", () => {
   expect(dispatcher.updateVolumeStatus(call, caller)).toMatchObject(refused);
 });
 
-test("a manager that leads no more sends its agents away", async () => {
+test("a manager that loses leadership disconnects its agents", async () => {
   const session = register();
   dispatcher.stop();
   await expect(session).rejects.toMatchObject({ name: "RefusalError", code: "aborted" });
 });
 
-test("a manager that was never reached since this one leads comes to weigh least", () => {
+test("a manager that this leader has never reached ends up with the lowest weight", () => {
   clock.advance(managerGoneMs);
   log.commitAll(store);
   void register();

@@ -47,155 +47,161 @@ function onUpgrade(handle: (socket: Duplex, request: IncomingMessage, body: stri
 
 const upgrade = { connection: "Upgrade", upgrade: "tcp" };
 
-describe.each([0, 1] as const)("an exchange, with manager %s of two as the leader,", (leader) => {
-  beforeEach(async () => {
-    world = await EngineWorld.start(leader);
-  });
-
-  test("passes whole, with what of the headers is the engine's", async () => {
-    world.startAgent();
-    world.engine.on("request", async (request, response) => {
-      const { method, url, headers } = request;
-      const body = await read(request);
-      response.writeHead(201, { "content-type": "application/json", "x-engine": "1" });
-      response.end(JSON.stringify({ method, url, type: headers["content-type"], body }));
+describe.each([0, 1] as const)(
+  "a proxied request, with manager %s of two as the leader,",
+  (leader) => {
+    beforeEach(async () => {
+      world = await EngineWorld.start(leader);
     });
-    const headers = { "content-type": "text/plain", "content-length": "8", cookie: "no" };
-    const path = "/v1.41/containers/web%2e1/exec?x=a%20b";
-    const reply = await ask({ method: "POST", path, headers, body: say("one ", "two ") });
-    expect(reply).toMatchObject({ status: 201, headers: { "x-engine": "1" } });
-    expect(JSON.parse(await read(reply.body))).toEqual({
-      method: "POST",
-      url: "/v1.41/containers/web.1/exec?x=a%20b",
-      type: "text/plain",
-      body: "one two ",
+
+    test("is forwarded intact, with only the engine's headers", async () => {
+      world.startAgent();
+      world.engine.on("request", async (request, response) => {
+        const { method, url, headers } = request;
+        const body = await read(request);
+        response.writeHead(201, { "content-type": "application/json", "x-engine": "1" });
+        response.end(JSON.stringify({ method, url, type: headers["content-type"], body }));
+      });
+      const headers = { "content-type": "text/plain", "content-length": "8", cookie: "no" };
+      const path = "/v1.41/containers/web%2e1/exec?x=a%20b";
+      const reply = await ask({ method: "POST", path, headers, body: say("one ", "two ") });
+      expect(reply).toMatchObject({ status: 201, headers: { "x-engine": "1" } });
+      expect(JSON.parse(await read(reply.body))).toEqual({
+        method: "POST",
+        url: "/v1.41/containers/web.1/exec?x=a%20b",
+        type: "text/plain",
+        body: "one two ",
+      });
     });
-  });
 
-  test("that upgraded its connection goes on when its input has ended", async () => {
-    world.startAgent(1);
-    onUpgrade((socket, _, body) => {
-      void read(socket).then((input) => socket.end(`${body}|${input}|done`));
+    test("that upgraded its connection continues after its input has closed", async () => {
+      world.startAgent(1);
+      onUpgrade((socket, _, body) => {
+        void read(socket).then((input) => socket.end(`${body}|${input}|done`));
+      });
+      const headers = { ...upgrade, "content-length": "2" };
+      const body = say("{", "}in", "put");
+      const reply = await ask({ method: "POST", path: "/exec/e1/start", headers, body });
+      expect(reply.status).toBe(101);
+      expect(await read(reply.body)).toBe("{}|input|done");
     });
-    const headers = { ...upgrade, "content-length": "2" };
-    const body = say("{", "}in", "put");
-    const reply = await ask({ method: "POST", path: "/exec/e1/start", headers, body });
-    expect(reply.status).toBe(101);
-    expect(await read(reply.body)).toBe("{}|input|done");
-  });
 
-  test("brings 20 MB back as they went, and no faster than they are read", async () => {
-    world.startAgent();
-    onUpgrade((socket) => socket.pipe(socket));
-    const piece = createHash("sha512").update("seed").digest();
-    const pieces = 320;
-    let given = 0;
-    const body = (async function* () {
-      for (; given < pieces; given += 1) yield Buffer.alloc(64 * 1024, `${given}${piece}`);
-    })();
-    const path = "/containers/c1/attach?stream=1";
-    const reply = await ask({ method: "POST", path, headers: upgrade, body });
-    const hash = createHash("sha256");
-    let length = 0;
-    for await (const chunk of reply.body) {
-      // The buffers on the path through two managers hold up to 11 MB.
-      if (length === 0) await new Promise((resolve) => setTimeout(resolve, 300));
-      if (length === 0) expect(given).toBeLessThan(pieces * 0.8);
-      length += chunk.length;
-      hash.update(chunk);
-    }
-    const expected = createHash("sha256");
-    for (let at = 0; at < pieces; at += 1)
-      expected.update(Buffer.alloc(64 * 1024, `${at}${piece}`));
-    expect([length, hash.digest("hex")]).toEqual([pieces * 64 * 1024, expected.digest("hex")]);
-  });
-
-  test("is written down if it changes something, without what", async () => {
-    world.startAgent();
-    world.engine.on("request", (_, response) => response.end("{}"));
-    await read((await ask({})).body);
-    const headers = { "content-length": "6" };
-    const path = "/containers/web/exec?secret=1";
-    await read((await ask({ method: "POST", path, headers, body: say("secret") })).body);
-    expect(world.lines).toEqual([
-      {
-        socket: "test socket",
-        user: "local",
-        address: "@",
-        request: "POST containers/exec",
-        target: "web",
-        nodeId: "worker1",
-      },
-    ]);
-  });
-});
-
-describe.each([0, 1] as const)("what ends early, with manager %s as the leader:", (leader) => {
-  beforeEach(async () => {
-    world = await EngineWorld.start(leader);
-  });
-
-  test("an engine hears when its caller leaves, also while it takes no input", async () => {
-    world.startAgent();
-    const closed = Promise.withResolvers<void>();
-    onUpgrade((socket) => {
-      socket.on("error", () => undefined);
-      const flood = (error?: Error | null): void => {
-        if (error) closed.resolve();
-        else socket.write("more ", flood);
-      };
-      flood();
+    test("returns 20 MB intact, with backpressure", async () => {
+      world.startAgent();
+      onUpgrade((socket) => socket.pipe(socket));
+      const piece = createHash("sha512").update("seed").digest();
+      const pieces = 320;
+      let given = 0;
+      const body = (async function* () {
+        for (; given < pieces; given += 1) yield Buffer.alloc(64 * 1024, `${given}${piece}`);
+      })();
+      const path = "/containers/c1/attach?stream=1";
+      const reply = await ask({ method: "POST", path, headers: upgrade, body });
+      const hash = createHash("sha256");
+      let length = 0;
+      for await (const chunk of reply.body) {
+        // The buffers on the path through two managers hold up to 11 MB.
+        if (length === 0) await new Promise((resolve) => setTimeout(resolve, 300));
+        if (length === 0) expect(given).toBeLessThan(pieces * 0.8);
+        length += chunk.length;
+        hash.update(chunk);
+      }
+      const expected = createHash("sha256");
+      for (let at = 0; at < pieces; at += 1)
+        expected.update(Buffer.alloc(64 * 1024, `${at}${piece}`));
+      expect([length, hash.digest("hex")]).toEqual([pieces * 64 * 1024, expected.digest("hex")]);
     });
-    const body = (async function* () {
-      for (;;) yield Buffer.alloc(64 * 1024);
-    })();
-    const reply = await ask({ method: "POST", path: "/exec/e1/start", headers: upgrade, body });
-    for await (const _ of reply.body) break;
-    await closed.promise;
-  });
 
-  test("a node that goes away ends the answer with an error", async () => {
-    const agent = world.startAgent();
-    world.engine.on("request", (_, response) => response.write("some"));
-    const reply = await ask({ path: "/events" });
-    await expect(
-      (async () => {
-        for await (const _ of reply.body) agent.close();
-      })(),
-    ).rejects.toMatchObject({ code: "unavailable", message: /disconnected during the request$/ });
-  });
-
-  test("a leader that leads no more ends the answer with an error", async () => {
-    world.startAgent();
-    world.engine.on("request", (_, response) => response.write("some"));
-    const reply = await ask({ path: "/events" });
-    await expect(
-      (async () => {
-        for await (const _ of reply.body) world.managers[leader].exchanges.stop();
-      })(),
-    ).rejects.toMatchObject({ code: "unavailable", message: /swarm leader changed/ });
-  });
-
-  test("an engine that breaks off is no end of the answer", async () => {
-    world.startAgent();
-    world.engine.on("request", (request, response) => {
-      response.writeHead(200, { "content-length": "10" });
-      response.write("half", () => request.socket.destroy());
+    test("is audit-logged if it is a write, without its query or body", async () => {
+      world.startAgent();
+      world.engine.on("request", (_, response) => response.end("{}"));
+      await read((await ask({})).body);
+      const headers = { "content-length": "6" };
+      const path = "/containers/web/exec?secret=1";
+      await read((await ask({ method: "POST", path, headers, body: say("secret") })).body);
+      expect(world.lines).toEqual([
+        {
+          socket: "test socket",
+          user: "local",
+          address: "@",
+          request: "POST containers/exec",
+          target: "web",
+          nodeId: "worker1",
+        },
+      ]);
     });
-    const reply = await ask({});
-    await expect(read(reply.body)).rejects.toMatchObject({
-      code: "unavailable",
-      message: /^the node's Docker Engine is not responding/,
-    });
-  });
+  },
+);
 
-  test.each([
-    ["nobody", {}, "not-found", /^node nobody not found$/],
-    ["worker1", { method: "POST", path: "/build" }, "permission-denied", /POST \/build/],
-  ])("node %s is asked %j in vain", async (nodeId, call, code, message) => {
-    await expect(ask(call, nodeId)).rejects.toMatchObject({ code, message });
-  });
-});
+describe.each([0, 1] as const)(
+  "an interrupted request, with manager %s as the leader:",
+  (leader) => {
+    beforeEach(async () => {
+      world = await EngineWorld.start(leader);
+    });
+
+    test("a client disconnect reaches the engine, even while it is not reading input", async () => {
+      world.startAgent();
+      const closed = Promise.withResolvers<void>();
+      onUpgrade((socket) => {
+        socket.on("error", () => undefined);
+        const flood = (error?: Error | null): void => {
+          if (error) closed.resolve();
+          else socket.write("more ", flood);
+        };
+        flood();
+      });
+      const body = (async function* () {
+        for (;;) yield Buffer.alloc(64 * 1024);
+      })();
+      const reply = await ask({ method: "POST", path: "/exec/e1/start", headers: upgrade, body });
+      for await (const _ of reply.body) break;
+      await closed.promise;
+    });
+
+    test("a node disconnect fails the response", async () => {
+      const agent = world.startAgent();
+      world.engine.on("request", (_, response) => response.write("some"));
+      const reply = await ask({ path: "/events" });
+      await expect(
+        (async () => {
+          for await (const _ of reply.body) agent.close();
+        })(),
+      ).rejects.toMatchObject({ code: "unavailable", message: /disconnected during the request$/ });
+    });
+
+    test("loss of leadership fails the response", async () => {
+      world.startAgent();
+      world.engine.on("request", (_, response) => response.write("some"));
+      const reply = await ask({ path: "/events" });
+      await expect(
+        (async () => {
+          for await (const _ of reply.body) world.managers[leader].exchanges.stop();
+        })(),
+      ).rejects.toMatchObject({ code: "unavailable", message: /swarm leader changed/ });
+    });
+
+    test("an engine disconnect is not treated as a clean end of the response", async () => {
+      world.startAgent();
+      world.engine.on("request", (request, response) => {
+        response.writeHead(200, { "content-length": "10" });
+        response.write("half", () => request.socket.destroy());
+      });
+      const reply = await ask({});
+      await expect(read(reply.body)).rejects.toMatchObject({
+        code: "unavailable",
+        message: /^the node's Docker Engine is not responding/,
+      });
+    });
+
+    test.each([
+      ["nobody", {}, "not-found", /^node nobody not found$/],
+      ["worker1", { method: "POST", path: "/build" }, "permission-denied", /POST \/build/],
+    ])("a request to node %s fails: %j", async (nodeId, call, code, message) => {
+      await expect(ask(call, nodeId)).rejects.toMatchObject({ code, message });
+    });
+  },
+);
 
 describe.each([0, 1] as const)("a body, with manager %s as the leader,", (leader) => {
   beforeEach(async () => {
@@ -203,7 +209,7 @@ describe.each([0, 1] as const)("a body, with manager %s as the leader,", (leader
     world.startAgent();
   });
 
-  test("that is long comes whole", async () => {
+  test("that is long arrives intact", async () => {
     world.engine.on("request", async (request, response) => {
       let length = 0;
       for await (const chunk of request) length += chunk.length;
@@ -216,7 +222,7 @@ describe.each([0, 1] as const)("a body, with manager %s as the leader,", (leader
     expect(await read(reply.body)).toBe("10000000");
   });
 
-  test("that breaks off is no end of the request", async () => {
+  test("that is truncated is not treated as a complete request", async () => {
     const arrived = Promise.withResolvers<void>();
     const closed = Promise.withResolvers<void>();
     world.engine.on("request", (request) => {

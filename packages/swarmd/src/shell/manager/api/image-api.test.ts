@@ -23,7 +23,7 @@ async function serve(architectures: readonly string[], wantsPassword = false): P
   return server.host;
 }
 
-test("of an image's architectures only arm is left open for the scheduler", async () => {
+test("of an image's architectures, only arm is left unconstrained for the scheduler", async () => {
   const host = await serve(["amd64", "386", "mips64le", "unknown", "arm"]);
   const request = { image: `${host}/app:1`, registryAuth: "" };
   const { platforms } = await new ImageApi(() => noNodes).resolve(request, signal);

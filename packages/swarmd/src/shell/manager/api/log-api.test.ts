@@ -61,7 +61,7 @@ function textsOf({ messages }: SubscribeLogsMessage): readonly string[] {
   return messages.map(({ data }) => Buffer.from(data).toString());
 }
 
-test("output comes in order, and then an end", async () => {
+test("logs arrive in order, and then the stream ends", async () => {
   const output = subscribe();
   const first = output.next();
   void listen();
@@ -73,7 +73,7 @@ test("output comes in order, and then an end", async () => {
   await published;
 });
 
-test("a node waits with its next message until the reader comes back", async () => {
+test("a slow reader applies backpressure to the node", async () => {
   const output = subscribe();
   const first = output.next();
   void listen();
@@ -95,7 +95,7 @@ test("a node waits with its next message until the reader comes back", async () 
   await published;
 });
 
-test("a manager that leads no more refuses its readers and its nodes", async () => {
+test("a manager that loses leadership rejects log readers and nodes", async () => {
   const next = subscribe().next();
   const listening = listen();
   logs.stop();

@@ -123,7 +123,7 @@ describe.each(["self", "other"] as const)("with the leader being %s", (where) =>
     expect([await envOf(user), await envOf(viewer)]).toEqual([["PASSWORD=hush"], []]);
   });
 
-  test("output comes whole, and then the warning that some is missing", async () => {
+  test("logs arrive in full, followed by the warning about missing logs", async () => {
     const count = 50;
     parts[index].output = async function* () {
       for (let number = 0; number < count; number += 1) {
@@ -144,7 +144,7 @@ describe.each(["self", "other"] as const)("with the leader being %s", (where) =>
     expect(numbers).toEqual(Array.from({ length: count }, (_, number) => number));
   });
 
-  test("a reader that leaves ends the stream where the output comes from", async () => {
+  test("a reader's disconnect closes the stream at the source", async () => {
     const ended = Promise.withResolvers<void>();
     parts[index].output = async function* () {
       try {
@@ -160,7 +160,7 @@ describe.each(["self", "other"] as const)("with the leader being %s", (where) =>
     await ended.promise;
   });
 
-  test("a worker may not call, and is told so", async () => {
+  test("a worker's call is denied with an error", async () => {
     const certificate = {
       nodeId: "worker1",
       organization: testOrganization,

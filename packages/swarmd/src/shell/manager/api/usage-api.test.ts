@@ -87,7 +87,7 @@ test("clients share one report per node and interval, and nothing runs once they
   expect(clock.nextTimer()).toBeUndefined();
 });
 
-test("nodes that cannot report are explained without being asked", async () => {
+test("nodes that cannot report usage get a reason without being queried", async () => {
   const { api, asked } = start(0, honest, [
     aNode({ id: "a", status: { state: "DOWN" } }),
     aNode({ id: "b" }),

@@ -44,7 +44,7 @@ async function read(messages: AsyncGenerator<WatchMessage>, count: number): Prom
   return indexes;
 }
 
-test("nothing is missed behind the first message, however late the reader asks for the next", async () => {
+test("no event after the first message is missed, however late the watcher reads", async () => {
   const messages = watch();
   expect(await read(messages, 1)).toEqual([4]);
   watches.handle({ index: 5, events: [created] });
@@ -52,7 +52,7 @@ test("nothing is missed behind the first message, however late the reader asks f
   expect(await read(messages, 2)).toEqual([5, 6]);
 });
 
-test("a reader that resumes gets the log, and then what happens", async () => {
+test("a resumed watch replays the log, and then streams live events", async () => {
   const messages = watch({ resumeFrom: { index: 1 } });
   expect(await read(messages, 3)).toEqual([1, 2, 3]);
   newestIndex = 5;
@@ -64,7 +64,7 @@ test("a reader that resumes gets the log, and then what happens", async () => {
   expect(await next).toEqual([6]);
 });
 
-test("what cannot be watched is refused", async () => {
+test("an invalid watch request is rejected", async () => {
   await expect(read(watch({ entries: [] }), 1)).rejects.toMatchObject({
     name: "RefusalError",
     code: "invalid-argument",
@@ -72,7 +72,7 @@ test("what cannot be watched is refused", async () => {
   await expect(read(watch({ resumeFrom: { index: 0 } }), 1)).rejects.toThrow("compacted");
 });
 
-test("a reader that leaves while it waits gets an end", async () => {
+test("canceling a waiting watcher ends its stream", async () => {
   const messages = watch();
   await read(messages, 1);
   const next = read(messages, 1);
@@ -81,7 +81,7 @@ test("a reader that leaves while it waits gets an end", async () => {
   expect(watches.load.used).toBe(0);
 });
 
-test("a reader for which too much waits is sent away, and holds nothing any more", async () => {
+test("a watcher whose queue overflows is disconnected, and its memory is released", async () => {
   const messages = watch();
   await read(messages, 1);
   const events = new Array<StoreEvent>(waitingChangesMax).fill(created);
@@ -92,7 +92,7 @@ test("a reader for which too much waits is sent away, and holds nothing any more
   await expect(read(messages, 1)).rejects.toMatchObject({ code: "resource-exhausted" });
 });
 
-test("a manager that stops sends its readers away", async () => {
+test("a stopping manager disconnects its watchers", async () => {
   const messages = watch();
   await read(messages, 1);
   const next = read(messages, 1);

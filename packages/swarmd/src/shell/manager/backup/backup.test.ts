@@ -45,7 +45,7 @@ async function write(overrides: Partial<BackupSource> = {}): Promise<Buffer> {
   return bytes;
 }
 
-test("a backup gives back what was put in", async () => {
+test("a backup round-trips", async () => {
   const bytes = await write();
   const { header, isLocked, store, storeBytes } = await readBackup(path, undefined);
   expect(header).toEqual({
@@ -61,7 +61,7 @@ test("a backup gives back what was put in", async () => {
   expect(bytes.includes("task1")).toBe(false);
 });
 
-test("chunks are bounded, and a large store is many of them", async () => {
+test("chunk size is bounded, and a large store uses many chunks", async () => {
   const store = makeStore(20_000);
   let count = 0;
   for await (const chunk of writeBackup({ ...source, store })) {
@@ -83,12 +83,12 @@ test("a locked swarm's backup needs the unlock key", async () => {
   await expect(readBackup(path, otherKey)).rejects.toMatchObject({ code: "backup-locked" });
 });
 
-test("an unlock key does no harm where none is needed", async () => {
+test("an unneeded unlock key is ignored", async () => {
   await write();
   expect(await readBackup(path, otherKey)).toMatchObject({ isLocked: false });
 });
 
-test.each([undefined, unlockKey])("a flipped bit anywhere is found (key %#)", async (key) => {
+test.each([undefined, unlockKey])("a flipped bit anywhere is detected (key %#)", async (key) => {
   const bytes = await write({ unlockKey: key });
   for (const position of bytes.keys()) {
     const damaged = Buffer.from(bytes);
@@ -101,7 +101,7 @@ test.each([undefined, unlockKey])("a flipped bit anywhere is found (key %#)", as
   }
 });
 
-test("a file that is cut anywhere, or goes on, is refused", async () => {
+test("a truncated file or one with trailing data is rejected", async () => {
   const bytes = await write();
   for (let length = 0; length < bytes.length; length += 1) {
     await writeFile(path, bytes.subarray(0, length));
@@ -111,7 +111,7 @@ test("a file that is cut anywhere, or goes on, is refused", async () => {
   await expect(readBackup(path, undefined)).rejects.toMatchObject({ code: "backup-invalid" });
 });
 
-test("parts that were exchanged by somebody without the key are refused", async () => {
+test("parts that were swapped without the key are rejected", async () => {
   const bytes = await write({ store: makeStore(2) });
   const spliced = await write({ store: makeStore(1), unlockKey });
   // The first file's head before the second file's parts, with checksums that are right.
@@ -122,7 +122,7 @@ test("parts that were exchanged by somebody without the key are refused", async 
   await expect(readBackup(path, undefined)).rejects.toMatchObject({ code: "backup-invalid" });
 });
 
-test("a part that was left out is found, although the checksum is right", async () => {
+test("a missing part is detected, even with a valid checksum", async () => {
   const bytes = await write({ store: makeStore(20_000) });
   const partStart = 8 + 4 + bytes.readUInt32BE(8) + 32;
   const partEnd = partStart + 4 + bytes.readUInt32BE(partStart);
@@ -134,7 +134,7 @@ test("a part that was left out is found, although the checksum is right", async 
   });
 });
 
-test("a newer version is named", async () => {
+test("a newer format version is named in the error", async () => {
   const header = { ...source, version: 2, dataKeyRecord: Uint8Array.of(0x12, 0) };
   const encoded = encodeHeader(header);
   const head = Buffer.concat([backupMagic, encodeLength(encoded.length), encoded]);
@@ -146,7 +146,7 @@ test("a newer version is named", async () => {
   });
 });
 
-test("another file, and none, are refused by name", async () => {
+test("a missing file or one that is not a backup is rejected with its name", async () => {
   await writeFile(path, "something else altogether");
   await expect(readBackup(path, undefined)).rejects.toMatchObject({ code: "backup-invalid" });
   await expect(readBackup(`${path}2`, undefined)).rejects.toMatchObject({

@@ -81,7 +81,7 @@ const issue = (nowMs: number, isForced = false): Promise<NodeIdentity | undefine
 const validUntil = (identity: NodeIdentity | undefined): number =>
   identity === undefined ? 0 : readCertificateFacts(identity).notAfter;
 
-test("a manager by its own log gets a certificate for a day, for the same node and key", async () => {
+test("a node that its own log lists as manager gets a one-day certificate for the same key", async () => {
   await writeLog(createCluster(founding.cluster));
   const identity = await issue(lateMs);
   expect(identity).toMatchObject({ ...founding.identity, certificatePem: expect.any(String) });
@@ -89,7 +89,7 @@ test("a manager by its own log gets a certificate for a day, for the same node a
   expect(findFlaw(identity ?? founding.identity, lateMs)).toBeUndefined();
 });
 
-test("by an operator's word it has an ordinary one, however late", async () => {
+test("with --force-new-cluster it gets a regular certificate, however long ago it expired", async () => {
   await writeLog(createCluster(founding.cluster));
   const veryLateMs = lateMs + 1000 * dayMs;
   await expect(issue(veryLateMs)).rejects.toMatchObject({
@@ -99,12 +99,12 @@ test("by an operator's word it has an ordinary one, however late", async () => {
   expect(validUntil(await issue(veryLateMs, true))).toBe(veryLateMs + 90 * dayMs);
 });
 
-test("one that its log does not know as a manager gets none by itself", async () => {
+test("a node that its log does not list as manager cannot renew by itself", async () => {
   await writeLog(createCluster(founding.cluster), "WORKER");
   expect(await issue(lateMs)).toBeUndefined();
 });
 
-test("without a root key there is none to be had", async () => {
+test("no certificate is issued without the root key", async () => {
   const cluster = createCluster(founding.cluster);
   await writeLog({ ...cluster, rootCa: { ...cluster.rootCa, caKey: new Uint8Array() } });
   expect([await issue(lateMs), await issue(lateMs, true)]).toEqual([undefined, undefined]);

@@ -104,7 +104,7 @@ async function readCluster(): Promise<Cluster | undefined> {
   return view.get("cluster", cluster.id);
 }
 
-test("a backup founds the same swarm with one manager, which is a new node", async () => {
+test("a backup restores the same swarm with one manager, which is a new node", async () => {
   await writeFile(options.file, storeOf([cluster]));
   expect(await prepareRestore(options)).toBe("restored");
   await refuseHalfRestore(state.paths);
@@ -131,7 +131,7 @@ test("a backup founds the same swarm with one manager, which is a new node", asy
   await wal.close();
 });
 
-test("only the owner may read what was restored", async () => {
+test("restored files are readable only by their owner", async () => {
   await writeFile(options.file, storeOf([cluster]));
   await prepareRestore(options);
   const modeOf = (path: string): number => statSync(path).mode & 0o777;
@@ -200,7 +200,7 @@ test("a device is refused without being read", async () => {
   });
 });
 
-test("a restore that was cut short is refused to others and done again", async () => {
+test("an interrupted restore blocks other starts, and can be repeated", async () => {
   await writeFile(options.file, storeOf([cluster]));
   const { certificates, nodeCertificate, raft, root, snapshots, wal } = state.paths;
   for (const lost of [nodeCertificate, certificates, snapshots, wal, raft]) {
@@ -216,7 +216,7 @@ test("a restore that was cut short is refused to others and done again", async (
   }
 });
 
-test("the same backup again is no second restore, another one is refused", async () => {
+test("restoring the same backup again is a no-op, and a different one is rejected", async () => {
   await writeFile(options.file, storeOf([cluster]));
   await prepareRestore(options);
   const identity = readFileSync(state.paths.nodeCertificate, "utf8");
@@ -266,7 +266,7 @@ test.each([
   },
 );
 
-test("a record that makes no sense is not passed over", async () => {
+test("an invalid restore record is not ignored", async () => {
   await writeFile(options.file, storeOf([cluster]));
   writeFileSync(join(state.paths.root, "restore.json"), "{");
   await expect(prepareRestore(options)).rejects.toMatchObject({ code: "restore-refused" });

@@ -135,7 +135,7 @@ async function settled(isDone: () => boolean): Promise<void> {
   while (!isDone()) await new Promise(setImmediate);
 }
 
-describe("by the swarm's own key", () => {
+describe("signing with the swarm's own key", () => {
   test("a request is signed as soon as it is committed", () => {
     begin(toRoot(current));
     request();
@@ -149,7 +149,7 @@ describe("by the swarm's own key", () => {
     expect(isIssuedUnder(files.certificatePem, current.authority.certificatePem)).toBe(true);
   });
 
-  test("it says what the node's object says, whatever the request would have", () => {
+  test("the certificate follows the node object, regardless of the CSR", () => {
     begin(toRoot(current));
     request(presumptuousRequest);
     const leaf = new X509Certificate(pemOf(certificateOf("node7")));
@@ -158,7 +158,7 @@ describe("by the swarm's own key", () => {
     expect(leaf.ca).toBe(false);
   });
 
-  test("a manager that was demoted since it asked gets a worker's", () => {
+  test("a manager that was demoted after its request gets a worker certificate", () => {
     begin(toRoot(current));
     request(undefined, { asked: "MANAGER", now: "WORKER" });
     const certificate = certificateOf("node7");
@@ -166,7 +166,7 @@ describe("by the swarm's own key", () => {
     expect(new X509Certificate(pemOf(certificate)).subject).toContain("OU=swarm-worker");
   });
 
-  test("a change of the validity counts from the next certificate on", () => {
+  test("a new validity period applies from the next certificate", () => {
     begin(toRoot(current), { nodeCertExpiry: { seconds: 24 * 3600, nanos: 0 } });
     const nodeCertExpiry = { seconds: 2 * 3600, nanos: 0 };
     changeCluster(({ spec }) => ({
@@ -179,7 +179,7 @@ describe("by the swarm's own key", () => {
     expect(notAfter - notBefore).toBe(3 * hourMs);
   });
 
-  test("during a rotation the next root signs, and the current one vouches for it", () => {
+  test("during a rotation the new root signs, cross-signed by the current one", () => {
     const crossSigned = crossSign(current.authority, next.authority.certificatePem);
     const crossSignedCaCert = Buffer.from(crossSigned);
     begin({ ...toRoot(current), rootRotation: { ...toRoot(next), crossSignedCaCert } });
@@ -190,7 +190,7 @@ describe("by the swarm's own key", () => {
     expect(isIssuedUnder(splitPem(chain)[0] ?? "", next.authority.certificatePem)).toBe(true);
   });
 
-  test("what is no request fails", () => {
+  test("an invalid CSR fails", () => {
     begin(toRoot(current));
     request("nonsense");
     expect(certificateOf("node7").status).toEqual({
@@ -199,14 +199,14 @@ describe("by the swarm's own key", () => {
     });
   });
 
-  test("without any key or authority a request waits until there is one", () => {
+  test("a request waits until a signing key or an external CA is available", () => {
     begin(toRoot(current, false));
     request();
     expect(certificateOf("node7").status.state).toBe("PENDING");
   });
 });
 
-describe("by an external authority", () => {
+describe("signing with an external CA", () => {
   let server: Server;
   let answers: string[];
   /** Serial numbers of the certificates that came with the requests. */
@@ -236,7 +236,7 @@ describe("by an external authority", () => {
     server.close();
   });
 
-  test("it is asked although the swarm has the key", async () => {
+  test("the external CA is used even if the swarm has the key", async () => {
     const leaf = current.issue("swarm-worker", { nodeId: "node7" }).certificatePem;
     answers.push(signed(leaf.trimEnd()));
     begin(toRoot(current), { externalCas: [...externalCas] });
@@ -245,7 +245,7 @@ describe("by an external authority", () => {
     expect(pemOf(certificateOf("node7"))).toBe(leaf);
   });
 
-  test("it is asked with the certificate that this manager has by then", async () => {
+  test("the external CA is called with this manager's current certificate", async () => {
     const leaf = current.issue("swarm-worker", { nodeId: "node7" }).certificatePem;
     answers.push("down for maintenance", signed(leaf));
     begin(toRoot(current), { externalCas: [...externalCas] });
@@ -258,7 +258,7 @@ describe("by an external authority", () => {
     expect(callers).toEqual(shown);
   });
 
-  test("what it signs for a manager that is demoted meanwhile is dropped, and asked for anew", async () => {
+  test("a certificate for a manager that was demoted meanwhile is discarded and requested again", async () => {
     const manages = current.issue("swarm-manager", { nodeId: "node7" }).certificatePem;
     const works = current.issue("swarm-worker", { nodeId: "node7" }).certificatePem;
     answers.push(signed(manages), signed(works));
@@ -270,7 +270,7 @@ describe("by an external authority", () => {
     expect(certificateOf("node7").role).toBe("WORKER");
   });
 
-  test("what it refuses fails", async () => {
+  test("a request that the external CA rejects fails", async () => {
     answers.push('{"success":false,"errors":["never"]}');
     begin(toRoot(current, false), { externalCas: [...externalCas] });
     request();
@@ -278,7 +278,7 @@ describe("by an external authority", () => {
     expect(certificateOf("node7").status.err).toContain("never");
   });
 
-  test("what it cannot sign, or signs under another root, is asked again after ten seconds", async () => {
+  test("a request is retried after ten seconds if the CA cannot sign or uses another root", async () => {
     const stranger = next.issue("swarm-worker", { nodeId: "node7" }).certificatePem;
     const leaf = current.issue("swarm-worker", { nodeId: "node7" }).certificatePem;
     answers.push("down for maintenance", signed(stranger), signed(leaf));

@@ -139,7 +139,7 @@ describe("joining", () => {
     joinSwarm({ managers: new JoinAddresses([address]), token, mustBeManager: false });
 
   test.each(["swarm-worker", "swarm-manager"] as const)(
-    "gives the %s's certificate that the token stands for",
+    "issues the %s certificate that matches the token",
     async (role) => {
       authority.role = role;
       const files = await join();
@@ -149,18 +149,18 @@ describe("joining", () => {
     },
   );
 
-  test("waits for its own certificate when another's is shown", async () => {
+  test("keeps waiting for its own certificate when given another node's", async () => {
     authority.isFirstAnswerForeign = true;
     expect(toNodeIdentity(await join(), "a test").nodeId).toBe("node1");
   });
 
-  test("asks again with the same request when the answer was lost", async () => {
+  test("retries with the same CSR when the response was lost", async () => {
     authority.isFirstAnswerLost = true;
     await join();
     expect([authority.tokens.length, authority.requests.size]).toEqual([2, 1]);
   });
 
-  test("goes on at another manager when one is down, and one stops while it waits there", async () => {
+  test("fails over when one manager is down and another stops during the wait", async () => {
     const [down, other] = [new Authority(), new Authority()];
     const addresses = [await down.listen(), address, await other.listen()];
     down.close();
@@ -172,7 +172,7 @@ describe("joining", () => {
     expect([authority.tokens, other.tokens, managers.current]).toEqual([[token], [], addresses[2]]);
   });
 
-  test("ends when the authority refuses", async () => {
+  test("fails when the CA rejects the request", async () => {
     authority.state = "FAILED";
     await expect(join()).rejects.toMatchObject({
       code: "join-refused",
@@ -180,7 +180,7 @@ describe("joining", () => {
     });
   });
 
-  test("a swarm in FIPS mode is refused by its token, which nobody is shown", async () => {
+  test("a FIPS-mode token is rejected without being sent", async () => {
     const fipsToken = token.replace("SWMTKN-1-", "SWMTKN-2-1-");
     const joining = joinSwarm({
       managers: new JoinAddresses([address]),
@@ -191,7 +191,7 @@ describe("joining", () => {
     expect(authority.tokens).toEqual([]);
   });
 
-  test("with another swarm's token is refused before the token is shown to anybody", async () => {
+  test("with another swarm's token fails before the token is sent", async () => {
     const foreign = formatJoinToken(new Uint8Array(32).fill(2), new Uint8Array(16).fill(1));
     const joining = joinSwarm({
       managers: new JoinAddresses([address]),
@@ -203,7 +203,7 @@ describe("joining", () => {
   });
 });
 
-test("a manager that takes tokens only, as SwarmKit's, is not asked twice", async () => {
+test("is not retried without a token on a manager that requires one, like SwarmKit's", async () => {
   const directory = makeTempDir();
   const state = await openStateDir(directory.path);
   const down = new Authority();
@@ -233,7 +233,7 @@ describe("renewing", () => {
     renewIdentity(current, { kind: "remote", address }, Date.now());
 
   test.each(["ISSUED", "ROTATE"] as const)(
-    "gives the certificate of the role that the node has by now, in the state %s",
+    "issues a certificate for the node's current role, in the state %s",
     async (state) => {
       authority.role = "swarm-manager";
       authority.state = state;
@@ -244,7 +244,7 @@ describe("renewing", () => {
     },
   );
 
-  test("goes on at another manager when one stops while the node waits there", async () => {
+  test("fails over when a manager stops during the wait", async () => {
     const other = new Authority();
     const others = [{ kind: "remote", address: await other.listen() }] as const;
     authority.successor = other;
@@ -253,12 +253,12 @@ describe("renewing", () => {
     expect([next.nodeId, authority.callers, other.callers]).toEqual(["node1", ["node1"], []]);
   });
 
-  test("does not take another node's certificate", async () => {
+  test("rejects another node's certificate", async () => {
     authority.nodeId = "node2";
     await expect(renew()).rejects.toMatchObject({ code: "identity-invalid" });
   });
 
-  test("does not take a certificate that is over", async () => {
+  test("rejects an expired certificate", async () => {
     const renewing = renewIdentity(current, { kind: "remote", address }, Date.now() + 7_200_000);
     await expect(renewing).rejects.toMatchObject({ code: "identity-invalid" });
   });
@@ -266,17 +266,17 @@ describe("renewing", () => {
   test.each([
     ["invalid-argument", "A valid join token is necessary to join this cluster"],
     ["not-found", "node node1 not found when attempting to renew certificate"],
-  ] as const)("of a node that was removed says so (%s)", async (code, message) => {
+  ] as const)("of a removed node reports the removal (%s)", async (code, message) => {
     authority.refusal = new RpcError(code, message);
     await expect(renew()).rejects.toMatchObject({ code: "node-removed" });
   });
 
-  test("that cannot be served says nothing of the kind", async () => {
+  test("reports an unavailable CA as unavailable, not as a removal", async () => {
     authority.refusal = new RpcError("unavailable", "no leader");
     await expect(renew()).rejects.toMatchObject({ code: "unavailable" });
   });
 
-  test("asks nobody but a manager of the own swarm", async () => {
+  test("contacts only managers of the node's own swarm", async () => {
     const stranger = new SwarmAuthority().issue("swarm-worker");
     const renewing = renewIdentity(stranger, { kind: "remote", address }, Date.now());
     await expect(renewing).rejects.toMatchObject({ code: "unavailable" });
@@ -287,7 +287,7 @@ describe("renewing", () => {
 describe("the unlock key of a new manager", () => {
   const identity = swarm.issue("swarm-manager");
 
-  test("is what the swarm's managers have", async () => {
+  test("is fetched from the swarm's managers", async () => {
     const key = new Uint8Array(32).fill(9);
     authority.unlockKey = { key, version: 12 };
     expect(await fetchUnlockKey({ kind: "remote", address }, identity)).toEqual({
@@ -296,7 +296,7 @@ describe("the unlock key of a new manager", () => {
     });
   });
 
-  test("is none in a swarm that is not locked", async () => {
+  test("is absent in an unlocked swarm", async () => {
     authority.unlockKey = { key: new Uint8Array(), version: 12 };
     expect(await fetchUnlockKey({ kind: "remote", address }, identity)).toEqual({
       key: undefined,
@@ -304,14 +304,14 @@ describe("the unlock key of a new manager", () => {
     });
   });
 
-  test("is none where managers have never heard of it", async () => {
+  test("is absent if the managers do not implement the RPC", async () => {
     expect(await fetchUnlockKey({ kind: "remote", address }, identity)).toEqual({
       key: undefined,
       version: 0,
     });
   });
 
-  test("is not told to a worker", async () => {
+  test("is denied to a worker", async () => {
     authority.unlockKey = { key: new Uint8Array(32), version: 1 };
     const asking = fetchUnlockKey({ kind: "remote", address }, swarm.issue("swarm-worker"));
     await expect(asking).rejects.toMatchObject({ code: "permission-denied" });

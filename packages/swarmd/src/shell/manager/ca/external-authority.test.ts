@@ -53,7 +53,7 @@ function ask(...paths: readonly string[]): ReturnType<typeof requestSignature> {
   return requestSignature(urls, order, manager);
 }
 
-test("a request is cfssl's, and comes with the manager's certificate", async () => {
+test("a request uses the CFSSL format, and presents the manager's certificate", async () => {
   let body = "";
   answer = async (request, response) => {
     for await (const chunk of request) body += String(chunk);
@@ -85,7 +85,7 @@ test.each([
   ["an endless answer", (_, response) => response.end("x".repeat(300_000)), /larger than 262144/],
   ["a connection that ends", (request) => request.socket.destroy(), /hang up|reset/],
 ] as const satisfies readonly (readonly [string, Answer, RegExp])[])(
-  "%s is no refusal: it may sign another time",
+  "%s is a transient failure, not a rejection",
   async (_, behaviour, reason) => {
     answer = behaviour;
     expect(await ask("/")).toEqual({
@@ -95,7 +95,7 @@ test.each([
   },
 );
 
-test("one that never answers is given up, and may sign another time", async () => {
+test("an unresponsive CA times out as a transient failure", async () => {
   // Not the shared server, where a request that arrives after its timeout would count for the next test.
   const silent = createTcpServer((socket) => socket.resume()).listen(0, "127.0.0.1");
   onTestFinished(() => void silent.close());
@@ -107,13 +107,13 @@ test("one that never answers is given up, and may sign another time", async () =
   });
 });
 
-test("authorities are asked in order until one signs", async () => {
+test("external CAs are tried in order until one signs", async () => {
   answer = (_, response, path) => response.writeHead(path === "/c" ? 200 : 503).end(signed);
   expect((await ask("http://insecure", "/a", "/b", "/c", "/d")).kind).toBe("signed");
   expect(asked).toEqual(["/a", "/b", "/c"]);
 });
 
-test("it is refused only if all refuse", async () => {
+test("a request is rejected only if all CAs reject it", async () => {
   const refusal = '{"success":false,"result":null,"errors":[{"code":1,"message":"never"}]}';
   answer = (_, response, path) => response.end(path === "/odd" ? "odd" : refusal);
   expect(await ask("/a", "/b")).toEqual({
@@ -124,7 +124,7 @@ test("it is refused only if all refuse", async () => {
   expect((await ask("/odd", "/a")).kind).toBe("unavailable");
 });
 
-test("an authority has to prove itself under the roots that count", async () => {
+test("an external CA's TLS certificate is verified against the trusted roots", async () => {
   answer = (_, response) => response.end(signed);
   expect(await findAuthorityFlaw(url, manager)).toBeUndefined();
   const stranger = { ...manager, rootPem: new SwarmAuthority().authority.certificatePem };

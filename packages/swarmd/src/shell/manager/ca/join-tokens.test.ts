@@ -47,30 +47,30 @@ const malformed: Readonly<Record<string, (token: string) => string>> = {
   "ten thousand letters": () => "x".repeat(10_000),
 };
 
-test.each(Object.entries(malformed))("%s is no token", async (_name, change) => {
+test.each(Object.entries(malformed))("%s is not a valid token", async (_name, change) => {
   for (const token of [tokens.worker, tokens.manager]) {
     await expect(issue(change(token))).rejects.toMatchObject(refusal);
   }
 });
 
-test.each(["worker", "manager"] as const)("the %ss' token decides the role", async (role) => {
+test.each(["worker", "manager"] as const)("the %s token determines the role", async (role) => {
   expect(await joinAs(tokens[role])).toContain(`OU=swarm-${role}`);
 });
 
-test("a token counts until it is rotated, and the other one beyond", async () => {
+test("rotating a token invalidates it, and leaves the other token valid", async () => {
   const rotated = await rotateWorkerToken();
   await expect(issue(tokens.worker)).rejects.toMatchObject(refusal);
   expect(await joinAs(rotated)).toContain("OU=swarm-worker");
   expect(await joinAs(tokens.manager)).toContain("OU=swarm-manager");
 });
 
-describe("around the token", () => {
-  test("a request without a key is refused, whatever the token", async () => {
+describe("certificate request validation", () => {
+  test("a request without a key is rejected, regardless of the token", async () => {
     const answer = issue(tokens.manager, new Uint8Array());
     await expect(answer).rejects.toMatchObject({ code: "invalid-argument" });
   });
 
-  test("a request that is none fails when it is to be signed, with the reason", async () => {
+  test("an invalid CSR fails at signing, with the reason", async () => {
     const { nodeId } = await issue(tokens.manager, Buffer.from("not a request"));
     const { NodeCertificateStatus } = services.NodeCA;
     const { status } = await joiner.call(NodeCertificateStatus, { nodeId }, { timeoutMs });
@@ -80,13 +80,13 @@ describe("around the token", () => {
   test.each([
     ["", "invalid-argument"],
     ["nobody", "not-found"],
-  ])("there is no certificate of the node %j", async (nodeId, code) => {
+  ])("no certificate is found for the node %j", async (nodeId, code) => {
     const { NodeCertificateStatus } = services.NodeCA;
     const answer = joiner.call(NodeCertificateStatus, { nodeId }, { timeoutMs });
     await expect(answer).rejects.toMatchObject({ code });
   });
 
-  test("a removed node needs a token again, its certificate is none any more", async () => {
+  test("a removed node needs a token again, because its certificate is revoked", async () => {
     const nodeId = await addManagerNode();
     await swarm.removeNode(nodeId);
     const trust = swarm.asCaller(swarm.leaf({ nodeId, role: "swarm-manager" }));

@@ -40,11 +40,11 @@ function prepare(
   return changes.prepare(request, { now: Date.now(), checkRoot } as ControlContext);
 }
 
-test("an update that does not concern the root needs no preparation", async () => {
+test("an update that does not affect the root CA needs no preparation", async () => {
   expect(await prepare({ nodeCertExpiry: { seconds: 7200, nanos: 0 } })).toBeUndefined();
 });
 
-test("a new root is made, and signed by the current one", async () => {
+test("a new root is generated, and cross-signed by the current one", async () => {
   const outcome = await prepare({ forceRotate: 1 });
   if (!outcome?.ok) throw new Error("it can be made");
   const { rootRotation, lastForcedRotation } = outcome.value;
@@ -57,7 +57,7 @@ test("a new root is made, and signed by the current one", async () => {
   expect(outcome.value.caCert).toEqual(caCert);
 });
 
-test("an authority that does not answer is told of, with the root that it is needed for", async () => {
+test("an unreachable external CA is reported, with the root that needs it", async () => {
   const externalCas = [{ protocol: "CFSSL", url: "https://127.0.0.1:1" }] as const;
   expect(await prepare({ forceRotate: 1, externalCas: [...externalCas] }, { caCert })).toEqual({
     ok: false,
@@ -67,7 +67,7 @@ test("an authority that does not answer is told of, with the root that it is nee
   });
 });
 
-describe("a root that somebody brings along", () => {
+describe("a user-supplied root CA", () => {
   const other = createRootAuthority(Date.now());
   const otherCert = Buffer.from(other.certificatePem);
   const weak = createRootAuthority(
@@ -75,12 +75,12 @@ describe("a root that somebody brings along", () => {
     generateKeyPairSync("rsa", { modulusLength: 1024 }).privateKey,
   );
 
-  test("is taken with its key", () => {
+  test("is accepted with its key", () => {
     expect(checkRoot(otherCert, pem(other.key))).toMatchObject({ ok: true });
     expect(checkRoot(otherCert, Buffer.alloc(0))).toMatchObject({ ok: true });
   });
 
-  test("cannot follow the current one with the same key, whoever has that key", () => {
+  test("cannot reuse the current root's key, wherever that key is held", () => {
     const renewed = createRootAuthority(Date.now() + 60_000, swarm.authority.key);
     const renewedCert = Buffer.from(renewed.certificatePem);
     expect(checkRoot(renewedCert, caKey)).toMatchObject({ ok: true });

@@ -66,7 +66,7 @@ async function makeKeeper(keys?: KeyStore): Promise<Setting> {
 const start = ({ keeper, rotations }: Setting): void =>
   keeper.start((dataKey) => rotations.push(dataKey));
 
-test("locking encrypts the key file, and replaces what was on disk in clear", async () => {
+test("locking encrypts the key file, and replaces the plaintext data on disk", async () => {
   const setting = await makeKeeper();
   const { keeper, keys, renewals, rotations } = setting;
   start(setting);
@@ -84,7 +84,7 @@ test("locking encrypts the key file, and replaces what was on disk in clear", as
   expect(rotations).toHaveLength(1);
 });
 
-test("another key and unlocking rewrite the file only", async () => {
+test("changing the unlock key or unlocking rewrites only the key file", async () => {
   const setting = await makeKeeper(await KeyStore.create(path, pem, { key, version: 1 }));
   const { keeper, keys, renewals, rotations } = setting;
   start(setting);
@@ -97,7 +97,7 @@ test("another key and unlocking rewrite the file only", async () => {
   expect((await openKeyStore(path)).dataKeys).toEqual(keys.dataKeys);
 });
 
-test("the newest of several clusters counts, also when they come at once", async () => {
+test("the newest of several cluster updates wins, even when they arrive together", async () => {
   const { keeper, keys } = await makeKeeper();
   keeper.handleCluster(lockedBy(key, 5));
   keeper.handleCluster(lockedBy(otherKey, 7));
@@ -106,7 +106,7 @@ test("the newest of several clusters counts, also when they come at once", async
   expect(keys.unlockKey).toEqual({ key: otherKey, version: 7 });
 });
 
-test("locking that is taken back at once leaves the file in clear", async () => {
+test("locking that is reverted immediately leaves the file unencrypted", async () => {
   const { keeper, keys } = await makeKeeper();
   keeper.handleCluster(lockedBy(key, 5));
   keeper.handleCluster(lockedBy(undefined, 6));
@@ -114,7 +114,7 @@ test("locking that is taken back at once leaves the file in clear", async () => 
   expect(keys.unlockKey).toEqual({ key: undefined, version: 6 });
 });
 
-test("a rotation that was asked for before a restart begins with the log", async () => {
+test("a rotation that was requested before a restart begins when the log starts", async () => {
   const first = await makeKeeper();
   first.keeper.handleCluster(lockedBy(key, 5));
   await first.keeper.settled();
@@ -127,7 +127,7 @@ test("a rotation that was asked for before a restart begins with the log", async
   expect(second.keys.needsRotation).toBe(false);
 });
 
-test("locking amid a rotation is followed by another one", async () => {
+test("locking during a rotation triggers another rotation", async () => {
   const setting = await makeKeeper();
   const { keeper, keys, rotations } = setting;
   start(setting);
@@ -142,7 +142,7 @@ test("locking amid a rotation is followed by another one", async () => {
   expect(keys.dataKeys).toEqual({ current: rotations[0], pending: rotations[1] });
 });
 
-test("two keys of one version are told, without the keys", async () => {
+test("two unlock keys with the same version are reported without revealing them", async () => {
   const { errors, keeper, keys } = await makeKeeper(
     await KeyStore.create(path, pem, { key, version: 4 }),
   );
@@ -154,7 +154,7 @@ test("two keys of one version are told, without the keys", async () => {
   ]);
 });
 
-test("a file that cannot be written is told, and the next cluster tries again", async () => {
+test("a failed key file write is reported, and retried on the next cluster update", async () => {
   const { errors, keeper, keys } = await makeKeeper();
   directory.remove();
   keeper.handleCluster(lockedBy(key, 5));

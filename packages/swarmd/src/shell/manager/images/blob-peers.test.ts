@@ -76,7 +76,7 @@ test("stopping the manager fails a replication to a peer that hangs", async () =
 test.each<[Kind[], string[]]>([
   [["ok", "ok", "old"], ["on-2"]],
   [["ok", "crashing"], []],
-])("a blob is lacking only if every manager says so: %j", async (kinds, lacking) => {
+])("a blob is missing only if every manager says so: %j", async (kinds, lacking) => {
   const { peers } = await prepare(kinds);
   expect(await peers.findLacking(["on-0", "on-1", "on-2"])).toEqual(lacking);
 });

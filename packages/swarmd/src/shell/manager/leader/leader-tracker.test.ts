@@ -52,12 +52,12 @@ test("calls go to a new leader once it has committed something", () => {
   expect(clock.nextTimer()).toBeUndefined();
 });
 
-test("the way to every other manager is prepared, whoever leads", () => {
+test("connections to all other managers are opened in advance, whichever is the leader", () => {
   tell({ leader: "1" });
   expect(prepared).toEqual(["node-2"]);
 });
 
-test("or after a while, as this manager may have much to read before it hears of that", () => {
+test("calls go to a new leader after a timeout, even if no commit has been seen", () => {
   tell({ leader: "2" });
   clock.advance(1999);
   expect(shown).toEqual(["nobody"]);
@@ -65,7 +65,7 @@ test("or after a while, as this manager may have much to read before it hears of
   expect(shown).toEqual(["nobody", "node-2"]);
 });
 
-test("one that leads for the second time is waited for again", () => {
+test("a re-elected leader is waited for again", () => {
   tell({ leader: "2" });
   clock.advance(2000);
   tell({ leader: undefined });

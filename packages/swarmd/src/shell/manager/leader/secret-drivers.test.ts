@@ -36,7 +36,7 @@ function secretOf(driver: string): ReturnType<typeof request> {
 
 const request = getCodec("CreateSecretRequest").create;
 
-test("a secret with a driver that no plugin is for is refused", async () => {
+test("a secret whose driver has no plugin is rejected", async () => {
   const created = control.call(Control.CreateSecret, secretOf("nowhere"), options);
   await expect(created).rejects.toThrow('plugin "nowhere" not found');
 });

@@ -16,14 +16,14 @@ const types: readonly ConfChangeType[] = [
   "add-learner-node",
 ];
 
-test.each(types)("a change of one member is read as it was written: %s", (type) => {
+test.each(types)("a single-member change round-trips: %s", (type) => {
   const change: ConfChange = { id: "18446744073709551615", type, nodeId, context: Buffer.of(7) };
   const data = encodeConfChange(change);
   const read = decodeConfChange({ term: 1, index: 1, type: "conf-change", data });
   expect(read).toEqual({ ...change, context: Uint8Array.of(7) });
 });
 
-test("changes of several members are read as they were written", () => {
+test("multi-member changes round-trip", () => {
   const transitions: readonly ConfChangeTransition[] = ["auto", "joint-implicit", "joint-explicit"];
   for (const transition of transitions) {
     const changes = types.map((type) => ({ type, nodeId }));
@@ -34,14 +34,14 @@ test("changes of several members are read as they were written", () => {
   }
 });
 
-test("leaving a joint membership is empty data", () => {
+test("leaving a joint configuration is encoded as empty data", () => {
   const leave: ConfChangeV2 = { transition: "auto", changes: [], context: new Uint8Array() };
   const data = encodeConfChange(leave);
   expect(data).toEqual(new Uint8Array());
   expect(decodeConfChange({ term: 1, index: 1, type: "conf-change-v2", data })).toEqual(leave);
 });
 
-test("a kind of change that raft does not have is refused with the entry's index", () => {
+test("an unknown change type is rejected with the entry's index", () => {
   const data = getCodec("RaftpbConfChange").encode({
     id: "1",
     nodeId,

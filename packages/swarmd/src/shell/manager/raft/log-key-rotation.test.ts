@@ -159,7 +159,7 @@ async function readBack(keyed: KeyedDisk): Promise<number> {
   return last;
 }
 
-test("a rotation ends with a snapshot, and nothing under the old key stays", async () => {
+test("a rotation ends with a snapshot, and no data under the old key remains", async () => {
   const keyed = await writeLog();
   await rotate(keyed, () => undefined);
   expect(keyed.keys).toEqual({ current: newKey });
@@ -170,7 +170,7 @@ test("a rotation ends with a snapshot, and nothing under the old key stays", asy
   expect(parseSegmentName(first ?? "")?.firstIndex).toBeGreaterThan(20);
 });
 
-test("a crash at any step of a rotation loses nothing, and the rotation goes on", async () => {
+test("a crash at any step of a rotation loses nothing, and the rotation resumes", async () => {
   const start = await writeLog();
   let isDone = false;
   for (let steps = 0; !isDone; steps += 1) {
@@ -200,7 +200,7 @@ test("a crash at any step of a rotation loses nothing, and the rotation goes on"
   expect(start.keys).toEqual({ current: testKey });
 });
 
-test("a crash of a restart amid a rotation loses nothing", async () => {
+test("a crash while restarting during a rotation loses nothing", async () => {
   const begun = await writeLog();
   begun.setKeys({ current: testKey, pending: newKey });
   const log = await begun.open();
@@ -226,7 +226,7 @@ async function goOn(keyed: KeyedDisk): Promise<void> {
   await log.files.wal.close();
 }
 
-test("a key file that fails to change leaves both keys, and the next snapshot tries again", async () => {
+test("a failed key file update keeps both keys, and the next snapshot retries", async () => {
   const keyed = await writeLog();
   keyed.setKeys({ current: testKey, pending: newKey });
   const log = await keyed.open();

@@ -77,14 +77,14 @@ const messages: fc.Arbitrary<Message> = fc.oneof(
   simple("read-index-response", { index: number, ...context }),
 );
 
-test("every message is read as it was sent", () => {
+test("every message round-trips", () => {
   const check = (message: Message): void => {
     expect(decodeMessage(encodeMessage(message))).toEqual({ kind: "message", message });
   };
   fc.assert(fc.property(messages, check), { numRuns: 500 });
 });
 
-test("a message's parts are those of raftpb, none missing", () => {
+test("a message maps to all raftpb fields", () => {
   const codec = getCodec("RaftpbMessage");
   const check = (message: Message): void => {
     const plain = toPlainMessage(message);
@@ -107,14 +107,14 @@ test.each<DeepPartial<RaftpbMessage>>([
   { type: "MsgApp", index: 4, entries: [{ Index: 5, Type: "#9" as "EntryNormal" }] },
   { type: "MsgHeartbeat", from: "0" },
   { type: "MsgHeartbeat", to: "0" },
-])("what no member sends to another is dropped, with its type: %j", (parts) => {
+])("a message type that members never exchange is dropped and named: %j", (parts) => {
   const plain = getCodec("RaftpbMessage").create({ from: "1", to: "2", ...parts });
   const received = fromPlainMessage(plain);
   expect(received.kind).toBe("dropped");
   expect(received).toHaveProperty("reason", expect.stringContaining(`${plain.type}`));
 });
 
-test("bytes that are no message are refused", () => {
+test("bytes that are not a valid message are rejected", () => {
   expect(() => decodeMessage(Uint8Array.of(0x08))).toThrow("RaftpbMessage");
 });
 

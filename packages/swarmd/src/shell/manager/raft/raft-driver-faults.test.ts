@@ -57,7 +57,7 @@ test.each([
   ["", () => ({})],
   [", also of a write in pieces", slowPace],
 ])(
-  "killed or out of power at any step%s, it restarts with all that was applied",
+  "after a kill or power loss at any step%s, the driver restarts with all applied entries",
   async (_, pace) => {
     const prng = createPrng(3);
     for (let step = 1; ; step += 1) {
@@ -82,7 +82,7 @@ test.each([
   },
 );
 
-test("killed again and again, it never loses or repeats an entry", async () => {
+test("repeated kills never lose or duplicate an entry", async () => {
   let disk = new MemoryDisk();
   const prng = createPrng(11);
   let applied: readonly string[] = [];
@@ -120,7 +120,7 @@ test("a failed fdatasync ends leadership, then the driver, and nothing is applie
   await driver.stop();
 });
 
-test("a full disk is named, and what was applied before is there after a restart", async () => {
+test("a full disk is reported, and applied entries survive a restart", async () => {
   const files = new MemoryDisk();
   const { driver, host } = await openLeader("/raft", { files, segmentBytes });
   driver.replica.propose(Buffer.from("kept"));
@@ -135,7 +135,7 @@ test("a full disk is named, and what was applied before is there after a restart
   await restarted.driver.stop();
 });
 
-test("a snapshot that cannot be saved does not end the driver", async () => {
+test("a failed snapshot save does not stop the driver", async () => {
   const files = new MemoryDisk();
   const { driver, host } = await openLeader("/raft", {
     files,
@@ -161,7 +161,7 @@ test("a snapshot that cannot be saved does not end the driver", async () => {
   await restarted.driver.stop();
 });
 
-test("proposals beyond the limit in flight are refused until some are applied", async () => {
+test("proposals beyond the in-flight limit are rejected until some are applied", async () => {
   const { driver, host } = await openLeader("/raft", { files: new MemoryDisk(), segmentBytes });
   const data = Buffer.alloc(1024 * 1024, "x");
   let accepted = 0;
@@ -175,7 +175,7 @@ test("proposals beyond the limit in flight are refused until some are applied", 
   await driver.stop();
 });
 
-test("entries that take long to seal leave others their turns before they are written", async () => {
+test("slow encryption of entries yields to the event loop before they are written", async () => {
   const files = new MemoryDisk();
   let isSlow = false;
   let lateMs = 0;
@@ -206,7 +206,7 @@ test.each([
   ["one has", 1, 4],
   ["many have", 8, 1],
 ])(
-  "where %s written at once, what four turns bring takes so many writes",
+  "when %s written at once, writes over four event loop ticks are batched as expected",
   async (_, together, expected) => {
     const files = new MemoryDisk();
     // No time passes, so that no turn is long, nothing waits for too long, and no tick writes.
@@ -237,7 +237,7 @@ test.each([
   },
 );
 
-test("entries are applied while the disk writes those that came meanwhile", async () => {
+test("entries are applied while later ones are being written to disk", async () => {
   const files = new MemoryDisk();
   const order: string[] = [];
   class Watcher extends RecordingHost {
@@ -261,7 +261,7 @@ test("entries are applied while the disk writes those that came meanwhile", asyn
   await driver.stop();
 });
 
-test("a host that fails to apply an entry ends the driver", async () => {
+test("a failure to apply an entry stops the driver", async () => {
   class FailingHost extends RecordingHost {
     override applyEntry(): void {
       throw new Error("broken invariant");

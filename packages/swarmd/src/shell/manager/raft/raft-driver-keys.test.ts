@@ -22,7 +22,7 @@ async function propose({ driver, host }: Leader, texts: readonly string[]): Prom
   await host.until(() => texts.every((text) => host.applied.includes(text)));
 }
 
-test("a data key is replaced while entries come, and the log opens under the new one alone", async () => {
+test("a data key is rotated under load, and the log opens with only the new key", async () => {
   const rotated = Promise.withResolvers<void>();
   const leader = await openLeader(directory.path, {
     keyRotated: async () => rotated.resolve(),
@@ -44,7 +44,7 @@ test("a data key is replaced while entries come, and the log opens under the new
   await again.driver.stop();
 });
 
-test("a restart amid a rotation goes on with it", async () => {
+test("a rotation resumes after a restart", async () => {
   const first = await openLeader(directory.path);
   await propose(first, ["before"]);
   await first.driver.stop();

@@ -17,7 +17,7 @@ class GatedDisk extends MemoryDisk {
   }
 }
 
-test("the log makes progress while nothing happens, and none while a write hangs", async () => {
+test("the log reports progress while idle, but not while a write hangs", async () => {
   const files = new GatedDisk();
   let ticked = (): void => undefined;
   const ticks = async (count: number): Promise<void> => {

@@ -16,7 +16,7 @@ afterEach(() => {
 const numbered = (count: number, from = 0): string[] =>
   Array.from({ length: count }, (_, index) => `entry ${from + index}`);
 
-test("a new log makes its founder the only member and the leader", async () => {
+test("the node that bootstraps a log is its only member and the leader", async () => {
   const { driver, host } = await openLeader(directory.path, { raftId: "77" });
   expect(host.leaderships).toEqual([true]);
   expect(driver.replica.membership.members()).toMatchObject([
@@ -49,7 +49,7 @@ test("a thousand proposals at once are applied in order, and again after a resta
   await second.driver.stop();
 });
 
-test("after a snapshot a restart begins there, and old segments are gone", async () => {
+test("a restart begins from the snapshot, and old segments are removed", async () => {
   const policy = { snapshotIntervalEntries: 100, slowFollowerEntries: 10, segmentBytes: 4096 };
   const data = numbered(550);
   const first = await openLeader(directory.path, policy);
@@ -72,7 +72,7 @@ test("after a snapshot a restart begins there, and old segments are gone", async
   await second.driver.stop();
 });
 
-test("a restart from a snapshot tells who the members are", async () => {
+test("a restart from a snapshot restores the membership", async () => {
   const first = await openLeader(directory.path, { snapshotIntervalEntries: 5 });
   for (const text of numbered(20)) first.driver.replica.propose(Buffer.from(text));
   await first.host.until(() => first.host.applied.length === 20);

@@ -33,7 +33,7 @@ async function writeWithSnapshot(): Promise<MemoryDisk> {
   return disk;
 }
 
-test("a joining that a crash interrupts at any step is never a founding", async () => {
+test("a join that crashes at any step never turns into a bootstrap", async () => {
   for (let step = 0; ; step += 1) {
     const disk = new MemoryDisk();
     let count = 0;
@@ -52,7 +52,7 @@ test("a joining that a crash interrupts at any step is never a founding", async 
   }
 });
 
-test("a founding that a crash interrupts at any step is done again or complete", async () => {
+test("a bootstrap that crashes at any step is either repeated or complete", async () => {
   for (let step = 0; ; step += 1) {
     const disk = new MemoryDisk();
     let count = 0;
@@ -71,7 +71,7 @@ test("a founding that a crash interrupts at any step is done again or complete",
   }
 });
 
-test("a log with a snapshot is read from there", async () => {
+test("a log with a snapshot is read from the snapshot onward", async () => {
   const { raftId, snapshot, storage } = await open(await writeWithSnapshot());
   expect(raftId).toBe("7");
   expect(snapshot?.metadata.index).toBe(15);
@@ -79,7 +79,7 @@ test("a log with a snapshot is read from there", async () => {
   expect(storage.initialState().confState).toEqual({ voters: ["7"] });
 });
 
-test("a damaged snapshot that nothing replaces is named, and left as it is", async () => {
+test("a corrupt snapshot without a fallback is reported, and left untouched", async () => {
   const disk = await writeWithSnapshot();
   const path = "/raft/snap/0000000000000001-000000000000000f.snap";
   disk.put(path, disk.bytes(path).slice(0, -1));
@@ -96,7 +96,7 @@ test("snapshots without a log are refused", async () => {
   await expect(open(disk)).rejects.toMatchObject({ code: "wal-corrupt" });
 });
 
-test("a damaged snapshot is put aside when the log alone says everything", async () => {
+test("a corrupt snapshot is set aside when the log alone is complete", async () => {
   const disk = new MemoryDisk();
   const { snapshots, wal } = await open(disk);
   const metadata = { index: 1, term: 1, confState: { voters: ["7"] } };
@@ -120,7 +120,7 @@ test("a log in an old format is refused rather than hidden by a new one", async 
   });
 });
 
-test("a segment that cannot be read is named", async () => {
+test("an unreadable segment is named in the error", async () => {
   const disk = await writeWithSnapshot();
   disk.fault = (operation, path) =>
     operation === "read" && path.endsWith(".wal") ? systemError("EIO") : undefined;

@@ -48,7 +48,7 @@ const decode = ({ data }: Entry): unknown => {
   return [type, nodeId];
 };
 
-test("all entries stay, and the other members go after them, in a term of its own", () => {
+test("recovery keeps all entries, and appends removals of the other members in a new term", () => {
   const plan = planRecovery(trio);
   expect(plan.kept).toEqual(trio.entries);
   expect(plan.appended.map(decode)).toEqual([
@@ -64,7 +64,7 @@ test("all entries stay, and the other members go after them, in a term of its ow
   expect(plan.droppedCount).toBe(0);
 });
 
-test("members who have left do not count, and those who have just come do", () => {
+test("recovery ignores removed members, and includes newly added ones", () => {
   const entries = [
     ...trio.entries.slice(0, 3),
     change(4, "remove-node", "9"),
@@ -75,7 +75,7 @@ test("members who have left do not count, and those who have just come do", () =
   expect(plan.removedRaftIds).toEqual(["8", "10"]);
 });
 
-test("the membership of a snapshot is where it begins", () => {
+test("recovery starts from the snapshot's membership", () => {
   const snapshot = { metadata: { index: 3, term: 1, confState: { voters: ["8", self, "9"] } } };
   const plan = planRecovery({ ...trio, snapshot, entries: trio.entries.slice(3) });
   expect(plan.kept).toEqual(trio.entries.slice(3));
@@ -84,14 +84,14 @@ test("the membership of a snapshot is where it begins", () => {
   expect(bare.hardState).toEqual({ term: 2, vote: undefined, commit: 5 });
 });
 
-test("a lone voter's log is kept whole, whatever its hard state knows", () => {
+test("a sole voter's log is kept in full, regardless of its hard state", () => {
   const entries = [change(1, "add-node", self), write(2), write(3)];
   const plan = planRecovery({ ...trio, hardState: { term: 1, vote: self, commit: 1 }, entries });
   expect(plan).toMatchObject({ kept: entries, appended: [], droppedCount: 0 });
   expect(plan.hardState).toEqual({ term: 1, vote: self, commit: 3 });
 });
 
-test("a member that was removed goes back to before its removal", () => {
+test("a removed member is rolled back to before its removal", () => {
   const entries = [...trio.entries.slice(0, 4), change(5, "remove-node", self), write(6)];
   const plan = planRecovery({ ...trio, entries });
   expect(plan.kept).toEqual(entries.slice(0, 4));
@@ -102,7 +102,7 @@ test("a member that was removed goes back to before its removal", () => {
   expect(plan.hardState.commit).toBe(6);
 });
 
-test("a member that its log does not know is added before the others go", () => {
+test("a member that is missing from its own log is added before the others are removed", () => {
   const entries = [change(1, "add-node", "8"), write(2)];
   const plan = planRecovery({ ...trio, hardState: { term: 1, vote: "8", commit: 2 }, entries });
   expect(plan.appended.map(decode)).toEqual([
@@ -113,7 +113,7 @@ test("a member that its log does not know is added before the others go", () => 
   expect(added.context).toEqual(describe(self));
 });
 
-test("a second recovery finds nothing to do", () => {
+test("a second recovery is a no-op", () => {
   const first = planRecovery(trio);
   const entries = [...first.kept, ...first.appended];
   const second = planRecovery({ ...trio, entries, hardState: first.hardState });
@@ -161,7 +161,7 @@ function contentOf(storage: MemoryStorage): unknown {
 const plan = planRecovery(trio);
 const recovered = [plan.hardState, [...plan.kept, ...plan.appended]];
 
-test("a recovered log stays so, and says what was done", async () => {
+test("a recovery is durable, and reports what it did", async () => {
   const directory = makeTempDir();
   try {
     await writeTrio(systemWalFiles, directory.path);
@@ -205,7 +205,7 @@ test("a crash at any step leaves a log that can be recovered, or used as it was"
   }
 });
 
-test("a power cut that loses any sectors of the write is no harm", async () => {
+test("recovery survives a power loss that drops any sectors of its write", async () => {
   const before = new MemoryDisk();
   const { wal } = await open(before, "/raft", false);
   // Many members, so that the write is several sectors long.

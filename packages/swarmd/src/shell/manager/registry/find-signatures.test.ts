@@ -171,7 +171,7 @@ test("a search past the limit on signatures names it", async () => {
   expect(await search(repository)).toContain("limit of 10000 signatures");
 });
 
-test("a list of referrers that never ends names the limit on pages", async () => {
+test("an endless list of referrers is reported with the page limit", async () => {
   const page = { headers: { link: '<?again>; rel="next"' }, body: toIndex([]) };
   const answer = (path: string) => path.startsWith("referrers/") && page;
   expect(await search(new SignedRepository(), { answer })).toContain("limit of 1000 pages");

@@ -49,7 +49,7 @@ const theList: MockAnswer = { headers: { "content-type": indexType }, body: list
 const digestOf = (text: string): string =>
   `sha256:${createHash("sha256").update(text).digest("hex")}`;
 
-test("a list of manifests gives its digest and its platforms", async () => {
+test("a manifest list yields its digest and platforms", async () => {
   const host = await serve((_, path) => (path === "/v2/team/app/manifests/1" ? theList : {}));
   expect(await describeAt(host)).toEqual({
     digest: digestOf(list),
@@ -62,7 +62,7 @@ test("a list of manifests gives its digest and its platforms", async () => {
   });
 });
 
-test("an image for one platform says which in its configuration, which may be elsewhere", async () => {
+test("a single-platform image's platform is read from its config, which may be hosted elsewhere", async () => {
   const seen: (string | undefined)[] = [];
   const elsewhere = await serve(({ headers }) => {
     seen.push(headers.authorization);
@@ -90,7 +90,7 @@ test.each([
   ["nobody", undefined, "GET", undefined],
   ["an account", account, "GET", basic],
   ["an identity token", { ...account, identityToken: "id" }, "POST", undefined],
-])("a token is fetched for %s where the registry wants one", async (_, given, method, header) => {
+])("a token is fetched for %s if the registry requires one", async (_, given, method, header) => {
   const asked: object[] = [];
   const tokens = await serve((request, path, body) => {
     asked.push({ method: request.method, header: request.headers.authorization });
@@ -142,7 +142,7 @@ test.each<[string, MockAnswer, string, string]>([
     "unavailable",
     "HTTP status 404",
   ],
-])("%s is said", async (_, answer, code, message) => {
+])("%s is reported", async (_, answer, code, message) => {
   const host = await serve(() => answer);
   await expect(describeAt(host, account)).rejects.toMatchObject({
     code,
@@ -150,7 +150,7 @@ test.each<[string, MockAnswer, string, string]>([
   });
 });
 
-test("an image that is not the one of the digest is refused", async () => {
+test("an image that does not match its digest is rejected", async () => {
   const host = await serve(() => theList);
   const right = `@${digestOf(list)}`;
   expect(await describeAt(host, undefined, right)).toMatchObject({ digest: digestOf(list) });
@@ -158,7 +158,7 @@ test("an image that is not the one of the digest is refused", async () => {
   await expect(other).rejects.toThrow("does not match the requested digest");
 });
 
-test("a registry that nobody runs is unavailable, and the reason has no password", async () => {
+test("an unreachable registry is unavailable, and the error contains no password", async () => {
   const stopped = await startMockServer(() => ({}));
   stopped.close();
   const failing = describeAt(stopped.host, account);

@@ -8,8 +8,8 @@ import { makeTempDir } from "../raft/testing/temp-dir.ts";
 import { parseChallenges } from "./challenge.ts";
 import { isInsecureHost, readInsecureRegistries } from "./insecure-registries.ts";
 
-describe("challenges", () => {
-  test("have a scheme, and parameters in quotes or without", () => {
+describe("authentication challenges", () => {
+  test("have a scheme, and quoted or unquoted parameters", () => {
     const header = 'Bearer realm="https://a/b?c=d",service=x, scope="a,\\"b\\"", Basic realm="r"';
     const read = parseChallenges(header).map(({ scheme, parameters }) => [scheme, ...parameters]);
     expect(read).toEqual([
@@ -18,7 +18,7 @@ describe("challenges", () => {
     ]);
   });
 
-  test("may be anything", () => {
+  test("are parsed from arbitrary input", () => {
     fc.assert(fc.property(fc.string(), (header) => void parseChallenges(header)));
   });
 });
@@ -33,7 +33,7 @@ describe("insecure registries", () => {
     ["192.0.2.3", true],
     ["198.51.100.7:443", true],
     ["203.0.113.1:5000", false],
-  ])("whether daemon.json makes %s one", async (host, expected) => {
+  ])("whether daemon.json marks %s as insecure", async (host, expected) => {
     const { path, remove } = makeTempDir();
     onTestFinished(remove);
     const urls = ["http://192.0.2.2:5000", "HTTPS://192.0.2.3"];

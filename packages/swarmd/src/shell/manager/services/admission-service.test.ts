@@ -39,7 +39,7 @@ const renew = (identity: NodeIdentity): Promise<NodeIdentity> =>
   renewIdentity(identity, { kind: "remote", address: swarm.first.address }, Date.now());
 
 describe("an expired certificate", () => {
-  test("is replaced for who has its key, in the role that the node has by now", async () => {
+  test("is renewed for the holder of its key, in the node's current role", async () => {
     const old = expired({ role: "swarm-manager" });
     const next = await renew(old);
     expect(next).toMatchObject({ nodeId, role: "swarm-worker", keyPem: old.keyPem });
@@ -47,21 +47,21 @@ describe("an expired certificate", () => {
     expect(await renew(old)).toMatchObject({ nodeId, keyPem: old.keyPem });
   });
 
-  test("of a node that was removed is worth nothing", async () => {
+  test("of a removed node is rejected", async () => {
     const removed = await swarm.addWorker();
     await swarm.removeNode(removed);
     const renewing = renew(expired({ nodeId: removed }));
     await expect(renewing).rejects.toMatchObject({ code: "node-removed" });
   });
 
-  test("with a key that the node has replaced since is worth nothing", async () => {
+  test("whose key the node has since replaced is rejected", async () => {
     await expect(renew(expired({ inMs: -60 * minuteMs }))).rejects.toMatchObject({
       code: "certificate-expired",
       message: expect.stringContaining("has since been issued a newer certificate"),
     });
   });
 
-  test("that another node has signed is worth nothing", async () => {
+  test("that another node has signed is rejected", async () => {
     const worker = swarm.leaf({ nodeId });
     const authority = {
       certificatePem: worker.certificatePem,
@@ -75,7 +75,7 @@ describe("an expired certificate", () => {
     });
   });
 
-  test("that only a wrong clock takes for one is left alone, and the clock is named", async () => {
+  test("that only looks expired due to clock skew is kept, and the clock is reported", async () => {
     const directory = makeTempDir();
     const state = await openStateDir(directory.path);
     const identity = toNodeIdentity(swarm.leaf({ nodeId }), "the test certificate");
@@ -98,7 +98,7 @@ describe("an expired certificate", () => {
     directory.remove();
   });
 
-  test("is worth nothing to who does not have its key", async () => {
+  test("is rejected without proof of its key", async () => {
     const certificate = Buffer.from(expired().certificatePem);
     const csr = Buffer.from(createCertificateRequest(createKey()));
     const client = new RpcClient(swarm.first.address, swarm.asCaller());
@@ -113,7 +113,7 @@ test.each([
   ["nothing", ""],
   ["no request", "-----BEGIN CERTIFICATE REQUEST-----\nAAAA\n-----END CERTIFICATE REQUEST-----\n"],
   ["more than a request", `${createCertificateRequest(createKey())}${" ".repeat(10_000)}`],
-])("who asks to join with %s leaves nothing behind", async (_, csr) => {
+])("a join request with %s leaves no state behind", async (_, csr) => {
   const client = new RpcClient(swarm.first.address, swarm.asCaller());
   const request = { csr: Buffer.from(csr), nodeId: "", wantsManager: false };
   const calling = client.call(services.Admission.Apply, request, { timeoutMs });

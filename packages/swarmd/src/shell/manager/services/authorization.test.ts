@@ -243,7 +243,7 @@ test("a node that is removed loses its connections to every manager", async () =
   await Promise.all(closed);
 });
 
-test("the control socket lets everybody in who may open it", async () => {
+test("the control socket authorizes anyone who can open it", async () => {
   const target = { address: swarm.first.socket, trust: { kind: "local" } as const };
   expect(await callAll(target)).toEqual(expected(anything));
 });

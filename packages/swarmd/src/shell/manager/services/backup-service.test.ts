@@ -70,7 +70,7 @@ async function collect(): Promise<readonly SnapshotChunk[]> {
   return chunks;
 }
 
-test("a stream says what the backup holds, gives it, and says what it must be", async () => {
+test("a backup stream has a summary, the data, and a trailer for verification", async () => {
   const [first, ...rest] = await collect();
   const last = rest.pop();
   expect(first?.info).toMatchObject({ clusterId: "cluster", index: 12, locked: false });
@@ -91,7 +91,7 @@ test("a stream says what the backup holds, gives it, and says what it must be", 
   expect(backup.store.tasks).toHaveLength(3);
 });
 
-test("a manager that does not lead refuses, and so does one without a swarm", async () => {
+test("a follower rejects a backup, and so does a manager without a swarm", async () => {
   state = () => refuse("unavailable", "somebody else leads");
   await expect(collect()).rejects.toMatchObject({ message: "somebody else leads" });
   const store = getCodec("StoreSnapshot").create();
@@ -99,7 +99,7 @@ test("a manager that does not lead refuses, and so does one without a swarm", as
   await expect(collect()).rejects.toMatchObject({ code: "unavailable" });
 });
 
-test("a worker may not have it", async () => {
+test("a worker cannot take a backup", async () => {
   const certificate = { nodeId: "node", organization: "cluster", roles: ["swarm-worker"] };
   peer = { kind: "node", address: "there", certificate };
   await expect(collect()).rejects.toMatchObject({ code: "permission-denied" });
@@ -120,7 +120,7 @@ test("a slow reader gets all of a large backup, and readers beyond the limit are
   expect(await collect()).not.toEqual([]);
 });
 
-test("a caller that goes away makes room for another", async () => {
+test("a client disconnect frees capacity for another backup", async () => {
   state = () => stateOf(8000);
   const aborts = Array.from({ length: backupsMax }, () => new AbortController());
   for (const { signal } of aborts) await call(signal)[Symbol.asyncIterator]().next();

@@ -54,17 +54,20 @@ test.each([
   ["a certificate's status", services.NodeCA.NodeCertificateStatus, "node7", "ok"],
   ["that a node is not there", services.NodeCA.NodeCertificateStatus, "node8", "not-found"],
   ["the unlock key", services.CA.GetUnlockKey, "", "ok"],
-] as const)("%s is told only with a quorum's word", async (_what, method, nodeId, expected) => {
-  const answers = call(method, nodeId);
-  while (log.reads.length === 0 && answers.length === 0) await new Promise(setImmediate);
-  // Somebody else may lead, and have changed it.
-  expect(answers).toEqual([]);
-  log.confirmRead(store);
-  while (answers.length === 0) await new Promise(setImmediate);
-  expect(answers).toEqual([expected]);
-});
+] as const)(
+  "%s is returned only after a quorum confirms leadership",
+  async (_what, method, nodeId, expected) => {
+    const answers = call(method, nodeId);
+    while (log.reads.length === 0 && answers.length === 0) await new Promise(setImmediate);
+    // Somebody else may lead, and have changed it.
+    expect(answers).toEqual([]);
+    log.confirmRead(store);
+    while (answers.length === 0) await new Promise(setImmediate);
+    expect(answers).toEqual([expected]);
+  },
+);
 
-test("a leader that is deposed meanwhile says nothing; the next one is asked", async () => {
+test("a leader that is deposed meanwhile does not answer, and the next leader is asked", async () => {
   const answers = call(services.NodeCA.NodeCertificateStatus, "node7");
   while (log.reads.length === 0) await new Promise(setImmediate);
   log.isLeader = false;

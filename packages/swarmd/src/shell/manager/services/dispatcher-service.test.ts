@@ -63,7 +63,7 @@ afterEach(() => {
   manager.kill();
 });
 
-test("an agent is told what shall run only with a quorum's word", async () => {
+test("assignments are sent only after a quorum confirms leadership", async () => {
   const session = await register();
   const sets: unknown[] = [];
   const listening = (async () => {
@@ -83,7 +83,7 @@ test("an agent is told what shall run only with a quorum's word", async () => {
   await listening;
 });
 
-test("an agent that knows no Assignments is told its tasks", async () => {
+test("an agent without the Assignments RPC gets its task list", async () => {
   const sessionId = await register();
   const lists = client.stream(services.Dispatcher.Tasks, { sessionId }, abort.signal);
   const first = lists.next();

@@ -8,7 +8,7 @@ function tasks(count: number): readonly Task[] {
   return Array.from({ length: count }, (_, number) => aTask({ id: `task-${number}` }));
 }
 
-test("a long list is encoded with turns for others in between, and is the same message", async () => {
+test("a long list is encoded in slices that yield to the event loop, with the same result", async () => {
   const answer = { tasks: tasks(2 * sliceObjectsMax + 1) };
   let turns = 0;
   const count = (): void => {
@@ -22,7 +22,7 @@ test("a long list is encoded with turns for others in between, and is the same m
   expect(getCodec("ListTasksResponse").decode(bytes)).toEqual(answer);
 });
 
-test("other answers are left to be encoded as ever", async () => {
+test("other responses use the default encoding", async () => {
   const short = { tasks: tasks(sliceObjectsMax) };
   expect(await encodeLongAnswer("ListTasksResponse", short)).toBe(short);
   const empty = {};

@@ -45,7 +45,7 @@ beforeAll(async () => {
 afterAll(() => swarm.stop());
 
 test(
-  "a manager survives whatever is sent, and keeps nothing of it",
+  "a manager survives arbitrary input, and stores none of it",
   async () => {
     await attack(0, attacksMax / 2);
     const before = heapBytes();
@@ -61,7 +61,7 @@ test(
   60_000 + attacksMax * 100,
 );
 
-test("a member fills no more memory than it may with requests that never end", async () => {
+test("a member's endless requests cannot exceed its memory budget", async () => {
   const session = await dial(target.identities[1]);
   const begun = Buffer.alloc(4 * 1024 * 1024);
   begun.writeUInt32BE(begun.length, 1);
@@ -78,7 +78,7 @@ test("a member fills no more memory than it may with requests that never end", a
   await Promise.all(codes);
 });
 
-test("a stranger makes few calls at once, and small ones", async () => {
+test("an unauthenticated peer is limited in concurrent calls and request size", async () => {
   const session = await dial(undefined);
   expect(session.remoteSettings.maxConcurrentStreams).toBe(unauthenticatedLimits.streamsMax);
   const stream = startCall(session, services.CA.GetRootCACertificate.path);

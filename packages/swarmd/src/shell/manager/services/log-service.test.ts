@@ -118,7 +118,7 @@ async function readAll(taskId: string): Promise<readonly LogMessage[]> {
   return messages;
 }
 
-test("what a task has written reaches its reader, and the stream ends", async () => {
+test("a task's logs reach the reader, and the stream ends", async () => {
   const messages = await readAll("quiet");
   expect(messages.map(({ data }) => Buffer.from(data).toString())).toEqual(["hello\n"]);
   expect(messages[0]?.context).toMatchObject({ nodeId: "worker1", taskId: "quiet" });
@@ -134,7 +134,7 @@ async function untilHeldBack(): Promise<void> {
   }
 }
 
-test("a slow reader gets everything, holds little memory, and holds up nobody", async () => {
+test("a slow reader gets all logs, uses little memory, and blocks no other reader", async () => {
   let received = 0;
   let underWay = 0;
   for await (const { messages } of subscribe("talkative")) {
@@ -146,7 +146,7 @@ test("a slow reader gets everything, holds little memory, and holds up nobody", 
   expect(underWay).toBeLessThan(underWayMax);
 });
 
-test("a reader who has gone ends the reading on the node", async () => {
+test("a reader's disconnect stops the log stream on the node", async () => {
   const reader = new AbortController();
   for await (const _ of subscribe("talkative", reader.signal)) reader.abort();
   while (executor.ended === 0) await new Promise(setImmediate);

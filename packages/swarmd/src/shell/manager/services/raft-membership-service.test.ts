@@ -47,7 +47,7 @@ afterEach(() => {
   joiner.stop();
 });
 
-test("a manager that answers at its address becomes a member with an id of its own", async () => {
+test("a manager that is reachable at its address joins with its own Raft ID", async () => {
   const reply = await join(joiner.address);
   expect(BigInt(reply.raftId)).toBeGreaterThan(0n);
   expect(BigInt(reply.raftId)).toBeLessThanOrEqual(2n ** 63n);
@@ -58,7 +58,7 @@ test("a manager that answers at its address becomes a member with an id of its o
 });
 
 test.each(["0.0.0.0", "[::]", ""])(
-  "for the host %j the one that is seen is put in",
+  "the host %j is replaced with the observed source address",
   async (host) => {
     await join(`${host}:${joiner.address.split(":")[1]}`);
     expect(changes.map(({ member }) => member.addr)).toEqual([joiner.address]);
@@ -66,14 +66,14 @@ test.each(["0.0.0.0", "[::]", ""])(
 );
 
 test.each(["here", "127.0.0.1", "127.0.0.1:0", "::1:4242", "127.0.0.1:99999"])(
-  "%j is no address",
+  "%j is not a valid address",
   async (address) => {
     await expect(join(address)).rejects.toMatchObject({ code: "invalid-argument" });
     expect(changes).toEqual([]);
   },
 );
 
-test("a manager that does not answer at its address is refused", async () => {
+test("a manager that is unreachable at its address is rejected", async () => {
   joiner.stop();
   await expect(join(joiner.address)).rejects.toThrow(
     "could not connect to prospective new cluster member using its advertised address",
@@ -81,7 +81,7 @@ test("a manager that does not answer at its address is refused", async () => {
   expect(changes).toEqual([]);
 });
 
-test("a manager at whose address another one answers is refused", async () => {
+test("a manager whose address is answered by another manager is rejected", async () => {
   const other = new RpcClient(leader.address, trustOf("node3"));
   const call = other.call(Join, { addr: joiner.address }, { timeoutMs });
   await expect(call).rejects.toThrow(
@@ -91,7 +91,7 @@ test("a manager at whose address another one answers is refused", async () => {
   expect(changes).toEqual([]);
 });
 
-test("a manager that does not take part in raft yet is refused", async () => {
+test("a manager that is not running Raft yet is rejected", async () => {
   joinerHealth.set("Raft", "NOT_SERVING");
   await expect(join(joiner.address)).rejects.toThrow("NOT_SERVING");
   expect(changes).toEqual([]);
@@ -103,20 +103,20 @@ test("a member that joins again keeps its id", async () => {
   expect(changes).toHaveLength(1);
 });
 
-test("two joins of one node at once make one member", async () => {
+test("two concurrent joins of one node create one member", async () => {
   const [first, second] = await Promise.all([join(joiner.address), join(joiner.address)]);
   expect(first.raftId).toBe(second.raftId);
   expect(changes).toHaveLength(1);
 });
 
-test("a member that joins from another address keeps its id and moves", async () => {
+test("a member that rejoins from another address keeps its ID and updates its address", async () => {
   members.push(aMember("77", "node2", "10.0.0.2:4242"));
   expect(await join(joiner.address)).toMatchObject({ raftId: "77" });
   const member = { raftId: "77", nodeId: "node2", addr: joiner.address };
   expect(changes).toEqual([{ type: "update-node", member }]);
 });
 
-test("a manager that does not lead says so in SwarmKit's words", async () => {
+test("a follower returns SwarmKit's not-leader error", async () => {
   isLeader = false;
   await expect(join(joiner.address)).rejects.toMatchObject({
     code: "failed-precondition",
@@ -129,38 +129,38 @@ test("a manager that does not lead says so in SwarmKit's words", async () => {
   });
 });
 
-test("a node that is to be a worker is not taken in, whatever its certificate says", async () => {
+test("a node whose desired role is worker cannot join, regardless of its certificate", async () => {
   mayJoin = false;
   await expect(join(joiner.address)).rejects.toMatchObject({ code: "permission-denied" });
   expect(changes).toEqual([]);
 });
 
-test("a member is taken out by its id", async () => {
+test("a member is removed by its ID", async () => {
   members.push(aMember("77", "node2", "10.0.0.2:4242"));
   await leave("77");
   expect(changes).toMatchObject([{ type: "remove-node", member: { raftId: "77" } }]);
 });
 
-test("the leader is not taken out: of two, the other might wait for its vote for ever", async () => {
+test("the leader cannot be removed, because in a pair the other might wait forever for its vote", async () => {
   members.push(aMember("77", "node2", "10.0.0.2:4242"));
   await expect(leave("1")).rejects.toMatchObject({ code: "failed-precondition" });
   expect(changes).toEqual([]);
 });
 
-test("nobody is taken out whose absence would cost the majority", async () => {
+test("a member cannot be removed if quorum would be lost", async () => {
   canRemove = false;
   members.push(aMember("77", "node2", "10.0.0.2:4242"));
   await expect(leave("77")).rejects.toThrow("may result in loss of quorum");
   expect(changes).toEqual([]);
 });
 
-test("who is no member cannot be taken out", async () => {
+test("a non-member cannot be removed", async () => {
   await expect(leave("255")).rejects.toMatchObject({ code: "not-found" });
   const call = client.call(Leave, {}, { timeoutMs });
   await expect(call).rejects.toMatchObject({ code: "invalid-argument" });
 });
 
-test("a joiner asks the next manager when one does not lead, or is not there", async () => {
+test("a joining node tries the next manager if one is not the leader or is unreachable", async () => {
   const gone = await new PeerServer("3").start();
   gone.stop();
   const reply = await joinRaft({
@@ -173,7 +173,7 @@ test("a joiner asks the next manager when one does not lead, or is not there", a
   expect(reply.members).toHaveLength(2);
 });
 
-test("a joiner gives up when the time is over, and at once when it is refused", async () => {
+test("a joining node gives up at its timeout, and immediately when rejected", async () => {
   const options = { trust: trustOf("node2"), ownAddress: joiner.address, clock: systemClock };
   isLeader = false;
   const addresses = [leader.address];

@@ -93,7 +93,7 @@ afterEach(() => {
   victim.close();
 });
 
-test("every RPC that a worker may call is tried", () => {
+test("every RPC that a worker may call is covered", () => {
   const callable = Object.values(services)
     .flatMap((service) => Object.values<Method>(service))
     .filter(({ authorization: { insecure, roles } }) => insecure || roles.includes("swarm-worker"));
@@ -114,35 +114,38 @@ const cases = managers.flatMap(([where, manager]) =>
   claims.map(([how, metadata]) => ({ where, manager, how, metadata })),
 );
 
-test.each(cases)("a thief learns and changes nothing at $where, $how", async (attack) => {
-  const before = await lookAtVictim();
-  const thief = await aWorker(attack.manager());
-  const ownSessionId = await register(thief);
-  for (const { method, request } of attacks(ownSessionId)) {
-    const metadata = attack.metadata();
-    const answered = method.serverStreaming
-      ? thief.follow(method, request, metadata)
-      : thief.ask(method, request, metadata);
-    // There is nothing to say on these until somebody wants something of his own node.
-    if (!quiet.has(method)) await answered;
-  }
+test.each(cases)(
+  "stolen worker credentials reveal and change nothing at $where, $how",
+  async (attack) => {
+    const before = await lookAtVictim();
+    const thief = await aWorker(attack.manager());
+    const ownSessionId = await register(thief);
+    for (const { method, request } of attacks(ownSessionId)) {
+      const metadata = attack.metadata();
+      const answered = method.serverStreaming
+        ? thief.follow(method, request, metadata)
+        : thief.ask(method, request, metadata);
+      // There is nothing to say on these until somebody wants something of his own node.
+      if (!quiet.has(method)) await answered;
+    }
 
-  // The other node is who it was, and is heard.
-  expect(await lookAtVictim()).toEqual(before);
-  expect(await victim.ask(Dispatcher.Heartbeat, { sessionId: loot.sessionId })).toBe("OK");
-  await victim.ask(LogBroker.PublishLogs, output(loot.nodeId, "planted-output"));
-  while (read.length === 0) await new Promise(setImmediate);
-  expect(read).toEqual(["planted-output"]);
+    // The other node is who it was, and is heard.
+    expect(await lookAtVictim()).toEqual(before);
+    expect(await victim.ask(Dispatcher.Heartbeat, { sessionId: loot.sessionId })).toBe("OK");
+    await victim.ask(LogBroker.PublishLogs, output(loot.nodeId, "planted-output"));
+    while (read.length === 0) await new Promise(setImmediate);
+    expect(read).toEqual(["planted-output"]);
 
-  // What would have come to him by mistake has come when this has, which is for him.
-  await createServiceFor(victim, { env: ["OF=planted-environment"] });
-  const sessionId = await register(thief);
-  void thief.follow(Dispatcher.Assignments, { sessionId });
-  const ownServiceId = await createServiceFor(thief, {});
-  await thief.untilHeard(ownServiceId);
-  for (const text of planted) expect(thief.heard).not.toContain(text);
-  thief.close();
-});
+    // What would have come to him by mistake has come when this has, which is for him.
+    await createServiceFor(victim, { env: ["OF=planted-environment"] });
+    const sessionId = await register(thief);
+    void thief.follow(Dispatcher.Assignments, { sessionId });
+    const ownServiceId = await createServiceFor(thief, {});
+    await thief.untilHeard(ownServiceId);
+    for (const text of planted) expect(thief.heard).not.toContain(text);
+    thief.close();
+  },
+);
 
 /** Everything that a worker may ask for, with what belongs to the other node. */
 function attacks(ownSessionId: string): readonly Attack[] {

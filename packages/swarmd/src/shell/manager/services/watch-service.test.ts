@@ -64,7 +64,7 @@ async function createSecret(name: string): Promise<void> {
 
 const secrets = { entries: [{ kind: "secret", action: 7 }] };
 
-test("a manager that follows tells of changes, and never what a secret holds", async () => {
+test("a follower streams changes, and never includes secret data", async () => {
   const messages = await watch(follower, secrets);
   await createSecret("one");
   const { events, version } = await next(messages);
@@ -88,7 +88,7 @@ test("resources are watched by the kind that their extension names", async () =>
   expect(events.map(({ object }) => object?.resource?.annotations.name)).toEqual(["a car"]);
 });
 
-test("a watch goes on where another one ended, whoever is asked", async () => {
+test("a watch resumes where another one ended, on any manager", async () => {
   const first = await watch(leader, secrets);
   const witness = await watch(follower, secrets);
   for (const name of ["two", "three"]) await createSecret(name);
@@ -101,7 +101,7 @@ test("a watch goes on where another one ended, whoever is asked", async () => {
   expect(await next(second)).toEqual(await next(first));
 });
 
-test("a watch that ended before any change goes on without a gap", async () => {
+test("a watch that ended before any change resumes without a gap", async () => {
   const messages = open(follower, secrets);
   const { events, version: resumeFrom } = await next(messages);
   expect(events).toEqual([]);
@@ -119,12 +119,12 @@ test("the keys of the cluster are not shown", async () => {
   expect(rootCa?.caKey).toHaveLength(0);
 });
 
-test("a version that is still to come is refused", async () => {
+test("a future version is rejected", async () => {
   const messages = open(follower, { ...secrets, resumeFrom: { index: 1e9 } });
   await expect(next(messages)).rejects.toThrow("has not heard of version");
 });
 
-test("a reader that is too slow is sent away, and the others go on", async () => {
+test("a slow watcher is disconnected, and the others continue", async () => {
   const watches = new WatchApi({
     newestIndex: () => 0,
     readPast: () => succeed({ changes: [], next: undefined }),

@@ -23,7 +23,7 @@ afterEach(async () => {
   peer.stop();
 });
 
-test("another process that speaks as a member is a copy while the member answers at its address", async () => {
+test("another process with a member's identity is a clone while the member still responds", async () => {
   connectTo("node2", peer.address);
   await active.promise;
   expect(await transport.findOriginal("node2", "first")).toBeUndefined();
@@ -33,7 +33,7 @@ test("another process that speaks as a member is a copy while the member answers
   expect(await transport.findOriginal("node2", "second")).toBeUndefined();
 });
 
-test("a member whose connection is dead has a successor, and no copy", async () => {
+test("a new process is not a clone if the member's old connection is dead", async () => {
   const clock = new ManualClock();
   const wire = await Wire.to(peer.address);
   connectTo("node2", wire.address, clock);
@@ -45,13 +45,13 @@ test("a member whose connection is dead has a successor, and no copy", async () 
   wire.close();
 });
 
-test("another member at the address of one does not make a copy of it", async () => {
+test("a different member at a member's address does not make that member a clone", async () => {
   connectTo("node3", peer.address);
   await active.promise;
   expect(await transport.findOriginal("node3", "second")).toBeUndefined();
 });
 
-test("a copy is told so, and what it says is not taken", async () => {
+test("a clone is notified, and its messages are dropped", async () => {
   const warnings: unknown[] = [];
   peer.log = { ...silentLogger, warn: (_message, fields) => warnings.push(fields) };
   peer.stop();

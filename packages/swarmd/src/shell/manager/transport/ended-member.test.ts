@@ -4,7 +4,7 @@ import { silentLogger } from "../../base/log.ts";
 import { issueIdentity, PeerServer } from "./testing/peer-server.ts";
 import { Transport } from "./transport.ts";
 
-test("a member at whose address nobody listens any more has ended, and not before", async () => {
+test("a member counts as exited only once nothing listens at its address", async () => {
   const peer = await new PeerServer("2").start();
   const [active, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<string>()];
   const identity = issueIdentity("node1");

@@ -42,7 +42,7 @@ afterEach(() => {
   peer.stop();
 });
 
-test("a snapshot that is given up half-way is not taken for a whole one", async () => {
+test("a snapshot that is aborted midway is not treated as complete", async () => {
   const end = Promise.withResolvers<CallStatus>();
   const call = startCall(session, path, { onMessage: () => undefined, onEnd: end.resolve });
   const [first, second] = encodeSnapshotChunks(message);
@@ -55,7 +55,7 @@ test("a snapshot that is given up half-way is not taken for a whole one", async 
   expect(peer.received.map(({ type }) => type)).toEqual(["heartbeat"]);
 });
 
-test("nor one whose pieces take too long", async () => {
+test("a snapshot whose chunks time out is not treated as complete", async () => {
   const clock = new ManualClock();
   function* half(): Generator<Uint8Array> {
     let count = 0;
@@ -71,7 +71,7 @@ test("nor one whose pieces take too long", async () => {
   expect(peer.received.map(({ type }) => type)).toEqual(["heartbeat"]);
 });
 
-test("one that is not given up is taken whole", async () => {
+test("a snapshot that is not aborted is received in full", async () => {
   const requests = encodeSnapshotChunks(message);
   const options = { path, requests, clock: systemClock, timeoutMs };
   expect((await callOnce(session, options)).status.code).toBe(status.OK);
@@ -79,7 +79,7 @@ test("one that is not given up is taken whole", async () => {
   expect(peer.received[0]).toMatchObject({ snapshot: { data: { length: 25_000_000 } } });
 });
 
-test("on a connection that is gone it ends at once", async () => {
+test("a call on a closed connection fails immediately", async () => {
   session.destroy();
   const options = { path, requests: [new Uint8Array()], clock: systemClock, timeoutMs };
   expect((await callOnce(session, options)).status.code).toBe(status.UNAVAILABLE);

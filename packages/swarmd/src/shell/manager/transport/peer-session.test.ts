@@ -7,7 +7,7 @@ import { systemClock } from "../../base/clock.ts";
 import { endPeerSession, openPeerSession } from "./peer-session.ts";
 import { issueIdentity } from "./testing/peer-server.ts";
 
-test("a manager that agrees on no protocol, as Go's after a renewal, is spoken to all the same", async () => {
+test("a manager that negotiates no ALPN protocol, like Go's after a renewal, is still reached", async () => {
   const { certificatePem: cert, keyPem: key } = issueIdentity("node2");
   const http = createHttp2Server((_request, response) => response.end());
   const server = createTlsServer({ cert, key }, (socket: TLSSocket) => {

@@ -23,7 +23,7 @@ afterEach(() => {
   server.close();
 });
 
-test("who answers is not gone, however long it lasts", async () => {
+test("a peer that answers pings is never considered dead", async () => {
   const watch = watchSession();
   for (let round = 0; round < 10; round += 1) {
     clock.advance(1000);
@@ -33,7 +33,7 @@ test("who answers is not gone, however long it lasts", async () => {
   watch.stop();
 });
 
-test("who does not answer is gone after the second ping", () => {
+test("a peer that does not answer is considered dead after the second ping", () => {
   watchSession();
   clock.advance(2000);
   expect(isGone).toBe(false);
@@ -42,7 +42,7 @@ test("who does not answer is gone after the second ping", () => {
   expect(clock.nextTimer()).toBeUndefined();
 });
 
-test("in a large swarm it has more time to answer", () => {
+test("the ping timeout is longer in a large swarm", () => {
   watchSession(3);
   clock.advance(6000);
   expect(isGone).toBe(false);
@@ -50,7 +50,7 @@ test("in a large swarm it has more time to answer", () => {
   expect(isGone).toBe(true);
 });
 
-test("nothing is asked after the stop", () => {
+test("no ping is sent after the stop", () => {
   watchSession().stop();
   expect(clock.nextTimer()).toBeUndefined();
 });

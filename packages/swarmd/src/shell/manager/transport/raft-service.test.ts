@@ -25,12 +25,12 @@ afterEach(() => {
   peer.stop();
 });
 
-test("a message is taken", async () => {
+test("a Raft message is accepted", async () => {
   await process(aMessage({ type: "MsgHeartbeat", commit: 7 }));
   expect(peer.received).toMatchObject([{ type: "heartbeat", from: "1", to: "2", commit: 7 }]);
 });
 
-test("no message at all is answered like one", async () => {
+test("an empty request gets a normal response", async () => {
   expect(await client.call(ProcessRaftMessage, {}, { timeoutMs })).toEqual({});
 });
 
@@ -39,12 +39,12 @@ test.each<[string, DeepPartial<RaftpbMessage>]>([
   ["a message for another member", { type: "MsgHeartbeat", to: "3" }],
   ["a type that nobody knows", { type: "#99" as "MsgHup" }],
   ["what only a member says to itself", { type: "MsgHup" }],
-])("%s is dropped, and the sender is none the wiser", async (_what, parts) => {
+])("%s is dropped silently", async (_what, parts) => {
   await process(aMessage(parts));
   expect(peer.received).toEqual([]);
 });
 
-test.each(["MsgVote", "MsgPreVote"] as const)("%s of a stranger is dropped", async (type) => {
+test.each(["MsgVote", "MsgPreVote"] as const)("%s from a non-member is dropped", async (type) => {
   peer.nonMembers.add("1");
   await process(aMessage({ type, index: 5, logTerm: 1 }));
   expect(peer.received).toEqual([]);
@@ -52,7 +52,7 @@ test.each(["MsgVote", "MsgPreVote"] as const)("%s of a stranger is dropped", asy
   expect(peer.received).toHaveLength(1);
 });
 
-test("a member that was removed is told so", async () => {
+test("a removed member is notified", async () => {
   peer.removed.add("1");
   const message = aMessage({ type: "MsgVote" });
   const text = "raft: member was removed from the cluster";
@@ -60,7 +60,7 @@ test("a member that was removed is told so", async () => {
   await expect(stream([message])).rejects.toMatchObject({ code: "not-found", message: text });
 });
 
-test("pieces of a snapshot become one", async () => {
+test("snapshot chunks are reassembled", async () => {
   const pieces = [Uint8Array.of(1, 2), Uint8Array.of(3), Uint8Array.of(4, 5)];
   await stream(pieces.map((data) => aSnapshot(data)));
   expect(peer.received).toHaveLength(1);
@@ -70,7 +70,7 @@ test("pieces of a snapshot become one", async () => {
   expect(message.snapshot.metadata).toMatchObject({ index: 9, term: 3 });
 });
 
-test("a leader whose snapshot cannot be read is told so, and named once", async () => {
+test("an unreadable snapshot is reported to its leader, and logged once", async () => {
   peer.snapshotFlaw = "it is torn";
   for (let count = 0; count < 2; count += 1) {
     const sent = stream([aSnapshot(Uint8Array.of(1))]);
@@ -85,18 +85,18 @@ test("a leader whose snapshot cannot be read is told so, and named once", async 
 test.each<[string, readonly RaftpbMessage[]]>([
   ["of another index", [aSnapshot(Uint8Array.of(1)), { ...aSnapshot(Uint8Array.of(2)), index: 4 }]],
   ["of another type", [aSnapshot(Uint8Array.of(1)), aMessage({ type: "MsgHeartbeat" })]],
-])("a piece %s is refused", async (_what, messages) => {
+])("a chunk %s is rejected", async (_what, messages) => {
   await expect(stream(messages)).rejects.toMatchObject({ code: "invalid-argument" });
   expect(peer.received).toEqual([]);
 });
 
-test("a piece that is larger than any message may be is refused", async () => {
+test("a chunk that exceeds the maximum message size is rejected", async () => {
   const piece = aSnapshot(new Uint8Array(4 * 1024 * 1024));
   await expect(stream([piece])).rejects.toMatchObject({ code: "resource-exhausted" });
   expect(peer.received).toEqual([]);
 });
 
-test("a member's address is told, and none of others", async () => {
+test("only a member's address is resolved", async () => {
   peer.addresses.set("26", "10.0.0.3:4242");
   const known = await client.call(ResolveAddress, { raftId: "26" }, { timeoutMs });
   expect(known).toEqual({ addr: "10.0.0.3:4242" });
@@ -107,7 +107,7 @@ test("a member's address is told, and none of others", async () => {
   });
 });
 
-test("a worker can send nothing", async () => {
+test("a worker cannot send Raft messages", async () => {
   const worker = clientOf("swarm-worker");
   const message = aMessage({ type: "MsgHeartbeat" });
   const call = worker.call(ProcessRaftMessage, { message }, { timeoutMs });
@@ -118,7 +118,7 @@ test("a worker can send nothing", async () => {
   worker.close();
 });
 
-test("a malformed message ends the link, and nothing else", async () => {
+test("a malformed message closes only its link", async () => {
   const link = client.openClientStream(services.RaftLink.Link, { timeoutMs });
   link.send({ processId: "", messages: [Uint8Array.of(8)] });
   await expect(link.response).rejects.toMatchObject({ code: "invalid-argument" });

@@ -43,7 +43,7 @@ afterEach(async () => {
   for (const server of servers) server.stop();
 });
 
-test("messages of one turn and of many arrive once and in order", async () => {
+test("messages from one or many event loop ticks arrive once and in order", async () => {
   const peer = await startPeer("2");
   connectTo(peer);
   transport.send(heartbeats("2", 1, 300));
@@ -58,7 +58,7 @@ test("messages of one turn and of many arrive once and in order", async () => {
   expect(unreachable).toEqual([]);
 });
 
-test("large appends arrive in order, past what the connection takes at once", async () => {
+test("large appends arrive in order, even beyond the connection's capacity", async () => {
   const peer = await startPeer("2");
   connectTo(peer);
   const messages = range(1, 30).map((index): Message => {
@@ -76,7 +76,7 @@ test("large appends arrive in order, past what the connection takes at once", as
   expect(contents).toEqual(range(1, 30).map((index) => [[index, 200_000, index, index]]));
 });
 
-test("each member gets what is for it", async () => {
+test("each member gets only its own messages", async () => {
   const [second, third] = [await startPeer("2"), await startPeer("3")];
   connectTo(second, third);
   transport.send([...heartbeats("2", 1, 2), ...heartbeats("3", 3, 4), ...heartbeats("1", 9, 9)]);
@@ -87,7 +87,7 @@ test("each member gets what is for it", async () => {
   ]);
 });
 
-test("a member that goes away is reported, and is reached again when it is back", async () => {
+test("a member that goes down is reported, and is reached again when it is back", async () => {
   const peer = await startPeer("2");
   connectTo(peer);
   transport.send(heartbeats("2", 1, 1));
@@ -106,7 +106,7 @@ test("a member that goes away is reported, and is reached again when it is back"
   expect(activities).toEqual([true, false, true]);
 });
 
-test("no more messages wait for a member than are allowed, and the rest are reported", async () => {
+test("a member's send queue is bounded, and overflow is reported", async () => {
   // It listens, and never says a word.
   const peer = new PeerServer("2");
   servers.push(peer);
@@ -120,7 +120,7 @@ test("no more messages wait for a member than are allowed, and the rest are repo
   expect(unreachable).toEqual(["2"]);
 });
 
-test("who shows a worker's certificate is sent nothing", async () => {
+test("nothing is sent to a peer with a worker certificate", async () => {
   const worker = new PeerServer("2", undefined, "swarm-worker");
   servers.push(worker);
   connectTo(await worker.start());
@@ -130,7 +130,7 @@ test("who shows a worker's certificate is sent nothing", async () => {
   expect(worker.received).toEqual([]);
 });
 
-test("a member that falls silent is given up, and reached once it speaks again", async () => {
+test("a silent member is marked unreachable, and is reached once it responds again", async () => {
   const clock = new ManualClock();
   await transport.stop();
   transport = createTransport(clock);
@@ -153,7 +153,7 @@ test("a member that falls silent is given up, and reached once it speaks again",
   wire.close();
 });
 
-test("a member that is frozen does not hold up the stop", async () => {
+test("a frozen member does not block shutdown", async () => {
   const peer = await startPeer("2");
   const wire = await Wire.to(peer.address);
   connectTo({ raftId: "2", address: wire.address });
@@ -164,7 +164,7 @@ test("a member that is frozen does not hold up the stop", async () => {
   wire.close();
 });
 
-test("a snapshot that fits is sent whole, and a larger one in pieces no larger than allowed", async () => {
+test("a snapshot that fits is sent whole, and a larger one in bounded chunks", async () => {
   const counts: number[] = [];
   const peer = await startPeer("2", (server, gate, peer) => {
     addChunkCounter(server, gate, counts, (message) => takePlain(peer, message));
@@ -184,7 +184,7 @@ test("a snapshot that fits is sent whole, and a larger one in pieces no larger t
   expect(counts).toEqual([1, 3]);
 });
 
-test("a snapshot for a member that is not there has failed", async () => {
+test("a snapshot for an unreachable member fails", async () => {
   const peer = await startPeer("2");
   peer.stop();
   connectTo(peer);
@@ -193,7 +193,7 @@ test("a snapshot for a member that is not there has failed", async () => {
   expect(snapshots).toEqual([["2", false]]);
 });
 
-test("our own service joins the pieces of a snapshot", async () => {
+test("swarmd's own service reassembles snapshot chunks", async () => {
   const peer = await startPeer("2");
   await connectedTo(peer);
   const message = snapshotMessage("2", 9_000_000);
@@ -205,7 +205,7 @@ test("our own service joins the pieces of a snapshot", async () => {
   );
 });
 
-test("a manager without our service gets a call for each message", async () => {
+test("a manager without swarmd's service gets one call per message", async () => {
   const peer = await startPeer("2", (server, gate, peer) => {
     addChunkCounter(server, gate, [], (message) => takePlain(peer, message));
   });
@@ -216,7 +216,7 @@ test("a manager without our service gets a call for each message", async () => {
   expect(unreachable).toEqual([]);
 });
 
-test("a manager without streams of messages gets plain calls", async () => {
+test("a manager without message streams gets unary calls", async () => {
   const peer = await startPeer("2", (server, gate, peer) => {
     const handlers = {
       ProcessRaftMessage: ({ message }: ProcessRaftMessageRequest) => takePlain(peer, message),
@@ -230,7 +230,7 @@ test("a manager without streams of messages gets plain calls", async () => {
   await until(() => transport.isActive("2"));
 });
 
-test("a manager that was removed is told so, over either way", async () => {
+test("a removed manager is notified over either transport", async () => {
   const ours = await startPeer("2");
   const theirs = await startPeer("3", (server, gate, peer) => {
     peer.addRaft(withoutLink(server), gate);
@@ -245,7 +245,7 @@ test("a manager that was removed is told so, over either way", async () => {
   }
 });
 
-test("a member that is not known is looked up and sent to", async () => {
+test("an unknown member's address is resolved before sending", async () => {
   const [guide, stranger] = [await startPeer("2"), await startPeer("3")];
   guide.addresses.set("3", stranger.address);
   await connectedTo(guide);
@@ -254,7 +254,7 @@ test("a member that is not known is looked up and sent to", async () => {
   expect(commitsOf(stranger)).toEqual([8]);
 });
 
-test("while no member is known, managers that may be some are asked for the address", async () => {
+test("while no member is known, candidate managers are asked for the address", async () => {
   const [guide, stranger] = [await startPeer("2"), await startPeer("3")];
   guide.addresses.set("3", stranger.address);
   guides = ["127.0.0.1:1", guide.address];
@@ -263,7 +263,7 @@ test("while no member is known, managers that may be some are asked for the addr
   expect(commitsOf(stranger)).toEqual([8]);
 });
 
-test("a snapshot for a member that is not known has failed, or nothing else would go there", async () => {
+test("a snapshot for an unknown member is reported as failed, so that replication can continue", async () => {
   const [guide, stranger] = [await startPeer("2"), await startPeer("3")];
   guide.addresses.set("3", stranger.address);
   await connectedTo(guide);
@@ -272,7 +272,7 @@ test("a snapshot for a member that is not known has failed, or nothing else woul
   expect(snapshots).toEqual([["3", false]]);
 });
 
-test("a message for a member that nobody knows is reported", async () => {
+test("a message for an unresolvable member is reported", async () => {
   const guide = await startPeer("2");
   await connectedTo(guide);
   transport.send(heartbeats("3", 8, 8));
@@ -289,7 +289,7 @@ test("a member that has moved is reached at its new address", async () => {
   expect(before.received).toEqual([]);
 });
 
-test("members that have all moved are found by managers that know where they are now", async () => {
+test("members that have all moved are found through managers that know their new addresses", async () => {
   const peers = [await startPeer("2"), await startPeer("3")];
   for (const peer of peers) peer.addresses.set(peer.raftId, peer.address);
   guides = ["127.0.0.1:1", ...peers.map(({ address }) => address)];
@@ -301,7 +301,7 @@ test("members that have all moved are found by managers that know where they are
   expect(transport.unreachedAddresses.length).toBeLessThan(2);
 });
 
-test("a member that has moved is looked for when it speaks, though there are enough without it", async () => {
+test("a moved member is resolved when it sends a message, even if quorum does not need it", async () => {
   const [peer, moved] = [await startPeer("2"), await startPeer("3")];
   moved.addresses.set("3", moved.address);
   connectTo(peer, { raftId: "3", address: "127.0.0.1:1" });
@@ -311,7 +311,7 @@ test("a member that has moved is looked for when it speaks, though there are eno
   await until(() => transport.isActive("3"));
 });
 
-test("a member is looked for again where the log has it when others sent to where it is not", async () => {
+test("the address in the log is retried when the address from peers is wrong", async () => {
   const [guide, member] = [await startPeer("2"), await startPeer("3")];
   guide.addresses.set("3", "127.0.0.1:1");
   guides = [guide.address];
@@ -326,7 +326,7 @@ test("a member is looked for again where the log has it when others sent to wher
   await until(() => transport.isActive("3"));
 });
 
-test("new connections show the identity of now, and lose nothing that was sent", async () => {
+test("reconnecting loses no messages", async () => {
   const peer = await startPeer("2");
   await connectedTo(peer);
   transport.send(heartbeats("2", 1, 50));
@@ -337,7 +337,7 @@ test("new connections show the identity of now, and lose nothing that was sent",
   expect(unreachable).toEqual([]);
 });
 
-test("what was sent before the stop still arrives", async () => {
+test("messages sent before shutdown are still delivered", async () => {
   const peer = await startPeer("2");
   await connectedTo(peer);
   transport.send(heartbeats("2", 1, 10));

@@ -15,14 +15,14 @@ const aPlugin = (
 
 const both = ["docker.csicontroller/1.0", "docker.csinode/1.0"];
 
-test("plug-ins that run and have one of SwarmKit's two capabilities are storage plug-ins", () => {
+test("enabled plugins with one of SwarmKit's two capabilities are storage plugins", () => {
   const plugins = [aPlugin(both), aPlugin(["docker.volumedriver/1.0"]), aPlugin(both, "", false)];
   expect(plugins.map(isStoragePlugin)).toEqual([true, false, false]);
 });
 
 const home = "/var/lib/docker/plugins/abc";
 
-test("volumes are where the plug-in's mounts show on the host", () => {
+test("volume paths are mapped to where the plugin's mounts appear on the host", () => {
   expect(toStoragePlugin(aPlugin(both, "/data/published"), "/var/lib/docker")).toEqual({
     name: "disks:latest",
     roles: ["controller", "node"],

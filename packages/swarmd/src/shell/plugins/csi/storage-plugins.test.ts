@@ -51,7 +51,7 @@ const callFor = (job: Partial<VolumeJob>, more: Partial<VolumeCall> = {}): Volum
   ...more,
 });
 
-test("calls go to the specification's paths", () => {
+test("calls use the method paths of the CSI specification", () => {
   const names: readonly CallName[] = [
     ...(["Probe", "GetPluginCapabilities", "ControllerGetCapabilities"] as const),
     ...(["CreateVolume", "ControllerPublishVolume", "NodeGetInfo", "NodeStageVolume"] as const),
@@ -68,7 +68,7 @@ test("calls go to the specification's paths", () => {
 });
 
 describe("a manager", () => {
-  test("has a volume made, published, withdrawn and deleted", async () => {
+  test("creates, publishes, unpublishes and deletes a volume", async () => {
     expect(await callController(callFor({}), plugins, signal)).toEqual({
       ok: true,
       volumeInfo: {
@@ -95,7 +95,7 @@ describe("a manager", () => {
     ]);
   });
 
-  test("that leads no more gives up what it has asked", async () => {
+  test("that loses leadership cancels its pending calls", async () => {
     const ended = new AbortController();
     const { promise: asked, resolve: come } = Promise.withResolvers<void>();
     plugin.held = { name: "CreateVolume", come };
@@ -105,14 +105,14 @@ describe("a manager", () => {
     await expect(call).rejects.toThrow("CreateVolume: Cancelled on client");
   });
 
-  test("does not repeat the secrets that a plugin quotes", async () => {
+  test("masks the secrets that a plugin quotes", async () => {
     plugin.failures.set("CreateVolume", "mount -o password=geheim failed");
     await expect(callController(callFor({}), plugins, signal)).rejects.toThrow(
       "CreateVolume: mount -o password=*** failed",
     );
   });
 
-  test("learns why something is not done", async () => {
+  test("gets the reason for a failed call", async () => {
     plugin.failures.set("ControllerPublishVolume", "no such disk");
     const publish = callFor({ kind: "publish", nodeId: "node-1" });
     await expect(callController(publish, plugins, signal)).rejects.toThrow(
@@ -138,14 +138,14 @@ describe("a node", () => {
     accessMode: { mount: { fsType: "ext4" } },
   });
 
-  test("tells which plug-ins it has, and leaves out what does not answer", async () => {
+  test("reports its plugins, and omits unresponsive ones", async () => {
     writeFileSync(join(home, "csi", "broken.sock"), "");
     expect(await new NodePlugins(plugins, silentLogger).describe()).toMatchObject([
       { pluginName: "disks", nodeId: "n1", accessibleTopology: { segments: { host: "n1" } } },
     ]);
   });
 
-  test("mounts a volume in steps, and undoes them the other way round", async () => {
+  test("mounts a volume in steps, and unmounts it in reverse order", async () => {
     const node = new NodePlugins(plugins, silentLogger);
     const path = join(home, "volumes/published/v1");
     mkdirSync(join(home, "disks/disk-data"), { recursive: true });
@@ -159,7 +159,7 @@ describe("a node", () => {
     expect([existsSync(path), existsSync(join(home, "volumes/staged/v1"))]).toEqual([false, false]);
   });
 
-  test("says which plug-in failed, and why", async () => {
+  test("reports which plugin failed, and why", async () => {
     plugin.failures.set("NodeStageVolume", "wrong password");
     const node = new NodePlugins(plugins, silentLogger);
     expect(await node.perform({ call: "publish", volume, secrets })).toEqual({
@@ -169,7 +169,7 @@ describe("a node", () => {
   });
 });
 
-test("plug-ins of the engine are found too, by their part, after those of the folder", async () => {
+test("engine plugins are found by capability too, after those in the plugin directory", async () => {
   const ofEngine = (name: string, role: "controller" | "node"): StoragePlugin => ({
     name,
     roles: [role],

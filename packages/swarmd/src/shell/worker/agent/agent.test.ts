@@ -54,7 +54,7 @@ function anAssigned(id: string, labels: Readonly<Record<string, string>> = {}): 
 }
 
 describe("the agent", () => {
-  test("runs what is assigned and reports it running", async () => {
+  test("runs assigned tasks and reports them running", async () => {
     await startAgent();
     dispatcher.assign(anAssigned("a"), anAssigned("b"));
     const status = await dispatcher.reported("a", "RUNNING");
@@ -63,7 +63,7 @@ describe("the agent", () => {
     expect([...host.taskIds].sort()).toEqual(["a", "b"]);
   });
 
-  test("registers anew on its line when the manager there has lost the leader", async () => {
+  test("registers again on the same connection when its manager loses the leader", async () => {
     await startAgent();
     const sessions = (count: number) =>
       dispatcher.until(() => (dispatcher.sessions.length === count ? true : undefined));
@@ -99,7 +99,7 @@ describe("the agent", () => {
     expect(status).toMatchObject({ state: "REJECTED", err: "No such image: x:1" });
   });
 
-  test("removes what is no longer assigned and lets the rest run", async () => {
+  test("removes unassigned tasks and keeps the rest running", async () => {
     await startAgent();
     dispatcher.assign(anAssigned("a"), anAssigned("b"));
     await dispatcher.reported("a", "RUNNING");
@@ -110,7 +110,7 @@ describe("the agent", () => {
     expect(host.find("b")?.state).toBe("running");
   });
 
-  test("hands on what the manager says about node, managers and trust root", async () => {
+  test("passes on updates of the node, the managers and the root CA", async () => {
     const { promise, resolve } = Promise.withResolvers<string | undefined>();
     await startAgent({ sessionMessage: ({ node }) => resolve(node?.id) });
     expect(await promise).toBe("node-1");
@@ -126,8 +126,8 @@ describe("the agent", () => {
   });
 });
 
-describe("the agent's restarts and breaks", () => {
-  test("leave tasks running, and the next agent takes them up without a manager", async () => {
+describe("agent restarts and disconnects", () => {
+  test("leave tasks running, and the next agent adopts them without a manager", async () => {
     const first = await startAgent();
     dispatcher.assign(anAssigned("a"));
     await dispatcher.reported("a", "RUNNING");
@@ -144,7 +144,7 @@ describe("the agent's restarts and breaks", () => {
     });
   });
 
-  test("end in the same session, and every status is told anew", async () => {
+  test("resume the same session, and every status is resent", async () => {
     await startAgent();
     dispatcher.assign(anAssigned("a"));
     await dispatcher.reported("a", "RUNNING");
@@ -156,7 +156,7 @@ describe("the agent's restarts and breaks", () => {
     expect(dispatcher.sessions[0]?.description).toEqual(description);
   });
 
-  test("leave nothing behind that neither manager nor journal knows", async () => {
+  test("leave no container that is unknown to both the manager and the journal", async () => {
     host.set("leftover", { state: "running" });
     dispatcher.assign(anAssigned("a"));
     const gone = untilHost(() => host.find("leftover") === undefined);

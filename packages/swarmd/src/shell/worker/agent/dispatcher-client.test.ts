@@ -60,7 +60,7 @@ async function sendTwoLists(
   send({ tasks: [aTask({ id: "b" })] });
 }
 
-test("a manager that knows no assignments is asked for its lists of tasks", async () => {
+test("the agent falls back to task lists if the manager lacks the Assignments RPC", async () => {
   await connect({ Tasks: sendTwoLists });
   expect(await readAssignments()).toEqual([
     [
@@ -74,7 +74,7 @@ test("a manager that knows no assignments is asked for its lists of tasks", asyn
   ]);
 });
 
-test("a manager that refuses the assignments is not asked for lists", async () => {
+test("the agent does not fall back to task lists if Assignments is denied", async () => {
   const refuse = (): Promise<void> => Promise.reject(new RpcError("not-found", "no such session"));
   await connect({ Assignments: refuse, Tasks: sendTwoLists });
   await expect(readAssignments()).rejects.toMatchObject({ code: "not-found" });
@@ -86,7 +86,7 @@ test("a node learns that its swarm has removed it", async () => {
   await expect(heartbeat).rejects.toMatchObject({ code: "node-removed" });
 });
 
-test("that the manager in between was removed says nothing of the node", async () => {
+test("the removal of a forwarding manager is not mistaken for the node's removal", async () => {
   const Heartbeat = (): never => {
     throw new RpcError("permission-denied", "node manager1 was removed from swarm");
   };
@@ -95,7 +95,7 @@ test("that the manager in between was removed says nothing of the node", async (
   await expect(heartbeat).rejects.toMatchObject({ code: "permission-denied" });
 });
 
-test("a node learns that the manager is of a root that it does not trust", async () => {
+test("a node detects a manager with an untrusted root CA", async () => {
   const { certificatePem: rootPem } = createRootAuthority(Date.now());
   await connect({}, { kind: "swarm", serverName: "swarm-manager", rootPem, identity: aLeaf() });
   const heartbeat = connection.heartbeat({ sessionId: "session1" });

@@ -71,7 +71,7 @@ test("a request is aborted when its stream ends, even if no notice says so", asy
   expect(await once(socket, "close")).toEqual([false]);
 });
 
-test("a node without an engine asks for nothing", async () => {
+test("a node without an engine does not subscribe to proxied requests", async () => {
   const options = { socketPath: undefined, clock: new ManualClock(), log: silentLogger };
   const { connection, asked } = refusing("unavailable");
   new EngineExchanges(options).sessionBegan(connection);

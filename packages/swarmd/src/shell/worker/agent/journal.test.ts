@@ -27,7 +27,7 @@ function errorsOf(errors: string[]): Logger {
 }
 
 describe("the journal", () => {
-  test("gives back after a restart what was put, in the order of ids", async () => {
+  test("returns stored tasks after a restart, sorted by ID", async () => {
     const journal = await Journal.open(directory, silentLogger);
     journal.put(aStored("b"));
     journal.put(aStored("a", false));
@@ -36,7 +36,7 @@ describe("the journal", () => {
     expect(await again.load()).toEqual([aStored("a", false), aStored("b")]);
   });
 
-  test("writes down no credentials of registries", async () => {
+  test("does not store registry credentials", async () => {
     const pullOptions = { registryAuth: "c2VjcmV0" };
     const task = aTask({ id: "a", spec: { container: { image: "nginx", pullOptions } } });
     const record = Buffer.from(encodeJournalRecord({ task, isAssigned: true }));
@@ -44,7 +44,7 @@ describe("the journal", () => {
     expect(record.includes("c2VjcmV0")).toBe(false);
   });
 
-  test("keeps the last of many states put in a row, and no temporary file", async () => {
+  test("keeps the last of many consecutive writes, and no temporary file", async () => {
     const journal = await Journal.open(directory, silentLogger);
     for (let slot = 0; slot < 50; slot += 1) {
       journal.put({ task: aTask({ id: "a", slot }), isAssigned: true });
@@ -54,7 +54,7 @@ describe("the journal", () => {
     expect(readdirSync(directory)).toEqual(["a.pb"]);
   });
 
-  test("forgets a task whose deletion comes right after it was put", async () => {
+  test("deletes a task that is removed right after it was written", async () => {
     const journal = await Journal.open(directory, silentLogger);
     journal.put(aStored("a"));
     journal.delete("a");
@@ -62,7 +62,7 @@ describe("the journal", () => {
     expect(readdirSync(directory)).toEqual([]);
   });
 
-  test("ignores and clears what a crash in mid-write left", async () => {
+  test("ignores and removes partial files from a crash", async () => {
     const record = encodeJournalRecord(aStored("a"));
     writeFileSync(join(directory, "a.pb.tmp"), record.subarray(0, record.length / 2));
     const journal = await Journal.open(directory, silentLogger);
@@ -70,7 +70,7 @@ describe("the journal", () => {
     expect(readdirSync(directory)).toEqual([]);
   });
 
-  test("writes nothing outside its directory, whatever a task's id says", async () => {
+  test("writes nothing outside its directory, regardless of the task ID", async () => {
     mkdirSync(join(directory, "tasks"));
     const journal = await Journal.open(join(directory, "tasks"), silentLogger);
     journal.put(aStored("../escaped"));
@@ -79,7 +79,7 @@ describe("the journal", () => {
     expect(readdirSync(directory)).toEqual(["tasks"]);
   });
 
-  test("goes on when the disk does not take a write, and says so", async () => {
+  test("reports a failed disk write, and continues", async () => {
     const errors: string[] = [];
     const journal = await Journal.open(join(directory, "tasks"), errorsOf(errors));
     rmSync(join(directory, "tasks"), { recursive: true });
@@ -90,7 +90,7 @@ describe("the journal", () => {
 });
 
 describe("a record that cannot be used", () => {
-  test("is set aside when it is damaged anywhere, and the others are loaded", async () => {
+  test("is set aside when it is corrupt, and the others are loaded", async () => {
     const record = encodeJournalRecord(aStored("a"));
     for (let offset = 0; offset < record.length; offset += 1) {
       // Byte 6 and 7 are reserved, but a change there is damage all the same.
@@ -103,7 +103,7 @@ describe("a record that cannot be used", () => {
     }
   });
 
-  test("is set aside when it is whole and no task", async () => {
+  test("is set aside when it is intact but not a task", async () => {
     const record = Buffer.from(encodeJournalRecord(aStored("a")));
     // A length of 127 bytes, of which not one follows.
     const content = Buffer.concat([record.subarray(0, 12), Buffer.from([0x0a, 0x7f])]);
@@ -111,7 +111,7 @@ describe("a record that cannot be used", () => {
     await expectSetAside(content);
   });
 
-  test("stays when it cannot even be read, and the others are loaded", async () => {
+  test("is kept when it is unreadable, and the others are loaded", async () => {
     mkdirSync(join(directory, "a.pb"));
     writeFileSync(join(directory, "b.pb"), encodeJournalRecord(aStored("b")));
     // Where the last one of the kind was put aside, so that this one has to stay.

@@ -43,14 +43,14 @@ beforeEach(() => {
 
 const left = (): string => traces.map(({ taskId }) => taskId).join();
 
-test("a task starts when what a removed node has left is gone, and not before", async () => {
+test("a task starts only after a removed node's orphaned containers are gone", async () => {
   removed = ["node-a"];
   sweeper.follow(manager);
   await sweeper.settled();
   expect(left()).toBe("b");
 });
 
-test("a node that is removed later is noticed by the next task, and without one after a while", async () => {
+test("a later node removal is detected at the next task start, or else periodically", async () => {
   sweeper.follow(manager);
   await sweeper.settled();
   expect(left()).toBe("a,b");
@@ -63,20 +63,20 @@ test("a node that is removed later is noticed by the next task, and without one 
   expect(left()).toBe("");
 });
 
-test("a host that nobody else uses costs no question, and no wait", async () => {
+test("a host that no other node uses needs no request and no wait", async () => {
   traces = [];
   sweeper.follow(manager);
   await sweeper.settled();
   expect(questions).toBe(0);
 });
 
-test("many tasks that start at once share a question", async () => {
+test("tasks that start concurrently share one request", async () => {
   sweeper.follow(manager);
   await Promise.all(Array.from({ length: 100 }, () => sweeper.settled()));
   expect(questions).toBe(2);
 });
 
-test("an unknown node is named once, with what ends its tasks", async () => {
+test("an unknown node is logged once, with the command that stops its tasks", async () => {
   unknown = ["node-b"];
   sweeper.follow(manager);
   await sweeper.settled();
@@ -85,7 +85,7 @@ test("an unknown node is named once, with what ends its tasks", async () => {
   expect(warnings).toEqual([{ node: "node-b", tasks: 1, command: "stop node-b" }]);
 });
 
-test("an unknown node whose tasks have ended is not named", async () => {
+test("an unknown node whose tasks have exited is not logged", async () => {
   unknown = ["node-a", "node-b"];
   traces = traces.map((trace) => ({ ...trace, isRunning: trace.nodeId === "node-a" }));
   sweeper.follow(manager);
@@ -93,7 +93,7 @@ test("an unknown node whose tasks have ended is not named", async () => {
   expect(warnings).toEqual([{ node: "node-a", tasks: 1, command: "stop node-a" }]);
 });
 
-test("a manager that cannot tell has all of them named", async () => {
+test("all other nodes are logged if the manager does not implement the check", async () => {
   const refusal = new DispatcherError("unimplemented", "unknown service");
   sweeper.follow({ judgeLeftovers: () => Promise.reject(refusal) });
   await sweeper.settled();

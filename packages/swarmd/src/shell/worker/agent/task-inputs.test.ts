@@ -29,7 +29,7 @@ test("only templates ask the engine about the node", async () => {
   await expect(makeFiles(plain, golang, away)).rejects.toThrow("the engine is away");
 });
 
-test("a cluster volume is mounted from where it is on the host, also with a template in its place", async () => {
+test("a cluster volume is mounted from its host path, even if its mount has a template", async () => {
   const mounts = [
     { type: "VOLUME", source: "cache", target: "/cache" },
     { type: "CLUSTER", source: "data", target: "/{{.Node.Hostname}}", readonly: true },
@@ -44,7 +44,7 @@ test("a cluster volume is mounted from where it is on the host, also with a temp
   ]);
 });
 
-test("what cannot be made rejects the task with the reason", async () => {
+test("an input that cannot be prepared rejects the task with the reason", async () => {
   const task = aTask({ spec: { container: { hostname: "{{.Nod}}" } } });
   await expect(expandTask(task, describeNode)).rejects.toMatchObject({
     code: "rejected",

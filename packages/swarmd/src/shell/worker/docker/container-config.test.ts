@@ -14,7 +14,7 @@ function config(container: DeepPartial<ContainerSpec>, init: DeepPartial<Task> =
 type Created = ContainerCreateOptions & { HostConfig: HostConfig };
 
 describe("a container's configuration", () => {
-  test("is named and labelled after its task, and our labels win", () => {
+  test("is named and labeled after its task, and swarmd's labels take precedence", () => {
     const created = config(
       { labels: { a: "container", "com.docker.swarm.task.id": "forged" } },
       { id: "t1", nodeId: "n1", slot: 3, annotations: { labels: { a: "task", b: "task" } } },
@@ -32,7 +32,7 @@ describe("a container's configuration", () => {
     });
   });
 
-  test("takes the command for entry point and the arguments for command", () => {
+  test("maps command to Entrypoint and arguments to Cmd", () => {
     expect(config({ command: ["run"], args: ["-v"] })).toMatchObject({
       Entrypoint: ["run"],
       Cmd: ["-v"],
@@ -41,7 +41,7 @@ describe("a container's configuration", () => {
     expect(config({ args: ["-v"] }).Entrypoint).toBeUndefined();
   });
 
-  test("carries what the process needs", () => {
+  test("includes the process settings", () => {
     const wanted = config({
       env: ["A=1"],
       dir: "/srv",
@@ -65,7 +65,7 @@ describe("a container's configuration", () => {
     });
   });
 
-  test("tells the program of its generic resources", () => {
+  test("passes generic resources as environment variables", () => {
     const assignedGenericResources = [
       { namedResourceSpec: { kind: "gpu", value: "uuid-1" } },
       { namedResourceSpec: { kind: "gpu", value: "uuid-2" } },
@@ -78,7 +78,7 @@ describe("a container's configuration", () => {
     ]);
   });
 
-  test("gives health checks their times in nanoseconds", () => {
+  test("converts health check durations to nanoseconds", () => {
     const healthcheck = {
       test: ["CMD", "true"],
       interval: { seconds: 1, nanos: 5e8 },
@@ -93,7 +93,7 @@ describe("a container's configuration", () => {
     });
   });
 
-  test("publishes host ports only; the engine chooses where none is given", () => {
+  test("publishes only host-mode ports, and lets the engine choose unspecified ones", () => {
     const ports = [
       { protocol: "TCP", targetPort: 80, publishedPort: 8080, publishMode: "HOST" },
       { protocol: "UDP", targetPort: 53, publishMode: "HOST" },
@@ -108,12 +108,12 @@ describe("a container's configuration", () => {
   });
 });
 
-describe("a container's confinement", () => {
-  test("is empty when nothing is asked for", () => {
+describe("a container's limits and mounts", () => {
+  test("are empty by default", () => {
     expect(config({}).HostConfig).toEqual({});
   });
 
-  test("limits memory, CPU and processes, and leaves reservations to the scheduler", () => {
+  test("limit memory, CPU and processes, and leave reservations to the scheduler", () => {
     const resources = {
       limits: { nanoCpus: 15e8, memoryBytes: 2 ** 26 },
       reservations: { nanoCpus: 4e9, memoryBytes: 2 ** 30 },
@@ -130,7 +130,7 @@ describe("a container's confinement", () => {
     });
   });
 
-  test("carries binds, volumes and tmpfs with their options", () => {
+  test("include binds, volumes and tmpfs with their options", () => {
     const { HostConfig } = config({
       mounts: [
         {
@@ -186,8 +186,8 @@ describe("a container's confinement", () => {
   });
 });
 
-describe("a container's privileges and surroundings", () => {
-  test("are capabilities, security options, limits of the process and kernel parameters", () => {
+describe("a container's privileges and host settings", () => {
+  test("include capabilities, security options, ulimits and sysctls", () => {
     const { HostConfig } = config({
       capabilityAdd: ["CAP_NET_ADMIN"],
       capabilityDrop: ["ALL"],
@@ -220,7 +220,7 @@ describe("a container's privileges and surroundings", () => {
     });
   });
 
-  test("are name resolution and the log driver", () => {
+  test("include DNS settings and the log driver", () => {
     const { HostConfig } = config(
       {
         hosts: ["10.0.0.1 db db-alias", "malformed"],
@@ -238,7 +238,7 @@ describe("a container's privileges and surroundings", () => {
   });
 });
 
-test("a container leaves the grace period and the log's driver to the engine when none is given", () => {
+test("a container uses the engine's default grace period and log driver if none is set", () => {
   const options = { "max-size": "1m" };
   const { StopTimeout, HostConfig } = config({}, { logDriver: { options } });
   expect(StopTimeout).toBeUndefined();

@@ -59,7 +59,7 @@ afterEach(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-test("a container whose creation was given up is removed once it is there", async () => {
+test("a container whose creation was aborted is removed once it exists", async () => {
   const asked = Promise.withResolvers<ServerResponse>();
   behaviour = { create: asked.resolve };
   const abort = new AbortController();
@@ -76,7 +76,7 @@ test("a container whose creation was given up is removed once it is there", asyn
   expect(state).toBe("none");
 });
 
-test("a task that has ended is not run again because the answer to its start was lost", async () => {
+test("an exited task is not rerun when the response to its start was lost", async () => {
   await controller.prepare(signal);
   behaviour = {
     start: (response) => {
@@ -135,7 +135,7 @@ test("a task does not start without its second network because connecting it fai
   expect(starts).toBe(1);
 });
 
-test("one look is enough for a start and the wait after it, until the engine tells of something", async () => {
+test("a start and its wait share one inspection until the engine sends an event", async () => {
   const events = Promise.withResolvers<ServerResponse>();
   let looks = 0;
   behaviour = {
@@ -180,7 +180,7 @@ test("a container that was restarted between two inspections is stopped before i
   expect(state).toBe("exited");
 });
 
-test("a look that the engine refuses is made again, though no event asks for it", async () => {
+test("a failed inspection is retried without waiting for an event", async () => {
   await controller.prepare(signal);
   await controller.start(signal);
   let refusals = 0;
@@ -197,7 +197,7 @@ test("a look that the engine refuses is made again, though no event asks for it"
   expect(await controller.wait(signal)).toEqual({ exitCode: 0 });
 });
 
-test("what an engine says while it goes away fails no task", async () => {
+test("errors from an engine that is shutting down fail no task", async () => {
   const events = Promise.withResolvers<ServerResponse>();
   behaviour = {
     events: (response) => {
@@ -214,7 +214,7 @@ test("what an engine says while it goes away fails no task", async () => {
   await expect(controller.prepare(signal)).rejects.toMatchObject({ retryable: true });
 });
 
-test("an engine that does not see a task's files is refused with what to do", async () => {
+test("an engine that cannot see a task's files is rejected with advice", async () => {
   const file = { path: "/run/secrets/key", data: Buffer.from("x"), mode: 0o444, uid: 0, gid: 0 };
   const source = `/dev/shm/swarmkit-${task.nodeId}/t1/run/secrets/key`;
   const message = `invalid mount config for type "bind": bind source path does not exist: ${source}`;

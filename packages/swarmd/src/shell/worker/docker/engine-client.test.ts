@@ -59,7 +59,7 @@ test.each([
   },
 );
 
-test("what lasts as long as an engine runs is asked once for each connection", async () => {
+test("engine info is fetched once per connection", async () => {
   const engine = new Engine(join(directory, "docker.sock"));
   await Promise.all([engine.setup(), engine.setup()]);
   await engine.setup();

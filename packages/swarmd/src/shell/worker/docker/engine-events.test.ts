@@ -4,7 +4,7 @@ import { ManualClock } from "../../../testing/manual-clock.ts";
 import { silentLogger } from "../../base/log.ts";
 import { EngineEvents, unaskedLookMs } from "./engine-events.ts";
 
-test("a container of which the engine tells nothing is looked at all the same", async () => {
+test("a container without engine events is still inspected", async () => {
   const clock = new ManualClock();
   const stream = new PassThrough();
   const engine = { events: () => Promise.resolve(stream), connectionLost: () => undefined };
@@ -22,7 +22,7 @@ test("a container of which the engine tells nothing is looked at all the same", 
   expect(clock.nextTimer()).toBeUndefined();
 });
 
-test("an engine that stays away is told of once, and again after it was there", async () => {
+test("an engine outage is logged once, and again after a recovery", async () => {
   const clock = new ManualClock();
   const warnings: string[] = [];
   const streams: PassThrough[] = [];

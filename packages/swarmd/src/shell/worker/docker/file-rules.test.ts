@@ -13,6 +13,9 @@ test.each([
     "/var/lib/docker/165536.165537",
     { ...asOnHost, uidShift: 165_536, gidShift: 165_537 },
   ],
-])("with %j in %s files are %j", (SecurityOptions, DockerRootDir, rules) => {
-  expect(readFileRules({ SecurityOptions, DockerRootDir })).toEqual(rules);
-});
+])(
+  "with security options %j and root directory %s, the file rules are %j",
+  (SecurityOptions, DockerRootDir, rules) => {
+    expect(readFileRules({ SecurityOptions, DockerRootDir })).toEqual(rules);
+  },
+);

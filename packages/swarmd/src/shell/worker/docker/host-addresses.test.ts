@@ -10,7 +10,7 @@ function aContainer(Id: string, networks: object): ContainerInfo {
 
 const ingress = { IPAddress: "10.0.0.5", Gateway: "" };
 
-test("the host reaches a task's container on the network of its way out", async () => {
+test("the host reaches a task's container on its default gateway network", async () => {
   const containers = [
     aContainer("a", { ingress }),
     aContainer("b", {

@@ -30,7 +30,7 @@ function parse(parser: LogParser, bytes: Buffer, lengths: readonly number[]): Ou
 
 const anyLengths = fc.array(fc.integer({ min: 1, max: 100 }), { minLength: 1, maxLength: 5 });
 
-test("frames come out whole, wherever the stream is cut", () => {
+test("frames are parsed intact, wherever the stream is split", () => {
   const anyPiece = fc.tuple(fc.constantFrom(1, 2), fc.uint8Array({ maxLength: 200 }));
   fc.assert(
     fc.property(fc.array(anyPiece, { maxLength: 10 }), anyLengths, (written, lengths) => {
@@ -49,7 +49,7 @@ test("frames come out whole, wherever the stream is cut", () => {
   );
 });
 
-test("a terminal's lines come out whole, wherever the stream is cut", () => {
+test("TTY lines are parsed intact, wherever the stream is split", () => {
   const anyLine = fc
     .uint8Array({ maxLength: 200 })
     .map((data) => Buffer.from(data.filter((byte) => byte !== 0x0a)));

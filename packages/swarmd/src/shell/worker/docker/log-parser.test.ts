@@ -7,7 +7,7 @@ function frame(stream: number, text: string): Buffer {
   return Buffer.concat([header, Buffer.from(text)]);
 }
 
-test("a line without details has two blanks behind its time, and keeps its own", () => {
+test("a line without details has two spaces after its timestamp, and keeps its own spaces", () => {
   const [piece] = new FrameLogParser().push(frame(2, "2026-01-01T00:00:00.5Z   text\n"));
   expect(piece).toMatchObject({
     timestamp: { seconds: 1_767_225_600, nanos: 500_000_000 },
@@ -17,12 +17,12 @@ test("a line without details has two blanks behind its time, and keeps its own",
   expect(Buffer.from(piece?.data ?? []).toString()).toBe(" text\n");
 });
 
-test("local times of some log drivers are understood", () => {
+test("local timestamps of some log drivers are parsed", () => {
   const [piece] = new FrameLogParser().push(frame(1, "2026-01-01T02:00:00.000000001+02:00  a\n"));
   expect(piece?.timestamp).toEqual({ seconds: 1_767_225_600, nanos: 1 });
 });
 
-test("the engine's own words end the stream", () => {
+test("an error frame from the engine fails the stream", () => {
   const parser = new FrameLogParser();
   expect(() => parser.push(frame(3, "error from daemon in stream\n"))).toThrow(
     "error from daemon in stream",
@@ -47,7 +47,7 @@ function readTerminal(...chunks: readonly string[]): readonly (readonly [number,
   ]);
 }
 
-test("the times that an engine puts into a terminal's long line are no part of its text", () => {
+test("timestamps that the engine inserts into a long TTY line are stripped", () => {
   const full = "x".repeat(16_384);
   const stream = `2026-01-01T00:00:00Z  ${full}2026-01-01T00:00:01Z  ${full}2026-01-01T00:00:02Z  end\r\n2026-01-01T00:00:03Z  next\r\n`;
   const expected = [
@@ -60,7 +60,7 @@ test("the times that an engine puts into a terminal's long line are no part of i
   expect(readTerminal(...(stream.match(/.{1,1000}/gs) ?? []))).toEqual(expected);
 });
 
-test("a long line of a log driver that does not cut is passed on in parts that share its time", () => {
+test("a long line that the log driver does not split is sent in parts with one timestamp", () => {
   const text = "x".repeat(100_000);
   const pieces = readTerminal(
     `2026-01-01T00:00:00Z  ${text}`,

@@ -25,7 +25,7 @@ function open({ started = () => undefined }: { readonly started?: () => void } =
   return { calls, engine };
 }
 
-test("a running container whose device was removed joins again with its address", async () => {
+test("a running container that lost its interface is reconnected with its address", async () => {
   const { calls, engine } = open();
   const isLost = async (address: string): Promise<boolean> => address === "10.0.1.7";
   expect(await reconnect(engine, { driver, addresses, isLost })).toEqual(addresses);
@@ -34,7 +34,7 @@ test("a running container whose device was removed joins again with its address"
   expect(calls).toEqual(["disconnect c1 from n1", `connect n1 ${options}`]);
 });
 
-test("a container that was about to start when its device was missed is left alone", async () => {
+test("a container whose interface was missing only because it was starting is left alone", async () => {
   let hasDevice = false;
   const { calls, engine } = open({
     started: () => {

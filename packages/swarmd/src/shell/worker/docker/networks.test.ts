@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { aTask } from "../../../testing/builders.ts";
 import { attachedNetworks, toNetworkOptions } from "./networks.ts";
 
-test("a network of each node has the options that it was made with", () => {
+test("a local-scope network has the options that it was created with", () => {
   const network = {
     spec: {
       annotations: { name: "lan" },
@@ -17,7 +17,7 @@ test("a network of each node has the options that it was made with", () => {
   });
 });
 
-test("a network whose settings each node has for itself is created from those and no others", () => {
+test("a config-from network is created only from the node's own config network", () => {
   const spec = {
     annotations: { name: "lan" },
     driverConfig: { name: "macvlan" },

@@ -14,7 +14,7 @@ test("a node has the generic resources that its engine was configured with", () 
   ]);
 });
 
-test("a manager hears only of networks that tasks can have here", () => {
+test("a node reports only the network drivers that its tasks can use", () => {
   const Plugins = { Volume: ["local"], Network: ["overlay", "host", "bridge"] };
   const info = { Name: "box", Plugins, NCPU: 1, MemTotal: 1 } as unknown as DockerInfo;
   expect(toDescription(info, []).engine?.plugins).toEqual([
@@ -24,7 +24,7 @@ test("a manager hears only of networks that tasks can have here", () => {
   ]);
 });
 
-test("a manager hears why tasks cannot have overlay networks here", () => {
+test("a node reports why it does not support overlay networks", () => {
   const info = { Name: "box", Plugins: {}, Labels: ["disk=ssd"] } as unknown as DockerInfo;
   const hindrance = "nft not found on this host: install nftables";
   const { engine } = toDescription(info, [], { hasOverlays: false, hindrance });

@@ -46,7 +46,7 @@ test("a plain container task is not refused", () => {
   expect(findUnsupported(aTask())).toBeUndefined();
 });
 
-test("the engine's own networks are no overlays", () => {
+test("the engine's own networks are not treated as overlays", () => {
   const spec = { annotations: { name: "host" }, driverConfig: { name: "host" } };
   expect(findUnsupported(aTask({ networks: [{ network: { spec } }] }))).toBeUndefined();
 });

@@ -3,7 +3,7 @@ import { executorContract } from "../../../testing/executor-contract.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
 import { FakeExecutor, FakeHost } from "./fake.ts";
 
-describe("the fake executor keeps the contract", () => {
+describe("the fake executor satisfies the contract", () => {
   for (const { name, run } of executorContract) {
     test(name, async () => {
       // Time passes only as far as the next timer, which is enough for every script.

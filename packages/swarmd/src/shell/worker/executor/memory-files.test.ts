@@ -16,7 +16,7 @@ const file = { path: "/run/secrets/key", data: Buffer.from("a"), mode: 0o444, ui
 
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-test("files are written, written again, listed and removed, for this user only", () => {
+test("files are written, rewritten, listed and removed, and are private to the owner", () => {
   writeFiles(task, [file], { owners: false });
   writeFiles(task, [{ ...file, data: Buffer.from("b") }], { owners: false });
   writeFiles({ id: "t2", nodeId }, [file], { owners: false });
@@ -31,14 +31,14 @@ test("files are written, written again, listed and removed, for this user only",
   removeFiles(task);
 });
 
-test("a directory that others can look into is not used", () => {
+test("a directory that other users can read is not used", () => {
   mkdirSync(directory, { mode: 0o755 });
   expect(() => writeFiles(task, [file], { owners: false })).toThrow(
     "wrong owner or permissions: remove it",
   );
 });
 
-test("ids that lead elsewhere are refused, and nothing is removed for them", () => {
+test("IDs with path traversal are rejected, and nothing is removed for them", () => {
   const sly = { id: "../t2", nodeId };
   writeFiles({ id: "t2", nodeId }, [file], { owners: false });
   expect(() => writeFiles(sly, [file], { owners: false })).toThrow("is not a valid directory name");
@@ -47,7 +47,7 @@ test("ids that lead elsewhere are refused, and nothing is removed for them", () 
   expect(listTasksWithFiles(nodeId)).toEqual(["t2"]);
 });
 
-test("files that cannot be together leave nothing behind", () => {
+test("conflicting file paths fail and leave nothing behind", () => {
   const inside = { ...file, path: "/run/secrets/key/inside" };
   expect(() => writeFiles(task, [file, inside], { owners: false })).toThrow("cannot write");
   expect(listTasksWithFiles(nodeId)).toEqual([]);

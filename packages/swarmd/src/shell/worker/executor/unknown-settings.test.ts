@@ -5,7 +5,7 @@ import { hasUnknownSettings } from "./unknown-settings.ts";
 /** Field 100 with the value 1, which no version of the protocol has. */
 const laterField = [0xa0, 0x06, 0x01];
 
-test("a field of a later protocol is noticed wherever it stands", () => {
+test("a field from a newer protocol version is detected at any depth", () => {
   const codec = getCodec("ContainerSpec");
   const mount = getCodec("Mount").decode(Uint8Array.from(laterField));
   const container = codec.create({ image: "web:1" });

@@ -56,7 +56,7 @@ function open(first: readonly NetworkPlan[]) {
   };
 }
 
-test("a task's container gets its place, also when its manager tells of it a moment later", async () => {
+test("a task's container gets its endpoint, even if the manager announces it slightly later", async () => {
   const { learn, ports } = open([plan]);
   expect(await ports.create("one", "10.0.1.7/24")).toEqual({ mac: "02:42:0a:00:01:07" });
   const later = ports.create("two", "10.0.1.8/24");
@@ -64,7 +64,7 @@ test("a task's container gets its place, also when its manager tells of it a mom
   expect(await later).toEqual({ mac: "02:42:0a:00:01:08" });
 });
 
-test("a container that was started by hand is refused: others may have its address", async () => {
+test("a manually started container is rejected, because its address may be in use", async () => {
   const { clock, ports } = open([plan]);
   const refused = expect(ports.create("one", "10.0.1.3/24")).rejects.toThrow(
     "network back is not attachable, and 10.0.1.3 does not belong to a task on this node: run the container as a service",

@@ -5,7 +5,7 @@ import { neededPrograms } from "@swarmkit/spec/overlay";
 import { expect, onTestFinished, test } from "vitest";
 import { findMissingPrograms } from "./needed-programs.ts";
 
-test("a host is told all that it lacks at once, and which packages have it", async () => {
+test("all missing programs are reported at once, with their packages", async () => {
   const [one, two] = [makeFolder(["ip", "nft", "nsenter"]), makeFolder(["sysctl"])];
   const wanted = [...neededPrograms, "conntrack"] as const;
   // A file that cannot be run is no program.

@@ -8,7 +8,7 @@ tcp   LISTEN 0      511                *:4242             *:*    users:(("MainTh
 tcp   LISTEN 0      4096   127.0.0.53%lo:53         0.0.0.0:*    users:(("systemd-resolve",pid=9,fd=14))
 `;
 
-test("the programs that have ports are known by name, as far as they can be told", () => {
+test("programs that hold ports are identified by name where possible", () => {
   const ports = new Set(["22/tcp", "22/udp", "4789/udp", "4242/tcp", "53/tcp", "8080/tcp"]);
   expect([...readListeners(output, ports)]).toEqual([
     ["4789/udp", ""],

@@ -32,7 +32,7 @@ function tcp(published: number): MeshPort {
   return { protocol: "tcp", published, target: 80, tasks: [], isSticky: false };
 }
 
-test("a port leads into the mesh unless somebody listens on it, and is kept from others then", async () => {
+test("a port is routed to the mesh and reserved, unless another program listens on it", async () => {
   const program = await listen(0);
   const { port } = program.address() as AddressInfo;
   const { ports, told } = open();
@@ -48,7 +48,7 @@ test("a port leads into the mesh unless somebody listens on it, and is kept from
   await listen(port);
 });
 
-test("a port that a program has called somebody from leads into the mesh", async () => {
+test("a port used only as the source of an outgoing connection is routed to the mesh", async () => {
   const server = await listen(0);
   const { port } = server.address() as AddressInfo;
   const caller = connect({ port, host: "127.0.0.1" });
@@ -58,7 +58,7 @@ test("a port that a program has called somebody from leads into the mesh", async
   expect(await open().ports.claim(wanted)).toEqual(wanted);
 });
 
-test("past the limit of open files a free port is forwarded but not held, and a taken one is left", async () => {
+test("at the open file limit, a free port is forwarded but not reserved, and a used one is skipped", async () => {
   const servers = await Promise.all([0, 0, 0].map(listen));
   const portOf = (server: Server): number => (server.address() as AddressInfo).port;
   servers.sort((left, right) => portOf(left) - portOf(right));

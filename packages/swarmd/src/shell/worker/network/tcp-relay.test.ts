@@ -35,7 +35,7 @@ function portOf(server: Server): number {
 
 const broken = { code: "ECONNRESET" };
 
-test("a caller by IPv6 gets an answer to all that it has said, also behind its own end", async () => {
+test("an IPv6 client gets the full response after it half-closes", async () => {
   const port = await startTask((socket) => {
     void buffer(socket).then((heard) => socket.end(heard));
   });
@@ -55,7 +55,7 @@ test("a refused connection is reset", async () => {
   expect(error).toMatchObject(broken);
 });
 
-test("who breaks off does so for the other side, too", async () => {
+test("an abort on one side aborts the other", async () => {
   const { promise: accepted, resolve } = Promise.withResolvers<Socket>();
   const port = await startTask(resolve);
   const [client, task] = [await datagram(port), await accepted];
@@ -64,14 +64,14 @@ test("who breaks off does so for the other side, too", async () => {
   expect((await ended)[0]).toMatchObject(broken);
 });
 
-test("callers by IPv4 are refused: the relay would call itself", async () => {
+test("IPv4 clients are rejected, because the relay would connect to itself", async () => {
   const relay = new TcpRelay(silentLogger);
   const port = portOf(await relay.listen(0));
   const [error] = await once(connect({ port, host: "127.0.0.1" }), "error");
   expect(error).toMatchObject(broken);
 });
 
-test("a port on which somebody listens is his", async () => {
+test("a port that another program listens on is not taken", async () => {
   const port = await startTask(() => undefined);
   await expect(new TcpRelay(silentLogger).listen(port)).rejects.toMatchObject({
     code: "EADDRINUSE",

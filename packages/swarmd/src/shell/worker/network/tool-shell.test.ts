@@ -6,14 +6,14 @@ const shell = new ToolShell();
 const run = (script: string, input = ""): Promise<unknown> =>
   shell.run("sh", ["-c", script], input);
 
-test("tells how a program has ended, and what it said first", async () => {
+test("reports a program's exit status and the first line of its stderr", async () => {
   expect(await run("echo unheard")).toEqual({ status: 0, complaint: "" });
   const complaining = 'echo it\\\'s "$0" >&2; echo more >&2; exit 3';
   expect(await run(complaining)).toEqual({ status: 3, complaint: "it's sh" });
   expect(await shell.run("no-such-program", [], "")).toMatchObject({ status: 127 });
 });
 
-test("a program gets its input as it is, however long", async () => {
+test("a program gets its input unchanged, however long", async () => {
   const input = "$HOME `id` \\ 'quoted'\n".repeat(20_000);
   const ended = await run('read -r first; echo "$first" $(wc -c) >&2', input);
   const rest = input.length - input.length / 20_000;
@@ -30,7 +30,7 @@ test("a program does not inherit the writer of its input, which it would leave a
   expect(await run(listChildren, "line\n".repeat(100_000))).toEqual({ status: 0, complaint: "" });
 });
 
-test("programs run side by side, and a shell that is lost is replaced", async () => {
+test("programs run concurrently, and a dead shell is replaced", async () => {
   const slow = run("sleep 100");
   expect(await run("exit 1")).toMatchObject({ status: 1 });
   const lost = expect(slow).rejects.toThrow("timed out");

@@ -5,7 +5,7 @@ import { ManualClock } from "../../../testing/manual-clock.ts";
 import { UdpPort } from "./udp-port.ts";
 import { UdpRelay } from "./udp-relay.ts";
 
-test("a port is taken on all addresses, or left to whoever has it on one of them", async () => {
+test("a port is bound on all addresses, or not at all if any of them is in use", async () => {
   const other = createSocket("udp6").bind(0, "::1");
   await once(other, "listening");
   const { port } = other.address();

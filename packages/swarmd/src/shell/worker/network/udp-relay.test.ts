@@ -13,7 +13,7 @@ async function startTask(): Promise<number> {
   return socket.address().port;
 }
 
-test("answers find the way back, and silent callers are forgotten", async () => {
+test("replies are routed back, and idle clients expire", async () => {
   const port = await startTask();
   const clock = new ManualClock();
   const relay = new UdpRelay(clock);

@@ -22,7 +22,7 @@ function aTree(name: string, version: 1 | 2, controllers: ControlTree["controlle
 
 const read = (...path: readonly string[]): string => readFileSync(join(root, ...path), "utf8");
 
-test("one tree for all keeps every limit", () => {
+test("the unified cgroup v2 hierarchy enforces every limit", () => {
   new ControlGroup("g", [aTree("all", 2, ["cpu", "memory", "pids"])]).create(limits);
   expect(read("all", "g", "memory.max")).toBe(String(2 ** 26));
   expect(read("all", "g", "cpu.max")).toBe("150000 100000");
@@ -30,7 +30,7 @@ test("one tree for all keeps every limit", () => {
   expect(read("all", "cgroup.subtree_control")).toBe("+pids");
 });
 
-test("of a tree for each, those that are needed are used", () => {
+test("with cgroup v1, only the needed hierarchies are used", () => {
   const trees = [aTree("unified", 2, []), aTree("cpu", 1, ["cpu"]), aTree("memory", 1, ["memory"])];
   const group = new ControlGroup("g", trees);
   group.create({ nanoCpus: 1e6, memoryBytes: 0, pids: 0 });
@@ -41,7 +41,7 @@ test("of a tree for each, those that are needed are used", () => {
   );
 });
 
-test("a limit that this host cannot keep is refused, with what would help", () => {
+test("a limit that the host cannot enforce is rejected with advice", () => {
   const group = new ControlGroup("g", [aTree("cpu", 1, ["cpu"])]);
   expect(() => group.create(limits)).toThrow("a memory limit cannot be enforced on this node: run");
   expect(() => new ControlGroup("g", []).create({ ...limits, memoryBytes: 0 })).toThrow(
@@ -50,7 +50,7 @@ test("a limit that this host cannot keep is refused, with what would help", () =
   new ControlGroup("g", []).create({ nanoCpus: 0, memoryBytes: 0, pids: 0 });
 });
 
-test("a group tells when its memory has run out", () => {
+test("a cgroup reports when it has run out of memory", () => {
   const group = new ControlGroup("g", [aTree("all", 2, [])]);
   group.create({ nanoCpus: 0, memoryBytes: 0, pids: 0 });
   expect(group.hasRunOutOfMemory).toBe(false);
@@ -60,7 +60,7 @@ test("a group tells when its memory has run out", () => {
   expect(group.hasRunOutOfMemory).toBe(true);
 });
 
-test("limits that the host has dropped are set again, where the group is", () => {
+test("limits that the host has reset are reapplied to the existing cgroup", () => {
   const old = aTree("old", 2, ["cpu", "memory", "pids"]);
   new ControlGroup("g", [old]).create(limits);
   const moved = { ...aTree("new", 2, old.controllers), otherPath: old.path };
@@ -75,7 +75,7 @@ test("limits that the host has dropped are set again, where the group is", () =>
   expect(group.restore(limits)).toEqual([]);
 });
 
-test("processes that the host has moved out of a tree's group are brought back", () => {
+test("processes that the host has moved out of a cgroup are moved back", () => {
   const trees = [aTree("memory", 1, ["memory"]), aTree("cpu", 1, ["cpu"])];
   const group = new ControlGroup("g", trees);
   group.create({ ...limits, pids: 0 });
@@ -85,7 +85,7 @@ test("processes that the host has moved out of a tree's group are brought back",
   expect(group.restore({ ...limits, pids: 0 })).toEqual([]);
 });
 
-test("a task of an earlier swarmd is found where that has put it, and a new one is not put there", () => {
+test("an earlier swarmd's task is found in its old cgroup path, and a new task uses the new path", () => {
   const old = aTree("old", 2, []);
   const none = { nanoCpus: 0, memoryBytes: 0, pids: 0 };
   new ControlGroup("g", [old]).create(none);

@@ -33,7 +33,7 @@ function readLines(reader: OutputReader, isOver = false): readonly string[] {
   return lines;
 }
 
-test("output that grows too long is set aside", () => {
+test("output that exceeds the size limit is rotated", () => {
   writeFileSync(file.path, Buffer.alloc(logBytesMax + 1));
   file.trim(1000);
   expect(statSync(file.path).size).toBe(0);
@@ -60,13 +60,13 @@ test.each([
   },
 );
 
-test("output that is short stays where it is", () => {
+test("short output is not rotated", () => {
   writeFileSync(file.path, "short");
   file.trim(1000);
   expect(readFileSync(file.path, "utf8")).toBe("short");
 });
 
-test("of output that has outgrown any copy the end is kept", () => {
+test("only the tail is kept of output that is too large to copy", () => {
   writeFileSync(file.path, "begin");
   truncateSync(file.path, 64 * logBytesMax);
   appendFileSync(file.path, "end");
@@ -76,7 +76,7 @@ test("of output that has outgrown any copy the end is kept", () => {
   expect(kept.subarray(-3).toString()).toBe("end");
 });
 
-test("a line has the time at which its end was first seen", () => {
+test("a line is timestamped when its end is first seen", () => {
   const reader = new OutputReader(file, "LOG_STREAM_STDOUT");
   appendFileSync(file.path, "one\ntw");
   file.mark(1000);
@@ -88,7 +88,7 @@ test("a line has the time at which its end was first seen", () => {
   expect(readLines(new OutputReader(file, "LOG_STREAM_STDOUT"))).toEqual(["1 one", "2 two"]);
 });
 
-test("a reader goes on where it was when the file is cut under its hands", () => {
+test("a reader keeps its position when the file is truncated during the read", () => {
   const reader = new OutputReader(file, "LOG_STREAM_STDOUT");
   appendFileSync(file.path, `one\n${"x".repeat(10)}\n`);
   file.mark(1000);
@@ -103,7 +103,7 @@ test("a reader goes on where it was when the file is cut under its hands", () =>
   expect([lines[0], ...lines.slice(-2)]).toEqual([`1 ${"x".repeat(10)}`, "2 two", "3 three"]);
 });
 
-test("a reader who is too slow misses what is gone and gets the rest", () => {
+test("a slow reader skips discarded output and gets the rest", () => {
   const reader = new OutputReader(file, "LOG_STREAM_STDOUT");
   for (const second of [1, 2, 3]) {
     appendFileSync(file.path, Buffer.alloc(logBytesMax, "x"));
@@ -115,7 +115,7 @@ test("a reader who is too slow misses what is gone and gets the rest", () => {
   expect(lines).not.toContain("2 line 2");
 });
 
-test("a task that writes a little all the time does not fill the disk with times", () => {
+test("frequent small writes do not fill the disk with timestamps", () => {
   appendFileSync(file.path, Buffer.alloc(marksMax + 1, "x"));
   const marks = Array.from({ length: marksMax + 1 }, (_, index) => [1000, 0, index + 1]);
   writeFileSync(`${file.path}.times`, new Uint8Array(Float64Array.from(marks.flat()).buffer));

@@ -23,7 +23,7 @@ afterEach(() => {
 const talk =
   "trap 'echo bye; exit' TERM; echo one; echo two; echo three; echo oops >&2; sleep 1000 & wait";
 
-describe("the process executor keeps the contract", () => {
+describe("the process executor satisfies the contract", () => {
   for (const { name, run } of executorContract) {
     test(name, async () => {
       await run({
@@ -91,7 +91,7 @@ test("a task whose supervisor is killed from outside leaves nothing running behi
   await executor.close();
 });
 
-test("a program is looked for where the task runs, not where swarmd does", async () => {
+test("a program is resolved in the task's environment, not in swarmd's", async () => {
   const executor = new ProcessExecutor({ directory, clock: systemClock, log: silentLogger });
   await writeFile(join(directory, "run"), "#!/bin/sh\nexit 4\n", { mode: 0o700 });
   const container = { command: ["./run"], dir: directory };
@@ -103,7 +103,7 @@ test("a program is looked for where the task runs, not where swarmd does", async
   await executor.close();
 });
 
-test("managers hear that there is the host's network, and which log drivers are as good", async () => {
+test("the node reports the host network and the compatible log drivers", async () => {
   const executor = new ProcessExecutor({ directory, clock: systemClock, log: silentLogger });
   const { engine } = await executor.describe();
   expect(engine?.plugins.map(({ type, name }) => `${type} ${name}`)).toEqual([
@@ -114,7 +114,7 @@ test("managers hear that there is the host's network, and which log drivers are 
   await executor.close();
 });
 
-test("a working directory that is not there is named", async () => {
+test("a missing working directory is named in the error", async () => {
   const executor = new ProcessExecutor({ directory, clock: systemClock, log: silentLogger });
   const dir = join(directory, "nowhere");
   const controller = executor.controller(

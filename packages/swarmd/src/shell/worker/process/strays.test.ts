@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { expect, test } from "vitest";
 import { killStrays, taskVariable } from "./strays.ts";
 
-test("a task's processes are found by their environment, wherever they have gone", async () => {
+test("a task's stray processes are found by their environment", async () => {
   const directory = `/tasks/${process.pid}`;
   const [stray, other] = [directory, `${directory}0`].map((path) => {
     const env = { ...process.env, [taskVariable]: path };

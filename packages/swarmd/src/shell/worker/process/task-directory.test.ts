@@ -19,12 +19,12 @@ afterEach(() => {
 const bootId = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
 const ownStat = readFileSync("/proc/self/stat", "utf8").trim();
 
-test("a program's name may hold blanks and parentheses", () => {
+test("a process name may contain spaces and parentheses", () => {
   const line = `42 (a) b (c)) S 1 7 7 ${"0 ".repeat(15)}12345 0 0`;
   expect(parseStat(line)).toEqual({ pid: 42, state: "S", groupId: 7, startTicks: "12345" });
 });
 
-test("a process that got the id of an earlier one is not taken for it", () => {
+test("a process that reuses a PID is not mistaken for the earlier one", () => {
   const own = parseStat(ownStat);
   if (own === undefined) throw new Error("this process is not in /proc");
   const { pid, startTicks } = own;
@@ -33,18 +33,18 @@ test("a process that got the id of an earlier one is not taken for it", () => {
   expect(isAlive({ pid, startTicks, bootId: "another boot" })).toBe(false);
 });
 
-test("a task that runs has no exit", () => {
+test("a running task has no exit status", () => {
   writeFileSync(join(directory.path, "process"), `${bootId} ${ownStat}\n`);
   expect(directory.findExit()).toBeUndefined();
 });
 
-test("a task that vanished without an exit code was killed", () => {
+test("a task that vanished without an exit code counts as killed", () => {
   const line = `another-boot ${ownStat}\n`;
   writeFileSync(join(directory.path, "process"), line);
   expect(directory.findExit()).toEqual({ exitCode: 137, cause: "killed" });
 });
 
-test("a file that is not written in full counts for nothing", () => {
+test("a partially written file is ignored", () => {
   writeFileSync(join(directory.path, "process"), `${bootId} ${ownStat}\n`);
   writeFileSync(join(directory.path, "exit"), "1");
   expect(directory.findExit()).toBeUndefined();

@@ -5,7 +5,7 @@ import { findUnsupported } from "./unsupported.ts";
 
 const command = ["true"];
 
-test("settings that ask for nothing, as Docker's CLI sends them, are no obstacle", () => {
+test("empty settings, as Docker's CLI sends them, are accepted", () => {
   const asked = { dnsConfig: {}, privileges: {}, healthcheck: {} };
   expect(findUnsupported(aTask({ spec: { container: { command, ...asked } } }))).toBeUndefined();
 });
@@ -25,7 +25,7 @@ test.each([
   [{ ulimits: [{ name: "nofile", soft: 3, hard: 2 }] }, /^a ulimit has an unknown name/],
   [{ ulimits: [{ name: "nofile", soft: -1, hard: 2 }] }, /^a ulimit has an unknown name/],
   [{ ulimits: [{ name: "no-such", soft: 1, hard: 2 }] }, /^a ulimit has an unknown name/],
-])("what no process can have is refused: %j", (asked, reason) => {
+])("container-only settings are rejected: %j", (asked, reason) => {
   const task = aTask({ spec: { container: { command, ...asked } } });
   expect(findUnsupported(task)).toMatch(reason);
 });
@@ -35,7 +35,7 @@ test.each([
   [{ container: undefined, generic: { kind: "../vm" } }, /invalid task kind/],
   [{ container: undefined, attachment: { containerId: "c" } }, /^attaching containers/],
   [{ container: undefined }, /^the task does not specify/],
-])("a task that asks for what is not there is refused: %j", (spec, reason) => {
+])("a task that requests an unavailable feature is rejected: %j", (spec, reason) => {
   const task = toCommandTask(aTask({ spec: { container: { command }, ...spec } }));
   expect(findUnsupported(task)).toMatch(reason);
 });
@@ -44,7 +44,7 @@ test.each([
   ["host", {}, undefined],
   ["front", {}, "a network other than host requires a container"],
   ["ingress", { ingress: true }, "the routing mesh is not supported on this node"],
-])("of networks, the host's alone will do: %s %j", (name, spec, reason) => {
+])("only the host network is supported: %s %j", (name, spec, reason) => {
   const network = { spec: { annotations: { name }, ...spec } };
   const task = aTask({ spec: { container: { command } }, networks: [{ network }] });
   const refusal = findUnsupported(task);
@@ -55,7 +55,7 @@ test.each([
 test.each([
   ["none", {}, "log driver none"],
   ["json-file", { "max-size": "1m" }, "a log driver option"],
-])("logs cannot go elsewhere: %s %j", (name, options, what) => {
+])("log drivers that send logs elsewhere are rejected: %s %j", (name, options, what) => {
   const task = aTask({ spec: { container: { command } }, logDriver: { name, options } });
   expect(findUnsupported(task)).toContain(`${what} requires a container`);
 });
@@ -65,7 +65,7 @@ test.each([
   [8080, 0, undefined],
   [80, 8080, "cannot map port 8080 to port 80: "],
 ])(
-  "a port that is published is the one listened on: %i as %i",
+  "the published port must equal the target port: %i as %i",
   (targetPort, publishedPort, reason) => {
     const ports = [{ targetPort, publishedPort, publishMode: "HOST" }] as const;
     const task = aTask({ spec: { container: { command } }, endpoint: { ports } });

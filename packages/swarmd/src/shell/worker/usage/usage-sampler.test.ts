@@ -71,7 +71,7 @@ test("figures are withheld before the second sample, and when sampling stalls", 
   expect(sampler.summarize()).toBeUndefined();
 });
 
-test("the executor learns whether someone has asked recently", async () => {
+test("the executor learns whether usage was requested recently", async () => {
   const { pass, sampler, watched } = await start(1);
   sampler.report(request);
   await pass(5000);

@@ -94,7 +94,7 @@ const reservation = planCopyRecord([], place, "reserved", { dataId: "first" });
 const handOver = (original) =>
   request("handover", { move: "m1", successor: "two", marker: JSON.stringify(original) });
 
-test("a copy keeps its identity when the node loses its state, and the engine's removal ends it", async () => {
+test("a copy keeps its identity when the node loses its state, until the engine removes it", async () => {
   await run(aUser(reservation));
   await restart();
   const copy = await reported();

@@ -21,7 +21,7 @@ function convert(body: object) {
   return read.ok ? read.value : read.message;
 }
 
-test("a container is a service that has no task before it is started", () => {
+test("a container becomes a service with zero replicas until it is started", () => {
   expect(convert({ Cmd: ["serve"], StopTimeout: 3 })).toMatchObject({
     annotations: { name: "db", labels: { "swarmkit.ts.run": "db" } },
     replicated: { replicas: 0 },
@@ -39,7 +39,7 @@ test("a container is a service that has no task before it is started", () => {
   });
 });
 
-describe("what is said of the host", () => {
+describe("HostConfig", () => {
   test.each([
     [
       { Binds: ["/srv:/data:ro", "data:/var/data"] },
@@ -65,7 +65,7 @@ describe("what is said of the host", () => {
     expect(convert({ HostConfig })).toMatchObject({ task: { container } });
   });
 
-  test("ports are the node's, once for both families of addresses", () => {
+  test("ports are published in host mode, once for both address families", () => {
     const bindings = [
       { HostIp: "0.0.0.0", HostPort: "8080" },
       { HostIp: "::", HostPort: "8080" },

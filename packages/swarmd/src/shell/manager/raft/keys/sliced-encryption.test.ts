@@ -16,7 +16,7 @@ const lengths = [0, 1, 31, 32, 33, 63, 64, 65, 95, 96, 97, 160].flatMap((length)
 const aText = (length: number): Uint8Array =>
   Uint8Array.from({ length }, (_, index) => (index * 7 + (index >> 8)) & 0xff);
 
-test("what is sealed in slices opens at once, and the other way round, at every boundary", async () => {
+test("sliced and one-shot encryption are interchangeable at every boundary", async () => {
   for (const length of lengths) {
     const plain = aText(length);
     const sliced = await sealInSlices(plain, key);
@@ -28,7 +28,7 @@ test("what is sealed in slices opens at once, and the other way round, at every 
   }
 });
 
-test("a box with any part changed does not open", async () => {
+test("a tampered box fails to decrypt", async () => {
   const sealed = await sealInSlices(aText(100), key);
   for (const offset of [5, 20, 40, 100, 115, 125]) {
     const changed = sealed.slice();
@@ -43,12 +43,12 @@ test("a box with any part changed does not open", async () => {
   });
 });
 
-test("the checksum in slices is that of all parts together", async () => {
+test("the sliced checksum equals that of the whole", async () => {
   const parts = [aText(3), aText(sliceBytes * 2 + 5), new Uint8Array(), aText(sliceBytes)];
   expect(await crc32cInSlices(parts)).toBe(crc32c(Buffer.concat(parts)));
 });
 
-test("others get a turn after every slice", async () => {
+test("encryption yields to the event loop after every slice", async () => {
   const plain = aText(sliceBytes * 3 + 32);
   const work = { sealing: sealInSlices(plain, key), isDone: false };
   void work.sealing.then(() => {

@@ -27,12 +27,12 @@ function makeSnapshot(count: number): StoreSnapshot {
   });
 }
 
-test("slices give the bytes of the whole encoding, for every table", async () => {
+test("sliced encoding equals one-shot encoding for every table", async () => {
   const snapshot = makeSnapshot(3);
   expect(await encodeStoreSnapshotInSlices(snapshot)).toEqual(codec.encode(snapshot));
 });
 
-test("a snapshot of many slices is the same bytes", async () => {
+test("a snapshot of many slices encodes to the same bytes", async () => {
   const snapshot = makeSnapshot(3000);
   const encoded = Buffer.from(await encodeStoreSnapshotInSlices(snapshot));
   expect(encoded.equals(codec.encode(snapshot))).toBe(true);

@@ -80,7 +80,7 @@ function snapshotFrom(from: string): Message {
   return { type: "snapshot", from, to: "2", term: 4, snapshot: { metadata, data } };
 }
 
-test("what a leader's snapshot replaced does not come back with a restart", async () => {
+test("entries that a leader's snapshot replaced do not reappear after a restart", async () => {
   const first = await new Follower(new MemoryDisk()).open();
   // Of a leader that lost its lead with it.
   await first.take(append("1", 2, 9));
@@ -94,7 +94,7 @@ test("what a leader's snapshot replaced does not come back with a restart", asyn
   await second.driver.stop();
 });
 
-test("a leader's snapshot that cannot be read is dropped, and the log goes on without it, also at the next start", async () => {
+test("an unreadable snapshot from the leader is dropped, and the log continues, also after a restart", async () => {
   const first = await new Follower(new MemoryDisk()).open();
   await first.take(append("1", 4, 3));
   const whole = snapshotFrom("1");
@@ -131,7 +131,7 @@ test("a segment that ends with a leader's snapshot is found at the next start", 
   await second.driver.stop();
 });
 
-test("a log that goes on from a snapshot which is lost is refused, and not read as if it had none", async () => {
+test("a log whose base snapshot is lost is rejected, not read without it", async () => {
   const files = new MemoryDisk();
   const keys = new LogKeys({ current: testKey });
   const options = { files, directory: "/wal", keys, segmentBytes: 8192 };
@@ -153,7 +153,7 @@ test("a log that goes on from a snapshot which is lost is refused, and not read 
   });
 });
 
-test("a member that has lost what it acknowledged ends, and gives nobody a vote any more", async () => {
+test("a member that has lost acknowledged entries stops, and no longer votes", async () => {
   const { driver, host, take } = await new Follower(new MemoryDisk()).open();
   await take(append("1", 2, 3));
   // The leader knows that this member had as much.

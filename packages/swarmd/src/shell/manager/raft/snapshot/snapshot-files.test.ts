@@ -16,7 +16,7 @@ const openOn = (disk: MemoryDisk, key = testKey): SnapshotFiles =>
 
 const pathOf = (snapshot: Snapshot): string => `/snap/${formatSnapshotName(snapshot.metadata)}`;
 
-test("the newest snapshot is loaded, and has etcd's name", async () => {
+test("the newest snapshot is loaded, and uses etcd's file name format", async () => {
   const disk = new MemoryDisk();
   const snapshots = openOn(disk);
   for (const snapshot of [aSnapshot(300, 1), aSnapshot(5, 2), aSnapshot(16, 2)]) {
@@ -30,7 +30,7 @@ test("the newest snapshot is loaded, and has etcd's name", async () => {
   expect(await snapshots.load()).toEqual({ snapshot: aSnapshot(16), brokenPaths: [] });
 });
 
-test("a snapshot with any byte flipped or missing is passed over", async () => {
+test("a snapshot with any byte flipped or missing is skipped", async () => {
   const disk = new MemoryDisk();
   const snapshots = openOn(disk);
   await snapshots.save(aSnapshot(5));
@@ -50,7 +50,7 @@ test("a snapshot with any byte flipped or missing is passed over", async () => {
   expect(await disk.list("/snap")).toContain(`${formatSnapshotName(aSnapshot(9).metadata)}.broken`);
 });
 
-test("a whole snapshot of another key is refused, not passed over", async () => {
+test("an intact snapshot under another key is rejected, not skipped", async () => {
   const disk = new MemoryDisk();
   await openOn(disk).save(aSnapshot(5));
   await expect(openOn(disk, new Uint8Array(32)).load()).rejects.toMatchObject({
@@ -74,7 +74,7 @@ test("a save that fails at any step leaves the older snapshot to load", async ()
   }
 });
 
-test("older snapshots are removed but for as many as are to be kept", async () => {
+test("snapshots beyond the retention count are removed", async () => {
   const disk = new MemoryDisk();
   const snapshots = openOn(disk);
   for (const index of [1, 2, 3, 4, 5]) await snapshots.save(aSnapshot(index));

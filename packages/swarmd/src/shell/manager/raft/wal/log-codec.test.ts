@@ -15,7 +15,7 @@ import {
 const idMax = "18446744073709551615";
 const numbers = [0, 1, 127, 128, 16_384, 2 ** 31, 2 ** 32 + 5, Number.MAX_SAFE_INTEGER];
 
-test("entries are coded as the general codec codes them", () => {
+test("entries are encoded as by the generic codec", () => {
   const codec = getCodec("RaftpbEntry");
   const types = [
     ["normal", "EntryNormal"],
@@ -34,7 +34,7 @@ test("entries are coded as the general codec codes them", () => {
   }
 });
 
-test("hard states are coded as the general codec codes them", () => {
+test("hard states are encoded as by the generic codec", () => {
   const codec = getCodec("RaftpbHardState");
   for (const number of numbers) {
     for (const vote of [undefined, "1", idMax]) {
@@ -47,7 +47,7 @@ test("hard states are coded as the general codec codes them", () => {
   }
 });
 
-test("memberships are coded as the general codec codes them", () => {
+test("memberships are encoded as by the generic codec", () => {
   const codec = getCodec("RaftpbConfState");
   const confStates: readonly ConfState[] = [
     { voters: [] },
@@ -63,18 +63,18 @@ test("memberships are coded as the general codec codes them", () => {
   }
 });
 
-test("a membership with a part that is not known is refused", () => {
+test("a membership with an unknown field is rejected", () => {
   expect(() => decodeConfState(Uint8Array.of(0x30, 1))).toThrow("unknown field 6");
 });
 
-test("a snapshot's place is read with and without its membership", () => {
+test("a snapshot marker is read with and without its membership", () => {
   for (const confState of [undefined, { voters: [idMax] }]) {
     const position = { index: 300, term: 4, confState };
     expect(decodeSnapshotPosition(encodeSnapshotPosition(position))).toEqual(position);
   }
 });
 
-test("bytes of another message are refused", () => {
+test("bytes of another message type are rejected", () => {
   const entry = encodeEntry(
     { type: "normal", term: 1, index: 1, data: new Uint8Array() },
     Buffer.of(1),

@@ -58,7 +58,7 @@ const isPrefix = (entries: readonly Entry[]): boolean =>
 const durableCount = (log: WrittenLog, end: number): number =>
   Math.max(...log.flushes.filter((flush) => flush.end <= end).map((flush) => flush.entryCount));
 
-test("a file that was cut off is refused, but for cuts between records, as Go's repair makes them", async () => {
+test("a truncated file is rejected, unless it is cut between records as by Go's repair", async () => {
   const log = await writeLog([[20, 3], [40], [0, 700, 9]]);
   const headEnd = log.flushes[0]?.end ?? 0;
   const end = log.flushes.at(-1)?.end ?? 0;
@@ -79,7 +79,7 @@ test("a file that was cut off is refused, but for cuts between records, as Go's 
   expect(refusedCount).toBeGreaterThan(end * 0.9);
 });
 
-test("a last write that a crash ends within the file's growth is cut", async () => {
+test("a torn last write that was extending the file is truncated", async () => {
   const log = await writeLog([[20, 3], [40], [4000]]);
   const start = log.flushes[2]?.end ?? 0;
   expect(log.bytes.length).toBeGreaterThan(segmentBytes);
@@ -113,7 +113,7 @@ test("a file that is zero from any byte on loses nothing durable, or is refused"
   expect(cutCount).toBeGreaterThan(0);
 });
 
-test("every flipped bit in a log is found, and none is taken for a torn write", async () => {
+test("every flipped bit in a log is detected, and none is mistaken for a torn write", async () => {
   const log = await writeLog([[20, 3], [40], [0, 30]]);
   const end = log.flushes.at(-1)?.end ?? 0;
   for (let offset = 0; offset < end; offset += 1) {
@@ -129,7 +129,7 @@ test("every flipped bit in a log is found, and none is taken for a torn write", 
   }
 });
 
-test("a flipped bit behind the log's end loses nothing", async () => {
+test("a flipped bit after the end of the log loses nothing", async () => {
   const log = await writeLog([[20, 3], [40]]);
   const end = log.flushes.at(-1)?.end ?? 0;
   for (let offset = end; offset < segmentBytes; offset += 13) {
@@ -141,7 +141,7 @@ test("a flipped bit behind the log's end loses nothing", async () => {
   }
 });
 
-test("a last write of which any sectors are missing is cut to what is whole", async () => {
+test("a last write with missing sectors is truncated to its complete records", async () => {
   const log = await writeLog([
     [20, 3],
     [300, 300, 300, 300, 300],
@@ -166,7 +166,7 @@ test("a last write of which any sectors are missing is cut to what is whole", as
   }
 });
 
-test("missing sectors before a later write are damage, not a torn write", async () => {
+test("missing sectors before a later write are corruption, not a torn write", async () => {
   const log = await writeLog([[20, 3], [300, 300, 300], [5]]);
   const start = log.flushes[1]?.end ?? 0;
   const end = log.flushes[2]?.end ?? 0;
@@ -181,7 +181,7 @@ test("missing sectors before a later write are damage, not a torn write", async 
   }
 });
 
-test("damage in a segment that is not the last is refused, however it looks", async () => {
+test("any corruption in a segment other than the last is rejected", async () => {
   const files = new MemoryDisk();
   const wal = await Wal.create({ ...options, files, segmentBytes: 512 }, Buffer.from("founder"));
   for (let index = 1; index <= 12; index += 1) {
@@ -198,7 +198,7 @@ test("damage in a segment that is not the last is refused, however it looks", as
   }
 });
 
-test("a cut log is zero behind the cut, and goes on from there", async () => {
+test("a truncated log is zeroed after the cut, and appends continue there", async () => {
   const log = await writeLog([
     [20, 3],
     [300, 900, 300],
@@ -227,7 +227,7 @@ test("a cut log is zero behind the cut, and goes on from there", async () => {
   expect(isPrefix(second.replay.entries)).toBe(true);
 });
 
-test("after a loss of power amid any flush, all that was flushed before is there", async () => {
+test("a power loss during any flush keeps everything that was flushed before", async () => {
   const prng = createPrng(7);
   for (let round = 0; round < 200; round += 1) {
     const files = new MemoryDisk();

@@ -23,7 +23,7 @@ const toHex = (bytes: Uint8Array): string => Buffer.from(bytes).toString("hex");
 const texts = (entries: readonly Entry[]): readonly string[] =>
   entries.map((entry) => Buffer.from(entry.data).toString());
 
-test("a new log's head is byte for byte what etcd writes", async () => {
+test("a new log's header is byte for byte what etcd writes", async () => {
   const disk = new MemoryDisk();
   await Wal.create(optionsOn(disk), metadata);
   // By hand: each is a word of length and padding, then type, checksum so far and data.
@@ -35,7 +35,7 @@ test("a new log's head is byte for byte what etcd writes", async () => {
   expect(disk.bytes(firstSegment)).toHaveLength(8192);
 });
 
-test("a new log's head equals one that Go has written", async () => {
+test("a new log's header equals one that Go has written", async () => {
   const disk = new MemoryDisk();
   // Of a new single-member swarm of dockerd's.
   const member =
@@ -48,7 +48,7 @@ test("a new log's head equals one that Go has written", async () => {
   expect(toHex(disk.bytes(firstSegment).subarray(0, 120))).toBe(written);
 });
 
-test("what was flushed is read back, and appending goes on behind it", async () => {
+test("flushed records are read back, and appends continue after them", async () => {
   const disk = new MemoryDisk();
   const first = await Wal.create(optionsOn(disk), metadata);
   const hardState = { term: 3, vote: "18446744073709551615", commit: 1 };
@@ -82,7 +82,7 @@ test("a durable flush covers what was written before it without a sync", async (
   expect(replay.entries).toEqual([anEntry(1), anEntry(2), anEntry(3)]);
 });
 
-test("an entry replaces that of the same index and all that followed", async () => {
+test("an entry overwrites the one at the same index and all later ones", async () => {
   const disk = new MemoryDisk();
   const { wal } = await openNew(disk);
   wal.append([anEntry(1), anEntry(2), anEntry(3)], undefined);
@@ -107,7 +107,7 @@ test("an entry that a snapshot covers replaces what followed it", async () => {
   expect(replay.tail).toMatchObject({ lastIndex: 3, highestIndex: 5 });
 });
 
-test("a segment that was ended on purpose is removed, without a spare, once a snapshot allows it", async () => {
+test("a segment that was rolled over explicitly is removed once a snapshot covers it", async () => {
   const disk = new MemoryDisk();
   const { wal } = await openNew(disk, 65_536);
   wal.append([anEntry(1), anEntry(2)], undefined);
@@ -124,7 +124,7 @@ test("a segment that was ended on purpose is removed, without a spare, once a sn
   await wal.close();
 });
 
-test("all that waits is one write and one fdatasync", async () => {
+test("pending records are batched into one write and one fdatasync", async () => {
   const disk = new MemoryDisk();
   const { wal } = await openNew(disk, 65_536);
   const operations: string[] = [];
@@ -137,7 +137,7 @@ test("all that waits is one write and one fdatasync", async () => {
   expect(operations).toEqual(["write", "datasync"]);
 });
 
-test("a full segment is followed by one that goes on with checksum, metadata and state", async () => {
+test("a full segment rolls over to one that continues the checksum, metadata and state", async () => {
   const disk = new MemoryDisk();
   const { wal } = await openNew(disk, 1024);
   const entries = Array.from({ length: 40 }, (_, index) => anEntry(index + 1));
@@ -192,7 +192,7 @@ test("a log without its snapshot's segments or records is refused", async () => 
   );
 });
 
-test("another key is told from damage", async () => {
+test("a wrong key is distinguished from corruption", async () => {
   const disk = new MemoryDisk();
   const { wal } = await openNew(disk);
   wal.append([anEntry(1)], undefined);
@@ -207,7 +207,7 @@ test("another key is told from damage", async () => {
   });
 });
 
-test("after a failed fdatasync no flush succeeds any more", async () => {
+test("after a failed fdatasync every flush fails", async () => {
   const disk = new MemoryDisk();
   const { wal } = await openNew(disk);
   disk.fault = (operation) => (operation === "datasync" ? systemError("EIO") : undefined);
