@@ -44,8 +44,8 @@ const leaveOut: Plugin = {
  */
 const parts = [
   {
-    name: /\/ui\/run-top\.tsx$/,
-    entry: "packages/swarmctl/src/ui/run-top.tsx",
+    name: /\/run-top\.tsx$/,
+    entry: "packages/swarmctl/src/ui/terminal/run-top.tsx",
     output: "packages/swarmctl/dist/swarmctl-ui.mjs",
   },
   {
@@ -55,7 +55,7 @@ const parts = [
   },
   {
     name: /\/run-web\.ts$/,
-    entry: "packages/swarmctl/src/web/server/run-web.ts",
+    entry: "packages/swarmctl/src/ui/web/server/run-web.ts",
     output: "packages/swarmctl/dist/swarmctl-web.mjs",
     embedsPage: true,
   },

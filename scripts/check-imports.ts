@@ -36,20 +36,37 @@ function pure(name: string, ...lower: readonly string[]): Layer {
 
 /** A directory of swarmctl that may use Node and the pure directories. */
 function cli(name: string, ...lower: readonly string[]): Layer {
-  const layer = pure(name, "base", "args", "format", "filters", "rollout", "view", ...lower);
+  const layer = pure(
+    name,
+    "base",
+    "cli/parse",
+    "format",
+    "cli/filters",
+    "operations/rollout",
+    "ui/model",
+    ...lower,
+  );
   return withPackage(layer, "@swarmkit/proto", "node:");
 }
 
 /** A directory of swarmctl that builds on the operations. */
 function feature(name: string, ...lower: readonly string[]): Layer {
-  return cli(name, "diff", "client", "framework", "history", "operations", ...lower);
+  return cli(
+    name,
+    "operations/diff",
+    "client",
+    "cli/command",
+    "operations/history",
+    "operations",
+    ...lower,
+  );
 }
 
 function withPackage(layer: Layer, ...packages: readonly string[]): Layer {
   return { ...layer, mayImport: [...layer.mayImport, ...packages] };
 }
 
-/** A file belongs to the last layer whose path is a prefix of the file's path. */
+/** A file belongs to the innermost layer that contains it. */
 export const layers: readonly Layer[] = [
   { path: "packages/proto/gen", mayImport: ["packages/proto/src"] },
   { path: "packages/proto/src", mayImport: ["packages/proto/gen", "protobufjs", "long"] },
@@ -338,16 +355,16 @@ export const layers: readonly Layer[] = [
   },
   // swarmctl's layers, lowest first.
   pure("base"),
-  pure("args"),
+  pure("cli/parse"),
   pure("format"),
-  pure("filters", "args", "format"),
-  withPackage(pure("rollout", "base", "format"), "node:util"),
-  pure("view", "format"),
-  withPackage(pure("top", "args", "format", "view"), "string-width"),
-  pure("web/protocol", "view"),
-  withPackage(pure("web/server", "view", "web/protocol"), "node:", "ws"),
+  pure("cli/filters", "cli/parse", "format"),
+  withPackage(pure("operations/rollout", "base", "format"), "node:util"),
+  pure("ui/model", "format"),
+  withPackage(pure("ui/top", "cli/parse", "format", "ui/model"), "string-width"),
+  pure("ui/web/protocol", "ui/model"),
+  withPackage(pure("ui/web/server", "ui/model", "ui/web/protocol"), "node:", "ws"),
   withPackage(
-    pure("web/page", "format", "view", "web/protocol"),
+    pure("ui/web/page", "format", "ui/model", "ui/web/protocol"),
     "@tanstack/react-virtual",
     "@xterm",
     "anser",
@@ -355,41 +372,48 @@ export const layers: readonly Layer[] = [
     "react-dom",
     "uplot",
   ),
-  cli("diff"),
+  cli("operations/diff"),
   cli("client"),
-  cli("system"),
-  withPackage(cli("ui", "top", "system"), "ink", "react"),
-  cli("ssh", "client"),
-  cli("contexts", "system", "ssh"),
-  cli("framework", "client", "system", "ssh", "contexts"),
-  cli("history", "diff", "client", "framework"),
-  cli("operations", "diff", "client", "framework", "history"),
-  feature("flags"),
-  feature("output", "flags"),
-  feature("gateway"),
-  feature("images", "system"),
-  feature("stack", "system", "flags", "images"),
-  feature("versions", "flags", "stack"),
-  feature("service-settings", "flags", "stack"),
-  feature("session", "service-settings"),
-  feature("hosts", "ssh", "contexts", "stack"),
+  cli("local"),
+  withPackage(cli("ui/terminal", "ui/top", "local"), "ink", "react"),
+  cli("client/ssh", "client"),
+  cli("client/contexts", "local", "client/ssh"),
+  cli("cli/command", "client", "local", "client/ssh", "client/contexts"),
+  cli("operations/history", "operations/diff", "client", "cli/command"),
+  cli("operations", "operations/diff", "client", "cli/command", "operations/history"),
+  feature("cli/flags"),
+  feature("cli/print", "cli/flags"),
+  feature("operations/gateway"),
+  feature("operations/images", "local"),
+  feature("stack", "local", "cli/flags", "operations/images"),
+  feature("operations/rotation", "cli/flags", "stack"),
+  feature("cli/service-settings", "cli/flags", "stack"),
+  feature("ui/session", "cli/service-settings"),
+  feature("hosts/facts", "client/ssh"),
+  feature("doctor", "client/ssh", "hosts/facts", "stack"),
+  feature("hosts", "client/ssh", "client/contexts", "stack", "hosts/facts", "doctor"),
   feature(
     "commands",
-    "system",
-    "ssh",
-    "contexts",
-    "flags",
-    "output",
-    "gateway",
-    "images",
+    "local",
+    "client/ssh",
+    "client/contexts",
+    "cli/flags",
+    "cli/print",
+    "operations/gateway",
+    "operations/images",
     "stack",
-    "versions",
-    "service-settings",
-    "session",
+    "operations/rotation",
+    "cli/service-settings",
+    "ui/session",
+    "hosts/facts",
+    "doctor",
     "hosts",
   ),
-  feature("completion", "contexts", "commands"),
-  withPackage(feature("program", "system", "contexts", "commands", "completion"), "commander"),
+  feature("cli/completion", "client/contexts", "commands"),
+  withPackage(
+    feature("cli/program", "local", "client/contexts", "commands", "cli/completion"),
+    "commander",
+  ),
   { path: `${swarmctl}/main.ts`, mayImport: [swarmctl, "node:"] },
 ];
 
@@ -398,7 +422,7 @@ const importPattern =
 
 /** Returns one message for each import in the file that its layer does not allow. */
 export function findViolations(file: string, source: string): readonly string[] {
-  const layer = layers.findLast(({ path }) => `${file}/`.startsWith(`${path}/`));
+  const layer = layerOf(file);
   const violations: string[] = [];
   for (const match of source.matchAll(importPattern)) {
     const specifier = match[3] ?? match[4] ?? match[5] ?? "";
@@ -411,7 +435,15 @@ export function findViolations(file: string, source: string): readonly string[] 
   return violations;
 }
 
+function layerOf(file: string): Layer | undefined {
+  const containing = layers.filter(({ path }) => `${file}/`.startsWith(`${path}/`));
+  return containing.sort((a, b) => a.path.length - b.path.length).at(-1);
+}
+
 function isAllowed(layer: Layer, target: string, isTypeOnly: boolean): boolean {
+  // In swarmctl, a layer does not include the layers in its subdirectories.
+  if (target.startsWith(swarmctl) && !layer.mayImport.includes(swarmctl))
+    return [layer.path, ...layer.mayImport].includes(layerOf(target)?.path ?? "");
   if (target.startsWith(`${layer.path}/`)) return true;
   const allowed = isTypeOnly
     ? [...layer.mayImport, ...(layer.mayImportTypes ?? [])]

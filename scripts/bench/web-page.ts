@@ -1,7 +1,7 @@
 // Measures the page of `swarmctl web` in Chromium, through the real server, while 1,000 tasks change each second.
 import { setTimeout } from "node:timers/promises";
 import type { Page } from "playwright-core";
-import { startWebServer } from "../../packages/swarmctl/src/web/server/web-server.ts";
+import { startWebServer } from "../../packages/swarmctl/src/ui/web/server/web-server.ts";
 import { buildPage } from "../build/page.ts";
 import { launchChromium } from "../lib/browser/chromium.ts";
 import { hasProgramsFor } from "../lib/debian/test-programs.ts";

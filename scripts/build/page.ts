@@ -2,9 +2,12 @@
 // package format contains the page without listing its files.
 import { basename, extname } from "node:path";
 import { build, type Metafile } from "esbuild";
-import type { PageAsset, PageAssets } from "../../packages/swarmctl/src/web/server/page-assets.ts";
+import type {
+  PageAsset,
+  PageAssets,
+} from "../../packages/swarmctl/src/ui/web/server/page-assets.ts";
 
-const source = "packages/swarmctl/src/web/page";
+const source = "packages/swarmctl/src/ui/web/page";
 
 const contentTypes: Readonly<Record<string, string>> = {
   ".css": "text/css; charset=utf-8",

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import {
   findSwarmdFunction,
   packagedProgram,
-} from "../../packages/swarmctl/src/hosts/installation-script.ts";
+} from "../../packages/swarmctl/src/hosts/facts/installation-script.ts";
 import { packTar, type TarEntry } from "../lib/base/tar.ts";
 import { compress } from "./compress.ts";
 import { type Architecture, findFolders, type TreeFile } from "./install-tree.ts";

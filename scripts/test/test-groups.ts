@@ -5,10 +5,10 @@ import { globSync } from "node:fs";
 export const ioTests: readonly string[] = [
   "packages/swarmd/src/shell/**/*.test.ts",
   "packages/raft/src/readme.test.ts",
-  "packages/swarmctl/src/{client,completion,contexts,ssh,system}/**/*.test.ts",
+  "packages/swarmctl/src/{client,cli/completion,local}/**/*.test.ts",
   "packages/swarmctl/src/main.test.ts",
-  "packages/swarmctl/src/hosts/{facts-script,installation-script,shell-host}.test.ts",
-  "packages/swarmctl/src/web/server/web-server.test.ts",
+  "packages/swarmctl/src/hosts/{facts/facts-script,facts/installation-script,shell-host}.test.ts",
+  "packages/swarmctl/src/ui/web/server/web-server.test.ts",
   "test/{releases,runner,volumes}/**/*.test.ts",
 ];
 

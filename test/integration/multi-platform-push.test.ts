@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { beforeAll, describe, expect, test } from "vitest";
 import { featureLabel } from "../../packages/spec/src/policies/index.ts";
-import { localEngine } from "../../packages/swarmctl/src/system/local-engine.ts";
+import { localEngine } from "../../packages/swarmctl/src/local/local-engine.ts";
 import { aNode } from "../../packages/swarmctl/src/testing/builders.ts";
 import { runSwarmctl } from "../../packages/swarmctl/src/testing/run-swarmctl.ts";
 import { runOrThrow } from "../../scripts/lib/base/run.ts";

@@ -196,12 +196,12 @@ const planted: readonly (readonly [string, string, string])[] = [
   ],
   [
     "a view that imports the client",
-    "packages/swarmctl/src/view/x.ts",
+    "packages/swarmctl/src/ui/model/x.ts",
     'import "../client/control-client.ts";',
   ],
   [
     "a parser of swarmctl that imports lazily",
-    "packages/swarmctl/src/args/x.ts",
+    "packages/swarmctl/src/cli/parse/x.ts",
     'const files = await import("node:fs");',
   ],
   ["a file outside all layers", "packages/other/src/x.ts", 'import "node:fs";'],

@@ -1,13 +1,13 @@
 // docs/reference/service-options.md lists every entry of the settings table. Run vitest with -u to regenerate it.
 import { expect, test } from "vitest";
-import { flagName } from "../../packages/swarmctl/src/framework/define-command.ts";
+import { flagName } from "../../packages/swarmctl/src/cli/command/define-command.ts";
 import type {
   Setting,
   Spelling,
   Topic,
   Use,
-} from "../../packages/swarmctl/src/service-settings/setting.ts";
-import { topics } from "../../packages/swarmctl/src/service-settings/table.ts";
+} from "../../packages/swarmctl/src/cli/service-settings/setting.ts";
+import { topics } from "../../packages/swarmctl/src/cli/service-settings/table.ts";
 import { readText } from "./repository.ts";
 
 const page = "docs/reference/service-options.md";

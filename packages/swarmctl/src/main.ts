@@ -5,14 +5,14 @@ import { isatty } from "node:tty";
 import { isDeepStrictEqual } from "node:util";
 import type { ByteOutput } from "./base/byte-output.ts";
 import { CliError } from "./base/errors.ts";
+import type { ShowTop, Terminal, World } from "./cli/command/world.ts";
+import { ContextStore, findSettingsFolder } from "./client/contexts/context-store.ts";
+import { startEarly } from "./client/contexts/start-early.ts";
 import type { ControlClient } from "./client/control-client.ts";
-import { ContextStore, findSettingsFolder } from "./contexts/context-store.ts";
-import { startEarly } from "./contexts/start-early.ts";
-import type { ShowTop, Terminal, World } from "./framework/world.ts";
-import type { ConnectOptions } from "./ssh/connect-options.ts";
-import type { ManagerPlace } from "./ssh/manager-place.ts";
-import { openTunnel, type Tunnel } from "./ssh/open-tunnel.ts";
-import type { InputReader } from "./system/input-reader.ts";
+import type { ConnectOptions } from "./client/ssh/connect-options.ts";
+import type { ManagerPlace } from "./client/ssh/manager-place.ts";
+import { openTunnel, type Tunnel } from "./client/ssh/open-tunnel.ts";
+import type { InputReader } from "./local/input-reader.ts";
 
 const words: readonly string[] = process.argv.slice(2);
 const contexts = new ContextStore(findSettingsFolder(process.env));
@@ -36,7 +36,7 @@ const world: World = {
   terminal: findTerminal(),
   showTop: findScreen(),
   serveWeb: async (options) => {
-    const { runWeb } = await import("./web/server/run-web.ts").catch(
+    const { runWeb } = await import("./ui/web/server/run-web.ts").catch(
       missingPart("web UI", "swarmctl-web.mjs"),
     );
     await runWeb(options, interruption.signal);
@@ -52,7 +52,7 @@ const world: World = {
   writeError: (text) => void process.stderr.write(text),
   outputs: { stdout: toByteOutput(process.stdout), stderr: toByteOutput(process.stderr) },
   createFile: async (path, options) => {
-    const { createFile } = await import("./system/create-file.ts");
+    const { createFile } = await import("./local/create-file.ts");
     return await createFile(path, options);
   },
   folder: process.cwd(),
@@ -62,31 +62,31 @@ const world: World = {
     const { ShellHost } = await import("./hosts/shell-host.ts");
     return new ShellHost(interruption.signal);
   },
-  describeCommit: async (folder) => (await import("./system/git-commit.ts")).describeCommit(folder),
-  openLocalEngine: async () => (await import("./system/local-engine.ts")).localEngine,
-  openLocalFiles: async () => (await import("./system/local-files.ts")).localFiles,
+  describeCommit: async (folder) => (await import("./local/git-commit.ts")).describeCommit(folder),
+  openLocalEngine: async () => (await import("./local/local-engine.ts")).localEngine,
+  openLocalFiles: async () => (await import("./local/local-files.ts")).localFiles,
   openKeyboard: async () => {
-    const { openKeyboard } = await import("./program/keyboard.ts");
+    const { openKeyboard } = await import("./cli/program/keyboard.ts");
     return openKeyboard();
   },
   hosts: {
     run: async (target, script) => {
-      const { runScript } = await import("./ssh/run-script.ts");
+      const { runScript } = await import("./client/ssh/run-script.ts");
       return await runScript(target, script, interruption.signal);
     },
     readPackage: async (path) => {
-      const { readPackage } = await import("./hosts/run/host-package.ts");
+      const { readPackage } = await import("./hosts/execute/host-package.ts");
       return await readPackage(path);
     },
     findOwnPackage: async () => {
-      const { findOwnPackage } = await import("./hosts/run/host-package.ts");
+      const { findOwnPackage } = await import("./hosts/execute/host-package.ts");
       return await findOwnPackage(process.argv[1] ?? "");
     },
   },
   confirm: isInputTerminal && process.stderr.isTTY ? confirm : undefined,
   readInput: async (path, kind) => (await openInputReader()).readInput(path, kind),
   findRegistryAuth: async (registry) => {
-    const { findRegistryAuth } = await import("./system/docker-login.ts");
+    const { findRegistryAuth } = await import("./local/docker-login.ts");
     const { signal } = interruption;
     const warn = (text: string): void => void process.stderr.write(text);
     return await findRegistryAuth(registry, { environment: process.env, signal, warn });
@@ -95,7 +95,7 @@ const world: World = {
 };
 
 async function openInputReader(): Promise<InputReader> {
-  const { InputReader } = await import("./system/input-reader.ts");
+  const { InputReader } = await import("./local/input-reader.ts");
   inputReader ??= new InputReader(interruption.signal);
   return inputReader;
 }
@@ -111,7 +111,7 @@ function findScreen(): ShowTop | undefined {
   const isTerminal = isInputTerminal && process.stdout.isTTY;
   if (!isTerminal || process.env["TERM"] === "dumb") return undefined;
   return async (options) => {
-    const { runTop } = await import("./ui/run-top.tsx").catch(
+    const { runTop } = await import("./ui/terminal/run-top.tsx").catch(
       missingPart("terminal UI", "swarmctl-ui.mjs"),
     );
     const { stdin, stdout, env } = process;
@@ -142,7 +142,7 @@ async function connect({ place, ...options }: ConnectOptions): Promise<ControlCl
     const { createGrpcClient } = await import("./client/grpc-client.ts");
     return createGrpcClient({ ...options, socketPath });
   }
-  const { connectOverSsh } = await import("./ssh/connect-over-ssh.ts");
+  const { connectOverSsh } = await import("./client/ssh/connect-over-ssh.ts");
   const tunnel = takeEarlyTunnel(place) ?? openTunnel({ socketPath, ssh }, options);
   return await connectOverSsh(tunnel, options);
 }
@@ -196,7 +196,7 @@ process.once("beforeExit", () => {
 });
 
 // Load the rest of the program while ssh is connecting.
-void import("./program/program.ts").then(async ({ runProgram }) => {
+void import("./cli/program/program.ts").then(async ({ runProgram }) => {
   process.exitCode = await runProgram(words, world);
   // Close the early tunnel if the command never used it.
   earlyTunnel?.close();

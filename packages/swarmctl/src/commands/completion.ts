@@ -1,6 +1,6 @@
 import { usageError } from "../base/errors.ts";
+import { type AnyCommand, defineCommand } from "../cli/command/define-command.ts";
 import { completionScripts } from "../format/completion-scripts.ts";
-import { type AnyCommand, defineCommand } from "../framework/define-command.ts";
 
 const shells = Object.keys(completionScripts);
 

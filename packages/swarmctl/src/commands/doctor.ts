@@ -1,10 +1,10 @@
 import { formatShellLine } from "@swarmkit/spec/words";
 import { CommandExit, exitCodes, usageError } from "../base/errors.ts";
-import { type AnyCommand, defineCommand } from "../framework/define-command.ts";
-import { diagnoseHost } from "../hosts/diagnose-host.ts";
-import { formatReport } from "../hosts/format-report.ts";
-import { type ReportFlags, reportFlags, writeReport } from "../output/inspect-output.ts";
-import { sshArguments } from "../ssh/target.ts";
+import { type AnyCommand, defineCommand } from "../cli/command/define-command.ts";
+import { type ReportFlags, reportFlags, writeReport } from "../cli/print/inspect-output.ts";
+import { sshArguments } from "../client/ssh/target.ts";
+import { diagnoseHost } from "../doctor/diagnose-host.ts";
+import { formatReport } from "../doctor/format-report.ts";
 
 interface DoctorFlags extends ReportFlags {
   readonly quiet: boolean;

@@ -3,7 +3,7 @@ import { gatewayName } from "@swarmkit/spec/gateway";
 import { serviceMarkers } from "@swarmkit/spec/labels";
 import { expect, test } from "vitest";
 import { startSwarmdStep } from "../hosts/down/down-steps.ts";
-import { factMark } from "../hosts/facts-script.ts";
+import { factMark } from "../hosts/facts/facts-script.ts";
 import { aNode, aTask } from "../testing/builders.ts";
 import { fakeCluster } from "../testing/fake-cluster.ts";
 import { FakeSwarmHosts } from "../testing/fake-swarm-hosts.ts";

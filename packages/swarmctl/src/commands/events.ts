@@ -1,20 +1,20 @@
 import { type EventKind, eventActions, eventKinds } from "@swarmkit/spec/events";
 import { accept, type Parsed, parseEach, refuse } from "@swarmkit/spec/words";
-import { parseChoice } from "../args/choice.ts";
-import { parseSince, type Since, toTimestamp } from "../args/since.ts";
-import { parseWholeNumber } from "../args/whole-number.ts";
 import { CliError, usageError } from "../base/errors.ts";
-import { RpcError } from "../client/rpc-error.ts";
-import { value } from "../flags/flag-records.ts";
-import { toMs } from "../format/time.ts";
-import type { CommandContext } from "../framework/context.ts";
+import type { CommandContext } from "../cli/command/context.ts";
 import {
   type AnyCommand,
   defineCommand,
   type FlagRecords,
   type FlagValues,
   type ListFlag,
-} from "../framework/define-command.ts";
+} from "../cli/command/define-command.ts";
+import { value } from "../cli/flags/flag-records.ts";
+import { parseChoice } from "../cli/parse/choice.ts";
+import { parseSince, type Since, toTimestamp } from "../cli/parse/since.ts";
+import { parseWholeNumber } from "../cli/parse/whole-number.ts";
+import { RpcError } from "../client/rpc-error.ts";
+import { toMs } from "../format/time.ts";
 import type { HistoryFilter } from "../operations/event-history.ts";
 import { type EventSelection, printHistory, printWatch } from "./print-events.ts";
 

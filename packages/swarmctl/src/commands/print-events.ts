@@ -11,6 +11,7 @@ import { certificateRecords } from "@swarmkit/spec/gateway";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { isCronJob, preDeployPolicy } from "@swarmkit/spec/releases";
 import { CliError } from "../base/errors.ts";
+import type { CommandContext } from "../cli/command/context.ts";
 import { isUnknownCall } from "../client/rpc-error.ts";
 import {
   formatEvent,
@@ -20,7 +21,6 @@ import {
   formatRecordedEventJson,
 } from "../format/events.ts";
 import { toMs } from "../format/time.ts";
-import type { CommandContext } from "../framework/context.ts";
 import {
   followHistory,
   type HistoryFilter,

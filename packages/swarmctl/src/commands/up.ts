@@ -1,19 +1,19 @@
-import { noComma } from "../args/commas.ts";
-import { parseTexts } from "../args/text.ts";
 import { CliError } from "../base/errors.ts";
-import { choiceFlag } from "../flags/choice-flag.ts";
-import type { CommandContext } from "../framework/context.ts";
-import { type AnyCommand, defineCommand } from "../framework/define-command.ts";
-import { checkResults } from "../hosts/run/check-results.ts";
-import { HostRunner } from "../hosts/run/host-runner.ts";
-import { type InventoryFlag, inventoryFlag, loadHosts } from "../hosts/run/load-hosts.ts";
-import { type PreparedUp, prepareUp } from "../hosts/run/prepare-up.ts";
-import { Progress } from "../hosts/run/progress.ts";
-import { UpRun } from "../hosts/run/up-run.ts";
+import type { CommandContext } from "../cli/command/context.ts";
+import { type AnyCommand, defineCommand } from "../cli/command/define-command.ts";
+import { choiceFlag } from "../cli/flags/choice-flag.ts";
+import { noComma } from "../cli/parse/commas.ts";
+import { parseTexts } from "../cli/parse/text.ts";
+import { describeTarget } from "../client/ssh/target.ts";
+import { checkResults } from "../hosts/execute/check-results.ts";
+import { HostRunner } from "../hosts/execute/host-runner.ts";
+import { type InventoryFlag, inventoryFlag, loadHosts } from "../hosts/execute/load-hosts.ts";
+import { type PreparedUp, prepareUp } from "../hosts/execute/prepare-up.ts";
+import { Progress } from "../hosts/execute/progress.ts";
+import { UpRun } from "../hosts/execute/up-run.ts";
 import type { Role } from "../hosts/up/desired-host.ts";
 import { formatPlan, formatResults, formatSettingChanges } from "../hosts/up/format-up.ts";
 import { readSettingFlags } from "../hosts/up/setting-flags.ts";
-import { describeTarget } from "../ssh/target.ts";
 
 interface Flags extends InventoryFlag {
   readonly package: readonly string[];

@@ -1,6 +1,6 @@
 import { version, versionText } from "../base/version.ts";
-import { type AnyCommand, defineCommand } from "../framework/define-command.ts";
-import { type ReportFlags, reportFlags, writeReport } from "../output/inspect-output.ts";
+import { type AnyCommand, defineCommand } from "../cli/command/define-command.ts";
+import { type ReportFlags, reportFlags, writeReport } from "../cli/print/inspect-output.ts";
 
 export const versionCommand: AnyCommand = defineCommand<ReportFlags>({
   summary: "Print the version",

@@ -1,6 +1,6 @@
-import { parseNumberWithin } from "../args/whole-number.ts";
 import { CliError } from "../base/errors.ts";
-import { type AnyCommand, defineCommand } from "../framework/define-command.ts";
+import { type AnyCommand, defineCommand } from "../cli/command/define-command.ts";
+import { parseNumberWithin } from "../cli/parse/whole-number.ts";
 import { readOnlyFlag, withSession } from "./with-session.ts";
 
 interface Flags {

@@ -1,8 +1,8 @@
 // What `top` and `web` share.
-import type { CommandContext } from "../framework/context.ts";
-import type { SwitchFlag } from "../framework/define-command.ts";
-import type { UiOptions } from "../framework/world.ts";
-import { describeTarget } from "../ssh/target.ts";
+import type { CommandContext } from "../cli/command/context.ts";
+import type { SwitchFlag } from "../cli/command/define-command.ts";
+import type { UiOptions } from "../cli/command/world.ts";
+import { describeTarget } from "../client/ssh/target.ts";
 
 export const readOnlyFlag: SwitchFlag = { kind: "switch", summary: "disable actions and shells" };
 
@@ -13,7 +13,7 @@ export async function withSession<Result>(
 ): Promise<Result> {
   const { ssh, socketPath } = context.findPlace();
   // Help and completion load every top-level command, and do not need the session.
-  const { openSession } = await import("../session/live-session.ts");
+  const { openSession } = await import("../ui/session/live-session.ts");
   const session = await openSession(context);
   try {
     return await show({ session, isReadOnly, target: ssh ? describeTarget(ssh) : socketPath });

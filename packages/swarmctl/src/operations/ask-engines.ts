@@ -2,9 +2,9 @@
 
 import { CliError } from "../base/errors.ts";
 import { inTurns } from "../base/in-turns.ts";
+import type { CommandContext } from "../cli/command/context.ts";
 import { RpcError } from "../client/rpc-error.ts";
 import { toPrintable } from "../format/printable.ts";
-import type { CommandContext } from "../framework/context.ts";
 
 /** Maximum number of engines or containers queried concurrently. */
 const askedAtOnceMax = 30;

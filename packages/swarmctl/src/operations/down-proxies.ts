@@ -1,8 +1,8 @@
 // A proxy outlives its node's swarmd, so a node that is down can still serve the routes and passwords that it last received.
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { isGatewayTask, routesOf } from "@swarmkit/spec/gateway";
+import type { CommandContext } from "../cli/command/context.ts";
 import { nameSome } from "../format/names.ts";
-import type { CommandContext } from "../framework/context.ts";
 
 type Context = Pick<CommandContext, "client" | "tell">;
 

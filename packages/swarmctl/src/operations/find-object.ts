@@ -12,10 +12,10 @@ import type {
 } from "@swarmkit/proto/types";
 import { suggest } from "@swarmkit/spec/words";
 import { CliError } from "../base/errors.ts";
+import type { CommandContext } from "../cli/command/context.ts";
+import type { ObjectKind } from "../cli/command/define-command.ts";
 import { ignoring } from "../client/rpc-error.ts";
 import { servingTask } from "../format/slot-task.ts";
-import type { CommandContext } from "../framework/context.ts";
-import type { ObjectKind } from "../framework/define-command.ts";
 
 /** The lookups for one kind of object. */
 interface Source<T> {

@@ -1,6 +1,6 @@
 import type { DeepPartial, WatchMessage, WatchRequest } from "@swarmkit/proto/types";
+import type { CommandContext } from "../cli/command/context.ts";
 import { RpcError } from "../client/rpc-error.ts";
-import type { CommandContext } from "../framework/context.ts";
 import { RetryBudget } from "./retry-budget.ts";
 import { WatchClosed, watchSwarm } from "./watch-swarm.ts";
 

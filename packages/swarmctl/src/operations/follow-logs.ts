@@ -1,5 +1,5 @@
 import type { LogMessage, SubscribeLogsRequest, Timestamp } from "@swarmkit/proto/types";
-import type { CommandContext } from "../framework/context.ts";
+import type { CommandContext } from "../cli/command/context.ts";
 import { RetryBudget } from "./retry-budget.ts";
 
 /** Maximum number of tasks whose position is tracked. Lines of other tasks may be repeated after a reconnect. */

@@ -5,10 +5,10 @@ import type { Task } from "@swarmkit/proto/types";
 import { runRecords } from "@swarmkit/spec/releases";
 import { CliError } from "../base/errors.ts";
 import { TimedIterator } from "../base/timed-iterator.ts";
+import type { CommandContext } from "../cli/command/context.ts";
 import { isUnknownCall, RpcError } from "../client/rpc-error.ts";
 import { toPrintable } from "../format/printable.ts";
 import { newestFirst } from "../format/time.ts";
-import type { CommandContext } from "../framework/context.ts";
 
 const logLinesMax = 10;
 const logLineLengthMax = 500;

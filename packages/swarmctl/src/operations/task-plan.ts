@@ -6,8 +6,8 @@ import type {
   ServiceSpec,
 } from "@swarmkit/proto/types";
 import { CliError } from "../base/errors.ts";
+import type { CommandContext } from "../cli/command/context.ts";
 import { isUnknownCall } from "../client/rpc-error.ts";
-import type { CommandContext } from "../framework/context.ts";
 
 /** The plan lists the waiting tasks of the changed services and of `others`. Throws CliError if the leader cannot compute plans. */
 export async function loadTaskPlan(

@@ -3,8 +3,8 @@
 
 import type { DependencyCondition } from "@swarmkit/spec/stack";
 import { CliError } from "../base/errors.ts";
+import type { CommandContext } from "../cli/command/context.ts";
 import { RpcError } from "../client/rpc-error.ts";
-import type { CommandContext } from "../framework/context.ts";
 import { RetryBudget } from "../operations/retry-budget.ts";
 import { DeploymentRecord, toIntent } from "./deployment-record.ts";
 import type { Changes, ObjectChange, ServiceChange } from "./list-changes.ts";

@@ -1,5 +1,5 @@
 import { isJob } from "@swarmkit/spec";
-import type { CommandContext } from "../framework/context.ts";
+import type { CommandContext } from "../cli/command/context.ts";
 import type { RollbackStep } from "./plan-rollback.ts";
 import { nameOf, ofStack, type Present } from "./present.ts";
 import { StackWait } from "./stack-wait.ts";

@@ -7,8 +7,8 @@ import type { BindSource, Problems, Stack, StackService } from "@swarmkit/spec/c
 import { isPushedImage } from "@swarmkit/spec/images";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { imageLabel, stackOf } from "@swarmkit/spec/stack";
+import type { CommandContext } from "../cli/command/context.ts";
 import { nodeName } from "../format/names.ts";
-import type { CommandContext } from "../framework/context.ts";
 import type { NetworkStep } from "./network-plan.ts";
 import type { PlanInput, StackPlan } from "./plan.ts";
 import { byName, nameOf, ofStack, type Present } from "./present.ts";

@@ -1,7 +1,8 @@
 // Flags that select a stack's Compose files, named as in `docker stack` and `docker compose`.
-import { everyComma, noComma } from "../args/commas.ts";
-import { parseText, parseTexts } from "../args/text.ts";
-import type { FlagRecords, FlagValues } from "../framework/define-command.ts";
+
+import type { FlagRecords, FlagValues } from "../cli/command/define-command.ts";
+import { everyComma, noComma } from "../cli/parse/commas.ts";
+import { parseText, parseTexts } from "../cli/parse/text.ts";
 
 export interface FileFlags {
   readonly file: readonly string[];

@@ -4,9 +4,9 @@ import type { Service, Task } from "@swarmkit/proto/types";
 import { isCurrent, isJob, isUpdatePaused, isWanted } from "@swarmkit/spec";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { toMs } from "../format/time.ts";
-import { countInstances } from "../rollout/count-instances.ts";
-import { monitorMs } from "../rollout/judge.ts";
-import { ServiceView } from "../rollout/service-view.ts";
+import { countInstances } from "../operations/rollout/count-instances.ts";
+import { monitorMs } from "../operations/rollout/judge.ts";
+import { ServiceView } from "../operations/rollout/service-view.ts";
 import type { Present } from "./present.ts";
 
 /** `resume` continues a paused update, `rerun` replaces permanently failed tasks, and `await` lets a job finish. */

@@ -7,8 +7,8 @@ import {
   isUpdateHeld,
   type RevisionOutcome,
 } from "@swarmkit/spec/releases";
-import { findChanges } from "../diff/find-changes.ts";
-import { findDownNodes } from "../rollout/stranded-tasks.ts";
+import { findChanges } from "../operations/diff/find-changes.ts";
+import { findDownNodes } from "../operations/rollout/stranded-tasks.ts";
 import { byName, nameOf, ofStack, type Present } from "./present.ts";
 import { followNetworks, resolvePlaceholders } from "./rebind-specs.ts";
 import type { StackRevision } from "./stack-history.ts";

@@ -2,7 +2,7 @@
 // their stored form, whichever client wrote them.
 import { isDeepStrictEqual } from "node:util";
 import type { ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
-import { toComparable } from "../diff/comparable-spec.ts";
+import { toComparable } from "../operations/diff/comparable-spec.ts";
 
 /** Returns the task spec of `after`, with every equivalent field copied from `before`. */
 export function keepEquivalent(before: ServiceSpec, after: ServiceSpec): TaskSpec {

@@ -1,8 +1,8 @@
 // Loads the Compose files given on the command line.
 import type { FileAnswer, LoadedProject, Loading } from "@swarmkit/spec/compose";
-import { decodeLeniently, notText } from "../args/decode-text.ts";
-import type { CommandContext } from "../framework/context.ts";
-import type { FlagValues } from "../framework/define-command.ts";
+import type { CommandContext } from "../cli/command/context.ts";
+import type { FlagValues } from "../cli/command/define-command.ts";
+import { decodeLeniently, notText } from "../cli/parse/decode-text.ts";
 import { type FileFlags, filesOf } from "./file-flags.ts";
 import { type Compose, loadCompose } from "./load-compose.ts";
 import { reportProblems } from "./report-problems.ts";

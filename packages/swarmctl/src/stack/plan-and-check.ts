@@ -1,7 +1,7 @@
 // Builds a plan that can be applied in full, or reports every reason why it cannot.
 import type { Problems } from "@swarmkit/spec/compose";
 import { CliError } from "../base/errors.ts";
-import type { CommandContext } from "../framework/context.ts";
+import type { CommandContext } from "../cli/command/context.ts";
 import { checkHolds } from "./check-holds.ts";
 import { checkOwners } from "./check-owners.ts";
 import { checkPlacement } from "./check-placement.ts";

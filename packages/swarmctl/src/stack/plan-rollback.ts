@@ -4,11 +4,11 @@ import type { DeepPartial, PlannedChange, Service, ServiceSpec } from "@swarmkit
 import { isJob, modeOf } from "@swarmkit/spec";
 import { dependenciesOf, restartsLabel } from "@swarmkit/spec/stack";
 import { CliError } from "../base/errors.ts";
+import type { CommandContext } from "../cli/command/context.ts";
 import { dryRun } from "../client/dry-run.ts";
-import { findChanges } from "../diff/find-changes.ts";
-import type { CommandContext } from "../framework/context.ts";
-import { findLostImages } from "../history/obstacles.ts";
-import { toRestoredSpec } from "../history/restored-spec.ts";
+import { findChanges } from "../operations/diff/find-changes.ts";
+import { findLostImages } from "../operations/history/obstacles.ts";
+import { toRestoredSpec } from "../operations/history/restored-spec.ts";
 import { findOpenedRoutes } from "./check-routes.ts";
 import type { Line } from "./format-plan.ts";
 import { isSameRelease, specsOf } from "./judge-revisions.ts";

@@ -1,11 +1,11 @@
 // Builds a plan from the command line. `deploy` applies it, and `diff` only prints it.
 
 import type { Node } from "@swarmkit/proto/types";
-import { parseChoice } from "../args/choice.ts";
 import { usageError } from "../base/errors.ts";
-import type { CommandContext } from "../framework/context.ts";
-import type { FlagRecords, FlagValues } from "../framework/define-command.ts";
-import type { LocalImage } from "../images/push-image.ts";
+import type { CommandContext } from "../cli/command/context.ts";
+import type { FlagRecords, FlagValues } from "../cli/command/define-command.ts";
+import { parseChoice } from "../cli/parse/choice.ts";
+import type { LocalImage } from "../operations/images/push-image.ts";
 import { BuiltImages } from "./build-images.ts";
 import { describeFiles, describePorts, warnOfInactiveServices } from "./describe-inputs.ts";
 import { type FileFlags, fileFlags } from "./file-flags.ts";

@@ -7,10 +7,10 @@ import {
   selectKept,
 } from "@swarmkit/spec/releases";
 import { CliError, type ErrorKind } from "../base/errors.ts";
+import type { CommandContext } from "../cli/command/context.ts";
 import { hasStatus, isOutOfSequence, RpcError } from "../client/rpc-error.ts";
 import { toPrintable } from "../format/printable.ts";
-import type { CommandContext } from "../framework/context.ts";
-import { isNewRevision, writeMessage } from "../history/messages.ts";
+import { isNewRevision, writeMessage } from "../operations/history/messages.ts";
 import {
   conclude,
   describeDifferences,

@@ -3,8 +3,8 @@
 import { listRecords } from "@swarmkit/proto/records";
 import { runRecords } from "@swarmkit/spec/releases";
 import { CliError } from "../base/errors.ts";
+import type { CommandContext } from "../cli/command/context.ts";
 import { RpcError } from "../client/rpc-error.ts";
-import type { CommandContext } from "../framework/context.ts";
 import { awaitGone } from "./await-gone.ts";
 import type { Removal, RemovedKind } from "./find-removals.ts";
 

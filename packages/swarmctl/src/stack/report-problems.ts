@@ -1,8 +1,8 @@
 // Reports all problems in Compose files at once, each with its location.
 import type { Problem, Problems } from "@swarmkit/spec/compose";
 import { CliError, type ErrorParts } from "../base/errors.ts";
+import type { CommandContext } from "../cli/command/context.ts";
 import { toPrintable } from "../format/printable.ts";
-import type { CommandContext } from "../framework/context.ts";
 
 interface Judgement {
   /** Unsupported options are ignored with a warning. */

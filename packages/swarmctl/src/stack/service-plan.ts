@@ -7,7 +7,7 @@ import { withLiveReplicas } from "@swarmkit/spec/autoscale";
 import type { StackService } from "@swarmkit/spec/compose";
 import { withTaskPolicies } from "@swarmkit/spec/policies";
 import { findHoldReason } from "@swarmkit/spec/releases";
-import { type Changes, findChanges } from "../diff/find-changes.ts";
+import { type Changes, findChanges } from "../operations/diff/find-changes.ts";
 import { findOwedRestart, withOwedRestarts } from "./dependent-restarts.ts";
 import type { Retry } from "./find-retries.ts";
 import { keepEquivalent } from "./keep-equivalent.ts";

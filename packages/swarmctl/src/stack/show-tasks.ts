@@ -2,12 +2,12 @@
 
 import { getCodec } from "@swarmkit/proto";
 import { CliError } from "../base/errors.ts";
+import type { CommandContext } from "../cli/command/context.ts";
+import type { FlagValues } from "../cli/command/define-command.ts";
+import { type DryRunFlags, exitAsFlagged } from "../cli/flags/dry-run.ts";
 import { RpcError } from "../client/rpc-error.ts";
-import { type DryRunFlags, exitAsFlagged } from "../flags/dry-run.ts";
 import { toPrintable } from "../format/printable.ts";
 import { formatTaskPlan } from "../format/task-plan.ts";
-import type { CommandContext } from "../framework/context.ts";
-import type { FlagValues } from "../framework/define-command.ts";
 import { loadTaskPlan } from "../operations/task-plan.ts";
 import { toRequests } from "./list-changes.ts";
 import type { Prepared } from "./plan-and-check.ts";

@@ -1,6 +1,6 @@
 // A deployment that is held or detached can still fail, so it must not remove what a rollback would need.
-import type { CommandContext } from "../framework/context.ts";
-import { listReferences } from "../history/obstacles.ts";
+import type { CommandContext } from "../cli/command/context.ts";
+import { listReferences } from "../operations/history/obstacles.ts";
 import type { Removal } from "./find-removals.ts";
 import {
   describeDifferences,

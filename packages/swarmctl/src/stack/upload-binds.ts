@@ -5,8 +5,8 @@ import { posix } from "node:path";
 import type { ConfigSpec, DeepPartial, Mount, Service } from "@swarmkit/proto/types";
 import type { BindSource, Problems, Stack, StackData, StackService } from "@swarmkit/spec/compose";
 import { stackLabel } from "@swarmkit/spec/stack";
-import type { CommandContext } from "../framework/context.ts";
-import type { TreeFile } from "../system/list-tree.ts";
+import type { CommandContext } from "../cli/command/context.ts";
+import type { TreeFile } from "../local/list-tree.ts";
 
 /** Each file is one config and one mount. */
 export const uploadedFilesMax = 100;

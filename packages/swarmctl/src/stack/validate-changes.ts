@@ -19,9 +19,9 @@ import {
   servicePolicies,
 } from "@swarmkit/spec/policies";
 import { findRefusedField } from "@swarmkit/spec/stack";
+import type { CommandContext } from "../cli/command/context.ts";
 import { dryRun } from "../client/dry-run.ts";
-import { toKey } from "../diff/find-changes.ts";
-import type { CommandContext } from "../framework/context.ts";
+import { toKey } from "../operations/diff/find-changes.ts";
 import { checkManagers } from "../operations/service/check-policies.ts";
 import type { Comparisons, DataStep } from "./data-plan.ts";
 import { type Changes, changeData, type ObjectChange, toRequests } from "./list-changes.ts";

@@ -4,7 +4,7 @@ import { getCodec } from "@swarmkit/proto";
 import type { Volume, VolumeSpec } from "@swarmkit/proto/types";
 import type { Stack } from "@swarmkit/spec/compose";
 import { stackOf } from "@swarmkit/spec/stack";
-import { toComparableValue } from "../diff/comparable-spec.ts";
+import { toComparableValue } from "../operations/diff/comparable-spec.ts";
 import { byName, type Present } from "./present.ts";
 import type { References } from "./service-plan.ts";
 

@@ -10,9 +10,9 @@ import type {
 import { routesOf } from "@swarmkit/spec/gateway";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { CliError } from "../base/errors.ts";
+import type { CommandContext } from "../cli/command/context.ts";
 import type { ControlClient } from "../client/control-client.ts";
 import { ignoring, isOutOfSequence, RpcError } from "../client/rpc-error.ts";
-import type { CommandContext } from "../framework/context.ts";
 import { changeNewest } from "../operations/change-newest.ts";
 import { awaitGone } from "./await-gone.ts";
 import type { ObjectChange, ServiceChange } from "./list-changes.ts";

@@ -1,8 +1,8 @@
 // A local Docker Engine whose images have one small layer each.
 import { createHash } from "node:crypto";
 import { type Blob, formatManifest } from "@swarmkit/spec/images";
-import type { BuildCommand, LocalEngine } from "../system/local-engine.ts";
-import type { SavedImage, SavedPlatforms } from "../system/saved-image.ts";
+import type { BuildCommand, LocalEngine } from "../local/local-engine.ts";
+import type { SavedImage, SavedPlatforms } from "../local/saved-image.ts";
 
 export class FakeEngine implements LocalEngine {
   readonly builds: BuildCommand[] = [];

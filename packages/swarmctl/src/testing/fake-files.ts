@@ -1,6 +1,6 @@
 import { buffer } from "node:stream/consumers";
-import type { LocalFiles } from "../system/local-files.ts";
-import { alreadyThere, type CreateFile } from "../system/new-file.ts";
+import type { LocalFiles } from "../local/local-files.ts";
+import { alreadyThere, type CreateFile } from "../local/new-file.ts";
 
 /** An in-memory file system. `files` maps paths to contents. */
 export function createFakeFiles(files: Map<string, Uint8Array>): CreateFile {

@@ -2,7 +2,7 @@
 import { EventEmitter, once } from "node:events";
 import { getCodec } from "@swarmkit/proto";
 import type { DeepPartial, Node, Service, Task } from "@swarmkit/proto/types";
-import type { QueryName, QueryRequest, QueryResult } from "../view/queries.ts";
+import type { QueryName, QueryRequest, QueryResult } from "../ui/model/queries.ts";
 import type {
   Action,
   ActionPlan,
@@ -13,9 +13,9 @@ import type {
   Outcome,
   TaskConsole,
   ViewSession,
-} from "../view/session.ts";
-import { ViewStore } from "../view/store.ts";
-import type { ViewUpdate } from "../view/summaries.ts";
+} from "../ui/model/session.ts";
+import { ViewStore } from "../ui/model/store.ts";
+import type { ViewUpdate } from "../ui/model/summaries.ts";
 import { testNowMs } from "./builders.ts";
 
 export interface FakeSwarm {

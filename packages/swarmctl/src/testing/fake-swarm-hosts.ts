@@ -3,13 +3,13 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { swarmdVersionLabel } from "@swarmkit/spec/swarmd-version";
-import type { HostAccess } from "../framework/host-access.ts";
-import { factMark } from "../hosts/facts-script.ts";
+import type { HostAccess } from "../cli/command/host-access.ts";
+import type { SshAnswer } from "../client/ssh/run-script.ts";
+import { factMark } from "../hosts/facts/facts-script.ts";
 import type { Role } from "../hosts/up/desired-host.ts";
 import { nodesStep, type Step } from "../hosts/up/steps.ts";
 import { surveyScript } from "../hosts/up/survey.ts";
 import { statusStep } from "../hosts/up/swarmd-steps.ts";
-import type { SshAnswer } from "../ssh/run-script.ts";
 import { noHosts, tellFacts } from "./fake-hosts.ts";
 
 export interface FakeMember {

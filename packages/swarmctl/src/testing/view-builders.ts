@@ -1,5 +1,5 @@
 import { getCodec } from "@swarmkit/proto";
-import type { ListedSwarm } from "../view/store.ts";
+import type { ListedSwarm } from "../ui/model/store.ts";
 import type { Objects } from "./fake-cluster.ts";
 
 export function toListedSwarm({ nodes = [], services = [], tasks = [] }: Objects): ListedSwarm {

@@ -1,6 +1,6 @@
 import { accept } from "@swarmkit/spec/words";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { readPem } from "../../gateway/read-pem.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { readPem } from "../../operations/gateway/read-pem.ts";
 
 interface AddFlags {
   readonly cert: string;

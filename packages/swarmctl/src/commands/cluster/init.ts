@@ -3,7 +3,7 @@ import {
   defineCommand,
   type FlagRecords,
   flagName,
-} from "../../framework/define-command.ts";
+} from "../../cli/command/define-command.ts";
 import {
   type Line,
   type NodeFlags,

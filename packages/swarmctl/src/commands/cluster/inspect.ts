@@ -1,9 +1,9 @@
 import type { Cluster } from "@swarmkit/proto/types";
+import type { CommandContext } from "../../cli/command/context.ts";
+import type { AnyCommand } from "../../cli/command/define-command.ts";
+import { defineInspect } from "../../cli/print/inspect-output.ts";
 import { formatCluster } from "../../format/cluster.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import type { AnyCommand } from "../../framework/define-command.ts";
 import { findCluster } from "../../operations/find-object.ts";
-import { defineInspect } from "../../output/inspect-output.ts";
 import { measureRootProgress } from "./root-progress.ts";
 
 export const clusterInspect: AnyCommand = defineInspect({

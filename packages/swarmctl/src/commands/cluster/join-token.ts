@@ -1,9 +1,9 @@
 import type { Cluster } from "@swarmkit/proto/types";
-import { parseChoice } from "../../args/choice.ts";
 import { usageError } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { parseChoice } from "../../cli/parse/choice.ts";
 import { formatJoinToken, joinTokenOf, type TokenRole } from "../../format/join-token.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findCluster } from "../../operations/find-object.ts";
 import { changeCluster } from "./change-cluster.ts";
 

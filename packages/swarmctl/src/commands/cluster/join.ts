@@ -1,5 +1,5 @@
-import { defaultPort, withPort } from "../../args/node-address.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { defaultPort, withPort } from "../../cli/parse/node-address.ts";
 import {
   type Line,
   type NodeFlags,

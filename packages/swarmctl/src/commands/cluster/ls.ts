@@ -1,8 +1,8 @@
-import { filterObjects } from "../../filters/filter-key.ts";
-import { clusterKeys } from "../../filters/keys/common.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { filterObjects } from "../../cli/filters/filter-key.ts";
+import { clusterKeys } from "../../cli/filters/keys/common.ts";
+import { type ListFlags, listFlags, writeList } from "../../cli/print/output-flags.ts";
 import { toClusterTable } from "../../format/cluster.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { type ListFlags, listFlags, writeList } from "../../output/output-flags.ts";
 
 export const clusterLs: AnyCommand = defineCommand<ListFlags>({
   summary: "List clusters",

@@ -2,11 +2,11 @@
 // commands only print the command lines to run.
 
 import { formatShellLine } from "@swarmkit/spec/words";
-import { defaultPort, portOf, withPort } from "../../args/node-address.ts";
-import { parseText } from "../../args/text.ts";
 import { CliError, type ErrorParts } from "../../base/errors.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import type { FlagRecords, FlagValues, ValueFlag } from "../../framework/define-command.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import type { FlagRecords, FlagValues, ValueFlag } from "../../cli/command/define-command.ts";
+import { defaultPort, portOf, withPort } from "../../cli/parse/node-address.ts";
+import { parseText } from "../../cli/parse/text.ts";
 
 export type Line = readonly string[];
 

@@ -8,19 +8,19 @@ import type {
   Duration,
 } from "@swarmkit/proto/types";
 import { clusterPolicies } from "@swarmkit/spec/policies";
-import { parseChoice } from "../../args/choice.ts";
 import { CliError, usageError } from "../../base/errors.ts";
-import { countFlag, durationFlag, textFlag } from "../../flags/flag-records.ts";
-import { keyValueFlag } from "../../flags/key-value-flag.ts";
-import { readPolicyFiles } from "../../flags/policy-files.ts";
-import { applyPolicyFlags, policyFlags } from "../../flags/policy-flags.ts";
-import { formatManagerLock } from "../../format/unlock-key.ts";
 import {
   type AnyCommand,
   defineCommand,
   type FlagRecords,
   type FlagValues,
-} from "../../framework/define-command.ts";
+} from "../../cli/command/define-command.ts";
+import { countFlag, durationFlag, textFlag } from "../../cli/flags/flag-records.ts";
+import { keyValueFlag } from "../../cli/flags/key-value-flag.ts";
+import { readPolicyFiles } from "../../cli/flags/policy-files.ts";
+import { applyPolicyFlags, policyFlags } from "../../cli/flags/policy-flags.ts";
+import { parseChoice } from "../../cli/parse/choice.ts";
+import { formatManagerLock } from "../../format/unlock-key.ts";
 import { findCluster } from "../../operations/find-object.ts";
 import { type AuthorityFlags, authorityFlags, readAuthorityFlags } from "./authority-flags.ts";
 import { changeCluster } from "./change-cluster.ts";

@@ -1,11 +1,11 @@
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import {
   describePayload,
   findPayloadFile,
   type PayloadFlags,
   payloadArguments,
   payloadFlags,
-} from "../../flags/payload-flags.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+} from "../../cli/flags/payload-flags.ts";
 
 export const configCreate: AnyCommand = defineCommand<PayloadFlags>({
   summary: "Create a config from a file or standard input",

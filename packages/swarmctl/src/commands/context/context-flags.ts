@@ -1,10 +1,10 @@
 import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
-import { noComma } from "../../args/commas.ts";
-import { parseText } from "../../args/text.ts";
-import type { StoredContext } from "../../contexts/context-store.ts";
-import { value } from "../../flags/flag-records.ts";
-import type { FlagRecords } from "../../framework/define-command.ts";
-import { parseManagerPlace } from "../../ssh/manager-place.ts";
+import type { FlagRecords } from "../../cli/command/define-command.ts";
+import { value } from "../../cli/flags/flag-records.ts";
+import { noComma } from "../../cli/parse/commas.ts";
+import { parseText } from "../../cli/parse/text.ts";
+import type { StoredContext } from "../../client/contexts/context-store.ts";
+import { parseManagerPlace } from "../../client/ssh/manager-place.ts";
 
 export const contextFlags: FlagRecords<StoredContext> = {
   // A list, so that a second manager is rejected instead of replacing the first.

@@ -1,5 +1,5 @@
-import type { StoredContext } from "../../contexts/context-store.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import type { StoredContext } from "../../client/contexts/context-store.ts";
 import { contextFlags } from "./context-flags.ts";
 
 export const contextCreate: AnyCommand = defineCommand<StoredContext>({

@@ -1,7 +1,8 @@
 // Looks up contexts for `context ls` and `context inspect`.
-import { defaultSocketPath } from "../../args/socket-path.ts";
-import { defaultContext, type StoredContext } from "../../contexts/context-store.ts";
-import type { CommandContext } from "../../framework/context.ts";
+
+import type { CommandContext } from "../../cli/command/context.ts";
+import { defaultSocketPath } from "../../cli/parse/socket-path.ts";
+import { defaultContext, type StoredContext } from "../../client/contexts/context-store.ts";
 
 export interface NamedContext extends StoredContext {
   readonly name: string;

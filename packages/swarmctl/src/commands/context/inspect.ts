@@ -1,7 +1,7 @@
 import type { TemplateValue } from "@swarmkit/spec/template";
+import type { AnyCommand } from "../../cli/command/define-command.ts";
+import { defineInspect } from "../../cli/print/inspect-output.ts";
 import { detail, formatDetails } from "../../format/details.ts";
-import type { AnyCommand } from "../../framework/define-command.ts";
-import { defineInspect } from "../../output/inspect-output.ts";
 import { findContext, type NamedContext } from "./find-contexts.ts";
 
 export const contextInspect: AnyCommand = defineInspect({

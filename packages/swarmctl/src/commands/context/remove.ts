@@ -1,6 +1,6 @@
 import { CliError, usageError } from "../../base/errors.ts";
-import { defaultContext } from "../../contexts/context-store.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { defaultContext } from "../../client/contexts/context-store.ts";
 import { removeEach } from "../../operations/remove-each.ts";
 
 interface Flags {

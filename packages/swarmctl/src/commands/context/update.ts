@@ -1,6 +1,6 @@
 import { usageError } from "../../base/errors.ts";
-import { defaultContext, type StoredContext } from "../../contexts/context-store.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { defaultContext, type StoredContext } from "../../client/contexts/context-store.ts";
 import { contextFlags } from "./context-flags.ts";
 
 export const contextUpdate: AnyCommand = defineCommand<StoredContext>({

@@ -1,4 +1,4 @@
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { warnOfDownProxies } from "../../operations/down-proxies.ts";
 
 export const gatewayDisable: AnyCommand = defineCommand<object>({

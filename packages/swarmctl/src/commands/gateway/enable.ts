@@ -2,23 +2,27 @@ import type { AcmeSettings, ProxySettings, Service, ServiceSpec } from "@swarmki
 import { gatewayName, gatewayPortsOf } from "@swarmkit/spec/gateway";
 import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
 import { usageError } from "../../base/errors.ts";
-import { type WaitFlags, waitAsFlagged, waitFlags } from "../../flags/wait-flags.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import {
+  type AnyCommand,
+  defineCommand,
+  type FlagValues,
+} from "../../cli/command/define-command.ts";
+import { type WaitFlags, waitAsFlagged, waitFlags } from "../../cli/flags/wait-flags.ts";
+import { findChange } from "../../cli/service-settings/table.ts";
 import { nameSome } from "../../format/names.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import { type AnyCommand, defineCommand, type FlagValues } from "../../framework/define-command.ts";
+import { warnOfDownProxies } from "../../operations/down-proxies.ts";
 import {
   defaultImage,
   newGatewayNetwork,
   newGatewaySpec,
   withPorts,
-} from "../../gateway/gateway-spec.ts";
-import { findOlderEngines, withIpv6 } from "../../gateway/ipv6-network.ts";
-import { applyIsolation } from "../../gateway/isolation.ts";
-import { describeOlderProxies } from "../../gateway/older-proxies.ts";
-import { readPem } from "../../gateway/read-pem.ts";
-import { type SiteFlags, siteFlags, withSiteFlags } from "../../gateway/site-flags.ts";
-import { warnOfDownProxies } from "../../operations/down-proxies.ts";
-import { findChange } from "../../service-settings/table.ts";
+} from "../../operations/gateway/gateway-spec.ts";
+import { findOlderEngines, withIpv6 } from "../../operations/gateway/ipv6-network.ts";
+import { applyIsolation } from "../../operations/gateway/isolation.ts";
+import { describeOlderProxies } from "../../operations/gateway/older-proxies.ts";
+import { readPem } from "../../operations/gateway/read-pem.ts";
+import { type SiteFlags, siteFlags, withSiteFlags } from "../../operations/gateway/site-flags.ts";
 
 const letsEncrypt = "https://acme-v02.api.letsencrypt.org/directory";
 

@@ -1,16 +1,16 @@
 import { gatewayPortsOf } from "@swarmkit/spec/gateway";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import {
   describeExplanations,
   describeProblems,
   toCertificateTable,
 } from "../../format/gateway.ts";
 import { formatTable } from "../../format/table.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { hasIpv6 } from "../../gateway/ipv6-network.ts";
-import { describeIsolation } from "../../gateway/isolation.ts";
-import { describeOlderProxies } from "../../gateway/older-proxies.ts";
-import { describeSite } from "../../gateway/site-flags.ts";
 import { warnOfDownProxies } from "../../operations/down-proxies.ts";
+import { hasIpv6 } from "../../operations/gateway/ipv6-network.ts";
+import { describeIsolation } from "../../operations/gateway/isolation.ts";
+import { describeOlderProxies } from "../../operations/gateway/older-proxies.ts";
+import { describeSite } from "../../operations/gateway/site-flags.ts";
 
 export const gatewayStatus: AnyCommand = defineCommand<object>({
   summary: "Show the gateway's settings, nodes and certificates",

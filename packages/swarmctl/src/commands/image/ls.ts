@@ -1,10 +1,10 @@
-import { type FilterKeys, filterObjects, prefixKey } from "../../filters/filter-key.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { type FilterKeys, filterObjects, prefixKey } from "../../cli/filters/filter-key.ts";
+import { type ListFlags, listFlags, showsTable, writeList } from "../../cli/print/output-flags.ts";
 import { type ListedImage, shortenDigest, toImageTable } from "../../format/images.ts";
 import { nameSome } from "../../format/names.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { findMissingImages } from "../../history/obstacles.ts";
-import { listImages } from "../../images/list-images.ts";
-import { type ListFlags, listFlags, showsTable, writeList } from "../../output/output-flags.ts";
+import { findMissingImages } from "../../operations/history/obstacles.ts";
+import { listImages } from "../../operations/images/list-images.ts";
 
 const keys: FilterKeys<ListedImage> = { name: prefixKey(({ name }) => name) };
 

@@ -1,7 +1,7 @@
-import { confirmRemoval, type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { confirmRemoval, type YesFlag, yesFlag } from "../../cli/flags/yes-flag.ts";
 import { shortenDigest } from "../../format/images.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { listImages } from "../../images/list-images.ts";
+import { listImages } from "../../operations/images/list-images.ts";
 
 export const imagePrune: AnyCommand = defineCommand<YesFlag & { readonly dryRun: boolean }>({
   summary: "Remove the pushed images that no service runs or would roll back to",

@@ -1,7 +1,7 @@
-import { value } from "../../flags/flag-records.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { parsePlatformName } from "../../images/choose-platform.ts";
-import { openLocalImage, pushImage } from "../../images/push-image.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { value } from "../../cli/flags/flag-records.ts";
+import { parsePlatformName } from "../../operations/images/choose-platform.ts";
+import { openLocalImage, pushImage } from "../../operations/images/push-image.ts";
 
 interface PushFlags {
   readonly platform: string;

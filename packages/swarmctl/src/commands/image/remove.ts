@@ -1,5 +1,5 @@
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { listImages } from "../../images/list-images.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { listImages } from "../../operations/images/list-images.ts";
 import { removeEach } from "../../operations/remove-each.ts";
 
 export const imageRemove: AnyCommand = defineCommand<object>({

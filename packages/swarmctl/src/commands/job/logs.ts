@@ -1,8 +1,8 @@
-import { type LogFlags, logFlags } from "../../flags/log-flags.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { type LogFlags, logFlags } from "../../cli/flags/log-flags.ts";
+import { showServiceLogs } from "../../cli/print/show-logs.ts";
 import { findService } from "../../operations/find-object.ts";
 import { findLatestRun, isPlainJob } from "../../operations/job/find-runs.ts";
-import { showServiceLogs } from "../../output/show-logs.ts";
 
 export const jobLogs: AnyCommand = defineCommand<LogFlags>({
   summary: "Show the logs of a run, or of the latest run of a job or pre-deploy hook",

@@ -1,7 +1,14 @@
 import { findRecord } from "@swarmkit/proto/records";
 import type { Service } from "@swarmkit/proto/types";
 import { cronRecords, type RunRecord } from "@swarmkit/spec/releases";
-import { type FilterKeys, filterObjects, prefixKey } from "../../filters/filter-key.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import {
+  type AnyCommand,
+  defineCommand,
+  type FlagValues,
+} from "../../cli/command/define-command.ts";
+import { type FilterKeys, filterObjects, prefixKey } from "../../cli/filters/filter-key.ts";
+import { type ListFlags, listFlags, showsTable, writeList } from "../../cli/print/output-flags.ts";
 import {
   describeSkip,
   findPendingError,
@@ -11,12 +18,9 @@ import {
 } from "../../format/jobs.ts";
 import { warnOfSchedule } from "../../format/next-run.ts";
 import { toPrintable } from "../../format/printable.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import { type AnyCommand, defineCommand, type FlagValues } from "../../framework/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
 import { findRuns, isPlainJob } from "../../operations/job/find-runs.ts";
 import { loadJobs } from "../../operations/job/load-jobs.ts";
-import { type ListFlags, listFlags, showsTable, writeList } from "../../output/output-flags.ts";
 
 const keys: FilterKeys<{ readonly name: string; readonly result: string }> = {
   name: prefixKey(({ name }) => name),

@@ -1,18 +1,18 @@
 import type { DeepPartial, NetworkSpec } from "@swarmkit/proto/types";
 import { overlayDriver } from "@swarmkit/spec";
 import { version4Option } from "@swarmkit/spec/overlay";
-import { parseChoice } from "../../args/choice.ts";
-import { parseName } from "../../args/text.ts";
 import { usageError } from "../../base/errors.ts";
-import { textFlag } from "../../flags/flag-records.ts";
-import { keyValueFlag } from "../../flags/key-value-flag.ts";
-import { findNewName, type NameFlags, nameArguments, nameFlag } from "../../flags/new-name.ts";
 import {
   type AnyCommand,
   defineCommand,
   type FlagRecords,
   type FlagValues,
-} from "../../framework/define-command.ts";
+} from "../../cli/command/define-command.ts";
+import { textFlag } from "../../cli/flags/flag-records.ts";
+import { keyValueFlag } from "../../cli/flags/key-value-flag.ts";
+import { findNewName, type NameFlags, nameArguments, nameFlag } from "../../cli/flags/new-name.ts";
+import { parseChoice } from "../../cli/parse/choice.ts";
+import { parseName } from "../../cli/parse/text.ts";
 import { type PoolFlags, poolFlags, toPools } from "./pools.ts";
 
 interface Flags extends PoolFlags, NameFlags {

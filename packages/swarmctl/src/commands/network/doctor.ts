@@ -1,7 +1,7 @@
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { type ReportFlags, reportFlags, writeReport } from "../../cli/print/inspect-output.ts";
 import { findNetworkHealth, formatNetworkHealth } from "../../format/network-health.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
-import { type ReportFlags, reportFlags, writeReport } from "../../output/inspect-output.ts";
 
 export const networkDoctor: AnyCommand = defineCommand<ReportFlags>({
   summary: "Diagnose overlay network problems and suggest fixes",

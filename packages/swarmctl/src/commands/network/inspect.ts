@@ -1,11 +1,11 @@
 import type { Network } from "@swarmkit/proto/types";
+import type { CommandContext } from "../../cli/command/context.ts";
+import type { AnyCommand } from "../../cli/command/define-command.ts";
+import { defineInspect } from "../../cli/print/inspect-output.ts";
 import { findNetworkUse, type NetworkUse, toMemberTable } from "../../format/network-members.ts";
 import { formatNetwork } from "../../format/networks.ts";
 import { formatTable } from "../../format/table.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import type { AnyCommand } from "../../framework/define-command.ts";
 import { findNetwork } from "../../operations/find-object.ts";
-import { defineInspect } from "../../output/inspect-output.ts";
 
 export const networkInspect: AnyCommand = defineInspect({
   kind: "network",

@@ -1,9 +1,9 @@
-import { filterObjects } from "../../filters/filter-key.ts";
-import { networkKeys } from "../../filters/keys/network.ts";
-import { narrowLabels } from "../../filters/narrow.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { filterObjects } from "../../cli/filters/filter-key.ts";
+import { networkKeys } from "../../cli/filters/keys/network.ts";
+import { narrowLabels } from "../../cli/filters/narrow.ts";
+import { type ListFlags, listFlags, writeList } from "../../cli/print/output-flags.ts";
 import { toNetworkTable } from "../../format/networks.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { type ListFlags, listFlags, writeList } from "../../output/output-flags.ts";
 
 export const networkLs: AnyCommand = defineCommand<ListFlags>({
   summary: "List networks",

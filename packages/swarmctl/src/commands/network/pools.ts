@@ -2,16 +2,16 @@
 // subnet that contains it.
 import type { DeepPartial, IPAMConfig } from "@swarmkit/proto/types";
 import { isVersion6 } from "@swarmkit/spec/addresses";
+import { usageError } from "../../base/errors.ts";
+import type { FlagRecords, FlagValues } from "../../cli/command/define-command.ts";
+import { list } from "../../cli/flags/flag-records.ts";
 import {
   isInSubnet,
   parseAddresses,
   parseNamedAddresses,
   parseSubnets,
   type Subnet,
-} from "../../args/subnet.ts";
-import { usageError } from "../../base/errors.ts";
-import { list } from "../../flags/flag-records.ts";
-import type { FlagRecords, FlagValues } from "../../framework/define-command.ts";
+} from "../../cli/parse/subnet.ts";
 
 export interface PoolFlags {
   readonly subnet: readonly Subnet[];

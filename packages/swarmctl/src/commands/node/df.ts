@@ -1,4 +1,7 @@
 import type { Node } from "@swarmkit/proto/types";
+import type { CommandContext } from "../../cli/command/context.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { type FormatFlags, formatFlags, writeList } from "../../cli/print/output-flags.ts";
 import {
   type DiskUsage,
   type EngineDiskUsage,
@@ -7,10 +10,7 @@ import {
   toDiskUsage,
 } from "../../format/disk-usage.ts";
 import { nodeName } from "../../format/names.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { askDiskUsage, askNodes } from "../../operations/node/engine-nodes.ts";
-import { type FormatFlags, formatFlags, writeList } from "../../output/output-flags.ts";
 
 export const nodeDf: AnyCommand = defineCommand<FormatFlags>({
   summary: "Show Docker disk usage on nodes (default: all nodes)",

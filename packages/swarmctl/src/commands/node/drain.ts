@@ -8,10 +8,14 @@ import {
 } from "@swarmkit/spec/policies";
 import { isMoveOver, moveRecords } from "@swarmkit/spec/stateful";
 import { usageError } from "../../base/errors.ts";
-import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../flags/dry-run.ts";
-import { applyPolicyFlags, policyFlags } from "../../flags/policy-flags.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import { type AnyCommand, defineCommand, type FlagValues } from "../../framework/define-command.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import {
+  type AnyCommand,
+  defineCommand,
+  type FlagValues,
+} from "../../cli/command/define-command.ts";
+import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../cli/flags/dry-run.ts";
+import { applyPolicyFlags, policyFlags } from "../../cli/flags/policy-flags.ts";
 import { findNode } from "../../operations/find-object.ts";
 import { changeNode, noChange } from "../../operations/node/change-node.ts";
 import { warnOfLocalData } from "../../operations/node/warn-of-local-data.ts";

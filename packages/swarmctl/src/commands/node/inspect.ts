@@ -1,14 +1,14 @@
 import type { Node } from "@swarmkit/proto/types";
 import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
+import type { CommandContext } from "../../cli/command/context.ts";
+import type { AnyCommand } from "../../cli/command/define-command.ts";
+import { formatTasksBelow } from "../../cli/print/format-tasks-below.ts";
+import { defineInspect } from "../../cli/print/inspect-output.ts";
+import { allTasksFlag } from "../../cli/print/output-flags.ts";
 import { formatNode } from "../../format/inspect-node.ts";
 import { nodeName } from "../../format/names.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import type { AnyCommand } from "../../framework/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
 import { fingerprintOf } from "../../operations/node/fingerprint.ts";
-import { formatTasksBelow } from "../../output/format-tasks-below.ts";
-import { defineInspect } from "../../output/inspect-output.ts";
-import { allTasksFlag } from "../../output/output-flags.ts";
 
 export const nodeInspect: AnyCommand = defineInspect<Node, { readonly all: boolean }>({
   kind: "node",

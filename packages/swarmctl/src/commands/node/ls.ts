@@ -1,8 +1,7 @@
-import { filterObjects } from "../../filters/filter-key.ts";
-import { narrowNodes, nodeKeys } from "../../filters/keys/node.ts";
-import { sortNodes, toNodeTable } from "../../format/node-table.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { filterObjects } from "../../cli/filters/filter-key.ts";
+import { narrowNodes, nodeKeys } from "../../cli/filters/keys/node.ts";
 import {
   type ListFlags,
   type Listing,
@@ -10,7 +9,8 @@ import {
   type UsageFlags,
   usageFlags,
   writeList,
-} from "../../output/output-flags.ts";
+} from "../../cli/print/output-flags.ts";
+import { sortNodes, toNodeTable } from "../../format/node-table.ts";
 
 export const nodeLs: AnyCommand = defineCommand<ListFlags & UsageFlags>({
   summary: "List nodes",
@@ -34,7 +34,7 @@ export const nodeLs: AnyCommand = defineCommand<ListFlags & UsageFlags>({
         }),
     };
     if (flags.usage === true && flags.quiet !== true) {
-      const { withNodeUsage } = await import("../../output/with-usage.ts");
+      const { withNodeUsage } = await import("../../cli/print/with-usage.ts");
       listing = await withNodeUsage(context, listing, nodes);
     }
     await writeList(context, flags, listing);

@@ -2,13 +2,13 @@ import type { Node } from "@swarmkit/proto/types";
 import { parseImageName } from "@swarmkit/spec";
 import { listImageUses, toEngineImage } from "@swarmkit/spec/images";
 import { CliError } from "../../base/errors.ts";
-import { confirmRemoval, type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { confirmRemoval, type YesFlag, yesFlag } from "../../cli/flags/yes-flag.ts";
 import { nodeName } from "../../format/names.ts";
 import { formatBytes } from "../../format/quantity.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { loadStackRecords } from "../../images/list-images.ts";
 import { askEngine } from "../../operations/ask-engine.ts";
+import { loadStackRecords } from "../../operations/images/list-images.ts";
 import { askDiskUsage, askNodes } from "../../operations/node/engine-nodes.ts";
 
 interface Flags extends YesFlag {

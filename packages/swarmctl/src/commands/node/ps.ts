@@ -1,6 +1,6 @@
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { listTasks, type TaskListFlags, taskListFlags } from "../../cli/print/list-tasks.ts";
 import { findNode } from "../../operations/find-object.ts";
-import { listTasks, type TaskListFlags, taskListFlags } from "../../output/list-tasks.ts";
 
 export const nodePs: AnyCommand = defineCommand<TaskListFlags>({
   summary: "List the tasks on nodes and their errors (default: the node you are connected to)",

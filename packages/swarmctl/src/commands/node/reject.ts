@@ -1,6 +1,6 @@
 import { CliError } from "../../base/errors.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { isPending } from "../../format/membership.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findNode } from "../../operations/find-object.ts";
 
 export const nodeReject: AnyCommand = defineCommand<object>({

@@ -1,9 +1,13 @@
 import type { Node, NodeRole, NodeSpec, NodeSpecAvailability } from "@swarmkit/proto/types";
 import { isEqual } from "@swarmkit/spec";
 import { usageError } from "../../base/errors.ts";
-import { choiceFlag } from "../../flags/choice-flag.ts";
-import { applyLabelFlags, type LabelFlags, labelFlags } from "../../flags/label-flags.ts";
-import { type AnyCommand, defineCommand, type FlagValues } from "../../framework/define-command.ts";
+import {
+  type AnyCommand,
+  defineCommand,
+  type FlagValues,
+} from "../../cli/command/define-command.ts";
+import { choiceFlag } from "../../cli/flags/choice-flag.ts";
+import { applyLabelFlags, type LabelFlags, labelFlags } from "../../cli/flags/label-flags.ts";
 import { findNode } from "../../operations/find-object.ts";
 import { changeNode, noChange } from "../../operations/node/change-node.ts";
 

@@ -1,9 +1,9 @@
 import { routeKey } from "@swarmkit/spec/gateway";
-import { type FilterKeys, filterObjects, prefixKey } from "../../filters/filter-key.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { type FilterKeys, filterObjects, prefixKey } from "../../cli/filters/filter-key.ts";
+import { type ListFlags, listFlags, writeList } from "../../cli/print/output-flags.ts";
 import { type ListedRoute, toRouteTable } from "../../format/gateway.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { warnOfDownProxies } from "../../operations/down-proxies.ts";
-import { type ListFlags, listFlags, writeList } from "../../output/output-flags.ts";
 
 const keys: FilterKeys<ListedRoute> = {
   name: prefixKey(({ name }) => name),

@@ -1,13 +1,13 @@
-import { parseName } from "../../args/text.ts";
 import { usageError } from "../../base/errors.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import {
   describePayload,
   findPayloadFile,
   type PayloadFlags,
   payloadArguments,
   payloadFlags,
-} from "../../flags/payload-flags.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+} from "../../cli/flags/payload-flags.ts";
+import { parseName } from "../../cli/parse/text.ts";
 
 interface Flags extends PayloadFlags {
   readonly driver: string;

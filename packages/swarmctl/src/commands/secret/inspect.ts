@@ -1,7 +1,7 @@
+import type { AnyCommand } from "../../cli/command/define-command.ts";
+import { defineInspect } from "../../cli/print/inspect-output.ts";
 import { formatSecret } from "../../format/secrets-and-configs.ts";
-import type { AnyCommand } from "../../framework/define-command.ts";
 import { findSecret } from "../../operations/find-object.ts";
-import { defineInspect } from "../../output/inspect-output.ts";
 
 export const secretInspect: AnyCommand = defineInspect({
   kind: "secret",

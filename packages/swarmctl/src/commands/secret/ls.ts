@@ -1,9 +1,9 @@
-import { filterObjects } from "../../filters/filter-key.ts";
-import { secretKeys } from "../../filters/keys/common.ts";
-import { narrowCommon } from "../../filters/narrow.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { filterObjects } from "../../cli/filters/filter-key.ts";
+import { secretKeys } from "../../cli/filters/keys/common.ts";
+import { narrowCommon } from "../../cli/filters/narrow.ts";
+import { type ListFlags, listFlags, writeList } from "../../cli/print/output-flags.ts";
 import { sortNewestFirst, toSecretTable } from "../../format/secrets-and-configs.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { type ListFlags, listFlags, writeList } from "../../output/output-flags.ts";
 
 export const secretLs: AnyCommand = defineCommand<ListFlags>({
   summary: "List secrets",

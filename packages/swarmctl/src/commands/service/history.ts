@@ -1,13 +1,13 @@
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { withMissing } from "../../history/obstacles.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { type FormatFlags, formatFlags } from "../../cli/print/output-flags.ts";
+import { writeHistory } from "../../cli/print/write-history.ts";
+import { findService } from "../../operations/find-object.ts";
+import { withMissing } from "../../operations/history/obstacles.ts";
 import {
   describeRevision,
   loadServiceHistory,
   withMessages,
-} from "../../history/service-history.ts";
-import { findService } from "../../operations/find-object.ts";
-import { type FormatFlags, formatFlags } from "../../output/output-flags.ts";
-import { writeHistory } from "../../output/write-history.ts";
+} from "../../operations/history/service-history.ts";
 
 export const serviceHistory: AnyCommand = defineCommand<FormatFlags>({
   summary: "List a service's revisions, with their outcomes and changes",

@@ -1,16 +1,16 @@
 import type { Service } from "@swarmkit/proto/types";
 import { countTasks, insertDefaults } from "@swarmkit/spec";
+import type { CommandContext } from "../../cli/command/context.ts";
+import type { AnyCommand } from "../../cli/command/define-command.ts";
+import { formatTasksBelow } from "../../cli/print/format-tasks-below.ts";
+import { defineInspect } from "../../cli/print/inspect-output.ts";
+import { allTasksFlag } from "../../cli/print/output-flags.ts";
+import { formatService } from "../../cli/service-settings/format-service.ts";
 import { formatDetails, reasonDetails } from "../../format/details.ts";
 import { findPortProblems } from "../../format/taken-ports.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import type { AnyCommand } from "../../framework/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
 import { toNodeNames } from "../../operations/load-names.ts";
 import { withNetworkNames } from "../../operations/service/network-names.ts";
-import { formatTasksBelow } from "../../output/format-tasks-below.ts";
-import { defineInspect } from "../../output/inspect-output.ts";
-import { allTasksFlag } from "../../output/output-flags.ts";
-import { formatService } from "../../service-settings/format-service.ts";
 import { loadAutoscaleStatus } from "./autoscale-status.ts";
 
 export const serviceInspect: AnyCommand = defineInspect<Service, { readonly all: boolean }>({

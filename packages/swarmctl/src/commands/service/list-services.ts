@@ -2,13 +2,13 @@
 
 import type { Service } from "@swarmkit/proto/types";
 import { countTasks, type TaskCounts } from "@swarmkit/spec";
+import type { CommandContext } from "../../cli/command/context.ts";
+import type { FlagValues } from "../../cli/command/define-command.ts";
+import { filterObjects } from "../../cli/filters/filter-key.ts";
+import { serviceKeys } from "../../cli/filters/keys/service.ts";
+import { type ListFlags, writeList } from "../../cli/print/output-flags.ts";
 import { isUnknownCall } from "../../client/rpc-error.ts";
-import { filterObjects } from "../../filters/filter-key.ts";
-import { serviceKeys } from "../../filters/keys/service.ts";
 import { sortServices, toServiceTable, withCounts } from "../../format/service-table.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import type { FlagValues } from "../../framework/define-command.ts";
-import { type ListFlags, writeList } from "../../output/output-flags.ts";
 
 export async function listServices(
   context: CommandContext,

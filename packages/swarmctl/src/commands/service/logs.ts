@@ -1,13 +1,13 @@
-import { parseTail } from "../../args/tail.ts";
-import { type LogFlags, logFlags } from "../../flags/log-flags.ts";
-import type { CommandContext } from "../../framework/context.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
 import {
   type AnyCommand,
   type CommandInput,
   defineCommand,
-} from "../../framework/define-command.ts";
+} from "../../cli/command/define-command.ts";
+import { type LogFlags, logFlags } from "../../cli/flags/log-flags.ts";
+import { parseTail } from "../../cli/parse/tail.ts";
+import { showServiceLogs } from "../../cli/print/show-logs.ts";
 import { findService } from "../../operations/find-object.ts";
-import { showServiceLogs } from "../../output/show-logs.ts";
 
 export const serviceLogs: AnyCommand = defineCommand<LogFlags>({
   summary: "Show the logs of services",

@@ -12,13 +12,13 @@ import {
   splitList,
 } from "@swarmkit/spec/stateful";
 import { CliError, usageError } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
 import type { ControlClient } from "../../client/control-client.ts";
-import { type WaitFlags, waitFlags } from "../../flags/wait-flags.ts";
 import { describeMove, describeOldCopies } from "../../format/moves.ts";
 import { type NamesById, nameSome } from "../../format/names.ts";
 import { listSharedSources, warnOfReaders, warnOfUncopied } from "../../format/uncopied-mounts.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { changeNewest } from "../../operations/change-newest.ts";
 import { findNode, findService } from "../../operations/find-object.ts";
 import { toNodeNames } from "../../operations/load-names.ts";

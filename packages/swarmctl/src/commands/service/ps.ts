@@ -1,14 +1,14 @@
 import type { Service } from "@swarmkit/proto/types";
 import { findHoldReason } from "@swarmkit/spec/releases";
+import type { CommandContext } from "../../cli/command/context.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { listTasks, type TaskListFlags, taskListFlags } from "../../cli/print/list-tasks.ts";
+import { showsTable, type UsageFlags, usageFlags } from "../../cli/print/output-flags.ts";
 import { adviseOnPause } from "../../format/explain-update.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { describeTakenPort, findPortProblems } from "../../format/taken-ports.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
 import { loadBrokenRules } from "../../operations/service/load-broken-rules.ts";
-import { listTasks, type TaskListFlags, taskListFlags } from "../../output/list-tasks.ts";
-import { showsTable, type UsageFlags, usageFlags } from "../../output/output-flags.ts";
 import { loadAutoscaleStatus } from "./autoscale-status.ts";
 
 export const servicePs: AnyCommand = defineCommand<TaskListFlags & UsageFlags>({

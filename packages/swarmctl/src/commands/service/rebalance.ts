@@ -9,12 +9,12 @@ import {
 } from "@swarmkit/spec/placement";
 import { isCronJob } from "@swarmkit/spec/releases";
 import { CliError, usageError } from "../../base/errors.ts";
-import { type DryRunFlags, dryRunFlags, exitAsFlagged, isDryRun } from "../../flags/dry-run.ts";
-import { type WaitFlags, waitFlags } from "../../flags/wait-flags.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { type DryRunFlags, dryRunFlags, exitAsFlagged, isDryRun } from "../../cli/flags/dry-run.ts";
+import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { formatTaskPlan } from "../../format/task-plan.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findService } from "../../operations/find-object.ts";
 import { poll } from "../../operations/poll.ts";
 import { loadTaskPlan } from "../../operations/task-plan.ts";

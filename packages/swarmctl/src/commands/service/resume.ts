@@ -1,5 +1,5 @@
-import { type WaitFlags, waitAsFlagged, waitFlags } from "../../flags/wait-flags.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { type WaitFlags, waitAsFlagged, waitFlags } from "../../cli/flags/wait-flags.ts";
 import { findService } from "../../operations/find-object.ts";
 import { refuseStaged } from "../../operations/service/refuse-staged.ts";
 

@@ -1,14 +1,14 @@
 import type { Service } from "@swarmkit/proto/types";
 import { isUpdateHeld } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
-import { findChanges } from "../../diff/find-changes.ts";
-import { type DryRunFlags, isDryRun, showTaskPlan } from "../../flags/dry-run.ts";
-import { type WaitFlags, waitAsFlagged } from "../../flags/wait-flags.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import type { FlagValues } from "../../cli/command/define-command.ts";
+import { type DryRunFlags, isDryRun, showTaskPlan } from "../../cli/flags/dry-run.ts";
+import { type WaitFlags, waitAsFlagged } from "../../cli/flags/wait-flags.ts";
 import { toPrintable } from "../../format/printable.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import type { FlagValues } from "../../framework/define-command.ts";
-import { type MessageFlag, recordMessage } from "../../history/messages.ts";
-import { findLostImages } from "../../history/obstacles.ts";
+import { findChanges } from "../../operations/diff/find-changes.ts";
+import { type MessageFlag, recordMessage } from "../../operations/history/messages.ts";
+import { findLostImages } from "../../operations/history/obstacles.ts";
 import { toRollback } from "../../operations/service/rollback.ts";
 
 /** Reverts a service to its previous spec. */

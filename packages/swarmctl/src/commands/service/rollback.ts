@@ -1,10 +1,10 @@
-import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../flags/dry-run.ts";
-import { type WaitFlags, waitAsFlagged, waitFlags } from "../../flags/wait-flags.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { type MessageFlag, messageFlag, recordMessage } from "../../history/messages.ts";
-import { forceFlag } from "../../history/obstacles.ts";
-import { revisionFlag } from "../../history/revision-flag.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../cli/flags/dry-run.ts";
+import { type WaitFlags, waitAsFlagged, waitFlags } from "../../cli/flags/wait-flags.ts";
 import { findService } from "../../operations/find-object.ts";
+import { type MessageFlag, messageFlag, recordMessage } from "../../operations/history/messages.ts";
+import { forceFlag } from "../../operations/history/obstacles.ts";
+import { revisionFlag } from "../../operations/history/revision-flag.ts";
 import { findTarget, restoreService, toRestore } from "../../operations/service/rollback.ts";
 import { rollBack } from "./roll-back.ts";
 

@@ -1,9 +1,9 @@
 import type { Service } from "@swarmkit/proto/types";
-import { parseServiceSize, type ServiceSize } from "../../args/service-size.ts";
 import { usageError } from "../../base/errors.ts";
-import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../flags/dry-run.ts";
-import { type WaitFlags, waitAsFlagged, waitFlags } from "../../flags/wait-flags.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../cli/flags/dry-run.ts";
+import { type WaitFlags, waitAsFlagged, waitFlags } from "../../cli/flags/wait-flags.ts";
+import { parseServiceSize, type ServiceSize } from "../../cli/parse/service-size.ts";
 import { findService } from "../../operations/find-object.ts";
 import { changeService } from "../../operations/service/change-service.ts";
 import { alignHeldCount, isChange, type Resizing, resize } from "../../operations/service/scale.ts";

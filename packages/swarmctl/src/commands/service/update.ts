@@ -2,24 +2,24 @@ import { isDeepStrictEqual } from "node:util";
 import { getCodec } from "@swarmkit/proto";
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isSameVersion } from "@swarmkit/spec/releases";
-import { parseName } from "../../args/text.ts";
 import { CliError, usageError } from "../../base/errors.ts";
-import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../flags/dry-run.ts";
-import { type WaitFlags, waitAsFlagged, waitFlags } from "../../flags/wait-flags.ts";
 import {
   type AnyCommand,
   defineCommand,
   type FlagRecords,
   flagName,
-} from "../../framework/define-command.ts";
-import { type MessageFlag, messageFlag, recordMessage } from "../../history/messages.ts";
+} from "../../cli/command/define-command.ts";
+import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../cli/flags/dry-run.ts";
+import { type WaitFlags, waitAsFlagged, waitFlags } from "../../cli/flags/wait-flags.ts";
+import { parseName } from "../../cli/parse/text.ts";
+import { findChange, flagsOf } from "../../cli/service-settings/table.ts";
 import { findService } from "../../operations/find-object.ts";
+import { type MessageFlag, messageFlag, recordMessage } from "../../operations/history/messages.ts";
 import { changeService } from "../../operations/service/change-service.ts";
 import { checkPolicies } from "../../operations/service/check-policies.ts";
 import { refuseStaged } from "../../operations/service/refuse-staged.ts";
 import { warnOfNestedVolumes } from "../../operations/task/check-image-volumes.ts";
 import { toUpdate } from "../../operations/task-plan.ts";
-import { findChange, flagsOf } from "../../service-settings/table.ts";
 import { rollBack } from "./roll-back.ts";
 import { tellUnpacked } from "./tell-unpacked.ts";
 import { warnOfVolumes } from "./warn-of-volumes.ts";

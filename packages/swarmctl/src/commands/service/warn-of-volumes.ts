@@ -1,12 +1,12 @@
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { nameVolumes } from "@swarmkit/spec/stateful";
+import type { CommandContext } from "../../cli/command/context.ts";
 import { findSharingProblem, listSharedVolumes, mountsOf } from "../../format/shared-volumes.ts";
 import {
   hasUnboundVolumes,
   isUnprotected,
   unprotectedRisk,
 } from "../../format/unprotected-volumes.ts";
-import type { CommandContext } from "../../framework/context.ts";
 
 /** Warns about the risks to a service's local data that a request introduces. `before` is undefined for a new service. */
 export async function warnOfVolumes(

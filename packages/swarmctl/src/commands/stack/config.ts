@@ -3,7 +3,7 @@ import {
   type AnyCommand,
   defineCommand,
   type FlagRecords,
-} from "../../framework/define-command.ts";
+} from "../../cli/command/define-command.ts";
 import { type FileFlags, fileFlags, filesOf } from "../../stack/file-flags.ts";
 import { loadCompose } from "../../stack/load-compose.ts";
 import { loadStackFiles } from "../../stack/load-files.ts";

@@ -1,16 +1,16 @@
 import type { ServiceSpec } from "@swarmkit/proto/types";
-import { type DryRunFlags, dryRunFlags, isDryRun } from "../../flags/dry-run.ts";
-import { type WaitFlags, waitFlags } from "../../flags/wait-flags.ts";
-import { confirmRemoval, type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
-import type { CommandContext } from "../../framework/context.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
 import {
   type AnyCommand,
   defineCommand,
   type FlagRecords,
-} from "../../framework/define-command.ts";
-import { type MessageFlag, messageFlag, toMessage } from "../../history/messages.ts";
-import { pushImage } from "../../images/push-image.ts";
+} from "../../cli/command/define-command.ts";
+import { type DryRunFlags, dryRunFlags, isDryRun } from "../../cli/flags/dry-run.ts";
+import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
+import { confirmRemoval, type YesFlag, yesFlag } from "../../cli/flags/yes-flag.ts";
 import { warnIfRouted } from "../../operations/down-proxies.ts";
+import { type MessageFlag, messageFlag, toMessage } from "../../operations/history/messages.ts";
+import { pushImage } from "../../operations/images/push-image.ts";
 import { warnOfNestedVolumes } from "../../operations/task/check-image-volumes.ts";
 import { applyPlan } from "../../stack/apply.ts";
 import { formatPlan } from "../../stack/format-plan.ts";

@@ -1,4 +1,4 @@
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { formatPlan } from "../../stack/format-plan.ts";
 import { type PlanFlags, planFlags, withPreparedStack } from "../../stack/prepare.ts";
 

@@ -1,7 +1,7 @@
 // Finds a stack's services by label, which is the only record of membership.
 import type { Service } from "@swarmkit/proto/types";
 import { stackLabel, stackOf } from "@swarmkit/spec/stack";
-import type { CommandContext } from "../../framework/context.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
 
 export async function findStackServices(
   { client }: CommandContext,

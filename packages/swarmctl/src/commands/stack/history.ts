@@ -1,9 +1,9 @@
 import { isUndecided } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { withMissing } from "../../history/obstacles.ts";
-import { type FormatFlags, formatFlags } from "../../output/output-flags.ts";
-import { writeHistory } from "../../output/write-history.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { type FormatFlags, formatFlags } from "../../cli/print/output-flags.ts";
+import { writeHistory } from "../../cli/print/write-history.ts";
+import { withMissing } from "../../operations/history/obstacles.ts";
 import { isSameRelease, judgeHistory, specsOf } from "../../stack/judge-revisions.ts";
 import { loadPresent } from "../../stack/present.ts";
 import { loadStackHistory } from "../../stack/stack-history.ts";

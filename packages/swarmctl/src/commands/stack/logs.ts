@@ -1,6 +1,6 @@
-import { type LogFlags, logFlags } from "../../flags/log-flags.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { showServiceLogs } from "../../output/show-logs.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { type LogFlags, logFlags } from "../../cli/flags/log-flags.ts";
+import { showServiceLogs } from "../../cli/print/show-logs.ts";
 import { findStackServices } from "./find-stack.ts";
 
 export const stackLogs: AnyCommand = defineCommand<LogFlags>({

@@ -3,8 +3,8 @@ import {
   type AnyCommand,
   defineCommand,
   type FlagRecords,
-} from "../../framework/define-command.ts";
-import { type ListFlags, listFlags, writeList } from "../../output/output-flags.ts";
+} from "../../cli/command/define-command.ts";
+import { type ListFlags, listFlags, writeList } from "../../cli/print/output-flags.ts";
 
 type Flags = Omit<ListFlags, "filter">;
 

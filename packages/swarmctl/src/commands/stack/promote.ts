@@ -1,9 +1,9 @@
 import type { Service } from "@swarmkit/proto/types";
 import { awaitsHook, findHoldReason, hasCanaries } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
-import { type WaitFlags, waitFlags } from "../../flags/wait-flags.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
 import { isMixed, judgeHistory } from "../../stack/judge-revisions.ts";
 import { loadPresent, nameOf } from "../../stack/present.ts";
 import { loadStackHistory } from "../../stack/stack-history.ts";

@@ -1,10 +1,10 @@
-import { confirmRemoval, type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
-import type { CommandContext } from "../../framework/context.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
 import {
   type AnyCommand,
   defineCommand,
   type FlagRecords,
-} from "../../framework/define-command.ts";
+} from "../../cli/command/define-command.ts";
+import { confirmRemoval, type YesFlag, yesFlag } from "../../cli/flags/yes-flag.ts";
 import { removeDeploymentRecord } from "../../stack/deployment-record.ts";
 import type { Removal, RemovedKind } from "../../stack/find-removals.ts";
 import { type Described, loadPresent, nameOf, ofStack } from "../../stack/present.ts";

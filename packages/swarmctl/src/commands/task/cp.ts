@@ -1,8 +1,8 @@
 import { posix } from "node:path";
 import { CliError, usageError } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import type { EngineCall, EngineReply } from "../../client/engine-call.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { toRefusal } from "../../operations/ask-engine.ts";
 import { findRunning } from "../../operations/task/find-running.ts";
 

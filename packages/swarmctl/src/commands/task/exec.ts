@@ -1,8 +1,8 @@
 import { accept } from "@swarmkit/spec/words";
-import { noComma } from "../../args/commas.ts";
-import { parseFillableVariables } from "../../args/environment.ts";
 import { usageError } from "../../base/errors.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { noComma } from "../../cli/parse/commas.ts";
+import { parseFillableVariables } from "../../cli/parse/environment.ts";
 import { type ExecOptions, execute } from "../../operations/task/exec.ts";
 import { findRunning } from "../../operations/task/find-running.ts";
 

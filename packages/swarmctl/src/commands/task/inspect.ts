@@ -1,12 +1,12 @@
 import type { Task } from "@swarmkit/proto/types";
+import type { CommandContext } from "../../cli/command/context.ts";
+import type { AnyCommand } from "../../cli/command/define-command.ts";
+import { defineInspect } from "../../cli/print/inspect-output.ts";
 import { formatTask } from "../../format/inspect-task.ts";
 import { formatTable } from "../../format/table.ts";
 import { toSlotTable } from "../../format/task-table.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import type { AnyCommand } from "../../framework/define-command.ts";
 import { findTask } from "../../operations/find-object.ts";
 import { loadNodeNames, loadServiceNames } from "../../operations/load-names.ts";
-import { defineInspect } from "../../output/inspect-output.ts";
 
 export const taskInspect: AnyCommand = defineInspect({
   kind: "task",

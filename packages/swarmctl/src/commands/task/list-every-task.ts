@@ -1,11 +1,11 @@
 // Lists all tasks page by page, streaming the output where the format allows.
 import type { Task, TaskPage } from "@swarmkit/proto/types";
+import type { CommandContext } from "../../cli/command/context.ts";
+import type { FlagValues } from "../../cli/command/define-command.ts";
+import { type ListFlags, writeList } from "../../cli/print/output-flags.ts";
 import type { NamesById } from "../../format/names.ts";
 import { toTaskTable } from "../../format/task-table.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import type { FlagValues } from "../../framework/define-command.ts";
 import { loadNodeNames, loadServiceNames } from "../../operations/load-names.ts";
-import { type ListFlags, writeList } from "../../output/output-flags.ts";
 
 type Names = Readonly<Record<"serviceNames" | "nodeNames", NamesById>>;
 

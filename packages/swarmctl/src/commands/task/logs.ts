@@ -1,7 +1,7 @@
-import { type LogFlags, logFlags } from "../../flags/log-flags.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { type LogFlags, logFlags } from "../../cli/flags/log-flags.ts";
+import { showLogs } from "../../cli/print/show-logs.ts";
 import { findTask } from "../../operations/find-object.ts";
-import { showLogs } from "../../output/show-logs.ts";
 
 export const taskLogs: AnyCommand = defineCommand<LogFlags>({
   summary: "Show the logs of a task",

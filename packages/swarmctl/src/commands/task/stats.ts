@@ -1,4 +1,7 @@
 import { wantedTaskStates } from "@swarmkit/spec";
+import type { CommandContext } from "../../cli/command/context.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { type FormatFlags, formatFlags, writeList } from "../../cli/print/output-flags.ts";
 import { formatTable } from "../../format/table.ts";
 import {
   type EngineStats,
@@ -8,8 +11,6 @@ import {
   toTaskStats,
 } from "../../format/task-stats.ts";
 import { sortTasks } from "../../format/task-table.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { askEngine } from "../../operations/ask-engine.ts";
 import { askEngines } from "../../operations/ask-engines.ts";
 import { LiveArea } from "../../operations/live-area.ts";
@@ -20,7 +21,6 @@ import {
   type RunningContainer,
   toRunning,
 } from "../../operations/task/find-running.ts";
-import { type FormatFlags, formatFlags, writeList } from "../../output/output-flags.ts";
 
 interface Flags extends FormatFlags {
   readonly noStream: boolean;

@@ -5,11 +5,11 @@ import type {
   VolumeAccessModeScope,
   VolumeAccessModeSharing,
 } from "@swarmkit/proto/types";
-import { parseTexts } from "../../args/text.ts";
 import { usageError } from "../../base/errors.ts";
-import { choiceFlag } from "../../flags/choice-flag.ts";
-import { list, textFlag } from "../../flags/flag-records.ts";
-import type { FlagRecords, FlagValues } from "../../framework/define-command.ts";
+import type { FlagRecords, FlagValues } from "../../cli/command/define-command.ts";
+import { choiceFlag } from "../../cli/flags/choice-flag.ts";
+import { list, textFlag } from "../../cli/flags/flag-records.ts";
+import { parseTexts } from "../../cli/parse/text.ts";
 
 export interface AccessFlags {
   readonly scope: VolumeAccessModeScope;

@@ -9,9 +9,9 @@ import {
   withRivals,
 } from "@swarmkit/spec/local-data";
 import { CliError, usageError } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { nameSome, nodeName, serviceName } from "../../format/names.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import {
   changeCopy,
   inspectCopy,

@@ -1,18 +1,18 @@
 import type { Topology } from "@swarmkit/proto/types";
 import { parseBytes } from "@swarmkit/spec/words";
-import { parseTopologies } from "../../args/cluster-volume.ts";
-import { parseKeyValues } from "../../args/key-values.ts";
-import { parseName } from "../../args/text.ts";
 import { type CliError, usageError } from "../../base/errors.ts";
-import { list, textFlag, value } from "../../flags/flag-records.ts";
-import { keyValueFlag } from "../../flags/key-value-flag.ts";
-import { findNewName, type NameFlags, nameArguments, nameFlag } from "../../flags/new-name.ts";
-import type { CommandContext } from "../../framework/context.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
 import {
   type AnyCommand,
   defineCommand,
   type FlagRecords,
-} from "../../framework/define-command.ts";
+} from "../../cli/command/define-command.ts";
+import { list, textFlag, value } from "../../cli/flags/flag-records.ts";
+import { keyValueFlag } from "../../cli/flags/key-value-flag.ts";
+import { findNewName, type NameFlags, nameArguments, nameFlag } from "../../cli/flags/new-name.ts";
+import { parseTopologies } from "../../cli/parse/cluster-volume.ts";
+import { parseKeyValues } from "../../cli/parse/key-values.ts";
+import { parseName } from "../../cli/parse/text.ts";
 import { findSecret } from "../../operations/find-object.ts";
 import { type AccessFlags, accessFlags, toAccessMode } from "./access-flags.ts";
 import { type AvailabilityFlags, availabilityFlags } from "./availability-flags.ts";

@@ -1,8 +1,8 @@
+import type { AnyCommand } from "../../cli/command/define-command.ts";
+import { defineInspect } from "../../cli/print/inspect-output.ts";
 import { formatVolume } from "../../format/volumes.ts";
-import type { AnyCommand } from "../../framework/define-command.ts";
 import { findVolume } from "../../operations/find-object.ts";
 import { loadNodeNames } from "../../operations/load-names.ts";
-import { defineInspect } from "../../output/inspect-output.ts";
 
 export const volumeInspect: AnyCommand = defineInspect({
   kind: "volume",

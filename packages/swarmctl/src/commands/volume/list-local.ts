@@ -1,13 +1,13 @@
 // `volume ls --local`, which asks each node's engine.
 
 import { usageError } from "../../base/errors.ts";
-import { filterObjects } from "../../filters/filter-key.ts";
-import { commonKeys } from "../../filters/keys/common.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import type { FlagValues } from "../../cli/command/define-command.ts";
+import { filterObjects } from "../../cli/filters/filter-key.ts";
+import { commonKeys } from "../../cli/filters/keys/common.ts";
+import { type ListFlags, writeList } from "../../cli/print/output-flags.ts";
 import { toLocalVolumeRows, toLocalVolumeTable } from "../../format/local-volumes.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import type { FlagValues } from "../../framework/define-command.ts";
 import { loadLocalVolumes } from "../../operations/node/local-volumes.ts";
-import { type ListFlags, writeList } from "../../output/output-flags.ts";
 
 export async function listLocalVolumes(
   context: CommandContext,

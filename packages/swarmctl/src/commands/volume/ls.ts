@@ -1,9 +1,9 @@
-import { filterObjects } from "../../filters/filter-key.ts";
-import { volumeKeys } from "../../filters/keys/common.ts";
-import { narrowLabels } from "../../filters/narrow.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { filterObjects } from "../../cli/filters/filter-key.ts";
+import { volumeKeys } from "../../cli/filters/keys/common.ts";
+import { narrowLabels } from "../../cli/filters/narrow.ts";
+import { type ListFlags, listFlags, writeList } from "../../cli/print/output-flags.ts";
 import { toVolumeTable } from "../../format/volumes.ts";
-import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
-import { type ListFlags, listFlags, writeList } from "../../output/output-flags.ts";
 import { nodeFlag } from "./local-volume.ts";
 
 interface Flags extends ListFlags {

@@ -7,10 +7,10 @@ import { isHeldBy, withRivals } from "@swarmkit/spec/local-data";
 import type { CopyRecord } from "@swarmkit/spec/records";
 import type { SlotRecord } from "@swarmkit/spec/stateful";
 import { CliError } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
 import type { ControlClient } from "../../client/control-client.ts";
 import type { EngineContainer } from "../../format/local-volumes.ts";
 import { nodeName } from "../../format/names.ts";
-import type { CommandContext } from "../../framework/context.ts";
 import { askEngine } from "../../operations/ask-engine.ts";
 import {
   changeCopy,

@@ -1,9 +1,9 @@
 import type { Task } from "@swarmkit/proto/types";
 import { formatShellLine } from "@swarmkit/spec/words";
-import { readFactLines } from "../fact-lines.ts";
-import { factMark } from "../facts-script.ts";
-import { toKind } from "../installation.ts";
-import { findSwarmdFunction } from "../installation-script.ts";
+import { readFactLines } from "../facts/fact-lines.ts";
+import { factMark } from "../facts/facts-script.ts";
+import { toKind } from "../facts/installation.ts";
+import { findSwarmdFunction } from "../facts/installation-script.ts";
 import { beginScript, dpkgFunction, type Step } from "../up/steps.ts";
 
 /** How many seconds to wait for a demoted manager to become a worker, which is allowed to leave. */

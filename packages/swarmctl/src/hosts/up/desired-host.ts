@@ -1,4 +1,4 @@
-import type { SshTarget } from "../../ssh/target.ts";
+import type { SshTarget } from "../../client/ssh/target.ts";
 
 export type Role = "manager" | "worker";
 

@@ -2,8 +2,8 @@
 // after an interrupted run.
 
 import { formatShellLine } from "@swarmkit/spec/words";
-import type { Release } from "../../framework/host-access.ts";
-import { systemPath } from "../installation-script.ts";
+import type { Release } from "../../cli/command/host-access.ts";
+import { systemPath } from "../facts/installation-script.ts";
 import type { Role } from "./desired-host.ts";
 import { releaseFile, settingsFile, takeLockScript, unfinishedMark } from "./host-files.ts";
 

@@ -1,9 +1,9 @@
 // What `up` must know about a host before changing it: the general host facts, and how far an earlier run got.
 import { formatShellLine } from "@swarmkit/spec/words";
-import { decodeText } from "../../args/decode-text.ts";
-import type { ReleaseFiles } from "../../framework/host-access.ts";
-import { type FindLines, readFactLines } from "../fact-lines.ts";
-import { type HostFacts, hostFactsScript, readHostFacts } from "../host-facts.ts";
+import type { ReleaseFiles } from "../../cli/command/host-access.ts";
+import { decodeText } from "../../cli/parse/decode-text.ts";
+import { type FindLines, readFactLines } from "../facts/fact-lines.ts";
+import { type HostFacts, hostFactsScript, readHostFacts } from "../facts/host-facts.ts";
 import { chooseAddress } from "./choose-address.ts";
 import type { DesiredHost } from "./desired-host.ts";
 import {

@@ -1,7 +1,7 @@
 // Steps that bring a host that already has swarmd to another release.
-import type { Release } from "../../framework/host-access.ts";
-import { factMark } from "../facts-script.ts";
-import { findSwarmdFunction, isStaleFunction } from "../installation-script.ts";
+import type { Release } from "../../cli/command/host-access.ts";
+import { factMark } from "../facts/facts-script.ts";
+import { findSwarmdFunction, isStaleFunction } from "../facts/installation-script.ts";
 import { takeLockScript } from "./host-files.ts";
 import {
   beginScript,

@@ -12,7 +12,7 @@ import {
   runRecords,
 } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
-import type { CommandContext } from "../../framework/context.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
 
 /** Whether the service is a job that a user has created, which has no runs. */
 export function isPlainJob({ spec }: Service): boolean {

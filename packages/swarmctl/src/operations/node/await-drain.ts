@@ -16,10 +16,10 @@ import {
   splitList,
 } from "@swarmkit/spec/stateful";
 import { CliError } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
 import { describeWait, isOccupying } from "../../format/drain.ts";
 import { describeMove, describeOldCopies } from "../../format/moves.ts";
 import { nodeName } from "../../format/names.ts";
-import type { CommandContext } from "../../framework/context.ts";
 import { toNodeNames } from "../load-names.ts";
 import { type PollResult, poll } from "../poll.ts";
 import type { ProgressLine } from "../progress-output.ts";

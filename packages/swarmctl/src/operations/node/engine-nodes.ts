@@ -1,7 +1,7 @@
 // Selects the nodes whose Docker Engines a command asks, and reads their disk usage.
 import type { Node } from "@swarmkit/proto/types";
+import type { CommandContext } from "../../cli/command/context.ts";
 import { sortNodes } from "../../format/node-table.ts";
-import type { CommandContext } from "../../framework/context.ts";
 import { askEngine } from "../ask-engine.ts";
 import { askEngines } from "../ask-engines.ts";
 import { findNode } from "../find-object.ts";

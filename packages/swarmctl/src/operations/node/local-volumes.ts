@@ -1,6 +1,7 @@
 import type { Node } from "@swarmkit/proto/types";
 import { type VolumeIndex, withRivals } from "@swarmkit/spec/local-data";
 import type { CopyRecord } from "@swarmkit/spec/records";
+import type { CommandContext } from "../../cli/command/context.ts";
 import {
   type EngineContainer,
   type EngineVolume,
@@ -8,7 +9,6 @@ import {
   toLocalVolumes,
 } from "../../format/local-volumes.ts";
 import { nameSome, nodeName } from "../../format/names.ts";
-import type { CommandContext } from "../../framework/context.ts";
 import { askEngine } from "../ask-engine.ts";
 import { loadVolumeIndex } from "../volume/volume-index.ts";
 import { askDiskUsage, askNodes, findAbsentNodes } from "./engine-nodes.ts";

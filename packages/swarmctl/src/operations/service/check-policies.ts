@@ -11,8 +11,8 @@ import {
   requiredFeature,
   servicePolicies,
 } from "@swarmkit/spec/policies";
+import type { CommandContext } from "../../cli/command/context.ts";
 import { isUnknownCall, RpcError } from "../../client/rpc-error.ts";
-import type { CommandContext } from "../../framework/context.ts";
 
 /** Throws the error that a current manager would return. `before` is undefined for a new service. */
 export async function checkPolicies(

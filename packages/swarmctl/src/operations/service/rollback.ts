@@ -5,14 +5,14 @@ import type {
   UpdateServiceRequest,
 } from "@swarmkit/proto/types";
 import { CliError } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
 import type { ManagerResponse } from "../../client/control-client.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import { findLostImages, unreleasedRefusal } from "../../history/obstacles.ts";
-import { toRestoredSpec } from "../../history/restored-spec.ts";
-import { findRevision } from "../../history/revision-flag.ts";
-import { loadServiceHistory } from "../../history/service-history.ts";
 import { changeNewest } from "../change-newest.ts";
 import { findService } from "../find-object.ts";
+import { findLostImages, unreleasedRefusal } from "../history/obstacles.ts";
+import { toRestoredSpec } from "../history/restored-spec.ts";
+import { findRevision } from "../history/revision-flag.ts";
+import { loadServiceHistory } from "../history/service-history.ts";
 
 export interface RollbackTarget {
   readonly number: number;

@@ -5,7 +5,7 @@ import { formatDuration } from "@swarmkit/spec/words";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
 import { formatPinnedImage } from "../../format/images.ts";
-import type { Verdict } from "../../rollout/judge.ts";
+import type { Verdict } from "../rollout/judge.ts";
 
 interface Advice {
   /** How the user can change the service. */

@@ -1,11 +1,11 @@
 import type { Service } from "@swarmkit/proto/types";
 import { isCronJob } from "@swarmkit/spec/releases";
+import type { CommandContext } from "../../cli/command/context.ts";
 import type { NamesById } from "../../format/names.ts";
 import { describeNextRun } from "../../format/next-run.ts";
 import { formatCounts, formatLive } from "../../format/rollout.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import type { Progress } from "../../rollout/rollout.ts";
 import { LiveArea } from "../live-area.ts";
+import type { Progress } from "../rollout/rollout.ts";
 
 /** Maximum number of in-progress task lines shown on a terminal. */
 const liveRowsMax = 20;

@@ -3,14 +3,14 @@
 import type { Node, Service } from "@swarmkit/proto/types";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { ObjectTable } from "../../base/object-table.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
 import type { NamesById } from "../../format/names.ts";
 import { describeWaiting } from "../../format/rollout.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import type { Verdict } from "../../rollout/judge.ts";
-import { PortReporter } from "../../rollout/port-reporter.ts";
-import { ServiceView } from "../../rollout/service-view.ts";
-import { WatchedService } from "../../rollout/watched-service.ts";
 import { loadNodeNames } from "../load-names.ts";
+import type { Verdict } from "../rollout/judge.ts";
+import { PortReporter } from "../rollout/port-reporter.ts";
+import { ServiceView } from "../rollout/service-view.ts";
+import { WatchedService } from "../rollout/watched-service.ts";
 import { type NextMessage, watchActions, watchSwarm } from "../watch-swarm.ts";
 import { RolloutOutput } from "./rollout-output.ts";
 

@@ -1,8 +1,8 @@
 import type { Service } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
+import type { CommandContext } from "../../cli/command/context.ts";
 import { explainNowhere } from "../../format/explain-nowhere.ts";
 import { toPrintable } from "../../format/printable.ts";
-import type { CommandContext } from "../../framework/context.ts";
 
 /**
  * Warns when a global service has no eligible node. "0/0 tasks" looks like success but often means a typo in a

@@ -3,9 +3,9 @@ import type { Node, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { localVolumesOf } from "@swarmkit/spec/stateful";
 import { CliError } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
 import { nameSome } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
-import type { CommandContext } from "../../framework/context.ts";
 import { describeTask, toRunning } from "./find-running.ts";
 import { findImageVolumes, type ImageVolume, isEmptyVolume } from "./image-volumes.ts";
 

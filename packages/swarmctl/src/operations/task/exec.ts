@@ -1,9 +1,9 @@
-import { fillVariables, type Variable } from "../../args/environment.ts";
 import { CommandExit } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import type { FlagValues } from "../../cli/command/define-command.ts";
+import type { Keyboard } from "../../cli/command/world.ts";
+import { fillVariables, type Variable } from "../../cli/parse/environment.ts";
 import { splitFrames } from "../../format/engine-frames.ts";
-import type { CommandContext } from "../../framework/context.ts";
-import type { FlagValues } from "../../framework/define-command.ts";
-import type { Keyboard } from "../../framework/world.ts";
 import { askEngine, toRefusal } from "../ask-engine.ts";
 import type { RunningContainer } from "./find-running.ts";
 

@@ -1,9 +1,9 @@
 import { findRecord } from "@swarmkit/proto/records";
 import type { Service, Task } from "@swarmkit/proto/types";
 import { moveMarkerOf, moveRecords, slotKey } from "@swarmkit/spec/stateful";
+import type { CommandContext } from "../../cli/command/context.ts";
 import { explainTask, type TaskExplanation, type TaskFacts } from "../../format/explain-task.ts";
 import { placeOf } from "../../format/predecessor.ts";
-import type { CommandContext } from "../../framework/context.ts";
 import { loadBrokenRules } from "../service/load-broken-rules.ts";
 
 type ServiceFacts = Omit<TaskFacts, "siblings">;

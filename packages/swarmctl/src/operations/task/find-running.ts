@@ -1,8 +1,8 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { CliError } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
 import { nameSome } from "../../format/names.ts";
-import type { CommandContext } from "../../framework/context.ts";
 import { findNamedService, findTask } from "../find-object.ts";
 
 /** The container of a running task, and its node. */

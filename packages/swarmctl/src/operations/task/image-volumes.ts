@@ -3,7 +3,7 @@
 import { posix } from "node:path";
 import type { Task } from "@swarmkit/proto/types";
 import { localVolumesOf, readOnlyVolumesOf } from "@swarmkit/spec/stateful";
-import type { CommandContext } from "../../framework/context.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
 import { askEngine } from "../ask-engine.ts";
 import { type RunningContainer, toRunning } from "./find-running.ts";
 

@@ -1,8 +1,8 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { listVolumeMounts } from "@swarmkit/spec/local-data";
+import type { CommandContext } from "../../cli/command/context.ts";
 import { toPrintable } from "../../format/printable.ts";
-import type { CommandContext } from "../../framework/context.ts";
 import { listRunningContainers } from "./image-volumes.ts";
 
 /** Warns about the standalone containers that stay behind when these tasks leave one node with their volumes. */

@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import type { SnapshotEnd, SnapshotInfo } from "@swarmkit/proto/types";
 import { CliError } from "../../../base/errors.ts";
+import type { CommandContext } from "../../../cli/command/context.ts";
+import { type AnyCommand, defineCommand } from "../../../cli/command/define-command.ts";
+import { type ReportFlags, reportFlags, writeReport } from "../../../cli/print/inspect-output.ts";
 import { formatBackup } from "../../../format/backup.ts";
-import type { CommandContext } from "../../../framework/context.ts";
-import { type AnyCommand, defineCommand } from "../../../framework/define-command.ts";
-import { type ReportFlags, reportFlags, writeReport } from "../../../output/inspect-output.ts";
-import type { NewFile } from "../../../system/new-file.ts";
+import type { NewFile } from "../../../local/new-file.ts";
 
 interface SaveFlags extends ReportFlags {
   readonly force: boolean;

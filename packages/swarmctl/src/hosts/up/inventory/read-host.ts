@@ -2,7 +2,7 @@
 import { findLeadingZero, parseAddress } from "@swarmkit/spec";
 import type { Problems } from "@swarmkit/spec/compose";
 import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
-import { parseSshTarget, parseSshUrl, type SshTarget } from "../../../ssh/target.ts";
+import { parseSshTarget, parseSshUrl, type SshTarget } from "../../../client/ssh/target.ts";
 import type { DesiredHost, Role, Settings } from "../desired-host.ts";
 import { findSettingFault } from "../settings-file.ts";
 import { collectVariables, type Key, type Variable } from "./host-variables.ts";

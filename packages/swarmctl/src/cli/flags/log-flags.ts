@@ -1,0 +1,50 @@
+import type { LogSubscriptionOptions } from "@swarmkit/proto/types";
+import type { CommandContext } from "../command/context.ts";
+import type { FlagRecords, FlagValues } from "../command/define-command.ts";
+import { parseSince, type Since, toTimestamp } from "../parse/since.ts";
+import { parseTail } from "../parse/tail.ts";
+import { value } from "./flag-records.ts";
+
+/** Flags of the `logs` commands. */
+export interface LogFlags {
+  readonly details: boolean;
+  readonly follow: boolean;
+  readonly noTaskIds: boolean;
+  readonly noTrunc: boolean;
+  readonly raw: boolean;
+  readonly since: Since;
+  readonly tail: number;
+  readonly timestamps: boolean;
+}
+
+export const logFlags: FlagRecords<LogFlags> = {
+  details: { kind: "switch", summary: "show extra details from the log driver, such as labels" },
+  follow: { kind: "switch", short: "f", summary: "follow log output" },
+  noTaskIds: { kind: "switch", summary: "omit task IDs" },
+  noTrunc: { kind: "switch", summary: "do not truncate task IDs" },
+  raw: { kind: "switch", summary: "print the raw output, byte for byte, without prefixes" },
+  since: value(
+    "time",
+    "show logs since this time, for example 10m or 2026-01-02T15:04:05Z",
+    parseSince,
+  ),
+  tail: value(
+    "lines",
+    "number of lines to show from the end of each task's log (default all)",
+    parseTail,
+  ),
+  timestamps: { kind: "switch", short: "t", summary: "show timestamps" },
+};
+
+/** Converts the flags to log subscription options. */
+export function toLogOptions(
+  { follow = false, since, tail = 0 }: FlagValues<LogFlags>,
+  { nowMs }: CommandContext,
+): LogSubscriptionOptions {
+  return {
+    streams: [],
+    follow,
+    tail,
+    since: since === undefined ? undefined : toTimestamp(since, nowMs),
+  };
+}

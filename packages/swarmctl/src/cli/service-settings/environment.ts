@@ -1,0 +1,82 @@
+import { accept } from "@swarmkit/spec/words";
+import { detail } from "../../format/details.ts";
+import { formatList } from "../../format/inspect-container.ts";
+import type { CommandContext } from "../command/context.ts";
+import { list } from "../flags/flag-records.ts";
+import { beforeVariables, noComma } from "../parse/commas.ts";
+import {
+  fillVariables,
+  parseFillableVariables,
+  parseVariables,
+  type Variable,
+  variableName,
+} from "../parse/environment.ts";
+import { readEnvironmentFiles } from "./environment-files.ts";
+import { type FindItems, partListSetting } from "./list-setting.ts";
+import { asGiven, byName, changing, giving, type ListWords, replacing } from "./list-words.ts";
+import { containerPart } from "./parts.ts";
+import type { Setting } from "./setting.ts";
+
+const words: ListWords<Variable, Variable> = {
+  name: "env",
+  noun: "environment variables",
+  placeholder: "name=value",
+  removalPlaceholder: "name",
+  parse: parseFillableVariables,
+  parseRemoval: byName(variableName),
+  find: async (context, variables) => {
+    const filled = fillVariables(variables, context.environment);
+    tellMissing(context, filled);
+    return filled;
+  },
+};
+
+function tellMissing({ tell }: CommandContext, variables: readonly Variable[]): void {
+  const missing = variables.filter((variable) => !variable.includes("="));
+  if (missing.length === 0) return;
+  tell(
+    `Note: these variables are not set in your shell and are not passed to the container: ${missing.join(", ")}\n`,
+  );
+}
+
+/** The older comma-separated form, kept for existing scripts. Bare names are passed through unchanged. */
+const older: ListWords<Variable, Variable> = { ...words, parse: parseVariables, find: asGiven };
+const commas = beforeVariables;
+
+const replaces = (added: Variable, old: Variable): boolean =>
+  variableName(added) === variableName(old);
+
+/** Applied first, so that the other flags override it. */
+export const envFile: Setting = partListSetting(containerPart, "env", {
+  replaces,
+  spellings: [
+    {
+      key: "envFile",
+      uses: ["create"],
+      does: "add",
+      flag: {
+        ...list<FindItems<Variable>>(
+          "file",
+          "read environment variables from a file, one per line",
+          (paths) => accept((context) => readEnvironmentFiles(context, paths)),
+        ),
+        commas: noComma,
+      },
+    },
+  ],
+});
+
+export const env: Setting = partListSetting(containerPart, "env", {
+  replaces,
+  isCommon: true,
+  spellings: [
+    giving(words, { key: "e", summary: "set an environment variable" }),
+    {
+      ...giving(older, { summary: "like -e, but accepts a list: A=1,B=2", commas }),
+      isSwarmkits: true,
+    },
+    replacing(older, { summary: "replace all environment variables: A=1,B=2", commas }),
+    ...changing(words),
+  ],
+  toDetails: (all, depth) => detail(depth, "Env", formatList(all)),
+});

@@ -1,0 +1,40 @@
+// Settings for a service's image, its digest and registry credentials.
+
+import { detail } from "../../format/details.ts";
+import { findImageChange } from "../../operations/service/find-image-change.ts";
+import { textFlag, toggle } from "../flags/flag-records.ts";
+import { type Setting, spell } from "./setting.ts";
+
+export const image: Setting = {
+  field: "task.container.image",
+  isCommon: true,
+  isSlow: true,
+  spellings: spell("image", textFlag("image", "container image")),
+  shown: {
+    place: "container",
+    toDetails: ({ spec }, depth) => detail(depth, "Image", spec.task.container?.image ?? ""),
+  },
+  findChange: async (context, values, before) => {
+    const keys = ["image", "noResolveImage", "withRegistryAuth"];
+    if (keys.every((key) => values[key] === undefined)) return undefined;
+    const change = await findImageChange(context, values, before?.task.container);
+    context.tell(change.warning);
+    return change.apply;
+  },
+};
+
+export const noResolveImage: Setting = {
+  field: "task.container.image, task.placement.platforms",
+  spellings: spell<boolean>("noResolveImage", toggle("do not resolve the image's tag to a digest")),
+  // Handled by the `image` setting.
+  findChange: async () => undefined,
+};
+
+export const withRegistryAuth: Setting = {
+  field: "task.container.pullOptions.registryAuth",
+  spellings: spell<boolean>(
+    "withRegistryAuth",
+    toggle("send your 'docker login' credentials to the nodes"),
+  ),
+  findChange: async () => undefined,
+};

@@ -1,0 +1,343 @@
+// Every flag by itself: what it changes in a spec, and what `service inspect` then says that it did not say before.
+
+import type { DeepPartial, ServiceSpec } from "@swarmkit/proto/types";
+import { servicePolicies } from "@swarmkit/spec/policies";
+import { expect, test } from "vitest";
+import { aService } from "../../testing/builders.ts";
+import { fakeCluster } from "../../testing/fake-cluster.ts";
+import { runSwarmctl } from "../../testing/run-swarmctl.ts";
+import { flagName } from "../command/define-command.ts";
+import { formatService } from "./format-service.ts";
+import type { Use } from "./setting.ts";
+import { flagsOf } from "./table.ts";
+
+/** What a user could write behind each flag; switches need nothing. */
+const samples: Readonly<Record<string, string>> = {
+  name: "shop",
+  replicas: "3",
+  route: "shop.example.com/api:8080",
+  mode: "global",
+  maxConcurrent: "2",
+  l: "tier=a,b=c",
+  label: "tier=a,b=c",
+  image: "shop:2",
+  entrypoint: "'sh -c \"a b\"'",
+  command: "sh,-c",
+  args: "'echo a, b'",
+  envFile: "db.env",
+  e: "A=2,B=3",
+  env: "A=2,B=3",
+  hostname: "h",
+  user: "1000:1000",
+  group: "audio",
+  workdir: "/srv",
+  stopSignal: "SIGINT",
+  stopGracePeriod: "1m",
+  capAdd: "net_admin",
+  capDrop: "ALL",
+  addCapability: "CAP_CHOWN",
+  rmCapability: "CAP_CHOWN",
+  containerLabel: "a=b,c=d",
+  sysctl: "net.core.somaxconn=1024",
+  isolation: "hyperv",
+  publish: "8080:80/udp",
+  ports: "web:80:8080",
+  network: "name=front,alias=db,ip=10.0.0.5,driver-opt=a=b",
+  endpointMode: "dnsrr",
+  host: "db:10.0.0.5",
+  dns: "10.0.0.53",
+  dnsSearch: "example.com",
+  dnsOption: "ndots:2",
+  bind: "/srv:/srv:ro,z",
+  volume: "data:/srv",
+  clusterVolume: "db:/srv",
+  tmpfs: "/srv:size=64m",
+  npipe: "a:b",
+  mount: "type=volume,source=data,target=/srv",
+  secret: "source=cert,target=key.pem,uid=33,mode=0400",
+  config: "site:/etc/site.conf",
+  credentialSpec: "config://site",
+  limitCpu: "0.5",
+  limitMemory: "1g",
+  limitPids: "100",
+  ulimit: "nofile=1024:4096",
+  reserveCpu: "1/4",
+  reserveMemory: "512m",
+  genericResource: "gpu=2",
+  genericResources: "gpu=2,fpga=1",
+  memorySwap: "-1",
+  memorySwappiness: "0",
+  oomScoreAdj: "-500",
+  healthCmd: "'curl -f localhost, or die'",
+  healthInterval: "10s",
+  healthTimeout: "2s",
+  healthRetries: "5",
+  healthStartPeriod: "1m",
+  healthStartInterval: "1s",
+  constraint: "node.role==worker",
+  replicasMaxPerNode: "2",
+  placementPref: "spread=node.labels.zone",
+  restartCondition: "on-failure",
+  restartDelay: "10s",
+  restartMaxAttempts: "3",
+  restartWindow: "1h",
+  logDriver: "syslog",
+  logOpt: "tag=x",
+  dependsOn: "db=healthy",
+  maxUnavailable: "25%",
+  replaceAfter: "never",
+  autoscale: "min=2,max=10,cpu=70",
+  affinity: "service!=db",
+  autoRebalance: "",
+  strategy: "random",
+  zoneMax: "50%",
+  pin: "site",
+  preDeploy: "migrate",
+  preDeployTimeout: "1m",
+  restartMaxDelay: "1m",
+  updateCanary: "10%",
+  updateCanaryWeight: "5%",
+  updatePromoteAfter: "10m",
+  cron: "@daily",
+  cronHistory: "5",
+  cronOverlap: "allow",
+  cronTasks: "global",
+  cronTimeout: "1h",
+  cronWindow: "5m",
+  cronZone: "Europe/Berlin",
+  gpus: "2",
+  cgroupns: "host",
+  device: "/dev/fuse",
+  ipc: "none",
+  loopbackPorts: "9090:90",
+  networkMode: "none",
+  pid: "host",
+  pull: "always",
+  userns: "host",
+  uts: "host",
+  // What the service of the updates has.
+  labelRm: "tier",
+  containerLabelRm: "a",
+  sysctlRm: "a",
+  envRm: "A",
+  groupRm: "wheel",
+  publishRm: "80",
+  networkRm: "back",
+  hostRm: "old",
+  dnsRm: "10.0.0.1",
+  dnsSearchRm: "old.example",
+  dnsOptionRm: "rotate",
+  mountRm: "/old",
+  secretRm: "key",
+  configRm: "conf",
+  ulimitRm: "core",
+  genericResourceRm: "fpga",
+  constraintRm: "'node.labels.disk == ssd'",
+  placementPrefRm: "spread=node.labels.rack",
+};
+
+/** Flags that make others add, and those that share their sample with another. */
+function sampleOf(key: string): string {
+  const words = key
+    .replace(
+      /^(add|rm)(Secret|Config)$/,
+      (_, verb: string, noun: string) => `${noun.toLowerCase()}${verb === "add" ? "Add" : "Rm"}`,
+    )
+    .replace(/^(cpu|memory)Limit$/, "limit$1")
+    .replace(/^(cpu|memory)Reservation$/, "reserve$1")
+    .replace(
+      /^(limit|reserve)(cpu|memory)$/,
+      (_, side: string, kind: string) => `${side}${kind.charAt(0).toUpperCase()}${kind.slice(1)}`,
+    );
+  const rollout: Readonly<Record<string, string>> = {
+    Parallelism: "2",
+    Delay: "10s",
+    FailureAction: "continue",
+    OnFailure: "continue",
+    Order: "start-first",
+    Monitor: "1m",
+    MaxFailureRatio: "0.1",
+  };
+  const sample =
+    samples[words] ??
+    samples[words.replace(/Add$/, "")] ??
+    rollout[words.replace(/^(?:update|rollback)/, "")];
+  if (sample === undefined) throw new Error(`no sample for ${flagName(key)}`);
+  return sample;
+}
+
+const old: DeepPartial<ServiceSpec> = {
+  annotations: { name: "old", labels: { tier: "front" } },
+  task: {
+    container: {
+      image: "shop:1",
+      labels: { a: "b" },
+      env: ["A=1", "Z=1"],
+      groups: ["wheel"],
+      sysctls: { a: "b" },
+      hosts: ["10.0.0.1 old older"],
+      capabilityDrop: ["CAP_NET_ADMIN"],
+      dnsConfig: { nameservers: ["10.0.0.1"], search: ["old.example"], options: ["rotate"] },
+      mounts: [{ type: "VOLUME", source: "old", target: "/old" }],
+      secrets: [{ secretName: "key", secretId: "s", file: { name: "key" } }],
+      configs: [{ configName: "conf", configId: "c", file: { name: "conf" } }],
+      healthcheck: { test: ["CMD", "true"] },
+      ulimits: [{ name: "core", soft: 0, hard: 0 }],
+    },
+    resources: {
+      reservations: { generic: [{ discreteResourceSpec: { kind: "fpga", value: 1 } }] },
+    },
+    placement: {
+      constraints: ["node.labels.disk==ssd"],
+      preferences: [{ spread: { spreadDescriptor: "node.labels.rack" } }],
+    },
+    networks: [{ target: "backid" }],
+    restart: {},
+    logDriver: { name: "json-file", options: { max: "1" } },
+  },
+  update: {},
+  rollback: {},
+  endpoint: { ports: [{ targetPort: 80, publishedPort: 80, publishMode: "HOST" }] },
+};
+
+const handlers = fakeCluster({
+  services: [
+    aService("old", { spec: { ...old, replicated: { replicas: 1 } } }),
+    aService("job", {
+      spec: {
+        ...old,
+        annotations: { name: "job" },
+        replicatedJob: { totalCompletions: 9, maxConcurrent: 9 },
+      },
+    }),
+  ],
+  secrets: [{ id: "certid", spec: { annotations: { name: "cert" } } }],
+  configs: [{ id: "siteid", spec: { annotations: { name: "site" } } }],
+  networks: [
+    { id: "frontid", spec: { annotations: { name: "front" } } },
+    { id: "backid", spec: { annotations: { name: "back" } } },
+  ],
+});
+const files = new Map([["db.env", Buffer.from("A=5\n")]]);
+
+test("a manager without the gateway gets no routes, because it would ignore them", async () => {
+  const { stderr } = await runSwarmctl("service update -d old --route a.test:80", { handlers });
+  expect(stderr).toContain("this manager has no gateway");
+});
+
+async function specAfter(line: string): Promise<ServiceSpec> {
+  const { calls, stderr } = await runSwarmctl(line, {
+    handlers: { ...handlers, GetGateway: () => ({}) },
+    files,
+  });
+  const { request } = calls.findLast(({ method }) => /^(?:Create|Update)/.test(method)) ?? {};
+  if (request === undefined) throw new Error(`${line}: ${stderr}`);
+  return (request as { readonly spec: ServiceSpec }).spec;
+}
+
+/** Fields with their values; lists, and what is below `$`, count as one. */
+function flatten(value: unknown, path = ""): readonly (readonly [string, string])[] {
+  if (typeof value !== "object" || value === null || Array.isArray(value)) {
+    return value === undefined ? [] : [[path, JSON.stringify(value)]];
+  }
+  return Object.entries(value).flatMap(([key, inner]) =>
+    flatten(inner, path === "" ? key : `${path}.${key}`),
+  );
+}
+
+function findChanges(
+  before: ServiceSpec,
+  after: ServiceSpec,
+): readonly (readonly [string, string])[] {
+  const [left, right] = [new Map(flatten(before)), new Map(flatten(after))];
+  const gone = [...left.keys()]
+    .filter((path) => !right.has(path))
+    .map((path) => [path, "-"] as const);
+  const isNews = ([path, text]: readonly [string, string]): boolean =>
+    text !== (left.get(path) ?? "[]");
+  return [...[...right].filter(isNews), ...gone];
+}
+
+function describeTaskEvent(before: ServiceSpec, after: ServiceSpec): readonly string[] {
+  const toLines = (spec: ServiceSpec): readonly string[] =>
+    formatService(aService("x", { spec }) as never, { counts: undefined, nowMs: 0 })
+      .split("\n")
+      .map((line) => line.replace(/ +: /, ": "));
+  const known = new Set(toLines(before));
+  return toLines(after).filter((line) => !known.has(line));
+}
+
+/** The services as they are before each update. */
+const specs = new Map<string, Promise<ServiceSpec>>();
+
+function specOf(service: string): Promise<ServiceSpec> {
+  const known = specs.get(service);
+  if (known !== undefined) return known;
+  const inspection = runSwarmctl(`service inspect ${service} --format json`, { handlers });
+  const spec = inspection.then(({ stdout }) => JSON.parse(stdout).spec);
+  specs.set(service, spec);
+  return spec;
+}
+
+const emptySpec = specAfter("service create -d --name x y");
+
+/** What it takes for a flag to have an effect at all. */
+const neededFlags: Readonly<Record<string, string>> = {
+  autoscale: "--reserve-cpu 0.1",
+  loopbackPorts: "--publish-add published=9090,target=90,mode=host",
+  networkMode: "--network-rm back --publish-rm 80",
+  zoneMax: "--placement-pref-add spread=node.labels.zone",
+  memorySwap: "--limit-memory 1g",
+  noResolveImage: "--force",
+  withRegistryAuth: "--force",
+};
+
+const cronFlags = "--cron @hourly --replicas 0 --publish-rm 80";
+
+async function describeFlag(use: Use, key: string): Promise<string> {
+  const isSwitch = flagsOf(use)[key]?.kind === "switch";
+  const words = isSwitch ? flagName(key) : `${flagName(key)} ${sampleOf(key)}`;
+  const needed = neededFlags[key] ?? (key.startsWith("cron") ? cronFlags : "");
+  const service = key === "maxConcurrent" ? "job" : "old";
+  const [before, after] =
+    use === "create"
+      ? [emptySpec, specAfter(`service create -d --name x ${words}${key === "image" ? "" : " y"}`)]
+      : [specOf(service), specAfter(`service update -d ${service} ${needed} ${words}`)];
+  return describeChange(words, await before, await after);
+}
+
+function describeChange(words: string, before: ServiceSpec, after: ServiceSpec): string {
+  return [
+    `${words}\n`,
+    ...findChanges(before, after).map(([path, text]) => `  ${path} = ${text}\n`),
+    ...describeTaskEvent(before, after).map((text) => `  | ${text}\n`),
+  ].join("");
+}
+
+async function describeFlags(use: Use, keys: readonly string[]): Promise<string> {
+  const parts: string[] = [];
+  for (const key of keys) parts.push(await describeFlag(use, key));
+  return parts.join("");
+}
+
+const policyFlags = servicePolicies.map(({ flag }) => flag);
+
+test("each policy flag has its expected effect", async () => {
+  const text = await describeFlags("update", policyFlags);
+  await expect(text).toMatchFileSnapshot("../../../testdata/service-policy-flags.txt");
+});
+
+test("every other flag of service update has its expected effect", async () => {
+  const keys = Object.keys(flagsOf("update")).filter((key) => !policyFlags.includes(key));
+  const text = await describeFlags("update", keys);
+  await expect(text).toMatchFileSnapshot("../../../testdata/service-update-flags.txt");
+});
+
+test("the other flags of service create have their expected effects", async () => {
+  const others = Object.keys(flagsOf("update"));
+  const keys = Object.entries(flagsOf("create")).flatMap(([key, { summary }]) =>
+    others.includes(key) && flagsOf("update")[key]?.summary === summary ? [] : [key],
+  );
+  const text = await describeFlags("create", keys);
+  await expect(text).toMatchFileSnapshot("../../../testdata/service-create-flags.txt");
+});

@@ -1,0 +1,80 @@
+// All service settings, in the order in which they are applied and documented.
+
+import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import { withTaskPolicies } from "@swarmkit/spec/policies";
+import type { Detail } from "../../format/details.ts";
+import type { CommandContext } from "../command/context.ts";
+import type { AnyFlag } from "../command/define-command.ts";
+import { containerTopic } from "./container.ts";
+import { fileTopic } from "./files.ts";
+import { healthTopic } from "./health.ts";
+import { loggingTopic } from "./logging.ts";
+import { networkTopic } from "./networks.ts";
+import { placementTopic } from "./placement.ts";
+import { policyTopic } from "./policies.ts";
+import { resourcesTopic } from "./resources.ts";
+import { restartTopic } from "./restarts.ts";
+import { rolloutTopic } from "./rollouts.ts";
+import { serviceTopic } from "./service.ts";
+import type { ChangeSpec, Place, Topic, Use, Values } from "./setting.ts";
+import { storageTopic } from "./storage.ts";
+
+export const topics: readonly Topic[] = [
+  serviceTopic,
+  containerTopic,
+  networkTopic,
+  storageTopic,
+  fileTopic,
+  resourcesTopic,
+  healthTopic,
+  placementTopic,
+  restartTopic,
+  rolloutTopic,
+  policyTopic,
+  loggingTopic,
+];
+
+const settings = topics.flatMap((topic) => topic.settings);
+
+/** Returns a command's flags: the most common ones first, then each topic under its heading. */
+export function flagsOf(use: Use): Readonly<Record<string, AnyFlag>> {
+  const common: [string, AnyFlag][] = [];
+  const others: [string, AnyFlag][] = [];
+  const last: [string, AnyFlag][] = [];
+  for (const { heading, settings: inTopic } of topics) {
+    for (const { spellings, isCommon } of inTopic) {
+      for (const { key, uses, flag, isSwarmkits } of spellings) {
+        if (!uses.includes(use)) continue;
+        if (isCommon === true && isSwarmkits !== true) common.push([key, flag]);
+        else if (flag.group !== undefined) last.push([key, flag]);
+        else others.push([key, { ...flag, group: heading }]);
+      }
+    }
+  }
+  return Object.fromEntries([...common, ...others, ...last]);
+}
+
+/**
+ * Combines all flags into one change. `before` is the current spec in an update. Throws CliError if a lookup fails. The
+ * returned function throws CliError if a flag does not apply to the service.
+ */
+export async function findChange(
+  context: CommandContext,
+  values: Values,
+  before?: ServiceSpec,
+): Promise<ChangeSpec> {
+  const changes: ChangeSpec[] = [];
+  const isSlow = ({ isSlow: slow = false }: (typeof settings)[number]): boolean => slow;
+  for (const setting of [...settings.filter((it) => !isSlow(it)), ...settings.filter(isSlow)]) {
+    const change = await setting.findChange(context, values, before);
+    if (change !== undefined) changes.push(change);
+  }
+  return (spec) => withTaskPolicies(changes.reduce((changed, change) => change(changed), spec));
+}
+
+/** Returns the lines of one section of `service inspect`. */
+export function detailsAt(place: Place, service: Service, depth: number): readonly Detail[] {
+  return settings.flatMap(({ shown }) =>
+    shown?.place === place ? shown.toDetails(service, depth) : [],
+  );
+}

@@ -1,0 +1,157 @@
+// Stores the user's contexts. Each has its own file, so concurrent commands cannot overwrite each other's changes, and
+// one more file names the current context. Every command reads them, so reads are synchronous and load little code.
+import { mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { homedir } from "node:os";
+import { join } from "node:path";
+import { CliError, usageError } from "../../base/errors.ts";
+import { describeFileTrouble } from "../../base/file-trouble.ts";
+
+export interface StoredContext {
+  /** In the syntax of `--host`. */
+  readonly host: string;
+  readonly description: string;
+}
+
+/** The built-in context for this host's manager. It has no file, and applies when no other is selected. */
+export const defaultContext = "default";
+
+const suffix = ".json";
+
+export class ContextStore {
+  readonly #folder: string;
+  readonly #current: string;
+
+  constructor(settingsFolder: string) {
+    this.#folder = join(settingsFolder, "contexts");
+    this.#current = join(settingsFolder, "current-context");
+  }
+
+  /** Returns the name of the current context. */
+  findCurrent(): string {
+    return readText(this.#current)?.trim() || defaultContext;
+  }
+
+  /** Returns the sorted names of all saved contexts. */
+  list(): readonly string[] {
+    try {
+      const files = readdirSync(this.#folder).filter((name) => name.endsWith(suffix));
+      return files.map((name) => name.slice(0, -suffix.length)).sort();
+    } catch (error) {
+      if (isMissing(error)) return [];
+      throw unreadable(this.#folder, describeFileTrouble(error));
+    }
+  }
+
+  /** Throws CliError if the context does not exist or its file is corrupt. */
+  read(name: string): StoredContext {
+    const path = this.#find(name);
+    const text = readText(path);
+    if (text === undefined) {
+      const why = "no context has that name";
+      const remedy = "run 'swarmctl context ls' to list contexts";
+      throw new CliError("not-found", { what: `context ${name} not found`, why, remedy });
+    }
+    return parse(path, text);
+  }
+
+  /** Throws CliError if the name is taken, even by a corrupt context. */
+  async create(name: string, context: StoredContext): Promise<void> {
+    const path = this.#find(name);
+    if (name === defaultContext)
+      throw taken(name, "the name is reserved for the manager on this host", "");
+    mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
+    try {
+      await write(path, format(context), { replaces: false });
+    } catch (error) {
+      if (!(error instanceof CliError && error.kind === "conflict")) throw error;
+      const update = `, or change it with 'swarmctl context update ${name}'`;
+      throw taken(name, "it already exists", update);
+    }
+  }
+
+  async replace(name: string, context: StoredContext): Promise<void> {
+    await write(this.#find(name), format(context), { replaces: true });
+  }
+
+  /** Sets the current context. Throws CliError if it is unusable. */
+  async use(name: string): Promise<void> {
+    if (name === defaultContext) return rmSync(this.#current, { force: true });
+    this.read(name);
+    await write(this.#current, `${name}\n`, { replaces: true });
+  }
+
+  /** Throws CliError if the context does not exist. A corrupt context can be removed. */
+  remove(name: string): void {
+    const path = this.#find(name);
+    if (readText(path) === undefined) this.read(name);
+    rmSync(path);
+  }
+
+  #find(name: string): string {
+    if (/^[a-z\d][\w.+-]*$/i.test(name)) return join(this.#folder, `${name}${suffix}`);
+    const why = "it must start with a letter or digit and contain only letters, digits and _.+-";
+    throw usageError(`invalid context name "${name}"`, why, "use a name such as production");
+  }
+}
+
+/** Returns swarmctl's configuration directory. */
+export function findSettingsFolder(
+  environment: Readonly<Record<string, string | undefined>>,
+): string {
+  return join(environment["XDG_CONFIG_HOME"] || join(homedir(), ".config"), "swarmkit");
+}
+
+async function write(
+  path: string,
+  text: string,
+  options: { readonly replaces: boolean },
+): Promise<void> {
+  const { createFile } = await import("../../local/create-file.ts");
+  const file = await createFile(path, options);
+  try {
+    await file.write(Buffer.from(text));
+    await file.commit();
+  } finally {
+    await file.discard();
+  }
+}
+
+function readText(path: string): string | undefined {
+  try {
+    return readFileSync(path, "utf8");
+  } catch (error) {
+    if (isMissing(error)) return undefined;
+    throw unreadable(path, describeFileTrouble(error));
+  }
+}
+
+function isMissing(error: unknown): boolean {
+  const { code } = error as NodeJS.ErrnoException;
+  return code === "ENOENT" || code === "ENOTDIR";
+}
+
+function format(context: StoredContext): string {
+  return `${JSON.stringify(context, undefined, 2)}\n`;
+}
+
+function parse(path: string, text: string): StoredContext {
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    throw unreadable(path, "it is not valid JSON");
+  }
+  const { host, description = "" } = Object(value) as Partial<Record<string, unknown>>;
+  if (typeof host === "string" && typeof description === "string") return { host, description };
+  throw unreadable(path, '"host" is missing or not a string');
+}
+
+function unreadable(path: string, why: string): CliError {
+  const remedy = "fix the file, or remove the context and create it again";
+  return new CliError("failed", { what: `cannot read ${path}`, why, remedy });
+}
+
+function taken(name: string, why: string, orElse: string): CliError {
+  const remedy = `choose another name${orElse}`;
+  return new CliError("conflict", { what: `cannot create context ${name}`, why, remedy });
+}

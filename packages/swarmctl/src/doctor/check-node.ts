@@ -1,0 +1,210 @@
+// Checks a host as a swarm node, using what its swarmd, other managers and the swarm state report. These functions are
+// pure.
+
+import type { Node } from "@swarmkit/proto/types";
+import type { ManagerProbe } from "../cli/command/world.ts";
+import { defaultPort, portOf } from "../cli/parse/node-address.ts";
+import type { NodeStatus } from "../client/node-status.ts";
+import { nameSome, nodeName } from "../format/names.ts";
+import { findNetworkHealth } from "../format/network-health.ts";
+import type { HostFacts } from "../hosts/facts/host-facts.ts";
+import { checkResilience, type ResilienceFacts } from "./check-resilience.ts";
+import type { Finding } from "./finding.ts";
+import { setClock, showLog } from "./host-commands.ts";
+
+/** The swarm state as reported by a manager on this host. */
+export type SwarmSnapshot =
+  | ({ readonly kind: "seen" } & ResilienceFacts)
+  /** The manager cannot answer without a quorum. */
+  | { readonly kind: "leaderless" }
+  /** There is no manager on this host, or (`denied`) this user may not query it. */
+  | { readonly kind: "unseen" | "denied" };
+
+export interface NodeSnapshot {
+  readonly facts: HostFacts;
+  readonly status: NodeStatus;
+  /** The probe results of other managers, by address. */
+  readonly managers: ReadonlyMap<string, ManagerProbe>;
+  readonly swarm: SwarmSnapshot;
+  /** This host's time when the probes finished. */
+  readonly nowMs: number;
+}
+
+/** A larger clock skew makes every displayed time misleading. */
+const skewMsMax = 30_000;
+/** Certificates are backdated by an hour, so a host whose clock is further behind rejects new ones. */
+const skewMsFatal = 50 * 60_000;
+
+export function checkNode(snapshot: NodeSnapshot): readonly Finding[] {
+  const { swarm } = snapshot;
+  return [
+    ...checkClock(snapshot),
+    ...checkSession(snapshot),
+    ...checkReach(snapshot),
+    ...(swarm.kind === "leaderless" ? [lostQuorum] : []),
+    ...(swarm.kind === "seen"
+      ? [...checkSwarm(snapshot, swarm), ...checkResilience(swarm, snapshot.nowMs)]
+      : []),
+  ];
+}
+
+function checkClock({ facts, managers, nowMs }: NodeSnapshot): readonly Finding[] {
+  const skews = [...managers].flatMap(([address, manager]) =>
+    manager.isReached && manager.clockMs !== undefined
+      ? [{ address, skewMs: nowMs - manager.clockMs }]
+      : [],
+  );
+  // Require a majority, because a single manager's clock may be the wrong one.
+  const wrong = skews.filter(({ skewMs }) => Math.abs(skewMs) > skewMsMax);
+  const [first] = wrong;
+  if (first === undefined || wrong.length * 2 <= skews.length) return [];
+  const seconds = Math.round(Math.abs(first.skewMs) / 1000);
+  const side = first.skewMs > 0 ? "ahead of" : "behind";
+  return [
+    {
+      subject: "clock",
+      weight: Math.abs(first.skewMs) > skewMsFatal ? "blocks" : "limits",
+      what: `this host's clock is ${seconds} s ${side} the clock of manager ${first.address}`,
+      why: "certificates are valid for a fixed period, so hosts must agree on the time",
+      remedy: setClock(facts),
+    },
+  ];
+}
+
+function checkSession({ facts, managers, status, swarm }: NodeSnapshot): readonly Finding[] {
+  const subject = "node";
+  const hosts = nameSome([
+    ...new Set([...managers.keys()].map((address) => address.replace(/:\d+$/, ""))),
+  ]);
+  const isAnyReached = [...managers.values()].some(({ isReached }) => isReached);
+  if (status.state === "joining") {
+    if (!isAnyReached) return [];
+    return [
+      {
+        subject,
+        weight: "blocks",
+        what: "this node is waiting for approval to join the swarm",
+        why: "it joined without a token and has not been accepted yet",
+        remedy: `swarmctl node ls; swarmctl node accept ID   # on a manager (${hosts})`,
+      },
+    ];
+  }
+  const isWorker = status.state === "worker";
+  // These causes are reported as findings of their own.
+  const hasReason = isWorker ? !isAnyReached : swarm.kind === "leaderless";
+  if (status.isRegistered !== false || hasReason) return [];
+  return [
+    {
+      subject,
+      weight: "blocks",
+      what: "this node has no session with a manager",
+      why: "the swarm marks a node without a session as DOWN and reschedules its tasks on other nodes",
+      remedy: isWorker
+        ? `swarmctl doctor   # on a manager (${hosts}), as there may be no leader`
+        : showLog(facts),
+    },
+  ];
+}
+
+/** The swarm state also reports unreachable managers, but a worker has only these probes. */
+function checkReach({ managers, status, swarm }: NodeSnapshot): readonly Finding[] {
+  const silent = [...managers].flatMap(([address, manager]) =>
+    manager.isReached ? [] : [{ address, why: manager.why }],
+  );
+  const [first] = silent;
+  if (first === undefined || swarm.kind === "seen") return [];
+  const isCutOff = silent.length === managers.size && status.state !== "manager";
+  return [
+    {
+      subject: isCutOff ? "node" : "managers",
+      weight: isCutOff ? "blocks" : "limits",
+      what: isCutOff
+        ? `this node cannot reach any manager: ${nameSome(silent.map(({ address }) => address))}`
+        : `some managers are unreachable: ${nameSome(silent.map(({ address }) => address))}`,
+      why: first.why,
+      remedy: `swarmctl doctor   # on that manager; if it is healthy, a firewall is blocking TCP port ${portOf(first.address) ?? defaultPort}`,
+    },
+  ];
+}
+
+const lostQuorum: Finding = {
+  subject: "managers",
+  weight: "blocks",
+  what: "the managers have no leader",
+  why: "a majority of managers must be running and able to reach each other",
+  remedy:
+    "start swarmd on the other managers; if they are permanently lost, see 'Recover from quorum loss' in docs/how-to/recover-quorum.md",
+};
+
+function checkSwarm(
+  { facts, status }: NodeSnapshot,
+  { nodes, services }: SwarmSnapshot & { readonly kind: "seen" },
+): readonly Finding[] {
+  const node = nodes.find(({ id }) => id === status.nodeId);
+  const networks =
+    node === undefined || facts.needsNoEngine === true
+      ? []
+      : findNetworkHealth({ nodes, services }, node).findings;
+  return [
+    ...(node === undefined ? [] : checkAvailability(node)),
+    ...checkManagers(nodes),
+    ...networks.map(
+      ({ remedy, why }): Finding => ({
+        subject: "networks",
+        weight: "limits",
+        ...splitReason(why),
+        remedy,
+      }),
+    ),
+  ];
+}
+
+/** The text before the colon is the problem, and the rest is its cause. */
+function splitReason(text: string): Pick<Finding, "what" | "why"> {
+  const index = text.indexOf(": ");
+  if (index < 0) return { what: text, why: "reported by swarmctl network doctor" };
+  return { what: text.slice(0, index), why: text.slice(index + 2) };
+}
+
+function checkAvailability(node: Node): readonly Finding[] {
+  const { availability } = node.spec;
+  if (availability === "ACTIVE") return [];
+  const isDrained = availability === "DRAIN";
+  return [
+    {
+      subject: "node",
+      weight: "note",
+      what: isDrained ? "this node is drained" : "this node is paused",
+      why: isDrained
+        ? "its availability is drain, so it runs no tasks"
+        : "its availability is pause, so it gets no new tasks",
+      remedy: `swarmctl node activate ${nodeName(node)}`,
+    },
+  ];
+}
+
+function checkManagers(nodes: readonly Node[]): readonly Finding[] {
+  const managers = nodes.filter(({ managerStatus }) => managerStatus !== undefined);
+  const lost = managers.filter(({ managerStatus }) => managerStatus?.reachability !== "REACHABLE");
+  const subject = "managers";
+  const findings = lost.map((node): Finding => {
+    const name = nodeName(node);
+    return {
+      subject,
+      weight: "limits",
+      what: `manager ${name} is unreachable`,
+      why: `a swarm with ${managers.length} managers can lose ${Math.ceil(managers.length / 2) - 1} and still keep its quorum`,
+      remedy: `swarmctl node demote ${name}   # if it is permanently lost; otherwise start swarmd on it`,
+    };
+  });
+  if (lost.length > 0 || managers.length % 2 === 1 || managers.length === 0) return findings;
+  return [
+    {
+      subject,
+      weight: "note",
+      what: `there are ${managers.length} managers`,
+      why: "an even number of managers is no more fault tolerant than the odd number below it",
+      remedy: "swarmctl node promote NAME   # or demote one",
+    },
+  ];
+}

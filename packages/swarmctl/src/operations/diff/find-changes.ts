@@ -1,0 +1,126 @@
+// Describes the differences between two service specs in terms of Compose keys.
+
+import { isDeepStrictEqual } from "node:util";
+import type { ServiceSpec } from "@swarmkit/proto/types";
+import { shortenImageName } from "@swarmkit/spec";
+import { autoscaleOf } from "@swarmkit/spec/autoscale";
+import { dependenciesLabel, imageLabel } from "@swarmkit/spec/stack";
+import { formatPinnedImage } from "../../format/images.ts";
+import { type Comparable, toComparable } from "./comparable-spec.ts";
+
+export interface Changes {
+  /** Each is like `image web:1 → web:2`, or only a key where the values may be sensitive. */
+  readonly fields: readonly string[];
+  /** Whether all tasks are recreated. */
+  readonly replacesTasks: boolean;
+}
+
+/** Maps spec paths to Compose keys. The first matching prefix wins. */
+const keys: readonly (readonly [path: string, key: string])[] = [
+  ["task.container.image", "image"],
+  ["task.container.args", "command"],
+  ["task.container.command", "entrypoint"],
+  ["task.container.env", "environment"],
+  ["task.container.labels", "labels"],
+  ["task.container.dir", "working_dir"],
+  ["task.container.groups", "group_add"],
+  ["task.container.mounts", "volumes"],
+  ["task.container.hosts", "extra_hosts"],
+  ["task.container.dnsConfig", "dns"],
+  ["task.container.stopGracePeriod", "stop_grace_period"],
+  ["task.container.stopSignal", "stop_signal"],
+  ["task.container.openStdin", "stdin_open"],
+  ["task.container.readOnly", "read_only"],
+  ["task.container.privileges", "security_opt"],
+  ["task.container.capabilityAdd", "cap_add"],
+  ["task.container.capabilityDrop", "cap_drop"],
+  ["task.container.pidsLimit", "deploy.resources"],
+  ["task.container.oomScoreAdj", "oom_score_adj"],
+  ["task.container.", ""],
+  ["task.resources", "deploy.resources"],
+  ["task.restart", "deploy.restart_policy"],
+  ["task.placement", "deploy.placement"],
+  ["task.logDriver", "logging"],
+  ["task.networks", "networks"],
+  ["task.forceUpdate", "forced restart"],
+  [`annotations.labels.${imageLabel}`, "image"],
+  [`annotations.labels.${dependenciesLabel}`, "depends_on"],
+  ["annotations", "deploy.labels"],
+  ["replicated", "deploy.replicas"],
+  ["update", "deploy.update_config"],
+  ["rollback", "deploy.rollback_config"],
+  ["endpoint", "ports"],
+];
+
+export function findChanges(before: ServiceSpec, after: ServiceSpec): Changes {
+  // The replica count of an autoscaled service is state, not configuration.
+  const replicated = (autoscaleOf(after) && before.replicated) ?? after.replicated;
+  const [old, present] = [toComparable(before), toComparable({ ...after, replicated })];
+  const paths = findPaths(old, present, "");
+  const fields = [...new Set(paths.map(toKey))].map((key) => describe(key, before, after));
+  // Tasks hold a copy of the service's endpoint spec, if it has one.
+  const copied = before.endpoint === undefined ? /^task\./ : /^(?:task\.|endpoint$)/;
+  return { fields, replacesTasks: paths.some((path) => copied.test(path)) };
+}
+
+/** Spec paths that span several Compose keys. */
+const opened: ReadonlySet<string> = new Set([
+  "",
+  "annotations",
+  "annotations.labels",
+  "task",
+  "task.container",
+]);
+
+/** Finds the differing paths, down to the level of Compose keys. */
+function findPaths(old: Comparable, present: Comparable, path: string): readonly string[] {
+  if (isDeepStrictEqual(old, present)) return [];
+  if (!opened.has(path) || !isMapping(old) || !isMapping(present)) return [path];
+  const names = new Set([...Object.keys(old), ...Object.keys(present)]);
+  return [...names].flatMap((name) =>
+    findPaths(old[name] ?? "", present[name] ?? "", path === "" ? name : `${path}.${name}`),
+  );
+}
+
+function isMapping(value: Comparable): value is { readonly [key: string]: Comparable } {
+  return typeof value === "object" && !Array.isArray(value);
+}
+
+/** The Compose key for a path in a spec. */
+export function toKey(path: string): string {
+  const [prefix = "", key = path] = keys.find(([start]) => path.startsWith(start)) ?? [];
+  return key === "" ? path.slice(prefix.length) : key;
+}
+
+function imageOf({ task }: ServiceSpec): string {
+  return shortenImageName(task.container?.image ?? "");
+}
+
+function pinnedImageOf({ task }: ServiceSpec): string {
+  return formatPinnedImage(task.container?.image ?? "");
+}
+
+function describe(key: string, before: ServiceSpec, after: ServiceSpec): string {
+  const show = (read: (spec: ServiceSpec) => string): string => {
+    const [old, present] = [read(before), read(after)];
+    return old === present ? key : `${key} ${old || "none"} → ${present || "none"}`;
+  };
+  if (key === "image") return show(imageOf(before) === imageOf(after) ? pinnedImageOf : imageOf);
+  if (key === "deploy.replicas") return show((spec) => String(countOf(spec)));
+  if (key !== "environment") return key;
+  const names = findVariables(before, after);
+  return names.length === 0 ? key : `${key} (${names.join(", ")})`;
+}
+
+function countOf({ replicated, replicatedJob }: ServiceSpec): number {
+  return replicated?.replicas ?? replicatedJob?.totalCompletions ?? 0;
+}
+
+function findVariables(before: ServiceSpec, after: ServiceSpec): readonly string[] {
+  const [old, present] = [before, after].map(({ task }) => new Set(task.container?.env));
+  const changed = [...(old ?? [])].filter((variable) => present?.has(variable) !== true);
+  const added = [...(present ?? [])].filter((variable) => old?.has(variable) !== true);
+  return [
+    ...new Set([...changed, ...added].map((variable) => variable.split("=", 1)[0] ?? "")),
+  ].sort();
+}

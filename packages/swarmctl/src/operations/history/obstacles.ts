@@ -1,0 +1,99 @@
+// Finds what keeps a revision from being restored.
+
+import { listRecords } from "@swarmkit/proto/records";
+import type { ServiceSpec } from "@swarmkit/proto/types";
+import { wantedNetworks } from "@swarmkit/spec";
+import { findPushedDigest, imageRecords } from "@swarmkit/spec/images";
+import type { SwitchFlag } from "../../cli/command/define-command.ts";
+import type { ControlClient } from "../../client/control-client.ts";
+import { ignoring } from "../../client/rpc-error.ts";
+import { formatPinnedImage } from "../../format/images.ts";
+
+export const forceFlag: SwitchFlag = {
+  kind: "switch",
+  summary: "allow a revision that never passed its pre-deploy hook or its canaries",
+};
+
+export const unreleasedRefusal = {
+  why: "it was never released, and a rollback skips pre-deploy hooks and canaries",
+  remedy: "choose another revision, or use --force to run it anyway",
+} as const;
+
+/** Returns the reason for each pushed image that nodes cannot pull. The managers check everything else in a spec. */
+export async function findLostImages(
+  client: ControlClient,
+  specs: readonly ServiceSpec[],
+): Promise<ReadonlyMap<string, string>> {
+  const images = specs.map(imageOf).filter(findPushedDigest);
+  if (images.length === 0) return new Map();
+  const [records, missing] = await Promise.all([
+    listRecords(client, imageRecords),
+    findMissingImages(client),
+  ]);
+  const listed = new Set(records.map(({ key }) => key));
+  const lost = new Map<string, string>();
+  for (const image of images) {
+    const digest = findPushedDigest(image) ?? "";
+    if (!listed.has(digest)) lost.set(image, `image ${image} has been removed from the swarm`);
+    else if (missing.has(digest)) lost.set(image, `no manager has the data of image ${image}`);
+  }
+  return lost;
+}
+
+export interface Restorable {
+  /** Undefined if they were too large to keep. */
+  readonly specs: readonly ServiceSpec[] | undefined;
+  readonly networkNames?: Readonly<Record<string, string>>;
+}
+
+/** Adds to each revision the objects that it needs and the swarm lacks, such as `secret db`. */
+export async function withMissing<T extends Restorable>(
+  client: ControlClient,
+  revisions: readonly T[],
+): Promise<readonly (T & { readonly missing: readonly string[] })[]> {
+  const [lost, { secrets }, { configs }, { networks }] = await Promise.all([
+    findLostImages(
+      client,
+      revisions.flatMap(({ specs = [] }) => specs),
+    ),
+    client.call("ListSecrets", {}),
+    client.call("ListConfigs", {}),
+    client.call("ListNetworks", {}),
+  ]);
+  const ids = new Set([...secrets, ...configs, ...networks].map(({ id }) => id));
+  return revisions.map((revision) => {
+    const { networkNames = {}, specs } = revision;
+    const missing = specs?.flatMap((spec) => [
+      ...(lost.has(imageOf(spec)) ? [`image ${formatPinnedImage(imageOf(spec))}`] : []),
+      ...listReferences(spec, networkNames).flatMap(([id, name]) => (ids.has(id) ? [] : [name])),
+    ]);
+    return { ...revision, missing: [...new Set(missing ?? ["settings"])] };
+  });
+}
+
+type Reference = readonly [id: string, name: string];
+
+/** Returns the secrets, configs and networks that a spec refers to. */
+export function listReferences(
+  spec: ServiceSpec,
+  networkNames: Readonly<Record<string, string>> = {},
+): readonly Reference[] {
+  const { secrets = [], configs = [] } = spec.task.container ?? {};
+  return [
+    ...secrets.map(({ secretId, secretName }): Reference => [secretId, `secret ${secretName}`]),
+    ...configs.map(({ configId, configName }): Reference => [configId, `config ${configName}`]),
+    ...wantedNetworks(spec.task, spec).map(
+      ({ target }): Reference => [target, `network ${networkNames[target] ?? target}`],
+    ),
+  ];
+}
+
+function imageOf({ task }: ServiceSpec): string {
+  return task.container?.image ?? "";
+}
+
+/** Returns the digests of the images that are listed although no manager has their data. An older manager reports none. */
+export async function findMissingImages(client: ControlClient): Promise<ReadonlySet<string>> {
+  const response = await client.call("FindMissingImages", {}).catch(ignoring("UNIMPLEMENTED"));
+  return new Set(response?.digests);
+}

@@ -1,0 +1,79 @@
+// Ends a wait for a task that can run only on a node that is down, because no manager will ever replace it.
+import type { Node, Service, Task, TaskSpec } from "@swarmkit/proto/types";
+import { isCurrent, isGlobal, meetsConstraints } from "@swarmkit/spec";
+import { findHoldReason } from "@swarmkit/spec/releases";
+import { isAwaitingLostNode, replaceAfterMs } from "@swarmkit/spec/stateful";
+import { nameSome, nodeName } from "../../format/names.ts";
+import { placeName } from "../../format/task-event.ts";
+import type { Verdict } from "./judge.ts";
+import type { ServiceView } from "./service-view.ts";
+
+/** Time for the managers to replace the task, or for a node that has only lost its connection to return. */
+const graceMs = 30_000;
+
+export class StrandedTasks {
+  /** When the wait ends, by task ID. The empty ID stands for a global service. */
+  #deadlines: ReadonlyMap<string, number> = new Map();
+
+  judge(view: ServiceView, verdict: Verdict, nowMs: number): Verdict {
+    const { service } = view;
+    const known = this.#deadlines;
+    const deadlines = new Map<string, number>();
+    this.#deadlines = deadlines;
+    // A global service has no tasks for the nodes that are down, so it looks complete.
+    const nowhere =
+      verdict.kind === "done" && service?.spec.global !== undefined
+        ? findDownNodes(view.nodes, service.spec.task)
+        : undefined;
+    if (nowhere !== undefined) {
+      const checkAtMs = known.get("") ?? nowMs + graceMs;
+      deadlines.set("", checkAtMs);
+      return nowMs < checkAtMs
+        ? { kind: "under-way", checkAtMs }
+        : { kind: "stranded", why: `it ${nowhere}` };
+    }
+    // A hook does not need the old tasks, and has its own timeout.
+    if (verdict.kind !== "under-way" || service === undefined || findHoldReason(service) === "hook")
+      return verdict;
+    const isByNode = isGlobal(service.spec);
+    let checkAtMs = verdict.checkAtMs ?? Infinity;
+    for (const task of view.tasks.filter(isCurrent)) {
+      const obstacle = findObstacle(view, task);
+      if (obstacle === undefined) continue;
+      const deadlineMs =
+        known.get(task.id) ?? nowMs + findReplacementDelayMs(task, service) + graceMs;
+      if (nowMs >= deadlineMs)
+        return { kind: "stranded", why: `${placeName(task, isByNode)} ${obstacle}` };
+      deadlines.set(task.id, deadlineMs);
+      checkAtMs = Math.min(checkAtMs, deadlineMs);
+    }
+    return deadlines.size === 0 ? verdict : { kind: "under-way", checkAtMs };
+  }
+}
+
+/** `--replace-after` keeps a task on its node for a limited time, so waiting still leads to a result. */
+function findReplacementDelayMs({ nodeId }: Task, { spec }: Service): number {
+  const delayMs = replaceAfterMs(spec);
+  return nodeId !== "" && Number.isFinite(delayMs) ? delayMs : 0;
+}
+
+function findObstacle(view: ServiceView, task: Task): string | undefined {
+  const node = view.findDownNode(task);
+  if (node !== undefined) return describeDownNode(node);
+  if (task.status.state !== "PENDING" || task.nodeId !== "") return undefined;
+  if (isAwaitingLostNode(task)) return task.status.err;
+  return findDownNodes(view.nodes, task.spec);
+}
+
+/** Names the nodes that the constraints allow, if all of them are down. */
+export function findDownNodes(nodes: readonly Node[], spec: TaskSpec): string | undefined {
+  const isDown = ({ status }: Node): boolean => status.state === "DOWN";
+  if (!nodes.some(isDown)) return undefined;
+  const eligible = nodes.filter((one) => meetsConstraints(spec, one));
+  if (eligible.length === 0 || !eligible.every(isDown)) return undefined;
+  return `can run only on ${nameSome(eligible.map(nodeName))}, which ${eligible.length === 1 ? "is" : "are"} down`;
+}
+
+export function describeDownNode(node: Node): string {
+  return `is on ${nodeName(node)}, which is down`;
+}

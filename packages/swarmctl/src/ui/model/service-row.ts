@@ -1,0 +1,135 @@
+import type { Service, ServiceSpec, UpdateStatusUpdateState } from "@swarmkit/proto/types";
+import { isGlobal, isJob, isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
+import { autoscaleOf } from "@swarmkit/spec/autoscale";
+import { findHoldReason, isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
+import { stackOf } from "@swarmkit/spec/stack";
+import { formatRelease } from "../../format/images.ts";
+import { toMs } from "../../format/time.ts";
+import { toResources } from "./node-row.ts";
+import type { SlotCounts } from "./slot-state.ts";
+import type {
+  Health,
+  RolloutSummary,
+  ServiceActionKind,
+  ServiceCounts,
+  ServiceSummary,
+} from "./summaries.ts";
+
+const rolloutStates: Readonly<
+  Record<UpdateStatusUpdateState, RolloutSummary["state"] | undefined>
+> = {
+  UNKNOWN: undefined,
+  UPDATING: "updating",
+  PAUSED: "paused",
+  COMPLETED: "completed",
+  ROLLBACK_STARTED: "rolling back",
+  ROLLBACK_PAUSED: "rollback paused",
+  ROLLBACK_COMPLETED: "rolled back",
+};
+
+export function toServiceRow(
+  service: Service,
+  slots: SlotCounts,
+  latestRunId: string,
+): ServiceSummary {
+  const { endpoint, id, meta, spec } = service;
+  const counts = toCounts(spec, slots);
+  const autoscale = autoscaleOf(spec);
+  return {
+    id,
+    name: spec.annotations.name,
+    stack: stackOf(service) ?? "",
+    ownerId: ownerIdOf(spec) ?? "",
+    latestRunId,
+    mode: toMode(spec),
+    image: formatRelease(spec.task.container?.image ?? ""),
+    health: findHealth(service, counts, slots),
+    counts,
+    ports: (endpoint?.ports ?? []).map(
+      ({ protocol, publishedPort, targetPort }) =>
+        `${publishedPort || "*"}:${targetPort}/${protocol.toLowerCase()}`,
+    ),
+    reservations: toResources(spec.task.resources?.reservations),
+    limits: toResources(spec.task.resources?.limits),
+    rollout: toRollout(service, slots),
+    autoscale: autoscale && {
+      min: autoscale.min,
+      max: autoscale.max,
+      cpuPercent: autoscale.cpu ?? 0,
+      memoryPercent: autoscale.memory ?? 0,
+    },
+    actions: listActions(service),
+    updatedAt: toMs(meta.updatedAt),
+  };
+}
+
+function toMode(spec: ServiceSpec): ServiceSummary["mode"] {
+  if (isCronJob(spec)) return "cron";
+  const mode = isGlobal(spec) ? "global" : "replicated";
+  return isJob(spec) ? `${mode}-job` : mode;
+}
+
+function toCounts({ replicated, replicatedJob }: ServiceSpec, slots: SlotCounts): ServiceCounts {
+  const { completed = 0, dead = 0, desired = 0, failing = 0, running = 0, starting = 0 } = slots;
+  // Dead slots stay in the history after a service has been scaled down.
+  const vacant = Math.max(0, (replicated?.replicas ?? Infinity) - running - starting);
+  return {
+    running,
+    desired: replicated?.replicas ?? replicatedJob?.maxConcurrent ?? desired,
+    starting,
+    failing: failing + Math.min(dead, vacant),
+    completed,
+  };
+}
+
+function findHealth(
+  service: Service,
+  counts: ServiceCounts,
+  { outdated = 0, ready = 0, unstable = 0 }: SlotCounts,
+): Health {
+  const { spec } = service;
+  const { completed, desired, failing, running, starting } = counts;
+  if (isCronJob(spec)) return "scheduled";
+  if (failing + unstable > 0) return ready + unstable + outdated > 0 ? "degraded" : "failing";
+  if (isUpdatePaused(service)) return "paused";
+  if (isUpdateUnderWay(service)) return "updating";
+  if (isJob(spec) && running > 0) return "healthy";
+  if (starting > 0 || running + completed < (spec.replicatedJob?.totalCompletions ?? desired))
+    return "starting";
+  if (running > 0) return "healthy";
+  return completed > 0 ? "completed" : "stopped";
+}
+
+function toRollout(
+  service: Service,
+  { outdated = 0, running = 0 }: SlotCounts,
+): RolloutSummary | undefined {
+  const {
+    completedAt,
+    message = "",
+    startedAt,
+    state: code = "UNKNOWN",
+  } = service.updateStatus ?? {};
+  const state = rolloutStates[code];
+  if (state === undefined) return undefined;
+  return {
+    state,
+    message,
+    updated: running - outdated,
+    outdated,
+    startedAt: toMs(startedAt),
+    completedAt: toMs(completedAt),
+  };
+}
+
+function listActions(service: Service): readonly ServiceActionKind[] {
+  const { previousSpec, spec } = service;
+  if (ownerIdOf(spec) !== undefined) return [];
+  if (isJob(spec) || isCronJob(spec)) return ["run-job"];
+  const actions: ServiceActionKind[] = [];
+  if (spec.replicated !== undefined && autoscaleOf(spec) === undefined) actions.push("scale");
+  actions.push("restart");
+  if (previousSpec !== undefined) actions.push("rollback");
+  if (findHoldReason(service) === "promotion") actions.push("promote");
+  return actions;
+}

@@ -1,0 +1,99 @@
+// The state of one slot, or of one node's tasks of a global service. It depends on no other slot.
+import type { Node, Service, Task } from "@swarmkit/proto/types";
+import {
+  isGlobal,
+  isJob,
+  isOfThisRun,
+  isTaskDirty,
+  isWanted,
+  meetsConstraints,
+  restartDelay,
+} from "@swarmkit/spec";
+import { awaitedServicesOf } from "@swarmkit/spec/stack";
+import { findFailures } from "../../format/explain-failure.ts";
+import { latestTask } from "../../format/slot-task.ts";
+import { toMs } from "../../format/time.ts";
+import { isActive, phaseOf } from "./task-row.ts";
+
+/** After repeated crashes, a task counts as failing until it has run this long. */
+const settledMs = 60_000;
+/** A restart delay this long is a schedule, and the task that waits for it is not starting. */
+const scheduleDelayMsMin = 60_000;
+
+/** Worst first. An `unstable` slot runs after recent crashes. The task of a `dead` one has failed and is not replaced. */
+const troubles = ["failing", "unstable", "dead"] as const;
+
+type Condition = (typeof troubles)[number] | "starting" | "completed" | "ready" | "idle";
+
+export type SlotField = Condition | "running" | "outdated" | "desired";
+export type SlotCounts = Partial<Readonly<Record<SlotField, number>>>;
+
+export interface SlotState {
+  readonly counts: SlotCounts;
+  /** The position in `troubles`, or -1. */
+  readonly rank: number;
+  readonly task: Task;
+  readonly siblings: readonly Task[];
+}
+
+interface Facts {
+  readonly service: Service;
+  readonly nodes: ReadonlyMap<string, Node>;
+  readonly nowMs: number;
+}
+
+/** Returns undefined for a slot without tasks. */
+export function toSlotState(siblings: readonly Task[], facts: Facts): SlotState | undefined {
+  const { nodes, service } = facts;
+  const current = siblings.filter(
+    (task) => task.desiredState !== "REMOVE" && isOfThisRun(task, service),
+  );
+  const task = latestTask(current) ?? siblings[0];
+  if (task === undefined) return undefined;
+  const condition = current.length === 0 ? "idle" : findCondition(task, current, facts);
+  const running = siblings.filter(
+    ({ nodeId, status }) => status.state === "RUNNING" && isUp(nodes.get(nodeId)),
+  );
+  const counts = {
+    [condition]: 1,
+    running: running.length,
+    outdated: running.filter((one) => isTaskDirty(service, one, nodes.get(one.nodeId))).length,
+    desired: Number(siblings.some(isWanted)),
+  };
+  return { counts, rank: (troubles as readonly string[]).indexOf(condition), task, siblings };
+}
+
+function findCondition(
+  task: Task,
+  tasks: readonly Task[],
+  { nodes, nowMs, service }: Facts,
+): Condition {
+  const node = nodes.get(task.nodeId);
+  const deciding = isJob(service.spec) ? tasks : [task];
+  if (deciding.some(({ status }) => status.state === "COMPLETE")) return "completed";
+  if (!isActive(task))
+    return phaseOf(task) === "failed" && isNeeded(service, node) ? "dead" : "idle";
+  const crashes = findFailures(task, tasks, nowMs)?.count ?? 0;
+  if (task.status.state === "RUNNING") {
+    if (!isUp(node)) return "failing";
+    if (crashes < 2) return "ready";
+    return nowMs - toMs(task.status.timestamp) < settledMs ? "failing" : "unstable";
+  }
+  if (crashes > 0 || (task.status.err !== "" && awaitedServicesOf(task).length === 0))
+    return "failing";
+  const isBetweenRuns =
+    task.desiredState === "READY" &&
+    restartDelay(task) >= scheduleDelayMsMin &&
+    tasks.some(({ status }) => status.state === "COMPLETE");
+  return isBetweenRuns ? "completed" : "starting";
+}
+
+/** A global service keeps the failed tasks of nodes on which it no longer runs. */
+function isNeeded({ spec }: Service, node: Node | undefined): boolean {
+  if (!isGlobal(spec) || isJob(spec)) return true;
+  return isUp(node) && node.spec.availability !== "DRAIN" && meetsConstraints(spec.task, node);
+}
+
+function isUp(node: Node | undefined): node is Node {
+  return node !== undefined && node.status.state !== "DOWN";
+}

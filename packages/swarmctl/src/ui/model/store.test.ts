@@ -1,0 +1,153 @@
+import { getCodec } from "@swarmkit/proto";
+import type { DeepPartial, Service, Task, WatchMessageEvent } from "@swarmkit/proto/types";
+import { autoscaleRecords, newAutoscaleRecord } from "@swarmkit/spec/autoscale";
+import { gatewayLabels, gatewayName } from "@swarmkit/spec/gateway";
+import { expect, test } from "vitest";
+import { aNode, aService, aTask, secondsAgo, testNowMs } from "../../testing/builders.ts";
+import { toListedSwarm } from "../../testing/view-builders.ts";
+import { ViewStore } from "./store.ts";
+
+type Tasks = readonly DeepPartial<Task>[];
+const web = aService("web");
+const [one, two] = [aTask("web", 1), aTask("web", 2)];
+const job = {
+  spec: { ...web.spec, replicated: undefined, replicatedJob: { totalCompletions: 1 } },
+};
+const unplaced = aTask("web", 2, {
+  nodeId: "",
+  status: { state: "PENDING", err: "no suitable node (insufficient resources on 1 node)" },
+});
+
+function crashed(slot: number, seconds: number): DeepPartial<Task> {
+  return aTask("web", slot, {
+    id: `crashed${seconds}`,
+    meta: { createdAt: secondsAgo(seconds + 1) },
+    desiredState: "SHUTDOWN",
+    status: { state: "FAILED", err: "task: non-zero exit (3)", timestamp: secondsAgo(seconds) },
+  });
+}
+
+function load(tasks: Tasks, service: DeepPartial<Service> = {}): ViewStore {
+  const store = new ViewStore();
+  store.reset(toListedSwarm({ nodes: [aNode("a")], services: [{ ...web, ...service }], tasks }));
+  store.flush(testNowMs);
+  return store;
+}
+
+function send(store: ViewStore, object: DeepPartial<WatchMessageEvent>["object"]) {
+  store.apply(
+    getCodec("WatchMessage").create({ events: [{ action: "WATCH_ACTION_UPDATE", object }] }),
+  );
+  return store.flush(testNowMs);
+}
+
+test.each<[string, Tasks, DeepPartial<Service>, string, string | undefined]>([
+  ["all tasks run", [one, two], {}, "healthy", undefined],
+  ["a task is missing", [one], {}, "starting", undefined],
+  ["a task has crashed once", [one, two, crashed(1, 310)], {}, "healthy", undefined],
+  ["a surplus slot is dead", [one, two, crashed(3, 9)], {}, "healthy", undefined],
+  ["a task has no node", [one, unplaced], {}, "degraded", "Task web.2 is waiting for a node"],
+  ["no task runs", [crashed(1, 9)], {}, "failing", "Task web.1 has terminated: FAILED"],
+  ["an update runs", [one], { updateStatus: { state: "UPDATING" } }, "updating", undefined],
+  [
+    "an update is paused",
+    [one],
+    { updateStatus: { state: "PAUSED" } },
+    "paused",
+    "The update of web is paused",
+  ],
+  ["it is scaled to 0", [], { spec: { replicated: { replicas: 0 } } }, "stopped", undefined],
+  [
+    "a job succeeds on another node",
+    [{ ...crashed(0, 400), nodeId: "other" }, aTask("web", 0, { status: { state: "COMPLETE" } })],
+    job,
+    "completed",
+    undefined,
+  ],
+])("a service's health and problem when %s", (_, tasks, service, health, title) => {
+  const { problems, services } = load(tasks, service).snapshot();
+  expect(services?.set[0]?.health).toBe(health);
+  expect(problems?.set[0]?.title).toBe(title);
+});
+
+test("a crash loop stays a problem while its task runs, and clears with time alone", () => {
+  const started = aTask("web", 1, {
+    meta: { createdAt: secondsAgo(2) },
+    status: { state: "RUNNING", timestamp: secondsAgo(1) },
+  });
+  const store = load([crashed(1, 20), crashed(1, 10), started, two]);
+  const why = "it has failed at least 2 times in 20 seconds, most recently with exit code 3";
+  const remedy = "run 'swarmctl task logs crashed10' to see the logs";
+  expect(store.snapshot().problems?.set).toMatchObject([
+    { severity: "error", title: "Task web.1 keeps failing", reasons: [{ why, remedy }] },
+  ]);
+  expect(store.flush(testNowMs + 60_000)?.problems?.set).toMatchObject([{ severity: "warning" }]);
+  expect(store.flush(testNowMs + 600_000)?.problems?.removed).toEqual([web.id]);
+});
+
+test("a node that is down is a problem, and its tasks do not count as running", () => {
+  const patch = send(load([one, two]), { node: aNode("a", { status: { state: "DOWN" } }) });
+  expect(patch?.problems?.set.map(({ name }) => name)).toEqual(["web", "a"]);
+  expect(patch?.services?.set[0]?.counts).toMatchObject({ running: 0, failing: 2 });
+});
+
+test("an autoscaler without metrics is a problem", () => {
+  const labels = { "swarmkit.ts.autoscale": "min=2,max=4,cpu=70" };
+  const store = load([one, two], { spec: { ...web.spec, annotations: { name: "web", labels } } });
+  const annotations = autoscaleRecords.write("servicewebid", {
+    ...newAutoscaleRecord,
+    state: "no-metrics",
+    message: "no usage",
+  });
+  const patch = send(store, { resource: { kind: autoscaleRecords.kind, annotations } });
+  expect(patch?.problems?.set[0]?.reasons).toMatchObject([{ why: "no usage" }]);
+  expect(store.snapshot().services?.set[0]?.actions).toEqual(["restart"]);
+});
+
+test("outdated events, invisible changes and an identical list change no rows", () => {
+  const store = load([one, two]);
+  expect(send(store, { task: { ...unplaced, meta: { version: { index: 1 } } } })).toBeUndefined();
+  expect(send(store, { node: aNode("a", { meta: { version: { index: 99 } } }) })).toBeUndefined();
+  store.reset(toListedSwarm({ nodes: [aNode("a")], services: [web], tasks: [one, two] }));
+  expect(store.flush(testNowMs)).toEqual({
+    kind: "patch",
+    connection: { state: "live", message: "" },
+  });
+});
+
+test("the task of a crash loop is failing until it has settled", () => {
+  const next = (state: "STARTING" | "RUNNING") =>
+    aTask("web", 1, {
+      meta: { createdAt: secondsAgo(0) },
+      status: { state, timestamp: secondsAgo(0) },
+    });
+  const store = load([crashed(1, 20), crashed(1, 10), next("STARTING")]);
+  expect(store.snapshot().tasks?.set.at(-1)?.phase).toBe("failing");
+  expect(send(store, { task: next("RUNNING") })?.tasks?.set).toMatchObject([{ phase: "failing" }]);
+  expect(store.flush(testNowMs + 60_000)?.tasks?.set).toMatchObject([{ phase: "running" }]);
+  expect(load([crashed(1, 0), next("STARTING")]).snapshot().problems?.set).toMatchObject([
+    {
+      reasons: expect.arrayContaining([
+        expect.objectContaining({ why: "the previous task failed just now with exit code 3" }),
+      ]),
+    },
+  ]);
+});
+
+test.each([
+  [{ name: "web" }, "warning", "Service web is not running on any node"],
+  [
+    { name: gatewayName, labels: gatewayLabels },
+    "error",
+    "The gateway is not running on any node, so no route is served",
+  ],
+])(
+  "the global service %j is a problem until a node is eligible",
+  (annotations, severity, title) => {
+    const task = { placement: { constraints: ["node.hostname==b"] } };
+    const store = load([], { spec: { annotations, task, global: {} } });
+    const reasons = [{ why: "no node meets its constraints (node.hostname==b)" }];
+    expect(store.snapshot().problems?.set).toMatchObject([{ severity, title, reasons }]);
+    expect(send(store, { node: aNode("b") })?.problems?.removed).toEqual([web.id]);
+  },
+);

@@ -1,0 +1,71 @@
+import { listRecords } from "@swarmkit/proto/records";
+import { autoscaleRecords } from "@swarmkit/spec/autoscale";
+import type { CommandContext } from "../../cli/command/context.ts";
+import { hasStatus } from "../../client/rpc-error.ts";
+import { describeTrouble, isPassing } from "../../client/trouble.ts";
+import { type NextMessage, watchActions, watchSwarm } from "../../operations/watch-swarm.ts";
+import type { ListedSwarm, ViewStore } from "../model/store.ts";
+import { withCancel } from "./scope.ts";
+
+const kinds = ["node", "service", "task", autoscaleRecords.kind];
+const retryDelayMs = 1000;
+const managersDelayMs = 1000;
+
+/** Resolves after the first load, or rejects if that fails. The feed continues until the context's signal is aborted. */
+export async function startFeed(context: CommandContext, store: ViewStore): Promise<void> {
+  const { pause, signal } = context;
+  const loaded = Promise.withResolvers<void>();
+  let isLoaded = false;
+  const succeeded = (): void => {
+    isLoaded = true;
+    loaded.resolve();
+  };
+  // Unlike a command, a user interface retries for as long as it is open.
+  const backOff = async (error: unknown): Promise<void> => {
+    if (!isLoaded || signal.aborted) throw error;
+    const isTransient = isPassing(error) || hasStatus(error, "DEADLINE_EXCEEDED");
+    const message = describeTrouble(error);
+    store.setConnection({ state: isTransient ? "reconnecting" : "failed", message });
+    if (isTransient) await pause(retryDelayMs, signal);
+    if (!isTransient || signal.aborted) throw error;
+  };
+  watchSwarm(context, {
+    entries: kinds.map((kind) => ({ kind, action: watchActions.all })),
+    retries: { succeeded, backOff },
+    list: async () => store.reset(await listSwarm(context)),
+    async follow(next) {
+      const over = new AbortController();
+      const managers = pollManagers(withCancel(context, over.signal), store);
+      await Promise.race([applyEvents(next, store), managers]).finally(() => over.abort());
+    },
+  }).catch(loaded.reject);
+  await loaded.promise;
+}
+
+async function applyEvents(next: NextMessage, store: ViewStore): Promise<void> {
+  for (let message = await next(); message; message = await next()) store.apply(message);
+}
+
+async function listSwarm({ client }: CommandContext): Promise<ListedSwarm> {
+  const [{ nodes }, { services }, { tasks }, records] = await Promise.all([
+    client.call("ListNodes", {}),
+    client.call("ListServices", {}),
+    client.call("ListTasks", {}),
+    listRecords(client, autoscaleRecords),
+  ]);
+  return { nodes, services, tasks, resources: records.map(({ resource }) => resource) };
+}
+
+/** Neither a manager's reachability nor the loss of the quorum produces an event. */
+async function pollManagers(
+  { client, pause, signal }: CommandContext,
+  store: ViewStore,
+): Promise<void> {
+  for (;;) {
+    await pause(managersDelayMs, signal);
+    if (signal.aborted) return;
+    const { nodes } = await client.call("ListNodes", { filters: { roles: ["MANAGER"] } });
+    if (signal.aborted) return;
+    store.setManagers(nodes);
+  }
+}

@@ -1,0 +1,157 @@
+import { expect, onTestFinished, test } from "vitest";
+import { RpcError } from "../../client/rpc-error.ts";
+import { aNode, aService, aTask } from "../../testing/builders.ts";
+import { fakeClient, type Handlers } from "../../testing/fake-client.ts";
+import { fakeCluster } from "../../testing/fake-cluster.ts";
+import {
+  mustSucceed,
+  type ObservedSession,
+  observeSession,
+} from "../../testing/observed-session.ts";
+import { inputBytesMax } from "./console.ts";
+
+const options = { token: "hunter2" };
+const spec = {
+  logDriver: { name: "splunk", options },
+  container: {
+    env: ["PASSWORD=hunter2\nhunter2"],
+    pullOptions: { registryAuth: "hunter2" },
+    mounts: [{ volumeOptions: { driverConfig: { options } } }],
+  },
+};
+const serviceId = "servicewebid";
+const denied = new RpcError("PERMISSION_DENIED", "not a manager");
+
+/** The fake has none of swarmd's extensions, like a Go manager. */
+async function open(
+  handlers: Handlers = {},
+  failure = new Promise(() => undefined),
+): Promise<ObservedSession> {
+  const cluster = fakeCluster({
+    nodes: [aNode("a")],
+    services: [aService("web", { spec: { ...aService("web").spec, task: spec } })],
+    tasks: [aTask("web", 1, { spec })],
+  });
+  async function* watch() {
+    yield {};
+    throw await failure;
+  }
+  const session = await observeSession(fakeClient({ ...cluster, watch, ...handlers }));
+  onTestFinished(session.close);
+  return session;
+}
+
+test("a failure of the first load is thrown", async () => {
+  await expect(
+    open({
+      ListTasks: () => {
+        throw denied;
+      },
+    }),
+  ).rejects.toBe(denied);
+});
+
+test("a permanent failure keeps the last rows and says why", async () => {
+  const { mirror, until } = await open({}, Promise.resolve(denied));
+  await until(({ connection }) => connection.state === "failed");
+  expect([mirror.connection.message, mirror.tasks.rows.size]).toEqual(["not a manager", 1]);
+});
+
+test("an interrupted watch is opened again, and the swarm is listed again", async () => {
+  let watches = 0;
+  const { mirror, until } = await open({
+    async *watch() {
+      watches += 1;
+      yield {};
+      if (watches > 1) await new Promise(() => undefined);
+    },
+    ListTasks: () => ({ tasks: [aTask("web", watches)] }),
+  });
+  await until(({ connection }) => connection.state === "reconnecting");
+  await until(({ tasks }) => tasks.rows.get("taskweb2"));
+  expect([mirror.connection.state, mirror.tasks.rows.size]).toEqual(["live", 1]);
+});
+
+test("an unreachable manager is noticed without an event", async () => {
+  const { until } = await open({
+    ListNodes: ({ filters }) => ({
+      nodes: [
+        aNode("a", { managerStatus: { reachability: filters ? "UNREACHABLE" : "REACHABLE" } }),
+      ],
+    }),
+  });
+  expect((await until(({ problems }) => problems.rows.get("nodeaid"))).title).toBe(
+    "Node a is unreachable",
+  );
+});
+
+test("rows and descriptions hold no environment values or credentials", async () => {
+  const session = await open();
+  const shown: unknown[] = [
+    await mustSucceed(session.query("describe", { kind: "service", id: serviceId })),
+    await mustSucceed(session.query("describe", { kind: "task", id: "taskweb1" })),
+    await mustSucceed(session.query("history", { serviceId })),
+  ];
+  session.subscribe((update) => shown.push(update));
+  expect(JSON.stringify(shown)).toContain("PASSWORD=<hidden>");
+  expect(JSON.stringify(shown)).not.toContain("hunter2");
+});
+
+test.each(["usage", "events", "routes"] as const)("an older manager has no %s", async (name) => {
+  expect(await (await open()).query(name, {})).toMatchObject({
+    failure: { remedy: "upgrade the managers" },
+  });
+});
+
+test("an older manager cannot plan an action, but applies it", async () => {
+  const session = await open();
+  const action = { kind: "scale", serviceId, replicas: 3 } as const;
+  const { basis, warnings } = await mustSucceed(session.plan(action));
+  expect(warnings).toEqual([expect.stringContaining("the leader cannot compute plans")]);
+  expect(await mustSucceed(session.apply(action, basis))).toBe("Scaling web to 3 replicas");
+  expect(await session.plan({ ...action, replicas: -1 })).toMatchObject({
+    failure: { why: "-1 is not a replica count" },
+  });
+});
+
+test("routes and volumes are listed with what is missing", async () => {
+  const session = await open({
+    GetGateway: () => ({ routes: [{ host: "shop.test", serviceId }] }),
+    ListVolumes: () => ({ volumes: [{ spec: { annotations: { name: "data" } } }] }),
+    ListNodes: () => ({
+      nodes: [aNode("a", { description: { engine: { engineVersion: "28" } } })],
+    }),
+  });
+  expect(await mustSucceed(session.query("routes", {}))).toMatchObject({
+    rows: [{ name: "shop.test", certificate: "none" }],
+    notes: ["the gateway is disabled: run 'swarmctl gateway enable' to serve routes"],
+  });
+  expect(await mustSucceed(session.query("volumes", {}))).toMatchObject({
+    rows: [{ name: "data", scope: "cluster" }],
+    notes: ["the list omits local volumes: the manager does not support them"],
+  });
+});
+
+test("a console closes instead of buffering input without limit", async () => {
+  const { promise, resolve: onEnd } = Promise.withResolvers();
+  const shell = (await open()).openConsole(
+    { taskId: "taskweb1", columns: 80, rows: 24 },
+    { onData: () => undefined, onEnd },
+  );
+  shell.write(new Uint8Array(inputBytesMax));
+  shell.write(new Uint8Array(1));
+  expect(await promise).toMatchObject({
+    failure: { why: "the shell did not keep up with its input" },
+  });
+});
+
+test.each([
+  ["RUNNING", []],
+  ["PENDING", ["the gateway is not running on any node, so no route is served"]],
+] as const)("the notes on routes when the gateway's task is %s", async (state, notes) => {
+  const session = await open({
+    GetGateway: () => ({ serviceId }),
+    ListTasks: () => ({ tasks: [aTask("web", 1, { status: { state } })] }),
+  });
+  expect((await mustSucceed(session.query("routes", {}))).notes).toEqual(notes);
+});

@@ -1,0 +1,63 @@
+// The view session of a real swarm. All subscribers share one watch and one store.
+import type { CommandContext } from "../../cli/command/context.ts";
+import type { ViewSession } from "../model/session.ts";
+import { ViewStore } from "../model/store.ts";
+import type { ViewUpdate } from "../model/summaries.ts";
+import { applyAction, planAction } from "./actions.ts";
+import { hangUpTimeoutMs, type OpenConsole, openConsole } from "./console.ts";
+import { startFeed } from "./feed.ts";
+import { streamLogs } from "./logs.ts";
+import { queries } from "./queries.ts";
+import { attempt, withCancel } from "./scope.ts";
+
+const flushIntervalMs = 100;
+
+export interface LiveSession extends ViewSession {
+  /** Stops the watch and all streams, and waits briefly for the consoles to hang up. */
+  close(): Promise<void>;
+}
+
+/** Throws like a command if the swarm cannot be loaded. Later failures appear in the connection state. */
+export async function openSession(command: CommandContext): Promise<LiveSession> {
+  const over = new AbortController();
+  const context = withCancel(command, over.signal);
+  const { now, pause, signal } = context;
+  const current = (): CommandContext => ({ ...context, nowMs: now() });
+  const store = new ViewStore();
+  const listeners = new Set<(update: ViewUpdate) => void>();
+  const consoles = new Set<OpenConsole>();
+  const publish = async (): Promise<void> => {
+    while (!signal.aborted) {
+      const update = store.flush(now());
+      if (update !== undefined) for (const listener of listeners) listener(update);
+      await pause(flushIntervalMs, signal);
+    }
+  };
+  await startFeed(context, store);
+  void publish();
+  return {
+    subscribe(listener) {
+      listener(store.snapshot());
+      listeners.add(listener);
+      return () => void listeners.delete(listener);
+    },
+    query: (name, request) =>
+      attempt(`the ${name} request`, () => queries[name](current(), request)),
+    plan: (action) => attempt(action.kind, () => planAction(current(), action)),
+    apply: (action, basis) => attempt(action.kind, () => applyAction(current(), action, basis)),
+    followLogs: (request, listener) => streamLogs(context, store, request, listener),
+    openConsole(request, listener) {
+      const opened = openConsole(command, request, listener);
+      consoles.add(opened);
+      void opened.done.then(() => consoles.delete(opened));
+      return opened;
+    },
+    async close() {
+      over.abort();
+      for (const opened of consoles) opened.close();
+      const closed = new AbortController();
+      void Promise.all([...consoles].map(({ done }) => done)).then(() => closed.abort());
+      await pause(hangUpTimeoutMs, closed.signal);
+    },
+  };
+}

@@ -1,0 +1,42 @@
+// Runs the operations of commands for a user interface, which outlives each of them and owns the terminal.
+
+import type { CommandContext } from "../../cli/command/context.ts";
+import { toCliError } from "../../client/report-error.ts";
+import type { Outcome } from "../model/session.ts";
+
+/** Returns a context whose streams stop when `cancel` is aborted, and that prints no diagnostics. */
+export function withCancel(context: CommandContext, cancel: AbortSignal): CommandContext {
+  const { client } = context;
+  const signal = AbortSignal.any([context.signal, cancel]);
+  return {
+    ...context,
+    signal,
+    tell: () => undefined,
+    client: {
+      ...client,
+      watch: (request, inner = signal) => client.watch(request, inner),
+      subscribeLogs: (request, inner = signal) => client.subscribeLogs(request, inner),
+      callEngine: (call, inner = signal) => client.callEngine(call, inner),
+    },
+  };
+}
+
+/** Returns a context that appends its diagnostics to `notes`. */
+export function withNotes(context: CommandContext, notes: string[]): CommandContext {
+  return {
+    ...context,
+    tell: (text) => void notes.push(text.replace(/^(Note|Warning): /, "").trimEnd()),
+  };
+}
+
+/** `name` completes the sentence "… failed". */
+export async function attempt<Value>(
+  name: string,
+  run: () => Promise<Value>,
+): Promise<Outcome<Value>> {
+  try {
+    return { ok: true, value: await run() };
+  } catch (error) {
+    return { ok: false, failure: toCliError(error, name).parts };
+  }
+}

@@ -1,0 +1,58 @@
+// Everything that the screen shows about the swarm.
+
+import type { GetUsageResponse, NodeUsage } from "@swarmkit/proto/types";
+import type { ViewMirror } from "../model/mirror.ts";
+import type { QueryName, QueryResult } from "../model/queries.ts";
+import type { Failure, LogLine, Outcome } from "../model/session.ts";
+import { indexUsage, type Usage } from "../model/usage.ts";
+
+export interface UsageIndex {
+  /** By the ID of a node, service or task. */
+  readonly byId: ReadonlyMap<string, Usage>;
+  readonly nodes: readonly NodeUsage[];
+  /** Why figures are missing, or empty. */
+  readonly note: string;
+}
+
+export type Answers = { readonly [Name in QueryName]?: Outcome<QueryResult<Name>> };
+
+/** Replaced whenever a part of it changes, so that its identity can key a cache. */
+export interface TopData {
+  readonly target: string;
+  readonly isReadOnly: boolean;
+  readonly nowMs: number;
+  readonly mirror: ViewMirror;
+  /** The latest figures of all nodes and services. */
+  readonly totals: UsageIndex;
+  /** The latest figures of all listed tasks, while they are sorted by usage. */
+  readonly ranking: UsageIndex;
+  /** The history of the visible rows. */
+  readonly trends: UsageIndex;
+  /** The result of the current page's query. Empty while it is loading. */
+  readonly answers: Answers;
+  readonly logs: readonly LogLine[];
+  readonly logsEnd: Outcome<null> | undefined;
+}
+
+export const noUsage: UsageIndex = { byId: new Map(), nodes: [], note: "" };
+
+export function toUsageIndex(outcome: Outcome<GetUsageResponse> | undefined): UsageIndex {
+  if (outcome === undefined) return noUsage;
+  if (!outcome.ok) return { ...noUsage, note: `No usage: ${outcome.failure.why}` };
+  const { nodes, unavailable } = outcome.value;
+  const [first, ...others] = unavailable;
+  const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
+  return {
+    byId: indexUsage(outcome.value),
+    nodes,
+    note: first === undefined ? "" : `Usage is incomplete: ${first.reason}${more}`,
+  };
+}
+
+export function usageOf({ totals, ranking, trends }: TopData, id: string): Usage | undefined {
+  return ranking.byId.get(id) ?? totals.byId.get(id) ?? trends.byId.get(id);
+}
+
+export function describeFailure({ what, why, remedy }: Failure): string {
+  return `${what}: ${why}; ${remedy}`;
+}

@@ -1,0 +1,92 @@
+// The pages that are scrolling text: help, describe, why and an action's plan.
+import type { Explanation } from "../model/queries.ts";
+import type { ActionPlan, ConsoleSize, Outcome } from "../model/session.ts";
+import type { Body } from "./body.ts";
+import { describeFailure, type TopData } from "./data.ts";
+import { filterRows } from "./filter.ts";
+import { helpLines } from "./help.ts";
+import { clamp, type TextPage } from "./state.ts";
+import { fit, type Line, plainText, span, widthOf, wrap } from "./text.ts";
+
+/** The plan's summary counts all steps. */
+const planStepsMax = 1000;
+const margin = span(" ");
+
+export function textBody(page: TextPage, data: TopData, { columns, rows }: ConsoleSize): Body {
+  const all = filterRows(linesOf(page, data, columns), page.filter, [plainText]);
+  const offset = clamp(page.offset, all.length - rows);
+  return {
+    page,
+    lines: all.slice(offset, offset + rows),
+    status: all.length > rows ? `${offset + 1}-${offset + rows}/${all.length}` : "",
+    pageSize: rows,
+    move: (distance) => ({ ...page, offset: clamp(offset + distance, all.length - rows) }),
+    target: "target" in page ? page.target : undefined,
+  };
+}
+
+export function explanationLines({ title, reasons }: Explanation, width: number): readonly Line[] {
+  return [
+    ...wrap(span(title, "strong"), width, margin),
+    ...reasons.flatMap(({ why, remedy }) => [
+      ...wrap(span(why), width, span(" Why: ", "warning")),
+      ...(remedy === "" ? [] : wrap(span(remedy), width, span(" Fix: ", "good"))),
+    ]),
+  ];
+}
+
+function linesOf(page: TextPage, { answers, mirror }: TopData, width: number): readonly Line[] {
+  const show = <Value>(
+    outcome: Outcome<Value> | undefined,
+    format: (value: Value, width: number) => readonly Line[],
+  ): readonly Line[] => {
+    if (outcome === undefined) return [[span(" Loading…", "dim")]];
+    return outcome.ok
+      ? format(outcome.value, width)
+      : wrap(span(describeFailure(outcome.failure), "bad"), width, margin);
+  };
+  switch (page.kind) {
+    case "help":
+      return helpLines(width);
+    case "plan":
+      return show(page.plan, planLines);
+    case "describe":
+      return show(answers.describe, ({ text }) =>
+        text
+          .trimEnd()
+          .split("\n")
+          .flatMap((line) => wrap(span(line), width, margin)),
+      );
+    case "why": {
+      const { kind, id, name } = page.target;
+      if (kind === "task") return show(answers.explain, explanationLines);
+      const problem = mirror.problems.rows.get(id);
+      return problem
+        ? explanationLines(problem, width)
+        : [[span(` No problem found for ${name}.`)]];
+    }
+  }
+}
+
+/** Warnings come first, so that they are visible without scrolling. */
+function planLines(plan: ActionPlan, width: number): readonly Line[] {
+  const steps = plan.steps.slice(0, planStepsMax);
+  const omitted = plan.steps.length - steps.length;
+  const nameWidth = Math.max(0, ...steps.map(({ task }) => widthOf(task)));
+  return [
+    ...wrap(span(plan.title, "strong"), width, margin),
+    ...wrap(span(plan.command, "dim"), width, span(" $ ", "dim")),
+    ...plan.warnings.flatMap((text) =>
+      wrap(span(text, "warning"), width, span(" Warning: ", "warning")),
+    ),
+    [],
+    ...[...plan.changes, plan.summary].flatMap((text) => wrap(span(text), width, margin)),
+    ...steps.map(({ action, task, from, to }) => [
+      span(`   ${action.padEnd(9)}`, action === "stop" || action === "wait" ? "warning" : "accent"),
+      span(
+        `${fit(task, nameWidth)}  ${from && to && from !== to ? `${from} -> ${to}` : from || to}`,
+      ),
+    ]),
+    ...(omitted === 0 ? [] : [[span(`   and ${omitted} more`, "dim")]]),
+  ];
+}

@@ -1,0 +1,87 @@
+// Times, counts, and links to objects.
+import { useSyncExternalStore } from "react";
+import { formatRelative } from "../../../../format/time.ts";
+import type { Reason } from "../../../model/summaries.ts";
+import { useMirror } from "../data/live.ts";
+import { href } from "../location.ts";
+
+const dateFormat = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "medium" });
+const numberFormat = new Intl.NumberFormat("en");
+
+// One timer serves all relative times, so that they change in the same frame.
+const listeners = new Set<() => void>();
+setInterval(() => {
+  for (const listener of listeners) listener();
+}, 1000);
+
+function subscribe(listener: () => void): () => void {
+  listeners.add(listener);
+  return () => listeners.delete(listener);
+}
+
+export function Time({ at }: { at: number }) {
+  const text = useSyncExternalStore(subscribe, () => formatRelative(at, Date.now()));
+  return at === 0 ? "–" : <time title={formatDate(at)}>{text}</time>;
+}
+
+export function formatDate(at: number): string {
+  return dateFormat.format(at);
+}
+
+export function plural(count: number, noun: string): string {
+  return `${numberFormat.format(count)} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+export function withoutDigest(image: string): string {
+  return image.replace(/@sha256:.*/, "");
+}
+
+export function NameLink({
+  to,
+  row,
+}: {
+  to: string;
+  row: { readonly id: string; readonly name: string };
+}) {
+  return (
+    <a className="name" href={href(to, row.id)} title={row.name}>
+      {row.name}
+    </a>
+  );
+}
+
+/** Links to an object that may have been removed. */
+export function Reference({
+  to,
+  id,
+  fallback = id,
+}: {
+  to: "services" | "nodes" | "tasks";
+  id: string;
+  fallback?: string;
+}) {
+  const name = useMirror((mirror) => mirror[to].rows.get(id)?.name);
+  return name === undefined ? fallback || "–" : <a href={href(to, id)}>{name}</a>;
+}
+
+/** Shows the quoted commands and flags in a message as code. */
+export function markCommands(text: string) {
+  return text
+    .split(/'((?:swarmctl |docker |--)[^']+)'/)
+    .map((part, index) => (index % 2 === 0 ? part : <code key={part}>{part}</code>));
+}
+
+export function Reasons({ reasons }: { reasons: readonly Reason[] }) {
+  return reasons.map(({ why, remedy }) => (
+    <dl className="reason" key={why}>
+      <dt>Why</dt>
+      <dd>{markCommands(why)}</dd>
+      {remedy && (
+        <>
+          <dt>Try</dt>
+          <dd>{markCommands(remedy)}</dd>
+        </>
+      )}
+    </dl>
+  ));
+}

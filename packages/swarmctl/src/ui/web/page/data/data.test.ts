@@ -1,0 +1,46 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { logLinesMax } from "../../../model/log-limits.ts";
+import type { LogLine } from "../../../model/session.ts";
+import { LogBuffer, lineCharactersMax } from "./log-buffer.ts";
+import { byName, filterRows, reorder } from "./order.ts";
+
+const line = (at: number, text = ""): LogLine => ({
+  at,
+  text,
+  taskId: "t",
+  task: "web.1",
+  stream: "stdout",
+});
+
+test("the log buffer keeps only the newest lines, in time order", () => {
+  const buffer = new LogBuffer();
+  buffer.add(Array.from({ length: logLinesMax }, (_, index) => line(2 * index)));
+  buffer.add([line(1), line(5)]);
+  expect(buffer.lines).toHaveLength(logLinesMax);
+  expect(buffer.lines.slice(0, 4).map(({ at }) => at)).toEqual([2, 4, 5, 6]);
+});
+
+test("the log buffer truncates a long line and says so", () => {
+  const buffer = new LogBuffer();
+  buffer.add([line(0, "x".repeat(lineCharactersMax + 1))]);
+  expect(buffer.lines[0]?.text).toBe(`${"x".repeat(lineCharactersMax)} [truncated]`);
+});
+
+test("reordering gives the same names as sorting, whatever the previous rows were", () => {
+  const row = fc.record({ id: fc.nat(9).map(String), name: fc.nat(99).map(String) });
+  const rows = fc.uniqueArray(row, { selector: ({ id }) => id });
+  fc.assert(
+    fc.property(rows, rows, (before, after) => {
+      const ordered = reorder(before, new Map(after.map((item) => [item.id, item])), byName);
+      expect(ordered.map(({ name }) => Number(name))).toEqual(
+        after.map(({ name }) => Number(name)).sort((left, right) => left - right),
+      );
+    }),
+    { seed: 1 },
+  );
+});
+
+test("a filter requires every word, in any case and order", () => {
+  expect(filterRows(["Shop web", "shop db", "web"], " WEB shop", String)).toEqual(["Shop web"]);
+});

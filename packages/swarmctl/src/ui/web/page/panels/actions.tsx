@@ -1,0 +1,46 @@
+// Every change starts with a button here, and goes through the dialog that shows its plan.
+import { createContext, type ReactNode, use, useEffect, useState } from "react";
+import type { Action } from "../../../model/session.ts";
+import { useIsReadOnly, useMirror } from "../data/live.ts";
+import { actionLabels, PlanDialog } from "./plan-dialog.tsx";
+
+const toastMs = 8000;
+const StartAction = createContext<(action: Action) => void>(() => undefined);
+
+/** Owns the dialog, which must stay open even if a live update removes the button that opened it. */
+export function ActionScope({ children }: { children: ReactNode }) {
+  const [action, setAction] = useState<Action>();
+  const [message, setMessage] = useState("");
+  useEffect(() => {
+    if (message === "") return;
+    const timer = setTimeout(() => setMessage(""), toastMs);
+    return () => clearTimeout(timer);
+  }, [message]);
+  const close = () => setAction((current) => (current === action ? undefined : current));
+  return (
+    <StartAction value={setAction}>
+      {children}
+      {action && <PlanDialog initial={action} onClose={close} onAnswer={setMessage} />}
+      <div className="toast" role="status">
+        {message && <p>{message}</p>}
+      </div>
+    </StartAction>
+  );
+}
+
+export function ActionButton({
+  action,
+  label = actionLabels[action.kind],
+}: {
+  action: Action;
+  label?: string;
+}) {
+  const start = use(StartAction);
+  const isLive = useMirror(({ connection }) => connection.state === "live");
+  if (useIsReadOnly()) return null;
+  return (
+    <button type="button" className="button" disabled={!isLive} onClick={() => start(action)}>
+      {label}
+    </button>
+  );
+}

@@ -1,0 +1,77 @@
+// Chooses a task and opens a shell in it. Following a link never starts a shell: that takes a click.
+import { lazy, Suspense, useRef, useState } from "react";
+import type { Outcome } from "../../../model/session.ts";
+import type { TaskSummary } from "../../../model/summaries.ts";
+import { FailureNotice } from "../components/answer.tsx";
+import { Card } from "../components/layout.tsx";
+import { Empty, Loading, Notice } from "../components/states.tsx";
+import { useIsReadOnly } from "../data/live.ts";
+
+const Terminal = lazy(async () => ({ default: (await import("./terminal.tsx")).Terminal }));
+
+/** The other tasks have a console on their own screens. */
+const choicesMax = 100;
+
+export function Console({ tasks }: { tasks: readonly TaskSummary[] }) {
+  const running = tasks
+    .filter(({ isActive, state }) => isActive && state === "RUNNING")
+    .slice(0, choicesMax);
+  const [chosenId, setChosenId] = useState("");
+  const [opened, setOpened] = useState<{ task: TaskSummary; attempt: number }>();
+  const [end, setEnd] = useState<Outcome<{ readonly exitCode: number }>>();
+  const button = useRef<HTMLButtonElement>(null);
+  if (useIsReadOnly())
+    return (
+      <Card title="Console">
+        <Empty icon="console" title="The console is disabled in read-only mode" />
+      </Card>
+    );
+  const task = running.find(({ id }) => id === chosenId) ?? running[0];
+  const isOpen = opened !== undefined && end === undefined;
+  const toggle = (): void => {
+    setEnd(undefined);
+    setOpened(isOpen || !task ? undefined : { task, attempt: (opened?.attempt ?? 0) + 1 });
+  };
+  const tools = (
+    <>
+      {!isOpen && task && (
+        <select
+          className="field"
+          aria-label="Task"
+          value={task.id}
+          onChange={({ target }) => setChosenId(target.value)}
+        >
+          {running.map(({ id, name }) => (
+            <option key={id} value={id}>
+              {name}
+            </option>
+          ))}
+        </select>
+      )}
+      <button
+        type="button"
+        ref={button}
+        className={isOpen ? "button" : "button primary"}
+        disabled={!opened && !task}
+        onClick={toggle}
+      >
+        {isOpen ? "Disconnect" : "Connect"}
+      </button>
+    </>
+  );
+  return (
+    <Card title={opened ? `Console: ${opened.task.name}` : "Console"} tools={tools}>
+      {end?.ok === false && <FailureNotice failure={end.failure} />}
+      {end?.ok && <Notice tone="idle">The shell exited with code {end.value.exitCode}.</Notice>}
+      {opened ? (
+        <Suspense fallback={<Loading>Opening the console…</Loading>}>
+          <Terminal key={opened.attempt} taskId={opened.task.id} exit={button} onEnd={setEnd} />
+        </Suspense>
+      ) : (
+        <Empty icon="console" title={task ? "Open a shell in a task" : "No task is running"}>
+          The console runs bash or sh in the container of a running task.
+        </Empty>
+      )}
+    </Card>
+  );
+}

@@ -1,0 +1,74 @@
+import { type ReactNode, useMemo } from "react";
+import { healthOrder, type ServiceSummary } from "../../../model/summaries.ts";
+import { formatTaskCount } from "../../../model/task-count.ts";
+import { Empty } from "../components/states.tsx";
+import { HealthBadge, TaskBar } from "../components/status.tsx";
+import { type Column, Table } from "../components/table.tsx";
+import { NameLink, withoutDigest } from "../components/text.tsx";
+import { useMirror } from "../data/live.ts";
+import { historyDelayMs, useUsage } from "../data/usage.ts";
+import { usageColumns } from "./usage-columns.tsx";
+
+/** Sparklines need a history from every node, so large swarms do without them. */
+const trendTasksMax = 1000;
+
+const leading: readonly Column<ServiceSummary>[] = [
+  {
+    title: "Service",
+    sortBy: ({ name }) => name,
+    cell: (row) => <NameLink to="services" row={row} />,
+  },
+  {
+    title: "Status",
+    width: 116,
+    sortBy: ({ health }) => healthOrder.indexOf(health),
+    cell: ({ health }) => <HealthBadge health={health} />,
+  },
+  {
+    title: "Tasks",
+    width: "max(12%, 80px)",
+    sortBy: ({ counts }) => counts.desired,
+    cell: (row) => (
+      <span className="measure">
+        <span>{formatTaskCount(row)}</span>
+        {row.mode !== "cron" && <TaskBar counts={row.counts} />}
+      </span>
+    ),
+  },
+];
+const trailing: readonly Column<ServiceSummary>[] = [
+  {
+    title: "Image",
+    width: "15%",
+    from: "wide",
+    sortBy: ({ image }) => image,
+    cell: ({ image }) => withoutDigest(image),
+  },
+  { title: "Ports", width: "12%", from: "wide", cell: ({ ports }) => ports.join(", ") || "–" },
+];
+
+const noServices = (
+  <Empty icon="services" title="No services yet">
+    Deploy some with <code>swarmctl stack deploy</code> or <code>swarmctl service create</code>.
+  </Empty>
+);
+
+export function ServiceTable({
+  services,
+  empty = noServices,
+}: {
+  services: readonly ServiceSummary[];
+  empty?: ReactNode;
+}) {
+  const hasTrends = useMirror(({ tasks }) => tasks.rows.size <= trendTasksMax);
+  const usage = useUsage({ withServices: true });
+  const trends = useUsage(
+    hasTrends ? { withServices: true, historySeconds: 600, stepSeconds: 10 } : undefined,
+    historyDelayMs,
+  );
+  const columns = useMemo(
+    () => [...leading, ...usageColumns(usage, trends), ...trailing],
+    [usage, trends],
+  );
+  return <Table<ServiceSummary> label="Services" columns={columns} rows={services} empty={empty} />;
+}

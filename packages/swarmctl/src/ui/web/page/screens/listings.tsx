@@ -1,0 +1,219 @@
+// The screens that show the result of one query: jobs, routes, volumes and events.
+import { formatBytes } from "../../../../format/quantity.ts";
+import type { JobSummary, Listing, RouteSummary, VolumeSummary } from "../../../model/queries.ts";
+import { Answered } from "../components/answer.tsx";
+import { Card, PageHead, Search } from "../components/layout.tsx";
+import { Empty } from "../components/states.tsx";
+import { Badge, capitalize, type Tone } from "../components/status.tsx";
+import { type Column, Table } from "../components/table.tsx";
+import { NameLink, Reference, Time } from "../components/text.tsx";
+import { filterRows } from "../data/order.ts";
+import { type Answer, useQuery } from "../data/query.ts";
+import { useParameter } from "../location.ts";
+import { EventList } from "../panels/records.tsx";
+
+const tones: Readonly<Record<string, Tone>> = {
+  running: "busy",
+  succeeded: "ok",
+  valid: "ok",
+  failed: "error",
+  expired: "error",
+};
+const badge = (word: string) => (word ? <Badge tone={tones[word] ?? "idle"} label={word} /> : "–");
+
+const jobColumns: readonly Column<JobSummary>[] = [
+  { title: "Job", sortBy: ({ name }) => name, cell: (row) => <NameLink to="services" row={row} /> },
+  {
+    title: "Result",
+    width: 120,
+    sortBy: ({ result }) => result,
+    cell: ({ result }) => badge(result),
+  },
+  {
+    title: "Schedule",
+    from: "medium",
+    cell: ({ schedule }) => (schedule ? <code>{schedule}</code> : "–"),
+  },
+  { title: "Last run", sortBy: ({ lastAt }) => lastAt, cell: ({ lastAt }) => <Time at={lastAt} /> },
+  {
+    title: "Next run",
+    from: "medium",
+    sortBy: ({ nextAt }) => nextAt,
+    cell: ({ nextAt }) => <Time at={nextAt} />,
+  },
+  { title: "Error", from: "wide", cell: ({ error }) => error || "–" },
+];
+
+const routeColumns: readonly Column<RouteSummary>[] = [
+  { title: "Route", sortBy: ({ name }) => name, cell: ({ name }) => name },
+  {
+    title: "Service",
+    width: "25%",
+    sortBy: ({ serviceName }) => serviceName,
+    cell: ({ serviceId, serviceName }) => (
+      <Reference to="services" id={serviceId} fallback={serviceName} />
+    ),
+  },
+  { title: "Port", width: 80, from: "medium", cell: ({ port }) => port },
+  {
+    title: "Backends",
+    width: 100,
+    cell: ({ healthyBackends, backends }) => (
+      <Badge
+        tone={healthyBackends === 0 ? "error" : healthyBackends < backends ? "warning" : "ok"}
+        label={`${healthyBackends}/${backends}`}
+      />
+    ),
+  },
+  {
+    title: "Certificate",
+    width: 140,
+    from: "medium",
+    cell: ({ certificate }) => badge(certificate),
+  },
+  {
+    title: "Expires",
+    width: 140,
+    from: "wide",
+    sortBy: ({ expiresAt }) => expiresAt,
+    cell: ({ expiresAt }) => <Time at={expiresAt} />,
+  },
+];
+
+const volumeColumns: readonly Column<VolumeSummary>[] = [
+  { title: "Volume", sortBy: ({ name }) => name, cell: ({ name }) => name },
+  {
+    title: "Nodes",
+    cell: ({ nodeIds }) => (
+      <span className="measure">
+        {nodeIds.map((id) => (
+          <Reference key={id} to="nodes" id={id} />
+        ))}
+      </span>
+    ),
+  },
+  { title: "Copy", sortBy: ({ copy }) => copy, cell: ({ copy }) => copy },
+  { title: "Last used", from: "medium", cell: ({ lastUse }) => lastUse },
+  {
+    title: "Status",
+    from: "medium",
+    sortBy: ({ status }) => status,
+    cell: ({ status }) => capitalize(status),
+  },
+  {
+    title: "Size",
+    width: 96,
+    sortBy: ({ bytes }) => bytes ?? -1,
+    cell: ({ bytes }) => (bytes === undefined ? "–" : formatBytes(bytes)),
+  },
+  {
+    title: "Driver",
+    from: "wide",
+    cell: ({ driver, scope }) => (scope === "cluster" ? `${driver} (cluster)` : driver),
+  },
+  { title: "Used by", from: "medium", cell: ({ users }) => users.join(", ") || "–" },
+];
+
+export function Jobs() {
+  return (
+    <ListScreen
+      noun="jobs"
+      subtitle="Cron jobs and one-time jobs"
+      flag="--cron"
+      columns={jobColumns}
+      answer={useQuery("jobs", {})}
+    />
+  );
+}
+
+export function Routes() {
+  return (
+    <ListScreen
+      noun="routes"
+      subtitle="Host names that the gateway serves"
+      flag="--route"
+      columns={routeColumns}
+      answer={useQuery("routes", {})}
+    />
+  );
+}
+
+export function Volumes() {
+  return (
+    <ListScreen
+      noun="volumes"
+      subtitle="Local and cluster volumes"
+      flag="--mount"
+      columns={volumeColumns}
+      answer={useQuery("volumes", {})}
+    />
+  );
+}
+
+export function Events() {
+  const [filter, setFilter] = useParameter("q");
+  return (
+    <>
+      <PageHead
+        title="Events"
+        subtitle={
+          <>
+            For older events, run <code>swarmctl events --since 8h</code>
+          </>
+        }
+      >
+        <Search label="Filter events" value={filter} onChange={setFilter} />
+      </PageHead>
+      <Card>
+        <EventList filter={filter} />
+      </Card>
+    </>
+  );
+}
+
+interface ListScreenProps<Row> {
+  readonly noun: "jobs" | "routes" | "volumes";
+  readonly subtitle: string;
+  /** The flag of `service create` that adds a row. */
+  readonly flag: string;
+  readonly columns: readonly Column<Row>[];
+  readonly answer: Answer<Listing<Row>>;
+}
+
+function ListScreen<Row extends { readonly id: string; readonly name: string }>({
+  noun,
+  subtitle,
+  flag,
+  columns,
+  answer,
+}: ListScreenProps<Row>) {
+  const [filter, setFilter] = useParameter("q");
+  const title = capitalize(noun);
+  const empty = filter ? (
+    <Empty icon="search" title={`No matching ${noun}`} />
+  ) : (
+    <Empty icon={noun} title={`No ${noun} yet`}>
+      {noun === "routes" ? "Once the gateway is enabled, add" : "Add"} one with{" "}
+      <code>swarmctl service create {flag}</code>.
+    </Empty>
+  );
+  return (
+    <>
+      <PageHead title={title} subtitle={subtitle}>
+        <Search label={`Filter ${noun}`} value={filter} onChange={setFilter} />
+      </PageHead>
+      <Card>
+        <Answered answer={answer}>
+          {({ rows }) => (
+            <Table
+              label={title}
+              columns={columns}
+              rows={filterRows(rows, filter, ({ name }) => name)}
+              empty={empty}
+            />
+          )}
+        </Answered>
+      </Card>
+    </>
+  );
+}

@@ -1,0 +1,81 @@
+import { formatBytes } from "../../../../format/quantity.ts";
+import type { NodeSummary } from "../../../model/summaries.ts";
+import { Card, Facts, PageHead, Tabs } from "../components/layout.tsx";
+import { Badge, capitalize, statusOfNode } from "../components/status.tsx";
+import { useRow } from "../data/live.ts";
+import { useUsage } from "../data/usage.ts";
+import { href } from "../location.ts";
+import { ActionButton } from "../panels/actions.tsx";
+import { ProblemNotice } from "../panels/problems.tsx";
+import { EventList, Inspect } from "../panels/records.tsx";
+import { TaskTable } from "../panels/task-table.tsx";
+import { UsageCharts } from "../panels/usage-charts.tsx";
+import { describeRole } from "./nodes.tsx";
+import { NotFound } from "./not-found.tsx";
+import { formatResources } from "./service.tsx";
+
+const tabs = { "": "Summary", tasks: "Tasks", events: "Events", inspect: "Inspect" };
+
+export function Node({ id, tab }: { id: string; tab: string }) {
+  const node = useRow("nodes", id);
+  if (node === undefined) return <NotFound kind="node" />;
+  return (
+    <>
+      <PageHead
+        title={node.name}
+        parent={<a href={href("nodes")}>Nodes</a>}
+        badge={<Badge {...statusOfNode(node)} />}
+      >
+        {node.actions.map((kind) => (
+          <ActionButton key={kind} action={{ kind, nodeId: node.id }} />
+        ))}
+      </PageHead>
+      <Tabs tabs={tabs} current={tab} hrefOf={(next) => href("nodes", id, next)} />
+      {tab === "" && <Summary node={node} />}
+      {tab === "tasks" && <TaskTable owner="node" id={node.id} />}
+      {tab === "events" && (
+        <Card title="Events">
+          <EventList nodeId={node.id} />
+        </Card>
+      )}
+      {tab === "inspect" && <Inspect kind="node" id={node.id} />}
+    </>
+  );
+}
+
+function Summary({ node }: { node: NodeSummary }) {
+  const { id, address, availability, platform, version, capacity, reserved, runningTasks } = node;
+  const { diskUsedBytes = 0, diskTotalBytes = 0 } =
+    useUsage({ withNodes: true, nodeIds: [id] }).get(id) ?? {};
+  return (
+    <>
+      <ProblemNotice id={id} />
+      <div className="columns">
+        <Card title="Details">
+          <Facts
+            facts={{
+              Role: describeRole(node),
+              Availability: capitalize(availability),
+              Address: address,
+              Platform: platform,
+              Version: version,
+            }}
+          />
+        </Card>
+        <Card title="Resources">
+          <Facts
+            facts={{
+              "Running tasks": String(runningTasks),
+              Capacity: formatResources(capacity),
+              Reserved: formatResources(reserved),
+              Disk:
+                diskTotalBytes > 0 &&
+                `${formatBytes(diskUsedBytes)} of ${formatBytes(diskTotalBytes)} used`,
+            }}
+          />
+        </Card>
+      </div>
+      <UsageCharts kind="node" id={id} />
+    </>
+  );
+}

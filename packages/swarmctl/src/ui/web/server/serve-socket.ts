@@ -1,0 +1,52 @@
+// One WebSocket. It gets nothing until its first message has presented the key.
+import { hash, timingSafeEqual } from "node:crypto";
+import type { WebSocket } from "ws";
+import type { ViewSession } from "../../model/session.ts";
+import { closeCodes, type ServerInfo, type ServerMessage } from "../protocol/messages.ts";
+import { PageCalls } from "./page-calls.ts";
+import { parseMessage } from "./parse-message.ts";
+
+const helloTimeoutMs = 10_000;
+/** Reached only by a client that keeps asking without reading. A snapshot of 100,000 tasks is about half of it. */
+const bufferedBytesMax = 64 * 1024 * 1024;
+
+export function serveSocket(
+  socket: WebSocket,
+  session: ViewSession,
+  info: ServerInfo,
+  key: string,
+): void {
+  let calls: PageCalls | undefined;
+  const helloTimer = setTimeout(() => socket.terminate(), helloTimeoutMs);
+  const send = (message: ServerMessage): void => {
+    if (socket.bufferedAmount > bufferedBytesMax) socket.terminate();
+    else socket.send(JSON.stringify(message));
+  };
+  socket.on("message", (data, isBinary) => {
+    // ws still delivers messages during the closing handshake.
+    if (socket.readyState !== socket.OPEN) return;
+    const message = isBinary ? undefined : parseMessage(data.toString());
+    if (calls !== undefined) {
+      if (message === undefined || !calls.receive(message)) {
+        socket.close(closeCodes.invalidMessage, "invalid message");
+      }
+    } else if (message?.type === "hello" && isSameKey(message.key, key)) {
+      clearTimeout(helloTimer);
+      calls = new PageCalls(session, info.isReadOnly, send);
+      send({ type: "welcome", info });
+    } else {
+      socket.close(closeCodes.wrongKey, "wrong key");
+    }
+  });
+  // After an invalid or oversized frame, ws closes the connection with the matching code.
+  socket.on("error", () => calls?.close());
+  socket.on("close", () => {
+    clearTimeout(helloTimer);
+    calls?.close();
+  });
+}
+
+/** Compares digests, because `timingSafeEqual` requires equal lengths. */
+function isSameKey(given: string, key: string): boolean {
+  return timingSafeEqual(hash("sha256", given, "buffer"), hash("sha256", key, "buffer"));
+}
