@@ -121,12 +121,13 @@ export const layers: readonly Layer[] = [
   component("gossip", "@swarmkit/proto"),
   component("log-broker"),
   component("network", `${core}/gossip`, "@swarmkit/proto"),
+  component("node"),
   component("orchestrator"),
   component("images"),
   component("role-manager"),
   component("scheduler"),
   component("usage", `${core}/engine-exchange`),
-  component("volume-copy", `${core}/container`),
+  component("volume-copy", `${core}/container`, `${core}/engine-exchange`),
   // Redacts the objects of the Control API and the Docker API.
   component("access", `${core}/control`, `${core}/docker-api`),
   // The only layer that knows which components run on the leader.
@@ -164,6 +165,7 @@ export const layers: readonly Layer[] = [
     path: `${shell}/base`,
     mayImport: [
       `${core}/lib`,
+      `${core}/records`,
       `${core}/store`,
       "@grpc/grpc-js",
       "@swarmkit/proto",
@@ -237,7 +239,9 @@ export const layers: readonly Layer[] = [
     mayImport: [
       `${core}/agent`,
       `${core}/container`,
+      `${core}/engine-exchange`,
       `${core}/lib`,
+      `${core}/log-broker`,
       `${core}/model`,
       `${core}/usage`,
       `${core}/volume-copy`,

@@ -1,7 +1,7 @@
 // Gives a simulated node the real usage sampler, with invented counters for its tasks.
 import { tmpdir } from "node:os";
 import type { Task } from "../../packages/proto/src/index.ts";
-import { type UsageCounters, usagePathPrefix } from "../../packages/swarmd/src/core/model/usage.ts";
+import { type UsageCounters, usagePathPrefix } from "../../packages/swarmd/src/core/usage/usage.ts";
 import { systemClock } from "../../packages/swarmd/src/shell/base/clock.ts";
 import { silentLogger } from "../../packages/swarmd/src/shell/base/log.ts";
 import {

@@ -1,7 +1,7 @@
 // Measures the CPU time of sampling real containers. The sampler runs at its real pace in this otherwise idle process,
 // so the figure includes the kernel's time, garbage collection and compilation.
 import { setTimeout } from "node:timers/promises";
-import { sampleSeconds } from "../../packages/swarmd/src/core/model/usage.ts";
+import { sampleSeconds } from "../../packages/swarmd/src/core/usage/usage.ts";
 import { systemClock } from "../../packages/swarmd/src/shell/base/clock.ts";
 import { silentLogger } from "../../packages/swarmd/src/shell/base/log.ts";
 import { ContainerUsage } from "../../packages/swarmd/src/shell/worker/docker/container-usage.ts";

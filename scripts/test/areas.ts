@@ -35,7 +35,7 @@ export const areas: Readonly<Record<string, Area>> = {
   "nodes and certificates": area(
     `control-socket-tls copied-* exit-codes external-ca host-shutdown leave-swarm managers-lock node-removal restart* root-rotation
      secrets-at-rest swarmd-*`,
-    core("ca"),
+    core("ca node"),
     shell("grpc identity manager/ca node tls"),
     spec("swarmd-settings"),
   ),
@@ -76,7 +76,7 @@ export const areas: Readonly<Record<string, Area>> = {
     core(
       "csi orchestrator/mover orchestrator/slot-recorder orchestrator/volume-copies records volume-copy",
     ),
-    shell("manager/volumes plugins worker/volumes"),
+    shell("manager/local-data plugins worker/local-data"),
     spec("local-data records stateful"),
     swarmctl("commands/volume operations/volume"),
   ),

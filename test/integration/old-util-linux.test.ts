@@ -12,7 +12,7 @@ const isPossible =
   skip("volumes with an old util-linux", "requires root");
 
 const confined = new URL(
-  "../../packages/swarmd/src/shell/worker/volumes/confined.ts",
+  "../../packages/swarmd/src/shell/worker/local-data/confined.ts",
   import.meta.url,
 );
 

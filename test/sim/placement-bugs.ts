@@ -1,9 +1,9 @@
 // Deliberate bugs in placement rules and rebalancing.
 import { rebalanceRecords } from "../../packages/spec/src/placement/index.ts";
+import { findRecord } from "../../packages/swarmd/src/core/records/records.ts";
 import { Round } from "../../packages/swarmd/src/core/scheduler/rebalance/round.ts";
 import { PlacementRules } from "../../packages/swarmd/src/core/scheduler/rules/placement-rules.ts";
 import type { RuleFilter } from "../../packages/swarmd/src/core/scheduler/rules/rule-filter.ts";
-import { findRecord } from "../../packages/swarmd/src/core/store/records.ts";
 import { noFaults, type PlantedBug, replace } from "./planted-bug.ts";
 import type { RunConfig } from "./run-config.ts";
 

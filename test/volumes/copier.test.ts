@@ -7,15 +7,15 @@ import { dirname, join } from "node:path";
 import { json } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { readVolumeRequest } from "../../packages/swarmd/src/core/engine-exchange/volume-request.ts";
 import { createPrng } from "../../packages/swarmd/src/core/lib/prng.ts";
-import { readVolumeRequest } from "../../packages/swarmd/src/core/model/volume-request.ts";
 import {
   type CallNode,
   NodeVolumes,
-} from "../../packages/swarmd/src/shell/manager/volumes/node-volumes.ts";
-import { VolumeTransfer } from "../../packages/swarmd/src/shell/manager/volumes/volume-transfer.ts";
-import { LocalVolumes } from "../../packages/swarmd/src/shell/worker/volumes/local-volumes.ts";
-import { VolumeConnection } from "../../packages/swarmd/src/shell/worker/volumes/volume-connection.ts";
+} from "../../packages/swarmd/src/shell/manager/local-data/node-volumes.ts";
+import { VolumeTransfer } from "../../packages/swarmd/src/shell/manager/local-data/volume-transfer.ts";
+import { LocalVolumes } from "../../packages/swarmd/src/shell/worker/local-data/local-volumes.ts";
+import { VolumeConnection } from "../../packages/swarmd/src/shell/worker/local-data/volume-connection.ts";
 import { DirectoryEngine } from "../../packages/swarmd/src/testing/directory-engine.ts";
 import { skip } from "../../scripts/lib/base/skip.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";

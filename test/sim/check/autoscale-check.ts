@@ -2,7 +2,7 @@
 import type { Service } from "../../../packages/proto/gen/types.ts";
 import { autoscaleOf, autoscaleRecords } from "../../../packages/spec/src/autoscale/index.ts";
 import { isUpdateUnderWay, replicasOf } from "../../../packages/spec/src/index.ts";
-import { changedKey } from "../../../packages/swarmd/src/core/store/records.ts";
+import { changedKey } from "../../../packages/swarmd/src/core/records/records.ts";
 import type { Commit } from "../../../packages/swarmd/src/core/store/types.ts";
 import { Violation } from "../engine/world.ts";
 import { demandAt, elastic, hasMetricsAt, loadStepMs } from "../machine/load.ts";

@@ -7,7 +7,7 @@ import {
   type RunRecord,
   runRecords,
 } from "../../../packages/spec/src/releases/index.ts";
-import { changedKey } from "../../../packages/swarmd/src/core/store/records.ts";
+import { changedKey } from "../../../packages/swarmd/src/core/records/records.ts";
 import type { Commit, StoreEvent } from "../../../packages/swarmd/src/core/store/types.ts";
 import { Violation } from "../engine/world.ts";
 

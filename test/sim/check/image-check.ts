@@ -1,7 +1,7 @@
 // Checks that every pushed image that a name, a service or a live task refers to has its record.
 import { imageRecords, tagRecords } from "../../../packages/spec/src/images/index.ts";
 import { isTerminal } from "../../../packages/spec/src/index.ts";
-import { listRecords } from "../../../packages/swarmd/src/core/store/records.ts";
+import { listRecords } from "../../../packages/swarmd/src/core/records/records.ts";
 import type {
   Commit,
   ReadView,

@@ -12,7 +12,7 @@ import {
   listRecords,
   putRecord,
   removeRecord,
-} from "../../../packages/swarmd/src/core/store/records.ts";
+} from "../../../packages/swarmd/src/core/records/records.ts";
 import type { ReadView, WriteTransaction } from "../../../packages/swarmd/src/core/store/types.ts";
 
 export interface WantedMove {

@@ -1,7 +1,7 @@
 // The operator's services with affinity rules, a zone limit and strategies, which it updates, scales and rebalances.
 import { rebalanceRecords } from "../../../packages/spec/src/placement/index.ts";
 import { rebalance } from "../../../packages/swarmd/src/core/control/rebalance.ts";
-import { findRecord } from "../../../packages/swarmd/src/core/store/records.ts";
+import { findRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import type { ReadView } from "../../../packages/swarmd/src/core/store/types.ts";
 import { zoneSlotsMax } from "../check/placement-check.ts";
 import { Random } from "../engine/random.ts";

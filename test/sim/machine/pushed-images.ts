@@ -10,7 +10,7 @@ import {
   removeImage,
 } from "../../../packages/swarmd/src/core/images/pushed-images.ts";
 import { refuse, succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
-import { listRecords } from "../../../packages/swarmd/src/core/store/records.ts";
+import { listRecords } from "../../../packages/swarmd/src/core/records/records.ts";
 import type { ReadView } from "../../../packages/swarmd/src/core/store/types.ts";
 import { listImageUsers } from "../check/image-check.ts";
 import { Random } from "../engine/random.ts";

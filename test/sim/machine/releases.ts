@@ -8,7 +8,7 @@ import {
   resumeUpdate,
   runJob,
 } from "../../../packages/swarmd/src/core/control/releases.ts";
-import { findRecord } from "../../../packages/swarmd/src/core/store/records.ts";
+import { findRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import type { ReadView } from "../../../packages/swarmd/src/core/store/types.ts";
 import type { ReleaseCheck } from "../check/release-check.ts";
 import { Random } from "../engine/random.ts";

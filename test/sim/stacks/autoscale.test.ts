@@ -4,7 +4,7 @@ import type { DeepPartial, Service, ServiceSpec } from "../../../packages/proto/
 import { autoscaleRecords } from "../../../packages/spec/src/autoscale/index.ts";
 import { replicasOf } from "../../../packages/spec/src/index.ts";
 import { type Outcome, succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
-import { findResource, listRecords } from "../../../packages/swarmd/src/core/store/records.ts";
+import { findResource, listRecords } from "../../../packages/swarmd/src/core/records/records.ts";
 import { spreadLoad } from "../machine/load.ts";
 import { update } from "../machine/named-services.ts";
 import { crashingCommand } from "./deploy-world.ts";

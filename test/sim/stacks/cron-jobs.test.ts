@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { cronRecords } from "../../../packages/spec/src/releases/index.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
-import { findRecord } from "../../../packages/swarmd/src/core/store/records.ts";
+import { findRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import { aService } from "../../../packages/swarmd/src/testing/builders.ts";
 import { Swarm } from "./user-swarm.ts";
 

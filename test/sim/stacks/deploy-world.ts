@@ -14,12 +14,12 @@ import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import { fakeClient, type Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { type Run, runSwarmctl } from "../../../packages/swarmctl/src/testing/run-swarmctl.ts";
 import { checkChange } from "../../../packages/swarmd/src/core/control/check-change.ts";
-import { type Outcome, succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
-import { createPrng, type Prng } from "../../../packages/swarmd/src/core/lib/prng.ts";
 import {
   newIngressNetwork,
   newPredefinedNetworks,
-} from "../../../packages/swarmd/src/core/model/new-networks.ts";
+} from "../../../packages/swarmd/src/core/leader/new-networks.ts";
+import { type Outcome, succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import { createPrng, type Prng } from "../../../packages/swarmd/src/core/lib/prng.ts";
 import type { Commit, ReadView } from "../../../packages/swarmd/src/core/store/types.ts";
 import { compileFilter } from "../../../packages/swarmd/src/core/watch/event-filter.ts";
 import { toWatchMessage } from "../../../packages/swarmd/src/core/watch/watch-message.ts";

@@ -10,7 +10,7 @@ import {
   untaggedKeptMs,
 } from "../../../packages/swarmd/src/core/images/pushed-images.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
-import { listRecords } from "../../../packages/swarmd/src/core/store/records.ts";
+import { listRecords } from "../../../packages/swarmd/src/core/records/records.ts";
 import { crashingCommand } from "./deploy-world.ts";
 import { Swarm } from "./user-swarm.ts";
 

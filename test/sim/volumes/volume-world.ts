@@ -5,7 +5,7 @@ import { moveRecords } from "../../../packages/spec/src/stateful/index.ts";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
-import { listRecords } from "../../../packages/swarmd/src/core/store/records.ts";
+import { listRecords } from "../../../packages/swarmd/src/core/records/records.ts";
 import { findCopyJob } from "../../../packages/swarmd/src/core/volume-copy/copy-jobs.ts";
 import { aNode } from "../../../packages/swarmd/src/testing/builders.ts";
 import { Random } from "../engine/random.ts";

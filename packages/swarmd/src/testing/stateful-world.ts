@@ -5,7 +5,7 @@ import { type Labels, labelPrefix, reportedLabels } from "@swarmkit/spec/labels"
 import { leaderFeatures } from "@swarmkit/spec/policies";
 import { type MoveRecord, moveRecords, newMove } from "@swarmkit/spec/stateful";
 import { createComponents } from "../core/leader/components.ts";
-import { findRecord, putRecord } from "../core/store/records.ts";
+import { findRecord, putRecord } from "../core/records/records.ts";
 import { findCopyJob, finishCopy } from "../core/volume-copy/copy-jobs.ts";
 import { aNode } from "./builders.ts";
 import type { Participant } from "./component-harness.ts";

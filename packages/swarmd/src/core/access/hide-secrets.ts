@@ -18,7 +18,7 @@ import type {
 } from "@swarmkit/proto/types";
 import { type CommonFilters, matchesLabels } from "../control/select.ts";
 import { hideDigests, withoutDigests } from "../docker-api/content-digests.ts";
-import { hideDriverOptions } from "../model/driver-options.ts";
+import { hideDriverOptions } from "../model/masking/driver-options.ts";
 import {
   maskQuotedError,
   maskReportedError,

@@ -5,9 +5,9 @@
 import type { Service } from "@swarmkit/proto/types";
 import { autoscaleOf, autoscaleRecords } from "@swarmkit/spec/autoscale";
 import type { Millis } from "../lib/time.ts";
-import { inForce } from "../store/in-force.ts";
+import { inForce } from "../records/in-force.ts";
+import { listRecords, removeRecord } from "../records/records.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
-import { listRecords, removeRecord } from "../store/records.ts";
 import type { Batch, Commit, ReadView, StoreEvent } from "../store/types.ts";
 import { evaluate, type Trackers } from "./evaluate.ts";
 import { toUsage, type UsageResult } from "./observe.ts";

@@ -12,9 +12,9 @@ import {
 } from "@swarmkit/spec/autoscale";
 import { assert } from "../lib/assert.ts";
 import type { Millis } from "../lib/time.ts";
-import { applyHold, findBaseSettings, findHold } from "../store/holds.ts";
-import { inForce } from "../store/in-force.ts";
-import { findRecord, putRecord } from "../store/records.ts";
+import { applyHold, findBaseSettings, findHold } from "../records/holds.ts";
+import { inForce } from "../records/in-force.ts";
+import { findRecord, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { observe, type Usage } from "./observe.ts";
 import { activeStatus, type Recommendation, recommend, type Situation } from "./recommend.ts";

@@ -8,9 +8,9 @@ import {
 } from "@swarmkit/spec/policies";
 import { type BackupRecord, backupKey, backupRecords, noBackup } from "@swarmkit/spec/stateful";
 import type { Millis } from "../lib/time.ts";
+import { findRecord, putRecord } from "../records/records.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
-import { findRecord, putRecord } from "../store/records.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
 
 /** The minimum time between attempts, which is also the shortest interval that can be configured. */

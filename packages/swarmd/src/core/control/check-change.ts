@@ -11,8 +11,8 @@ import type {
 import { findRefusedField } from "@swarmkit/spec/stack";
 import { type Outcome, refuse } from "../lib/outcome.ts";
 import { resolvePorts } from "../model/merge-specs.ts";
-import { findHold, findHoldAfterHook, writeHold } from "../store/holds.ts";
-import { inForce } from "../store/in-force.ts";
+import { findHold, findHoldAfterHook, writeHold } from "../records/holds.ts";
+import { inForce } from "../records/in-force.ts";
 import { transactionBytesMax } from "../store/limits.ts";
 import type { ReadView, TableName, WriteResult, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";

@@ -6,9 +6,9 @@ import { copyRecords } from "@swarmkit/spec/records";
 import { moveMarkerOf, slotRecords } from "@swarmkit/spec/stateful";
 import type { Millis } from "../lib/time.ts";
 import { downSince } from "../model/down-since.ts";
+import { findDataNode, findReplaceAfterMs, isSticky } from "../records/slot-data.ts";
 import { listRecordsOn } from "../records/volume-copies.ts";
 import { findCluster } from "../store/find-cluster.ts";
-import { findDataNode, findReplaceAfterMs, isSticky } from "../store/slot-data.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** A removed node can never rejoin with its identity, so a node that anything still depends on is kept. */

@@ -6,7 +6,7 @@ import { expandContainer } from "../container/expand-container.ts";
 import { resolveFiles } from "../container/task-files.ts";
 import { type Refusal, refuse } from "../lib/outcome.ts";
 import { newTask } from "../model/new-task.ts";
-import { findUserSecret } from "../store/internal-secrets.ts";
+import { findUserSecret } from "../records/internal-secrets.ts";
 import type { ReadView } from "../store/types.ts";
 import { getById } from "./find-objects.ts";
 

@@ -1,5 +1,5 @@
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
-import { findUserSecret } from "../store/internal-secrets.ts";
+import { findUserSecret } from "../records/internal-secrets.ts";
 import type { ReadView, TableName, Tables } from "../store/types.ts";
 import { invalidArgument, notFound } from "./refusals.ts";
 import type { Traits } from "./select.ts";

@@ -5,7 +5,7 @@ import { expandContainer } from "../container/expand-container.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { maskTaskOutput } from "../model/masking/task-text.ts";
 import { taskReferences } from "../model/task-references.ts";
-import { findStoredSecrets } from "../store/stored-secrets.ts";
+import { findStoredSecrets } from "../records/stored-secrets.ts";
 import type { ReadView } from "../store/types.ts";
 import { getById } from "./find-objects.ts";
 

@@ -25,8 +25,8 @@ import { attachedContainerId, isContainerAttachment } from "@swarmkit/spec/conta
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { emptyMeta } from "../model/empty.ts";
 import { shortIdLength } from "../model/task-dns-names.ts";
+import { inForce } from "../records/in-force.ts";
 import { findIngress } from "../store/find-ingress.ts";
-import { inForce } from "../store/in-force.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
 import { getById, mapValue, traitsOf } from "./find-objects.ts";

@@ -17,8 +17,8 @@ import {
   listOlderGatewayNodes,
   listRoutes,
   toGatewayRoute,
-} from "../store/gateway.ts";
-import { findRouteUsers } from "../store/route-users.ts";
+} from "../records/gateway.ts";
+import { findRouteUsers } from "../records/route-users.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** All routes go to a node in one message, which this keeps below gRPC's 4 MiB. */

@@ -7,7 +7,7 @@ import type {
 } from "@swarmkit/proto/types";
 import { isGlobal, isOfThisRun } from "@swarmkit/spec";
 import { type Outcome, succeed } from "../lib/outcome.ts";
-import { inForce } from "../store/in-force.ts";
+import { inForce } from "../records/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** Counts the tasks of each service. For a removed service, remaining tasks are counted and the desired count is 0. */

@@ -19,7 +19,7 @@ import { isEqual } from "../lib/equal.ts";
 import { type Refusal, refuse } from "../lib/outcome.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { statusTime } from "../model/task-time.ts";
-import { findRollbackSpec } from "../store/holds.ts";
+import { findRollbackSpec } from "../records/holds.ts";
 import type { ReadView } from "../store/types.ts";
 
 type Versions = Pick<Service, "previousSpec" | "previousSpecVersion">;

@@ -12,9 +12,9 @@ import {
 } from "@swarmkit/spec/releases";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { addNetworks, networksOf, repeatChanges, withoutExposure } from "../model/merge-specs.ts";
-import { applyHold, findBaseSettings, findHold, findHoldAfterHook } from "../store/holds.ts";
-import { inForce } from "../store/in-force.ts";
-import { removeRecord } from "../store/records.ts";
+import { applyHold, findBaseSettings, findHold, findHoldAfterHook } from "../records/holds.ts";
+import { inForce } from "../records/in-force.ts";
+import { removeRecord } from "../records/records.ts";
 import type { WriteTransaction } from "../store/types.ts";
 
 /** Returns the service to store. `before` is undefined for a new service. */

@@ -19,7 +19,7 @@ import { checkVolumeSpec } from "@swarmkit/spec";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { emptyMeta } from "../model/empty.ts";
-import { findUserSecret } from "../store/internal-secrets.ts";
+import { findUserSecret } from "../records/internal-secrets.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
 import { getById, mapValue, traitsOf } from "./find-objects.ts";

@@ -4,7 +4,7 @@ import type { Node, NodeDescription, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
-import { findReplaceAfterMs } from "../store/slot-data.ts";
+import { findReplaceAfterMs } from "../records/slot-data.ts";
 import type { Batch } from "../store/types.ts";
 import { orphanAfterMs } from "./limits.ts";
 

@@ -5,7 +5,7 @@ import { type Outcome, succeed } from "../lib/outcome.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { maskReportedError } from "../model/masking/task-text.ts";
 import { isStored } from "../model/reported-status.ts";
-import { findStoredSecrets } from "../store/stored-secrets.ts";
+import { findStoredSecrets } from "../records/stored-secrets.ts";
 import type { Batch, ReadView } from "../store/types.ts";
 import { Batcher } from "./batcher.ts";
 import type { TaskStatusInput } from "./effects.ts";

@@ -18,8 +18,8 @@ import {
   toCarriedNetwork,
   toCarriedService,
 } from "../model/carried-records.ts";
-import { findGatewayNetwork, isIsolatedNetwork } from "../store/gateway.ts";
-import { inForce } from "../store/in-force.ts";
+import { findGatewayNetwork, isIsolatedNetwork } from "../records/gateway.ts";
+import { inForce } from "../records/in-force.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
 import { findTargetPorts, isExposed } from "./target-ports.ts";
 

@@ -4,7 +4,7 @@ import { publishedPortKey } from "@swarmkit/spec";
 import { routeKey, routesOf } from "@swarmkit/spec/gateway";
 import { isSameVersion } from "@swarmkit/spec/releases";
 import { resolvePorts } from "../model/merge-specs.ts";
-import { findInForce } from "../store/in-force.ts";
+import { findInForce } from "../records/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 
 export type TargetPorts = Readonly<Record<string, number>>;

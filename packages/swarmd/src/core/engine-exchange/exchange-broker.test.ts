@@ -4,9 +4,9 @@ import { aNode } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
 import { createIdSource } from "../lib/ids.ts";
 import { createPrng } from "../lib/prng.ts";
-import { exchangesPerNodeMax } from "../model/engine-limits.ts";
 import { standaloneLabel } from "../model/engine-support.ts";
 import type { ExchangeEffects } from "./effects.ts";
+import { exchangesPerNodeMax } from "./engine-limits.ts";
 import { ExchangeBroker } from "./exchange-broker.ts";
 import { connectMsMax, exchangesMax, openMsMax } from "./limits.ts";
 

@@ -8,10 +8,10 @@ import type { IdSource } from "../lib/ids.ts";
 import type { Load } from "../lib/load.ts";
 import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
-import { exchangesPerNodeMax } from "../model/engine-limits.ts";
 import { isNodeLoss } from "../store/node-loss.ts";
 import type { Commit, ReadView } from "../store/types.ts";
 import type { ExchangeEffect, ExchangeEffects, ListenerId } from "./effects.ts";
+import { exchangesPerNodeMax } from "./engine-limits.ts";
 import { connectMsMax, exchangesMax, openMsMax } from "./limits.ts";
 import {
   checkEngineAvailable,

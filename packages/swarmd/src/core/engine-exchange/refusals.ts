@@ -2,8 +2,8 @@
 import type { EngineRefusal, Node } from "@swarmkit/proto/types";
 import { carriesByGossip, swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { type ApiCode, type Refusal, refuse } from "../lib/outcome.ts";
-import { exchangesPerNodeMax } from "../model/engine-limits.ts";
 import { knowsStandalone } from "../model/engine-support.ts";
+import { exchangesPerNodeMax } from "./engine-limits.ts";
 import { exchangesMax, openMsMax } from "./limits.ts";
 
 export const exchangeUnknown: Refusal = refuse(

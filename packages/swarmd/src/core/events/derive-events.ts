@@ -13,7 +13,7 @@ import { isEqual } from "../lib/equal.ts";
 import { fromTimestamp, type Millis } from "../lib/time.ts";
 import { maskReportedError } from "../model/masking/task-text.ts";
 import { findChanges } from "../model/object-changes.ts";
-import { changedKey } from "../store/records.ts";
+import { changedKey } from "../records/records.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
 import { listChangedFields } from "./changed-fields.ts";
 

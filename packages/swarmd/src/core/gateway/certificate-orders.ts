@@ -2,9 +2,9 @@
 // records. It has no deadline until the swarm has an ACME account or a route.
 import { certificateKey, certificateRecords } from "@swarmkit/spec/gateway";
 import { earliest, type Millis } from "../lib/time.ts";
-import { readInternalSecret } from "../store/internal-secrets.ts";
+import { readInternalSecret } from "../records/internal-secrets.ts";
+import { findResource } from "../records/records.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
-import { findResource } from "../store/records.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
 import type {
   AcmeAccount,

@@ -12,8 +12,8 @@ import {
   putInternalSecret,
   readInternalSecret,
   removeInternalSecret,
-} from "../store/internal-secrets.ts";
-import { changedKey, findRecord, putRecord, removeRecord } from "../store/records.ts";
+} from "../records/internal-secrets.ts";
+import { changedKey, findRecord, putRecord, removeRecord } from "../records/records.ts";
 import type { ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
 
 export interface KeyPair {

@@ -1,7 +1,7 @@
 // Decides which certificate each host is served with.
 import { type CertificateRecord, certificateKey, certificateRecords } from "@swarmkit/spec/gateway";
 import { earliest, type Millis } from "../lib/time.ts";
-import { listRecords } from "../store/records.ts";
+import { listRecords } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 
 export class CertificateChooser {

@@ -2,7 +2,7 @@ import { acmeKey, acmeRecords, noAcme } from "@swarmkit/spec/gateway";
 import { expect, test } from "vitest";
 import { testEpoch } from "../../testing/builders.ts";
 import { aRoutedSpec, createGatewayWorld } from "../../testing/gateway-world.ts";
-import { putRecord } from "../store/records.ts";
+import { putRecord } from "../records/records.ts";
 import { describeGateway } from "./gateway-status.ts";
 import { beginAttempt, recordFailure } from "./order-steps.ts";
 import { configureAcme } from "./requests.ts";

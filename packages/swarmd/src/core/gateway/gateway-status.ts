@@ -22,8 +22,8 @@ import {
   findLastSettings,
   findRouteOwners,
   listRoutes,
-} from "../store/gateway.ts";
-import { findRecord } from "../store/records.ts";
+} from "../records/gateway.ts";
+import { findRecord } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 import { CertificateChooser } from "./choose-certificate.ts";
 import { findOrder } from "./order-steps.ts";

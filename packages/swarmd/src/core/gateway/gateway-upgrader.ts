@@ -4,9 +4,9 @@ import type { Service } from "@swarmkit/proto/types";
 import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
 import { upgradeArguments } from "@swarmkit/spec/gateway";
 import type { Millis } from "../lib/time.ts";
+import { findGateway, listOlderGatewayNodes } from "../records/gateway.ts";
+import { recordRevision } from "../records/revisions.ts";
 import type { Component } from "../store/component.ts";
-import { findGateway, listOlderGatewayNodes } from "../store/gateway.ts";
-import { recordRevision } from "../store/revisions.ts";
 import type { Batch, Commit, WriteTransaction } from "../store/types.ts";
 
 export class GatewayUpgrader implements Component {

@@ -9,8 +9,8 @@ import {
   noCertificate,
 } from "@swarmkit/spec/gateway";
 import type { Millis } from "../lib/time.ts";
-import { putInternalSecret, readInternalSecret } from "../store/internal-secrets.ts";
-import { findRecord, putRecord } from "../store/records.ts";
+import { putInternalSecret, readInternalSecret } from "../records/internal-secrets.ts";
+import { findRecord, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import {
   findAcme,

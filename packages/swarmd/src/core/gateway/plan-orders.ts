@@ -3,7 +3,7 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { type AcmeRecord, type CertificateRecord, renewalTime } from "@swarmkit/spec/gateway";
 import { earliest, fromTimestamp, type Millis } from "../lib/time.ts";
-import { findGateway, listRoutes } from "../store/gateway.ts";
+import { findGateway, listRoutes } from "../records/gateway.ts";
 import type { ReadView } from "../store/types.ts";
 import { findAcme } from "./certificate-store.ts";
 import { CertificateChooser } from "./choose-certificate.ts";

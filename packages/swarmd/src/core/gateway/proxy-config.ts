@@ -3,7 +3,7 @@
 
 import type { GatewayRoute } from "@swarmkit/proto/types";
 import { parseRoute, responderPort } from "@swarmkit/spec/gateway";
-import { findUserProblem } from "../model/htpasswd.ts";
+import { findUserProblem } from "../records/htpasswd.ts";
 import type { Backend } from "./backends.ts";
 import type { KeyPair } from "./certificate-store.ts";
 import {

@@ -2,7 +2,7 @@
 // shell or the simulator performs its passes. It has no deadline while there are no images.
 import { imageRecords, parseBlobs } from "@swarmkit/spec/images";
 import type { Millis } from "../lib/time.ts";
-import { changedKey } from "../store/records.ts";
+import { changedKey } from "../records/records.ts";
 import type { Commit, ReadView } from "../store/types.ts";
 import { listBlobs } from "./pushed-images.ts";
 

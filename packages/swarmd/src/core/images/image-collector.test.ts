@@ -1,7 +1,7 @@
 import { imageRecords } from "@swarmkit/spec/images";
 import { expect, test } from "vitest";
 import { ComponentHarness } from "../../testing/component-harness.ts";
-import { listRecords } from "../store/records.ts";
+import { listRecords } from "../records/records.ts";
 import { ImageCollector } from "./image-collector.ts";
 import { recordImage, untaggedKeptMs } from "./pushed-images.ts";
 

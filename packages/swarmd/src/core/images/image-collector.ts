@@ -2,8 +2,8 @@
 import { imageRecords, tagRecords } from "@swarmkit/spec/images";
 import { stackRecords } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
+import { changedKey, listRecords, removeRecord } from "../records/records.ts";
 import type { Component } from "../store/component.ts";
-import { changedKey, listRecords, removeRecord } from "../store/records.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
 import { findGarbage } from "./pushed-images.ts";
 

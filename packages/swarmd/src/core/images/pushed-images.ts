@@ -18,7 +18,7 @@ import {
 import { stackRecords } from "@swarmkit/spec/releases";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
-import { findRecord, listRecords, putRecord, removeRecord } from "../store/records.ts";
+import { findRecord, listRecords, putRecord, removeRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 
 /** An image that has lost its name to a later push may still be about to be deployed. */

@@ -2,10 +2,10 @@ import type { Cluster } from "@swarmkit/proto/types";
 import type { IdSource } from "../lib/ids.ts";
 import { fillNetworkKeys } from "../model/network-keys.ts";
 import { type ClusterFounding, createCluster } from "../model/new-cluster.ts";
-import { newIngressNetwork, newPredefinedNetworks } from "../model/new-networks.ts";
 import { createNode } from "../model/new-node.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { WriteTransaction } from "../store/types.ts";
+import { newIngressNetwork, newPredefinedNetworks } from "./new-networks.ts";
 
 /** Whether the store contains an initialized swarm. */
 export type BootstrapResult =

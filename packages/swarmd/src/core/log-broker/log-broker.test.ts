@@ -2,8 +2,7 @@ import type { Task, TaskState } from "@swarmkit/proto/types";
 import { beforeEach, describe, expect, test } from "vitest";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
 import { LogWorld, textsOf } from "../../testing/log-world.ts";
-import { missingOutput } from "../model/missing-output.ts";
-import { startRun } from "../store/runs.ts";
+import { startRun } from "../records/runs.ts";
 import {
   attemptsMax,
   connectMsMax,
@@ -11,6 +10,7 @@ import {
   silenceMsMax,
   subscriptionsMax,
 } from "./limits.ts";
+import { missingOutput } from "./missing-output.ts";
 
 const preamble =
   "warning: incomplete log stream. some logs could not be retrieved for the following reasons: ";

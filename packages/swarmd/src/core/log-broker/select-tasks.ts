@@ -1,7 +1,7 @@
 import type { LogSelector, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, taskName } from "@swarmkit/spec";
 import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
-import { listRuns } from "../store/runs.ts";
+import { listRuns } from "../records/runs.ts";
 import type { ReadView } from "../store/types.ts";
 import type { Subscription } from "./subscription.ts";
 

@@ -1,7 +1,7 @@
 import type { LogMessage } from "@swarmkit/proto/types";
 import { type Outcome, succeed } from "../lib/outcome.ts";
-import { findMissingOutput } from "../model/missing-output.ts";
 import type { ReadView } from "../store/types.ts";
+import { findMissingOutput } from "./missing-output.ts";
 import { foreignNode, foreignTask } from "./refusals.ts";
 import type { Share } from "./subscription.ts";
 

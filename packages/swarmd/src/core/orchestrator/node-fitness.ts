@@ -3,10 +3,10 @@
 import type { Node, Service } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import { isEqual } from "../lib/equal.ts";
-import { availabilityFor } from "../model/availability.ts";
 import { isPendingNode } from "../model/pending-node.ts";
-import { findVersionFor } from "../store/in-force.ts";
+import { findVersionFor } from "../records/in-force.ts";
 import type { ReadView } from "../store/types.ts";
+import { availabilityFor } from "./availability.ts";
 import type { Instance } from "./instance.ts";
 import { isNodeLost } from "./task-health.ts";
 

@@ -2,11 +2,11 @@
 
 import type { Node, Task, TaskState } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
-import { availabilityFor } from "../model/availability.ts";
-import { isNodeLost, mayRun, replaceAfterMsOf } from "../store/task-liveness.ts";
+import { isNodeLost, mayRun, replaceAfterMsOf } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
+import { availabilityFor } from "./availability.ts";
 
-export { isNodeLost, isWrittenOff, mayRun, mustConfirmStop } from "../store/task-liveness.ts";
+export { isNodeLost, isWrittenOff, mayRun, mustConfirmStop } from "../records/task-liveness.ts";
 
 /** Whether the task is a job task that has completed. */
 export function isDone(task: Task): boolean {

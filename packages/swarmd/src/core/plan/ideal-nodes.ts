@@ -4,8 +4,8 @@ import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import { moveRecords } from "@swarmkit/spec/stateful";
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
+import { changedKey, findRecord } from "../records/records.ts";
 import type { Component } from "../store/component.ts";
-import { changedKey, findRecord } from "../store/records.ts";
 import type { Batch, Commit, WriteTransaction } from "../store/types.ts";
 import { findCopyJob, finishCopy } from "../volume-copy/copy-jobs.ts";
 

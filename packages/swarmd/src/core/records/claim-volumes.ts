@@ -14,8 +14,8 @@ import {
 import { type CopyMarker, type CopyRecord, toMarker } from "@swarmkit/spec/records";
 import { toClaimsLabel } from "../model/volume-claims.ts";
 import { withUse } from "../model/volume-use.ts";
-import { findServiceOf } from "../store/in-force.ts";
-import { findDataNode } from "../store/slot-data.ts";
+import { findServiceOf } from "./in-force.ts";
+import { findDataNode } from "./slot-data.ts";
 import { findCurrent, listCopies, placeOn } from "./volume-copies.ts";
 import type { Location, VolumeLocator } from "./volume-locator.ts";
 

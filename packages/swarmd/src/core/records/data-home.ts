@@ -11,9 +11,9 @@ import {
 } from "@swarmkit/spec/stateful";
 import { nameSome } from "@swarmkit/spec/words";
 import { hostOf } from "../model/engine-support.ts";
-import { findServiceOf } from "../store/in-force.ts";
-import { findDataNode, isSticky } from "../store/slot-data.ts";
 import type { ReadView } from "../store/types.ts";
+import { findServiceOf } from "./in-force.ts";
+import { findDataNode, isSticky } from "./slot-data.ts";
 import type { Location, VolumeLocator } from "./volume-locator.ts";
 
 export interface DataHome {

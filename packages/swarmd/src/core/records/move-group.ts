@@ -10,8 +10,8 @@ import {
   withRivals,
 } from "@swarmkit/spec/local-data";
 import { localVolumesOf, slotKey } from "@swarmkit/spec/stateful";
-import { findServiceOf } from "../store/in-force.ts";
 import type { ReadView } from "../store/types.ts";
+import { findServiceOf } from "./in-force.ts";
 import { findCurrent, listCopies } from "./volume-copies.ts";
 import { findMount, type VolumeLocator } from "./volume-locator.ts";
 

@@ -4,8 +4,8 @@ import { type CopyPlace, type CurrentCopy, findCurrentCopies } from "@swarmkit/s
 import type { RecordKind } from "@swarmkit/spec/records";
 import { type CopyRecord, copyKey, copyKeyPrefix, copyRecords } from "@swarmkit/spec/records";
 import { hostOf } from "../model/engine-support.ts";
-import { putRecord, removeRecord } from "../store/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
+import { putRecord, removeRecord } from "./records.ts";
 
 /** The scheduler reads all records of a name for each task, and a name can have one on every node. */
 const decoded = new WeakMap<Resource, CopyRecord>();

@@ -14,10 +14,10 @@ import {
 import type { CopyRecord } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { isHeld, isTemplated, slotRecords, splitList } from "@swarmkit/spec/stateful";
-import { findServiceOf, inForce, listVersions } from "../store/in-force.ts";
-import { findRecord } from "../store/records.ts";
-import { keyOfSlot } from "../store/slot-data.ts";
 import type { ReadView } from "../store/types.ts";
+import { findServiceOf, inForce, listVersions } from "./in-force.ts";
+import { findRecord } from "./records.ts";
+import { keyOfSlot } from "./slot-data.ts";
 import { findCurrent, listCopies } from "./volume-copies.ts";
 
 /** A service that names a volume. The owner of a cron job or a hook stands for its runs. */

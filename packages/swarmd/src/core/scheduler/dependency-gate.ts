@@ -5,7 +5,7 @@ import { readLabel } from "@swarmkit/spec/labels";
 import { dependenciesLabel, formatAwaited } from "@swarmkit/spec/stack";
 import { addTo, removeFrom } from "../lib/keyed.ts";
 import { earliest, fromTimestamp, type Millis } from "../lib/time.ts";
-import { findServiceOf, inForce } from "../store/in-force.ts";
+import { findServiceOf, inForce } from "../records/in-force.ts";
 import type { Batch, ReadView, StoreEvent } from "../store/types.ts";
 import { describeFailure } from "./decisions.ts";
 import { DependencyGraph } from "./dependency-graph.ts";

@@ -1,7 +1,7 @@
 // Finds cycles among the dependencies of services. A graph caches its results, so discard it when a service changes.
 import type { Service } from "@swarmkit/proto/types";
 import { dependenciesOf } from "@swarmkit/spec/stack";
-import { inForce } from "../store/in-force.ts";
+import { inForce } from "../records/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 
 export class DependencyGraph {

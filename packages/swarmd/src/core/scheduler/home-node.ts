@@ -19,10 +19,10 @@ import {
 } from "@swarmkit/spec/stateful";
 import { hostOf } from "../model/engine-support.ts";
 import { type DataHome, findDataHome, hasEarlierWriter } from "../records/data-home.ts";
+import { findServiceOf } from "../records/in-force.ts";
+import { listRecords } from "../records/records.ts";
+import { findDataNode, isSticky } from "../records/slot-data.ts";
 import type { VolumeLocator } from "../records/volume-locator.ts";
-import { findServiceOf } from "../store/in-force.ts";
-import { listRecords } from "../store/records.ts";
-import { findDataNode, isSticky } from "../store/slot-data.ts";
 import type { ReadView } from "../store/types.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";

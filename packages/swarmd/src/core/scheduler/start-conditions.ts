@@ -27,7 +27,7 @@ import {
 } from "@swarmkit/spec/stack";
 import type { Millis } from "../lib/time.ts";
 import { isPendingNode } from "../model/pending-node.ts";
-import { inForce } from "../store/in-force.ts";
+import { inForce } from "../records/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 import type { DependencyGraph } from "./dependency-graph.ts";
 

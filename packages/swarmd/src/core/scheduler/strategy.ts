@@ -6,8 +6,8 @@ import {
   strategyPolicy,
 } from "@swarmkit/spec/placement";
 import { readPolicy } from "@swarmkit/spec/policies";
+import { findServiceOf } from "../records/in-force.ts";
 import { findCluster } from "../store/find-cluster.ts";
-import { findServiceOf } from "../store/in-force.ts";
 import type { ReadView } from "../store/types.ts";
 
 export function findStrategy(

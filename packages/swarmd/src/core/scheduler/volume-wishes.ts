@@ -4,10 +4,10 @@ import { meetsConstraints } from "@swarmkit/spec";
 import { isSpread, listVolumeMounts } from "@swarmkit/spec/local-data";
 import { moveMarkerOf } from "@swarmkit/spec/stateful";
 import { findDataHome } from "../records/data-home.ts";
+import { findServiceOf } from "../records/in-force.ts";
 import { findMoveGroup, hasOtherData } from "../records/move-group.ts";
 import { listCopies } from "../records/volume-copies.ts";
 import type { VolumeLocator } from "../records/volume-locator.ts";
-import { findServiceOf } from "../store/in-force.ts";
 import type { Filter } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
 

@@ -1,5 +1,5 @@
 // Parsers for the kernel's accounting files.
-import { type BytePair, sumPairs } from "../model/usage.ts";
+import { type BytePair, sumPairs } from "./usage.ts";
 
 /** USER_HZ, which is the same on every architecture that Node.js supports. */
 const ticksPerSecond = 100;

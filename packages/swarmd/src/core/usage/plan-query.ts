@@ -4,8 +4,8 @@ import { reportedLabels } from "@swarmkit/spec/labels";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { nameOf } from "../engine-exchange/refusals.ts";
 import { type Refusal, refuse } from "../lib/outcome.ts";
-import { historySecondsMax, sampleSeconds, usageFeature } from "../model/usage.ts";
 import type { ReadView } from "../store/types.ts";
+import { historySecondsMax, sampleSeconds, usageFeature } from "./usage.ts";
 
 /** These keep a response below the 4 MiB that managers accept from each other. */
 export const rowsMax = 20_000;

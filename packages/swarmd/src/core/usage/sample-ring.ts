@@ -1,7 +1,7 @@
 // An hour of samples in 18 kB. Samples are addressed by round, which counts sampling intervals, so no times are stored.
 import type { UsageSample } from "@swarmkit/proto/types";
-import { historySecondsMax, sampleSeconds } from "../model/usage.ts";
 import { type Figure, figures } from "./samples.ts";
+import { historySecondsMax, sampleSeconds } from "./usage.ts";
 
 export const roundsKept: number = historySecondsMax / sampleSeconds;
 

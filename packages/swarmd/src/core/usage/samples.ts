@@ -1,6 +1,6 @@
 // Arithmetic on usage samples.
 import type { UsageSample } from "@swarmkit/proto/types";
-import type { UsageCounters } from "../model/usage.ts";
+import type { UsageCounters } from "./usage.ts";
 
 export const figures = [
   "cpuCores",

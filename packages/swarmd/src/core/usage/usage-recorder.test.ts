@@ -2,8 +2,8 @@ import { getCodec } from "@swarmkit/proto";
 import type { GetUsageRequest, GetUsageResponse } from "@swarmkit/proto/types";
 import { beforeEach, expect, test } from "vitest";
 import { aTask } from "../../testing/builders.ts";
-import type { UsageCounters } from "../model/usage.ts";
 import { roundsKept } from "./sample-ring.ts";
+import type { UsageCounters } from "./usage.ts";
 import { stoppedServicesMax, UsageRecorder } from "./usage-recorder.ts";
 
 const capacity = { cpuCount: 4, memoryTotalBytes: 1000, diskUsedBytes: 1, diskTotalBytes: 2 };

@@ -6,9 +6,9 @@ import type {
   Task,
   UsageSample,
 } from "@swarmkit/proto/types";
-import { sampleSeconds, type UsageCounters } from "../model/usage.ts";
 import { roundsKept, SampleRing } from "./sample-ring.ts";
 import { createSample, type Figure, figures, ratesBetween, sumSamples } from "./samples.ts";
+import { sampleSeconds, type UsageCounters } from "./usage.ts";
 
 /** Maximum number of services whose history is kept after their last task on this node has stopped. */
 export const stoppedServicesMax = 100;

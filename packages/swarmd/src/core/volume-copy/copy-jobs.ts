@@ -12,8 +12,8 @@ import {
 import { expandContainer } from "../container/expand-container.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { toClaim, type VolumeClaim } from "../model/volume-claims.ts";
+import { findRecord, putRecord } from "../records/records.ts";
 import { listCopies } from "../records/volume-copies.ts";
-import { findRecord, putRecord } from "../store/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 
 export interface CopyEnd {

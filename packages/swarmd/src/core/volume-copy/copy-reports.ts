@@ -14,9 +14,9 @@ import {
   copyStates,
   toMarker,
 } from "@swarmkit/spec/records";
+import { isVolumeName } from "../engine-exchange/volume-request.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
-import { isVolumeName } from "../model/volume-request.ts";
 import { listCopies, listRecordsOn, putCopy, removeCopy } from "../records/volume-copies.ts";
 import { findMount } from "../records/volume-locator.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";

@@ -1,6 +1,6 @@
 // Summarizes the state of this node in one line for the host's administrator.
 import type { ClusterMember } from "../../core/model/cluster-member.ts";
-import type { NodeCondition } from "../../core/model/service-report.ts";
+import type { NodeCondition } from "../../core/node/service-report.ts";
 
 export interface SwarmFacts {
   readonly nodeId: string;

@@ -1,6 +1,6 @@
 // Wires the agent to the node's other components: manager selection, certificate renewal and storage plugins.
 
-import { usagePathPrefix } from "../../core/model/usage.ts";
+import { usagePathPrefix } from "../../core/usage/usage.ts";
 import { systemClock } from "../base/clock.ts";
 import type { SwarmdError } from "../base/errors.ts";
 import type { Logger } from "../base/log.ts";

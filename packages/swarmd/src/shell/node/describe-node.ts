@@ -6,7 +6,7 @@ import { withNodeAddresses } from "@swarmkit/spec/overlay";
 import { isCdiName, leaderFeatures } from "@swarmkit/spec/policies";
 import { withSwarmdVersion } from "@swarmkit/spec/swarmd-version";
 import { standaloneLabel } from "../../core/model/engine-support.ts";
-import { usageFeature } from "../../core/model/usage.ts";
+import { usageFeature } from "../../core/usage/usage.ts";
 import { readHostSubnets } from "../base/host-subnets.ts";
 import type { SwarmdFlags } from "../base/swarmd-flags.ts";
 import { version } from "../base/version.ts";

@@ -1,7 +1,7 @@
 // Removes this node from its swarm at the request of the host's administrator.
 import type { LeaveSwarmRequest, LeaveSwarmResponse } from "@swarmkit/proto/types";
 import { type Outcome, refuse, succeed } from "../../core/lib/outcome.ts";
-import { whyManagerStays } from "../../core/model/manager-departure.ts";
+import { whyManagerStays } from "../../core/node/manager-departure.ts";
 import type { SecurityConfig } from "../identity/security-config.ts";
 import { clearStateDir } from "../identity/state-dir/clear-state-dir.ts";
 import type { StatePaths } from "../identity/state-dir/state-paths.ts";

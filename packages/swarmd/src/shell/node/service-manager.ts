@@ -3,7 +3,7 @@
 import { execFile, execFileSync } from "node:child_process";
 import { promisify } from "node:util";
 import type { Millis } from "../../core/lib/time.ts";
-import { type NodeCondition, ServiceReport } from "../../core/model/service-report.ts";
+import { type NodeCondition, ServiceReport } from "../../core/node/service-report.ts";
 import type { CancelTimer, Clock } from "../base/clock.ts";
 import type { Logger } from "../base/log.ts";
 

@@ -5,7 +5,7 @@ import { maxUnavailablePolicy, readPolicy } from "@swarmkit/spec/policies";
 import { isHeld, isIncoming, moveMarkerOf } from "@swarmkit/spec/stateful";
 import { earliest, type Millis } from "../../lib/time.ts";
 import { statusTime } from "../../model/task-time.ts";
-import { inForce } from "../../store/in-force.ts";
+import { inForce } from "../../records/in-force.ts";
 import type { ReadView } from "../../store/types.ts";
 import { isServing } from "../task-health.ts";
 import { isPlaced, sharesVolume } from "../update/task-places.ts";

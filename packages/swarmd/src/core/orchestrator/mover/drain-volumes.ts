@@ -15,12 +15,12 @@ import {
   splitList,
 } from "@swarmkit/spec/stateful";
 import { findDataHome } from "../../records/data-home.ts";
+import { findVersionFor } from "../../records/in-force.ts";
 import { findMoveGroup, type MoveGroup } from "../../records/move-group.ts";
+import { listRecords, putRecord } from "../../records/records.ts";
+import { keyOfSlot } from "../../records/slot-data.ts";
 import { listRecordsOn } from "../../records/volume-copies.ts";
 import { VolumeLocator } from "../../records/volume-locator.ts";
-import { findVersionFor } from "../../store/in-force.ts";
-import { listRecords, putRecord } from "../../store/records.ts";
-import { keyOfSlot } from "../../store/slot-data.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
 import { awaitsUpdate } from "../held-versions.ts";
 

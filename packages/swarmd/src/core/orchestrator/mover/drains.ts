@@ -4,7 +4,7 @@ import { copyRecords } from "@swarmkit/spec/records";
 import { drainRecords, isIncoming, moveMarkerOf, moveRecords } from "@swarmkit/spec/stateful";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import type { Millis } from "../../lib/time.ts";
-import { changedKey, listRecords, removeRecord } from "../../store/records.ts";
+import { changedKey, listRecords, removeRecord } from "../../records/records.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { isServing } from "../task-health.ts";

@@ -5,7 +5,7 @@ import { isWanted } from "@swarmkit/spec";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import type { Millis } from "../../lib/time.ts";
 import { downSince } from "../../model/down-since.ts";
-import { changesReplaceAfter, findReplaceAfterMs } from "../../store/slot-data.ts";
+import { changesReplaceAfter, findReplaceAfterMs } from "../../records/slot-data.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 

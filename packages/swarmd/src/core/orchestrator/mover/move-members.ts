@@ -3,9 +3,9 @@ import type { Service, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { listMoveTaskIds, type MoveRecord, splitList } from "@swarmkit/spec/stateful";
 import type { Millis } from "../../lib/time.ts";
+import { findVersionFor } from "../../records/in-force.ts";
+import { keyOfSlot } from "../../records/slot-data.ts";
 import type { VolumeLocator } from "../../records/volume-locator.ts";
-import { findVersionFor } from "../../store/in-force.ts";
-import { keyOfSlot } from "../../store/slot-data.ts";
 import type { ReadView, WriteTransaction } from "../../store/types.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 

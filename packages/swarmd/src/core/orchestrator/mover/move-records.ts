@@ -10,8 +10,8 @@ import {
 import { toMarker } from "@swarmkit/spec/records";
 import { isTemplated, type MoveRecord, slotRecords, splitList } from "@swarmkit/spec/stateful";
 import { hostOf } from "../../model/engine-support.ts";
+import { listRecords, putRecord } from "../../records/records.ts";
 import { findCurrent, listCopies, placeOn, putCopy } from "../../records/volume-copies.ts";
-import { listRecords, putRecord } from "../../store/records.ts";
 import { isNodeLost } from "../task-health.ts";
 import type { MoveWorld } from "./move-members.ts";
 

@@ -1,7 +1,7 @@
 import { moveRecords, newMove } from "@swarmkit/spec/stateful";
 import { describe, expect, test } from "vitest";
 import { StatefulWorld, toPolicyLabels } from "../../../testing/stateful-world.ts";
-import { putRecord, removeRecord } from "../../store/records.ts";
+import { putRecord, removeRecord } from "../../records/records.ts";
 
 const onSource = ["1 node-1 RUNNING/RUNNING"];
 const onTarget = ["1 node-2 RUNNING/RUNNING"];

@@ -9,8 +9,7 @@ import {
 } from "@swarmkit/spec/stateful";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
-import { VolumeLocator } from "../../records/volume-locator.ts";
-import { findServiceOf } from "../../store/in-force.ts";
+import { findServiceOf } from "../../records/in-force.ts";
 import {
   changedKey,
   findRecord,
@@ -18,8 +17,9 @@ import {
   listRecords,
   putRecord,
   removeRecord,
-} from "../../store/records.ts";
-import { keyOfSlot } from "../../store/slot-data.ts";
+} from "../../records/records.ts";
+import { keyOfSlot } from "../../records/slot-data.ts";
+import { VolumeLocator } from "../../records/volume-locator.ts";
 import type { Batch, StoreEvent, WriteTransaction } from "../../store/types.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { type MoveStep, stepMove, withdraw } from "./move-steps.ts";

@@ -4,7 +4,7 @@ import { aNode } from "../../../testing/builders.ts";
 import { countingIds } from "../../../testing/orchestration-world.ts";
 import { ReleaseWorld } from "../../../testing/release-world.ts";
 import { removeService } from "../../control/services.ts";
-import { findRecord, putRecord } from "../../store/records.ts";
+import { findRecord, putRecord } from "../../records/records.ts";
 import { ReleaseManager } from "./release-manager.ts";
 
 const minuteMs = 60_000;

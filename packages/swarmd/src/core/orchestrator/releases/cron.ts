@@ -16,8 +16,8 @@ import {
 } from "@swarmkit/spec/releases";
 import type { IdSource } from "../../lib/ids.ts";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
-import { findRecord, putRecord, removeRecord } from "../../store/records.ts";
-import { activeRunsMax, isRunActive, listRuns, startRun } from "../../store/runs.ts";
+import { findRecord, putRecord, removeRecord } from "../../records/records.ts";
+import { activeRunsMax, isRunActive, listRuns, startRun } from "../../records/runs.ts";
 import type { Batch } from "../../store/types.ts";
 import { finishRun } from "./tend-runs.ts";
 

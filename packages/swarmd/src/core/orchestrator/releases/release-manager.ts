@@ -14,10 +14,10 @@ import {
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import type { IdSource } from "../../lib/ids.ts";
 import { earliest, type Millis } from "../../lib/time.ts";
+import { findRecord, listRecords, removeRecord } from "../../records/records.ts";
+import { removeRevisions } from "../../records/revisions.ts";
+import { listRuns } from "../../records/runs.ts";
 import type { Component } from "../../store/component.ts";
-import { findRecord, listRecords, removeRecord } from "../../store/records.ts";
-import { removeRevisions } from "../../store/revisions.ts";
-import { listRuns } from "../../store/runs.ts";
 import type { Batch, Commit, StoreEvent } from "../../store/types.ts";
 import { tendCron } from "./cron.ts";
 import { tendHold } from "./tend-hold.ts";

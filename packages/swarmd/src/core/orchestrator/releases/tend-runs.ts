@@ -12,9 +12,9 @@ import {
 } from "@swarmkit/spec/releases";
 import { formatDuration } from "@swarmkit/spec/words";
 import { earliest, type Millis } from "../../lib/time.ts";
-import { toRetiredSpec } from "../../model/run-spec.ts";
-import { putRecord, removeRecord } from "../../store/records.ts";
-import { isRunActive, listRuns } from "../../store/runs.ts";
+import { putRecord, removeRecord } from "../../records/records.ts";
+import { toRetiredSpec } from "../../records/run-spec.ts";
+import { isRunActive, listRuns } from "../../records/runs.ts";
 import type { Batch } from "../../store/types.ts";
 import { isDone } from "../task-health.ts";
 import { setDesiredState, updateService } from "../writes.ts";

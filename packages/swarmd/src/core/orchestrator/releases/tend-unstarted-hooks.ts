@@ -2,8 +2,8 @@
 import type { Service } from "@swarmkit/proto/types";
 import { describeHookWait, findHoldReason } from "@swarmkit/spec/releases";
 import type { Millis } from "../../lib/time.ts";
-import { findHold } from "../../store/holds.ts";
-import { listRuns } from "../../store/runs.ts";
+import { findHold } from "../../records/holds.ts";
+import { listRuns } from "../../records/runs.ts";
 import type { Batch } from "../../store/types.ts";
 import { updateService } from "../writes.ts";
 import { findObstacle } from "./judge-run.ts";

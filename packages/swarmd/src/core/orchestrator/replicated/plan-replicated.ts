@@ -2,9 +2,9 @@ import type { Service } from "@swarmkit/proto/types";
 import { replicasOf } from "@swarmkit/spec";
 import type { Millis } from "../../lib/time.ts";
 import { listZones } from "../../model/spread-labels.ts";
-import { findHold } from "../../store/holds.ts";
-import { inForce, isPinned } from "../../store/in-force.ts";
-import { isSticky } from "../../store/slot-data.ts";
+import { findHold } from "../../records/holds.ts";
+import { inForce, isPinned } from "../../records/in-force.ts";
+import { isSticky } from "../../records/slot-data.ts";
 import type { ReadView } from "../../store/types.ts";
 import {
   type Addition,

@@ -11,10 +11,10 @@ import {
 } from "@swarmkit/spec/stateful";
 import { hasStarted } from "../../model/start-failure.ts";
 import { compareByCreation } from "../../model/task-time.ts";
+import { findVersionFor, listVersions } from "../../records/in-force.ts";
+import { findRecord, listRecords, putRecord, removeRecord } from "../../records/records.ts";
+import { findDataNode, recordDataNode } from "../../records/slot-data.ts";
 import type { Component } from "../../store/component.ts";
-import { findVersionFor, listVersions } from "../../store/in-force.ts";
-import { findRecord, listRecords, putRecord, removeRecord } from "../../store/records.ts";
-import { findDataNode, recordDataNode } from "../../store/slot-data.ts";
 import type { Batch, Commit, StoreEvent } from "../../store/types.ts";
 
 /** A removed service's volumes stay on their nodes, and so do its records, up to this number. */

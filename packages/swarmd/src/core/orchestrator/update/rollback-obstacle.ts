@@ -6,9 +6,9 @@ import { needsIngress, nodeMatches, parseConstraints, wantedNetworks } from "@sw
 import { routeKey } from "@swarmkit/spec/gateway";
 import { taskReferences } from "../../model/task-references.ts";
 import { clusterMounts, isGroup, sourcesOf } from "../../model/volume-sources.ts";
+import { findRouteConflict } from "../../records/gateway.ts";
 import { findIngress } from "../../store/find-ingress.ts";
 import { findPortConflict } from "../../store/find-port-conflict.ts";
-import { findRouteConflict } from "../../store/gateway.ts";
 import type { ReadView } from "../../store/types.ts";
 
 /** Constraint keys that pin a service to one node. */

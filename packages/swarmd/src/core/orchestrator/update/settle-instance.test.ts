@@ -3,8 +3,8 @@ import { moveRecords, newMove } from "@swarmkit/spec/stateful";
 import { expect, test } from "vitest";
 import { aService, aTask } from "../../../testing/builders.ts";
 import { ComponentHarness } from "../../../testing/component-harness.ts";
-import { putRecord } from "../../store/records.ts";
-import { keyOfSlot } from "../../store/slot-data.ts";
+import { putRecord } from "../../records/records.ts";
+import { keyOfSlot } from "../../records/slot-data.ts";
 import { settleInstance } from "./settle-instance.ts";
 
 const clean = { specVersion: { index: 2 }, spec: { container: { image: "new:1" } } };

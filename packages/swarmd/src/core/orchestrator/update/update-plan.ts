@@ -5,7 +5,7 @@ import type {
 } from "@swarmkit/proto/types";
 import { defaultUpdateConfig, fromDuration } from "@swarmkit/spec";
 import type { Millis } from "../../lib/time.ts";
-import { isSticky } from "../../store/slot-data.ts";
+import { isSticky } from "../../records/slot-data.ts";
 import type { ReadView } from "../../store/types.ts";
 
 /** If the delay is at least the monitor period, monitoring lasts for the delay plus this margin, as in SwarmKit. */

@@ -5,9 +5,9 @@ import type { Service, UpdateStatus, UpdateStatusUpdateState } from "@swarmkit/p
 import { isUpdateUnderWay } from "@swarmkit/spec";
 import { holdRecords } from "@swarmkit/spec/releases";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
-import { findHold, findRollbackSpec, writeHold } from "../../store/holds.ts";
-import { removeRecord } from "../../store/records.ts";
-import { recordRevision } from "../../store/revisions.ts";
+import { findHold, findRollbackSpec, writeHold } from "../../records/holds.ts";
+import { removeRecord } from "../../records/records.ts";
+import { recordRevision } from "../../records/revisions.ts";
 import type { WriteTransaction } from "../../store/types.ts";
 import { updateService } from "../writes.ts";
 import { findRollbackObstacle } from "./rollback-obstacle.ts";

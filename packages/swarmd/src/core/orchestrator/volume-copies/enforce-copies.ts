@@ -6,9 +6,9 @@ import { isHeldBy, listGivenUp, listVolumeMounts, withRivals } from "@swarmkit/s
 import type { CopyRecord } from "@swarmkit/spec/records";
 import { dataLeftOn, isHeld } from "@swarmkit/spec/stateful";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
+import { findServiceOf } from "../../records/in-force.ts";
 import { findCurrent, listCopies } from "../../records/volume-copies.ts";
 import { findMount, type VolumeLocator } from "../../records/volume-locator.ts";
-import { findServiceOf } from "../../store/in-force.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
 import { isNodeInvalid } from "../task-health.ts";
 import { isPlaced } from "../update/task-places.ts";

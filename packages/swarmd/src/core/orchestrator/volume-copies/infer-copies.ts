@@ -17,9 +17,9 @@ import { hasStarted } from "../../model/start-failure.ts";
 import { statusTime } from "../../model/task-time.ts";
 import { readClaims } from "../../model/volume-claims.ts";
 import { withUse } from "../../model/volume-use.ts";
+import { listRecords, putRecord } from "../../records/records.ts";
 import { listCopies, putCopy, removeCopy } from "../../records/volume-copies.ts";
 import { findMount } from "../../records/volume-locator.ts";
-import { listRecords, putRecord } from "../../store/records.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
 
 /** Adds the volumes that a leader without the index has recorded. */

@@ -2,8 +2,8 @@
 import { type CurrentCopy, withRivals } from "@swarmkit/spec/local-data";
 import { type CopyRecord, copyRecords } from "@swarmkit/spec/records";
 import { slotRecords } from "@swarmkit/spec/stateful";
+import { listRecords } from "../../records/records.ts";
 import { findCurrent, listCopies, listRecordsOn, removeCopy } from "../../records/volume-copies.ts";
-import { listRecords } from "../../store/records.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
 
 /** A removed host may rejoin with its data, so its records are kept, up to this number. */

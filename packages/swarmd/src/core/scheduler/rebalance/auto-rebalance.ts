@@ -3,7 +3,7 @@ import type { Node, Service } from "@swarmkit/proto/types";
 import { autoRebalancePolicy } from "@swarmkit/spec/placement";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { earliest, type Millis } from "../../lib/time.ts";
-import { findRebalanceObstacle, startRebalance } from "../../store/rebalances.ts";
+import { findRebalanceObstacle, startRebalance } from "../../records/rebalances.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
 
 /** A node that keeps failing must not attract tasks each time it returns. */

@@ -4,8 +4,8 @@ import { isTerminal, isWanted } from "@swarmkit/spec";
 import { type RebalanceRecord, rebalanceRecords } from "@swarmkit/spec/placement";
 import { isMoveOver, leaderChangedError, moveRecords, newMove } from "@swarmkit/spec/stateful";
 import type { Millis } from "../../lib/time.ts";
-import { findRecord, putRecord } from "../../store/records.ts";
-import { keyOfSlot } from "../../store/slot-data.ts";
+import { findRecord, putRecord } from "../../records/records.ts";
+import { keyOfSlot } from "../../records/slot-data.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
 import type { Move } from "./find-move.ts";
 

@@ -5,14 +5,14 @@ import { isWanted, replicasOf } from "@swarmkit/spec";
 import { type RebalanceRecord, rebalanceRecords } from "@swarmkit/spec/placement";
 import { moveRecords } from "@swarmkit/spec/stateful";
 import { earliest, type Millis } from "../../lib/time.ts";
-import { findRebalanceObstacle } from "../../store/rebalances.ts";
+import { findRebalanceObstacle } from "../../records/rebalances.ts";
 import {
   changedKey,
   findRecord,
   listRecords,
   putRecord,
   removeRecord,
-} from "../../store/records.ts";
+} from "../../records/records.ts";
 import type { Batch, StoreEvent } from "../../store/types.ts";
 import { AutoRebalance } from "./auto-rebalance.ts";
 import { countMisplaced, type Placement } from "./find-move.ts";

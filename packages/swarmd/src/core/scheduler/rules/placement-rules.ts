@@ -10,7 +10,7 @@ import {
   zoneMaxPolicy,
 } from "@swarmkit/spec/placement";
 import { readPolicy } from "@swarmkit/spec/policies";
-import { findServiceOf, inForce } from "../../store/in-force.ts";
+import { findServiceOf, inForce } from "../../records/in-force.ts";
 import type { ReadView } from "../../store/types.ts";
 import type { Filter } from "../filter.ts";
 import { countActive, type RuleFilter } from "./rule-filter.ts";

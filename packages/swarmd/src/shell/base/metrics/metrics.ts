@@ -9,7 +9,7 @@ import { backupKey, backupRecords, pressures, pressuresOf } from "@swarmkit/spec
 import { collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import { findRecord, listRecords } from "../../../core/store/records.ts";
+import { findRecord, listRecords } from "../../../core/records/records.ts";
 import type { Commit, TableName } from "../../../core/store/types.ts";
 import type { UsageSummary } from "../../../core/usage/usage-recorder.ts";
 import { countCalls } from "./count-calls.ts";

@@ -6,8 +6,8 @@ import { autoscaleRecords, isAutoscaleProblem } from "@swarmkit/spec/autoscale";
 import { serviceMarkers } from "@swarmkit/spec/labels";
 import { describeCurrent, isCronJob } from "@swarmkit/spec/releases";
 import { Counter, Gauge, type Registry } from "prom-client";
-import { inForce } from "../../../core/store/in-force.ts";
-import { findRecord } from "../../../core/store/records.ts";
+import { inForce } from "../../../core/records/in-force.ts";
+import { findRecord } from "../../../core/records/records.ts";
 import type { Commit, ReadView } from "../../../core/store/types.ts";
 
 const exportedServicesMax = 2000;

@@ -4,7 +4,7 @@ import { createFields } from "../../../core/docker-api/create-fields.ts";
 import { readFilters } from "../../../core/docker-api/filters.ts";
 import { readFields } from "../../../core/docker-api/read-fields.ts";
 import { readWishes } from "../../../core/docker-api/run-wishes.ts";
-import { readEngineRequest } from "../../../core/model/engine-request.ts";
+import { readEngineRequest } from "../../../core/engine-exchange/engine-request.ts";
 import { type Answer, answerPlainJson } from "../http/answer.ts";
 import { ApiProblem, take } from "../http/api-problem.ts";
 import { readText, toAnswer, toEngineCall } from "../http/proxy.ts";

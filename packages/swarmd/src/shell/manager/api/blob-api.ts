@@ -15,7 +15,7 @@ import type {
 import { type Blob, blobsMax, imageRecords, parseBlobs } from "@swarmkit/spec/images";
 import type { Caller } from "../../../core/ca/authorize.ts";
 import { listBlobs, mayWorkerRead } from "../../../core/images/pushed-images.ts";
-import { listRecords } from "../../../core/store/records.ts";
+import { listRecords } from "../../../core/records/records.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import type { BlobFiles } from "../images/blob-files.ts";

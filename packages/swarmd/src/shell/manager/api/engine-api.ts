@@ -10,8 +10,8 @@ import type {
 } from "@swarmkit/proto/types";
 import { decide } from "../../../core/access/decide.ts";
 import type { AuthorizationContext, Caller } from "../../../core/ca/authorize.ts";
-import { headCharactersMax, pieceBytesMax } from "../../../core/model/engine-limits.ts";
-import { readEngineRequest } from "../../../core/model/engine-request.ts";
+import { headCharactersMax, pieceBytesMax } from "../../../core/engine-exchange/engine-limits.ts";
+import { readEngineRequest } from "../../../core/engine-exchange/engine-request.ts";
 import type { Principal } from "../../../core/model/principal.ts";
 import { Interruption } from "../../base/interruption.ts";
 import type { Logger } from "../../base/log.ts";

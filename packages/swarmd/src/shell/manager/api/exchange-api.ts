@@ -7,8 +7,8 @@ import { exchangeUnknown, leaderLost, notLeading } from "../../../core/engine-ex
 import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Refusal } from "../../../core/lib/outcome.ts";
-import { usagePathPrefix } from "../../../core/model/usage.ts";
 import type { Commit } from "../../../core/store/types.ts";
+import { usagePathPrefix } from "../../../core/usage/usage.ts";
 import type { Clock } from "../../base/clock.ts";
 import { DeadlineTimer } from "../../base/deadline-timer.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";

@@ -1,9 +1,9 @@
 // Connects the two ends of a proxied engine request on the leader: the client and the node.
 
 import type { EngineAnswer, EngineRequest, EngineRequestHead } from "@swarmkit/proto/types";
+import { pieceBytesMax } from "../../../core/engine-exchange/engine-limits.ts";
 import { saidByNode } from "../../../core/engine-exchange/refusals.ts";
 import { type Refusal, refuse } from "../../../core/lib/outcome.ts";
-import { pieceBytesMax } from "../../../core/model/engine-limits.ts";
 import { Interruption } from "../../base/interruption.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import type { Call } from "./call.ts";

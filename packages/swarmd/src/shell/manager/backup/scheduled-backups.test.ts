@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { backupKey, backupRecords } from "@swarmkit/spec/stateful";
 import { beforeEach, expect, test } from "vitest";
 import { BackupSchedule } from "../../../core/backup/backup-schedule.ts";
-import { findRecord } from "../../../core/store/records.ts";
+import { findRecord } from "../../../core/records/records.ts";
 import type { Batch } from "../../../core/store/types.ts";
 import { aCluster } from "../../../testing/builders.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";

@@ -27,9 +27,9 @@ import { UsageApi } from "../api/usage-api.ts";
 import { createBackupSaver } from "../backup/scheduled-backups.ts";
 import { CertificateSigner } from "../ca/certificate-signer.ts";
 import { AcmeClient } from "../gateway/acme-client.ts";
+import { CopyService } from "../local-data/copy-service.ts";
 import type { ServiceFacts } from "../service-facts.ts";
 import type { StoreClient } from "../store/store-client.ts";
-import { CopyService } from "../volumes/copy-service.ts";
 import { JobRunner } from "./job-runner.ts";
 import { performVolumeCall } from "./volume-calls.ts";
 

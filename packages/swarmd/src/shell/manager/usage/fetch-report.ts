@@ -2,13 +2,13 @@
 import { getCodec } from "@swarmkit/proto";
 import type { GetUsageRequest, GetUsageResponse, Node } from "@swarmkit/proto/types";
 import type { Millis } from "../../../core/lib/time.ts";
-import { usagePathPrefix } from "../../../core/model/usage.ts";
 import { acceptReport, describeFailure, failedReport } from "../../../core/usage/node-reports.ts";
+import { usagePathPrefix } from "../../../core/usage/usage.ts";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { readBody } from "../../base/read-body.ts";
+import type { CallNode } from "../local-data/node-volumes.ts";
 import type { StoreClient } from "../store/store-client.ts";
-import type { CallNode } from "../volumes/node-volumes.ts";
 
 export const reportTimeoutMs: Millis = 3000;
 const reportBytesMax = 2 * 1024 * 1024;

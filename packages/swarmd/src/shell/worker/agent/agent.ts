@@ -12,7 +12,7 @@ import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import type { NodeVolumeRequest } from "../../plugins/csi/node-plugins.ts";
 import type { Executor } from "../executor/port.ts";
-import { createNodeVolumes, type NodeVolumes } from "../volumes/node-volumes.ts";
+import { createNodeVolumes, type NodeVolumes } from "../local-data/node-volumes.ts";
 import { ControllerRunner } from "./controller-runner.ts";
 import type { ConnectDispatcher, DispatcherConnection } from "./dispatcher-connection.ts";
 import { EngineExchanges } from "./engine-exchanges.ts";

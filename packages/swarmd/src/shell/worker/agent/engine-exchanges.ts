@@ -2,8 +2,8 @@
 // as its local volumes. Failures here never close the dispatcher session.
 
 import type { EngineRefusal, EngineRequest, EngineRequestHead } from "@swarmkit/proto/types";
-import { exchangesPerNodeMax, pieceBytesMax } from "../../../core/model/engine-limits.ts";
-import { readEngineRequest } from "../../../core/model/engine-request.ts";
+import { exchangesPerNodeMax, pieceBytesMax } from "../../../core/engine-exchange/engine-limits.ts";
+import { readEngineRequest } from "../../../core/engine-exchange/engine-request.ts";
 import { abortReason } from "../../base/abort-reason.ts";
 import type { Clock } from "../../base/clock.ts";
 import { followStream } from "../../base/follow-stream.ts";

@@ -7,7 +7,7 @@ import {
   type LogInput,
   LogSubscriptions,
 } from "../../../core/agent/log-subscriptions.ts";
-import { missingOutput } from "../../../core/model/missing-output.ts";
+import { missingOutput } from "../../../core/log-broker/missing-output.ts";
 import { abortReason } from "../../base/abort-reason.ts";
 import type { Clock } from "../../base/clock.ts";
 import { followStream } from "../../base/follow-stream.ts";

@@ -2,7 +2,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import type { TaskDependencies } from "../../../core/agent/dependencies.ts";
 import { secretPathsOf } from "../../../core/container/task-files.ts";
-import { hideDriverOptions } from "../../../core/model/driver-options.ts";
+import { hideDriverOptions } from "../../../core/model/masking/driver-options.ts";
 import { maskTaskError } from "../../../core/model/masking/task-text.ts";
 import { readFiles } from "../executor/memory-files.ts";
 import { type DescribeNode, expandTask } from "./task-inputs.ts";

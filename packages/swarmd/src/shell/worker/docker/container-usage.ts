@@ -1,7 +1,6 @@
 // Reads the usage of containers from their cgroups or, where swarmd cannot see those, from the engine.
 import { existsSync } from "node:fs";
 import type { Task } from "@swarmkit/proto/types";
-import type { BytePair, UsageCounters } from "../../../core/model/usage.ts";
 import {
   type CgroupDirectory,
   type CgroupMount,
@@ -15,6 +14,7 @@ import {
   parseNetDev,
   workingSet,
 } from "../../../core/usage/kernel-files.ts";
+import type { BytePair, UsageCounters } from "../../../core/usage/usage.ts";
 import type { Clock } from "../../base/clock.ts";
 import { forEachInSlices, readKernelFile } from "../executor/kernel-file.ts";
 import type { TaskReadings } from "../executor/port.ts";

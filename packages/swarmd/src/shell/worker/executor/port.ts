@@ -25,7 +25,7 @@ import type {
   Timestamp,
 } from "@swarmkit/proto/types";
 import type { TaskFile } from "../../../core/container/task-files.ts";
-import type { UsageCounters } from "../../../core/model/usage.ts";
+import type { UsageCounters } from "../../../core/usage/usage.ts";
 import type { NetworkFacts } from "../../base/metrics/metrics.ts";
 import type { ExecutorKind } from "../../base/swarmd-flags.ts";
 import type { VolumeEngine } from "./volume-engine.ts";

@@ -3,8 +3,8 @@
 import { readdirSync } from "node:fs";
 import type { Task } from "@swarmkit/proto/types";
 import type { Millis } from "../../../core/lib/time.ts";
-import { sumPairs, type UsageCounters } from "../../../core/model/usage.ts";
 import { findNumber, parseProcessCpu } from "../../../core/usage/kernel-files.ts";
+import { sumPairs, type UsageCounters } from "../../../core/usage/usage.ts";
 import type { Clock } from "../../base/clock.ts";
 import { forEachInSlices, readKernelFile } from "../executor/kernel-file.ts";
 import type { TaskReadings } from "../executor/port.ts";

@@ -2,8 +2,8 @@
 import { getCodec } from "@swarmkit/proto";
 import type { GetUsageRequest, GetUsageResponse, Task } from "@swarmkit/proto/types";
 import type { Millis } from "../../../core/lib/time.ts";
-import { sampleSeconds } from "../../../core/model/usage.ts";
 import { failedReport } from "../../../core/usage/node-reports.ts";
+import { sampleSeconds } from "../../../core/usage/usage.ts";
 import { UsageRecorder, type UsageSummary } from "../../../core/usage/usage-recorder.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";

@@ -25,10 +25,10 @@ import {
 } from "@swarmkit/spec/gateway";
 import { supportsRouteOptions } from "@swarmkit/spec/policies";
 import { compareTimestamps } from "../lib/time.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { inForce } from "./in-force.ts";
 import { findRecord, putRecord } from "./records.ts";
 import { findRouteUsers } from "./route-users.ts";
-import type { ReadView, WriteTransaction } from "./types.ts";
 
 export interface OwnedRoute extends Route {
   readonly service: Service;

@@ -4,7 +4,7 @@ import type { Secret, Task } from "@swarmkit/proto/types";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { versionPrefixLengthMax, withoutDigest } from "@swarmkit/spec/stack";
 import { taskReferences } from "../model/task-references.ts";
-import type { ReadView } from "./types.ts";
+import type { ReadView } from "../store/types.ts";
 
 /** Returns the data of every stored version of the task's secrets, and of those in its service's previous spec. */
 export function findStoredSecrets(task: Task, view: ReadView): readonly Uint8Array[] {

@@ -4,7 +4,7 @@ import type { RecordKind } from "@swarmkit/spec/records";
 import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
 import { emptyAnnotations, emptyMeta } from "../model/empty.ts";
-import type { ReadView, StoreEvent, WriteTransaction } from "./types.ts";
+import type { ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
 
 export function findResource<T>(
   view: ReadView,

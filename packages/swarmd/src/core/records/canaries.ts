@@ -4,7 +4,7 @@ import { isGlobal, isTaskDirty, isTerminal, isWanted } from "@swarmkit/spec";
 import type { HoldRecord } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
 import { creationTime, statusTime } from "../model/task-time.ts";
-import type { ReadView } from "./types.ts";
+import type { ReadView } from "../store/types.ts";
 
 /** Identifies a slot or, for a global service, a node in a hold's list of canaries. */
 export function canaryKey(

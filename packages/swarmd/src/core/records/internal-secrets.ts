@@ -4,7 +4,7 @@ import type { Secret } from "@swarmkit/proto/types";
 import { decodeUtf8, encodeUtf8 } from "@swarmkit/spec/template";
 import { assert } from "../lib/assert.ts";
 import { emptyAnnotations, emptyMeta } from "../model/empty.ts";
-import type { ReadView, WriteTransaction } from "./types.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
 
 /** Looks up a secret on behalf of an API client. */
 export function findUserSecret(view: ReadView, id: string): Secret | undefined {

@@ -1,6 +1,6 @@
 // The leader's client for the volume requests that a node serves.
 import { volumeRequestPrefix } from "@swarmkit/spec/stateful";
-import type { VolumeOperation } from "../../../core/model/volume-request.ts";
+import type { VolumeOperation } from "../../../core/engine-exchange/volume-request.ts";
 import type { CopyEnd } from "../../../core/volume-copy/copy-jobs.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { readBody } from "../../base/read-body.ts";

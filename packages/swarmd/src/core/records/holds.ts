@@ -16,9 +16,9 @@ import {
 } from "@swarmkit/spec/releases";
 import { assert } from "../lib/assert.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { findInForce } from "./in-force.ts";
 import { findResource, putRecord, removeRecord } from "./records.ts";
-import type { ReadView, WriteTransaction } from "./types.ts";
 
 const canaryLabels = new Set(
   [canaryPolicy, canaryWeightPolicy, promoteAfterPolicy].map(({ label }) => label),

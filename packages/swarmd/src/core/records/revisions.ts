@@ -11,9 +11,9 @@ import {
   toRevisionPayload,
 } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
+import type { WriteTransaction } from "../store/types.ts";
 import { findHold } from "./holds.ts";
 import { listRecords, putRecord, removeRecord } from "./records.ts";
-import type { WriteTransaction } from "./types.ts";
 
 export interface Successor {
   readonly spec: ServiceSpec;

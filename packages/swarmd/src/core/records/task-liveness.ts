@@ -2,8 +2,8 @@
 import type { Node, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
 import { moveMarkerOf } from "@swarmkit/spec/stateful";
+import type { ReadView } from "../store/types.ts";
 import { findReplaceAfterMs } from "./slot-data.ts";
-import type { ReadView } from "./types.ts";
 
 /** Whether the node is removed or DOWN, so that no more status reports are expected from it. */
 export function isNodeLost(node: Node | undefined): boolean {

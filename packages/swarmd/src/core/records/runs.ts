@@ -12,11 +12,11 @@ import {
 import { assert } from "../lib/assert.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { emptyMeta } from "../model/empty.ts";
-import { toCronSpec, toHookSpec } from "../model/run-spec.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { listRecords, putRecord } from "./records.ts";
+import { toCronSpec, toHookSpec } from "./run-spec.ts";
 import { findDataNode } from "./slot-data.ts";
 import { mayRun } from "./task-liveness.ts";
-import type { ReadView, WriteTransaction } from "./types.ts";
 
 /** Per owner. Bounds a job that allows overlap and takes longer than its interval. */
 export const activeRunsMax = 20;

@@ -4,8 +4,8 @@ import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
 import { serviceMarkers } from "@swarmkit/spec/labels";
 import { newRebalance, rebalanceRecords } from "@swarmkit/spec/placement";
 import { hasStickyVolumes, isLocalVolume, isWritableBind } from "@swarmkit/spec/stateful";
+import type { WriteTransaction } from "../store/types.ts";
 import { findRecord, putRecord } from "./records.ts";
-import type { WriteTransaction } from "./types.ts";
 
 /** Returns why the service cannot be rebalanced, as a clause. */
 export function findRebalanceObstacle(service: Service): string | undefined {

@@ -2,9 +2,9 @@
 // checks, rotation and rollback treat them like any other secret.
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { type Outcome, refuse } from "../lib/outcome.ts";
-import { parseUsers } from "../model/htpasswd.ts";
+import type { ReadView } from "../store/types.ts";
+import { parseUsers } from "./htpasswd.ts";
 import { findUserSecret } from "./internal-secrets.ts";
-import type { ReadView } from "./types.ts";
 
 /** `name` is the secret's file name in the container, which stays the same for all versions. The first spec that has it counts. */
 export function findRouteUsers(

@@ -1,7 +1,7 @@
 // The networks that are created with every swarm.
 import type { Network, NetworkSpec } from "@swarmkit/proto/types";
 import { ingressName, predefinedLabel } from "@swarmkit/spec";
-import { emptyAnnotations, emptyMeta } from "./empty.ts";
+import { emptyAnnotations, emptyMeta } from "../model/empty.ts";
 
 /** Every engine has these built-in networks. A swarm network with the same name lets services use them. */
 const predefinedNames = ["bridge", "host"] as const;

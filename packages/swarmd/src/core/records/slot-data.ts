@@ -11,10 +11,10 @@ import {
   slotKey,
   slotRecords,
 } from "@swarmkit/spec/stateful";
-import { findCluster } from "./find-cluster.ts";
+import { findCluster } from "../store/find-cluster.ts";
+import type { ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
 import { findVersionFor, inForce, listVersions } from "./in-force.ts";
 import { findRecord, putRecord } from "./records.ts";
-import type { ReadView, StoreEvent, WriteTransaction } from "./types.ts";
 
 export function keyOfSlot({ spec }: Service, slot: number): string {
   return slotKey(spec.annotations.name, slot);

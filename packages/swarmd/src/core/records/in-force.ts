@@ -4,9 +4,9 @@ import type { Resource, Service, ServiceSpec, Task } from "@swarmkit/proto/types
 import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
 import { type HoldRecord, holdRecords, readSpecPayload } from "@swarmkit/spec/releases";
 import { addNetworks, mergeSpecs, networksOf, withNetworks } from "../model/merge-specs.ts";
+import type { ReadView } from "../store/types.ts";
 import { canaryKey, canaryKeys } from "./canaries.ts";
 import { findResource } from "./records.ts";
-import type { ReadView } from "./types.ts";
 
 type Place = Pick<Task, "nodeId" | "slot">;
 

@@ -1,4 +1,4 @@
-import type { ClusterMember } from "./cluster-member.ts";
+import type { ClusterMember } from "../model/cluster-member.ts";
 
 const remedy = "run 'swarmctl node demote self' first, then leave as a worker";
 

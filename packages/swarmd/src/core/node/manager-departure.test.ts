@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { ClusterMember } from "./cluster-member.ts";
+import type { ClusterMember } from "../model/cluster-member.ts";
 import { whyManagerStays } from "./manager-departure.ts";
 
 /** A group whose first member asks; `R` is one that answers. */
