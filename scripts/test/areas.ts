@@ -77,7 +77,7 @@ export const areas: Readonly<Record<string, Area>> = {
       "csi orchestrator/mover orchestrator/slot-recorder orchestrator/volume-copies records volume-copy",
     ),
     shell("manager/local-data plugins worker/local-data"),
-    spec("local-data records stateful"),
+    spec("local-data records"),
     swarmctl("commands/volume operations/volume"),
   ),
   images: area(

@@ -15,9 +15,9 @@ import {
   tagKey,
   tagRecords,
 } from "../../packages/spec/src/images/index.ts";
+import * as stateful from "../../packages/spec/src/local-data/index.ts";
 import { planCopyRecord } from "../../packages/spec/src/local-data/index.ts";
 import { copyKey, copyRecords } from "../../packages/spec/src/records/index.ts";
-import * as stateful from "../../packages/spec/src/stateful/index.ts";
 import { DeploymentRecord } from "../../packages/swarmctl/src/stack/deployment-record.ts";
 import * as containers from "../../packages/swarmd/src/shell/docker-api/containers/standalone/container-records.ts";
 import { recordVolumes } from "../../packages/swarmd/src/shell/docker-api/containers/standalone/volume-locations.ts";

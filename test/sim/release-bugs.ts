@@ -1,11 +1,11 @@
 // Deliberate bugs in cron jobs, hooks and canaries.
 import type { Task } from "../../packages/proto/gen/types.ts";
+import type { RecordKind } from "../../packages/spec/src/local-data/index.ts";
 import {
   cronOverlapPolicy,
   cronRecords,
   holdRecords,
 } from "../../packages/spec/src/releases/index.ts";
-import type { RecordKind } from "../../packages/spec/src/stateful/index.ts";
 import { RestartSupervisor } from "../../packages/swarmd/src/core/orchestrator/restart/restart-supervisor.ts";
 import { noFaults, type PlantedBug, replace } from "./planted-bug.ts";
 import type { RunConfig } from "./run-config.ts";

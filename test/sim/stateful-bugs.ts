@@ -1,7 +1,7 @@
 // Deliberate bugs in the handling of local volumes, drains and moves.
 import type { Task } from "../../packages/proto/gen/types.ts";
+import { moveRecords } from "../../packages/spec/src/local-data/index.ts";
 import { maxUnavailablePolicy } from "../../packages/spec/src/policies/index.ts";
-import { moveRecords } from "../../packages/spec/src/stateful/index.ts";
 import { RestartSupervisor } from "../../packages/swarmd/src/core/orchestrator/restart/restart-supervisor.ts";
 import { SlotRecorder } from "../../packages/swarmd/src/core/orchestrator/slot-recorder/slot-recorder.ts";
 import { VolumeLocator } from "../../packages/swarmd/src/core/records/volume-locator.ts";

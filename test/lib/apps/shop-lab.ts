@@ -5,7 +5,7 @@ import type { ChildProcess } from "node:child_process";
 import { cpSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { formatShellLine } from "../../../packages/spec/src/words/index.ts";
+import { formatShellLine } from "../../../packages/spec/src/parse/index.ts";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
 import { ContainerHosts, type HostsOptions } from "../../../scripts/lib/hosts/container-hosts.ts";
 import { startUpstream } from "../../../scripts/lib/hosts/dns-upstream.ts";

@@ -1,5 +1,5 @@
 // Checks that no scheduled backup starts early, and that the record names a backup that was saved.
-import { backupRecords } from "../../../packages/spec/src/stateful/index.ts";
+import { backupRecords } from "../../../packages/spec/src/local-data/index.ts";
 import type { Commit } from "../../../packages/swarmd/src/core/store/types.ts";
 import { Violation } from "../engine/world.ts";
 import type { SimManager } from "../machine/manager.ts";

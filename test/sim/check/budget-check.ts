@@ -1,8 +1,8 @@
 // Checks that a drain or a move never stops a serving task while the service's availability budget is used up.
 import type { Task } from "../../../packages/proto/gen/types.ts";
 import { compareTaskStates, isWanted } from "../../../packages/spec/src/index.ts";
+import { moveMarkerOf } from "../../../packages/spec/src/local-data/index.ts";
 import { maxUnavailablePolicy } from "../../../packages/spec/src/policies/index.ts";
-import { moveMarkerOf } from "../../../packages/spec/src/stateful/index.ts";
 import type { Commit, ReadView } from "../../../packages/swarmd/src/core/store/types.ts";
 import { Violation } from "../engine/world.ts";
 

@@ -3,7 +3,7 @@
 
 import type { Node, Task } from "../../../packages/proto/gen/types.ts";
 import { compareTaskStates } from "../../../packages/spec/src/index.ts";
-import { moveMarkerOf } from "../../../packages/spec/src/stateful/index.ts";
+import { moveMarkerOf } from "../../../packages/spec/src/local-data/index.ts";
 import type { StoreEvent } from "../../../packages/swarmd/src/core/store/types.ts";
 import { findTwice } from "../../../packages/swarmd/src/testing/network-numbers.ts";
 import {

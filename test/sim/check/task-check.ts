@@ -3,7 +3,7 @@
 // checks that completed job tasks are not repeated.
 import type { Task } from "../../../packages/proto/gen/types.ts";
 import { compareTaskStates, isTerminal } from "../../../packages/spec/src/index.ts";
-import { moveMarkerOf } from "../../../packages/spec/src/stateful/index.ts";
+import { moveMarkerOf } from "../../../packages/spec/src/local-data/index.ts";
 import { fromTimestamp } from "../../../packages/swarmd/src/core/lib/time.ts";
 import type { StoreEvent } from "../../../packages/swarmd/src/core/store/types.ts";
 import { Violation } from "../engine/world.ts";

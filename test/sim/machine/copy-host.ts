@@ -1,5 +1,5 @@
 // Performs the leader's volume copies, like the real manager's CopyService. Some of them fail.
-import { moveRecords } from "../../../packages/spec/src/stateful/index.ts";
+import { moveRecords } from "../../../packages/spec/src/local-data/index.ts";
 import { changedKey } from "../../../packages/swarmd/src/core/records/records.ts";
 import type { Commit } from "../../../packages/swarmd/src/core/store/types.ts";
 import {

@@ -1,8 +1,8 @@
 // The actual contents of the nodes' local volumes, as one version number per slot and node. Reports a violation when a
 // task of a service with sticky volumes starts beside another writer, or on anything but the latest data.
 import type { Task } from "../../../packages/proto/gen/types.ts";
+import { slotKey } from "../../../packages/spec/src/local-data/index.ts";
 import { stickyVolumesPolicy } from "../../../packages/spec/src/policies/index.ts";
-import { slotKey } from "../../../packages/spec/src/stateful/index.ts";
 import { Violation } from "../engine/world.ts";
 
 interface Writer {

@@ -1,11 +1,12 @@
 // The operator's requests about moves, as swarmctl makes them.
-import { moveVolumesPolicy, withPolicy } from "../../../packages/spec/src/policies/index.ts";
+
 import {
   isMoveOver,
   moveRecords,
   newMove,
   slotKey,
-} from "../../../packages/spec/src/stateful/index.ts";
+} from "../../../packages/spec/src/local-data/index.ts";
+import { moveVolumesPolicy, withPolicy } from "../../../packages/spec/src/policies/index.ts";
 import { type Outcome, succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import {
   findRecord,

@@ -1,5 +1,5 @@
 // The leader's copy service, one request at a time, so that faults can fall between any two.
-import { moveRecords } from "../../../packages/spec/src/stateful/index.ts";
+import { moveRecords } from "../../../packages/spec/src/local-data/index.ts";
 import { findRecord } from "../../../packages/swarmd/src/core/records/records.ts";
 import {
   type CopyJob,

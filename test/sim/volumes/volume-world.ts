@@ -1,7 +1,7 @@
 // Runs a sequence of swarmctl commands and faults on three hosts with local volumes, under the eyes of the oracle.
 import type { Task } from "../../../packages/proto/gen/types.ts";
+import { moveRecords } from "../../../packages/spec/src/local-data/index.ts";
 import { leaderFeatures } from "../../../packages/spec/src/policies/index.ts";
-import { moveRecords } from "../../../packages/spec/src/stateful/index.ts";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";

@@ -2,7 +2,7 @@
 // combining the day fields and for daylight saving time differ from cron's, so it is given neither choice. Without a
 // callback, it sets no timer.
 import { Cron } from "croner";
-import { accept, type Parsed, refuse } from "../words/parsed.ts";
+import { accept, type Parsed, refuse } from "../parse/parsed.ts";
 
 /** Returns the first match after a local time. Local times are written as if they were UTC, in Unix milliseconds. */
 export type Calendar = (afterLocal: number) => number | undefined;

@@ -1,5 +1,5 @@
 // Time zones and their offsets from UTC, in milliseconds.
-import { accept, type Parsed, refuse } from "../words/parsed.ts";
+import { accept, type Parsed, refuse } from "../parse/parsed.ts";
 
 /**
  * Node accepts Java's abbreviations, in which BST is Bangladesh and AST is Alaska, and EST and MST, which have no

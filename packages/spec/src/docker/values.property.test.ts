@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { formatDuration } from "../words/format-duration.ts";
+import { formatDuration } from "../parse/format-duration.ts";
 import { decodeBase64, encodeBase64 } from "./base64.ts";
 import { readIssuer } from "./certificate-issuer.ts";
 import { readPluginSpec } from "./plugin-spec.ts";

@@ -1,10 +1,10 @@
 import type { Object as AnyObject, Node, Service, Task } from "@swarmkit/proto/types";
 import { formatTime } from "../docker/time.ts";
 import { type CertificateRecord, certificateRecords } from "../gateway/records.ts";
+import { nameVolumes } from "../local-data/local-volumes.ts";
+import { pressuresOf } from "../local-data/pressure.ts";
+import { dataLeftOn } from "../local-data/task-moves.ts";
 import { ownerIdOf } from "../releases/runs.ts";
-import { nameVolumes } from "../stateful/local-volumes.ts";
-import { pressuresOf } from "../stateful/pressure.ts";
-import { dataLeftOn } from "../stateful/task-moves.ts";
 import type { EventKind } from "./kinds.ts";
 
 /** Node names by ID. An ID without a name is displayed as is. */

@@ -1,6 +1,6 @@
 // Decides which copies of a volume are current. Every function takes the records of one volume name.
 import type { CopyMarker, CopyRecord } from "../records/volume-copies.ts";
-import { splitList } from "../stateful/records.ts";
+import { splitList } from "./records.ts";
 
 /** The newest known state of one data ID. */
 export interface CurrentCopy {

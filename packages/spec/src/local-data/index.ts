@@ -1,4 +1,6 @@
-// What the copies of a local volume mean, for the leader, the nodes and the clients alike.
+// Local volumes, their copies and their moves, for the leader, the nodes and the clients alike.
+
+export { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
 export { type CopyPlace, chooseCopy, planCopyRecord, versionOf } from "./copy-changes.ts";
 export { type CopyStatus, findCopyStatus, type VolumeInspection } from "./copy-status.ts";
 export {
@@ -12,6 +14,54 @@ export {
   listGivenUp,
   withRivals,
 } from "./current-copies.ts";
+export {
+  hasStickyVolumes,
+  isLocalVolume,
+  isOnDisk,
+  isStateful,
+  isTemplated,
+  isWritableBind,
+  localVolumesOf,
+  nameVolumes,
+  readOnlyVolumesOf,
+  replaceAfterMs,
+  volumeRequestPrefix,
+} from "./local-volumes.ts";
+export { type Pressure, pressures, pressuresOf } from "./pressure.ts";
+export {
+  type BackupRecord,
+  backupKey,
+  backupRecords,
+  drainRecords,
+  isMoveOver,
+  leaderChangedError,
+  listMoveTaskIds,
+  type MovePhase,
+  type MoveRecord,
+  moveRecords,
+  newMove,
+  noBackup,
+  type SlotRecord,
+  slotKey,
+  slotRecords,
+  splitList,
+} from "./records.ts";
+export {
+  dataLeftOn,
+  formatAwaitedNode,
+  formatDoubt,
+  isAwaitingData,
+  isAwaitingLostNode,
+  isAwaitingNode,
+  isHeld,
+  isIncoming,
+  lostNodeObstacles,
+  type MoveMarker,
+  moveMarkerOf,
+  movingObstacle,
+  readAwaitedVolume,
+  splitDataDoubt,
+} from "./task-moves.ts";
 export { VolumeIndex } from "./volume-index.ts";
 export {
   isPerNodeWriter,

@@ -3,8 +3,8 @@ import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { cronTasksPolicy } from "../policies/cron-policies.ts";
 import { readPolicy } from "../policies/policy.ts";
 import { isGlobal } from "../service-mode.ts";
-import { isLocalVolume } from "../stateful/local-volumes.ts";
 import { expandTemplate, isTemplate } from "../template/expand-template.ts";
+import { isLocalVolume } from "./local-volumes.ts";
 
 /** A task, or a slot that could have one. */
 export type VolumeUser = Pick<Task, "serviceId" | "serviceAnnotations" | "slot" | "spec">;

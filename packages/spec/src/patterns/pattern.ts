@@ -1,7 +1,7 @@
 // Classic Swarm's patterns: a glob with `*`, which must match the whole text, or `/expression/`, which may match a part.
 // Both take linear time, because they run on the leader and any user of the API can write them.
 import { RE2JS } from "re2js";
-import { accept, type Parsed, refuse } from "../words/parsed.ts";
+import { accept, type Parsed, refuse } from "../parse/parsed.ts";
 
 export type Pattern = (text: string) => boolean;
 

@@ -1,7 +1,7 @@
 // Affinity rules, such as `service!=db*`, `image==~redis per node.labels.zone` and `node.labels.zone==/^us-/`.
 import { formatImageName, parseImageName } from "../image-name.ts";
+import { accept, type Parsed, parseEach, refuse } from "../parse/parsed.ts";
 import { compilePattern, type Pattern } from "../patterns/pattern.ts";
-import { accept, type Parsed, parseEach, refuse } from "../words/parsed.ts";
 import { type Condition, formatCondition, splitCondition } from "./condition.ts";
 import { findNodeAttribute, type NodeAttribute } from "./node-attributes.ts";
 

@@ -1,6 +1,6 @@
 // Addresses and CIDR ranges, as allow lists and the list of trusted proxies name them.
 import { findLeadingZero, formatAddress, parseAddressBlock } from "../ip-address.ts";
-import { accept, type Parsed, refuse } from "../words/parsed.ts";
+import { accept, type Parsed, refuse } from "../parse/parsed.ts";
 
 const remedy = "use an address or a range, such as 203.0.113.7, 10.0.0.0/8 or 2001:db8::/32";
 

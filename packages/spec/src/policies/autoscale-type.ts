@@ -1,5 +1,5 @@
 // The value of the autoscale policy: `min=2,max=10,cpu=70`, or `off`.
-import { accept, type Parsed, refuse } from "../words/parsed.ts";
+import { accept, type Parsed, refuse } from "../parse/parsed.ts";
 import type { PolicyType } from "./policy.ts";
 import { countType, durationType, parseCount } from "./types.ts";
 

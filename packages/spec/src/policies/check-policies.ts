@@ -11,8 +11,8 @@ import {
   readLabel,
   serviceMarkers,
 } from "../labels.ts";
+import { suggest } from "../parse/suggest.ts";
 import { modeOf } from "../service-mode.ts";
-import { suggest } from "../words/suggest.ts";
 import { findAutoscaleProblem } from "./autoscale-policy.ts";
 import { findCronProblem } from "./check-cron.ts";
 import { clusterPolicies } from "./cluster-policies.ts";

@@ -1,6 +1,6 @@
 // The policies of the swarm as a whole.
 
-import { accept, refuse } from "../words/parsed.ts";
+import { accept, refuse } from "../parse/parsed.ts";
 import { defaultStrategyPolicy } from "./placement-policies.ts";
 import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
 import { publicKeysType } from "./public-keys-type.ts";

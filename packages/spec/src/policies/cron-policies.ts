@@ -4,8 +4,8 @@ import { parseCronExpression, parseStoredExpression, toStandardSteps } from "../
 import { findNextTime, type Schedule } from "../cron/schedule.ts";
 import { parseStoredTimeZone, parseTimeZone } from "../cron/time-zone.ts";
 import { readLabel } from "../labels.ts";
+import { accept, refuse } from "../parse/parsed.ts";
 import { replicasMax } from "../replicas.ts";
-import { accept, refuse } from "../words/parsed.ts";
 import { definePolicy, type Labeled, type Policy, type PolicyType, withPolicy } from "./policy.ts";
 import { choiceType, countType, durationOrNever, parseCount } from "./types.ts";
 

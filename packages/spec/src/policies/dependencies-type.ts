@@ -1,6 +1,6 @@
 // The value of the `depends-on` label: `shop_db=healthy shop_cache=started`, separated by spaces or commas.
-import { accept, type Parsed, parseEach, refuse } from "../words/parsed.ts";
-import { suggest } from "../words/suggest.ts";
+import { accept, type Parsed, parseEach, refuse } from "../parse/parsed.ts";
+import { suggest } from "../parse/suggest.ts";
 import type { PolicyType } from "./policy.ts";
 
 /**

@@ -1,5 +1,5 @@
 // Host devices, in the syntax of `docker run --device`.
-import { accept, type Parsed, refuse } from "../words/parsed.ts";
+import { accept, type Parsed, refuse } from "../parse/parsed.ts";
 import type { PolicyType } from "./policy.ts";
 import { listType } from "./types.ts";
 

@@ -1,7 +1,7 @@
 // Host-mode ports that are published only on a loopback address, in the syntax of `docker run --publish`.
 import type { PortConfig } from "@swarmkit/proto/types";
-import { accept, type Parsed, refuse } from "../words/parsed.ts";
-import { portMax } from "../words/port-range.ts";
+import { accept, type Parsed, refuse } from "../parse/parsed.ts";
+import { portMax } from "../parse/port-range.ts";
 import type { PolicyType } from "./policy.ts";
 import { listType } from "./types.ts";
 

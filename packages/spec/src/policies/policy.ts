@@ -1,8 +1,8 @@
 // A policy is a setting that SwarmKit's protocol has no field for, stored as a label. Its record is the single source
 // of its validation, flag, help, completion, `inspect` output and documentation.
 import { type Labels, labelPrefix, readLabel } from "../labels.ts";
+import type { Parsed } from "../parse/parsed.ts";
 import type { ServiceMode } from "../service-mode.ts";
-import type { Parsed } from "../words/parsed.ts";
 import type { NodeFeature } from "./node-features.ts";
 
 /** The values that this release reports in the `features` engine label, a comma-separated list. */

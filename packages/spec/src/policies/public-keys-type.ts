@@ -1,5 +1,5 @@
 // Public keys for image signatures. A label holds them as base64 DER, and users give them as PEM files.
-import { accept, type Parsed, refuse } from "../words/parsed.ts";
+import { accept, type Parsed, refuse } from "../parse/parsed.ts";
 import type { PolicyType } from "./policy.ts";
 import { listType } from "./types.ts";
 

@@ -1,6 +1,6 @@
 // The policies that control how a new version is released, and how a crashing task is restarted.
-import { accept, refuse } from "../words/parsed.ts";
-import { parseShellWords } from "../words/shell-words.ts";
+import { accept, refuse } from "../parse/parsed.ts";
+import { parseShellWords } from "../parse/shell-words.ts";
 import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
 import { type Share, shareOrZeroType } from "./share-type.ts";
 import { durationOrNever, durationType, listType } from "./types.ts";

@@ -1,6 +1,6 @@
 // The routes of a service, in the syntax of `--route`. The accepted characters have no meaning in the proxy's
 // configuration language, so a route can never become anything but a host and a path.
-import { accept, type Parsed, parseEach, refuse } from "../words/parsed.ts";
+import { accept, type Parsed, parseEach, refuse } from "../parse/parsed.ts";
 import { parseAddressRange } from "./address-ranges.ts";
 import type { PolicyType } from "./policy.ts";
 import { listType } from "./types.ts";

@@ -1,7 +1,7 @@
 // The policies of a service. The leader reads them from the current service, never from a task's copy of the labels,
 // so a change takes effect without replacing tasks. The container policies are the exception.
 
-import { accept, refuse } from "../words/parsed.ts";
+import { accept, refuse } from "../parse/parsed.ts";
 import { autoscalePolicy } from "./autoscale-policy.ts";
 import { containerPolicies } from "./container-policies.ts";
 import { cronPolicies } from "./cron-policies.ts";

@@ -1,5 +1,5 @@
+import { accept, type Parsed, refuse } from "../parse/parsed.ts";
 import { replicasMax } from "../replicas.ts";
-import { accept, type Parsed, refuse } from "../words/parsed.ts";
 import type { PolicyType } from "./policy.ts";
 import { parseCount } from "./types.ts";
 

@@ -1,8 +1,8 @@
 // The value types that policies share.
 import { fromDuration, toDuration } from "../duration.ts";
-import { parseDuration } from "../words/duration.ts";
-import { formatDuration } from "../words/format-duration.ts";
-import { accept, type Parsed, refuse } from "../words/parsed.ts";
+import { parseDuration } from "../parse/duration.ts";
+import { formatDuration } from "../parse/format-duration.ts";
+import { accept, type Parsed, refuse } from "../parse/parsed.ts";
 import type { PolicyType } from "./policy.ts";
 
 export const booleanType: PolicyType<boolean> = {

@@ -1,7 +1,7 @@
 // Parses swarmd's settings file, which contains comments and one `NAME = VALUE` flag per line.
 //
 // Error messages never include a value, and include a name only if it is short, because a line may be a pasted token.
-import { suggest } from "../words/index.ts";
+import { suggest } from "../parse/index.ts";
 
 /** A flag that the file may set. */
 export interface KnownSetting {

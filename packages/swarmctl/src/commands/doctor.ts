@@ -1,4 +1,4 @@
-import { formatShellLine } from "@swarmkit/spec/words";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { CommandExit, exitCodes, usageError } from "../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../cli/command/define-command.ts";
 import { type ReportFlags, reportFlags, writeReport } from "../cli/print/inspect-output.ts";

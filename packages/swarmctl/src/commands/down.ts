@@ -1,5 +1,5 @@
 import { isWanted } from "@swarmkit/spec";
-import { localVolumesOf, nameVolumes } from "@swarmkit/spec/stateful";
+import { localVolumesOf, nameVolumes } from "@swarmkit/spec/local-data";
 import { CliError, usageError } from "../base/errors.ts";
 import type { CommandContext } from "../cli/command/context.ts";
 import { type AnyCommand, defineCommand, type FlagValues } from "../cli/command/define-command.ts";

@@ -1,5 +1,5 @@
 import { type EventKind, eventActions, eventKinds } from "@swarmkit/spec/events";
-import { accept, type Parsed, parseEach, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, parseEach, refuse } from "@swarmkit/spec/parse";
 import { CliError, usageError } from "../base/errors.ts";
 import type { CommandContext } from "../cli/command/context.ts";
 import {

@@ -1,5 +1,5 @@
 // Checks a host using only its facts. These functions are pure, because the facts include the host's time.
-import { formatShellLine } from "@swarmkit/spec/words";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import type { HostFacts } from "../hosts/facts/host-facts.ts";
 import { checkInstalledFiles, checkRunningFiles } from "./check-installation.ts";
 import { checkSwarmd } from "./check-swarmd.ts";

@@ -1,5 +1,5 @@
 // Finds installations whose version is not the one that the administrator believes to be running.
-import { formatShellLine } from "@swarmkit/spec/words";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import type { HostFacts } from "../hosts/facts/host-facts.ts";
 import type { Installation } from "../hosts/facts/installation.ts";
 import { packagedProgram } from "../hosts/facts/installation-script.ts";

@@ -1,6 +1,6 @@
 import { getCodec } from "@swarmkit/proto";
 import { reportedLabels } from "@swarmkit/spec/labels";
-import { noBackup } from "@swarmkit/spec/stateful";
+import { noBackup } from "@swarmkit/spec/local-data";
 import { describe, expect, test } from "vitest";
 import { aNode, aService, testNowMs } from "../testing/builders.ts";
 import { checkResilience, type ResilienceFacts } from "./check-resilience.ts";

@@ -2,6 +2,7 @@
 
 import type { CertificateStatus, Node } from "@swarmkit/proto/types";
 import { readLabel } from "@swarmkit/spec/labels";
+import { type BackupRecord, pressuresOf } from "@swarmkit/spec/local-data";
 import {
   backupIntervalPolicy,
   findNewPolicies,
@@ -11,7 +12,6 @@ import {
   signatureKeysPolicy,
   storesImages,
 } from "@swarmkit/spec/policies";
-import { type BackupRecord, pressuresOf } from "@swarmkit/spec/stateful";
 import { describeProblems } from "../format/gateway.ts";
 import { nameSome, nodeName, serviceName } from "../format/names.ts";
 import { formatSpan } from "../format/time.ts";

@@ -2,7 +2,7 @@
 
 import { findRecord } from "@swarmkit/proto/records";
 import { isGateway } from "@swarmkit/spec/gateway";
-import { backupKey, backupRecords } from "@swarmkit/spec/stateful";
+import { backupKey, backupRecords } from "@swarmkit/spec/local-data";
 import { CliError } from "../base/errors.ts";
 import type { CommandContext } from "../cli/command/context.ts";
 import type { ManagerProbe } from "../cli/command/world.ts";

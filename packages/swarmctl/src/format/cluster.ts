@@ -1,7 +1,7 @@
 import type { Cluster } from "@swarmkit/proto/types";
 import { expiryGraceOf, toDuration } from "@swarmkit/spec";
+import { formatDuration } from "@swarmkit/spec/parse";
 import { clusterPolicies, expiryGracePolicy } from "@swarmkit/spec/policies";
-import { formatDuration } from "@swarmkit/spec/words";
 import { type Detail, detail, formatDetails, heading, under } from "./details.ts";
 import { logDriverDetails } from "./inspect-container.ts";
 import { policyDetails } from "./policy-details.ts";

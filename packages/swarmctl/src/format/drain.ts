@@ -1,13 +1,13 @@
 // Explains what a drain does to each task, and what it is waiting for.
 import type { ClusterSpec, Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isTerminal, isUpdateUnderWay, isWanted } from "@swarmkit/spec";
-import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import {
   hasStickyVolumes,
   isStateful,
   nameVolumes,
   readOnlyVolumesOf,
-} from "@swarmkit/spec/stateful";
+} from "@swarmkit/spec/local-data";
+import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { nodeName } from "./names.ts";
 import { placeName } from "./task-event.ts";
 

@@ -2,19 +2,19 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { describeLeftData } from "@swarmkit/spec/events";
-import { listVolumeMounts } from "@swarmkit/spec/local-data";
 import {
   dataLeftOn,
   hasStickyVolumes,
   isAwaitingLostNode,
   isStateful,
+  listVolumeMounts,
   lostNodeObstacles,
   type MoveRecord,
   moveMarkerOf,
   movingObstacle,
   replaceAfterMs,
   splitDataDoubt,
-} from "@swarmkit/spec/stateful";
+} from "@swarmkit/spec/local-data";
 import type { Reason } from "./explain-placement.ts";
 import { nodeName } from "./names.ts";
 import { placeName } from "./task-event.ts";

@@ -2,6 +2,7 @@
 
 import type { Node, PortConfig, Task } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import {
   adviseOnReason,
   hasDiagnosis,
@@ -10,7 +11,6 @@ import {
   suggestsNode,
   type WaitReason,
 } from "@swarmkit/spec/placement";
-import { formatShellLine } from "@swarmkit/spec/words";
 import { adviseOnFeatures, meetsOwnConstraints } from "./explain-features.ts";
 import { describeMissingOverlays } from "./explain-networks.ts";
 import { findLocalData, type LocalData, warnOfMove } from "./local-data.ts";

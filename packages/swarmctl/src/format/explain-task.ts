@@ -2,15 +2,15 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { engineShutdownMessage, isTerminal, isWanted } from "@swarmkit/spec";
-import { fullNetworksIn } from "@swarmkit/spec/placement";
-import { awaitedServicesOf } from "@swarmkit/spec/stack";
 import {
   isAwaitingNode,
   isHeld,
   type MoveRecord,
   readAwaitedVolume,
-} from "@swarmkit/spec/stateful";
-import { formatShellLine } from "@swarmkit/spec/words";
+} from "@swarmkit/spec/local-data";
+import { formatShellLine } from "@swarmkit/spec/parse";
+import { fullNetworksIn } from "@swarmkit/spec/placement";
+import { awaitedServicesOf } from "@swarmkit/spec/stack";
 import { formatDetails, reasonDetails } from "./details.ts";
 import { explainAwaited } from "./explain-awaited.ts";
 import {

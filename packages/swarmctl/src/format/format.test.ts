@@ -1,4 +1,4 @@
-import { formatDuration } from "@swarmkit/spec/words";
+import { formatDuration } from "@swarmkit/spec/parse";
 import { describe, expect, test } from "vitest";
 import { formatDetails } from "./details.ts";
 import { formatJson, formatJsonLine } from "./json.ts";

@@ -1,7 +1,7 @@
 import type { EngineDescription, Node, NodeDescription } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
+import { pressuresOf } from "@swarmkit/spec/local-data";
 import { nodePolicies } from "@swarmkit/spec/policies";
-import { pressuresOf } from "@swarmkit/spec/stateful";
 import { type Detail, detail, formatDetails, heading } from "./details.ts";
 import { formatKeyValues } from "./key-values.ts";
 import { policyDetails } from "./policy-details.ts";

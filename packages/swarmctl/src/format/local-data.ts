@@ -1,7 +1,7 @@
 // Detects node-local task data, so that advice to move a task can warn that the data stays behind.
 
 import type { Node, Task } from "@swarmkit/proto/types";
-import { isLocalVolume, isWritableBind } from "@swarmkit/spec/stateful";
+import { isLocalVolume, isWritableBind } from "@swarmkit/spec/local-data";
 import { nameSome, nodeName } from "./names.ts";
 import { newestFirst } from "./time.ts";
 

@@ -1,5 +1,5 @@
 // Describes the progress and outcome of a move.
-import { isMoveOver, type MovePhase, type MoveRecord, splitList } from "@swarmkit/spec/stateful";
+import { isMoveOver, type MovePhase, type MoveRecord, splitList } from "@swarmkit/spec/local-data";
 import { type NamesById, nameSome } from "./names.ts";
 import { formatBytes } from "./quantity.ts";
 

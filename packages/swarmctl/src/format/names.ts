@@ -12,4 +12,4 @@ export function serviceName(service: Service): string {
   return service.spec.annotations.name || service.id;
 }
 
-export { nameSome } from "@swarmkit/spec/words";
+export { nameSome } from "@swarmkit/spec/parse";

@@ -1,6 +1,6 @@
 import type { Node } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
-import { pressuresOf } from "@swarmkit/spec/stateful";
+import { pressuresOf } from "@swarmkit/spec/local-data";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { isPending, membershipOf } from "./membership.ts";
 import { nodeName } from "./names.ts";

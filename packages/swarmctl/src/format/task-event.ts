@@ -1,8 +1,8 @@
 import type { Task } from "@swarmkit/proto/types";
 import { describeLeftData } from "@swarmkit/spec/events";
+import { isAwaitingData } from "@swarmkit/spec/local-data";
 import { hasDiagnosis, parseReasons } from "@swarmkit/spec/placement";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
-import { isAwaitingData } from "@swarmkit/spec/stateful";
 import type { NamesById } from "./names.ts";
 import { findPredecessor, wasAlive } from "./predecessor.ts";
 import { toPrintable } from "./printable.ts";

@@ -1,12 +1,13 @@
 // Warns about the mounts whose data a move does not take along.
 import type { Mount, Task } from "@swarmkit/proto/types";
-import { listVolumeMounts, type VolumeIndex } from "@swarmkit/spec/local-data";
 import {
   isLocalVolume,
   isWritableBind,
+  listVolumeMounts,
   localVolumesOf,
   readOnlyVolumesOf,
-} from "@swarmkit/spec/stateful";
+  type VolumeIndex,
+} from "@swarmkit/spec/local-data";
 import { nameSome } from "./names.ts";
 import { placeName } from "./task-event.ts";
 

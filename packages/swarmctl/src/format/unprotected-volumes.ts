@@ -1,7 +1,7 @@
 // Warns about local volumes that a task would leave behind if it were replaced on another node.
 import type { ClusterSpec, Node, ServiceSpec } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
-import { hasStickyVolumes, localVolumesOf } from "@swarmkit/spec/stateful";
+import { hasStickyVolumes, localVolumesOf } from "@swarmkit/spec/local-data";
 import { isPending } from "./membership.ts";
 
 export function hasUnboundVolumes(spec: ServiceSpec, cluster?: ClusterSpec): boolean {

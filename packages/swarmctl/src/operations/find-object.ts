@@ -10,7 +10,7 @@ import type {
   Task,
   Volume,
 } from "@swarmkit/proto/types";
-import { suggest } from "@swarmkit/spec/words";
+import { suggest } from "@swarmkit/spec/parse";
 import { CliError } from "../base/errors.ts";
 import type { CommandContext } from "../cli/command/context.ts";
 import type { ObjectKind } from "../cli/command/define-command.ts";

@@ -1,7 +1,7 @@
 // Warns about new and changed services whose tasks could start without their local volumes.
 import type { Problems } from "@swarmkit/spec/compose";
+import { nameVolumes } from "@swarmkit/spec/local-data";
 import { stickyVolumesPolicy } from "@swarmkit/spec/policies";
-import { nameVolumes } from "@swarmkit/spec/stateful";
 import { isUnprotected, unprotectedRisk } from "../format/unprotected-volumes.ts";
 import type { StackPlan } from "./plan.ts";
 import type { Present } from "./present.ts";

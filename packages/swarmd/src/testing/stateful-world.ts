@@ -2,8 +2,8 @@
 import type { DeepPartial, ServiceSpec } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { type Labels, labelPrefix, reportedLabels } from "@swarmkit/spec/labels";
+import { type MoveRecord, moveRecords, newMove } from "@swarmkit/spec/local-data";
 import { leaderFeatures } from "@swarmkit/spec/policies";
-import { type MoveRecord, moveRecords, newMove } from "@swarmkit/spec/stateful";
 import { createComponents } from "../core/leader/components.ts";
 import { findRecord, putRecord } from "../core/records/records.ts";
 import { findCopyJob, finishCopy } from "../core/volume-copy/copy-jobs.ts";

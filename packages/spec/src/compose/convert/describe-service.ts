@@ -11,11 +11,11 @@ import type {
 } from "@swarmkit/proto/types";
 import { dependenciesLabel, dependenciesOf } from "../../dependencies.ts";
 import { routesOf } from "../../gateway/routes.ts";
+import { formatDuration } from "../../parse/index.ts";
 import { omitDerivedConstraints, omitDerivedLabels } from "../../policies/task-policies.ts";
 import { isJob } from "../../service-mode.ts";
 import { imageLabel, restartsLabel } from "../../stack/labels.ts";
 import { isVersion6 } from "../../version6.ts";
-import { formatDuration } from "../../words/index.ts";
 import { formatMode } from "../model/common.ts";
 import type { ComposeDeploy, ComposeRollout } from "../model/deploy.ts";
 import type { FileReference } from "../model/file-references.ts";

@@ -1,6 +1,6 @@
 // Catches values that managers accept but Docker Engine rejects, after a rolling update has stopped the old task.
 import { parseAddress } from "../../ip-address.ts";
-import { parseCapability, parseUlimit, suggest } from "../../words/index.ts";
+import { parseCapability, parseUlimit, suggest } from "../../parse/index.ts";
 import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";
 import type { ServiceReport } from "./service-report.ts";

@@ -8,9 +8,9 @@ import type {
   UpdateConfig,
 } from "@swarmkit/proto/types";
 import type { Labels } from "../../labels.ts";
+import { parseDuration } from "../../parse/index.ts";
+import { formatShellLine } from "../../parse/shell-line.ts";
 import { preDeployPolicy, preDeployTimeoutPolicy } from "../../policies/release-policies.ts";
-import { parseDuration } from "../../words/index.ts";
-import { formatShellLine } from "../../words/shell-line.ts";
 import type { ComposeRollout } from "../model/deploy.ts";
 import type { ComposeService } from "../model/service.ts";
 import type { ServiceReport } from "./service-report.ts";

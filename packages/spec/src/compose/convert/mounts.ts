@@ -1,7 +1,7 @@
 // Converts volumes, bind mounts and tmpfs mounts.
 import type { DeepPartial, Mount, MountConsistency } from "@swarmkit/proto/types";
+import { parseBytes } from "../../parse/index.ts";
 import { formatTmpfsOptions } from "../../tmpfs-options.ts";
-import { parseBytes } from "../../words/index.ts";
 import type { ComposeProject } from "../model/file.ts";
 import type { ComposeMount } from "../model/mounts.ts";
 import type { ComposeService } from "../model/service.ts";

@@ -5,7 +5,7 @@ import type {
   Privileges,
   PrivilegesSELinuxContext,
 } from "@swarmkit/proto/types";
-import { parseCapability } from "../../words/index.ts";
+import { parseCapability } from "../../parse/index.ts";
 import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";
 import { resolvePath } from "../source/paths.ts";

@@ -1,6 +1,6 @@
 // Converts cluster (CSI) volumes, which are marked with `x-cluster-spec` as in Docker.
 import type { DeepPartial, VolumeSpec } from "@swarmkit/proto/types";
-import { parseBytes } from "../../words/index.ts";
+import { parseBytes } from "../../parse/index.ts";
 import type { ComposeProject } from "../model/file.ts";
 import type { ComposeVolume } from "../model/storage.ts";
 import { placeOf } from "../shape/origin.ts";

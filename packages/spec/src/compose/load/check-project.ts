@@ -1,5 +1,5 @@
 // Checks a project for consistency, for example that every referenced object is declared.
-import { suggest } from "../../words/index.ts";
+import { suggest } from "../../parse/index.ts";
 import type { ComposeProject } from "../model/file.ts";
 import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";

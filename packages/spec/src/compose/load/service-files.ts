@@ -1,5 +1,5 @@
 // Reads the `env_file` and `label_file` files of services.
-import { parseVariableLines } from "../../words/index.ts";
+import { parseVariableLines } from "../../parse/index.ts";
 import type { ComposeProject } from "../model/file.ts";
 import type { EnvFileReference } from "../model/files.ts";
 import type { ComposeService } from "../model/service.ts";

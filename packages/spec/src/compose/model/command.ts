@@ -1,5 +1,5 @@
 // Commands: either a list of arguments, or a string that is split with shell quoting rules but not run by a shell.
-import { type Parsed, parseShellWords, refuse } from "../../words/index.ts";
+import { type Parsed, parseShellWords, refuse } from "../../parse/index.ts";
 import { replaced, texts } from "../shape/list.ts";
 import { type Shape, take, takeLater } from "../shape/shape.ts";
 

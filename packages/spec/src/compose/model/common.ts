@@ -1,5 +1,5 @@
 // Shapes shared by several sections of a Compose file.
-import { accept, refuse } from "../../words/index.ts";
+import { accept, refuse } from "../../parse/index.ts";
 import { type Reading, type Shape, scalar, takeLater } from "../shape/shape.ts";
 import { isAbsolute, resolvePath } from "../source/paths.ts";
 import type { Tree } from "../source/tree.ts";

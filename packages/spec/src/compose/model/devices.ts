@@ -1,5 +1,5 @@
 // Host devices: mappings of files under /dev, and requests for driver-managed devices such as GPUs.
-import { accept, refuse } from "../../words/index.ts";
+import { accept, refuse } from "../../parse/index.ts";
 import { type Pairs, pairs } from "../shape/dictionary.ts";
 import { list, uniqueTexts } from "../shape/list.ts";
 import { record } from "../shape/record.ts";

@@ -1,5 +1,5 @@
 // A service's references to secrets and configs, and the files that they are mounted as.
-import { accept, refuse } from "../../words/index.ts";
+import { accept, refuse } from "../../parse/index.ts";
 import { list } from "../shape/list.ts";
 import { record } from "../shape/record.ts";
 import { text } from "../shape/scalars.ts";

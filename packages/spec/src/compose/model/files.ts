@@ -1,5 +1,5 @@
 // The `env_file` and `label_file` keys of a service.
-import { accept, refuse } from "../../words/index.ts";
+import { accept, refuse } from "../../parse/index.ts";
 import { list, listOf } from "../shape/list.ts";
 import { record } from "../shape/record.ts";
 import { truth } from "../shape/scalars.ts";

@@ -1,5 +1,5 @@
 // The `extra_hosts` key, which adds /etc/hosts entries: `NAME=ADDRESS`, `NAME:ADDRESS`, or a mapping.
-import { accept, type Parsed, parseEach, refuse } from "../../words/index.ts";
+import { accept, type Parsed, parseEach, refuse } from "../../parse/index.ts";
 import { listOf } from "../shape/list.ts";
 import { below, type Reading, refuseKind, type Shape, take } from "../shape/shape.ts";
 import type { Tree } from "../source/tree.ts";

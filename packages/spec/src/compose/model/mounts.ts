@@ -6,7 +6,7 @@ import {
   propagationModes,
   refuse,
   splitShortMount,
-} from "../../words/index.ts";
+} from "../../parse/index.ts";
 import { type Pairs, pairs } from "../shape/dictionary.ts";
 import { list } from "../shape/list.ts";
 import { withWritten } from "../shape/origin.ts";

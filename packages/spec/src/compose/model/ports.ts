@@ -7,7 +7,7 @@ import {
   parsePortRange,
   portMax,
   refuse,
-} from "../../words/index.ts";
+} from "../../parse/index.ts";
 import { listOf } from "../shape/list.ts";
 import { record } from "../shape/record.ts";
 import { choice, text } from "../shape/scalars.ts";

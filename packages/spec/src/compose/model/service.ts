@@ -1,6 +1,6 @@
 // The normalized form of a Compose service. Keys use the file's own names, in the order that `config` prints them.
 
-import { accept, refuse } from "../../words/index.ts";
+import { accept, refuse } from "../../parse/index.ts";
 import { dictionary, type Pairs, pairs, variables } from "../shape/dictionary.ts";
 import { list, textOrTexts, texts, uniqueTexts } from "../shape/list.ts";
 import { lastOfAnything, type Raw } from "../shape/raw.ts";

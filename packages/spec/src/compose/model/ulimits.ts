@@ -1,4 +1,4 @@
-import { accept, refuse } from "../../words/index.ts";
+import { accept, refuse } from "../../parse/index.ts";
 import { dictionary } from "../shape/dictionary.ts";
 import { record } from "../shape/record.ts";
 import { type Shape, scalar, takeLater } from "../shape/shape.ts";

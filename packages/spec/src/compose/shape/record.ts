@@ -1,7 +1,7 @@
 // Mappings with a fixed set of keys.
 
 import { readLabel } from "../../labels.ts";
-import { suggest } from "../../words/index.ts";
+import { suggest } from "../../parse/index.ts";
 import type { Place } from "../source/place.ts";
 import type { Entry, Mark, Tree } from "../source/tree.ts";
 import { findExtensionProblem } from "./extensions.ts";

@@ -6,7 +6,7 @@ import {
   parseCpus,
   parseDuration,
   refuse,
-} from "../../words/index.ts";
+} from "../../parse/index.ts";
 import type { TextNode } from "../source/tree.ts";
 import { refuseKind, type Shape, scalar, takeLater } from "./shape.ts";
 

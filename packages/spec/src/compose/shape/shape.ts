@@ -1,6 +1,6 @@
 // A shape describes one part of a Compose file: which syntax is accepted, how it is normalized, and how a later file is
 // merged onto an earlier one.
-import type { Parsed } from "../../words/index.ts";
+import type { Parsed } from "../../parse/index.ts";
 import type { Lookup } from "../source/interpolate.ts";
 import type { Problems } from "../source/problems.ts";
 import type { Budget } from "../source/size.ts";

@@ -1,7 +1,7 @@
 // Each command is a record of its summary, arguments, flags and a `run` function. Parsing, help and completion are all
 // generated from these records.
 
-import type { Parsed } from "@swarmkit/spec/words";
+import type { Parsed } from "@swarmkit/spec/parse";
 import type { CommaRule } from "../parse/commas.ts";
 import type { CommandContext } from "./context.ts";
 

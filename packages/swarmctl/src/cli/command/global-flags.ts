@@ -1,5 +1,5 @@
 // The flags that every command accepts.
-import { accept, parseDuration, refuse } from "@swarmkit/spec/words";
+import { accept, parseDuration, refuse } from "@swarmkit/spec/parse";
 import { type ManagerPlace, parseManagerPlace } from "../../client/ssh/manager-place.ts";
 import { timeoutMsMax } from "../../client/timeout.ts";
 import { parseSocketPath } from "../parse/socket-path.ts";

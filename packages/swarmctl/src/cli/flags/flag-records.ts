@@ -1,7 +1,7 @@
 // Shorthand constructors for flag records.
 
 import type { Duration } from "@swarmkit/proto/types";
-import { type Parsed, parseDuration, parseEach } from "@swarmkit/spec/words";
+import { type Parsed, parseDuration, parseEach } from "@swarmkit/spec/parse";
 import type { ListFlag, SwitchFlag, ValueFlag } from "../command/define-command.ts";
 import { parseName } from "../parse/text.ts";
 import { parseWholeNumber } from "../parse/whole-number.ts";

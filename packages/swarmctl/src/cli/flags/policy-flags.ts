@@ -1,7 +1,7 @@
 // Derives flags from policy records, and applies their values to a spec.
 
+import { accept } from "@swarmkit/spec/parse";
 import { type Labeled, type Policy, withPolicy } from "@swarmkit/spec/policies";
-import { accept } from "@swarmkit/spec/words";
 import type { AnyFlag } from "../command/define-command.ts";
 import { noComma } from "../parse/commas.ts";
 

@@ -4,7 +4,7 @@ import {
   parseCpus,
   parseDuration,
   parseUlimit,
-} from "@swarmkit/spec/words";
+} from "@swarmkit/spec/parse";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { splitList } from "./csv.ts";

@@ -1,5 +1,5 @@
-import type { Parsed } from "@swarmkit/spec/words";
-import { parseBytes, parseCpus, parseDuration, parseUlimit } from "@swarmkit/spec/words";
+import type { Parsed } from "@swarmkit/spec/parse";
+import { parseBytes, parseCpus, parseDuration, parseUlimit } from "@swarmkit/spec/parse";
 import { describe, expect, test } from "vitest";
 import { splitList } from "./csv.ts";
 import { parseFileReferences } from "./file-reference.ts";

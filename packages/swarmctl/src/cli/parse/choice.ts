@@ -1,4 +1,4 @@
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 /** Returns a parser that accepts one of the given keywords and yields its value. */
 export function parseChoice<T>(choices: Readonly<Record<string, T>>): (text: string) => Parsed<T> {

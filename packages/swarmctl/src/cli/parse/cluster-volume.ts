@@ -1,5 +1,5 @@
 import type { Mount, Topology } from "@swarmkit/proto/types";
-import { accept, type Parsed, parseEach, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, parseEach, refuse } from "@swarmkit/spec/parse";
 import { parseKeyValues } from "./key-values.ts";
 import { isAbsolute, newMount } from "./mount.ts";
 

@@ -4,7 +4,7 @@
 // common: `--env HOSTS=a:1,b:2`. A comma is therefore a separator only if a new value of the flag's type follows it.
 // Ambiguous input is split, for compatibility, and `doubt` is set so that the user can be warned.
 
-import { accept, type Parsed } from "@swarmkit/spec/words";
+import { accept, type Parsed } from "@swarmkit/spec/parse";
 import { splitList } from "./csv.ts";
 
 /** The values found in a flag's argument. */

@@ -1,5 +1,5 @@
 // Docker's `--credential-spec`, for Windows: config://NAME, file://NAME.json or registry://KEY.
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 /** The source of a container's credential spec. Exactly one is set. */
 export type WantedCredentialSpec =

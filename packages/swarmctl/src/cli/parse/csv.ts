@@ -1,4 +1,4 @@
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 const quotingRemedy =
   'use "a,b" for a value that contains a comma, and "" for a quote inside quotes';

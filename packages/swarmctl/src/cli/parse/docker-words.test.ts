@@ -1,7 +1,7 @@
 // Words as Docker's client reads them: what is right here is what `docker service create` sends.
 
-import type { Parsed } from "@swarmkit/spec/words";
-import { parseCapability, parseShellWords } from "@swarmkit/spec/words";
+import type { Parsed } from "@swarmkit/spec/parse";
+import { parseCapability, parseShellWords } from "@swarmkit/spec/parse";
 import { expect, test } from "vitest";
 import { parseCredentialSpec } from "./credential-spec.ts";
 import { parseHostEntry, withoutHostEntry } from "./host-entry.ts";

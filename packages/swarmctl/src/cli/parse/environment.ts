@@ -1,5 +1,5 @@
 // Container environment variables, from flags and from files in the format of `docker run --env-file`.
-import { accept, type Parsed, parseVariableLines, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, parseVariableLines, refuse } from "@swarmkit/spec/parse";
 import { decodeText } from "./decode-text.ts";
 import { splitPair } from "./pairs.ts";
 

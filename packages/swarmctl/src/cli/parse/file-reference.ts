@@ -1,4 +1,4 @@
-import { accept, type Parsed, parseEach, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, parseEach, refuse } from "@swarmkit/spec/parse";
 import { splitList } from "./csv.ts";
 import { splitPair } from "./pairs.ts";
 

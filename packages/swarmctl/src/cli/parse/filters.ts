@@ -1,5 +1,5 @@
 // Parses `--filter` as Docker's list commands do: `key=value`, repeatable.
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 /** The requested values, by filter key. */
 export type Filters = ReadonlyMap<string, readonly string[]>;

@@ -1,5 +1,5 @@
 import type { GenericResource } from "@swarmkit/proto/types";
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 const remedy = "use KIND=COUNT[,KIND=COUNT…], for example gpu=2,fpga=1";
 

@@ -1,6 +1,6 @@
 // Docker's `--host`, which adds an /etc/hosts entry to containers: name:10.0.0.5 or name=::1.
 import { parseAddress } from "@swarmkit/spec";
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 const remedy = "use NAME:ADDRESS, for example db:10.0.0.5";
 

@@ -1,4 +1,4 @@
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 /** Parses `key=value` items into a map. Keys and values are trimmed, and the last value of a key wins. */
 export function parseKeyValues(items: readonly string[]): Parsed<Readonly<Record<string, string>>> {

@@ -1,5 +1,5 @@
 // Parses `--format` for list commands: Docker's keywords and templates.
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 /** A template that is applied to each row. A table has headings, and tabs separate its columns. */
 export interface RowTemplate {

@@ -1,7 +1,7 @@
 // Docker's `--mount`: type=volume,source=data,target=/data,readonly.
 
 import type { Mount, MountType } from "@swarmkit/proto/types";
-import { accept, type Parsed, parseBytes, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, parseBytes, refuse } from "@swarmkit/spec/parse";
 import { choose } from "./choice.ts";
 import { splitList } from "./csv.ts";
 import { isAbsolute, newMount } from "./mount.ts";

@@ -6,7 +6,7 @@ import type {
   MountConsistency,
   MountVolumeOptions,
 } from "@swarmkit/proto/types";
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 export const propagations: Readonly<Record<string, MountBindOptionsPropagation>> = {
   private: "PRIVATE",

@@ -1,5 +1,5 @@
 import type { DeepPartial, Mount } from "@swarmkit/proto/types";
-import type { Parsed } from "@swarmkit/spec/words";
+import type { Parsed } from "@swarmkit/spec/parse";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parseLongMount } from "./long-mount.ts";

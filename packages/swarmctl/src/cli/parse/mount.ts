@@ -1,6 +1,6 @@
 // Mounts in the syntax of `docker run -v`: SOURCE:TARGET[:OPTION[,OPTION…]].
 import type { Mount, MountType } from "@swarmkit/proto/types";
-import { accept, type Parsed, refuse, splitShortMount } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse, splitShortMount } from "@swarmkit/spec/parse";
 import { parseMountOptions } from "./mount-options.ts";
 
 const bindRemedy = "use SOURCE:TARGET[:OPTIONS], for example /srv/data:/data:ro";

@@ -1,5 +1,5 @@
 import { parseAddress } from "@swarmkit/spec";
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 /** Parses the IP address of a DNS server. */
 export function parseNameServer(text: string): Parsed<string> {

@@ -1,6 +1,6 @@
 // Docker's `--network`: a name, or name=front,alias=db,driver-opt=KEY=VALUE,ip=10.0.0.5.
 import { parseAddress } from "@swarmkit/spec";
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 import { splitList } from "./csv.ts";
 
 /** A network as named by the user, with the service's settings for it. */

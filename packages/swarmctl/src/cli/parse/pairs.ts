@@ -1,4 +1,4 @@
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 export type Pair = readonly [key: string, value: string];
 

@@ -1,5 +1,5 @@
 import type { PlacementPreference } from "@swarmkit/proto/types";
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 /** Parses a preference such as `spread=node.labels.zone`, which spreads tasks across the label's values. */
 export function parsePlacementPreference(text: string): Parsed<PlacementPreference> {

@@ -1,5 +1,5 @@
 import type { PortConfig, PortConfigProtocol } from "@swarmkit/proto/types";
-import { accept, type Parsed, portMax, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, portMax, refuse } from "@swarmkit/spec/parse";
 import { choose } from "./choice.ts";
 
 const remedy = "use NAME:PORT[/PROTOCOL][:PUBLISHED[/PROTOCOL]], for example web:80:8080";

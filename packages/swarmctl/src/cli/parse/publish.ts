@@ -1,7 +1,6 @@
 // Docker's `--publish`: 8080:80/udp, 8000-8002:80-82, or published=8080,target=80,protocol=udp,mode=host.
 
 import type { PortConfig, PortConfigPublishMode } from "@swarmkit/proto/types";
-import { isLoopbackAddress } from "@swarmkit/spec/policies";
 import {
   accept,
   type Parsed,
@@ -9,7 +8,8 @@ import {
   parsePortRange,
   portMax,
   refuse,
-} from "@swarmkit/spec/words";
+} from "@swarmkit/spec/parse";
+import { isLoopbackAddress } from "@swarmkit/spec/policies";
 import { choose } from "./choice.ts";
 import { protocols } from "./port.ts";
 

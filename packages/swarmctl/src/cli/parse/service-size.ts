@@ -1,4 +1,4 @@
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 import { parseWholeNumber } from "./whole-number.ts";
 
 export interface ServiceSize {

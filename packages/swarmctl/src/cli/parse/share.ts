@@ -1,4 +1,4 @@
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 /** Parses a fraction from 0 to 1. */
 export function parseShare(text: string): Parsed<number> {

@@ -1,5 +1,5 @@
 import type { Duration, Timestamp } from "@swarmkit/proto/types";
-import { accept, type Parsed, parseDuration, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, parseDuration, refuse } from "@swarmkit/spec/parse";
 
 /** An absolute time, or a duration before now. */
 export type Since =

@@ -1,4 +1,4 @@
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 /** swarmd's default control socket, the same as SwarmKit's. */
 export const defaultSocketPath = "/var/run/swarmd.sock";

@@ -1,6 +1,6 @@
 import { findLeadingZero, parseAddress as parseNumber } from "@swarmkit/spec";
 import { parseAddressBlock } from "@swarmkit/spec/addresses";
-import { accept, type Parsed, parseEach, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, parseEach, refuse } from "@swarmkit/spec/parse";
 import { parseKeyValues } from "./key-values.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 /** Parses `--tail` into the protocol's encoding: 0 means all lines, and -1-n means the last n lines. */
 export function parseTail(text: string): Parsed<number> {

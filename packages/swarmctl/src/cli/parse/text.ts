@@ -1,4 +1,4 @@
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 /** Accepts any string. */
 export function parseText(text: string): Parsed<string> {

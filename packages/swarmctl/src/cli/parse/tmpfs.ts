@@ -1,6 +1,6 @@
 import type { Mount, MountTmpfsOptions } from "@swarmkit/proto/types";
 import { formatTmpfsOptions } from "@swarmkit/spec";
-import { accept, type Parsed, parseBytes, parseEach, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, parseBytes, parseEach, refuse } from "@swarmkit/spec/parse";
 import { newMount } from "./mount.ts";
 
 const remedy = "use PATH[:OPTION,…] with size=64m, mode=755, ro, rw, exec or noexec";

@@ -1,4 +1,4 @@
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 /** Parses a non-negative decimal integer. Any upper limit is enforced by the manager. */
 export function parseWholeNumber(text: string): Parsed<number> {

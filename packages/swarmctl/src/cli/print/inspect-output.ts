@@ -1,7 +1,7 @@
 // Output flags and printing for `inspect` commands and reports.
 import type * as DockerObjects from "@swarmkit/spec/docker";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 import type { OutputFormat, TemplateValue } from "@swarmkit/spec/template";
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
 import { CliError, usageError } from "../../base/errors.ts";
 import { formatJson } from "../../format/json.ts";
 import type { CommandContext } from "../command/context.ts";

@@ -1,6 +1,6 @@
 // Converts Commander's raw option values to validated flag values.
 
-import type { Parsed } from "@swarmkit/spec/words";
+import type { Parsed } from "@swarmkit/spec/parse";
 import type { Command } from "commander";
 import { usageError } from "../../base/errors.ts";
 import { type AnyFlag, flagName } from "../command/define-command.ts";

@@ -1,4 +1,4 @@
-import { suggest } from "@swarmkit/spec/words";
+import { suggest } from "@swarmkit/spec/parse";
 
 /** A flag's operation and the list it applies to. Both `--env-add` and `--add-env` add to `env`. */
 interface ListChange {

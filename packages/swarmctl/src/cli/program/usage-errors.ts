@@ -1,4 +1,4 @@
-import { suggest } from "@swarmkit/spec/words";
+import { suggest } from "@swarmkit/spec/parse";
 import type { CommanderError } from "commander";
 import { type CliError, usageError } from "../../base/errors.ts";
 import { answerDockerWord } from "./docker-words.ts";

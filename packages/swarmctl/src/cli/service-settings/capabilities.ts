@@ -1,5 +1,5 @@
 import type { ContainerSpec } from "@swarmkit/proto/types";
-import { parseCapability } from "@swarmkit/spec/words";
+import { parseCapability } from "@swarmkit/spec/parse";
 import { detail } from "../../format/details.ts";
 import { formatList } from "../../format/inspect-container.ts";
 import { each, list } from "../flags/flag-records.ts";

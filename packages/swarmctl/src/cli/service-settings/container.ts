@@ -1,6 +1,6 @@
 // Container settings: command, user and privileges.
 import type { ContainerSpecIsolation } from "@swarmkit/proto/types";
-import { formatDuration, parseShellWords } from "@swarmkit/spec/words";
+import { formatDuration, parseShellWords } from "@swarmkit/spec/parse";
 import { detail } from "../../format/details.ts";
 import { formatCommand, formatList } from "../../format/inspect-container.ts";
 import type { ListFlag } from "../command/define-command.ts";

@@ -1,4 +1,4 @@
-import { accept } from "@swarmkit/spec/words";
+import { accept } from "@swarmkit/spec/parse";
 import { detail } from "../../format/details.ts";
 import { formatList } from "../../format/inspect-container.ts";
 import type { CommandContext } from "../command/context.ts";

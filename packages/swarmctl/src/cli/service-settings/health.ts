@@ -1,4 +1,4 @@
-import { accept, formatDuration } from "@swarmkit/spec/words";
+import { accept, formatDuration } from "@swarmkit/spec/parse";
 import { formatList } from "../../format/inspect-container.ts";
 import { countFlag, durationFlag, toggle, value } from "../flags/flag-records.ts";
 import { containerPart, healthPart } from "./parts.ts";

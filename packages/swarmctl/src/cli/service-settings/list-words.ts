@@ -1,6 +1,6 @@
 // Generates the set, add, remove and replace flags of a list setting from a short description.
 
-import { accept, type Parsed } from "@swarmkit/spec/words";
+import { accept, type Parsed } from "@swarmkit/spec/parse";
 import type { CommandContext } from "../command/context.ts";
 import type { ListFlag, ObjectKind } from "../command/define-command.ts";
 import { type CommaRule, noComma } from "../parse/commas.ts";

@@ -1,7 +1,7 @@
 // Map-valued settings, such as labels.
 
 import type { ServiceSpec } from "@swarmkit/proto/types";
-import { accept } from "@swarmkit/spec/words";
+import { accept } from "@swarmkit/spec/parse";
 import { mapDetails } from "../../format/details.ts";
 import { beforeKeys } from "../parse/commas.ts";
 import { parseLabels } from "../parse/key-values.ts";

@@ -7,8 +7,8 @@ import type {
   Service,
   ServiceSpec,
 } from "@swarmkit/proto/types";
+import { accept, type Parsed } from "@swarmkit/spec/parse";
 import { isSamePort, loopbackPortsPolicy, readPolicy, withPolicy } from "@swarmkit/spec/policies";
-import { accept, type Parsed } from "@swarmkit/spec/words";
 import { type Detail, detail, heading } from "../../format/details.ts";
 import { findNetwork } from "../../operations/find-object.ts";
 import { changeTask } from "../../operations/service/change-spec.ts";

@@ -7,7 +7,7 @@ import {
   parseCpus,
   parseUlimit,
   refuse,
-} from "@swarmkit/spec/words";
+} from "@swarmkit/spec/parse";
 import { usageError } from "../../base/errors.ts";
 import { detail } from "../../format/details.ts";
 import { formatBytes, formatCpus, formatGenericResource } from "../../format/quantity.ts";

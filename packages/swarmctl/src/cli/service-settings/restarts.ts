@@ -1,5 +1,5 @@
 import type { RestartPolicyRestartCondition } from "@swarmkit/proto/types";
-import { formatDuration } from "@swarmkit/spec/words";
+import { formatDuration } from "@swarmkit/spec/parse";
 import { choiceFlag } from "../flags/choice-flag.ts";
 import { countFlag, durationFlag } from "../flags/flag-records.ts";
 import { parseChoice } from "../parse/choice.ts";

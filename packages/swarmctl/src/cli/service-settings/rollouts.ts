@@ -1,6 +1,6 @@
 // Settings for rolling updates and rollbacks.
 import type { UpdateConfig, UpdateConfigFailureAction } from "@swarmkit/proto/types";
-import { formatDuration } from "@swarmkit/spec/words";
+import { formatDuration } from "@swarmkit/spec/parse";
 import type { ValueFlag } from "../command/define-command.ts";
 import { choiceFlag } from "../flags/choice-flag.ts";
 import { countFlag, durationFlag, value } from "../flags/flag-records.ts";

@@ -1,5 +1,5 @@
 import type { Mount } from "@swarmkit/proto/types";
-import { accept } from "@swarmkit/spec/words";
+import { accept } from "@swarmkit/spec/parse";
 import { usageError } from "../../base/errors.ts";
 import { mountDetails } from "../../format/inspect-container.ts";
 import type { ListFlag } from "../command/define-command.ts";

@@ -1,5 +1,5 @@
 // Selects the manager with Docker's precedence: flags, then environment variables, then the current context.
-import type { Parsed } from "@swarmkit/spec/words";
+import type { Parsed } from "@swarmkit/spec/parse";
 import { CliError, usageError } from "../../base/errors.ts";
 import { defaultSocketPath, parseSocketPath } from "../../cli/parse/socket-path.ts";
 import { type ManagerPlace, parseManagerPlace } from "../ssh/manager-place.ts";

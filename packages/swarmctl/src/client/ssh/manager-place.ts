@@ -1,4 +1,4 @@
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 import { defaultSocketPath, parseSocketPath } from "../../cli/parse/socket-path.ts";
 import { parseSshUrl, type SshTarget } from "./target.ts";
 

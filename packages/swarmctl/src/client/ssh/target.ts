@@ -1,5 +1,5 @@
 // A remote host as an ssh target. The user's ssh configuration, keys and known hosts apply as they do for `ssh HOST`.
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 export interface SshTarget {
   readonly host: string;

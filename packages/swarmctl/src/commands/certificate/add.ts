@@ -1,4 +1,4 @@
-import { accept } from "@swarmkit/spec/words";
+import { accept } from "@swarmkit/spec/parse";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { readPem } from "../../operations/gateway/read-pem.ts";
 

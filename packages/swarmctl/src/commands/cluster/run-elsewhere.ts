@@ -1,7 +1,7 @@
 // Docker runs `swarm init`, `join` and `unlock` through its engine. Here they are done by starting swarmd, so these
 // commands only print the command lines to run.
 
-import { formatShellLine } from "@swarmkit/spec/words";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { CliError, type ErrorParts } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import type { FlagRecords, FlagValues, ValueFlag } from "../../cli/command/define-command.ts";

@@ -1,4 +1,4 @@
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 import type { FlagRecords } from "../../cli/command/define-command.ts";
 import { value } from "../../cli/flags/flag-records.ts";
 import { noComma } from "../../cli/parse/commas.ts";

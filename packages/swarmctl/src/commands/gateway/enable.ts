@@ -1,6 +1,6 @@
 import type { AcmeSettings, ProxySettings, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { gatewayName, gatewayPortsOf } from "@swarmkit/spec/gateway";
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 import { usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import {

@@ -1,12 +1,12 @@
 import { listRecords, removeRecord } from "@swarmkit/proto/records";
 import type { Node, NodeSpec } from "@swarmkit/proto/types";
+import { isMoveOver, moveRecords } from "@swarmkit/spec/local-data";
 import {
   drainDeadlinePolicy,
   moveVolumesPolicy,
   nodePolicies,
   readPolicy,
 } from "@swarmkit/spec/policies";
-import { isMoveOver, moveRecords } from "@swarmkit/spec/stateful";
 import { usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import {

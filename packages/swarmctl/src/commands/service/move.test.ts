@@ -1,5 +1,5 @@
 import type { Resource } from "@swarmkit/proto/types";
-import { isMoveOver, type MoveRecord, moveRecords, newMove } from "@swarmkit/spec/stateful";
+import { isMoveOver, type MoveRecord, moveRecords, newMove } from "@swarmkit/spec/local-data";
 import { describe, expect, test } from "vitest";
 import { RpcError } from "../../client/rpc-error.ts";
 import { aNode, aService, aTask, statefulEngine } from "../../testing/builders.ts";

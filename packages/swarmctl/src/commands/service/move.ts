@@ -1,16 +1,16 @@
 import { findRecord, putRecord } from "@swarmkit/proto/records";
 import type { Resource, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { listVolumeMounts } from "@swarmkit/spec/local-data";
-import { findUnawareManagers } from "@swarmkit/spec/policies";
 import {
   isMoveOver,
+  listVolumeMounts,
   type MoveRecord,
   moveRecords,
   newMove,
   slotKey,
   splitList,
-} from "@swarmkit/spec/stateful";
+} from "@swarmkit/spec/local-data";
+import { findUnawareManagers } from "@swarmkit/spec/policies";
 import { CliError, usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";

@@ -1,5 +1,5 @@
 import type { ServiceSpec } from "@swarmkit/proto/types";
-import { nameVolumes } from "@swarmkit/spec/stateful";
+import { nameVolumes } from "@swarmkit/spec/local-data";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { findSharingProblem, listSharedVolumes, mountsOf } from "../../format/shared-volumes.ts";
 import {

@@ -1,4 +1,4 @@
-import { accept } from "@swarmkit/spec/words";
+import { accept } from "@swarmkit/spec/parse";
 import { usageError } from "../../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { noComma } from "../../cli/parse/commas.ts";

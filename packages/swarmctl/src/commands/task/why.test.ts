@@ -1,6 +1,6 @@
 import type { DeepPartial, Node, Service, Task } from "@swarmkit/proto/types";
 import { taskMarkers } from "@swarmkit/spec/labels";
-import { moveRecords, newMove } from "@swarmkit/spec/stateful";
+import { moveRecords, newMove } from "@swarmkit/spec/local-data";
 import { expect, test } from "vitest";
 import { aNode, aService, aTask, secondsAgo } from "../../testing/builders.ts";
 import { fakeCluster } from "../../testing/fake-cluster.ts";

@@ -1,5 +1,5 @@
 import type { Topology } from "@swarmkit/proto/types";
-import { parseBytes } from "@swarmkit/spec/words";
+import { parseBytes } from "@swarmkit/spec/parse";
 import { type CliError, usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import {

@@ -1,4 +1,4 @@
-import { slotRecords } from "@swarmkit/spec/stateful";
+import { slotRecords } from "@swarmkit/spec/local-data";
 import { describe, expect, test } from "vitest";
 import { aNode, aService, aTask, statefulEngine } from "../../testing/builders.ts";
 import type { Handlers } from "../../testing/fake-client.ts";

@@ -1,8 +1,7 @@
 // Finds the node of a local volume, and sends volume requests to its swarmd.
 import type { Node } from "@swarmkit/proto/types";
-import { isHeldBy, isSuperseded, withRivals } from "@swarmkit/spec/local-data";
+import { isHeldBy, isSuperseded, volumeRequestPrefix, withRivals } from "@swarmkit/spec/local-data";
 import { hasFeature, supportsStateful } from "@swarmkit/spec/policies";
-import { volumeRequestPrefix } from "@swarmkit/spec/stateful";
 import { CliError, usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import type { ValueFlag } from "../../cli/command/define-command.ts";

@@ -3,9 +3,9 @@
 import { removeRecord, type Stored } from "@swarmkit/proto/records";
 import type { Node } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
+import type { SlotRecord } from "@swarmkit/spec/local-data";
 import { isHeldBy, withRivals } from "@swarmkit/spec/local-data";
 import type { CopyRecord } from "@swarmkit/spec/records";
-import type { SlotRecord } from "@swarmkit/spec/stateful";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import type { ControlClient } from "../../client/control-client.ts";

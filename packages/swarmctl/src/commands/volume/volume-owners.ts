@@ -1,7 +1,7 @@
 // Finds the slots whose current data is in a local volume. For the volumes that the index of copies lacks.
 
 import { listRecords, type Stored } from "@swarmkit/proto/records";
-import { type SlotRecord, slotRecords } from "@swarmkit/spec/stateful";
+import { type SlotRecord, slotRecords } from "@swarmkit/spec/local-data";
 import type { ControlClient } from "../../client/control-client.ts";
 
 export async function findVolumeOwners(

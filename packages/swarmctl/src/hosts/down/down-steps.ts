@@ -1,5 +1,5 @@
 import type { Task } from "@swarmkit/proto/types";
-import { formatShellLine } from "@swarmkit/spec/words";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { readFactLines } from "../facts/fact-lines.ts";
 import { factMark } from "../facts/facts-script.ts";
 import { toKind } from "../facts/installation.ts";

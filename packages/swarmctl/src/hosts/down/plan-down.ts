@@ -1,7 +1,7 @@
 // Plans `down`: which hosts leave the swarm, and which nodes remain.
 
 import type { Node } from "@swarmkit/proto/types";
-import { nameSome } from "@swarmkit/spec/words";
+import { nameSome } from "@swarmkit/spec/parse";
 import { isManagerNow, type SurveyedHost } from "../up/survey.ts";
 import { isManager, isReachable } from "../up/swarm-node.ts";
 

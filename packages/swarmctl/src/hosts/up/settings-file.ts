@@ -1,6 +1,7 @@
 // swarmd's settings file on a host, with `name = value` lines. `up` edits its own lines and preserves all others.
+
+import { accept, type Parsed, refuse, suggest } from "@swarmkit/spec/parse";
 import { findValueFault, swarmdSettings } from "@swarmkit/spec/swarmd-settings";
-import { accept, type Parsed, refuse, suggest } from "@swarmkit/spec/words";
 import type { Settings } from "./desired-host.ts";
 
 const headline = "# swarmd settings. 'swarmctl up' preserves any lines that you add.";

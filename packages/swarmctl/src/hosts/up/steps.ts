@@ -1,7 +1,7 @@
 // The steps that run on a host, each a root `sh` script with optional input. Every step is idempotent, so it can resume
 // after an interrupted run.
 
-import { formatShellLine } from "@swarmkit/spec/words";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import type { Release } from "../../cli/command/host-access.ts";
 import { systemPath } from "../facts/installation-script.ts";
 import type { Role } from "./desired-host.ts";

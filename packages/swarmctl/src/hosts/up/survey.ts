@@ -1,5 +1,5 @@
 // What `up` must know about a host before changing it: the general host facts, and how far an earlier run got.
-import { formatShellLine } from "@swarmkit/spec/words";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import type { ReleaseFiles } from "../../cli/command/host-access.ts";
 import { decodeText } from "../../cli/parse/decode-text.ts";
 import { type FindLines, readFactLines } from "../facts/fact-lines.ts";

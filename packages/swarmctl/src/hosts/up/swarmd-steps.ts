@@ -1,6 +1,6 @@
 // Steps that restart swarmd and check its status. Each host confirms or rolls back its own change, so a lost connection
 // cannot leave it broken.
-import { formatShellLine } from "@swarmkit/spec/words";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { readFactLines } from "../facts/fact-lines.ts";
 import { factMark } from "../facts/facts-script.ts";
 import { readCertificate } from "../facts/read-certificate.ts";

@@ -9,8 +9,8 @@ import {
   withSiteSettings,
 } from "@swarmkit/spec/gateway";
 import { otherMarkers } from "@swarmkit/spec/labels";
+import { accept, parseEach, refuse } from "@swarmkit/spec/parse";
 import { durationOrNever } from "@swarmkit/spec/policies";
-import { accept, parseEach, refuse } from "@swarmkit/spec/words";
 import { usageError } from "../../base/errors.ts";
 import type { FlagRecords, FlagValues } from "../../cli/command/define-command.ts";
 

@@ -2,8 +2,8 @@
 
 import { createRecord, findRecord, removeRecord } from "@swarmkit/proto/records";
 import type { Service } from "@swarmkit/proto/types";
+import { accept } from "@swarmkit/spec/parse";
 import { digestRevision, messageRecords, revisionKey } from "@swarmkit/spec/releases";
-import { accept } from "@swarmkit/spec/words";
 import type { CommandContext } from "../../cli/command/context.ts";
 import type { FlagRecords } from "../../cli/command/define-command.ts";
 import type { ControlClient } from "../../client/control-client.ts";

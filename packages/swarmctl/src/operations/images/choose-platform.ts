@@ -1,8 +1,8 @@
 // Chooses which platform of a local image to push, because a pushed image has only one.
 import type { Node } from "@swarmkit/proto/types";
 import { formatPlatform } from "@swarmkit/spec/images";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 import { hasFeature } from "@swarmkit/spec/policies";
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
 import type { SavedImage, SavedPlatforms } from "../../local/saved-image.ts";
 
 /** The nodes that can also run the images of a 32-bit platform. */

@@ -4,7 +4,6 @@ import { listRecords, type Stored } from "@swarmkit/proto/records";
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { isGatewayTask } from "@swarmkit/spec/gateway";
-import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import {
   drainRecords,
   isMoveOver,
@@ -14,7 +13,8 @@ import {
   readOnlyVolumesOf,
   slotRecords,
   splitList,
-} from "@swarmkit/spec/stateful";
+} from "@swarmkit/spec/local-data";
+import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { describeWait, isOccupying } from "../../format/drain.ts";

@@ -3,9 +3,13 @@
 import { listRecords } from "@swarmkit/proto/records";
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isWanted } from "@swarmkit/spec";
-import { listVolumeMounts, slotOfService } from "@swarmkit/spec/local-data";
+import {
+  listVolumeMounts,
+  localVolumesOf,
+  slotOfService,
+  slotRecords,
+} from "@swarmkit/spec/local-data";
 import { isCronJob } from "@swarmkit/spec/releases";
-import { localVolumesOf, slotRecords } from "@swarmkit/spec/stateful";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { warnOfDrain } from "../../format/drain.ts";
 import { nodeName } from "../../format/names.ts";

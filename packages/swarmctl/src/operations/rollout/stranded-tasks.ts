@@ -1,8 +1,8 @@
 // Ends a wait for a task that can run only on a node that is down, because no manager will ever replace it.
 import type { Node, Service, Task, TaskSpec } from "@swarmkit/proto/types";
 import { isCurrent, isGlobal, meetsConstraints } from "@swarmkit/spec";
+import { isAwaitingLostNode, replaceAfterMs } from "@swarmkit/spec/local-data";
 import { findHoldReason } from "@swarmkit/spec/releases";
-import { isAwaitingLostNode, replaceAfterMs } from "@swarmkit/spec/stateful";
 import { nameSome, nodeName } from "../../format/names.ts";
 import { placeName } from "../../format/task-event.ts";
 import type { Verdict } from "./judge.ts";

@@ -1,7 +1,7 @@
 // Errors for a service that did not converge.
 import { toDuration } from "@swarmkit/spec";
+import { formatDuration } from "@swarmkit/spec/parse";
 import { findHookObstacle } from "@swarmkit/spec/releases";
-import { formatDuration } from "@swarmkit/spec/words";
 import { CliError, type ErrorKind } from "../../base/errors.ts";
 import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
 import { formatPinnedImage } from "../../format/images.ts";

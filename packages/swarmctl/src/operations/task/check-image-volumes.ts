@@ -1,7 +1,7 @@
 // Tells the user about data in an image's own volumes before a move or an update discards it.
 import type { Node, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { localVolumesOf } from "@swarmkit/spec/stateful";
+import { localVolumesOf } from "@swarmkit/spec/local-data";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { nameSome } from "../../format/names.ts";

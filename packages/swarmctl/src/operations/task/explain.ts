@@ -1,6 +1,6 @@
 import { findRecord } from "@swarmkit/proto/records";
 import type { Service, Task } from "@swarmkit/proto/types";
-import { moveMarkerOf, moveRecords, slotKey } from "@swarmkit/spec/stateful";
+import { moveMarkerOf, moveRecords, slotKey } from "@swarmkit/spec/local-data";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { explainTask, type TaskExplanation, type TaskFacts } from "../../format/explain-task.ts";
 import { placeOf } from "../../format/predecessor.ts";

@@ -2,7 +2,7 @@
 // does not copy them, and they are deleted with the task.
 import { posix } from "node:path";
 import type { Task } from "@swarmkit/proto/types";
-import { localVolumesOf, readOnlyVolumesOf } from "@swarmkit/spec/stateful";
+import { localVolumesOf, readOnlyVolumesOf } from "@swarmkit/spec/local-data";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { askEngine } from "../ask-engine.ts";
 import { type RunningContainer, toRunning } from "./find-running.ts";

@@ -4,14 +4,17 @@ import { json } from "node:stream/consumers";
 import { findRecord, listRecords, putRecord } from "@swarmkit/proto/records";
 import type { Node, Service } from "@swarmkit/proto/types";
 import {
+  isMoveOver,
   listGivenUp,
+  moveRecords,
   planCopyRecord,
+  splitList,
   VolumeIndex,
   type VolumeInspection,
+  volumeRequestPrefix,
 } from "@swarmkit/spec/local-data";
 import { hasFeature, indexesVolumes } from "@swarmkit/spec/policies";
 import { type CopyRecord, copyKey, copyRecords } from "@swarmkit/spec/records";
-import { isMoveOver, moveRecords, splitList, volumeRequestPrefix } from "@swarmkit/spec/stateful";
 import type { ControlClient } from "../../client/control-client.ts";
 import { ignoring } from "../../client/rpc-error.ts";
 import { toRefusal } from "../ask-engine.ts";

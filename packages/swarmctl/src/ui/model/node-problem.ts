@@ -1,7 +1,7 @@
 import type { Node } from "@swarmkit/proto/types";
+import { pressuresOf } from "@swarmkit/spec/local-data";
 import { networkProblemsOf } from "@swarmkit/spec/overlay";
-import { pressuresOf } from "@swarmkit/spec/stateful";
-import { formatShellLine } from "@swarmkit/spec/words";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { explainNode } from "../../format/explain-task.ts";
 import { isPending } from "../../format/membership.ts";
 import { nodeName } from "../../format/names.ts";

@@ -1,5 +1,5 @@
 // Plans and applies actions. Both start from the same prepared change, so the plan describes what is applied.
-import { formatShellLine } from "@swarmkit/spec/words";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { isUnknownCall } from "../../client/rpc-error.ts";

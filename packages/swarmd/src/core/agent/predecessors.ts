@@ -2,8 +2,8 @@
 // Managers cannot ensure that for a task that they have rejected or deleted, or whose service was recreated.
 import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
+import { localVolumesOf } from "@swarmkit/spec/local-data";
 import { readPolicy, stickyVolumesPolicy } from "@swarmkit/spec/policies";
-import { localVolumesOf } from "@swarmkit/spec/stateful";
 import type { TaskMachine } from "./task-machine.ts";
 
 export function hasStoppingPredecessor(task: Task, machines: Iterable<TaskMachine>): boolean {

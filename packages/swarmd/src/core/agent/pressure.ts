@@ -1,5 +1,5 @@
 // Decides whether a node is short of disk space, inodes or memory.
-import { type Pressure, pressures } from "@swarmkit/spec/stateful";
+import { type Pressure, pressures } from "@swarmkit/spec/local-data";
 
 /** Bytes, or a number of inodes. A total of 0 means that the resource is unlimited. */
 export interface Supply {

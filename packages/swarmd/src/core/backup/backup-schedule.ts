@@ -1,12 +1,13 @@
 // Decides when the leader saves a backup. The time of the latest one is in the store, so a leader change neither
 // repeats nor postpones a backup.
+
+import { type BackupRecord, backupKey, backupRecords, noBackup } from "@swarmkit/spec/local-data";
 import {
   backupDirectoryPolicy,
   backupIntervalPolicy,
   backupKeepPolicy,
   readPolicy,
 } from "@swarmkit/spec/policies";
-import { type BackupRecord, backupKey, backupRecords, noBackup } from "@swarmkit/spec/stateful";
 import type { Millis } from "../lib/time.ts";
 import { findRecord, putRecord } from "../records/records.ts";
 import { findCluster } from "../store/find-cluster.ts";

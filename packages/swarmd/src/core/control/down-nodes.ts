@@ -1,9 +1,9 @@
 // Finds the nodes that the `remove-down-nodes-after` policy removes.
 import type { Node, Service } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
+import { moveMarkerOf, slotRecords } from "@swarmkit/spec/local-data";
 import { readPolicy, removeDownNodesPolicy } from "@swarmkit/spec/policies";
 import { copyRecords } from "@swarmkit/spec/records";
-import { moveMarkerOf, slotRecords } from "@swarmkit/spec/stateful";
 import type { Millis } from "../lib/time.ts";
 import { downSince } from "../model/down-since.ts";
 import { findDataNode, findReplaceAfterMs, isSticky } from "../records/slot-data.ts";

@@ -1,6 +1,6 @@
 // Extracts from a `containers/create` request what ties the container to a host: files, volumes, images, ports and other
 // containers.
-import { splitShortMount } from "@swarmkit/spec/words";
+import { splitShortMount } from "@swarmkit/spec/parse";
 import type { CreateBody, HostConfig } from "./create-body.ts";
 
 export interface VolumeSource {

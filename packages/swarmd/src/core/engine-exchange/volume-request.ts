@@ -1,5 +1,5 @@
 // Requests for a node's local volumes. They travel like requests to its engine, but swarmd serves them itself.
-import { volumeRequestPrefix } from "@swarmkit/spec/stateful";
+import { volumeRequestPrefix } from "@swarmkit/spec/local-data";
 
 /** For each operation, whether it is logged for auditing. */
 const audited = {

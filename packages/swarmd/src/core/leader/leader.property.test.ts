@@ -1,6 +1,6 @@
 import type { DeepPartial, NodeSpec, Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
-import { moveMarkerOf } from "@swarmkit/spec/stateful";
+import { moveMarkerOf } from "@swarmkit/spec/local-data";
 import { expect, test } from "vitest";
 import { aCluster, aNode, aService } from "../../testing/builders.ts";
 import type { FakeAgent } from "../../testing/fake-agent.ts";

@@ -1,7 +1,7 @@
 // Tells a task that never ran from one that ran and failed. Reports can skip states, but a failure keeps the message of
 // the state before it, in Go SwarmKit's agent too.
 import type { Task, TaskStatus } from "@swarmkit/proto/types";
-import { moveMarkerOf } from "@swarmkit/spec/stateful";
+import { moveMarkerOf } from "@swarmkit/spec/local-data";
 
 export const startingMessage = "starting";
 

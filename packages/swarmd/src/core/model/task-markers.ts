@@ -1,6 +1,6 @@
 import type { Task } from "@swarmkit/proto/types";
 import { type Labels, taskMarkers } from "@swarmkit/spec/labels";
-import type { MoveMarker } from "@swarmkit/spec/stateful";
+import type { MoveMarker } from "@swarmkit/spec/local-data";
 
 export function withTaskLabels(task: Task, labels: Labels): Task {
   const { annotations } = task;

@@ -1,9 +1,9 @@
 // Records in a copy's marker who has used it.
 import type { Task } from "@swarmkit/proto/types";
 import type { VolumeMount } from "@swarmkit/spec/local-data";
+import { slotKey } from "@swarmkit/spec/local-data";
 import type { CopyMarker } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
-import { slotKey } from "@swarmkit/spec/stateful";
 import type { Millis } from "../lib/time.ts";
 
 /** A job that writes to a replica's copy does not become its owner. */

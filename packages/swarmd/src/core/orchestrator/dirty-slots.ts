@@ -1,6 +1,6 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isTaskDirty } from "@swarmkit/spec";
-import { isIncoming } from "@swarmkit/spec/stateful";
+import { isIncoming } from "@swarmkit/spec/local-data";
 import type { ReadView } from "../store/types.ts";
 
 /** Whether the slot (or node) has a task that is out of date, or more than one task for a reason other than a move. */

@@ -1,7 +1,7 @@
 // Stands in for the nodes, storage plugins and volume copies in a plan. Everything succeeds, after a fixed delay.
 import type { Task, TaskState, Volume } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
-import { moveRecords } from "@swarmkit/spec/stateful";
+import { moveRecords } from "@swarmkit/spec/local-data";
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { changedKey, findRecord } from "../records/records.ts";

@@ -1,15 +1,17 @@
 // Combines the locations of a task's volumes into the one node on which it belongs.
 import type { Node, Service } from "@swarmkit/proto/types";
 import { isGlobal, isTerminal } from "@swarmkit/spec";
-import { isSuperseded, listVolumeMounts, type VolumeUser } from "@swarmkit/spec/local-data";
 import {
   formatDoubt,
+  isSuperseded,
   isWritableBind,
+  listVolumeMounts,
   localVolumesOf,
   moveMarkerOf,
   splitDataDoubt,
-} from "@swarmkit/spec/stateful";
-import { nameSome } from "@swarmkit/spec/words";
+  type VolumeUser,
+} from "@swarmkit/spec/local-data";
+import { nameSome } from "@swarmkit/spec/parse";
 import { hostOf } from "../model/engine-support.ts";
 import type { ReadView } from "../store/types.ts";
 import { findServiceOf } from "./in-force.ts";

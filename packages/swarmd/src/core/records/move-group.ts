@@ -5,11 +5,12 @@ import {
   isHeldBy,
   isSpread,
   listVolumeMounts,
+  localVolumesOf,
+  slotKey,
   slotOfService,
   type VolumeUser,
   withRivals,
 } from "@swarmkit/spec/local-data";
-import { localVolumesOf, slotKey } from "@swarmkit/spec/stateful";
 import type { ReadView } from "../store/types.ts";
 import { findServiceOf } from "./in-force.ts";
 import { findCurrent, listCopies } from "./volume-copies.ts";

@@ -2,8 +2,8 @@
 import type { Service } from "@swarmkit/proto/types";
 import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
 import { serviceMarkers } from "@swarmkit/spec/labels";
+import { hasStickyVolumes, isLocalVolume, isWritableBind } from "@swarmkit/spec/local-data";
 import { newRebalance, rebalanceRecords } from "@swarmkit/spec/placement";
-import { hasStickyVolumes, isLocalVolume, isWritableBind } from "@swarmkit/spec/stateful";
 import type { WriteTransaction } from "../store/types.ts";
 import { findRecord, putRecord } from "./records.ts";
 

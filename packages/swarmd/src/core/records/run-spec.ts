@@ -9,11 +9,11 @@ import type {
 } from "@swarmkit/proto/types";
 import { defaultPlacement, defaultRestartPolicy, wantedNetworks } from "@swarmkit/spec";
 import { type Labels, readLabel, serviceMarkers } from "@swarmkit/spec/labels";
+import { parseShellWords } from "@swarmkit/spec/parse";
 import { affinityPolicy, strategyPolicy, zoneMaxPolicy } from "@swarmkit/spec/placement";
 import { containerPolicies, readPolicy } from "@swarmkit/spec/policies";
 import { cronTasksPolicy, preDeployPolicy } from "@swarmkit/spec/releases";
 import { dependenciesLabel } from "@swarmkit/spec/stack";
-import { parseShellWords } from "@swarmkit/spec/words";
 
 const noRestart: RestartPolicy = { ...defaultRestartPolicy, condition: "NONE" };
 const noHealthCheck = { test: ["NONE"], retries: 0 };

@@ -2,7 +2,6 @@
 
 import type { Service, TaskSpec } from "@swarmkit/proto/types";
 import { readLabel } from "@swarmkit/spec/labels";
-import { type Labeled, replaceAfterPolicy, stickyVolumesPolicy } from "@swarmkit/spec/policies";
 import {
   hasStickyVolumes,
   isStateful,
@@ -10,7 +9,8 @@ import {
   replaceAfterMs,
   slotKey,
   slotRecords,
-} from "@swarmkit/spec/stateful";
+} from "@swarmkit/spec/local-data";
+import { type Labeled, replaceAfterPolicy, stickyVolumesPolicy } from "@swarmkit/spec/policies";
 import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView, StoreEvent, WriteTransaction } from "../store/types.ts";
 import { findVersionFor, inForce, listVersions } from "./in-force.ts";

@@ -1,7 +1,7 @@
 // Whether a task may still be running. The Control API and the orchestrator must agree on this.
 import type { Node, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
-import { moveMarkerOf } from "@swarmkit/spec/stateful";
+import { moveMarkerOf } from "@swarmkit/spec/local-data";
 import type { ReadView } from "../store/types.ts";
 import { findReplaceAfterMs } from "./slot-data.ts";
 

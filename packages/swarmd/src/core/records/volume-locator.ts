@@ -4,16 +4,19 @@ import { isGlobal, isWanted, meetsConstraints } from "@swarmkit/spec";
 import {
   type CurrentCopy,
   followData,
+  isHeld,
   isPerNodeWriter,
   isSpread,
+  isTemplated,
   listVolumeMounts,
   slotOfService,
+  slotRecords,
+  splitList,
   type VolumeMount,
   type VolumeUser,
 } from "@swarmkit/spec/local-data";
 import type { CopyRecord } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
-import { isHeld, isTemplated, slotRecords, splitList } from "@swarmkit/spec/stateful";
 import type { ReadView } from "../store/types.ts";
 import { findServiceOf, inForce, listVersions } from "./in-force.ts";
 import { findRecord } from "./records.ts";

@@ -2,8 +2,8 @@
 // node the fullest, so spreading would move the replacement away from them.
 import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
+import { moveMarkerOf } from "@swarmkit/spec/local-data";
 import { formatNoNode } from "@swarmkit/spec/placement";
-import { moveMarkerOf } from "@swarmkit/spec/stateful";
 import type { Millis } from "../lib/time.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
 import { pressureFilter } from "./filters.ts";

@@ -1,5 +1,5 @@
 import { reportedLabels } from "@swarmkit/spec/labels";
-import { dataLeftOn } from "@swarmkit/spec/stateful";
+import { dataLeftOn } from "@swarmkit/spec/local-data";
 import { describe, expect, test } from "vitest";
 import { StatefulWorld } from "../../testing/stateful-world.ts";
 

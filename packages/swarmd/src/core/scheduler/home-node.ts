@@ -4,19 +4,21 @@
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
-import { isPerNodeWriter, listVolumeMounts, type VolumeMount } from "@swarmkit/spec/local-data";
-import { hasFeature, moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import {
   formatAwaitedNode,
   isMoveOver,
+  isPerNodeWriter,
   isStateful,
+  listVolumeMounts,
   lostNodeObstacles,
   moveMarkerOf,
   moveRecords,
   movingObstacle,
   slotKey,
   splitList,
-} from "@swarmkit/spec/stateful";
+  type VolumeMount,
+} from "@swarmkit/spec/local-data";
+import { hasFeature, moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { hostOf } from "../model/engine-support.ts";
 import { type DataHome, findDataHome, hasEarlierWriter } from "../records/data-home.ts";
 import { findServiceOf } from "../records/in-force.ts";

@@ -2,7 +2,7 @@
 // volumes, without pressure, with room that a hook need not borrow, not faulty, soft affinities as listed, zones, strategy.
 // There are no scores, so a lesser criterion never outvotes a greater one.
 import type { Task } from "@swarmkit/proto/types";
-import { pressuresOf } from "@swarmkit/spec/stateful";
+import { pressuresOf } from "@swarmkit/spec/local-data";
 import type { Millis } from "../lib/time.ts";
 import type { ReadView } from "../store/types.ts";
 import { lenderIdOf } from "./borrow-reservations.ts";

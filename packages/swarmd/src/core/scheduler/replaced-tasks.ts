@@ -2,7 +2,7 @@
 // spreading: otherwise its replacement avoids its zone, which is then left without a task.
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isWanted } from "@swarmkit/spec";
-import { moveMarkerOf } from "@swarmkit/spec/stateful";
+import { moveMarkerOf } from "@swarmkit/spec/local-data";
 import type { ReadView } from "../store/types.ts";
 
 export class ReplacedTasks {

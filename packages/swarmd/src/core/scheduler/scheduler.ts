@@ -8,7 +8,7 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
-import { isStateful, moveMarkerOf } from "@swarmkit/spec/stateful";
+import { isStateful, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { earliest, type Millis } from "../lib/time.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
 import { claimVolumes } from "../records/claim-volumes.ts";

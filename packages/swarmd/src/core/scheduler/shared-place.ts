@@ -2,7 +2,7 @@
 // if the two could not run there together.
 import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { moveMarkerOf } from "@swarmkit/spec/stateful";
+import { moveMarkerOf } from "@swarmkit/spec/local-data";
 import { hostPorts } from "../model/host-ports.ts";
 import type { ReadView } from "../store/types.ts";
 

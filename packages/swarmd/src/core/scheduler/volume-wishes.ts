@@ -1,8 +1,7 @@
 // Steers a task that brings volumes to a node toward one where the volumes' other users can follow.
 import type { Task } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
-import { isSpread, listVolumeMounts } from "@swarmkit/spec/local-data";
-import { moveMarkerOf } from "@swarmkit/spec/stateful";
+import { isSpread, listVolumeMounts, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { findDataHome } from "../records/data-home.ts";
 import { findServiceOf } from "../records/in-force.ts";
 import { findMoveGroup, hasOtherData } from "../records/move-group.ts";

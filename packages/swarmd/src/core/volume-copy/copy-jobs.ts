@@ -1,14 +1,14 @@
 // The leader's side of the two phases of a move that transfer data. The shell and the simulator perform the jobs.
 import type { Node, Task } from "@swarmkit/proto/types";
-import { hasFeature } from "@swarmkit/spec/policies";
-import { toMarker } from "@swarmkit/spec/records";
 import {
   isTemplated,
   listMoveTaskIds,
   type MoveRecord,
   moveRecords,
   splitList,
-} from "@swarmkit/spec/stateful";
+} from "@swarmkit/spec/local-data";
+import { hasFeature } from "@swarmkit/spec/policies";
+import { toMarker } from "@swarmkit/spec/records";
 import { expandContainer } from "../container/expand-container.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { toClaim, type VolumeClaim } from "../model/volume-claims.ts";

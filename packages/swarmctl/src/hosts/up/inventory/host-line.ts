@@ -1,5 +1,5 @@
 // Splits a host line of an INI inventory as Python's `shlex` does. Unlike in a shell, a # inside a word starts a comment.
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 interface HostLine {
   readonly words: readonly string[];

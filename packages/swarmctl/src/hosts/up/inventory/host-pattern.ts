@@ -1,5 +1,5 @@
 // Ansible's host ranges, such as web[01:20].example.com and db-[a:c].
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 /** The most hosts in one pattern, and in a whole inventory. */
 export const hostsMax = 10_000;

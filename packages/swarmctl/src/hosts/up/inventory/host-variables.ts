@@ -1,6 +1,6 @@
 // The host variables that swarmctl uses, and how the others are reported.
 import type { Problems, Tree } from "@swarmkit/spec/compose";
-import { suggest } from "@swarmkit/spec/words";
+import { suggest } from "@swarmkit/spec/parse";
 import type { NamedHost } from "./precedence.ts";
 
 /**

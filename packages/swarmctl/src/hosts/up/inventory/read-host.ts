@@ -1,7 +1,7 @@
 // Builds a host's desired state from its inventory variables.
 import { findLeadingZero, parseAddress } from "@swarmkit/spec";
 import type { Problems } from "@swarmkit/spec/compose";
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 import { parseSshTarget, parseSshUrl, type SshTarget } from "../../../client/ssh/target.ts";
 import type { DesiredHost, Role, Settings } from "../desired-host.ts";
 import { findSettingFault } from "../settings-file.ts";

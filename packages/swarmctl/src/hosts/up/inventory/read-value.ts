@@ -1,6 +1,6 @@
 // Converts an inventory value to a string. A value that Ansible would convert to a different string is rejected.
 import type { Problems, Tree } from "@swarmkit/spec/compose";
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 
 export interface ValueContext {
   /** The variable's name in messages. */

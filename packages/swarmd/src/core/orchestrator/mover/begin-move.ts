@@ -2,9 +2,9 @@
 import type { Node } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import { taskMarkers } from "@swarmkit/spec/labels";
+import type { MoveRecord } from "@swarmkit/spec/local-data";
 import { slotOfService } from "@swarmkit/spec/local-data";
 import { supportsStateful } from "@swarmkit/spec/policies";
-import type { MoveRecord } from "@swarmkit/spec/stateful";
 import { hostOf } from "../../model/engine-support.ts";
 import { withMoveMarker, withTaskLabels } from "../../model/task-markers.ts";
 import { describeDoubt, findDataHome } from "../../records/data-home.ts";

@@ -8,19 +8,19 @@ import {
   meetsConstraints,
   restartCondition,
 } from "@swarmkit/spec";
-import { slotOfService } from "@swarmkit/spec/local-data";
+import {
+  hasStickyVolumes,
+  isWritableBind,
+  type MoveRecord,
+  slotOfService,
+  splitList,
+} from "@swarmkit/spec/local-data";
 import {
   findUnawareManagers,
   moveVolumesPolicy,
   readPolicy,
   supportsStateful,
 } from "@swarmkit/spec/policies";
-import {
-  hasStickyVolumes,
-  isWritableBind,
-  type MoveRecord,
-  splitList,
-} from "@swarmkit/spec/stateful";
 import { hostOf } from "../../model/engine-support.ts";
 import { hasEarlierWriter } from "../../records/data-home.ts";
 import { findMoveGroup, hasOtherData } from "../../records/move-group.ts";

@@ -3,8 +3,8 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isTerminal, isWanted } from "@swarmkit/spec";
+import { drainRecords, isStateful } from "@swarmkit/spec/local-data";
 import { drainDeadlinePolicy, moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
-import { drainRecords, isStateful } from "@swarmkit/spec/stateful";
 import { earliest, type Millis } from "../../lib/time.ts";
 import { listVersions } from "../../records/in-force.ts";
 import { findRecord, putRecord, removeRecord } from "../../records/records.ts";

@@ -2,18 +2,19 @@
 // node's disk and link. A failed move is not repeated until the user removes its record.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isWanted } from "@swarmkit/spec";
-import { isHeldBy, slotOfService } from "@swarmkit/spec/local-data";
-import { copyRecords } from "@swarmkit/spec/records";
-import { isCronJob } from "@swarmkit/spec/releases";
 import {
   isHeld,
+  isHeldBy,
   isMoveOver,
   localVolumesOf,
   moveRecords,
   newMove,
+  slotOfService,
   slotRecords,
   splitList,
-} from "@swarmkit/spec/stateful";
+} from "@swarmkit/spec/local-data";
+import { copyRecords } from "@swarmkit/spec/records";
+import { isCronJob } from "@swarmkit/spec/releases";
 import { findDataHome } from "../../records/data-home.ts";
 import { findVersionFor } from "../../records/in-force.ts";
 import { findMoveGroup, type MoveGroup } from "../../records/move-group.ts";

@@ -1,7 +1,7 @@
 // Follows the drained nodes, and runs a pass over each one whenever something may let its drain continue.
 import { isWanted } from "@swarmkit/spec";
+import { drainRecords, isIncoming, moveMarkerOf, moveRecords } from "@swarmkit/spec/local-data";
 import { copyRecords } from "@swarmkit/spec/records";
-import { drainRecords, isIncoming, moveMarkerOf, moveRecords } from "@swarmkit/spec/stateful";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import type { Millis } from "../../lib/time.ts";
 import { changedKey, listRecords, removeRecord } from "../../records/records.ts";

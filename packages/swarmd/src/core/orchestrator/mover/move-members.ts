@@ -1,7 +1,7 @@
 // The slots that take part in a move: its own, and those that share its volumes.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { listMoveTaskIds, type MoveRecord, splitList } from "@swarmkit/spec/stateful";
+import { listMoveTaskIds, type MoveRecord, splitList } from "@swarmkit/spec/local-data";
 import type { Millis } from "../../lib/time.ts";
 import { findVersionFor } from "../../records/in-force.ts";
 import { keyOfSlot } from "../../records/slot-data.ts";

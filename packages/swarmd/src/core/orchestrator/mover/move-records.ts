@@ -2,13 +2,16 @@
 import {
   chooseCopy,
   isHeldBy,
+  isTemplated,
   listVolumeMounts,
+  type MoveRecord,
   planCopyRecord,
   slotOfService,
+  slotRecords,
+  splitList,
   withRivals,
 } from "@swarmkit/spec/local-data";
 import { toMarker } from "@swarmkit/spec/records";
-import { isTemplated, type MoveRecord, slotRecords, splitList } from "@swarmkit/spec/stateful";
 import { hostOf } from "../../model/engine-support.ts";
 import { listRecords, putRecord } from "../../records/records.ts";
 import { findCurrent, listCopies, placeOn, putCopy } from "../../records/volume-copies.ts";

@@ -2,8 +2,8 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
+import { isStateful, type MoveRecord, newMove, splitList } from "@swarmkit/spec/local-data";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
-import { isStateful, type MoveRecord, newMove, splitList } from "@swarmkit/spec/stateful";
 import type { Millis } from "../../lib/time.ts";
 import { hasFailedToStart } from "../../model/start-failure.ts";
 import { withMoveMarker, withTaskLabels } from "../../model/task-markers.ts";

@@ -1,4 +1,4 @@
-import { moveRecords, newMove } from "@swarmkit/spec/stateful";
+import { moveRecords, newMove } from "@swarmkit/spec/local-data";
 import { describe, expect, test } from "vitest";
 import { StatefulWorld, toPolicyLabels } from "../../../testing/stateful-world.ts";
 import { putRecord, removeRecord } from "../../records/records.ts";

@@ -6,7 +6,7 @@ import {
   listMoveTaskIds,
   type MoveRecord,
   moveRecords,
-} from "@swarmkit/spec/stateful";
+} from "@swarmkit/spec/local-data";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
 import { findServiceOf } from "../../records/in-force.ts";

@@ -1,6 +1,7 @@
 // Records the results of a service's runs, stops those that take too long, and removes the oldest.
 import type { Service } from "@swarmkit/proto/types";
 import { isWanted, toDuration } from "@swarmkit/spec";
+import { formatDuration } from "@swarmkit/spec/parse";
 import { readPolicy } from "@swarmkit/spec/policies";
 import {
   cronHistoryPolicy,
@@ -10,7 +11,6 @@ import {
   runKey,
   runRecords,
 } from "@swarmkit/spec/releases";
-import { formatDuration } from "@swarmkit/spec/words";
 import { earliest, type Millis } from "../../lib/time.ts";
 import { putRecord, removeRecord } from "../../records/records.ts";
 import { toRetiredSpec } from "../../records/run-spec.ts";

@@ -2,8 +2,8 @@
 // desired state READY, and its delayed start stops the old task once it is prepared.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isWanted } from "@swarmkit/spec";
+import { moveMarkerOf } from "@swarmkit/spec/local-data";
 import { pullsFirst } from "@swarmkit/spec/policies";
-import { moveMarkerOf } from "@swarmkit/spec/stateful";
 import type { ReadView } from "../../store/types.ts";
 import { findInstanceTasks, type Instance } from "../instance.ts";
 import { isServing, needsRestart } from "../task-health.ts";

@@ -12,8 +12,8 @@ import {
   restartCondition,
   restartDelay,
 } from "@swarmkit/spec";
+import { isHeld, isIncoming, type MoveMarker, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { backOffOf, withBackOff } from "@swarmkit/spec/releases";
-import { isHeld, isIncoming, type MoveMarker, moveMarkerOf } from "@swarmkit/spec/stateful";
 import type { IdSource } from "../../lib/ids.ts";
 import type { Millis } from "../../lib/time.ts";
 import { newTask } from "../../model/new-task.ts";

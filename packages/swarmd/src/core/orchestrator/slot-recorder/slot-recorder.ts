@@ -8,7 +8,7 @@ import {
   moveMarkerOf,
   slotKey,
   slotRecords,
-} from "@swarmkit/spec/stateful";
+} from "@swarmkit/spec/local-data";
 import { hasStarted } from "../../model/start-failure.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import { findVersionFor, listVersions } from "../../records/in-force.ts";

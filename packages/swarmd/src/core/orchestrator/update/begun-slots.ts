@@ -1,6 +1,6 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates } from "@swarmkit/spec";
-import { isHeld } from "@swarmkit/spec/stateful";
+import { isHeld } from "@swarmkit/spec/local-data";
 import type { ReadView } from "../../store/types.ts";
 import { isSlotDirty, isTaskDirtyIn } from "../dirty-slots.ts";
 import { findInstanceTasks, instanceOf } from "../instance.ts";

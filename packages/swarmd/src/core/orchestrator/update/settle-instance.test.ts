@@ -1,5 +1,5 @@
 import type { DeepPartial, Task } from "@swarmkit/proto/types";
-import { moveRecords, newMove } from "@swarmkit/spec/stateful";
+import { moveRecords, newMove } from "@swarmkit/spec/local-data";
 import { expect, test } from "vitest";
 import { aService, aTask } from "../../../testing/builders.ts";
 import { ComponentHarness } from "../../../testing/component-harness.ts";

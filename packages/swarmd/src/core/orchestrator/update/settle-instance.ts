@@ -1,6 +1,6 @@
 import type { Service } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { isHeld, moveRecords } from "@swarmkit/spec/stateful";
+import { isHeld, moveRecords } from "@swarmkit/spec/local-data";
 import { compareByCreation } from "../../model/task-time.ts";
 import { findRecord } from "../../records/records.ts";
 import { keyOfSlot } from "../../records/slot-data.ts";

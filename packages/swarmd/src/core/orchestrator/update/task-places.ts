@@ -2,7 +2,7 @@
 // is not running, so replacing it does not reduce availability.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted, meetsConstraints } from "@swarmkit/spec";
-import { isHeld, localVolumesOf } from "@swarmkit/spec/stateful";
+import { isHeld, localVolumesOf } from "@swarmkit/spec/local-data";
 import { hostPorts } from "../../model/host-ports.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import type { ReadView } from "../../store/types.ts";

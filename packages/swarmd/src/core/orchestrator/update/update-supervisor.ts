@@ -2,7 +2,7 @@
 
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
-import { isIncoming } from "@swarmkit/spec/stateful";
+import { isIncoming } from "@swarmkit/spec/local-data";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import { earliest, type Millis } from "../../lib/time.ts";
 import type { Batch } from "../../store/types.ts";

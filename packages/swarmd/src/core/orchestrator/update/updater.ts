@@ -11,7 +11,7 @@
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isTerminal, isUpdatePaused, isWanted } from "@swarmkit/spec";
 import { withLiveReplicas } from "@swarmkit/spec/autoscale";
-import { moveMarkerOf } from "@swarmkit/spec/stateful";
+import { moveMarkerOf } from "@swarmkit/spec/local-data";
 import { isEqual } from "../../lib/equal.ts";
 import { earliest, type Millis } from "../../lib/time.ts";
 import { withMoveMarker } from "../../model/task-markers.ts";

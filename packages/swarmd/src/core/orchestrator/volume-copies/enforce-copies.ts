@@ -2,9 +2,15 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isGlobal, isTerminal, isWanted, meetsConstraints } from "@swarmkit/spec";
 import { taskMarkers } from "@swarmkit/spec/labels";
-import { isHeldBy, listGivenUp, listVolumeMounts, withRivals } from "@swarmkit/spec/local-data";
+import {
+  dataLeftOn,
+  isHeld,
+  isHeldBy,
+  listGivenUp,
+  listVolumeMounts,
+  withRivals,
+} from "@swarmkit/spec/local-data";
 import type { CopyRecord } from "@swarmkit/spec/records";
-import { dataLeftOn, isHeld } from "@swarmkit/spec/stateful";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
 import { findServiceOf } from "../../records/in-force.ts";
 import { findCurrent, listCopies } from "../../records/volume-copies.ts";

@@ -6,12 +6,14 @@ import {
   isSuperseded,
   listVolumeMounts,
   planCopyRecord,
+  type SlotRecord,
+  slotRecords,
+  splitList,
   toVolumeMount,
   type VolumeMount,
 } from "@swarmkit/spec/local-data";
 import { hasFeature } from "@swarmkit/spec/policies";
 import type { CopyMarker, CopyRecord } from "@swarmkit/spec/records";
-import { type SlotRecord, slotRecords, splitList } from "@swarmkit/spec/stateful";
 import { emptyAnnotations } from "../../model/empty.ts";
 import { hasStarted } from "../../model/start-failure.ts";
 import { statusTime } from "../../model/task-time.ts";

@@ -1,7 +1,6 @@
 // Removes the records of copies that are gone, once nothing depends on them.
-import { type CurrentCopy, withRivals } from "@swarmkit/spec/local-data";
+import { type CurrentCopy, slotRecords, withRivals } from "@swarmkit/spec/local-data";
 import { type CopyRecord, copyRecords } from "@swarmkit/spec/records";
-import { slotRecords } from "@swarmkit/spec/stateful";
 import { listRecords } from "../../records/records.ts";
 import { findCurrent, listCopies, listRecordsOn, removeCopy } from "../../records/volume-copies.ts";
 import type { Batch, ReadView } from "../../store/types.ts";

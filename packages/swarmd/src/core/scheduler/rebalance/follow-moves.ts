@@ -1,8 +1,8 @@
 // Requests a round's moves from the mover, and finds out how they have ended.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
+import { isMoveOver, leaderChangedError, moveRecords, newMove } from "@swarmkit/spec/local-data";
 import { type RebalanceRecord, rebalanceRecords } from "@swarmkit/spec/placement";
-import { isMoveOver, leaderChangedError, moveRecords, newMove } from "@swarmkit/spec/stateful";
 import type { Millis } from "../../lib/time.ts";
 import { findRecord, putRecord } from "../../records/records.ts";
 import { keyOfSlot } from "../../records/slot-data.ts";

@@ -2,8 +2,8 @@
 // budget. All rebalances end together, because one service's move can make another's worthwhile.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isWanted, replicasOf } from "@swarmkit/spec";
+import { moveRecords } from "@swarmkit/spec/local-data";
 import { type RebalanceRecord, rebalanceRecords } from "@swarmkit/spec/placement";
-import { moveRecords } from "@swarmkit/spec/stateful";
 import { earliest, type Millis } from "../../lib/time.ts";
 import { findRebalanceObstacle } from "../../records/rebalances.ts";
 import {

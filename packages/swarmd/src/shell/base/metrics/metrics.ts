@@ -5,7 +5,7 @@ import type { ServerInterceptor } from "@grpc/grpc-js";
 import { enumNumbers } from "@swarmkit/proto";
 import type { NodeStatusState, TaskState } from "@swarmkit/proto/types";
 import { type CertificateRecord, certificateRecords } from "@swarmkit/spec/gateway";
-import { backupKey, backupRecords, pressures, pressuresOf } from "@swarmkit/spec/stateful";
+import { backupKey, backupRecords, pressures, pressuresOf } from "@swarmkit/spec/local-data";
 import { collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Millis } from "../../../core/lib/time.ts";

@@ -1,7 +1,7 @@
 // Decides which unused objects `prune` removes, from the filters `label`, `label!` and `until`.
 import type { Timestamp } from "@swarmkit/proto/types";
 import { fromDuration } from "@swarmkit/spec";
-import { parseDuration } from "@swarmkit/spec/words";
+import { parseDuration } from "@swarmkit/spec/parse";
 import { type Filters, hasLabel } from "../../../core/docker-api/filters.ts";
 import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
 import { fromTimestamp, type Millis } from "../../../core/lib/time.ts";

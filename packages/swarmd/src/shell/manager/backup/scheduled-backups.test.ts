@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { backupKey, backupRecords } from "@swarmkit/spec/stateful";
+import { backupKey, backupRecords } from "@swarmkit/spec/local-data";
 import { beforeEach, expect, test } from "vitest";
 import { BackupSchedule } from "../../../core/backup/backup-schedule.ts";
 import { findRecord } from "../../../core/records/records.ts";

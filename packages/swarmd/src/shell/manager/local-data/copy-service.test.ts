@@ -1,9 +1,8 @@
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { setImmediate } from "node:timers/promises";
-import { planCopyRecord } from "@swarmkit/spec/local-data";
+import { type MoveRecord, moveRecords, newMove, planCopyRecord } from "@swarmkit/spec/local-data";
 import { featureLabel } from "@swarmkit/spec/policies";
-import { type MoveRecord, moveRecords, newMove } from "@swarmkit/spec/stateful";
 import { expect, onTestFinished, test } from "vitest";
 import { readVolumeRequest } from "../../../core/engine-exchange/volume-request.ts";
 import { findRecord, putRecord } from "../../../core/records/records.ts";

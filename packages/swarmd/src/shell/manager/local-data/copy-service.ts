@@ -1,5 +1,5 @@
 // Performs the data transfers of moves on the leader, and writes their progress and outcome to the move records.
-import { isMoveOver, type MoveRecord, moveRecords } from "@swarmkit/spec/stateful";
+import { isMoveOver, type MoveRecord, moveRecords } from "@swarmkit/spec/local-data";
 import type { Millis } from "../../../core/lib/time.ts";
 import { changedKey } from "../../../core/records/records.ts";
 import type { Commit, WriteTransaction } from "../../../core/store/types.ts";

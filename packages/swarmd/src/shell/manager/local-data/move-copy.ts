@@ -1,5 +1,5 @@
 // Copies all volumes of one move.
-import type { MoveRecord } from "@swarmkit/spec/stateful";
+import type { MoveRecord } from "@swarmkit/spec/local-data";
 import type { VolumeClaim } from "../../../core/model/volume-claims.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { type CopyEnd, type CopyPlan, findMarkers } from "../../../core/volume-copy/copy-jobs.ts";

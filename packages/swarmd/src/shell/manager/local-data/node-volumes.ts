@@ -1,5 +1,5 @@
 // The leader's client for the volume requests that a node serves.
-import { volumeRequestPrefix } from "@swarmkit/spec/stateful";
+import { volumeRequestPrefix } from "@swarmkit/spec/local-data";
 import type { VolumeOperation } from "../../../core/engine-exchange/volume-request.ts";
 import type { CopyEnd } from "../../../core/volume-copy/copy-jobs.ts";
 import { messageOf } from "../../base/message-of.ts";

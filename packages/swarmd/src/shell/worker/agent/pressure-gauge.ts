@@ -1,7 +1,7 @@
 // Measures this host's free disk space, inodes and memory, each time the node is described.
 import { statfs } from "node:fs/promises";
 import { freemem, totalmem } from "node:os";
-import type { Pressure } from "@swarmkit/spec/stateful";
+import type { Pressure } from "@swarmkit/spec/local-data";
 import { findPressures } from "../../../core/agent/pressure.ts";
 import type { Logger } from "../../base/log.ts";
 

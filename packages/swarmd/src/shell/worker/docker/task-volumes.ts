@@ -7,7 +7,7 @@ import { randomBytes } from "node:crypto";
 import { posix } from "node:path";
 import type { Mount, Task } from "@swarmkit/proto/types";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
-import { isLocalVolume } from "@swarmkit/spec/stateful";
+import { isLocalVolume } from "@swarmkit/spec/local-data";
 import type { Engine } from "./engine.ts";
 
 /** Random bytes that distinguish creation attempts, so that no attempt reuses another's partially populated volume. */

@@ -1,6 +1,6 @@
 // Connects this node's local volumes to the agent's tasks and to its manager.
 import type { Task } from "@swarmkit/proto/types";
-import { isHeld } from "@swarmkit/spec/stateful";
+import { isHeld } from "@swarmkit/spec/local-data";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";

@@ -1,7 +1,7 @@
 // Removes the partial copies of failed moves. The leader asks for that only once, and its request is lost if this node is
 // unreachable. The move's held task is a lasting signal: whichever manager is the leader withdraws it.
 import type { Task } from "@swarmkit/proto/types";
-import { isHeld } from "@swarmkit/spec/stateful";
+import { isHeld } from "@swarmkit/spec/local-data";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";

@@ -1,9 +1,8 @@
 // Reads and changes the markers of this node's volumes. Changes are serialized, so that either a task starts on a copy
 // or a move takes the copy away, but never both.
 import type { MarkerChange, Task, VolumeCopy } from "@swarmkit/proto/types";
-import { listVolumeMounts, type VolumeMount, versionOf } from "@swarmkit/spec/local-data";
+import { isOnDisk, listVolumeMounts, type VolumeMount, versionOf } from "@swarmkit/spec/local-data";
 import { blankMarker, type CopyMarker, toMarker } from "@swarmkit/spec/records";
-import { isOnDisk } from "@swarmkit/spec/stateful";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { admitTask } from "../../../core/volume-copy/markers.ts";

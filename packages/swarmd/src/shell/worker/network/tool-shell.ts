@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
-import { formatShellLine } from "@swarmkit/spec/words";
+import { formatShellLine } from "@swarmkit/spec/parse";
 import type { Millis } from "../../../core/lib/time.ts";
 
 const timeoutMs: Millis = 30_000;

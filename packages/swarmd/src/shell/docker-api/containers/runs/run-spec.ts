@@ -1,5 +1,5 @@
 // Converts the body of `containers/create` to a service spec in Docker's JSON format.
-import { isPropagationMode, splitShortMount } from "@swarmkit/spec/words";
+import { isPropagationMode, splitShortMount } from "@swarmkit/spec/parse";
 import type { CreateBody, HostConfig } from "../../../../core/docker-api/create-body.ts";
 import type { ReadFields } from "../../../../core/docker-api/read-fields.ts";
 import { type Outcome, refuse, succeed } from "../../../../core/lib/outcome.ts";

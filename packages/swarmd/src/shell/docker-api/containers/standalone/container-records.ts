@@ -4,8 +4,8 @@
 
 import * as stored from "@swarmkit/proto/records";
 import type { Node, Resource } from "@swarmkit/proto/types";
+import { splitList } from "@swarmkit/spec/local-data";
 import { type ContainerFields, containerRecords, escapeKey } from "@swarmkit/spec/records";
-import { splitList } from "@swarmkit/spec/stateful";
 import { fromTimestamp, type Millis } from "../../../../core/lib/time.ts";
 import { hasEngine, hostOf } from "../../../../core/model/engine-support.ts";
 import { shortIdLength } from "../../../../core/model/task-dns-names.ts";

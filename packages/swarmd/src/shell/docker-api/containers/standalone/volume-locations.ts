@@ -14,12 +14,12 @@ import type { Node } from "@swarmkit/proto/types";
 import {
   type CurrentCopy,
   followData,
+  splitList,
   type VolumeIndex,
   withRivals,
 } from "@swarmkit/spec/local-data";
 import { hasFeature } from "@swarmkit/spec/policies";
 import { escapeKey, locationRecords } from "@swarmkit/spec/records";
-import { splitList } from "@swarmkit/spec/stateful";
 import type { Located } from "../../../../core/docker-api/choose-node.ts";
 import {
   boundPath,

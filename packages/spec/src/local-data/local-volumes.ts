@@ -1,10 +1,10 @@
 // Decides which of a task's mounts hold data that stays on one node.
 import type { ClusterSpec, Mount, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { readLabel } from "../labels.ts";
+import { nameSome } from "../parse/name-some.ts";
 import { defaultStickyVolumesPolicy } from "../policies/cluster-policies.ts";
 import { readPolicy } from "../policies/policy.ts";
 import { replaceAfterPolicy, stickyVolumesPolicy } from "../policies/service-policies.ts";
-import { nameSome } from "../words/name-some.ts";
 
 /** The path of the requests that swarmd serves for its node's volumes. A volume's name and an operation follow. */
 export const volumeRequestPrefix = "/swarmd/volumes/";
