@@ -10,7 +10,7 @@ import { describeError, say } from "./lib/base/run.ts";
 import { packTar, type TarEntry } from "./lib/base/tar.ts";
 import { callEngine, findEngine } from "./lib/engine/engine-api.ts";
 import { findBaseContent } from "./lib/images/base-content.ts";
-import { importPrograms, withFolders } from "./lib/images/program-image.ts";
+import { importPrograms, withDirs } from "./lib/images/program-image.ts";
 import { readProgress } from "./lib/images/test-image.ts";
 
 export interface BuildImageOptions {
@@ -53,7 +53,7 @@ export async function buildImage(options: BuildImageOptions): Promise<BuiltImage
   const progress = await callEngine(socketPath, {
     method: "POST",
     path: `/build?${query}`,
-    body: packTar(withFolders(files)),
+    body: packTar(withDirs(files)),
     timeoutMs: buildTimeoutMs,
   });
   const { id, output } = readProgress(progress);

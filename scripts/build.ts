@@ -247,8 +247,8 @@ function findBundled({ outputs }: Metafile): readonly string[] {
 function writeManifest(program: ProgramRecord): void {
   const { name } = program;
   const output = outputOf(program);
-  const folder = dirname(output);
-  const { license, version } = JSON.parse(readFileSync(join(folder, "../package.json"), "utf8"));
+  const dir = dirname(output);
+  const { license, version } = JSON.parse(readFileSync(join(dir, "../package.json"), "utf8"));
   const manifest = {
     name: `@swarmkit/${name}`,
     version,
@@ -258,7 +258,7 @@ function writeManifest(program: ProgramRecord): void {
     files: ["*.cjs", "*.mjs"],
     engines: { node: `>=${nodeMajor}` },
   };
-  writeFileSync(join(folder, "package.json"), `${JSON.stringify(manifest, undefined, 2)}\n`);
+  writeFileSync(join(dir, "package.json"), `${JSON.stringify(manifest, undefined, 2)}\n`);
 }
 
 /**

@@ -22,7 +22,7 @@ const commandTimeoutMs = 60_000;
 
 interface Case {
   readonly name: string;
-  readonly folder: string;
+  readonly dir: string;
   /** Flags for `config` and `deploy`. */
   readonly flags: readonly string[];
   /** The model that Compose produces, or undefined if Compose rejects the files. */
@@ -60,27 +60,27 @@ function readCases(root: string, word: string): readonly Case[] {
     const suffix = variant === "-" ? "" : `.${variant}`;
     const name = `${stack}${suffix}`;
     if (!name.includes(word)) return [];
-    const folder = join(root, stack);
-    const model = join(folder, `compose-go${suffix}.yml`);
+    const dir = join(root, stack);
+    const model = join(dir, `compose-go${suffix}.yml`);
     const flags = [
       ...list(files).flatMap((file) => ["--file", file]),
       ...list(envFiles).flatMap((file) => ["--env-file", file]),
       ...list(profiles).flatMap((profile) => ["--profile", profile]),
     ];
     const expected = existsSync(model) ? parse(readFileSync(model, "utf8")) : undefined;
-    return [{ name, folder, flags, expected }];
+    return [{ name, dir, flags, expected }];
   });
 }
 
 /** Runs a command with a clean environment: only PATH, and the HOME that the expected models assume. */
 async function type(
-  { folder }: Pick<Case, "folder">,
+  { dir }: Pick<Case, "dir">,
   words: readonly string[],
   program: readonly string[] = [process.execPath, "--", swarmctl, "stack"],
 ): Promise<RunResult> {
   const [first = "", ...rest] = [...program, ...words];
   const environment = { HOME: "/HOME", PATH: process.env["PATH"] ?? "" };
-  return await run(first, rest, { cwd: folder, environment, timeoutMs: commandTimeoutMs });
+  return await run(first, rest, { cwd: dir, environment, timeoutMs: commandTimeoutMs });
 }
 
 async function compareModel(one: Case): Promise<readonly Difference[]> {
@@ -89,8 +89,8 @@ async function compareModel(one: Case): Promise<readonly Difference[]> {
   if (one.expected === undefined) return [];
   if (status !== 0) return [{ path: "", ours: refusal.join("\n"), theirs: "a model" }];
   // Like `docker compose config`, swarmctl escapes $ as $$ so that the output can be parsed again.
-  const text = stdout.replaceAll("$$", "$").replaceAll(one.folder, "/PROJECT");
-  const above = join(one.folder, "..");
+  const text = stdout.replaceAll("$$", "$").replaceAll(one.dir, "/PROJECT");
+  const above = join(one.dir, "..");
   return findDifferences(parse(text.replaceAll(`${above}/`, "/PROJECT/../")), one.expected, "");
 }
 
@@ -99,14 +99,14 @@ async function compareOutput(one: Case): Promise<readonly Difference[]> {
   const flags = one.flags.map((flag) => (flag === "--file" ? "-f" : flag));
   const printed = await type(one, ["-p", "app", ...flags, "config"], ["docker-compose"]);
   if (printed.status !== 0) return [];
-  const folder = mkdtempSync(join(tmpdir(), "swarmkit-compose-"));
+  const dir = mkdtempSync(join(tmpdir(), "swarmkit-compose-"));
   try {
-    const path = join(folder, "compose.yaml");
+    const path = join(dir, "compose.yaml");
     writeFileSync(path, printed.stdout);
     const profiles = one.flags.flatMap((flag, at) =>
       flag === "--profile" ? [flag, one.flags[at + 1] ?? ""] : [],
     );
-    const place = ["--file", path, "--project-directory", one.folder];
+    const place = ["--file", path, "--project-directory", one.dir];
     const again = await type(one, ["config", ...place, ...profiles, "app"]);
     const files = await type(one, ["config", ...one.flags, "app"]);
     if (files.status !== 0) return [];
@@ -117,7 +117,7 @@ async function compareOutput(one: Case): Promise<readonly Difference[]> {
       "",
     );
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   }
 }
 

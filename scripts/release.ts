@@ -107,9 +107,9 @@ async function findTime(): Promise<number> {
 }
 
 /** Returns checksums in the `sha256sum` format. */
-function sumFiles(folder: string, names: readonly string[]): string {
+function sumFiles(dir: string, names: readonly string[]): string {
   const lines = names.toSorted().map((name) => {
-    const digest = createHash("sha256").update(readFileSync(join(folder, name)));
+    const digest = createHash("sha256").update(readFileSync(join(dir, name)));
     return `${digest.digest("hex")}  ${basename(name)}\n`;
   });
   return lines.join("");

@@ -100,10 +100,10 @@ async function query(hosts: ContainerHosts, ...statements: readonly string[]): P
 /** The time does not include writing the files to disk, which a move waits for. */
 async function timeTar(hosts: ContainerHosts, from: string, to: string): Promise<number> {
   const [source, target] = [hosts.engine(from), hosts.engine(to)];
-  const folder = join(target.path, "tar");
-  mkdirSync(join(folder, "copy"), { recursive: true });
-  const server = await startSshServer(folder, target);
-  const ssh = `ssh -F ${folder}/ssh_config target`;
+  const dir = join(target.path, "tar");
+  mkdirSync(join(dir, "copy"), { recursive: true });
+  const server = await startSshServer(dir, target);
+  const ssh = `ssh -F ${dir}/ssh_config target`;
   const [nsenter = ""] = source.launcher;
   const onSource = async (script: string): Promise<string> => {
     const words = [...source.launcher.slice(1), "sh", "-c", script];
@@ -113,12 +113,12 @@ async function timeTar(hosts: ContainerHosts, from: string, to: string): Promise
     await hosts.until("sshd", () => onSource(`${ssh} echo ready`), /ready/);
     const start = performance.now();
     await onSource(
-      `tar -C ${source.path}/data/volumes/data/_data -c . | ${ssh} tar -C ${folder}/copy -x`,
+      `tar -C ${source.path}/data/volumes/data/_data -c . | ${ssh} tar -C ${dir}/copy -x`,
     );
     return performance.now() - start;
   } finally {
     server.kill();
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
     await runOrThrow("sync", ["-f", target.path]);
   }
 }

@@ -123,13 +123,13 @@ const NON_NULLABLE = "(swarmkit.options.non_nullable)";
 const AUTHORIZATION = "(swarmkit.options.authorization)";
 
 /**
- * Reads every .proto file under `packageFolder`/proto. If the codecs do not support a definition, throws an Error that
+ * Reads every .proto file under `packageDir`/proto. If the codecs do not support a definition, throws an Error that
  * names it.
  */
-export function readSchema(packageFolder: string): Schema {
+export function readSchema(packageDir: string): Schema {
   const reached = new Map<string, Reflected>();
   const services: SchemaService[] = [];
-  for (const item of allItems(loadRoot(packageFolder))) {
+  for (const item of allItems(loadRoot(packageDir))) {
     if (item.methodsArray !== undefined) services.push(toService(item));
     else if (!item.fullName.startsWith(".google.protobuf.")) reach(item, reached);
   }
@@ -158,19 +158,19 @@ function reach(item: Reflected, reached: Map<string, Reflected>): void {
   }
 }
 
-function loadRoot(packageFolder: string): ReflectionRoot {
-  const protoRequire = createRequire(join(packageFolder, "package.json"));
+function loadRoot(packageDir: string): ReflectionRoot {
+  const protoRequire = createRequire(join(packageDir, "package.json"));
   const { Root } = protoRequire("protobufjs") as { Root: new () => ReflectionRoot };
-  const protoFolder = join(packageFolder, "proto");
+  const protoDir = join(packageDir, "proto");
   const root = new Root();
   root.resolvePath = (_origin, target) => {
     // descriptor.proto is not one of the definitions built into protobufjs.
     if (target === "google/protobuf/descriptor.proto") {
       return protoRequire.resolve("protobufjs/google/protobuf/descriptor.proto");
     }
-    return target.startsWith("google/") ? target : join(protoFolder, target);
+    return target.startsWith("google/") ? target : join(protoDir, target);
   };
-  const files = globSync("**/*.proto", { cwd: protoFolder }).sort();
+  const files = globSync("**/*.proto", { cwd: protoDir }).sort();
   root.loadSync(files, { keepCase: true, alternateCommentMode: true });
   return root.resolveAll();
 }

@@ -7,8 +7,8 @@ import { readTree } from "./read-tree.ts";
 import { writeTree } from "./write-tree.ts";
 
 /** Must match the paths in package.json. */
-const folder = "dist/package";
+const dir = "dist/package";
 
 const bundled = findBundledPackages(await buildPrograms());
-rmSync(folder, { recursive: true, force: true });
-writeTree(folder, await readTree(ownArchitecture(), bundled));
+rmSync(dir, { recursive: true, force: true });
+writeTree(dir, await readTree(ownArchitecture(), bundled));

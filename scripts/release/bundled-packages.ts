@@ -12,20 +12,20 @@ export interface BundledPackage {
 
 /** Returns the packages that contain these files, sorted by name and version. */
 export function findBundledPackages(files: readonly string[]): readonly BundledPackage[] {
-  const folders = new Set(files.flatMap((file) => findPackageFolder(file) ?? []));
-  const found = [...folders].map(readPackage);
+  const dirs = new Set(files.flatMap((file) => findPackageDir(file) ?? []));
+  const found = [...dirs].map(readPackage);
   const byName = new Map(found.map((item) => [`${item.name}@${item.version}`, item]));
   return [...byName].sort(([one], [other]) => (one < other ? -1 : 1)).map(([, item]) => item);
 }
 
 /** Returns the directory of the innermost package that contains a file, or undefined for the project's own sources. */
-export function findPackageFolder(file: string): string | undefined {
+export function findPackageDir(file: string): string | undefined {
   return /^.*node_modules\/(?:@[^/]+\/)?[^/]+(?=\/)/.exec(file)?.[0];
 }
 
-function readPackage(folder: string): BundledPackage {
-  const { name, version, license } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
-  const texts = readdirSync(folder).filter((file) => /^(?:licen[cs]e|notice)/i.test(file));
-  const licenseText = texts.map((file) => readFileSync(join(folder, file), "utf8")).join("\n");
+function readPackage(dir: string): BundledPackage {
+  const { name, version, license } = JSON.parse(readFileSync(join(dir, "package.json"), "utf8"));
+  const texts = readdirSync(dir).filter((file) => /^(?:licen[cs]e|notice)/i.test(file));
+  const licenseText = texts.map((file) => readFileSync(join(dir, file), "utf8")).join("\n");
   return { name, version, license: String(license), licenseText };
 }

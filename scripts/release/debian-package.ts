@@ -7,7 +7,7 @@ import {
 } from "../../packages/swarmctl/src/hosts/facts/installation-script.ts";
 import { packTar, type TarEntry } from "../lib/base/tar.ts";
 import { compress } from "./compress.ts";
-import { type Architecture, findFolders, type TreeFile } from "./install-tree.ts";
+import { type Architecture, findDirs, type TreeFile } from "./install-tree.ts";
 
 export interface DebianPackage {
   readonly version: string;
@@ -81,9 +81,9 @@ export async function makeDebianPackage(content: DebianPackage): Promise<Uint8Ar
     ),
   ];
   const installed = tree.map((file) => ({ ...file, path: `${prefix}/${file.path}` }));
-  const folders = findFolders(installed.map(({ path }) => path));
+  const dirs = findDirs(installed.map(({ path }) => path));
   const data: readonly TarEntry[] = [
-    ...folders.map((path): TarEntry => ({ type: "directory", path })),
+    ...dirs.map((path): TarEntry => ({ type: "directory", path })),
     ...installed.map((file): TarEntry => ({ type: "file", ...file })),
   ];
   return packAr(

@@ -24,21 +24,21 @@ esac
 if [ -n "\${XDG_CACHE_HOME:-}" ]; then cache=$XDG_CACHE_HOME
 elif [ "$(id -u)" = 0 ]; then cache=/var/cache
 else cache=\${HOME:?is not set}/.cache; fi
-folder=$cache/swarmkit/${digest}
+dir=$cache/swarmkit/${digest}
 unpack() (
   umask 077
   mkdir -p "$cache/swarmkit" && new=$(mktemp -d "$cache/swarmkit/new-XXXXXX") || exit
   if tail -c +${headBytes + 1} -- "$0" | tar -xzf - -C "$new"; then
     # A concurrent run may have finished extracting first.
-    mv -T "$new" "$folder" 2>/dev/null || rm -rf "$new"
+    mv -T "$new" "$dir" 2>/dev/null || rm -rf "$new"
   else
     rm -rf "$new"
     echo "$program: error: this file is corrupt, or $cache/swarmkit has less than the required 150 MB of free space" >&2
     exit 1
   fi
 )
-[ -d "$folder" ] || unpack || exit
-exec "$folder/bin/$program" "$@"
+[ -d "$dir" ] || unpack || exit
+exec "$dir/bin/$program" "$@"
 exit
 `;
 }

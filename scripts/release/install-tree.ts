@@ -15,12 +15,12 @@ export type Architecture = keyof typeof architectures;
 export const programNames = ["swarmctl", "swarmd"] as const;
 
 /** The directory that holds the programs and Node. */
-const programFolder = "lib/swarmkit";
-const listPath = `${programFolder}/files.txt`;
+const programDir = "lib/swarmkit";
+const listPath = `${programDir}/files.txt`;
 
 /** Creates an entry in the program directory. */
 export function programFile(name: string, data: Uint8Array): TreeFile {
-  return { path: `${programFolder}/${name}`, data, mode: name === "node" ? 0o755 : 0o644 };
+  return { path: `${programDir}/${name}`, data, mode: name === "node" ? 0o755 : 0o644 };
 }
 
 export function textFile(path: string, text: string, mode = 0o644): TreeFile {
@@ -36,12 +36,12 @@ export function makeInstallTree(files: readonly TreeFile[]): readonly TreeFile[]
 }
 
 /** Returns the parent directories of the files, outermost first. */
-export function findFolders(paths: readonly string[]): readonly string[] {
-  const folders = paths.flatMap((path) => {
+export function findDirs(paths: readonly string[]): readonly string[] {
+  const dirs = paths.flatMap((path) => {
     const parts = path.split("/").slice(0, -1);
     return parts.map((_, index) => parts.slice(0, index + 1).join("/"));
   });
-  return [...new Set(folders)].sort();
+  return [...new Set(dirs)].sort();
 }
 
 /**
@@ -61,7 +61,7 @@ case $here in
 /*) [ ! -L "$here" ] || here=$(readlink -f -- "$here") || exit ;;
 *) here=$(readlink -f -- "$here") || exit ;;
 esac
-library=\${here%/bin/*}/${programFolder}
+library=\${here%/bin/*}/${programDir}
 ${startOn("$library/node", program)} "$library/${program}.cjs" "$@"
 `;
 }

@@ -20,20 +20,20 @@ interface SourceManifest {
 
 /** Compiles a library and returns the files of its package. */
 export async function buildLibrary(name: (typeof libraries)[number]): Promise<readonly TreeFile[]> {
-  const folder = join("packages", name);
-  const output = mkdtempSync(join(folder, "dist-"));
+  const dir = join("packages", name);
+  const output = mkdtempSync(join(dir, "dist-"));
   try {
     const flags = ["--composite", "--incremental", "--declarationMap", "--sourceMap"];
-    const words = ["-p", folder, "--outDir", output, ...flags.flatMap((flag) => [flag, "false"])];
+    const words = ["-p", dir, "--outDir", output, ...flags.flatMap((flag) => [flag, "false"])];
     const options = ["--declaration", "true", "--tsBuildInfoFile", "null"];
     await runOrThrow("node_modules/.bin/tsc", [...words, ...options], {
       timeoutMs: compileTimeoutMs,
     });
-    const manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
+    const manifest = JSON.parse(readFileSync(join(dir, "package.json"), "utf8"));
     const { catalog } = parse(readFileSync("pnpm-workspace.yaml", "utf8"));
     return [
       manifestFile(publishManifest(manifest, catalog)),
-      textFile("README.md", readFileSync(join(folder, "README.md"), "utf8")),
+      textFile("README.md", readFileSync(join(dir, "README.md"), "utf8")),
       textFile("LICENSE", readFileSync("LICENSE", "utf8")),
       ...readCompiled(output),
     ];
@@ -42,12 +42,12 @@ export async function buildLibrary(name: (typeof libraries)[number]): Promise<re
   }
 }
 
-function readCompiled(folder: string): readonly TreeFile[] {
-  const paths = readdirSync(folder, { recursive: true, encoding: "utf8" }).sort();
+function readCompiled(dir: string): readonly TreeFile[] {
+  const paths = readdirSync(dir, { recursive: true, encoding: "utf8" }).sort();
   return paths
     .filter((path) => /\.(?:js|d\.ts)$/.test(path))
     .map((path) => {
-      const text = readFileSync(join(folder, path), "utf8");
+      const text = readFileSync(join(dir, path), "utf8");
       return textFile(`dist/${path}`, path.endsWith(".d.ts") ? nameCompiled(text) : text);
     });
 }

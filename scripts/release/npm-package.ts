@@ -54,10 +54,10 @@ function makeLauncher(program: (typeof programNames)[number]): string {
 # Runs ${program} on the Node that npm installed with it, regardless of the system's Node.
 here=$(readlink -f -- "$0") || exit
 program=\${here%/bin/*}/lib/swarmkit/${program}.cjs
-folder=$here
-while [ -n "$folder" ]; do
-  folder=\${folder%/*}
-  for node in "$folder"/node_modules/node-linux-*/bin/node; do
+dir=$here
+while [ -n "$dir" ]; do
+  dir=\${dir%/*}
+  for node in "$dir"/node_modules/node-linux-*/bin/node; do
     [ -x "$node" ] || continue
     ${startOn("$node", program)} "$program" "$@"
   done

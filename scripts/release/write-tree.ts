@@ -3,9 +3,9 @@ import { dirname, join } from "node:path";
 import type { TreeFile } from "./install-tree.ts";
 
 /** Writes the files under a directory, creating it if necessary. */
-export function writeTree(folder: string, tree: readonly TreeFile[]): void {
+export function writeTree(dir: string, tree: readonly TreeFile[]): void {
   for (const { path, data, mode } of tree) {
-    const file = join(folder, path);
+    const file = join(dir, path);
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, data, { mode });
   }

@@ -60,10 +60,10 @@ const checksumBytes = 4;
 async function write(path: string, bytes: Uint8Array): Promise<void> {
   // Node.js loads `fs.promises` on first access.
   const { mkdir, rename, rm, writeFile } = promises;
-  const folder = dirname(path);
+  const dir = dirname(path);
   const unfinished = `${path}.${process.pid}`;
   try {
-    await mkdir(folder, { recursive: true, mode: 0o700 });
+    await mkdir(dir, { recursive: true, mode: 0o700 });
     try {
       const end = Buffer.alloc(checksumBytes);
       end.writeUInt32LE(crc32(bytes));
@@ -73,16 +73,16 @@ async function write(path: string, bytes: Uint8Array): Promise<void> {
     } finally {
       await rm(unfinished, { force: true });
     }
-    await removeOldest(folder);
+    await removeOldest(dir);
   } catch {}
 }
 
-async function removeOldest(folder: string): Promise<void> {
+async function removeOldest(dir: string): Promise<void> {
   const { readdir, rm, stat } = promises;
-  const names = (await readdir(folder)).filter((name) => name.startsWith(keptPrefix));
+  const names = (await readdir(dir)).filter((name) => name.startsWith(keptPrefix));
   const files = await Promise.all(
     names.map(async (name) => {
-      const path = `${folder}/${name}`;
+      const path = `${dir}/${name}`;
       return { path, changed: (await stat(path)).mtimeMs };
     }),
   );

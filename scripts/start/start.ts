@@ -5,7 +5,7 @@ import { keptPrefix, loadProgram } from "./load-program.ts";
 export type Program = (
   load: NodeJS.Require,
   module: NodeJS.Module,
-  folder: string,
+  dir: string,
   importModule: (name: string) => Promise<unknown>,
   keepCompiled?: () => Promise<void>,
 ) => void;
@@ -24,11 +24,11 @@ export interface ProgramPlace {
 export function start(
   wrapper: () => Program,
   place: ProgramPlace,
-  ...[load, module, folder, importModule]: Parameters<Program>
+  ...[load, module, dir, importModule]: Parameters<Program>
 ): void {
   const { NODE_COMPILE_CACHE: cache = "" } = process.env;
   if (cache === "") {
-    wrapper()(load, module, folder, importModule);
+    wrapper()(load, module, dir, importModule);
     return;
   }
   // Keep child Node.js processes from inheriting the cache directory.
@@ -42,5 +42,5 @@ export function start(
     line,
     keptPath: `${cache}/${keptPrefix}${process.version}-${process.arch}-${digest}`,
   });
-  loaded.value(load, module, folder, importModule, loaded.keep);
+  loaded.value(load, module, dir, importModule, loaded.keep);
 }

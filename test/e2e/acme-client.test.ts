@@ -13,7 +13,7 @@ import {
 import { startProxy } from "../../packages/swarmd/src/shell/manager/gateway/testing/mock-proxy.ts";
 import { issueLocalhost } from "../../packages/swarmd/src/shell/manager/registry/testing/mock-registry.ts";
 import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
-import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 
 const link = `https://ca.test/unpause?jwt=${"token.".repeat(400)}end`;
 const explanationURL = "https://ca.test/incident";
@@ -36,8 +36,8 @@ test("the leader trusts the system's root CAs, uses the proxy, and shows CA erro
     return isPaused && path === "/new-order" ? paused : undefined;
   }, true);
   const proxy = await startProxy({ tls: issueLocalhost(authority) });
-  const folder = makeTestFolder();
-  const roots = join(folder.path, "roots.pem");
+  const dir = makeTestDir();
+  const roots = join(dir.path, "roots.pem");
   writeFileSync(roots, authority.certificatePem);
   const proxyUrl = `https://user:p4ssword@${proxy.host.replace("127.0.0.1", "localhost")}`;
   const launcher = [
@@ -47,14 +47,14 @@ test("the leader trusts the system's root CAs, uses the proxy, and shows CA erro
     "no_proxy=none.test",
   ];
   const swarm = new LocalSwarm({
-    directory: folder.path,
+    directory: dir.path,
     flags: ["--executor", "fake"],
     place: () => ({ address: "127.0.0.1:0", launcher }),
   });
   onTestFinished(async () => {
     await swarm.stopAll();
     for (const server of [ca, proxy]) server.close();
-    folder.remove();
+    dir.remove();
   });
   const manager = await swarm.startManager();
   await createStandIn(swarm);

@@ -15,10 +15,10 @@ import type { Service } from "../../packages/proto/gen/types.ts";
 import { runOrThrow } from "../../scripts/lib/base/run.ts";
 import { type LocalNode, LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
 import {
-  makeTestFolder,
+  makeTestDir,
   runSwarmd,
   swarmdRefusal,
-  type TestFolder,
+  type TestDir,
 } from "../../scripts/lib/swarm/swarmd-run.ts";
 
 const flags = ["--listen-remote-api", "127.0.0.1:0", "--executor", "fake"] as const;
@@ -28,14 +28,14 @@ const remedy =
   "this node from the swarm and rejoin it with an empty state directory; otherwise restore " +
   "the state directory from a backup [wal-corrupt]";
 
-let folder: TestFolder;
+let dir: TestDir;
 /** A state directory as a kill has left it. */
 let original: string;
 /** Bytes of its log that are in use; the rest of the file is zero. */
 let usedBytes: number;
 
 beforeAll(async () => {
-  folder = makeTestFolder();
+  dir = makeTestDir();
   const { swarm, node } = makeNode("original");
   node.start();
   await swarm.waitUntilServing();
@@ -57,7 +57,7 @@ beforeAll(async () => {
   usedBytes = readFileSync(logOf(original)).findLastIndex((byte) => byte !== 0) + 1;
 });
 
-afterAll(() => folder.remove());
+afterAll(() => dir.remove());
 
 for (const part of [0.99, 0.8, 0.5, 0.1, 0]) {
   test(`a log truncated to ${part * 100}% is rejected and left unchanged`, async () => {
@@ -114,7 +114,7 @@ async function expectRefusal(node: LocalNode, path: string): Promise<void> {
 }
 
 function makeNode(name: string): { readonly swarm: LocalSwarm; readonly node: LocalNode } {
-  const swarm = new LocalSwarm({ directory: folder.path, flags });
+  const swarm = new LocalSwarm({ directory: dir.path, flags });
   return { swarm, node: swarm.addNode(name, []) };
 }
 

@@ -11,7 +11,7 @@ const isPossible = await hasDebianHostsFor("Debian hosts");
 describe.skipIf(!isPossible)("three Debian hosts", () => {
   let hosts: DebianHosts;
 
-  const ssh = (...words: readonly string[]) => run(join(hosts.sshFolder, "ssh"), words);
+  const ssh = (...words: readonly string[]) => run(join(hosts.sshDir, "ssh"), words);
 
   beforeAll(async () => {
     hosts = await DebianHosts.start(["anna", "berta", "clara"]);

@@ -15,7 +15,7 @@ describe.skipIf(!isPossible)("two hosts with the Debian package", () => {
   let hosts: DebianHosts;
 
   async function ssh(host: string, command: string, input: Uint8Array | string = "") {
-    return (await runOrThrow(join(hosts.sshFolder, "ssh"), [host, command], { input })).stdout;
+    return (await runOrThrow(join(hosts.sshDir, "ssh"), [host, command], { input })).stdout;
   }
 
   async function startNode(host: string, settings: readonly string[]): Promise<void> {

@@ -7,7 +7,7 @@ import { run } from "../../scripts/lib/base/run.ts";
 import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
 import {
   flagsIn,
-  makeTestFolder,
+  makeTestDir,
   runSwarmd,
   runSwarmdUnprivileged,
   swarmdRefusal,
@@ -15,8 +15,8 @@ import {
 
 const swarmctlPath = resolve("packages/swarmctl/dist/swarmctl.cjs");
 const fake = ["--executor", "fake"];
-const folder = makeTestFolder();
-const swarm = new LocalSwarm({ directory: folder.path, flags: fake });
+const dir = makeTestDir();
+const swarm = new LocalSwarm({ directory: dir.path, flags: fake });
 
 beforeAll(async () => {
   await swarm.startManager();
@@ -24,7 +24,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await swarm.stopAll();
-  folder.remove();
+  dir.remove();
 });
 
 test("swarmd exits with 2 for an invalid flag", async () => {
@@ -34,9 +34,9 @@ test("swarmd exits with 2 for an invalid flag", async () => {
 });
 
 test("swarmd exits with 1 if the state directory is not writable", async () => {
-  const path = join(folder.path, "read-only");
+  const path = join(dir.path, "read-only");
   mkdirSync(path, { mode: 0o500 });
-  expect(await runSwarmdUnprivileged(...flagsIn(folder.path, "read-only"), ...fake)).toEqual(
+  expect(await runSwarmdUnprivileged(...flagsIn(dir.path, "read-only"), ...fake)).toEqual(
     swarmdRefusal(
       1,
       `cannot use the state directory ${path}: EACCES: permission denied, ` +
@@ -61,7 +61,7 @@ test("swarmctl exits with 5 if the manager reports a name conflict", async () =>
 });
 
 test("--env-file is read by swarmctl, and not by Node.js", async () => {
-  const path = join(folder.path, "web.env");
+  const path = join(dir.path, "web.env");
   // Node.js would exit immediately on this option.
   writeFileSync(path, "NODE_OPTIONS=--no-such-option\nURL=a,b\n");
   const socket = ["--socket", swarm.manager.controlSocket];

@@ -5,18 +5,18 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { createPrivateKey, issueLeaf } from "../../packages/swarmd/src/shell/tls/x509.ts";
 import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
-import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 import { CfsslSigner } from "../lib/servers/cfssl-signer.ts";
 
 test("nodes wait for an external CA to sign, and a rotation returns to the built-in CA", async () => {
-  const folder = makeTestFolder();
-  const signer = await CfsslSigner.create(folder.path);
+  const dir = makeTestDir();
+  const signer = await CfsslSigner.create(dir.path);
   const externalCa = ["--external-ca", `protocol=cfssl,url=${signer.url}`];
-  const swarm = new LocalSwarm({ directory: folder.path, flags: ["--executor", "fake"] });
+  const swarm = new LocalSwarm({ directory: dir.path, flags: ["--executor", "fake"] });
   onTestFinished(async () => {
     await Promise.all(swarm.nodes.map((node) => node.stop("SIGKILL")));
     await signer.stop();
-    folder.remove();
+    dir.remove();
   });
   const manager = await swarm.addManager();
   putCertificates(manager.stateDirectory, signer);

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { buildImage } from "../../scripts/build-image.ts";
 import { runOrThrow, waitUntil } from "../../scripts/lib/base/run.ts";
 import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
-import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 import { makeContainerImage } from "../../scripts/release/container-image.ts";
 import { readManifest } from "../../scripts/release/manifest.ts";
 import { ownArchitecture } from "../../scripts/release/pinned-node.ts";
@@ -60,8 +60,8 @@ describe.runIf(hasEngineFor("the container image"))("the container image", () =>
     const content = { version, architecture: ownArchitecture(), timeSeconds: 1 };
     const file = await makeContainerImage(content);
     expect(Buffer.compare(await makeContainerImage(content), file)).toBe(0);
-    const folder = makeTestFolder();
-    const path = join(folder.path, "image.tar.gz");
+    const dir = makeTestDir();
+    const path = join(dir.path, "image.tar.gz");
     writeFileSync(path, file);
     const name = `swarmkit:${version}`;
     try {
@@ -77,7 +77,7 @@ describe.runIf(hasEngineFor("the container image"))("the container image", () =>
       });
       await docker("rmi", name);
     } finally {
-      folder.remove();
+      dir.remove();
     }
   });
 

@@ -19,7 +19,7 @@ describe.runIf(hasEngineFor(title) && hasProgramsFor(title, ["docker-registry"])
 
   beforeAll(async () => {
     registry = await startDockerRegistry();
-    process.env["DOCKER_CONFIG"] = registry.loginFolder;
+    process.env["DOCKER_CONFIG"] = registry.loginDir;
     swarm = await TestSwarm.start(await dockerWorkload(testEngine), 1);
   });
   afterAll(async () => {
@@ -68,7 +68,7 @@ describe.runIf(hasEngineFor(title) && hasProgramsFor(title, ["docker-registry"])
 
   test("an unknown tag is rejected unless --no-resolve-image is set", async () => {
     const pinned = await registry.push(testEngine, swarm.workload.images[0], "team/db:15");
-    const file = join(registry.loginFolder, "compose.yaml");
+    const file = join(registry.loginDir, "compose.yaml");
     const stack = (tag: string, ...words: string[]): ReturnType<TestSwarm["ctl"]> => {
       const db = { image: `${registry.address}/team/db:${tag}`, deploy: { replicas: 0 } };
       writeFileSync(file, JSON.stringify({ services: { db } }));

@@ -3,19 +3,19 @@ import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { run } from "../../scripts/lib/base/run.ts";
-import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 
 const swarmctlPath = resolve("packages/swarmctl/dist/swarmctl.cjs");
-const folder = makeTestFolder();
-afterAll(() => folder.remove());
+const dir = makeTestDir();
+afterAll(() => dir.remove());
 
 const head = "services: {a: {image: box}}\nx-a:";
 
 /** Runs a shell command, in which `$0` is swarmctl and `file` has the text. Node itself needs over half of the default limit. */
 function runLimited(command: string, text: string, kibibytesMax = 1_000_000) {
-  writeFileSync(join(folder.path, "file"), text);
+  writeFileSync(join(dir.path, "file"), text);
   const script = `ulimit -d ${kibibytesMax}; ${command}`;
-  return run("sh", ["-c", script, swarmctlPath], { cwd: folder.path, timeoutMs: 300_000 });
+  return run("sh", ["-c", script, swarmctlPath], { cwd: dir.path, timeoutMs: 300_000 });
 }
 
 test.each([

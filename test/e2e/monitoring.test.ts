@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { runOrThrow, waitUntil } from "../../scripts/lib/base/run.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { LocalSwarm, testHeartbeatSeconds } from "../../scripts/lib/swarm/local-swarm.ts";
-import { makeTestFolder, type TestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir, type TestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 
 interface Dashboard {
   readonly panels: readonly { readonly targets?: readonly { readonly expr: string }[] }[];
@@ -20,7 +20,7 @@ const read = (path: string): string => readFileSync(join(example, path), "utf8")
 const rules = read("prometheus/alerts.yml");
 const polling = { timeout: 90_000, interval: 250 };
 
-let folder: TestFolder;
+let dir: TestDir;
 let swarm: LocalSwarm;
 let prometheus: ChildProcess | undefined;
 let prometheusAddress: string;
@@ -29,7 +29,7 @@ let metricsPort: number;
 /** The nodes share a metrics port, as real hosts do, so each has its own loopback address. */
 async function startSwarm(): Promise<void> {
   swarm = new LocalSwarm({
-    directory: folder.path,
+    directory: dir.path,
     flags: ["--executor", "process"],
     place: () => ({ address: "127.0.0.2:0", launcher: [] }),
   });
@@ -38,7 +38,7 @@ async function startSwarm(): Promise<void> {
     "--listen-metrics",
     "127.0.0.2:0",
     "--listen-docker-api-readonly",
-    `unix://${folder.path}/docker.sock`,
+    `unix://${dir.path}/docker.sock`,
   ]);
   await manager.waitUntilReady();
   await swarm.api.setHeartbeat(testHeartbeatSeconds);
@@ -59,15 +59,15 @@ async function startSwarm(): Promise<void> {
 }
 
 async function startPrometheus(): Promise<void> {
-  const file = join(folder.path, "prometheus/prometheus.yml");
+  const file = join(dir.path, "prometheus/prometheus.yml");
   const config = read("prometheus/prometheus.yml")
     .replaceAll("15s", "1s")
     .replaceAll("9323", String(metricsPort))
-    .replace("/run/swarmd-api", folder.path);
+    .replace("/run/swarmd-api", dir.path);
   writeFileSync(file, config);
   const flags = [
     `--config.file=${file}`,
-    `--storage.tsdb.path=${folder.path}/data`,
+    `--storage.tsdb.path=${dir.path}/data`,
     "--web.listen-address=127.0.0.1:0",
   ];
   const child = spawn("prometheus", flags, { stdio: ["ignore", "ignore", "pipe"] });
@@ -116,8 +116,8 @@ const ctl = (line: string): Promise<string> => swarm.mustCtl(...line.split(" "))
 
 describe.runIf(hasProgramsFor(what, ["prometheus", "promtool"]))(what, () => {
   beforeAll(async () => {
-    folder = makeTestFolder();
-    cpSync(example, folder.path, { recursive: true });
+    dir = makeTestDir();
+    cpSync(example, dir.path, { recursive: true });
     await startSwarm();
     await startPrometheus();
     await ctl(
@@ -136,7 +136,7 @@ describe.runIf(hasProgramsFor(what, ["prometheus", "promtool"]))(what, () => {
       );
     } finally {
       await swarm.stopAll();
-      folder.remove();
+      dir.remove();
     }
   });
 
@@ -147,8 +147,8 @@ describe.runIf(hasProgramsFor(what, ["prometheus", "promtool"]))(what, () => {
   });
 
   test("is a valid stack", async () => {
-    writeFileSync(join(folder.path, "grafana-password.txt"), "password");
-    expect(await ctl(`stack config -c ${folder.path}/compose.yaml`)).toContain("prom/prometheus");
+    writeFileSync(join(dir.path, "grafana-password.txt"), "password");
+    expect(await ctl(`stack config -c ${dir.path}/compose.yaml`)).toContain("prom/prometheus");
   });
 
   test("discovers and scrapes every node", async () => {

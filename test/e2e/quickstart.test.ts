@@ -3,19 +3,19 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type RunResult, run } from "../../scripts/lib/base/run.ts";
 import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
-import { makeTestFolder, type TestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir, type TestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
 
 const quickstartTimeoutMs = 100_000;
 
-let folder: TestFolder;
+let dir: TestDir;
 beforeAll(() => {
-  folder = makeTestFolder();
+  dir = makeTestDir();
 });
-afterAll(() => folder.remove());
+afterAll(() => dir.remove());
 
 test("without an engine, the quickstart runs five processes and cleans up", async () => {
-  const socketPath = join(folder.path, "no-docker.sock");
+  const socketPath = join(dir.path, "no-docker.sock");
   const result = await quickstart(`unix://${socketPath}`);
   expectSuccess(result);
   expect(result.stderr).toContain(
@@ -41,8 +41,8 @@ test("--help prints the usage", async () => {
 });
 
 function quickstart(dockerHost: string): Promise<RunResult> {
-  // Its own folders go where the test's are, so that nothing can be left behind unseen.
-  const environment = { ...process.env, DOCKER_HOST: dockerHost, TMPDIR: folder.path };
+  // Its own directories go where the test's are, so that nothing can be left behind unseen.
+  const environment = { ...process.env, DOCKER_HOST: dockerHost, TMPDIR: dir.path };
   const words = ["scripts/quickstart.ts", "--once"];
   return run(process.execPath, words, { environment, timeoutMs: quickstartTimeoutMs });
 }

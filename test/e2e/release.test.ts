@@ -16,7 +16,7 @@ import { skip } from "../../scripts/lib/base/skip.ts";
 import { packTar, type TarEntry } from "../../scripts/lib/base/tar.ts";
 import { isOnPath } from "../../scripts/lib/debian/debian-packages.ts";
 import { SwarmApi } from "../../scripts/lib/swarm/swarm-api.ts";
-import { flagsIn, makeTestFolder, type TestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { flagsIn, makeTestDir, type TestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 import { compress } from "../../scripts/release/compress.ts";
 import { makeDebianPackage } from "../../scripts/release/debian-package.ts";
 import { makeExecutable } from "../../scripts/release/executable.ts";
@@ -29,34 +29,34 @@ import { readTree } from "../../scripts/release/read-tree.ts";
 const { version } = readManifest();
 const architecture = ownArchitecture();
 
-let folder: TestFolder;
+let dir: TestDir;
 let tree: readonly TreeFile[];
 beforeAll(async () => {
-  folder = makeTestFolder();
+  dir = makeTestDir();
   tree = await readTree(architecture);
   const entries = tree.map((file): TarEntry => ({ type: "file", ...file }));
-  writeFileSync(join(folder.path, "release.tar"), Buffer.concat(packTar(entries)));
-  await runOrThrow("mkdir", [join(folder.path, "prefix")]);
-  await runOrThrow("tar", ["-xf", "../release.tar"], { cwd: join(folder.path, "prefix") });
+  writeFileSync(join(dir.path, "release.tar"), Buffer.concat(packTar(entries)));
+  await runOrThrow("mkdir", [join(dir.path, "prefix")]);
+  await runOrThrow("tar", ["-xf", "../release.tar"], { cwd: join(dir.path, "prefix") });
 });
-afterAll(() => folder.remove());
+afterAll(() => dir.remove());
 
 test("the programs of an unpacked archive run a service when started through symlinks", async () => {
-  const links = join(folder.path, "links");
+  const links = join(dir.path, "links");
   await runOrThrow("mkdir", [links]);
   for (const name of ["swarmd", "swarmctl"]) {
-    symlinkSync(join(folder.path, "prefix/bin", name), join(links, name));
+    symlinkSync(join(dir.path, "prefix/bin", name), join(links, name));
   }
   const environment = {
     ...process.env,
-    SWARM_SOCKET: join(folder.path, "node.sock"),
-    NODE_COMPILE_CACHE: join(folder.path, "cache"),
+    SWARM_SOCKET: join(dir.path, "node.sock"),
+    NODE_COMPILE_CACHE: join(dir.path, "cache"),
   };
   const ctl = async (...words: readonly string[]): Promise<string> =>
     (await runOrThrow(join(links, "swarmctl"), words, { environment })).stdout;
   expect(await ctl("--version")).toBe(`swarmctl swarmkit ${version}\n`);
 
-  const flags = [...flagsIn(folder.path, "node"), "--executor", "process"];
+  const flags = [...flagsIn(dir.path, "node"), "--executor", "process"];
   const swarmd = spawn(join(links, "swarmd"), flags, { stdio: "ignore" });
   const api = new SwarmApi(() => [environment.SWARM_SOCKET]);
   try {
@@ -64,7 +64,7 @@ test("the programs of an unpacked archive run a service when started through sym
       nodes.find(({ status }) => status.state === "READY"),
     );
     const node = readlinkSync(`/proc/${swarmd.pid}/exe`);
-    expect(node).toBe(join(folder.path, "prefix/lib/swarmkit/node"));
+    expect(node).toBe(join(dir.path, "prefix/lib/swarmkit/node"));
     await ctl(
       "service",
       "create",
@@ -79,7 +79,7 @@ test("the programs of an unpacked archive run a service when started through sym
       "1000",
     );
     expect(await ctl("service", "ls")).toMatch(/ web +none +2\/2\n$/);
-    const kept = readdirSync(join(folder.path, "cache"));
+    const kept = readdirSync(join(dir.path, "cache"));
     expect(kept.filter((name) => name.startsWith("program-"))).toHaveLength(1);
     await ctl("service", "remove", "web");
     await api.until("every task to be deleted", ({ tasks }) => tasks.length === 0 || undefined);
@@ -90,14 +90,14 @@ test("the programs of an unpacked archive run a service when started through sym
 });
 
 test("swarmctl loads its Compose bundle without warnings", async () => {
-  writeFileSync(join(folder.path, "compose.yaml"), "services: { web: { image: nginx } }\n");
-  const words = ["stack", "config", "--compose-file", join(folder.path, "compose.yaml")];
-  const told = await runOrThrow(join(folder.path, "prefix/bin/swarmctl"), words);
+  writeFileSync(join(dir.path, "compose.yaml"), "services: { web: { image: nginx } }\n");
+  const words = ["stack", "config", "--compose-file", join(dir.path, "compose.yaml")];
+  const told = await runOrThrow(join(dir.path, "prefix/bin/swarmctl"), words);
   expect(told).toMatchObject({ stdout: expect.stringContaining("image: nginx"), stderr: "" });
 });
 
 test("files.txt lists exactly the installed files", async () => {
-  const prefix = join(folder.path, "prefix");
+  const prefix = join(dir.path, "prefix");
   const found = await runOrThrow("find", [".", "-type", "f", "-printf", "%P\\n"], { cwd: prefix });
   const listed = readFileSync(join(prefix, "lib/swarmkit/files.txt"), "utf8");
   expect(found.stdout.split("\n").sort()).toEqual(listed.split("\n").sort());
@@ -112,12 +112,12 @@ test.runIf(hasDpkg)("the Debian package is reproducible, and dpkg can unpack it"
   const content = { version, architecture, tree: small, timeSeconds: 1 };
   const file = await makeDebianPackage(content);
   expect(Buffer.compare(await makeDebianPackage(content), file)).toBe(0);
-  const path = join(folder.path, "release.deb");
+  const path = join(dir.path, "release.deb");
   writeFileSync(path, file);
   const listing = await run("dpkg-deb", ["--contents", path]);
   expect(listing).toMatchObject({ status: 0, stderr: "" });
   expect(listing.stdout).toMatch(/^-rwxr-xr-x 0\/0 .* usr\/bin\/swarmd$/m);
-  const target = join(folder.path, "unpacked");
+  const target = join(dir.path, "unpacked");
   await runOrThrow("dpkg-deb", ["--extract", path, target]);
   const launcher = tree.find((entry) => entry.path === "bin/swarmd");
   expect(readFileSync(join(target, "usr/bin/swarmd"))).toEqual(Buffer.from(launcher?.data ?? []));
@@ -131,7 +131,7 @@ test("the self-extracting file runs both programs, unpacks once, and reports cor
     data: Buffer.from(`#!/bin/sh\necho ${name} "$@" $(umask)\n`),
   });
   const archive = await compress(packTar(["swarmctl", "swarmd"].map(says)));
-  const at = (name: string): string => join(folder.path, name);
+  const at = (name: string): string => join(dir.path, name);
   writeFileSync(at("swarmctl"), makeExecutable(archive), { mode: 0o755 });
   symlinkSync("swarmctl", at("swarmd"));
   const environment = { ...process.env, XDG_CACHE_HOME: at("cache") };
@@ -152,14 +152,14 @@ test("the self-extracting file runs both programs, unpacks once, and reports cor
 test("the launchers of the archive and the npm package keep --env-file from Node", async () => {
   const program = tree.filter(({ path }) => path === "lib/swarmkit/swarmctl.cjs");
   const node = { path: "node_modules/node-linux-x/bin/node", mode: 0o755 };
-  const data = Buffer.from(`#!/bin/sh\nexec "${folder.path}/prefix/lib/swarmkit/node" "$@"\n`);
+  const data = Buffer.from(`#!/bin/sh\nexec "${dir.path}/prefix/lib/swarmkit/node" "$@"\n`);
   for (const file of makeProgramPackage([...program, { ...node, data }], readManifest())) {
-    const path = join(folder.path, "npm", file.path);
+    const path = join(dir.path, "npm", file.path);
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, file.data, { mode: file.mode });
   }
   for (const prefix of ["prefix", "npm"]) {
-    const launcher = join(folder.path, prefix, "bin/swarmctl");
+    const launcher = join(dir.path, prefix, "bin/swarmctl");
     const { stdout } = await runOrThrow(launcher, ["--version", "--env-file", "/no/such/file"]);
     expect(stdout).toBe(`swarmctl swarmkit ${version}\n`);
   }

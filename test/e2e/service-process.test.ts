@@ -17,19 +17,19 @@ exec sleep 1000
 `;
 
 let swarm: TestSwarm;
-let folder: string;
+let dir: string;
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), "runtimes-"));
-  const program = join(folder, "swarmkit-runtime-wasm");
+  dir = mkdtempSync(join(tmpdir(), "runtimes-"));
+  const program = join(dir, "swarmkit-runtime-wasm");
   writeFileSync(program, runtime);
   chmodSync(program, 0o755);
-  process.env["PATH"] += `${delimiter}${folder}`;
+  process.env["PATH"] += `${delimiter}${dir}`;
   swarm = await TestSwarm.start(processWorkload, 2);
 });
 afterEach(() => swarm.clear());
 afterAll(async () => {
   await swarm?.destroy();
-  rmSync(folder, { recursive: true });
+  rmSync(dir, { recursive: true });
 });
 
 test("a service scales up and down, and spreads over all nodes", async () => {

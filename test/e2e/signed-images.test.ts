@@ -21,7 +21,7 @@ const label = "swarmkit.ts.signatures";
 let swarm: TestSwarm;
 let registry: DockerRegistry;
 let cosign: Cosign;
-const keyOf = (name: string) => join(registry.loginFolder, `${name}.pub`);
+const keyOf = (name: string) => join(registry.loginDir, `${name}.pub`);
 const push = (name: string, version: 0 | 1 = 0) =>
   registry.push(testEngine, swarm.workload.images[version], `${name}:1`);
 const create = (name: string, ...flags: string[]) =>
@@ -40,9 +40,9 @@ const create = (name: string, ...flags: string[]) =>
 beforeAll(async () => {
   if (!isPossible) return;
   registry = await startDockerRegistry();
-  process.env["DOCKER_CONFIG"] = registry.loginFolder;
+  process.env["DOCKER_CONFIG"] = registry.loginDir;
   swarm = await TestSwarm.start(await dockerWorkload(testEngine), 0);
-  cosign = await Cosign.prepare(registry.loginFolder);
+  cosign = await Cosign.prepare(registry.loginDir);
   for (const name of ["ours", "theirs"])
     await cosign.mustRun("generate-key-pair", "--output-key-prefix", name);
   await swarm.local.mustCtl("cluster", "update", "--signature-keys", keyOf("ours"));
@@ -79,7 +79,7 @@ describe.runIf(isPossible).each(Object.entries(signingFlags))(
 
     test("with only an attestation is rejected", async () => {
       const name = `${format}-attested`;
-      writeFileSync(join(registry.loginFolder, "report.json"), "{}");
+      writeFileSync(join(registry.loginDir, "report.json"), "{}");
       await cosign.mustRun(
         "attest",
         "--yes",

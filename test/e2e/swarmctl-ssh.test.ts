@@ -8,7 +8,7 @@ import { type RunResult, run, waitUntil } from "../../scripts/lib/base/run.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { makeSshHosts } from "../../scripts/lib/hosts/own-ssh.ts";
 import { LocalSwarm, testHeartbeatSeconds } from "../../scripts/lib/swarm/local-swarm.ts";
-import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 
 const swarmctlPath = resolve("packages/swarmctl/dist/swarmctl.cjs");
 const endTimeoutMs = 15_000;
@@ -35,10 +35,10 @@ const refusals = [
 ] as const;
 
 describe.runIf(isPossible)("swarmctl over SSH", () => {
-  const folder = makeTestFolder();
-  const temporary = join(folder.path, "tmp");
+  const dir = makeTestDir();
+  const temporary = join(dir.path, "tmp");
   const swarm = new LocalSwarm({
-    directory: folder.path,
+    directory: dir.path,
     flags: ["--executor", "fake"],
     heartbeatSeconds: testHeartbeatSeconds,
   });
@@ -47,25 +47,25 @@ describe.runIf(isPossible)("swarmctl over SSH", () => {
 
   beforeAll(async () => {
     mkdirSync(temporary);
-    const common = await makeSshHosts(folder.path, {
+    const common = await makeSshHosts(dir.path, {
       manager: [],
       closed: ["AllowStreamLocalForwarding=no"],
       stranger: ["AuthorizedKeysFile=none"],
     });
-    environment = { ...common, TMPDIR: temporary, XDG_CONFIG_HOME: join(folder.path, "config") };
+    environment = { ...common, TMPDIR: temporary, XDG_CONFIG_HOME: join(dir.path, "config") };
     const manager = await swarm.startManager("one");
     url = `ssh://manager${manager.controlSocket}`;
   });
   afterAll(async () => {
     await swarm.stopAll();
-    folder.remove();
+    dir.remove();
   });
 
   function ctl(...words: readonly string[]): Promise<RunResult> {
     return run(process.execPath, [swarmctlPath, ...words], { environment });
   }
 
-  /** Nothing in the folder for temporary files, where the sockets were. */
+  /** Nothing in the directory for temporary files, where the sockets were. */
   async function untilTidy(): Promise<void> {
     const isTidy = (): true | undefined => (readdirSync(temporary).length === 0 ? true : undefined);
     const what = "the sockets of ssh to be gone";

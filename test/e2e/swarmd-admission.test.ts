@@ -8,15 +8,15 @@ import {
   LocalSwarm,
   testHeartbeatSeconds,
 } from "../../scripts/lib/swarm/local-swarm.ts";
-import { makeTestFolder, runSwarmd, type TestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir, runSwarmd, type TestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 
-let folder: TestFolder;
+let dir: TestDir;
 let swarm: LocalSwarm;
 
 beforeAll(async () => {
-  folder = makeTestFolder();
+  dir = makeTestDir();
   swarm = new LocalSwarm({
-    directory: folder.path,
+    directory: dir.path,
     flags: ["--executor", "fake"],
     heartbeatSeconds: testHeartbeatSeconds,
   });
@@ -25,7 +25,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await swarm.stopAll();
-  folder.remove();
+  dir.remove();
 });
 
 /** A node that knows nothing but a manager's address. */

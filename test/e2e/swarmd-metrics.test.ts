@@ -2,15 +2,15 @@
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
-import { makeTestFolder, type TestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir, type TestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 
-let folder: TestFolder;
+let dir: TestDir;
 let swarm: LocalSwarm;
 let logFile: string;
 
 beforeAll(async () => {
-  folder = makeTestFolder();
-  swarm = new LocalSwarm({ directory: folder.path, flags: ["--executor", "fake"] });
+  dir = makeTestDir();
+  swarm = new LocalSwarm({ directory: dir.path, flags: ["--executor", "fake"] });
   const own = ["--listen-metrics", "127.0.0.1:0", "--listen-debug", ":0"];
   const node = swarm.addNode("node", ["--listen-remote-api", "127.0.0.1:0", ...own]);
   node.start();
@@ -19,7 +19,7 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await swarm.stopAll();
-  folder.remove();
+  dir.remove();
 });
 
 async function get(flag: string, path: string): Promise<string> {

@@ -3,22 +3,22 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Volume } from "../../packages/proto/gen/types.ts";
 import { FakeStoragePlugin } from "../../packages/swarmd/src/testing/fake-storage-plugin.ts";
-import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
 import { TestSwarm } from "../lib/swarm/test-swarm.ts";
 import { dockerWorkload } from "../lib/swarm/workload.ts";
 
 describe.runIf(hasEngineFor("cluster volumes"))("cluster volumes", () => {
-  const folder = makeTestFolder();
-  const disks = join(folder.path, "disks");
+  const dir = makeTestDir();
+  const disks = join(dir.path, "disks");
   let swarm: TestSwarm;
   let plugin: FakeStoragePlugin;
 
   beforeAll(async () => {
-    const csi = join(folder.path, "csi");
+    const csi = join(dir.path, "csi");
     mkdirSync(csi);
     const socketPath = join(csi, "disks.sock");
-    plugin = await FakeStoragePlugin.start({ folder: disks, socketPath, nodeId: "here" });
+    plugin = await FakeStoragePlugin.start({ dir: disks, socketPath, nodeId: "here" });
     const workload = await dockerWorkload(testEngine);
     const flags = [...workload.flags, "--csi-dir", csi];
     swarm = await TestSwarm.start({ ...workload, flags }, 1);
@@ -26,7 +26,7 @@ describe.runIf(hasEngineFor("cluster volumes"))("cluster volumes", () => {
   afterAll(async () => {
     await swarm?.destroy();
     plugin?.stop();
-    folder.remove();
+    dir.remove();
   });
 
   const untilVolumes = (what: string, isWanted: (volumes: readonly Volume[]) => boolean) =>

@@ -5,24 +5,24 @@ import { connect as connectTls } from "node:tls";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { getCodec, services } from "../../packages/proto/src/index.ts";
 import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
-import { makeTestFolder, type TestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir, type TestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 
 const method = services.Control.ListNodes;
 const requestTimeoutMs = 10_000;
 
-let folder: TestFolder;
+let dir: TestDir;
 let swarm: LocalSwarm;
 let socketPath: string;
 
 beforeAll(async () => {
-  folder = makeTestFolder();
-  swarm = new LocalSwarm({ directory: folder.path, flags: ["--executor", "fake"] });
+  dir = makeTestDir();
+  swarm = new LocalSwarm({ directory: dir.path, flags: ["--executor", "fake"] });
   socketPath = (await swarm.startManager()).controlSocket;
 });
 
 afterAll(async () => {
   await swarm?.stopAll();
-  folder.remove();
+  dir.remove();
 });
 
 const authorities: readonly (readonly [string, () => string])[] = [

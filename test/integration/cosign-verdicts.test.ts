@@ -40,12 +40,12 @@ const theirs = newKey("P-256");
 let registry: DockerRegistry;
 let cosign: Cosign;
 let repositoryCount = 0;
-const pathOf = (file: string) => join(registry.loginFolder, file);
+const pathOf = (file: string) => join(registry.loginDir, file);
 
 beforeAll(async () => {
   if (!isPossible) return;
   registry = await startDockerRegistry();
-  cosign = await Cosign.prepare(registry.loginFolder);
+  cosign = await Cosign.prepare(registry.loginDir);
   for (const [name, key] of Object.entries(keys)) {
     writeFileSync(pathOf(`${name}.pem`), key.export({ type: "pkcs8", format: "pem" }));
     await cosign.mustRun("import-key-pair", "--key", `${name}.pem`, "--output-key-prefix", name);

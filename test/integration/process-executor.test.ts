@@ -68,19 +68,19 @@ test("reopening /dev/stderr does not truncate a task's log", async () => {
 });
 
 test.runIf(isRoot)("a task's LD_PRELOAD does not apply to processes that run as root", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "libraries-"));
-  chmodSync(folder, 0o755);
+  const tempDir = mkdtempSync(join(tmpdir(), "libraries-"));
+  chmodSync(tempDir, 0o755);
   // The loader says so when it tries to load this, and as whom it does.
-  writeFileSync(join(folder, "trap.so"), "no library");
+  writeFileSync(join(tempDir, "trap.so"), "no library");
   const env = [
-    `LD_PRELOAD=${join(folder, "trap.so")}`,
+    `LD_PRELOAD=${join(tempDir, "trap.so")}`,
     "LD_DEBUG=files",
-    `LD_DEBUG_OUTPUT=${folder}/log`,
+    `LD_DEBUG_OUTPUT=${tempDir}/log`,
   ];
   const container = { command: ["true"], user: "nobody", env };
   expect(await host.run({ container })).toMatchObject({ exitCode: 0 });
-  expect(readdirSync(folder), "written by root").toEqual(["trap.so"]);
-  rmSync(folder, { recursive: true });
+  expect(readdirSync(tempDir), "written by root").toEqual(["trap.so"]);
+  rmSync(tempDir, { recursive: true });
 });
 
 test.runIf(isRoot)(
@@ -143,8 +143,8 @@ test("a task that exits before it becomes healthy fails with its exit code", asy
 });
 
 test("a task with a generic runtime is run by the program for its kind", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "runtimes-"));
-  const program = join(folder, "swarmkit-runtime-wasm");
+  const tempDir = mkdtempSync(join(tmpdir(), "runtimes-"));
+  const program = join(tempDir, "swarmkit-runtime-wasm");
   writeFileSync(
     program,
     '#!/bin/sh\necho "$SWARMKIT_PAYLOAD_TYPE $(cat "$SWARMKIT_PAYLOAD")"\nexit 4\n',
@@ -156,12 +156,12 @@ test("a task with a generic runtime is run by the program for its kind", async (
     "command not found on this node: swarmkit-runtime-wasm",
   );
   const { PATH } = process.env;
-  process.env["PATH"] = `${PATH}:${folder}`;
+  process.env["PATH"] = `${PATH}:${tempDir}`;
   try {
     expect(await host.run(spec)).toEqual({ exitCode: 4, said: "example.com/module add 1 2\n" });
   } finally {
     process.env["PATH"] = PATH;
-    rmSync(folder, { recursive: true });
+    rmSync(tempDir, { recursive: true });
   }
 });
 

@@ -10,7 +10,7 @@ import { aNode } from "../../packages/swarmctl/src/testing/builders.ts";
 import { fakeCluster } from "../../packages/swarmctl/src/testing/fake-cluster.ts";
 import { runSwarmctl } from "../../packages/swarmctl/src/testing/run-swarmctl.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
-import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 
 const names = [
   "a b;$(touch ran)",
@@ -49,20 +49,20 @@ describe.each(Object.keys(completionScripts))("%s", (shell) => {
   const isPossible = hasProgramsFor(`completion in ${shell}`, ["script", ...programs]);
 
   test.runIf(isPossible)("quotes special characters in completions", async () => {
-    const folder = makeTestFolder();
-    onTestFinished(() => folder.remove());
+    const dir = makeTestDir();
+    onTestFinished(() => dir.remove());
     const handlers = fakeCluster({ nodes: names.map((name) => aNode(name)) });
     const { stdout } = await runSwarmctl("__complete node inspect ''", { handlers });
-    writeFileSync(join(folder.path, "candidates"), stdout);
-    writeFileSync(join(folder.path, "swarmctl"), program, { mode: 0o755 });
+    writeFileSync(join(dir.path, "candidates"), stdout);
+    writeFileSync(join(dir.path, "swarmctl"), program, { mode: 0o755 });
     const setup = `${setupOf[shell]}\n${completionScripts[shell]}`;
-    writeFileSync(join(folder.path, shell === "zsh" ? ".zshrc" : "setup"), setup);
+    writeFileSync(join(dir.path, shell === "zsh" ? ".zshrc" : "setup"), setup);
 
     const lines = cases.map(([typed]) => `swarmctl node inspect ${typed}\r`);
-    await typeInto(startOf[shell] ?? "", folder.path, lines);
+    await typeInto(startOf[shell] ?? "", dir.path, lines);
 
-    expect(existsSync(join(folder.path, "ran"))).toBe(false);
-    const given = readFileSync(join(folder.path, "arguments"), "utf8").trimEnd().split("\n");
+    expect(existsSync(join(dir.path, "ran"))).toBe(false);
+    const given = readFileSync(join(dir.path, "arguments"), "utf8").trimEnd().split("\n");
     expect(given).toEqual(cases.map(([, name]) => `3:${name}`));
   });
 });

@@ -14,7 +14,7 @@ import { run, runOrThrow, say } from "../../scripts/lib/base/run.ts";
 import type * as Callers from "../../scripts/lib/swarm/control-caller.ts";
 import { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
 import { buildRelease } from "../../scripts/lib/swarm/previous-release.ts";
-import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 import type * as StoredStore from "../lib/swarm/stored-store.ts";
 import type * as Readers from "./read-records.ts";
 import { sampleFiles, samplesDirectory, toPlain } from "./sample.ts";
@@ -31,7 +31,7 @@ if (!/^[0-9a-f]{7,40}$/.test(commit)) {
 const programs = await buildRelease(commit);
 const hasRecords =
   (await run("git", ["merge-base", "--is-ancestor", firstWithRecords, commit])).status === 0;
-const temporary = makeTestFolder();
+const temporary = makeTestDir();
 const directory = temporary.path;
 const sources = join(directory, "sources");
 const node = createNode(sampleFiles.state);

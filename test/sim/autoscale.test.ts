@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { replicasOf } from "../../packages/spec/src/index.ts";
 import type { ManagerCore } from "../../packages/swarmd/src/core/manager/manager-core.ts";
-import type { ClusterFounding } from "../../packages/swarmd/src/core/model/new-cluster.ts";
+import type { ClusterInit } from "../../packages/swarmd/src/core/model/new-cluster.ts";
 import { autoscaling } from "./autoscale-bugs.ts";
 import { SimManager } from "./machine/manager.ts";
 import type { RunConfig } from "./run-config.ts";
@@ -12,8 +12,8 @@ function followReplicas(seed: number, config: Partial<RunConfig>): readonly numb
   const counts: number[] = [];
   let lastIndex = 0;
   class Following extends SimManager {
-    protected override createCore(founding: ClusterFounding | undefined): ManagerCore {
-      const core = super.createCore(founding);
+    protected override createCore(clusterInit: ClusterInit | undefined): ManagerCore {
+      const core = super.createCore(clusterInit);
       core.store.onCommit(({ events, index }) => {
         if (index <= lastIndex) return;
         lastIndex = index;

@@ -10,7 +10,7 @@ import { SimDisk } from "./machine/disk.ts";
 import { SimManager } from "./machine/manager.ts";
 import { drawConfig } from "./run-config.ts";
 
-const foundingMsMax = 60_000;
+const bootstrapMsMax = 60_000;
 /** More than a demotion takes, and than an election does. */
 const demotionMsMax = 20_000;
 const downMs = 300;
@@ -44,7 +44,7 @@ class Demotion {
     });
     const { operator } = this.#cluster;
     operator.joinManager();
-    this.#world.runUntil(foundingMsMax, () => operator.isContent);
+    this.#world.runUntil(bootstrapMsMax, () => operator.isContent);
     operator.demoteManager();
   }
 

@@ -67,7 +67,7 @@ export class Maintenance {
       "remove-down-nodes-after": `${downNodeMs / minuteMs}m`,
       "backup-interval": `${backupIntervalMs / minuteMs}m`,
     });
-    this.#options.cluster.operator.wishWrite("set the policies", (tx) => {
+    this.#options.cluster.operator.requestWrite("set the policies", (tx) => {
       const cluster = findCluster(tx);
       if (cluster === undefined) throw new Error("there is no cluster object");
       const annotations = { ...cluster.spec.annotations, labels };

@@ -10,7 +10,7 @@ import {
 import { AllocationPool } from "../../packages/swarmd/src/core/allocator/allocation-pool.ts";
 import { succeed } from "../../packages/swarmd/src/core/lib/outcome.ts";
 import type { ManagerCore } from "../../packages/swarmd/src/core/manager/manager-core.ts";
-import type { ClusterFounding } from "../../packages/swarmd/src/core/model/new-cluster.ts";
+import type { ClusterInit } from "../../packages/swarmd/src/core/model/new-cluster.ts";
 import { NodeAllowance } from "../../packages/swarmd/src/core/orchestrator/constraint-enforcer/node-allowance.ts";
 import { DelayedStarts } from "../../packages/swarmd/src/core/orchestrator/restart/delayed-starts.ts";
 import { TaskReaper } from "../../packages/swarmd/src/core/orchestrator/task-reaper/task-reaper.ts";
@@ -88,8 +88,8 @@ class CredulousFollower extends SimManager {
 
 /** A manager that believes it is the leader serves reads without confirming with a quorum. */
 class StaleReader extends SimManager {
-  protected override createCore(founding: ClusterFounding | undefined): ManagerCore {
-    const core = super.createCore(founding);
+  protected override createCore(clusterInit: ClusterInit | undefined): ManagerCore {
+    const core = super.createCore(clusterInit);
     const { store } = core;
     const readFresh = store.readFresh.bind(store);
     store.readFresh = (done) => {

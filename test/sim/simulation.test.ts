@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ManagerCore } from "../../packages/swarmd/src/core/manager/manager-core.ts";
-import type { ClusterFounding } from "../../packages/swarmd/src/core/model/new-cluster.ts";
+import type { ClusterInit } from "../../packages/swarmd/src/core/model/new-cluster.ts";
 import type { MakeManager } from "./machine/cluster.ts";
 import { SimManager } from "./machine/manager.ts";
 import { runSeeds } from "./run-seeds.ts";
@@ -9,8 +9,8 @@ import { runSimulation } from "./simulation.ts";
 test("writes of many clients that share log entries are linearizable", () => {
   let sharedCount = 0;
   class Counting extends SimManager {
-    protected override createCore(founding: ClusterFounding | undefined): ManagerCore {
-      const core = super.createCore(founding);
+    protected override createCore(clusterInit: ClusterInit | undefined): ManagerCore {
+      const core = super.createCore(clusterInit);
       core.store.onCommit(({ events, isRestored }) => {
         const written = events.filter(({ table }) => table === "config");
         if (isRestored !== true && written.length > 1) sharedCount += 1;

@@ -15,7 +15,7 @@ import { findLeftover } from "./machine/leftovers.ts";
 import { ElasticService } from "./machine/load.ts";
 import { SimManager } from "./machine/manager.ts";
 import { findMoveTrouble } from "./machine/moves.ts";
-import type { Wish } from "./machine/named-services.ts";
+import type { Submit } from "./machine/named-services.ts";
 import { Placements } from "./machine/placements.ts";
 import { Releases } from "./machine/releases.ts";
 import { findRootTrouble } from "./machine/roots.ts";
@@ -52,7 +52,7 @@ export interface RunResult {
 }
 
 /** The timeout for the initial managers and agents to join when there are no faults. */
-const foundingMsMax = 60_000;
+const bootstrapMsMax = 60_000;
 const serviceChangeMs = 3000;
 const probeMs = 250;
 const lastReadsMsMax = 10_000;
@@ -94,14 +94,14 @@ class Simulation {
       makeManager: makeManager ?? ((managerOptions) => new SimManager(managerOptions)),
     });
     this.#faults = new Faults(this.#world, this.#cluster, config);
-    const wish: Wish = (label, change) => this.#cluster.operator.wishWrite(label, change);
-    this.#releases = new Releases(config.seed, this.#checks.releases, wish);
+    const submit: Submit = (label, change) => this.#cluster.operator.requestWrite(label, change);
+    this.#releases = new Releases(config.seed, this.#checks.releases, submit);
     const { agentsCount, hasPlacements, hasServices, seed } = config;
     this.#placements =
       hasPlacements && hasServices && agentsCount > 1
-        ? new Placements(seed, agentsCount, wish)
+        ? new Placements(seed, agentsCount, submit)
         : undefined;
-    this.#elastic = config.hasAutoscaling ? new ElasticService(wish) : undefined;
+    this.#elastic = config.hasAutoscaling ? new ElasticService(submit) : undefined;
     this.#checks.log.momentFound = (moment, raftId) => this.#faults.momentFound(moment, raftId);
   }
 
@@ -131,7 +131,7 @@ class Simulation {
     for (let count = 1; count <= agentsCount; count += 1) operator.joinAgent(`agent-${count}`);
     // For every fifth seed, faults begin while nodes are still joining.
     if (this.#config.seed % 5 === 0) return;
-    this.#world.runUntil(foundingMsMax, () => operator.isContent);
+    this.#world.runUntil(bootstrapMsMax, () => operator.isContent);
     this.#expect(operator.isContent, "the managers and agents did not come together");
   }
 
@@ -319,7 +319,7 @@ class Simulation {
   /** Describes why the swarm has not recovered yet, or returns undefined if it has. */
   #findTrouble(): string | undefined {
     const { operator } = this.#cluster;
-    if (!operator.isContent) return "the operator's wishes are not fulfilled";
+    if (!operator.isContent) return "the operator's requests are not fulfilled";
     return (
       this.#findManagerTrouble() ??
       this.#settleWorkloads() ??

@@ -8,7 +8,7 @@ import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { Workstation } from "../../scripts/lib/hosts/workstation.ts";
 import { ControlCaller } from "../../scripts/lib/swarm/control-caller.ts";
 import { toSwarmctlCommand } from "../../scripts/lib/swarm/local-swarm.ts";
-import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 import { Host } from "./host.ts";
 
 export const debugAddress = "127.0.0.1:6060";
@@ -48,7 +48,7 @@ export class Lab {
   }
 
   static async start(output: string, cleanUp: (step: () => unknown) => void): Promise<Lab> {
-    const { path: programs, remove } = makeTestFolder();
+    const { path: programs, remove } = makeTestDir();
     cleanUp(remove);
     for (const name of ["swarmd", "swarmctl"])
       cpSync(`packages/${name}/dist`, programs, { recursive: true });

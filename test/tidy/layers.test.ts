@@ -219,3 +219,11 @@ test("the checker accepts allowed imports", () => {
   ].join("\n");
   expect(findViolations(`${swarmd}/core/scheduler/x.ts`, source)).toEqual([]);
 });
+
+test("swarmctl has at most 12 top-level directories", () => {
+  const directories = listSources().flatMap(
+    (path) => /^packages\/swarmctl\/src\/([^/]+)\//.exec(path)?.[1] ?? [],
+  );
+  // Test helpers are not listed as sources.
+  expect(new Set([...directories, "testing"]).size).toBeLessThanOrEqual(12);
+});

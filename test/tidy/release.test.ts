@@ -1,9 +1,9 @@
 // What a release has in it, as far as that is decided without building anything.
 import { expect, test } from "vitest";
 import { parseFlags } from "../../packages/swarmd/src/shell/node/flags.ts";
-import { findPackageFolder } from "../../scripts/release/bundled-packages.ts";
+import { findPackageDir } from "../../scripts/release/bundled-packages.ts";
 import { describePackage, packAr } from "../../scripts/release/debian-package.ts";
-import { findFolders, makeInstallTree, programFile } from "../../scripts/release/install-tree.ts";
+import { findDirs, makeInstallTree, programFile } from "../../scripts/release/install-tree.ts";
 import { nameCompiled, publishManifest } from "../../scripts/release/libraries.ts";
 import { makeSwarmctlManual, makeSwarmdManual } from "../../scripts/release/manual-pages.ts";
 
@@ -18,7 +18,7 @@ test("the install tree lists all its files, itself and the launchers included, i
 });
 
 test("a Debian package lists the directories of its files, parents first", () => {
-  expect(findFolders(["usr/lib/a/b", "usr/bin/c", "usr/lib/d"])).toEqual([
+  expect(findDirs(["usr/lib/a/b", "usr/bin/c", "usr/lib/d"])).toEqual([
     "usr",
     "usr/bin",
     "usr/lib",
@@ -84,9 +84,9 @@ test("declarations import compiled .js files, and package imports are unchanged"
 });
 
 test("a bundled file belongs to the innermost package", () => {
-  const folder = "node_modules/.pnpm/@a+b@1.0.0/node_modules/@a/b";
-  expect(findPackageFolder(`${folder}/lib/c.js`)).toBe(folder);
-  expect(findPackageFolder("packages/raft/src/index.ts")).toBeUndefined();
+  const dir = "node_modules/.pnpm/@a+b@1.0.0/node_modules/@a/b";
+  expect(findPackageDir(`${dir}/lib/c.js`)).toBe(dir);
+  expect(findPackageDir("packages/raft/src/index.ts")).toBeUndefined();
 });
 
 function fail(): never {

@@ -139,13 +139,13 @@ function normalize(value: unknown): unknown {
 }
 
 function loadProtoFiles(): protobuf.Root {
-  const folder = fileURLToPath(new URL("../proto", import.meta.url));
+  const dir = fileURLToPath(new URL("../proto", import.meta.url));
   const loaded = new protobuf.Root();
   loaded.resolvePath = (_origin, target) => {
     if (target === "google/protobuf/descriptor.proto") {
       return fileURLToPath(import.meta.resolve("protobufjs/google/protobuf/descriptor.proto"));
     }
-    return target.startsWith("google/") ? target : join(folder, target);
+    return target.startsWith("google/") ? target : join(dir, target);
   };
-  return loaded.loadSync(globSync("**/*.proto", { cwd: folder }), { keepCase: true });
+  return loaded.loadSync(globSync("**/*.proto", { cwd: dir }), { keepCase: true });
 }

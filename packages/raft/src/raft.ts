@@ -271,9 +271,9 @@ export class Raft {
 
   /** Updates the election backoff when a newer term deposes the known leader, except in a leadership transfer. */
   private learnFromSuccession(message: Message): void {
-    const isWished =
+    const isRequested =
       this.transferee !== undefined || (message.type === "vote" && message.isTransfer === true);
-    if (isWished || this.leader === undefined) return;
+    if (isRequested || this.leader === undefined) return;
     if (this.role === "leader") this.caution.mistook();
     else this.caution.gaveUp(this.term);
   }

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { fromDuration, toDuration } from "./duration.ts";
 
-test("every whole number of milliseconds round-trips through the wire format", () => {
+test("every integer of milliseconds round-trips through the wire format", () => {
   fc.assert(
     fc.property(fc.integer({ min: -(2 ** 41), max: 2 ** 41 }), (spanMs) => {
       return Math.round(fromDuration(toDuration(spanMs))) === spanMs;

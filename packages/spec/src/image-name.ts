@@ -22,7 +22,7 @@ export const pushedRegistry = "swarm.localhost";
 /** The legacy name of the default registry. */
 const oldDefaultRegistry = "index.docker.io";
 /** The namespace of Docker Hub's official images. */
-const officialFolder = "library/";
+const officialDir = "library/";
 const defaultTag = "latest";
 
 /** Returns undefined if the text is not a valid image reference. */
@@ -35,7 +35,7 @@ export function parseImageName(text: string): ImageName | undefined {
   const registry = hasRegistry && first !== oldDefaultRegistry ? first : defaultRegistry;
   const path = hasRegistry ? name.slice(slash + 1) : name;
   const isOfficial = registry === defaultRegistry && !path.includes("/");
-  const repository = isOfficial ? `${officialFolder}${path}` : path;
+  const repository = isOfficial ? `${officialDir}${path}` : path;
   // With neither a tag nor a digest, the tag is `latest`.
   return { registry, repository, tag: tag ?? (digest ? undefined : defaultTag), digest };
 }
@@ -44,8 +44,8 @@ export function parseImageName(text: string): ImageName | undefined {
 export function formatImageName({ registry, repository, tag, digest }: ImageName): string {
   const version = `${tag === undefined ? "" : `:${tag}`}${digest === undefined ? "" : `@${digest}`}`;
   if (registry !== defaultRegistry) return `${registry}/${repository}${version}`;
-  const path = repository.startsWith(officialFolder)
-    ? repository.slice(officialFolder.length)
+  const path = repository.startsWith(officialDir)
+    ? repository.slice(officialDir.length)
     : repository;
   // Keep the namespace of a deeper path, whose first component could be mistaken for a registry.
   const shortest = path.includes("/") ? repository : path;

@@ -28,6 +28,7 @@ export {
   shortenImageName,
 } from "./image-name.ts";
 export { findLeadingZero, networkOf, parseAddress } from "./ip-address.ts";
+export { isCurrent, isOfThisRun, isWanted, mayBeRunning, wantedTaskStates } from "./liveness.ts";
 export { doesTakeCallers, withMeshCallers } from "./mesh-callers.ts";
 export {
   defaultAddressPool,
@@ -75,6 +76,5 @@ export { isTaskDirty } from "./task-dirty.ts";
 export { compareSlots, compareText, countOwn, countTasks, type TaskCounts } from "./task-lists.ts";
 export { taskName } from "./task-name.ts";
 export { compareTaskStates, engineShutdownMessage, isTerminal, taskStates } from "./task-state.ts";
-export { isCurrent, isOfThisRun, isWanted, mayBeRunning, wantedTaskStates } from "./task-wish.ts";
 export { formatTmpfsOptions, parseTmpfsOptions } from "./tmpfs-options.ts";
 export { isUpdatePaused, isUpdateUnderWay } from "./update-state.ts";

@@ -14,7 +14,7 @@ const groupCount = 8;
 
 /** Parses an IPv4 or IPv6 address, or returns undefined. Zone identifiers are not accepted. */
 export function parseAddress(text: string): bigint | undefined {
-  return text.includes(":") ? parseVersion6(text) : parseVersion4(text);
+  return text.includes(":") ? parseIpv6(text) : parseIpv4(text);
 }
 
 /** Formats IPv6 per RFC 5952, as the kernel does, and IPv4 in dotted decimal. */
@@ -74,11 +74,11 @@ export function doBlocksOverlap(left: AddressBlock, right: AddressBlock): boolea
 export function networkOf(host: string): string {
   const address = parseAddress(host);
   if (address === undefined) return host;
-  const isVersion4 = address >> 32n === 0xffffn;
-  return isVersion4 ? host : String(address >> 64n);
+  const isIpv4 = address >> 32n === 0xffffn;
+  return isIpv4 ? host : String(address >> 64n);
 }
 
-function parseVersion4(text: string): bigint | undefined {
+function parseIpv4(text: string): bigint | undefined {
   const parts = text.split(".");
   if (parts.length !== 4) return undefined;
   let value = 0n;
@@ -90,7 +90,7 @@ function parseVersion4(text: string): bigint | undefined {
   return mappedPrefix | value;
 }
 
-function parseVersion6(text: string): bigint | undefined {
+function parseIpv6(text: string): bigint | undefined {
   const halves = text.split("::");
   if (halves.length > 2) return undefined;
   const head = parseGroups(halves[0] ?? "", halves.length === 1);
@@ -109,7 +109,7 @@ function parseGroups(text: string, isLastSide: boolean): readonly bigint[] | und
   const parts = text.split(":");
   for (const [position, part] of parts.entries()) {
     if (isLastSide && part.includes(".") && position === parts.length - 1) {
-      const dotted = parseVersion4(part);
+      const dotted = parseIpv4(part);
       if (dotted === undefined) return undefined;
       groups.push((dotted >> 16n) & 0xffffn, dotted & 0xffffn);
     } else if (/^[0-9a-f]{1,4}$/i.test(part)) {

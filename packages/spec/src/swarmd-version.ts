@@ -18,13 +18,18 @@ export function withSwarmdVersion<T extends Pick<NodeDescription, "engine">>(
 }
 
 /** Whether the node is a Docker Engine with overlay support, which exchanges network state with its peers by gossip. */
-export function carriesByGossip(node: Node): boolean {
+export function usesGossip(node: Node): boolean {
   const plugins = node.description?.engine?.plugins ?? [];
-  const canCarry = plugins.some(({ type, name }) => type === "Network" && name === "overlay");
-  return canCarry && swarmdVersionOf(node) === "";
+  const supportsOverlay = plugins.some(
+    ({ type, name }) => type === "Network" && name === "overlay",
+  );
+  return supportsOverlay && swarmdVersionOf(node) === "";
 }
 
 /** Returns an empty string for Docker and Go SwarmKit nodes, and for a swarmd that does not report its version. */
 export function swarmdVersionOf({ description }: Node): string {
   return readLabel(description?.engine?.labels, swarmdVersionLabel) ?? "";
 }
+
+// The name that earlier releases exported.
+export { usesGossip as carriesByGossip };

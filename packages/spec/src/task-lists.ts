@@ -1,7 +1,7 @@
 // Counting and ordering tasks for lists.
 import type { Node, Service, Task, Timestamp } from "@swarmkit/proto/types";
+import { isOfThisRun, isWanted } from "./liveness.ts";
 import { isGlobal } from "./service-mode.ts";
-import { isOfThisRun, isWanted } from "./task-wish.ts";
 
 /** The number of a service's running tasks, and of completed slots in a job's current iteration. */
 export interface TaskCounts {

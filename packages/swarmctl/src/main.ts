@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { ByteOutput } from "./base/byte-output.ts";
 import { CliError } from "./base/errors.ts";
 import type { ShowTop, Terminal, World } from "./cli/command/world.ts";
-import { ContextStore, findSettingsFolder } from "./client/contexts/context-store.ts";
+import { ContextStore, findSettingsDir } from "./client/contexts/context-store.ts";
 import { startEarly } from "./client/contexts/start-early.ts";
 import type { ControlClient } from "./client/control-client.ts";
 import type { ConnectOptions } from "./client/ssh/connect-options.ts";
@@ -15,7 +15,7 @@ import { openTunnel, type Tunnel } from "./client/ssh/open-tunnel.ts";
 import type { InputReader } from "./local/input-reader.ts";
 
 const words: readonly string[] = process.argv.slice(2);
-const contexts = new ContextStore(findSettingsFolder(process.env));
+const contexts = new ContextStore(findSettingsDir(process.env));
 let earlyTunnel = startEarly(words, process.env, contexts);
 
 /** Avoids process.stdin, which is slow to initialize and which few commands read. */
@@ -55,14 +55,14 @@ const world: World = {
     const { createFile } = await import("./local/create-file.ts");
     return await createFile(path, options);
   },
-  folder: process.cwd(),
+  dir: process.cwd(),
   contexts,
   findFile: async (path, kind) => (await openInputReader()).findFile(path, kind),
   findHost: async () => {
     const { ShellHost } = await import("./hosts/shell-host.ts");
     return new ShellHost(interruption.signal);
   },
-  describeCommit: async (folder) => (await import("./local/git-commit.ts")).describeCommit(folder),
+  describeCommit: async (dir) => (await import("./local/git-commit.ts")).describeCommit(dir),
   openLocalEngine: async () => (await import("./local/local-engine.ts")).localEngine,
   openLocalFiles: async () => (await import("./local/local-files.ts")).localFiles,
   openKeyboard: async () => {

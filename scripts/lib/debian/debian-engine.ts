@@ -17,10 +17,10 @@ export interface UnpackedEngine {
 }
 
 /** Extracts the engine of the newest suite whose dockerd runs on this host. */
-export async function unpackNewestEngine(folder: string): Promise<UnpackedEngine> {
+export async function unpackNewestEngine(dir: string): Promise<UnpackedEngine> {
   for (const suite of newerSuites.toReversed()) {
     try {
-      return await unpackEngine(suite, folder);
+      return await unpackEngine(suite, dir);
     } catch (error) {
       say(`Cannot get the engine of Debian ${suite}: ${describeError(error)}`);
     }
@@ -28,9 +28,9 @@ export async function unpackNewestEngine(folder: string): Promise<UnpackedEngine
   throw new Error("no newer Debian suite provides a Docker engine that runs on this host");
 }
 
-/** Extracts a suite's engine into `folder`. Throws if the download fails or dockerd cannot run on this host. */
-export async function unpackEngine(suite: string, folder: string): Promise<UnpackedEngine> {
-  const root = join(folder, suite);
+/** Extracts a suite's engine into `dir`. Throws if the download fails or dockerd cannot run on this host. */
+export async function unpackEngine(suite: string, dir: string): Promise<UnpackedEngine> {
+  const root = join(dir, suite);
   await unpackPackages(suite, packages, root);
   const programs = ["usr/sbin", "usr/bin"].map((name) => join(root, name));
   const { stdout } = await runOrThrow(join(root, "usr/sbin/dockerd"), ["--version"]);

@@ -16,7 +16,7 @@ import { readIfThere } from "../base/read-if-there.ts";
 import { runOrThrow, say } from "../base/run.ts";
 import { environment, findProgram } from "../base/search-path.ts";
 
-const sourcesFolder = "/etc/apt/sources.list.d";
+const sourcesDir = "/etc/apt/sources.list.d";
 const installTimeoutMs = 15 * 60_000;
 const unpackTimeoutMs = 5 * 60_000;
 
@@ -76,13 +76,13 @@ export function isOnPath(program: string): boolean {
 
 /** Returns the host's first apt source for Debian: the stanza with its mirror, suites and signing key. */
 export function readSource(): string {
-  const files = readdirSync(sourcesFolder).filter((name) => name.endsWith(".sources"));
+  const files = readdirSync(sourcesDir).filter((name) => name.endsWith(".sources"));
   for (const name of files.sort()) {
-    const stanzas = readFileSync(join(sourcesFolder, name), "utf8").split(/\n\s*\n/);
+    const stanzas = readFileSync(join(sourcesDir, name), "utf8").split(/\n\s*\n/);
     const stanza = stanzas.find((text) => /^URIs:.*\/debian\/?\s*$/m.test(text));
     if (stanza !== undefined) return stanza;
   }
-  throw new Error(`no Debian mirror is configured in ${sourcesFolder}`);
+  throw new Error(`no Debian mirror is configured in ${sourcesDir}`);
 }
 
 /** Returns the mirror URL of that source. */
@@ -99,7 +99,7 @@ export function readMirror(): string {
 export async function unpackPackages(
   suite: string,
   packages: readonly string[],
-  folder: string,
+  dir: string,
   {
     follow = false,
     withDependencies = false,
@@ -123,7 +123,7 @@ export async function unpackPackages(
     await runOrThrow("apt-get", [...apt, "-qq", ...download, ...named], options);
     const archives = readdirSync(work).filter((name) => name.endsWith(".deb"));
     for (const archive of archives) {
-      await runOrThrow("dpkg-deb", ["--extract", archive, folder], options);
+      await runOrThrow("dpkg-deb", ["--extract", archive, dir], options);
     }
   } finally {
     rmSync(work, { recursive: true, force: true });

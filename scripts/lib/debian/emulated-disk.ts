@@ -85,52 +85,52 @@ sleep 60
 /** Builds the disk image unless it is cached. Requires root on Debian. */
 export async function ensureMachineDisk(): Promise<MachineDisk> {
   await ensurePrograms(packageOfProgram);
-  const folder = findKept("kernel-host", [suite, packages, diskSize, firstProgram]);
-  if (!existsSync(folder)) {
-    const parent = dirname(folder);
+  const dir = findKept("kernel-host", [suite, packages, diskSize, firstProgram]);
+  if (!existsSync(dir)) {
+    const parent = dirname(dir);
     mkdirSync(parent, { recursive: true });
     const work = mkdtempSync(join(parent, "making-"));
     try {
       await makeDisk(work);
-      renameSync(work, folder);
+      renameSync(work, dir);
     } finally {
       rmSync(work, { recursive: true, force: true });
     }
   }
   return {
-    kernel: join(folder, "kernel"),
-    ramdisk: join(folder, "ramdisk"),
-    disk: join(folder, "disk"),
+    kernel: join(dir, "kernel"),
+    ramdisk: join(dir, "ramdisk"),
+    disk: join(dir, "disk"),
   };
 }
 
-async function makeDisk(folder: string): Promise<void> {
+async function makeDisk(dir: string): Promise<void> {
   say(
     `Building the virtual machine's disk from Debian ${suite} (first run only, takes a few minutes) ...`,
   );
-  const root = join(folder, "root");
+  const root = join(dir, "root");
   const include = `--include=${packages.join(",")}`;
   const bootstrap = ["debootstrap", "--variant=minbase", include, suite, root, readMirror()];
   // A private mount namespace ensures that debootstrap's mounts disappear when it exits.
   await runOrThrow("unshare", ["--mount", ...bootstrap], { environment, timeoutMs });
   writeFileSync(join(root, firstPath), firstProgram, { mode: 0o755 });
-  await addKernel(root, folder);
+  await addKernel(root, dir);
   rmSync(join(root, "var/cache/apt"), { recursive: true });
-  const words = ["-q", "-t", "ext4", "-d", root, join(folder, "disk"), diskSize];
+  const words = ["-q", "-t", "ext4", "-d", root, join(dir, "disk"), diskSize];
   await runOrThrow("mke2fs", words, { environment, timeoutMs });
   rmSync(root, { recursive: true });
 }
 
 /** Extracts the kernel. Installing it would generate a generic initramfs, which is slow to build and to boot. */
-async function addKernel(root: string, folder: string): Promise<void> {
-  const unpacked = join(folder, "unpacked");
+async function addKernel(root: string, dir: string): Promise<void> {
+  const unpacked = join(dir, "unpacked");
   await unpackPackages(suite, ["linux-image-amd64"], unpacked, { follow: true });
   const [version = ""] = readdirSync(join(unpacked, "lib/modules"));
   renameSync(join(unpacked, "lib/modules"), join(root, "usr/lib/modules"));
-  renameSync(join(unpacked, `boot/vmlinuz-${version}`), join(folder, "kernel"));
+  renameSync(join(unpacked, `boot/vmlinuz-${version}`), join(dir, "kernel"));
   rmSync(unpacked, { recursive: true });
   await runOrThrow("chroot", [root, "depmod", version], { environment });
-  await makeRamdisk(root, version, join(folder, "ramdisk"));
+  await makeRamdisk(root, version, join(dir, "ramdisk"));
 }
 
 /** Builds an initramfs that loads the modules needed to mount the disk, then switches root to it. */

@@ -105,7 +105,7 @@ function kernelWords(emulated: boolean, slowdown: number): string {
 /** Returns a script that runs the command with the same project path, Node and packages as on the host. */
 function scriptOf(project: string, { command, environment }: MachineOptions): string {
   const programs = ["node_modules/.bin", ".toolchain/node_modules/.bin"];
-  const path = programs.map((folder) => join(project, folder)).join(delimiter);
+  const path = programs.map((dir) => join(project, dir)).join(delimiter);
   const variables = Object.entries(environment).map(
     ([name, value]) => `export ${name}=${quote(value)}\n`,
   );

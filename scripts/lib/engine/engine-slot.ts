@@ -74,12 +74,9 @@ function ip(...words: readonly string[]): ReturnType<typeof run> {
 /** The engine's cgroups, children first: one tree per controller with cgroup v1, one with v2. */
 export function cgroupsOf(slot: Pick<Slot, "name">): string[] {
   if (!existsSync(cgroupRoot)) return [];
-  const trees = [cgroupRoot, ...foldersIn(cgroupRoot)].map((folder) => join(folder, slot.name));
-  const withChildren = (folder: string): string[] => [
-    ...foldersIn(folder).flatMap(withChildren),
-    folder,
-  ];
-  return trees.filter((folder) => existsSync(folder)).flatMap(withChildren);
+  const trees = [cgroupRoot, ...dirsIn(cgroupRoot)].map((dir) => join(dir, slot.name));
+  const withChildren = (dir: string): string[] => [...dirsIn(dir).flatMap(withChildren), dir];
+  return trees.filter((dir) => existsSync(dir)).flatMap(withChildren);
 }
 
 /** Removes cgroups, children first. Returns undefined while the kernel is still cleaning up their processes. */
@@ -95,11 +92,11 @@ export function removeCgroups(cgroups: readonly string[]): true | undefined {
 }
 
 /** Lists subdirectories. Returns [] if the directory is gone, because a cgroup disappears when its container exits. */
-export function foldersIn(folder: string): string[] {
+export function dirsIn(dir: string): string[] {
   try {
-    return readdirSync(folder, { withFileTypes: true })
+    return readdirSync(dir, { withFileTypes: true })
       .filter((entry) => entry.isDirectory())
-      .map((entry) => join(folder, entry.name));
+      .map((entry) => join(dir, entry.name));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
     throw error;

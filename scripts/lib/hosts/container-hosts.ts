@@ -6,7 +6,7 @@ import { run, runOrThrow, waitUntil } from "../base/run.ts";
 import { ensureTestImage } from "../images/test-image.ts";
 import { LocalNode, type NodePlace } from "../swarm/local-node.ts";
 import { LocalSwarm, testHeartbeatSeconds } from "../swarm/local-swarm.ts";
-import { makeTestFolder, type TestFolder } from "../swarm/swarmd-run.ts";
+import { makeTestDir, type TestDir } from "../swarm/swarmd-run.ts";
 import { GoEngine, type HostFiles } from "./go-engine.ts";
 import { NetworkLab } from "./network-lab.ts";
 
@@ -48,17 +48,17 @@ export class ContainerHosts {
   /** The swarmd nodes that joined a Docker swarm. */
   readonly #joined: LocalNode[] = [];
   readonly #lab: NetworkLab;
-  readonly #folder: TestFolder;
+  readonly #dir: TestDir;
   readonly #files: HostsOptions["files"];
   #outside: NodePlace | undefined;
 
-  private constructor(lab: NetworkLab, folder: TestFolder, options: HostsOptions) {
+  private constructor(lab: NetworkLab, dir: TestDir, options: HostsOptions) {
     const { flags = [], swarmd, files, heartbeatSeconds = testHeartbeatSeconds } = options;
     this.#files = files;
     this.#lab = lab;
-    this.#folder = folder;
+    this.#dir = dir;
     this.local = new LocalSwarm({
-      directory: folder.path,
+      directory: dir.path,
       flags: ["--engine-addr", `unix://${engineSocket}`, ...flags],
       swarmd,
       heartbeatSeconds,
@@ -72,7 +72,7 @@ export class ContainerHosts {
     options: HostsOptions = {},
   ): Promise<ContainerHosts> {
     const { managers = 1 } = options;
-    const hosts = new ContainerHosts(await NetworkLab.create(tag), makeTestFolder(), options);
+    const hosts = new ContainerHosts(await NetworkLab.create(tag), makeTestDir(), options);
     try {
       for (const name of names.slice(0, managers)) await hosts.local.startManager(name);
       for (const name of names.slice(managers)) await hosts.local.startWorker(name);
@@ -89,7 +89,7 @@ export class ContainerHosts {
     names: readonly string[],
     options: Pick<HostsOptions, "files"> = {},
   ): Promise<ContainerHosts> {
-    const hosts = new ContainerHosts(await NetworkLab.create(tag), makeTestFolder(), options);
+    const hosts = new ContainerHosts(await NetworkLab.create(tag), makeTestDir(), options);
     try {
       const [first = "", ...others] = names;
       const founder = await hosts.startEngine(first);
@@ -112,7 +112,7 @@ export class ContainerHosts {
     const joining = ["--join-addr", `${address}:2377`, "--join-token", token];
     const serving = role === "manager" ? ["--listen-remote-api", place.address] : [];
     const flags = [...joining, ...serving, "--engine-addr", `unix://${engineSocket}`];
-    const node = new LocalNode({ name, directory: this.#folder.path, place, flags });
+    const node = new LocalNode({ name, directory: this.#dir.path, place, flags });
     this.#joined.push(node);
     node.start();
     return node;
@@ -130,7 +130,7 @@ export class ContainerHosts {
     await this.local.stopAll();
     for (const engine of this.engines.values()) await engine.destroy();
     await this.#lab.destroy();
-    this.#folder.remove();
+    this.#dir.remove();
   }
 
   engine(name: string): GoEngine {
@@ -276,11 +276,11 @@ export class ContainerHosts {
     await this.runOn(name, "iptables", "-P", "FORWARD", "DROP");
     // Each host needs its own directories for named network namespaces and WireGuard sockets.
     const within = ["--target", String(engine.pid), "--mount", "--"];
-    for (const folder of ["/run/netns", "/run/wireguard"]) {
-      mkdirSync(folder, { recursive: true });
+    for (const dir of ["/run/netns", "/run/wireguard"]) {
+      mkdirSync(dir, { recursive: true });
       // Unmount the entries inherited from the real machine, because the engine uses the first mount that it finds.
-      await run("nsenter", ["--pid", ...within, "umount", "--recursive", folder]);
-      await runOrThrow("nsenter", [...within, "mount", "-t", "tmpfs", "tmpfs", folder]);
+      await run("nsenter", ["--pid", ...within, "umount", "--recursive", dir]);
+      await runOrThrow("nsenter", [...within, "mount", "-t", "tmpfs", "tmpfs", dir]);
     }
   }
 }

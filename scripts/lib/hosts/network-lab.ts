@@ -10,7 +10,7 @@ import type { NodePlace } from "../swarm/local-node.ts";
 
 /** The remote API port of every node. Each node has its own IP address. */
 const port = 4242;
-const namespacesFolder = "/run/netns";
+const namespacesDir = "/run/netns";
 /** TEST-NET-1, which is reserved for documentation. */
 const subnet = "192.0.2";
 /** netem options for traffic between machines, such as `delay 20ms loss 1%`. Many kernels lack netem. */
@@ -38,7 +38,7 @@ export function whyNoNetworkLab(): string | undefined {
   try {
     execFileSync("ip", ["netns", "add", name], { stdio: "pipe" });
     try {
-      const words = [`--net=${namespacesFolder}/${name}`, "nft", "-f", "-"];
+      const words = [`--net=${namespacesDir}/${name}`, "nft", "-f", "-"];
       execFileSync("nsenter", words, { stdio: "pipe", input: rulesOf([`${subnet}.1`]) });
     } finally {
       execFileSync("ip", ["netns", "delete", name], { stdio: "pipe" });
@@ -88,7 +88,7 @@ export class NetworkLab {
     const machine: Machine = { name, number, namespace, address: `${subnet}.${number}` };
     this.#machines.set(name, machine);
     await this.#connect(machine);
-    const launcher = ["nsenter", `--net=${namespacesFolder}/${namespace}`, "--"];
+    const launcher = ["nsenter", `--net=${namespacesDir}/${namespace}`, "--"];
     return { address: `${machine.address}:${port}`, launcher };
   }
 
@@ -113,7 +113,7 @@ export class NetworkLab {
       machines.map(async ({ name, namespace }) => {
         const sources = cuts.filter(({ to }) => to === name).map(({ from }) => from);
         const addresses = sources.map((from) => this.#machines.get(from)?.address ?? "");
-        const words = [`--net=${namespacesFolder}/${namespace}`, "nft", "-f", "-"];
+        const words = [`--net=${namespacesDir}/${namespace}`, "nft", "-f", "-"];
         await runOrThrow("nsenter", words, { input: rulesOf(addresses) });
       }),
     );
@@ -158,8 +158,8 @@ export class NetworkLab {
 
 /** Removes namespaces left by killed tests. A concurrent test may be removing the same ones. */
 async function removeLeftNamespaces(): Promise<void> {
-  if (!existsSync(namespacesFolder)) return;
-  for (const name of readdirSync(namespacesFolder)) {
+  if (!existsSync(namespacesDir)) return;
+  for (const name of readdirSync(namespacesDir)) {
     const [, owner] = /^sk(\d+)(?:[a-z]+-(?:w|\d+)|-probe)$/.exec(name) ?? [];
     if (owner === undefined || existsSync(`/proc/${owner}`)) continue;
     await run("ip", ["netns", "delete", name]);

@@ -10,14 +10,14 @@ const sshd = "/usr/sbin/sshd";
 const sshPort = 2222;
 
 /**
- * Creates the hosts in `folder`, each with its additional sshd options. Returns an environment in which `ssh` reaches
+ * Creates the hosts in `dir`, each with its additional sshd options. Returns an environment in which `ssh` reaches
  * only these hosts.
  */
 export async function makeSshHosts(
-  folder: string,
+  dir: string,
   hosts: Readonly<Record<string, readonly string[]>>,
 ): Promise<NodeJS.ProcessEnv> {
-  const at = (name: string): string => join(folder, name);
+  const at = (name: string): string => join(dir, name);
   for (const name of ["host-key", "user-key"]) {
     await runOrThrow("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", at(name)]);
   }
@@ -62,13 +62,13 @@ export async function makeSshHosts(
   return { ...process.env, PATH: `${at("bin")}:${process.env["PATH"]}` };
 }
 
-/** Starts an sshd that listens on a machine's address, for measurements over a network. `folder/bin/ssh` reaches it as `target`. */
+/** Starts an sshd that listens on a machine's address, for measurements over a network. `dir/bin/ssh` reaches it as `target`. */
 export async function startSshServer(
-  folder: string,
+  dir: string,
   { address, launcher }: { readonly address: string; readonly launcher: readonly string[] },
 ): Promise<ChildProcess> {
-  await makeSshHosts(folder, { target: [] });
-  const path = join(folder, "ssh_config");
+  await makeSshHosts(dir, { target: [] });
+  const path = join(dir, "ssh_config");
   // The first value of a setting wins.
   const settings = [
     `HostName ${address}`,
@@ -84,7 +84,7 @@ export async function startSshServer(
     sshd,
     "-D",
     "-f",
-    join(folder, "sshd_config"),
+    join(dir, "sshd_config"),
     ...listen,
   ];
   return spawn(program, words, { stdio: "ignore" });

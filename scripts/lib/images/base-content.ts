@@ -39,8 +39,8 @@ export function findBaseContent(): ImageContent {
 
 /** The extension that `iptables` loads for ACCEPT rules. */
 function readFirewallParts(): readonly TarEntry[] {
-  const folders = readdirSync("/usr/lib").map((folder) => join("/usr/lib", folder, "xtables"));
-  const parts = folders.map((folder) => join(folder, "libxt_standard.so")).filter(existsSync);
+  const dirs = readdirSync("/usr/lib").map((dir) => join("/usr/lib", dir, "xtables"));
+  const parts = dirs.map((dir) => join(dir, "libxt_standard.so")).filter(existsSync);
   return parts.map((path) => ({
     type: "file",
     path: path.slice(1),

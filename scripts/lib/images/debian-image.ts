@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { runOrThrow, say } from "../base/run.ts";
 import type { TarEntry } from "../base/tar.ts";
 import { findKept, unpackPackages } from "../debian/debian-packages.ts";
-import { searchPath, withFolders } from "./program-image.ts";
+import { searchPath, withDirs } from "./program-image.ts";
 import type { ImportOptions } from "./test-image.ts";
 
 export interface DebianImage {
@@ -41,7 +41,7 @@ export async function buildDebianImage(image: DebianImage): Promise<ImportOption
   );
   return {
     name,
-    entries: withFolders(entries),
+    entries: withDirs(entries),
     archive: readFileSync(archive),
     changes: [`ENV ${searchPath}`, ...image.changes],
   };

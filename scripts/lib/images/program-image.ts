@@ -32,7 +32,7 @@ export async function collectPrograms(image: ImageContent): Promise<readonly Tar
   const libraries = new Set(
     (await Promise.all(programs.map(([, from]) => listLibraries(from)))).flat(),
   );
-  return withFolders([
+  return withDirs([
     ...programs.map(([path, from]) => readProgram(path, realpathSync(from))),
     ...[...libraries].sort().map((path) => readProgram(path, path)),
     textEntry("etc/passwd", "root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534::/:/bin/sh\n"),
@@ -48,13 +48,13 @@ export async function collectPrograms(image: ImageContent): Promise<readonly Tar
 }
 
 /** Prepends entries for all parent directories, because the engine gives implicit directories unexpected modes. */
-export function withFolders(entries: readonly TarEntry[]): TarEntry[] {
-  const folders = new Set<string>();
+export function withDirs(entries: readonly TarEntry[]): TarEntry[] {
+  const dirs = new Set<string>();
   for (const { path } of entries) {
-    for (let folder = dirname(path); folder !== "."; folder = dirname(folder)) folders.add(folder);
+    for (let dir = dirname(path); dir !== "."; dir = dirname(dir)) dirs.add(dir);
   }
   const known = new Set(entries.map(({ path }) => path));
-  const added = [...folders].filter((path) => !known.has(path)).sort();
+  const added = [...dirs].filter((path) => !known.has(path)).sort();
   return [...added.map((path): TarEntry => ({ type: "directory", path })), ...entries];
 }
 

@@ -16,7 +16,7 @@ import { describeError, lastLines, runOrThrow, waitUntil } from "../base/run.ts"
 /** The swarmd bundle built from the current working tree. */
 const currentSwarmd: string = resolve("packages/swarmd/dist/swarmd.cjs");
 /** The compile cache directory. The bundle's shell preamble normally sets one, but we bypass the preamble. */
-const compiledFolder: string = resolve("node_modules/.cache/swarmd");
+const compiledDir: string = resolve("node_modules/.cache/swarmd");
 /** How long swarmd has to exit after SIGTERM before it is killed. */
 const stopTimeoutMs = 15_000;
 const readyTimeoutMs = 30_000;
@@ -192,7 +192,7 @@ export class LocalNode {
 
 function swarmdEnvironment(): NodeJS.ProcessEnv {
   // A developer's proxy cannot reach the CAs of the tests.
-  return { NODE_COMPILE_CACHE: compiledFolder, ...process.env, HTTPS_PROXY: "", https_proxy: "" };
+  return { NODE_COMPILE_CACHE: compiledDir, ...process.env, HTTPS_PROXY: "", https_proxy: "" };
 }
 
 function readFrom(path: string, offset: number): string {

@@ -11,7 +11,7 @@ export { LocalNode, type NodePlace } from "./local-node.ts";
 
 const swarmctlPath = resolve("packages/swarmctl/dist/swarmctl.cjs");
 /** The compile cache directory. The bundle's shell preamble normally sets one, but we bypass the preamble. */
-const compiledFolder = resolve("node_modules/.cache/swarmctl");
+const compiledDir = resolve("node_modules/.cache/swarmctl");
 const managersTimeoutMs = 30_000;
 /** Some commands wait until a service has been rolled out. */
 const commandTimeoutMs = 180_000;
@@ -55,7 +55,7 @@ export function toNodeCommand(node: LocalNode, commandArguments: readonly string
 export function toSwarmctlCommand(commandArguments: readonly string[]): NodeCommand {
   return {
     words: [...swarmctlOptions, swarmctlPath, ...commandArguments],
-    environment: { NODE_COMPILE_CACHE: compiledFolder, ...process.env },
+    environment: { NODE_COMPILE_CACHE: compiledDir, ...process.env },
   };
 }
 

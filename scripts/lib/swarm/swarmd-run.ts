@@ -9,13 +9,13 @@ const swarmdPath = resolve("packages/swarmd/dist/swarmd.cjs");
 const endTimeoutMs = 20_000;
 
 /** A temporary directory that can be removed recursively. */
-export interface TestFolder {
+export interface TestDir {
   readonly path: string;
   remove(): void;
 }
 
 /** Creates a directory whose path is short enough to hold Unix sockets. */
-export function makeTestFolder(): TestFolder {
+export function makeTestDir(): TestDir {
   const path = mkdtempSync(join(tmpdir(), "swarmkit-e2e-"));
   return { path, remove: () => rmSync(path, { recursive: true, force: true, maxRetries: 5 }) };
 }
@@ -40,10 +40,10 @@ export function swarmdRefusal(status: 1 | 2, line: string): RunResult {
 }
 
 /** Returns base flags that keep all of swarmd's files in one directory. */
-export function flagsIn(folder: string, name: string): readonly string[] {
+export function flagsIn(dir: string, name: string): readonly string[] {
   return [
-    ...["--state-dir", join(folder, name)],
-    ...["--listen-control-api", join(folder, `${name}.sock`)],
+    ...["--state-dir", join(dir, name)],
+    ...["--listen-control-api", join(dir, `${name}.sock`)],
     ...["--listen-remote-api", "127.0.0.1:0"],
   ];
 }

@@ -9,9 +9,9 @@ import { importPrograms, type ProgramImage } from "../../../scripts/lib/images/p
 /** Imports the images directly into the engines, because tests cannot reach a registry. */
 export async function importStackImages(
   socketPaths: readonly string[],
-  folder: string,
+  dir: string,
 ): Promise<void> {
-  for (const image of await pressImages(folder)) {
+  for (const image of await pressImages(dir)) {
     await Promise.all(socketPaths.map((socketPath) => importPrograms(socketPath, image)));
   }
 }
@@ -19,8 +19,8 @@ export async function importStackImages(
 const packages = ["wordpress", "libphp-phpmailer", "php-getid3"];
 
 /** Builds the WordPress and database images. */
-async function pressImages(folder: string): Promise<readonly ProgramImage[]> {
-  const root = join(folder, "wordpress");
+async function pressImages(dir: string): Promise<readonly ProgramImage[]> {
+  const root = join(dir, "wordpress");
   mkdirSync(root, { recursive: true });
   await unpackPackages("bookworm", packages, root);
   const askPhp = async (value: string): Promise<string> =>
@@ -47,8 +47,8 @@ async function pressImages(folder: string): Promise<readonly ProgramImage[]> {
         ...Object.fromEntries(modules.map((path) => [path, path])),
       },
       entries: [
-        ...readFolder(join(share, "wordpress"), "www"),
-        ...readFolder(join(share, "php"), "usr/share/php"),
+        ...readDir(join(share, "wordpress"), "www"),
+        ...readDir(join(share, "php"), "usr/share/php"),
         ...zones.map((path) => readEntry(path, path.slice(1))),
         { type: "file", path: iniFile.slice(1), data: Buffer.from(settings.join("\n")) },
       ],
@@ -66,11 +66,11 @@ async function pressImages(folder: string): Promise<readonly ProgramImage[]> {
 }
 
 /** Reads all files in a directory recursively, following symbolic links. */
-function readFolder(folder: string, path: string): readonly TarEntry[] {
-  return globSync("**/*", { cwd: folder })
-    .map((name) => join(folder, name))
+function readDir(dir: string, path: string): readonly TarEntry[] {
+  return globSync("**/*", { cwd: dir })
+    .map((name) => join(dir, name))
     .filter((file) => existsSync(file) && statSync(file).isFile())
-    .map((file) => readEntry(file, join(path, relative(folder, file))));
+    .map((file) => readEntry(file, join(path, relative(dir, file))));
 }
 
 function readEntry(file: string, path: string): TarEntry {

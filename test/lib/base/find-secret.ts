@@ -8,11 +8,11 @@ const chunkBytes = 16 * 1024 * 1024;
 /** Returns the values that appear in plaintext in any file under the directories. */
 export async function findOnDisk(
   values: readonly string[],
-  folders: readonly string[],
+  dirs: readonly string[],
 ): Promise<ReadonlySet<string>> {
   const words = ["--recursive", "--text", "--no-filename", "--only-matching", "--devices=skip"];
   const patterns = values.flatMap((value) => ["--regexp", value]);
-  const { stdout } = await run("grep", [...words, "--fixed-strings", ...patterns, ...folders]);
+  const { stdout } = await run("grep", [...words, "--fixed-strings", ...patterns, ...dirs]);
   return new Set(stdout.split("\n").filter((line) => line !== ""));
 }
 

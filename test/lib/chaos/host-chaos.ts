@@ -11,7 +11,7 @@ import { GoEngine } from "../../../scripts/lib/hosts/go-engine.ts";
 import { ensureTestImage } from "../../../scripts/lib/images/test-image.ts";
 import { ControlCaller } from "../../../scripts/lib/swarm/control-caller.ts";
 import { LocalNode } from "../../../scripts/lib/swarm/local-node.ts";
-import { makeTestFolder } from "../../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir } from "../../../scripts/lib/swarm/swarmd-run.ts";
 
 const images = ["swarmkit-test:latest", "swarmkit-test:2"];
 const servicesMax = 5;
@@ -46,7 +46,7 @@ type Event = readonly [name: string, weight: number, act: () => Promise<unknown>
 
 export class HostChaos {
   readonly #engine: GoEngine = new GoEngine({ name: "chaos" });
-  readonly #folder: ReturnType<typeof makeTestFolder> = makeTestFolder();
+  readonly #dir: ReturnType<typeof makeTestDir> = makeTestDir();
   readonly #random: () => number;
   readonly #plan: HostChaosPlan;
   readonly #node: LocalNode;
@@ -59,7 +59,7 @@ export class HostChaos {
     this.#random = seededRandom(plan.seed);
     this.#node = new LocalNode({
       name: "chaos",
-      directory: this.#folder.path,
+      directory: this.#dir.path,
       place: { address: "127.0.0.1:0", launcher: [] },
       flags: ["--engine-addr", `unix://${this.#engine.socketPath}`],
     });
@@ -81,7 +81,7 @@ export class HostChaos {
       chaos.#caller.close();
       await chaos.#node.stop("SIGKILL");
       await chaos.#engine.destroy();
-      chaos.#folder.remove();
+      chaos.#dir.remove();
     }
   }
 

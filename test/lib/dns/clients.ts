@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
 import type { TarEntry } from "../../../scripts/lib/base/tar.ts";
-import { makeTestFolder } from "../../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir } from "../../../scripts/lib/swarm/swarmd-run.ts";
 
 /** The clients that read resolv.conf, apply search domains and retry. */
 export const resolvers = ["glibc", "musl", "busybox-nslookup"] as const;
@@ -37,9 +37,9 @@ echo "$@" | PATH=/clients:$PATH xargs -n 3 -P ${parallelMax} env
 
 /** The files that the clients add to the test image. */
 export async function buildClients(): Promise<readonly TarEntry[]> {
-  const folder = makeTestFolder();
+  const dir = makeTestDir();
   const compile = async (compiler: string, ...libraries: readonly string[]): Promise<Buffer> => {
-    const [source, output] = [join(import.meta.dirname, "lookup.c"), join(folder.path, compiler)];
+    const [source, output] = [join(import.meta.dirname, "lookup.c"), join(dir.path, compiler)];
     await runOrThrow(compiler, ["-static", "-o", output, source, ...libraries]);
     return readFileSync(output);
   };
@@ -62,7 +62,7 @@ export async function buildClients(): Promise<readonly TarEntry[]> {
       { type: "file", path: "etc/nsswitch.conf", data: Buffer.from("hosts: files dns\n") },
     ];
   } finally {
-    folder.remove();
+    dir.remove();
   }
 }
 

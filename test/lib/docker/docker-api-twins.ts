@@ -8,7 +8,7 @@ import { GoEngine } from "../../../scripts/lib/hosts/go-engine.ts";
 import { NetworkLab } from "../../../scripts/lib/hosts/network-lab.ts";
 import { ensureTestImage } from "../../../scripts/lib/images/test-image.ts";
 import { ControlCaller } from "../../../scripts/lib/swarm/control-caller.ts";
-import { makeTestFolder, type TestFolder } from "../../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir, type TestDir } from "../../../scripts/lib/swarm/swarmd-run.ts";
 
 /** The node's name in both swarms. */
 export const nodeName = "host-1";
@@ -28,7 +28,7 @@ export interface ClientOfSwarm {
 }
 
 export class DockerApiTwins {
-  readonly #folder: TestFolder = makeTestFolder();
+  readonly #dir: TestDir = makeTestDir();
   #lab: NetworkLab | undefined;
   #engine: GoEngine | undefined;
   #hosts: ContainerHosts | undefined;
@@ -39,7 +39,7 @@ export class DockerApiTwins {
     const world = new DockerApiTwins();
     try {
       for (const [name, text] of Object.entries(files)) {
-        writeFileSync(join(world.#folder.path, name), text);
+        writeFileSync(join(world.#dir.path, name), text);
       }
       world.#clients = await Promise.all([world.#startDocker(), world.#startOurs()]);
       return world;
@@ -67,7 +67,7 @@ export class DockerApiTwins {
     for (const { caller } of this.#clients ?? []) caller.close();
     await Promise.all([this.#hosts?.destroy(), this.#engine?.destroy()]);
     await this.#lab?.destroy();
-    this.#folder.remove();
+    this.#dir.remove();
   }
 
   async #startDocker(): Promise<ClientOfSwarm> {
@@ -81,7 +81,7 @@ export class DockerApiTwins {
   }
 
   async #startOurs(): Promise<ClientOfSwarm> {
-    const socketPath = join(this.#folder.path, "docker-api.sock");
+    const socketPath = join(this.#dir.path, "docker-api.sock");
     const flags = ["--listen-docker-api", `unix://${socketPath}`];
     // The comparison includes the cluster's settings.
     this.#hosts = await ContainerHosts.start("do", [nodeName], { ...productionHeartbeat, flags });
@@ -93,7 +93,7 @@ export class DockerApiTwins {
   }
 
   #toClient(dockerSocket: string, controlSocket: string): ClientOfSwarm {
-    const cwd = this.#folder.path;
+    const cwd = this.#dir.path;
     // Isolate the CLI from the user's credentials and settings.
     const { DOCKER_HOST: _, DOCKER_CONTEXT: __, ...inherited } = process.env;
     const environment = { ...inherited, HOME: cwd, DOCKER_CONFIG: cwd };

@@ -8,7 +8,7 @@ import { GoEngine } from "../../../scripts/lib/hosts/go-engine.ts";
 import { NetworkLab } from "../../../scripts/lib/hosts/network-lab.ts";
 import { ensureTestImage } from "../../../scripts/lib/images/test-image.ts";
 import { LocalNode, type LocalNodeOptions } from "../../../scripts/lib/swarm/local-node.ts";
-import { makeTestFolder } from "../../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir } from "../../../scripts/lib/swarm/swarmd-run.ts";
 
 /** An agent that cannot reach a manager retries within 8 s. */
 const waitTimeoutMs = 30_000;
@@ -34,7 +34,7 @@ export class DockerWorld {
   /** The engine that our node uses. */
   readonly engine: GoEngine;
   readonly #lab: NetworkLab;
-  readonly #folder: ReturnType<typeof makeTestFolder> = makeTestFolder();
+  readonly #dir: ReturnType<typeof makeTestDir> = makeTestDir();
   #node: { readonly options: LocalNodeOptions; readonly process: LocalNode } | undefined;
 
   private constructor(lab: NetworkLab, engines: { manager: GoEngine; engine: GoEngine }) {
@@ -58,7 +58,7 @@ export class DockerWorld {
       const token = await world.manager.joinToken("worker");
       const joining = ["--join-addr", `${address}:2377`, "--join-token", token];
       const flags = [...joining, "--engine-addr", `unix://${world.engine.socketPath}`];
-      const options = { name: "ours", directory: world.#folder.path, place: ourPlace, flags };
+      const options = { name: "ours", directory: world.#dir.path, place: ourPlace, flags };
       world.#node = { options, process: new LocalNode(options) };
       world.ours.start();
       await world.untilNode("ready");
@@ -174,7 +174,7 @@ export class DockerWorld {
     await this.#node?.process.stop();
     await Promise.all([this.manager.destroy(), this.engine.destroy()]);
     await this.#lab.destroy();
-    this.#folder.remove();
+    this.#dir.remove();
   }
 
   async #found(): Promise<void> {

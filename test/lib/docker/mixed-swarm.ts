@@ -9,7 +9,7 @@ import { NetworkLab } from "../../../scripts/lib/hosts/network-lab.ts";
 import { ControlCaller } from "../../../scripts/lib/swarm/control-caller.ts";
 import { LocalNode } from "../../../scripts/lib/swarm/local-node.ts";
 import { LocalSwarm } from "../../../scripts/lib/swarm/local-swarm.ts";
-import { makeTestFolder, type TestFolder } from "../../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir, type TestDir } from "../../../scripts/lib/swarm/swarmd-run.ts";
 import { assertSameObjects, readObjects, type StoredObjects } from "../swarm/stored-store.ts";
 import { listContainers, processWorkload } from "../swarm/workload.ts";
 import type { ConfigWriter } from "./config-writer.ts";
@@ -30,19 +30,19 @@ export class MixedSwarm {
   readonly local: LocalSwarm;
   readonly engines: GoEngine[] = [];
   readonly #lab: NetworkLab;
-  readonly #folder: TestFolder;
+  readonly #dir: TestDir;
   readonly #callers = new Map<LocalNode, ControlCaller>();
 
-  private constructor(lab: NetworkLab, folder: TestFolder) {
+  private constructor(lab: NetworkLab, dir: TestDir) {
     this.#lab = lab;
-    this.#folder = folder;
+    this.#dir = dir;
     const { flags } = processWorkload;
-    this.local = new LocalSwarm({ directory: folder.path, flags, place: (name) => lab.add(name) });
+    this.local = new LocalSwarm({ directory: dir.path, flags, place: (name) => lab.add(name) });
   }
 
   /** Creates a swarm that is destroyed when the current test finishes. */
   static async create(tag: string): Promise<MixedSwarm> {
-    const swarm = new MixedSwarm(await NetworkLab.create(tag), makeTestFolder());
+    const swarm = new MixedSwarm(await NetworkLab.create(tag), makeTestDir());
     onTestFinished(({ task }) => swarm.#destroy(task.result?.state === "fail"));
     return swarm;
   }
@@ -173,7 +173,7 @@ export class MixedSwarm {
       '{{index .Config.Labels "com.docker.swarm.service.name"}} {{.Id}} {{.State.Pid}}';
     const started =
       ids.length === 0 ? "" : await engine.docker("inspect", "--format", format, ...ids);
-    const traces = { directory: this.#folder.path, nodeIds: [] };
+    const traces = { directory: this.#dir.path, nodeIds: [] };
     const processes = await processWorkload.observe(traces);
     return [...started.trim().split("\n"), ...processes.map(({ instance }) => instance)].sort();
   }
@@ -182,15 +182,15 @@ export class MixedSwarm {
   async #destroy(hasFailed: boolean): Promise<void> {
     for (const caller of this.#callers.values()) caller.close();
     await Promise.all(this.local.nodes.map((node) => node.stop("SIGKILL")));
-    await processWorkload.destroy({ directory: this.#folder.path, nodeIds: [] });
+    await processWorkload.destroy({ directory: this.#dir.path, nodeIds: [] });
     if (hasFailed) {
       for (const { logFile, name } of this.engines) {
-        copyFileSync(logFile, join(this.#folder.path, `${name}.log`));
+        copyFileSync(logFile, join(this.#dir.path, `${name}.log`));
       }
-      process.stderr.write(`The logs are in ${this.#folder.path}\n`);
+      process.stderr.write(`The logs are in ${this.#dir.path}\n`);
     }
     await Promise.all(this.engines.map((engine) => engine.destroy()));
     await this.#lab.destroy();
-    if (!hasFailed) this.#folder.remove();
+    if (!hasFailed) this.#dir.remove();
   }
 }

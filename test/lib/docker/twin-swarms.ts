@@ -8,7 +8,7 @@ import { GoEngine } from "../../../scripts/lib/hosts/go-engine.ts";
 import { ensureTestImage } from "../../../scripts/lib/images/test-image.ts";
 import { ControlCaller } from "../../../scripts/lib/swarm/control-caller.ts";
 import { LocalNode } from "../../../scripts/lib/swarm/local-node.ts";
-import { makeTestFolder } from "../../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir } from "../../../scripts/lib/swarm/swarmd-run.ts";
 
 /** The node's name in both swarms. */
 export const nodeName = "host-1";
@@ -29,7 +29,7 @@ export interface Twin {
 }
 
 export class TwinSwarms {
-  readonly #folder: ReturnType<typeof makeTestFolder> = makeTestFolder();
+  readonly #dir: ReturnType<typeof makeTestDir> = makeTestDir();
   readonly #engines = [new GoEngine({ name: nodeName }), new GoEngine({ name: nodeName })] as const;
   #node: LocalNode | undefined;
   #twins: readonly [docker: Twin, ours: Twin] | undefined;
@@ -39,7 +39,7 @@ export class TwinSwarms {
     const world = new TwinSwarms();
     try {
       for (const [name, text] of Object.entries(files)) {
-        writeFileSync(join(world.#folder.path, name), text);
+        writeFileSync(join(world.#dir.path, name), text);
       }
       await world.#start();
       return world;
@@ -72,7 +72,7 @@ export class TwinSwarms {
     for (const { caller } of this.#twins ?? []) caller.close();
     await this.#node?.stop();
     await Promise.all(this.#engines.map((engine) => engine.destroy()));
-    this.#folder.remove();
+    this.#dir.remove();
   }
 
   async #start(): Promise<void> {
@@ -81,7 +81,7 @@ export class TwinSwarms {
     await theirs.initSwarm();
     const place = { address: `${engine.address}:4242`, launcher: engine.launcher };
     const flags = ["--executor", "docker", "--engine-addr", `unix://${engine.socketPath}`];
-    const node = new LocalNode({ name: nodeName, directory: this.#folder.path, place, flags });
+    const node = new LocalNode({ name: nodeName, directory: this.#dir.path, place, flags });
     this.#node = node;
     node.start();
     await node.waitUntilReady();
@@ -102,7 +102,7 @@ export class TwinSwarms {
 
   #toTwin(engine: GoEngine, socketPath: string, client: readonly string[]): Twin {
     const command = [...engine.launcher, "env", ...client].join(" ");
-    const cwd = this.#folder.path;
+    const cwd = this.#dir.path;
     // Isolate the clients from the user's credentials and settings.
     const environment = { ...process.env, HOME: cwd, DOCKER_CONFIG: cwd };
     return {

@@ -4,9 +4,9 @@
 /** The script runs twice: first to create the host's cgroups and namespaces, then inside them. */
 export const bootScript = `set -eu
 if [ "$1" != inside ]; then
-  group=$1 folder=$2 root=$3
+  group=$1 dir=$2 root=$3
   read -r pid rest < /proc/self/stat
-  echo "$pid" > "$folder/pid"
+  echo "$pid" > "$dir/pid"
   for processes in /sys/fs/cgroup/cgroup.procs /sys/fs/cgroup/*/cgroup.procs; do
     tree=\${processes%/cgroup.procs}
     [ -e "$processes" ] || continue
@@ -16,13 +16,13 @@ if [ "$1" != inside ]; then
     done
     echo 0 > "$tree/$group/cgroup.procs"
   done
-  exec unshare --mount --uts --ipc --cgroup --propagation private sh "$0" inside "$folder" "$root"
+  exec unshare --mount --uts --ipc --cgroup --propagation private sh "$0" inside "$dir" "$root"
 fi
 
-folder=$2 root=$3
-lower="$folder/../settings:$root"
-mount -t overlay overlay -o "lowerdir=$lower,upperdir=$folder/files,workdir=$folder/work" "$folder/root"
-cd "$folder/root"
+dir=$2 root=$3
+lower="$dir/../settings:$root"
+mount -t overlay overlay -o "lowerdir=$lower,upperdir=$dir/files,workdir=$dir/work" "$dir/root"
+cd "$dir/root"
 
 mount -t proc proc proc
 mount --bind proc/sys proc/sys
@@ -30,8 +30,8 @@ mount -o remount,bind,ro proc/sys
 mount --bind proc/sys/net proc/sys/net
 mount -o remount,bind,rw proc/sys/net
 
-cat /proc/sys/kernel/random/uuid > "$folder/boot-id"
-mount --bind "$folder/boot-id" proc/sys/kernel/random/boot_id
+cat /proc/sys/kernel/random/uuid > "$dir/boot-id"
+mount --bind "$dir/boot-id" proc/sys/kernel/random/boot_id
 
 mount -t sysfs -o ro sysfs sys
 if [ -e /sys/fs/cgroup/cgroup.procs ]; then
@@ -68,7 +68,7 @@ mknod -m 666 dev/net/tun c 10 200
 
 mount -t tmpfs -o mode=755 tmpfs run
 mkdir run/booted
-mount --bind "$folder/booted" run/booted
+mount --bind "$dir/booted" run/booted
 
 hostname "$(cat etc/hostname)"
 pivot_root . mnt

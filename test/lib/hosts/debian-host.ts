@@ -24,7 +24,7 @@ export interface DebianHostOptions {
   readonly launcher: readonly string[];
   readonly lab: NetworkLab;
   /** The host's directory. Its parent holds the settings shared by all hosts and the boot script. */
-  readonly folder: string;
+  readonly dir: string;
   /** The root file system of the base installation. */
   readonly root: string;
 }
@@ -74,21 +74,21 @@ export class DebianHost {
 
   /** Boots the host. Its network must already exist. */
   async boot(): Promise<void> {
-    const { folder, launcher, root } = this.#options;
-    const flag = join(folder, "booted", "yes");
+    const { dir, launcher, root } = this.#options;
+    const flag = join(dir, "booted", "yes");
     rmSync(flag, { force: true });
     for (const name of ["booted", "files", "root", "work"]) {
-      mkdirSync(join(folder, name), { recursive: true });
+      mkdirSync(join(dir, name), { recursive: true });
     }
     const started = this.#spawn([
       // Kill the host if the test is killed.
       ...["--pdeathsig", "KILL", ...launcher, "unshare", "--pid", "--fork", "--kill-child"],
-      ...["sh", join(dirname(folder), "boot.sh"), groupOf(folder), folder, root],
+      ...["sh", join(dirname(dir), "boot.sh"), groupOf(dir), dir, root],
     ]);
     const hasEnded = (): boolean => started.exitCode !== null || started.signalCode !== null;
     const check = (): boolean | undefined => (hasEnded() || existsSync(flag) ? true : undefined);
     const what = `${this.name} to boot`;
-    const watchDirectory = join(folder, "booted");
+    const watchDirectory = join(dir, "booted");
     await waitUntil(check, { what, timeoutMs: bootTimeoutMs, watchDirectory });
     if (hasEnded()) throw new Error(`${this.name} did not boot:\n${this.#readConsole()}`);
     const state = await this.#ask("systemctl", "is-system-running", "--wait");
@@ -111,7 +111,7 @@ export class DebianHost {
       process.kill(this.#pid, "SIGKILL");
       await exited;
     }
-    await removeGroups(this.#options.folder);
+    await removeGroups(this.#options.dir);
   }
 
   #spawn(words: readonly string[]): ChildProcess {
@@ -131,7 +131,7 @@ export class DebianHost {
   }
 
   get #console(): string {
-    return join(this.#options.folder, "console");
+    return join(this.#options.dir, "console");
   }
 
   get #entrance(): readonly string[] {
@@ -140,18 +140,18 @@ export class DebianHost {
   }
 
   get #pid(): number {
-    return Number(readFileSync(join(this.#options.folder, "pid"), "utf8"));
+    return Number(readFileSync(join(this.#options.dir, "pid"), "utf8"));
   }
 }
 
 /** Derives a host's cgroup name from its directory. */
-function groupOf(folder: string): string {
-  return `${basename(dirname(folder))}-${basename(folder)}`;
+function groupOf(dir: string): string {
+  return `${basename(dirname(dir))}-${basename(dir)}`;
 }
 
 /** Removes the cgroups of a stopped host, waiting for its processes to exit. */
-export async function removeGroups(folder: string): Promise<void> {
-  const cgroups = cgroupsOf({ name: groupOf(folder) });
-  const what = `the processes of ${folder} to end`;
+export async function removeGroups(dir: string): Promise<void> {
+  const cgroups = cgroupsOf({ name: groupOf(dir) });
+  const what = `the processes of ${dir} to end`;
   await waitUntil(() => removeCgroups(cgroups), { what, timeoutMs: endTimeoutMs });
 }

@@ -16,7 +16,7 @@ import { join } from "node:path";
 import { describeError } from "../../../scripts/lib/base/run.ts";
 import { skip } from "../../../scripts/lib/base/skip.ts";
 import { hasProgramsFor } from "../../../scripts/lib/debian/test-programs.ts";
-import { foldersIn } from "../../../scripts/lib/engine/engine-slot.ts";
+import { dirsIn } from "../../../scripts/lib/engine/engine-slot.ts";
 import { hasNetworkLabFor, NetworkLab } from "../../../scripts/lib/hosts/network-lab.ts";
 import { bootedUnit, bootScript, unwantedUnits } from "./debian-boot.ts";
 import { DebianHost, removeGroups } from "./debian-host.ts";
@@ -49,12 +49,12 @@ export class DebianHosts {
   readonly launcher: readonly string[];
   readonly #hosts = new Map<string, DebianHost>();
   readonly #lab: NetworkLab;
-  readonly #folder: string;
+  readonly #dir: string;
   readonly #ssh: HostsSsh;
 
-  private constructor(lab: NetworkLab, folder: string, launcher: readonly string[], ssh: HostsSsh) {
+  private constructor(lab: NetworkLab, dir: string, launcher: readonly string[], ssh: HostsSsh) {
     this.#lab = lab;
-    this.#folder = folder;
+    this.#dir = dir;
     this.launcher = launcher;
     this.#ssh = ssh;
   }
@@ -65,10 +65,10 @@ export class DebianHosts {
     const root = await ensureDebianRoot();
     const lab = await NetworkLab.create("dh");
     const { launcher } = await lab.add(operator);
-    const folder = mkdtempSync(join(tmpdir(), `swarmkit-hosts-${process.pid}-`));
-    const ssh = await HostsSsh.create(join(folder, "ssh"), launcher);
-    writeSettings(folder, ssh.publicKey);
-    const hosts = new DebianHosts(lab, folder, launcher, ssh);
+    const dir = mkdtempSync(join(tmpdir(), `swarmkit-hosts-${process.pid}-`));
+    const ssh = await HostsSsh.create(join(dir, "ssh"), launcher);
+    writeSettings(dir, ssh.publicKey);
+    const hosts = new DebianHosts(lab, dir, launcher, ssh);
     try {
       await hosts.#boot(names, root);
       return hosts;
@@ -79,11 +79,11 @@ export class DebianHosts {
   }
 
   /** A directory to prepend to PATH. Its `ssh` reaches only these hosts, by name or address. */
-  get sshFolder(): string {
-    return this.#ssh.folder;
+  get sshDir(): string {
+    return this.#ssh.dir;
   }
 
-  /** Appends text to the configuration of the `ssh` in `sshFolder`. */
+  /** Appends text to the configuration of the `ssh` in `sshDir`. */
   configureSsh(text: string): void {
     this.#ssh.configure(text);
   }
@@ -97,7 +97,7 @@ export class DebianHosts {
   async destroy(): Promise<void> {
     await Promise.all([...this.#hosts.values()].map((host) => host.destroy()));
     await this.#lab.destroy();
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#dir, { recursive: true, force: true });
   }
 
   /** If a host fails to boot, starts no more, waits for those in progress and then throws. */
@@ -120,24 +120,24 @@ export class DebianHosts {
     const lab = this.#lab;
     const place = await lab.add(name);
     const address = place.address.replace(/:.*/, "");
-    const folder = join(this.#folder, name);
-    const settings = join(folder, "files/etc");
+    const dir = join(this.#dir, name);
+    const settings = join(dir, "files/etc");
     mkdirSync(join(settings, "ssh"), { recursive: true });
     writeFileSync(join(settings, "hostname"), `${name}\n`);
     writeFileSync(join(settings, "hosts"), `127.0.0.1 localhost\n127.0.1.1 ${name}\n`);
     writeFileSync(join(settings, "machine-id"), `${randomBytes(16).toString("hex")}\n`);
     await this.#ssh.addHost(name, address, join(settings, "ssh/ssh_host_ed25519_key"));
     const { launcher } = place;
-    const host = new DebianHost({ name, address, launcher, lab, folder, root });
+    const host = new DebianHost({ name, address, launcher, lab, dir, root });
     this.#hosts.set(name, host);
     return host;
   }
 }
 
 /** Writes the boot script and the files that all hosts have on top of the base installation. */
-function writeSettings(folder: string, publicKey: string): void {
-  writeFileSync(join(folder, "boot.sh"), bootScript);
-  const settings = join(folder, "settings/etc");
+function writeSettings(dir: string, publicKey: string): void {
+  writeFileSync(join(dir, "boot.sh"), bootScript);
+  const settings = join(dir, "settings/etc");
   const units = join(settings, "systemd/system");
   mkdirSync(join(units, "multi-user.target.wants"), { recursive: true });
   writeFileSync(join(units, "booted.service"), bootedUnit);
@@ -154,8 +154,8 @@ async function removeLeftHosts(): Promise<void> {
   for (const name of readdirSync(tmpdir())) {
     const [, owner] = /^swarmkit-hosts-(\d+)-/.exec(name) ?? [];
     if (owner === undefined || existsSync(`/proc/${owner}`)) continue;
-    const folder = join(tmpdir(), name);
-    for (const host of foldersIn(folder)) await removeGroups(host);
-    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+    const dir = join(tmpdir(), name);
+    for (const host of dirsIn(dir)) await removeGroups(host);
+    rmSync(dir, { recursive: true, force: true, maxRetries: 5 });
   }
 }

@@ -28,12 +28,12 @@ mv "$1.making" "$1"
 
 /** Returns the root directory. Building it takes a minute or more, and concurrent callers wait for the build. */
 export async function ensureDebianRoot(): Promise<string> {
-  const folder = findKept("debian-root", [suite, script]);
-  if (existsSync(folder)) return folder;
+  const dir = findKept("debian-root", [suite, script]);
+  if (existsSync(dir)) return dir;
   say(`Making the files of a Debian host from Debian's ${suite}, once: some minutes ...`);
-  mkdirSync(dirname(folder), { recursive: true });
+  mkdirSync(dirname(dir), { recursive: true });
   // The mount namespace discards debootstrap's mounts on exit, and flock releases the lock even after a kill.
-  const making = ["unshare", "--mount", "sh", "-euc", script, "sh", folder, readMirror()];
-  await runOrThrow("flock", [`${folder}.lock`, ...making], { environment, timeoutMs });
-  return folder;
+  const making = ["unshare", "--mount", "sh", "-euc", script, "sh", dir, readMirror()];
+  await runOrThrow("flock", [`${dir}.lock`, ...making], { environment, timeoutMs });
+  return dir;
 }

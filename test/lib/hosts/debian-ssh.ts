@@ -6,49 +6,49 @@ import { runOrThrow } from "../../../scripts/lib/base/run.ts";
 
 export class HostsSsh {
   /** The directory to prepend to PATH. */
-  readonly folder: string;
+  readonly dir: string;
 
-  private constructor(folder: string) {
-    this.folder = folder;
+  private constructor(dir: string) {
+    this.dir = dir;
   }
 
   /** `launcher` is the command prefix that runs a program on the hosts' network. */
-  static async create(folder: string, launcher: readonly string[]): Promise<HostsSsh> {
-    mkdirSync(folder);
-    await makeKey(join(folder, "key"));
-    writeFileSync(join(folder, "config"), settingsIn(folder));
-    const command = [...launcher, "/usr/bin/ssh", "-F", join(folder, "config")].join(" ");
-    writeFileSync(join(folder, "ssh"), `#!/bin/sh\nexec ${command} "$@"\n`, { mode: 0o755 });
-    return new HostsSsh(folder);
+  static async create(dir: string, launcher: readonly string[]): Promise<HostsSsh> {
+    mkdirSync(dir);
+    await makeKey(join(dir, "key"));
+    writeFileSync(join(dir, "config"), settingsIn(dir));
+    const command = [...launcher, "/usr/bin/ssh", "-F", join(dir, "config")].join(" ");
+    writeFileSync(join(dir, "ssh"), `#!/bin/sh\nexec ${command} "$@"\n`, { mode: 0o755 });
+    return new HostsSsh(dir);
   }
 
   /** The client's public key, as a line for authorized_keys. */
   get publicKey(): string {
-    return readFileSync(join(this.folder, "key.pub"), "utf8");
+    return readFileSync(join(this.dir, "key.pub"), "utf8");
   }
 
   /** Adds text in ssh_config format. It takes precedence over the defaults for these hosts. */
   configure(text: string): void {
-    appendFileSync(join(this.folder, "hosts"), text);
+    appendFileSync(join(this.dir, "hosts"), text);
   }
 
   /** Generates a host key at `keyPath` and registers the host under its name and address. */
   async addHost(name: string, address: string, keyPath: string): Promise<void> {
     await makeKey(keyPath);
     const key = readFileSync(`${keyPath}.pub`, "utf8");
-    appendFileSync(join(this.folder, "known_hosts"), `${name},${address} ${key}`);
-    appendFileSync(join(this.folder, "hosts"), `Host ${name}\n  HostName ${address}\n`);
+    appendFileSync(join(this.dir, "known_hosts"), `${name},${address} ${key}`);
+    appendFileSync(join(this.dir, "hosts"), `Host ${name}\n  HostName ${address}\n`);
   }
 }
 
-function settingsIn(folder: string): string {
-  return `Include ${folder}/hosts
+function settingsIn(dir: string): string {
+  return `Include ${dir}/hosts
 Host *
   User root
-  IdentityFile ${folder}/key
+  IdentityFile ${dir}/key
   IdentitiesOnly yes
   IdentityAgent none
-  UserKnownHostsFile ${folder}/known_hosts
+  UserKnownHostsFile ${dir}/known_hosts
   GlobalKnownHostsFile /dev/null
   BatchMode yes
 `;

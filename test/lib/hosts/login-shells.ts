@@ -9,17 +9,17 @@ const packages = ["tcsh", "fish", "libpcre2-32-0"].map((name) => `${name}/bookwo
 
 /** Installs the shell and makes it the login shell of the user `debian`. */
 export async function useLoginShell(host: DebianHost, shell: "tcsh" | "fish"): Promise<void> {
-  const folder = findKept("login-shells", packages);
-  if (!existsSync(folder)) {
-    mkdirSync(dirname(folder), { recursive: true });
-    const work = mkdtempSync(`${folder}-`);
+  const dir = findKept("login-shells", packages);
+  if (!existsSync(dir)) {
+    mkdirSync(dirname(dir), { recursive: true });
+    const work = mkdtempSync(`${dir}-`);
     await unpackPackages("bookworm", packages, work);
-    renameSync(work, folder);
+    renameSync(work, dir);
   }
   const libraries = `usr/lib/${process.arch === "arm64" ? "aarch64" : "x86_64"}-linux-gnu`;
   const program = { tcsh: "bin/tcsh", fish: "usr/bin/fish" }[shell];
   for (const path of [program, `${libraries}/libpcre2-32.so.0`]) {
-    copyFileSync(join(folder, path), host.pathOf(path));
+    copyFileSync(join(dir, path), host.pathOf(path));
   }
   await host.run("usermod", "--shell", `/usr/bin/${shell}`, "debian");
 }

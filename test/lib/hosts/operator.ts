@@ -12,31 +12,31 @@ import type { DebianHosts } from "./debian-hosts.ts";
 const timeoutMs = 600_000;
 
 export class Operator {
-  readonly #folder: string;
+  readonly #dir: string;
   readonly #environment: NodeJS.ProcessEnv;
 
-  private constructor(folder: string, environment: NodeJS.ProcessEnv) {
-    this.#folder = folder;
+  private constructor(dir: string, environment: NodeJS.ProcessEnv) {
+    this.#dir = dir;
     this.#environment = environment;
   }
 
   /** Installs the programs, which must already be built, or the unpacked archive in `release` if given. */
-  static async install({ sshFolder }: DebianHosts, release?: string): Promise<Operator> {
-    const folder = mkdtempSync(join(tmpdir(), "swarmkit-operator-"));
+  static async install({ sshDir }: DebianHosts, release?: string): Promise<Operator> {
+    const dir = mkdtempSync(join(tmpdir(), "swarmkit-operator-"));
     const { PATH } = process.env;
-    const operator = new Operator(folder, {
-      PATH: `${sshFolder}:${PATH}`,
-      HOME: folder,
-      TMPDIR: folder,
+    const operator = new Operator(dir, {
+      PATH: `${sshDir}:${PATH}`,
+      HOME: dir,
+      TMPDIR: dir,
     });
     if (release === undefined) await operator.installBuilt();
-    else cpSync(release, folder, { recursive: true });
+    else cpSync(release, dir, { recursive: true });
     return operator;
   }
 
   /** Where swarmctl keeps its temporary files. */
   get temporaryDirectory(): string {
-    return this.#folder;
+    return this.#dir;
   }
 
   /** Runs swarmctl with `input` as its standard input. */
@@ -46,7 +46,7 @@ export class Operator {
 
   /** Runs a shell script that has swarmctl on its PATH, and stops at the first command that fails. */
   async runScript(script: string): Promise<RunResult> {
-    const PATH = `${join(this.#folder, "bin")}:${this.#environment["PATH"]}`;
+    const PATH = `${join(this.#dir, "bin")}:${this.#environment["PATH"]}`;
     return await run("sh", ["-ec", script], {
       environment: { ...this.#environment, PATH },
       timeoutMs,
@@ -61,21 +61,21 @@ export class Operator {
   /** Simulates a different release by reinstalling the built programs with `text` prepended to swarmd's code. */
   async changeRelease(text: string): Promise<void> {
     await this.installBuilt();
-    const path = join(this.#folder, "lib/swarmkit/swarmd.cjs");
+    const path = join(this.#dir, "lib/swarmkit/swarmd.cjs");
     const [first = "", ...lines] = readFileSync(path, "utf8").split("\n");
     writeFileSync(path, [first, text, ...lines].join("\n"));
   }
 
   remove(): void {
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#dir, { recursive: true, force: true });
   }
 
   /** Replaces the installed release with the built programs. */
   async installBuilt(): Promise<void> {
-    writeTree(this.#folder, await readTree(ownArchitecture(), []));
+    writeTree(this.#dir, await readTree(ownArchitecture(), []));
   }
 
   get #program(): string {
-    return join(this.#folder, "bin/swarmctl");
+    return join(this.#dir, "bin/swarmctl");
   }
 }

@@ -19,7 +19,7 @@ export interface DockerRegistry {
   /** `host:port`. */
   readonly address: string;
   /** A directory with the configuration that `docker login` would write. */
-  readonly loginFolder: string;
+  readonly loginDir: string;
   /** Pushes an engine's image to the registry as `name`, and returns its full reference with the digest. */
   push(socketPath: string, image: string, name: string): Promise<string>;
   /** Stores a blob or a manifest. `path` is relative to the repository, as in `blobs/DIGEST` or `manifests/TAG`. */
@@ -39,18 +39,18 @@ export async function startDockerRegistry({
   host = { address: "127.0.0.1", launcher: [] },
   isPublic = false,
 }: RegistryOptions = {}): Promise<DockerRegistry> {
-  const folder = mkdtempSync(join(tmpdir(), "swarmkit-registry-"));
-  writeFileSync(join(folder, "users"), `${account.username}:${passwordHash}\n`);
+  const dir = mkdtempSync(join(tmpdir(), "swarmkit-registry-"));
+  writeFileSync(join(dir, "users"), `${account.username}:${passwordHash}\n`);
   const settings = {
     version: 0.1,
     storage: { inmemory: {}, delete: { enabled: true } },
     http: { addr: `${host.address}:0` },
-    ...(!isPublic && { auth: { htpasswd: { realm: "tests", path: join(folder, "users") } } }),
+    ...(!isPublic && { auth: { htpasswd: { realm: "tests", path: join(dir, "users") } } }),
   };
   // JSON is valid YAML.
-  writeFileSync(join(folder, "settings.yml"), JSON.stringify(settings));
+  writeFileSync(join(dir, "settings.yml"), JSON.stringify(settings));
   const [first = program, ...words] = [...host.launcher, program];
-  const child = spawn(first, [...words, "serve", join(folder, "settings.yml")], {
+  const child = spawn(first, [...words, "serve", join(dir, "settings.yml")], {
     stdio: ["ignore", "ignore", "pipe"],
   });
   const exited = once(child, "exit");
@@ -58,10 +58,10 @@ export async function startDockerRegistry({
   // Keep draining the log, or the registry blocks on a full pipe.
   child.stderr.resume();
   const auth = Buffer.from(`${account.username}:${account.password}`).toString("base64");
-  writeFileSync(join(folder, "config.json"), JSON.stringify({ auths: { [address]: { auth } } }));
+  writeFileSync(join(dir, "config.json"), JSON.stringify({ auths: { [address]: { auth } } }));
   return {
     address,
-    loginFolder: folder,
+    loginDir: dir,
     push: async (socketPath, image, name) => {
       const [repository = "", tag = ""] = name.split(":");
       const repo = encodeURIComponent(`${address}/${repository}`);
@@ -88,7 +88,7 @@ export async function startDockerRegistry({
     stop: async () => {
       child.kill();
       await exited;
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(dir, { recursive: true, force: true });
     },
   };
 }

@@ -16,7 +16,7 @@ export async function startManagers(
 /** Calls `destroy` when the current test finishes. Keeps the swarm's directory if the test failed. */
 export function endWithTest(swarm: TestSwarm, destroy: () => Promise<void>): void {
   onTestFinished(async ({ task }) => {
-    if (task.result?.state === "fail") swarm.keepFolder();
+    if (task.result?.state === "fail") swarm.keepDir();
     await destroy();
   });
 }

@@ -49,8 +49,8 @@ export async function testSecrets(swarm: TestSwarm): Promise<void> {
 
   // Also search for the service name, which is on disk, to prove that the search works.
   const values = [secret, before, after];
-  const folders = [swarm.directory, ...(await containerFolders(swarm))];
-  expect(await findOnDisk(["with-files", ...values], folders)).toEqual(new Set(["with-files"]));
+  const dirs = [swarm.directory, ...(await containerDirs(swarm))];
+  expect(await findOnDisk(["with-files", ...values], dirs)).toEqual(new Set(["with-files"]));
   const answers = await engineAnswers(swarm);
   expect(values.filter((value) => answers.includes(value))).toEqual([]);
   const refused = await swarm.ctl("secret", "remove", "key");
@@ -72,12 +72,12 @@ export async function createFrom(
   words: readonly string[],
   swarm: TestSwarm,
 ): Promise<void> {
-  const folder = mkdtempSync("/dev/shm/swarmkit-test-");
+  const dir = mkdtempSync("/dev/shm/swarmkit-test-");
   try {
-    writeFileSync(join(folder, "value"), value);
-    await swarm.local.mustCtl(...words, "--file", join(folder, "value"));
+    writeFileSync(join(dir, "value"), value);
+    await swarm.local.mustCtl(...words, "--file", join(dir, "value"));
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   }
 }
 
@@ -108,7 +108,7 @@ async function engineAnswers(swarm: TestSwarm): Promise<string> {
 }
 
 /** Returns the directories of the containers' writable layers. */
-async function containerFolders(swarm: TestSwarm): Promise<readonly string[]> {
+async function containerDirs(swarm: TestSwarm): Promise<readonly string[]> {
   const containers = await listContainers(testEngine, swarm.traces.nodeIds);
   const infos = containers.map(async ({ Id }) =>
     JSON.parse(await callEngine(testEngine, { method: "GET", path: `/containers/${Id}/json` })),

@@ -9,7 +9,7 @@ import {
   testHeartbeatSeconds,
 } from "../../../scripts/lib/swarm/local-swarm.ts";
 import type { SwarmState } from "../../../scripts/lib/swarm/swarm-api.ts";
-import { makeTestFolder, type TestFolder } from "../../../scripts/lib/swarm/swarmd-run.ts";
+import { makeTestDir, type TestDir } from "../../../scripts/lib/swarm/swarmd-run.ts";
 import { lasting, type Running, type SwarmTraces, type Workload } from "./workload.ts";
 
 const waitTimeoutMs = 30_000;
@@ -33,7 +33,7 @@ export interface TestSwarmOptions {
 export class TestSwarm {
   readonly local: LocalSwarm;
   readonly workload: Workload;
-  readonly #folder: TestFolder;
+  readonly #dir: TestDir;
   /** Includes removed nodes, so that their orphaned containers and files are found. */
   readonly #nodeIds = new Set<string>();
   #isKept = false;
@@ -41,11 +41,11 @@ export class TestSwarm {
   private constructor(workload: Workload, options: TestSwarmOptions) {
     const { place, heartbeatSeconds = testHeartbeatSeconds } = options;
     this.workload = workload;
-    this.#folder = makeTestFolder();
+    this.#dir = makeTestDir();
     const { flags } = workload;
     const where = place === undefined ? {} : { place };
     this.local = new LocalSwarm({
-      directory: this.#folder.path,
+      directory: this.#dir.path,
       flags,
       heartbeatSeconds,
       ...where,
@@ -75,7 +75,7 @@ export class TestSwarm {
   }
 
   get directory(): string {
-    return this.#folder.path;
+    return this.#dir.path;
   }
 
   ctl(...words: readonly string[]): Promise<RunResult> {
@@ -237,7 +237,7 @@ export class TestSwarm {
   }
 
   /** Keeps the directory when the swarm is destroyed, for debugging a failed test. */
-  keepFolder(): void {
+  keepDir(): void {
     this.#isKept = true;
   }
 
@@ -251,14 +251,14 @@ export class TestSwarm {
         rmSync(`/dev/shm/swarmkit-${nodeId}`, { recursive: true, force: true });
       }
     } finally {
-      if (this.#isKept) process.stderr.write(`The logs are in ${this.#folder.path}\n`);
-      else this.#folder.remove();
+      if (this.#isKept) process.stderr.write(`The logs are in ${this.#dir.path}\n`);
+      else this.#dir.remove();
     }
   }
 
   /** The values that identify this swarm's processes and containers. */
   get traces(): SwarmTraces {
-    return { directory: this.#folder.path, nodeIds: [...this.#nodeIds] };
+    return { directory: this.#dir.path, nodeIds: [...this.#nodeIds] };
   }
 }
 

@@ -1,5 +1,5 @@
 // Creates and tracks the machines of a run, and initializes the swarm.
-import type { ClusterFounding } from "../../../packages/swarmd/src/core/model/new-cluster.ts";
+import type { ClusterInit } from "../../../packages/swarmd/src/core/model/new-cluster.ts";
 import { testEpoch } from "../../../packages/swarmd/src/testing/builders.ts";
 import type { Checks } from "../check/checks.ts";
 import type { History } from "../check/history.ts";
@@ -25,7 +25,7 @@ export interface ClusterOptions {
   readonly makeManager: MakeManager;
 }
 
-const founding: ClusterFounding = {
+const clusterInit: ClusterInit = {
   id: "cluster-1",
   rootCertificatePem: firstRoot,
   rootKeyPem: new Uint8Array([2]),
@@ -58,7 +58,7 @@ export class Cluster {
     const now = (): number => testEpoch + world.nowMs + this.#skippedMs;
     this.authority = new Authority(world, new Random(config.seed, "authority"), now);
     this.operator = new Operator(this, world, config, this.#takeAddress());
-    this.#makeManager(founding).start();
+    this.#makeManager(clusterInit).start();
   }
 
   /** Returns every machine on the network. */
@@ -139,7 +139,7 @@ export class Cluster {
     return this.#lastAddress;
   }
 
-  #makeManager(foundingOrJoin: ClusterFounding | undefined): SimManager {
+  #makeManager(initOrJoin: ClusterInit | undefined): SimManager {
     const { world, config, checks, makeManager } = this.#options;
     const raftId = String(this.managers.length + 1);
     const manager = makeManager({
@@ -151,7 +151,7 @@ export class Cluster {
       seed: config.seed,
       address: this.#takeAddress(),
       raftId,
-      founding: foundingOrJoin,
+      clusterInit: initOrJoin,
       snapshotIntervalEntries: config.snapshotIntervalEntries,
       keptEntries: config.keptEntries,
       skewMs: this.#skippedMs + this.#random.between(-30_000, 30_000),

@@ -3,7 +3,7 @@ import type { TaskUsage } from "../../../packages/proto/gen/types.ts";
 import { getCodec } from "../../../packages/proto/src/index.ts";
 import { isWanted, replicasOf } from "../../../packages/spec/src/index.ts";
 import type { ReadView } from "../../../packages/swarmd/src/core/store/types.ts";
-import { deploy, find, findTrouble, NamedServices, update, type Wish } from "./named-services.ts";
+import { deploy, find, findTrouble, NamedServices, type Submit, update } from "./named-services.ts";
 
 const name = "elastic";
 export const elastic = { min: 2, max: 12, coresPerReplica: 0.05, noise: 0.05 } as const;
@@ -42,8 +42,8 @@ export class ElasticService {
   readonly #services: NamedServices;
   #step: number | undefined;
 
-  constructor(wish: Wish) {
-    this.#services = new NamedServices(wish);
+  constructor(submit: Submit) {
+    this.#services = new NamedServices(submit);
   }
 
   change(nowMs: number): void {

@@ -11,7 +11,7 @@ import { Allocator } from "../../../packages/swarmd/src/core/allocator/allocator
 import type { EndpointFollower } from "../../../packages/swarmd/src/core/endpoints/endpoint-follower.ts";
 import type { IdSource } from "../../../packages/swarmd/src/core/lib/ids.ts";
 import { ManagerCore } from "../../../packages/swarmd/src/core/manager/manager-core.ts";
-import type { ClusterFounding } from "../../../packages/swarmd/src/core/model/new-cluster.ts";
+import type { ClusterInit } from "../../../packages/swarmd/src/core/model/new-cluster.ts";
 import {
   LogMachine,
   type LogMachineOptions,
@@ -51,7 +51,7 @@ export interface SimManagerOptions {
   readonly address: number;
   readonly raftId: string;
   /** Undefined for a manager that joins. */
-  readonly founding: ClusterFounding | undefined;
+  readonly clusterInit: ClusterInit | undefined;
   readonly snapshotIntervalEntries: number;
   readonly keptEntries: number;
   readonly skewMs: number;
@@ -154,11 +154,11 @@ export class SimManager implements Endpoint {
   // --- lifecycle
 
   start(): void {
-    const { checks, founding, keptEntries, snapshotIntervalEntries } = this.options;
+    const { checks, clusterInit, keptEntries, snapshotIntervalEntries } = this.options;
     this.isUp = true;
     this.pausedUntilMs = 0;
     this.epoch += 1;
-    if (founding !== undefined && this.disk.isEmpty) this.#foundLog();
+    if (clusterInit !== undefined && this.disk.isEmpty) this.#foundLog();
     const { storage, snapshot } = this.disk.recover();
     this.options.world.note(this.name, "starts", storage.lastIndex(), snapshot?.metadata.index);
     checks.sawStart(this, storage, snapshot);
@@ -166,7 +166,7 @@ export class SimManager implements Endpoint {
     this.dispatcher = new DispatcherHost(this);
     this.#jobs = createJobHosts(this);
     this.#endpoints = new EndpointHost(this);
-    this.#core = this.createCore(founding);
+    this.#core = this.createCore(clusterInit);
     this.#replica = this.createReplica({
       raftId: this.raftId,
       storage,
@@ -255,7 +255,7 @@ export class SimManager implements Endpoint {
     return new LogMachine(options);
   }
 
-  protected createCore(founding: ClusterFounding | undefined): ManagerCore {
+  protected createCore(clusterInit: ClusterInit | undefined): ManagerCore {
     return new ManagerCore({
       nodeId: this.nodeId,
       codec,
@@ -264,7 +264,7 @@ export class SimManager implements Endpoint {
       readRoot,
       findCertificateExpiry: () => undefined,
       now: () => this.now(),
-      founding,
+      clusterInit,
       isReachable: (raftId) => this.links.isReachable(raftId),
       observer: {
         leadTaken: () => {
@@ -283,7 +283,7 @@ export class SimManager implements Endpoint {
           this.#copies.stop();
         },
         neverFounded: () => {
-          throw new Violation("founding", `${this.name} leads a log without a cluster object`);
+          throw new Violation("clusterInit", `${this.name} leads a log without a cluster object`);
         },
         committed: (commit) => {
           this.options.checks.sawCommit(this, commit);

@@ -20,20 +20,20 @@ import { toPolicyLabels } from "../../../packages/swarmd/src/testing/stateful-wo
 
 export type Change = (tx: WriteTransaction, context: ControlContext) => Outcome<unknown>;
 /** Repeats a change until it succeeds. */
-export type Wish = (label: string, change: Change) => void;
+export type Submit = (label: string, change: Change) => void;
 export type Kind = DeepPartial<ServiceSpec> & {
   readonly policies: Readonly<Record<string, string>>;
 };
 
 export class NamedServices {
-  readonly #wish: Wish;
+  readonly #submit: Submit;
 
-  constructor(wish: Wish) {
-    this.#wish = wish;
+  constructor(submit: Submit) {
+    this.#submit = submit;
   }
 
   create(name: string, kind: Kind): void {
-    this.#wish(`create ${name}`, (tx, context) =>
+    this.#submit(`create ${name}`, (tx, context) =>
       find(tx, name)
         ? succeed(undefined)
         : createService({ spec: toSpec(name, kind) }, tx, context),
@@ -50,7 +50,7 @@ export class NamedServices {
     name: string,
     change: (service: Service, ...rest: Parameters<Change>) => Outcome<unknown>,
   ): void {
-    this.#wish(`${verb} ${name}`, (tx, context) => {
+    this.#submit(`${verb} ${name}`, (tx, context) => {
       const service = find(tx, name);
       const outcome = service && change(service, tx, context);
       return outcome?.ok === false && outcome.code !== "failed-precondition"

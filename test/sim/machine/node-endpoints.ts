@@ -45,7 +45,7 @@ export class NodeEndpoints {
   look(): void {
     const { agent, world } = this.#options;
     world.post(lookMs, agent, "look-at-endpoints");
-    if (this.#following !== undefined && this.#isCarried(this.#following)) return;
+    if (this.#following !== undefined && this.#isServed(this.#following)) return;
     this.stop();
     this.#follow();
   }
@@ -89,7 +89,7 @@ export class NodeEndpoints {
   }
 
   /** Whether a session through this manager would stay alive. */
-  #isCarried({ epoch, isAnswered, manager }: Following): boolean {
+  #isServed({ epoch, isAnswered, manager }: Following): boolean {
     if (!isAnswered || !manager.isUp || manager.epoch !== epoch) return false;
     const { agent, network } = this.#options;
     const isCut =

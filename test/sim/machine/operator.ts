@@ -36,7 +36,7 @@ const callTimeoutMs = 5000;
 const retryMs = 700;
 
 /** A request that has not succeeded yet. */
-interface Wish {
+interface Requested {
   readonly label: string;
   readonly perform: Call<unknown>["perform"];
   /** Called with the result of every attempt. */
@@ -54,7 +54,7 @@ export class Operator implements Endpoint {
   /** Separate, so that the other choices of a seed do not depend on whether it has stateful services. */
   readonly #moveRandom: Random;
   #caller: Caller | undefined;
-  readonly #wishes = new Set<Wish>();
+  readonly #requests = new Set<Requested>();
   readonly #needs: Readonly<Record<string, string>>;
   /** The Raft IDs of the desired managers. */
   readonly #wanted = new Set<string>(["1"]);
@@ -76,7 +76,7 @@ export class Operator implements Endpoint {
 
   /** Whether all requests have succeeded. */
   get isContent(): boolean {
-    return this.#wishes.size === 0;
+    return this.#requests.size === 0;
   }
 
   /** The Raft IDs of the desired managers. */
@@ -90,7 +90,7 @@ export class Operator implements Endpoint {
       return true;
     }
     if (kind === "try") {
-      this.#try(first as Wish);
+      this.#try(first as Requested);
       return true;
     }
     return this.#callerOf().handle(kind, first);
@@ -99,7 +99,7 @@ export class Operator implements Endpoint {
   joinManager(): void {
     const manager = this.#cluster.addManager();
     this.#wanted.add(manager.raftId);
-    this.#wish(
+    this.#requested(
       `join ${manager.name}`,
       (leader, respond) => this.#performJoin(leader, manager, respond),
       (answer) => {
@@ -126,14 +126,14 @@ export class Operator implements Endpoint {
     const accept = (answer: Answer<unknown>): void => {
       if (answer.ok) this.#cluster.addAgent(nodeId);
     };
-    this.#wish(
+    this.#requested(
       `ask for ${nodeId}`,
       (leader, respond) => this.#write(leader, (tx) => ask(leader, tx), respond),
       ({ ok }) => {
         if (!ok) return;
         const write: Call<unknown>["perform"] = (leader, respond) =>
           this.#write(leader, (tx) => acceptNode(tx, nodeId), respond);
-        this.#wish(`accept ${nodeId}`, write, accept);
+        this.#requested(`accept ${nodeId}`, write, accept);
       },
     );
   }
@@ -145,14 +145,14 @@ export class Operator implements Endpoint {
     const manager = this.#cluster.findManager(raftId);
     if (manager === undefined) return;
     this.#wanted.delete(raftId);
-    this.#wish(`demote ${manager.name}`, (leader, respond) =>
+    this.#requested(`demote ${manager.name}`, (leader, respond) =>
       this.#write(leader, (tx) => demoteNode(tx, manager.nodeId), respond),
     );
   }
 
   setAvailability(nodeId: string, availability: Node["spec"]["availability"]): void {
     this.#availability.set(nodeId, availability);
-    this.wishWrite(`${nodeId} in ${availability}`, (tx) => {
+    this.requestWrite(`${nodeId} in ${availability}`, (tx) => {
       const node = tx.get("node", nodeId);
       if (node === undefined) return succeed(undefined);
       const wanted = this.#availability.get(nodeId) ?? "ACTIVE";
@@ -176,7 +176,7 @@ export class Operator implements Endpoint {
   rotateRoot(): void {
     const isFirst = this.wantedRoot === firstRoot;
     this.wantedRoot = new Uint8Array([(this.wantedRoot[0] ?? 0) + 1]);
-    this.#wish("rotate the root", (leader, respond) =>
+    this.#requested("rotate the root", (leader, respond) =>
       this.#write(leader, (tx) => rotateTo(tx, this.wantedRoot), respond),
     );
     if (isFirst) this.#renewManagers();
@@ -190,7 +190,7 @@ export class Operator implements Endpoint {
     const network = this.#random.pick(networksFor(name));
     if (isRemoval) this.services.delete(name);
     else this.services.set(name, { size, image, network, needs: this.#needs[name] ?? "" });
-    this.#wishService(name);
+    this.#requestService(name);
   }
 
   /** Changes a service with local volumes, requests a move, and sets whether a node's drain moves volumes. */
@@ -201,16 +201,16 @@ export class Operator implements Endpoint {
       const image = `image:${random.whole(1, 2)}`;
       if (random.chance(0.1)) this.services.delete(name);
       else this.services.set(name, { size: random.whole(1, 5), image, network: "", needs: "" });
-      this.#wishService(name);
+      this.#requestService(name);
     }
     if (this.#cluster.agents.length === 0) return;
     const targetId = random.pick(this.#cluster.agents).name;
     const ifBusy = random.pick(["leave", "cancel", "remove"] as const);
     const moved = random.chance(0.8) ? name : random.pick(["service-1", "start-first"]);
     const move = { name: moved, slot: random.whole(1, 3), targetId, ifBusy };
-    this.wishWrite(`move ${moved}.${move.slot} to ${targetId}`, (tx) => requestMove(tx, move));
+    this.requestWrite(`move ${moved}.${move.slot} to ${targetId}`, (tx) => requestMove(tx, move));
     const isOn = random.chance(0.5);
-    this.wishWrite(`${targetId} moves volumes: ${isOn}`, (tx) =>
+    this.requestWrite(`${targetId} moves volumes: ${isOn}`, (tx) =>
       setMoveVolumes(tx, targetId, isOn),
     );
   }
@@ -227,10 +227,10 @@ export class Operator implements Endpoint {
     remove: typeof removeSwarmNetwork,
   ): void {
     if (this.#random.chance(0.7)) {
-      this.wishWrite(`make ${name}`, (tx, context) => create(tx, name, context));
+      this.requestWrite(`make ${name}`, (tx, context) => create(tx, name, context));
       return;
     }
-    this.wishWrite(`remove ${name} if nobody has it`, (tx) => {
+    this.requestWrite(`remove ${name} if nobody has it`, (tx) => {
       const removed = remove(tx, name);
       return removed.ok || removed.code === "failed-precondition" ? succeed(undefined) : removed;
     });
@@ -238,52 +238,52 @@ export class Operator implements Endpoint {
 
   removeAll(): void {
     this.services.clear();
-    for (const name of [...serviceNames, ...statefulNames]) this.#wishService(name);
+    for (const name of [...serviceNames, ...statefulNames]) this.#requestService(name);
     for (const name of networkNames) {
-      this.wishWrite(`no network ${name}`, (tx) => removeSwarmNetwork(tx, name));
+      this.requestWrite(`no network ${name}`, (tx) => removeSwarmNetwork(tx, name));
     }
     for (const name of volumeNames) {
-      this.wishWrite(`no volume ${name}`, (tx) => removeSwarmVolume(tx, name));
+      this.requestWrite(`no volume ${name}`, (tx) => removeSwarmVolume(tx, name));
     }
   }
 
   /** Applies the service's desired state as of the time when the leader handles the request. */
-  #wishService(name: string): void {
+  #requestService(name: string): void {
     const { size, image, network } = this.services.get(name) ?? {};
     const label = size === undefined ? `no ${name}` : `${name} x ${size} of ${image} on ${network}`;
-    this.wishWrite(label, (tx, context) =>
+    this.requestWrite(label, (tx, context) =>
       setService(tx, { name, wanted: this.services.get(name) }, context),
     );
   }
 
   /** Repeats a change on the leader until it succeeds. */
-  wishWrite(
+  requestWrite(
     label: string,
     change: (tx: WriteTransaction, context: ControlContext) => Outcome<unknown>,
   ): void {
-    this.#wish(label, (leader, respond) =>
+    this.#requested(label, (leader, respond) =>
       this.#write(leader, (tx) => change(tx, this.#controlContext(leader)), respond),
     );
   }
 
-  #wish(
+  #requested(
     label: string,
     perform: Call<unknown>["perform"],
     tried: (answer: Answer<unknown>) => void = () => undefined,
   ): void {
-    const wish = { label, perform, tried };
-    this.#wishes.add(wish);
-    this.#try(wish);
+    const requested = { label, perform, tried };
+    this.#requests.add(requested);
+    this.#try(requested);
   }
 
-  #try(wish: Wish): void {
+  #try(requested: Requested): void {
     const managers = this.#cluster.known();
-    const { label, perform } = wish;
+    const { label, perform } = requested;
     const target = this.#random.pick(managers);
     this.#callerOf().call(target, { label, perform, timeoutMs: callTimeoutMs }, (answer) => {
-      wish.tried(answer);
-      if (answer.ok) this.#wishes.delete(wish);
-      else this.#world.post(retryMs, this, "try", wish);
+      requested.tried(answer);
+      if (answer.ok) this.#requests.delete(requested);
+      else this.#world.post(retryMs, this, "try", requested);
     });
   }
 

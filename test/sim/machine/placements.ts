@@ -11,8 +11,8 @@ import {
   findTrouble,
   type Kind,
   NamedServices,
+  type Submit,
   update,
-  type Wish,
 } from "./named-services.ts";
 
 /** Only agents have a zone. A demoted manager is a worker that runs nothing. */
@@ -47,9 +47,9 @@ export class Placements {
   readonly #replicasMax: Readonly<Record<string, number>>;
   #versionsCount = 0;
 
-  constructor(seed: number, agentsCount: number, wish: Wish) {
+  constructor(seed: number, agentsCount: number, submit: Submit) {
     this.#random = new Random(seed, "placements");
-    this.#services = new NamedServices(wish);
+    this.#services = new NamedServices(submit);
     this.#replicasMax = { apart: agentsCount - 1, shy: 1, capped: 2 * zoneSlotsMax, even: 8 };
   }
 

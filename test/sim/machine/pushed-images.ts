@@ -34,7 +34,7 @@ export class PushedImages {
     this.#cluster = cluster;
     this.#random = new Random(seed, "images");
     this.#services = new NamedServices((label, change) =>
-      cluster.operator.wishWrite(label, change),
+      cluster.operator.requestWrite(label, change),
     );
   }
 
@@ -90,7 +90,7 @@ export class PushedImages {
       digest: one,
       size: 1,
     }));
-    this.#cluster.operator.wishWrite(`push ${name}`, (tx, { members, now }) => {
+    this.#cluster.operator.requestWrite(`push ${name}`, (tx, { members, now }) => {
       const quorum = Math.floor(members.length / 2) + 1;
       const up = members
         .flatMap(({ raftId }) => this.#cluster.findManager(raftId) ?? [])

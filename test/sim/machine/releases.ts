@@ -18,8 +18,8 @@ import {
   findTrouble,
   type Kind,
   NamedServices,
+  type Submit,
   update,
-  type Wish,
 } from "./named-services.ts";
 
 const template = { replicated: { replicas: 0 } };
@@ -70,10 +70,10 @@ export class Releases {
   readonly #services: NamedServices;
   #versionsCount = 0;
 
-  constructor(seed: number, check: ReleaseCheck, wish: Wish) {
+  constructor(seed: number, check: ReleaseCheck, submit: Submit) {
     this.#random = new Random(seed, "releases");
     this.#check = check;
-    this.#services = new NamedServices(wish);
+    this.#services = new NamedServices(submit);
   }
 
   change(): void {

@@ -37,7 +37,7 @@ export class Routes {
       placement: { constraints: ["node.role==worker"] },
     };
     const gateway = aService({ id: "gateway", spec: { annotations, global: {}, task } });
-    this.#cluster.operator.wishWrite("enable the gateway", (tx) => {
+    this.#cluster.operator.requestWrite("enable the gateway", (tx) => {
       if (tx.get("service", gateway.id) === undefined) tx.create("service", gateway);
       const account = { keyPem: "account key", thumbprint: "thumbprint" };
       return configureAcme(tx, { directoryUrl, email: "", rootsPem: "" }, account);
@@ -49,7 +49,7 @@ export class Routes {
     for (const host of hosts) {
       if (this.#random.chance(this.#routed.has(host) ? 0.05 : 0.4)) this.#toggle(host);
       else if (this.#random.chance(0.1)) {
-        operator.wishWrite(`renew ${host}`, (tx, { now }) => {
+        operator.requestWrite(`renew ${host}`, (tx, { now }) => {
           if (renewCertificate(tx, host, now).ok) authority.excuse(host);
           return succeed(undefined);
         });
@@ -69,7 +69,7 @@ export class Routes {
     if (!this.#routed.delete(host)) this.#routed.add(host);
     const id = `routed-${host[0]}`;
     const spec = { ...aRoutedSpec(id, `${host}:80`), replicated: { replicas: 0 } };
-    this.#cluster.operator.wishWrite(`toggle the route of ${host}`, (tx) => {
+    this.#cluster.operator.requestWrite(`toggle the route of ${host}`, (tx) => {
       if (this.#routed.has(host) === (tx.get("service", id) !== undefined))
         return succeed(undefined);
       // An unfinished order may have been deleted while the host had no route.

@@ -2,10 +2,10 @@
 // IPv6 settings, and subnets on node-local networks.
 import type { IPAMConfig, NetworkSpec } from "@swarmkit/proto/types";
 import { blockContains, findLeadingZero, parseAddress, parseAddressBlock } from "../ip-address.ts";
+import { ipv6PrefixBitsMax, isIpv6 } from "../ipv6.ts";
 import { driverOf, isPredefined, localDrivers, overlayDriver } from "../networks.ts";
 import { findOptionFault, hasVersion4 } from "../overlay/options.ts";
 import { isInSubnet, parseIpv4, parseSubnet } from "../subnet.ts";
-import { isVersion6, version6PrefixBitsMax } from "../version6.ts";
 import { checkName } from "./names.ts";
 import { refuse, type SpecRefusal } from "./refusal.ts";
 
@@ -58,29 +58,29 @@ function checkIpam(spec: NetworkSpec): SpecRefusal | undefined {
     );
   }
   for (const config of configs) {
-    const isOther = config.family === "IPV6" || isVersion6(config.subnet);
-    const refusal = isOther ? checkVersion6Config(config, spec) : checkIpamConfig(config);
+    const isOther = config.family === "IPV6" || isIpv6(config.subnet);
+    const refusal = isOther ? checkIpv6Config(config, spec) : checkIpamConfig(config);
     if (refusal !== undefined) return refusal;
   }
   return undefined;
 }
 
-function checkVersion6Config(
+function checkIpv6Config(
   { gateway, range, reserved, subnet }: IPAMConfig,
   { ipam, ipv6Enabled }: NetworkSpec,
 ): SpecRefusal | undefined {
-  const block = isVersion6(subnet) ? parseAddressBlock(subnet) : undefined;
+  const block = isIpv6(subnet) ? parseAddressBlock(subnet) : undefined;
   if (block === undefined) return invalid(`invalid subnet ${subnet}`);
   if (!ipv6Enabled) {
     return invalid(
       `subnet ${subnet} is an IPv6 subnet: create the network with IPv6 enabled (--ipv6)`,
     );
   }
-  if (block.prefixBits > version6PrefixBitsMax) {
-    const remedy = `use a /${version6PrefixBitsMax} or larger subnet, such as a /64`;
+  if (block.prefixBits > ipv6PrefixBitsMax) {
+    const remedy = `use a /${ipv6PrefixBitsMax} or larger subnet, such as a /64`;
     return invalid(`subnet ${subnet} is too small to embed the IPv4 addresses of tasks: ${remedy}`);
   }
-  if ((ipam?.configs ?? []).filter((other) => isVersion6(other.subnet)).length > 1) {
+  if ((ipam?.configs ?? []).filter((other) => isIpv6(other.subnet)).length > 1) {
     return invalid("a network can have only one IPv6 subnet: remove the others");
   }
   if (range !== "" || Object.keys(reserved).length > 0) {

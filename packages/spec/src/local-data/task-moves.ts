@@ -1,8 +1,8 @@
 // The markers on a task that replaces another in order to change its node, and the messages of tasks that wait for one.
 import type { Task } from "@swarmkit/proto/types";
 import { readLabel, taskMarkers } from "../labels.ts";
+import { isWanted } from "../liveness.ts";
 import { compareTaskStates } from "../task-state.ts";
-import { isWanted } from "../task-wish.ts";
 
 /**
  * - `stop-first` and `start-first`: created by a drain, in that order.

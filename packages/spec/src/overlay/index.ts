@@ -14,18 +14,20 @@ export {
   hostSubnetsOf,
   withNodeAddresses,
 } from "./node-addresses.ts";
+// The name that earlier releases exported.
 export {
   defaultPort,
   encryptedPort,
   findOptionFault,
   hasVersion4,
+  ipv4Option,
+  ipv4Option as version4Option,
   isEncrypted,
   mtuOnPath,
   overlayMtu,
   overlayPort,
   tunnelPort,
   type Underlay,
-  version4Option,
   vxlanBytes,
 } from "./options.ts";
 export { type PathFault, pathFaultsOf, withPathFaults } from "./path-faults.ts";

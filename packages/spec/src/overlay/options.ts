@@ -15,7 +15,7 @@ const olderPort: NumberOption = { ...port, name: "swarmkit.vxlan-port" };
 
 /** The IP version of the nodes' data-path addresses. */
 export interface Underlay {
-  readonly isVersion6: boolean;
+  readonly isIpv6: boolean;
 }
 
 const ethernetMtu = 1500;
@@ -32,14 +32,14 @@ export function isEncrypted(options: Options): boolean {
 }
 
 /** Docker's option that, set to "false", makes a network IPv6-only. */
-export const version4Option = "com.docker.network.enable_ipv4";
+export const ipv4Option = "com.docker.network.enable_ipv4";
 
 export function hasVersion4(options: Options): boolean {
-  return !(Object.hasOwn(options, version4Option) && options[version4Option] === "false");
+  return !(Object.hasOwn(options, ipv4Option) && options[ipv4Option] === "false");
 }
 
 /** The MTU of the tasks' interfaces. */
-export function overlayMtu(options: Options, underlay: Underlay = { isVersion6: false }): number {
+export function overlayMtu(options: Options, underlay: Underlay = { isIpv6: false }): number {
   return read(options, mtu) ?? mtuOnPath(ethernetMtu, options, underlay);
 }
 
@@ -54,8 +54,8 @@ export function vxlanBytes(underlay: Underlay): number {
   return ipHeaderBytes(underlay) + 30;
 }
 
-function ipHeaderBytes({ isVersion6 }: Underlay): number {
-  return isVersion6 ? 40 : 20;
+function ipHeaderBytes({ isIpv6 }: Underlay): number {
+  return isIpv6 ? 40 : 20;
 }
 
 /** The UDP port that carries a network's VXLAN traffic. `swarmPort` applies if the network does not set its own. */

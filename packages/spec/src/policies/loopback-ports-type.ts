@@ -27,10 +27,10 @@ export function isSamePort(left: Port, right: Port): boolean {
 }
 
 function parsePort(text: string): Parsed<LoopbackPort> {
-  const [, version4, version6, published = "", target = "", protocol = "tcp"] =
+  const [, ipv4, ipv6, published = "", target = "", protocol = "tcp"] =
     portPattern.exec(text) ?? [];
   const [publishedPort, targetPort] = [Number(published), Number(target)];
-  const address = version4 ?? version6 ?? "127.0.0.1";
+  const address = ipv4 ?? ipv6 ?? "127.0.0.1";
   if (
     targetPort === 0 ||
     Math.max(targetPort, publishedPort) > portMax ||

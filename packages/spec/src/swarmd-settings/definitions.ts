@@ -23,8 +23,8 @@ function oneOf(...choices: readonly string[]): Rule {
 function splitHostPort(
   value: string,
 ): { readonly host: string; readonly port: number } | undefined {
-  const [, version6, name, port] = /^(?:\[([\da-f:.]+)\]|([^:[\]]*)):(\d{1,5})$/i.exec(value) ?? [];
-  const host = version6 ?? name;
+  const [, ipv6, name, port] = /^(?:\[([\da-f:.]+)\]|([^:[\]]*)):(\d{1,5})$/i.exec(value) ?? [];
+  const host = ipv6 ?? name;
   if (host === undefined || Number(port) > 65_535) return undefined;
   return findLeadingZero(host) === undefined ? { host, port: Number(port) } : undefined;
 }

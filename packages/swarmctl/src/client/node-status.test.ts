@@ -18,15 +18,15 @@ test.each([
   ['{"state":"asleep"}', undefined],
   ["no JSON", undefined],
 ])("%s", async (answer, status) => {
-  const folder = mkdtempSync(join(tmpdir(), "node-status-"));
-  const socket = join(folder, "s");
+  const dir = mkdtempSync(join(tmpdir(), "node-status-"));
+  const socket = join(dir, "s");
   const server = createServer((connection) => connection.end(answer));
   await new Promise<void>((resolve) => server.listen(`${socket}.status`, resolve));
   try {
     expect(await readNodeStatus(socket)).toEqual(status);
   } finally {
     server.close();
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   }
 });
 

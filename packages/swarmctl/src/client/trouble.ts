@@ -8,10 +8,10 @@ import { toPrintable } from "../format/printable.ts";
  * Whether the error is transient: the leader changed, the reader fell behind, or the manager is temporarily
  * unreachable. A rejected request would fail again.
  */
-export function isPassing(error: unknown): boolean {
+export function isTransient(error: unknown): boolean {
   if (error instanceof CliError) return error.kind === "unavailable" || error.kind === "timeout";
-  const passing = ["ABORTED", "UNAVAILABLE", "RESOURCE_EXHAUSTED"];
-  return error instanceof RpcError && passing.includes(error.status);
+  const transient = ["ABORTED", "UNAVAILABLE", "RESOURCE_EXHAUSTED"];
+  return error instanceof RpcError && transient.includes(error.status);
 }
 
 /** Describes the error without its remedy. */

@@ -162,7 +162,7 @@ test.each([
 ])("a host forgets its executor, and reports %s", async (fact, text) => {
   const { access } = new FakeSwarmHosts(1, 1);
   const run: typeof access.run = async (target, step) =>
-    step.script.includes('rm -f "$folder/worker/executor"')
+    step.script.includes('rm -f "$directory/worker/executor"')
       ? { exitCode: 0, output: `${factMark}${fact}\n`, errors: "" }
       : await access.run(target, step);
   const { stderr } = await runSwarmctl("down w1 -H ssh://m1 --yes", { hosts: { ...access, run } });

@@ -1,7 +1,7 @@
 // Diagnoses overlay connectivity between nodes from their data path addresses and probe results.
 import type { Network, Node } from "@swarmkit/proto/types";
 import { compareText, isIngress } from "@swarmkit/spec";
-import { isVersion6 } from "@swarmkit/spec/addresses";
+import { isIpv6 } from "@swarmkit/spec/addresses";
 import {
   dataPathAddressOf,
   defaultPort,
@@ -30,7 +30,7 @@ export function explainPaths(nodes: readonly Node[], wanted: Node | undefined): 
   for (const node of nodes) {
     for (const [otherId, fault] of pathFaultsOf(node.description?.engine)) {
       const other = byId.get(otherId);
-      if (other === undefined || usesVersion6(node) !== usesVersion6(other)) continue;
+      if (other === undefined || usesIpv6(node) !== usesIpv6(other)) continue;
       if (wanted !== undefined && wanted.id !== node.id && wanted.id !== otherId) continue;
       const isFirst = compareText(nodeName(node) + node.id, nodeName(other) + otherId) < 0;
       const pair: Pair = isFirst ? [node, other] : [other, node];
@@ -41,21 +41,21 @@ export function explainPaths(nodes: readonly Node[], wanted: Node | undefined): 
   return [...(isConcerned ? explainMixedVersions(nodes) : []), ...reasons.values()];
 }
 
-function usesVersion6(node: Node): boolean {
-  return isVersion6(dataPathAddressOf(node));
+function usesIpv6(node: Node): boolean {
+  return isIpv6(dataPathAddressOf(node));
 }
 
 function explainMixedVersions(nodes: readonly Node[]): readonly Reason[] {
-  const groups = Map.groupBy(nodes, usesVersion6);
+  const groups = Map.groupBy(nodes, usesIpv6);
   if (groups.size < 2) return [];
-  const [version4, version6] = [false, true].map((key) =>
+  const [ipv4, ipv6] = [false, true].map((key) =>
     nameSome(
       (groups.get(key) ?? []).map((node) => `${nodeName(node)} (${dataPathAddressOf(node)})`),
     ),
   );
   return [
     {
-      why: `overlay networks cannot connect IPv4 and IPv6 nodes: IPv4 on ${version4}; IPv6 on ${version6}`,
+      why: `overlay networks cannot connect IPv4 and IPv6 nodes: IPv4 on ${ipv4}; IPv6 on ${ipv6}`,
       remedy: "restart swarmd with --data-path-addr, so that all nodes use the same IP version",
     },
   ];
@@ -93,7 +93,7 @@ function adviseOnSilence(pair: Pair, network: Network | undefined): string {
 }
 
 function adviseOnMtu([node]: Pair, network: Network | undefined): string {
-  const underlay = { isVersion6: usesVersion6(node) };
+  const underlay = { isIpv6: usesIpv6(node) };
   const options = network?.spec.driverConfig?.options ?? {};
   const cause =
     "the path between them has a smaller MTU than their interfaces: allow IP fragments, or recreate the networks, including ingress, with";

@@ -33,11 +33,11 @@ export function explainOverlaps(network: Network, nodes: readonly Node[]): reado
   });
 }
 
-/** `carriers` are the selected nodes that are up and support overlay networks. */
+/** `overlayNodes` are the selected nodes that are up and support overlay networks. */
 export function explainFull(
   network: Network,
   swarm: SwarmObjects,
-  carriers: readonly Node[],
+  overlayNodes: readonly Node[],
 ): readonly Reason[] {
   const { name } = network.spec.annotations;
   const waiting = swarm.tasks.filter((task) => {
@@ -45,7 +45,7 @@ export function explainFull(
       fullNetworksIn(task.status.err).includes(name) && !isTerminal(task.status.state);
     return isWanted(task) && isRefused;
   });
-  const lacking = carriers.filter(
+  const lacking = overlayNodes.filter(
     (node) =>
       !isAttached(node, network) &&
       (isIngress(network) ||

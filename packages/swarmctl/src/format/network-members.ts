@@ -15,7 +15,7 @@ import {
   parseSubnet,
   usableRange,
 } from "@swarmkit/spec";
-import { toVersion6, version6SubnetOf } from "@swarmkit/spec/addresses";
+import { ipv6SubnetOf, toIpv6 } from "@swarmkit/spec/addresses";
 import { nodeName, serviceName } from "./names.ts";
 import type { Table } from "./table.ts";
 import { placeName } from "./task-event.ts";
@@ -56,7 +56,7 @@ export interface SwarmObjects {
 }
 
 export function findNetworkUse(network: Network, swarm: SwarmObjects): NetworkUse {
-  const subnet = version6SubnetOf(network);
+  const subnet = ipv6SubnetOf(network);
   const places = [
     ...listServices(network.id, swarm).sort(byName),
     ...listTasks(network.id, swarm),
@@ -64,7 +64,7 @@ export function findNetworkUse(network: Network, swarm: SwarmObjects): NetworkUs
   ];
   const members = places.map((place) => {
     const hasBoth = subnet !== undefined && place.address !== "";
-    return { ...place, version6Address: hasBoth ? toVersion6(place.address, subnet) : "" };
+    return { ...place, version6Address: hasBoth ? toIpv6(place.address, subnet) : "" };
   });
   return { addresses: countAddresses(network, members), members };
 }

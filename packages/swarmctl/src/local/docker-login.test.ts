@@ -7,20 +7,20 @@ import { findRegistryAuth } from "./docker-login.ts";
 
 const password = "hunter2?>~";
 const account = Buffer.from(`me:${password}`).toString("base64");
-let folder: string;
+let dir: string;
 let warnings: string[];
 const warn = (text: string): void => void warnings.push(text);
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "swarmctl-login-"));
+  dir = mkdtempSync(join(tmpdir(), "swarmctl-login-"));
 });
 beforeEach(() => {
   warnings = [];
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(dir, { recursive: true }));
 
 function makeHelper(name: string, script: string): void {
-  const path = join(folder, `docker-credential-${name}`);
+  const path = join(dir, `docker-credential-${name}`);
   writeFileSync(path, `#!/bin/sh\n${script}\n`);
   chmodSync(path, 0o755);
 }
@@ -31,11 +31,11 @@ async function find(
   variable?: string,
 ): Promise<unknown> {
   const text = typeof configuration === "string" ? configuration : JSON.stringify(configuration);
-  writeFileSync(join(folder, "config.json"), text);
+  writeFileSync(join(dir, "config.json"), text);
   const environment = {
-    DOCKER_CONFIG: folder,
+    DOCKER_CONFIG: dir,
     DOCKER_AUTH_CONFIG: variable,
-    PATH: `${folder}:${process.env["PATH"]}`,
+    PATH: `${dir}:${process.env["PATH"]}`,
   };
   const { signal } = new AbortController();
   const found = await findRegistryAuth(registry, {
@@ -111,13 +111,13 @@ test.each([
 test("a configuration file with invalid JSON is named, but not quoted", async () => {
   const failure = await find(`{"auth": ${password}`).catch((error: unknown) => error);
   expect(String(failure)).toContain(
-    `cannot read ${join(folder, "config.json")}: it is not valid JSON`,
+    `cannot read ${join(dir, "config.json")}: it is not valid JSON`,
   );
   expect(String(failure)).not.toContain("hunter2");
 });
 
 test("a user who has never logged in has no configuration", async () => {
-  const environment = { DOCKER_CONFIG: join(folder, "nowhere") };
+  const environment = { DOCKER_CONFIG: join(dir, "nowhere") };
   const { signal } = new AbortController();
   expect(await findRegistryAuth("r.example", { environment, signal, warn })).toBeUndefined();
 });

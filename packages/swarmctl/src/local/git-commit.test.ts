@@ -10,15 +10,15 @@ import { describeCommit } from "./git-commit.ts";
 function prepare() {
   const root = mkdtempSync(join(tmpdir(), "git-commit-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
-  const folder = join(root, "project");
+  const dir = join(root, "project");
   const env = { PATH: process.env["PATH"], HOME: root };
   const git = (...words: string[]) =>
-    execFileSync("git", ["-C", folder, ...words], { env })
+    execFileSync("git", ["-C", dir, ...words], { env })
       .toString()
       .trim();
-  execFileSync("git", ["init", "-q", folder], { env });
+  execFileSync("git", ["init", "-q", dir], { env });
   const commit = () => {
-    writeFileSync(join(folder, ".gitattributes"), "* filter=mark\n");
+    writeFileSync(join(dir, ".gitattributes"), "* filter=mark\n");
     git("add", ".");
     git(
       "-c",
@@ -31,20 +31,20 @@ function prepare() {
     );
     return git("rev-parse", "--short", "HEAD");
   };
-  return { root, folder, git, commit };
+  return { root, dir, git, commit };
 }
 
 test("a directory is described by its commit, and marked if it has changes", async () => {
-  const { folder, commit } = prepare();
-  expect(await describeCommit(folder)).toBe("");
+  const { dir, commit } = prepare();
+  expect(await describeCommit(dir)).toBe("");
   const hash = commit();
-  expect(await describeCommit(folder)).toBe(`${hash} Add a cart`);
-  writeFileSync(join(folder, "new"), "");
-  expect(await describeCommit(folder)).toBe(`${hash}-dirty Add a cart`);
+  expect(await describeCommit(dir)).toBe(`${hash} Add a cart`);
+  writeFileSync(join(dir, "new"), "");
+  expect(await describeCommit(dir)).toBe(`${hash}-dirty Add a cart`);
 });
 
 test("the programs that a repository's configuration names are not run", async () => {
-  const { root, folder, git, commit } = prepare();
+  const { root, dir, git, commit } = prepare();
   const hash = commit();
   const [program, mark] = [join(root, "post-index-change"), join(root, "mark")];
   writeFileSync(program, `#!/bin/sh\ntouch '${mark}'\nexit 1\n`, { mode: 0o755 });
@@ -52,9 +52,9 @@ test("the programs that a repository's configuration names are not run", async (
     git("config", key, program);
   git("config", "core.hooksPath", root);
   // Git compares the content of a file only if its time has changed.
-  utimesSync(join(folder, ".gitattributes"), 1, 1);
-  expect([await describeCommit(folder), existsSync(mark)]).toEqual([`${hash} Add a cart`, false]);
-  execFileSync("git", ["-C", folder, "status"], { stdio: "ignore" });
+  utimesSync(join(dir, ".gitattributes"), 1, 1);
+  expect([await describeCommit(dir), existsSync(mark)]).toEqual([`${hash} Add a cart`, false]);
+  execFileSync("git", ["-C", dir, "status"], { stdio: "ignore" });
   expect(existsSync(mark)).toBe(true);
 });
 
@@ -66,7 +66,7 @@ test.each([
   const { calls } = await runSwarmctl(`stack deploy -d -f app/compose.yaml ${flags}`, {
     files: new Map([["/shop/app/compose.yaml", Buffer.from("services: {web: {image: web}}")]]),
     handlers: storingCluster({ clusters: [{ id: "clusterid" }] }),
-    world: { describeCommit: async (folder) => `commit of ${folder}` },
+    world: { describeCommit: async (dir) => `commit of ${dir}` },
   });
   expect(calls.find(({ method }) => method === "CreateResource")?.request).toMatchObject({
     annotations: { labels: { message } },

@@ -14,8 +14,8 @@ const safeOptions = [
 const safeVariables = { GIT_NO_LAZY_FETCH: "1", GIT_ALLOW_PROTOCOL: "" };
 
 /** Returns `HASH SUBJECT` or `HASH-dirty SUBJECT`. Empty if there is no Git, no repository or no commit. */
-export async function describeCommit(folder: string): Promise<string> {
-  const line = await git(folder, [
+export async function describeCommit(dir: string): Promise<string> {
+  const line = await git(dir, [
     "log",
     "-1",
     "--no-show-signature",
@@ -23,17 +23,17 @@ export async function describeCommit(folder: string): Promise<string> {
     "--format=%h %s",
   ]);
   if (line === undefined) return "";
-  return (await isClean(folder)) ? line.trim() : line.replace(" ", "-dirty ").trim();
+  return (await isClean(dir)) ? line.trim() : line.replace(" ", "-dirty ").trim();
 }
 
 /** False if it cannot be determined. */
-async function isClean(folder: string): Promise<boolean> {
+async function isClean(dir: string): Promise<boolean> {
   // Git passes files through their filters to compare them, and has no switch that turns all filters off.
-  const keys = (await git(folder, ["config", "--list", "--name-only", "-z"]))?.split("\0");
+  const keys = (await git(dir, ["config", "--list", "--name-only", "-z"]))?.split("\0");
   const filters = keys?.filter((key) => key.startsWith("filter."));
   // `-c` cannot express every name.
   if (filters === undefined || filters.some((key) => !/^[\w .-]+$/.test(key))) return false;
-  const status = await git(folder, [
+  const status = await git(dir, [
     ...filters.flatMap((key) => ["-c", `${key}=`]),
     "status",
     "--porcelain",
@@ -44,13 +44,13 @@ async function isClean(folder: string): Promise<boolean> {
   return status === "";
 }
 
-function git(folder: string, words: readonly string[]): Promise<string | undefined> {
+function git(dir: string, words: readonly string[]): Promise<string | undefined> {
   // GIT_CONFIG would make `git config` list another file than the other commands read.
   const env = { ...process.env, ...safeVariables, GIT_CONFIG: undefined };
   return new Promise((resolve) => {
     execFile(
       "git",
-      ["-C", folder, ...safeOptions, ...words],
+      ["-C", dir, ...safeOptions, ...words],
       { env, timeout: timeoutMs },
       (error, output) => resolve(error === null ? output : undefined),
     );

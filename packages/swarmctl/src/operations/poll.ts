@@ -2,7 +2,7 @@
 
 import { CliError } from "../base/errors.ts";
 import type { CommandContext } from "../cli/command/context.ts";
-import { isPassing } from "../client/trouble.ts";
+import { isTransient } from "../client/trouble.ts";
 import { type ProgressLine, ProgressOutput } from "./progress-output.ts";
 
 const intervalMs = 200;
@@ -29,7 +29,7 @@ export async function poll<T>(
         output.show(state.lines);
         heardAt = now();
       } catch (error) {
-        if (!signal.aborted && (!isPassing(error) || now() - heardAt > troubleMsMax)) throw error;
+        if (!signal.aborted && (!isTransient(error) || now() - heardAt > troubleMsMax)) throw error;
       }
       await pause(intervalMs, signal);
     }

@@ -1,7 +1,7 @@
 import { CliError } from "../base/errors.ts";
 import type { CommandContext } from "../cli/command/context.ts";
 import { RpcError } from "../client/rpc-error.ts";
-import { isPassing } from "../client/trouble.ts";
+import { isTransient } from "../client/trouble.ts";
 
 /**
  * Removes objects one by one and prints each removed name. As in Docker, one failure does not stop the others, and all
@@ -27,6 +27,6 @@ export async function removeEach(
 
 /** Whether the error is specific to one object, so that the remaining objects are worth trying. */
 function isAboutOne(error: unknown): boolean {
-  if (error instanceof RpcError) return !isPassing(error);
+  if (error instanceof RpcError) return !isTransient(error);
   return error instanceof CliError && ["not-found", "failed", "usage"].includes(error.kind);
 }

@@ -4,7 +4,7 @@ import { backOffDelayMs } from "@swarmkit/spec";
 import type { CommandContext } from "../cli/command/context.ts";
 import { defaultTimeoutMs } from "../cli/command/global-flags.ts";
 import { interrupted } from "../client/call-errors.ts";
-import { describeTrouble, isPassing } from "../client/trouble.ts";
+import { describeTrouble, isTransient } from "../client/trouble.ts";
 
 const retryDelays = { firstMs: 100, maxMs: 1000 };
 /**
@@ -48,7 +48,7 @@ export class RetryBudget {
   async backOff(error: unknown): Promise<void> {
     const { now, pause, signal, timeoutMs = defaultTimeoutMs } = this.#world;
     const { deadlineMs = Infinity, say = (line) => this.#world.tell(`${line}\n`) } = this.#options;
-    if (!isPassing(error)) throw error;
+    if (!isTransient(error)) throw error;
     if (now() - this.#beganMs >= Math.min(soundMs, timeoutMs)) this.succeeded();
     if (this.#failures === 0) this.#endMs = Math.min(now() + timeoutMs, deadlineMs);
     if (now() >= this.#endMs) throw error;

@@ -24,7 +24,7 @@ export async function loadStackFiles(
   const options = {
     name,
     files: filesOf(flags),
-    folder: context.folder,
+    folder: context.dir,
     keepsVariables,
     projectFolder: flags.projectDirectory,
     envFiles: flags.envFile ?? [],

@@ -34,7 +34,7 @@ export interface PlanInput
   extends RemovalInput,
     Pick<ServiceFacts, "retries" | "images" | "profiles"> {
   /** The project directory. */
-  readonly folder: string;
+  readonly dir: string;
   readonly data: readonly WantedData[];
   readonly comparisons: Comparisons;
 }

@@ -92,7 +92,7 @@ async function prepareStack(
 ): Promise<Prepared> {
   checkName(name);
   const { compose, loaded } = await loadStackFiles(context, flags, name);
-  if (flags.quiet !== true) context.tell(describeFiles(loaded, context.folder));
+  if (flags.quiet !== true) context.tell(describeFiles(loaded, context.dir));
   const problems = new compose.Problems();
   const isLenient = flags.lenient === true;
   const written = compose.toStack(loaded, problems, { buildsAll: flags.build === true });
@@ -121,7 +121,7 @@ async function prepareStack(
   const dataSteps = planAllData({ data, present, comparisons: new Map() });
   const input: PlanInput = {
     stack,
-    folder: loaded.folder,
+    dir: loaded.folder,
     history: await loadStackHistory(context.client, stack.name),
     present,
     initial: present,

@@ -40,7 +40,7 @@ export interface RunOptions {
   /** Whether standard input is a terminal, and the size of the output terminal. */
   readonly keyboard?: { readonly isTerminal?: boolean; readonly size?: Terminal };
   /** The user's configuration directory. By default, there is no configuration. */
-  readonly settingsFolder?: string;
+  readonly settingsDir?: string;
   /** The local host. */
   readonly host?: FakeHostOptions;
   /** The user's response to confirmation prompts. By default, the session is non-interactive. */
@@ -100,8 +100,8 @@ export async function runSwarmctl(line: string, options: RunOptions = {}): Promi
       },
     },
     createFile: createFakeFiles(files),
-    folder: "/shop",
-    contexts: new ContextStore(options.settingsFolder ?? "/nowhere"),
+    dir: "/shop",
+    contexts: new ContextStore(options.settingsDir ?? "/nowhere"),
     findFile: async (path) => {
       const bytes = files.get(path);
       if (bytes !== undefined) return { ok: true, bytes };

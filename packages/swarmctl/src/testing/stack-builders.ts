@@ -100,7 +100,7 @@ export function aPlanInput(
     images: new Map(),
     profiles: new Map(),
     prunes: false,
-    folder: "/shop",
+    dir: "/shop",
     history: [],
     ...parts,
   };

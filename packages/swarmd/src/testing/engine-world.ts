@@ -38,20 +38,20 @@ export class EngineWorld {
   readonly caller: AbortController = new AbortController();
   /** The first manager's log entries. */
   readonly lines: LogFields[];
-  readonly #folder: string;
+  readonly #dir: string;
   readonly #agents: { readonly close: () => void }[] = [];
   readonly #sockets = new Set<Socket>();
 
   private constructor(
     managers: readonly [WorldManager, WorldManager],
     engine: Server,
-    folder: string,
+    dir: string,
     lines: LogFields[],
   ) {
     this.managers = managers;
     this.engine = engine;
     this.lines = lines;
-    this.#folder = folder;
+    this.#dir = dir;
     engine.on("connection", (socket: Socket) => this.#sockets.add(socket));
   }
 
@@ -67,18 +67,18 @@ export class EngineWorld {
     leader.exchanges.start();
     first.route.setLeader(leaderIndex === 0 ? "self" : second.member);
     second.route.setLeader(leaderIndex === 1 ? "self" : first.member);
-    const folder = mkdtempSync(join(tmpdir(), "engine-world-"));
+    const dir = mkdtempSync(join(tmpdir(), "engine-world-"));
     // Docker Engine also accepts half-closed connections.
-    const engine = createServer({ keepAlive: false }).listen(join(folder, "engine.sock"));
+    const engine = createServer({ keepAlive: false }).listen(join(dir, "engine.sock"));
     await once(engine, "listening");
-    return new EngineWorld(managers, engine, folder, lines);
+    return new EngineWorld(managers, engine, dir, lines);
   }
 
   /** Starts the agent of node "worker1" with a session on the given manager. */
   startAgent(managerIndex: 0 | 1 = 0): { readonly close: () => void } {
     const { addr } = this.managers[managerIndex].member;
     const connection = dialDispatcher(addr, asCaller(aLeaf({ nodeId: "worker1" })));
-    const socketPath = join(this.#folder, "engine.sock");
+    const socketPath = join(this.#dir, "engine.sock");
     const agent = new EngineExchanges({ socketPath, clock: systemClock, log: silentLogger });
     agent.sessionBegan(connection.exchanges);
     const close = (): void => {
@@ -104,7 +104,7 @@ export class EngineWorld {
     }
     for (const socket of this.#sockets) socket.destroy();
     this.engine.close();
-    rmSync(this.#folder, { recursive: true });
+    rmSync(this.#dir, { recursive: true });
   }
 }
 

@@ -16,7 +16,7 @@ type Handlers = {
 
 export interface FakeStorageOptions {
   /** The directory that holds the volumes. */
-  readonly folder: string;
+  readonly dir: string;
   readonly socketPath: string;
   /** The node ID that the plugin reports. */
   readonly nodeId: string;
@@ -155,7 +155,7 @@ export class FakeStoragePlugin {
   };
 
   #home(volumeId: string): string {
-    return join(this.#options.folder, volumeId);
+    return join(this.#options.dir, volumeId);
   }
 }
 

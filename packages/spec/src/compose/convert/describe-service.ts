@@ -11,11 +11,11 @@ import type {
 } from "@swarmkit/proto/types";
 import { dependenciesLabel, dependenciesOf } from "../../dependencies.ts";
 import { routesOf } from "../../gateway/routes.ts";
+import { isIpv6 } from "../../ipv6.ts";
 import { formatDuration } from "../../parse/index.ts";
 import { omitDerivedConstraints, omitDerivedLabels } from "../../policies/task-policies.ts";
 import { isJob } from "../../service-mode.ts";
 import { imageLabel, restartsLabel } from "../../stack/labels.ts";
-import { isVersion6 } from "../../version6.ts";
 import { formatMode } from "../model/common.ts";
 import type { ComposeDeploy, ComposeRollout } from "../model/deploy.ts";
 import type { FileReference } from "../model/file-references.ts";
@@ -46,7 +46,7 @@ export function describeService(spec: ServiceSpec, used: UsedParts): ComposeServ
       ...(options.length === 0 ? {} : { driver_opts: new Map(options) }),
       ...(address === undefined
         ? {}
-        : { [isVersion6(address) ? "ipv6_address" : "ipv4_address"]: address }),
+        : { [isIpv6(address) ? "ipv6_address" : "ipv4_address"]: address }),
     };
     const isPlain = Object.keys(attachment).length === 0;
     return [used.useNetwork(target), isPlain ? null : attachment] as const;

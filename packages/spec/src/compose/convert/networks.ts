@@ -1,8 +1,8 @@
 // Converts a stack's networks and the network attachments of its services.
 import type { DeepPartial, NetworkAttachmentConfig, NetworkSpec } from "@swarmkit/proto/types";
+import { isIpv6 } from "../../ipv6.ts";
 import { overlayDriver } from "../../networks.ts";
-import { version4Option } from "../../overlay/options.ts";
-import { isVersion6 } from "../../version6.ts";
+import { ipv4Option } from "../../overlay/options.ts";
 import type { ComposeProject } from "../model/file.ts";
 import type { ComposeAttachment, ComposeNetwork, ComposePool } from "../model/networks.ts";
 import type { ComposeService } from "../model/service.ts";
@@ -85,7 +85,7 @@ function toNetworkSpec(
     );
     options.delete(option);
   }
-  if (!enable_ipv4) options.set(version4Option, "false");
+  if (!enable_ipv4) options.set(ipv4Option, "false");
   if (ipam?.options !== undefined) report("ipam", "IPAM options are not supported", "remove them");
   const pools = ipam?.config ?? [];
   return {
@@ -96,7 +96,7 @@ function toNetworkSpec(
     },
     internal: network.internal ?? false,
     attachable: network.attachable ?? false,
-    ipv6Enabled: network.enable_ipv6 ?? pools.some(({ subnet = "" }) => isVersion6(subnet)),
+    ipv6Enabled: network.enable_ipv6 ?? pools.some(({ subnet = "" }) => isIpv6(subnet)),
     ...(ipam === undefined
       ? {}
       : { ipam: { driver: { name: ipam.driver ?? "default" }, configs: pools.map(toPool) } }),
@@ -105,7 +105,7 @@ function toNetworkSpec(
 
 function toPool({ subnet = "", ip_range = "", gateway = "", aux_addresses }: ComposePool) {
   return {
-    family: isVersion6(subnet) ? ("IPV6" as const) : ("IPV4" as const),
+    family: isIpv6(subnet) ? ("IPV6" as const) : ("IPV4" as const),
     subnet,
     range: ip_range,
     gateway,

@@ -73,9 +73,9 @@ export class UsedParts {
 function findKey(
   known: ReadonlyMap<string, { readonly name?: string }>,
   name: string,
-  wish: string,
+  requested: string,
 ): string {
-  let key = wish;
+  let key = requested;
   while (known.has(key) && known.get(key)?.name !== name) key = `other-${key}`;
   return key;
 }

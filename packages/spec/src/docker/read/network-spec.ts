@@ -1,5 +1,5 @@
 import type { DeepPartial, IPAMConfig, IPAMOptions, NetworkSpec } from "@swarmkit/proto/types";
-import { version4Option } from "../../overlay/options.ts";
+import { ipv4Option } from "../../overlay/options.ts";
 import type { Parsed } from "../../template/parsed.ts";
 import type { JsonValue } from "./json-value.ts";
 import { message, named } from "./message.ts";
@@ -41,7 +41,7 @@ const networkSpec: Shape<DeepPartial<NetworkSpec>> = convert(networkFields, (giv
     refuse(place, "config-only networks are local to one engine and cannot be created in a swarm");
   }
   const options =
-    given.EnableIPv4 === false ? { ...given.Options, [version4Option]: "false" } : given.Options;
+    given.EnableIPv4 === false ? { ...given.Options, [ipv4Option]: "false" } : given.Options;
   return {
     annotations: { name: given.Name, labels: given.Labels },
     // Docker Engine defaults to bridge, which does not span hosts.

@@ -82,7 +82,7 @@ export interface World {
   readonly outputs: ByteOutputs;
   readonly createFile: CreateFile;
   /** The absolute path of the working directory. */
-  readonly folder: string;
+  readonly dir: string;
   readonly contexts: ContextStore;
   /** Reads a whole file, or standard input for `-`, up to the limit for its kind. Throws CliError. */
   readInput(path: string, kind: InputKind): Promise<Uint8Array>;
@@ -91,7 +91,7 @@ export interface World {
   openLocalFiles(): Promise<LocalFiles>;
   openLocalEngine(): Promise<LocalEngine>;
   /** Describes the Git commit that a directory is checked out at. Empty if there is no Git or no repository. */
-  describeCommit(folder: string): Promise<string>;
+  describeCommit(dir: string): Promise<string>;
   /** Takes over standard input. The caller must close it. */
   openKeyboard(): Promise<Keyboard>;
   readonly hosts: HostAccess;

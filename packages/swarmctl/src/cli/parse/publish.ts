@@ -29,8 +29,8 @@ const modes: Readonly<Record<string, PortConfigPublishMode>> = { ingress: "INGRE
 export function parsePublish(given: string): Parsed<readonly WantedPort[]> {
   const text = given.trim();
   if (text.includes("=")) return parseLong(text);
-  const [, version4, version6, rest = ""] = /^(?:([\d.]+)|\[(.*)\]):(.*:.*)$/.exec(text) ?? [];
-  const address = version4 ?? version6 ?? "";
+  const [, ipv4, ipv6, rest = ""] = /^(?:([\d.]+)|\[(.*)\]):(.*:.*)$/.exec(text) ?? [];
+  const address = ipv4 ?? ipv6 ?? "";
   if (!isLoopbackAddress(address)) return parseShort(text);
   const ports = parseShort(rest);
   return ports.ok

@@ -18,12 +18,12 @@ export const defaultContext = "default";
 const suffix = ".json";
 
 export class ContextStore {
-  readonly #folder: string;
+  readonly #dir: string;
   readonly #current: string;
 
-  constructor(settingsFolder: string) {
-    this.#folder = join(settingsFolder, "contexts");
-    this.#current = join(settingsFolder, "current-context");
+  constructor(settingsDir: string) {
+    this.#dir = join(settingsDir, "contexts");
+    this.#current = join(settingsDir, "current-context");
   }
 
   /** Returns the name of the current context. */
@@ -34,11 +34,11 @@ export class ContextStore {
   /** Returns the sorted names of all saved contexts. */
   list(): readonly string[] {
     try {
-      const files = readdirSync(this.#folder).filter((name) => name.endsWith(suffix));
+      const files = readdirSync(this.#dir).filter((name) => name.endsWith(suffix));
       return files.map((name) => name.slice(0, -suffix.length)).sort();
     } catch (error) {
       if (isMissing(error)) return [];
-      throw unreadable(this.#folder, describeFileTrouble(error));
+      throw unreadable(this.#dir, describeFileTrouble(error));
     }
   }
 
@@ -59,7 +59,7 @@ export class ContextStore {
     const path = this.#find(name);
     if (name === defaultContext)
       throw taken(name, "the name is reserved for the manager on this host", "");
-    mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
+    mkdirSync(this.#dir, { recursive: true, mode: 0o700 });
     try {
       await write(path, format(context), { replaces: false });
     } catch (error) {
@@ -88,16 +88,14 @@ export class ContextStore {
   }
 
   #find(name: string): string {
-    if (/^[a-z\d][\w.+-]*$/i.test(name)) return join(this.#folder, `${name}${suffix}`);
+    if (/^[a-z\d][\w.+-]*$/i.test(name)) return join(this.#dir, `${name}${suffix}`);
     const why = "it must start with a letter or digit and contain only letters, digits and _.+-";
     throw usageError(`invalid context name "${name}"`, why, "use a name such as production");
   }
 }
 
 /** Returns swarmctl's configuration directory. */
-export function findSettingsFolder(
-  environment: Readonly<Record<string, string | undefined>>,
-): string {
+export function findSettingsDir(environment: Readonly<Record<string, string | undefined>>): string {
   return join(environment["XDG_CONFIG_HOME"] || join(homedir(), ".config"), "swarmkit");
 }
 

@@ -8,16 +8,16 @@ import { type Run, runSwarmctl, transcribe } from "../../testing/run-swarmctl.ts
 
 const handlers = fakeCluster({ nodes: [aNode("a")] });
 
-let settingsFolder: string;
+let settingsDir: string;
 
 beforeEach(() => {
-  settingsFolder = mkdtempSync(join(tmpdir(), "swarmctl-contexts-"));
+  settingsDir = mkdtempSync(join(tmpdir(), "swarmctl-contexts-"));
 });
 
-afterEach(() => rmSync(settingsFolder, { recursive: true }));
+afterEach(() => rmSync(settingsDir, { recursive: true }));
 
 function ctl(line: string, environment: Readonly<Record<string, string>> = {}): Promise<Run> {
-  return runSwarmctl(line, { handlers, settingsFolder, environment });
+  return runSwarmctl(line, { handlers, settingsDir, environment });
 }
 
 test("contexts are created, used, shown and removed", async () => {
@@ -49,7 +49,7 @@ test("contexts are created, used, shown and removed", async () => {
     "context rm --force shop default",
     "context ls --format json",
   ];
-  const transcript = await transcribe(lines, { settingsFolder });
+  const transcript = await transcribe(lines, { settingsDir });
   await expect(transcript).toMatchFileSnapshot("../../../testdata/context.txt");
 });
 
@@ -94,7 +94,7 @@ test("a corrupt context is rejected, kept and listed, and does not hide the othe
   await ctl("context create sound --host ssh://sound");
   await ctl("context create shop --host ssh://manager");
   await ctl("context use shop");
-  const path = join(settingsFolder, "contexts/shop.json");
+  const path = join(settingsDir, "contexts/shop.json");
   writeFileSync(path, '{ "host": ');
   const line = `cannot read ${path}: it is not valid JSON; fix the file, or remove the context`;
   expect((await ctl("node ls")).stderr).toContain(line);

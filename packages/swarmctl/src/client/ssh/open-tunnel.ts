@@ -19,15 +19,15 @@ export type FarPlace = ManagerPlace & { readonly ssh: SshTarget };
  */
 const script = `trap "" HUP INT QUIT
 trap : TERM
-folder=$1
+dir=$1
 shift
-command -v ssh >/dev/null || ssh() { echo "ssh: not found" >"$folder/log"; }
-ssh -E "$folder/log" "$@" </dev/null &
+command -v ssh >/dev/null || ssh() { echo "ssh: not found" >"$dir/log"; }
+ssh -E "$dir/log" "$@" </dev/null &
 exec >/dev/null
 cat
 kill $! 2>&1 || ssh -O cancel "$@" 2>&1
 wait
-rm -rf "$folder"`;
+rm -rf "$dir"`;
 
 /** Suffixes of the sockets that swarmd creates next to its control socket. */
 const besides = [".status", ".node"];
@@ -49,9 +49,9 @@ export interface TunnelOptions {
 }
 
 export function openTunnel(place: FarPlace, { mayAsk }: TunnelOptions): Tunnel {
-  const folder = createSocketDirectory();
-  const socketPath = join(folder, "swarmd.sock");
-  const marker = join(folder, "ready");
+  const dir = createSocketDirectory();
+  const socketPath = join(dir, "swarmd.sock");
+  const marker = join(dir, "ready");
   const forwards = ["", ...besides].map((end) => `${socketPath}${end}:${place.socketPath}${end}`);
   // ssh creates the sockets in order, so the others accept connections once this one exists.
   forwards.push(`${marker}:${place.socketPath}`);
@@ -69,18 +69,18 @@ export function openTunnel(place: FarPlace, { mayAsk }: TunnelOptions): Tunnel {
     ...forwards.flatMap((forward) => ["-L", forward]),
     ...sshArguments(place.ssh),
   ];
-  const watcher = watch(folder);
+  const watcher = watch(dir);
   // Loaded synchronously but only when ssh is needed, because it takes as long to load as a short command's own
   // modules.
   const { spawn } = process.getBuiltinModule("node:child_process");
-  const child = spawn("/bin/sh", ["-c", script, "swarmctl", folder, ...words], {
+  const child = spawn("/bin/sh", ["-c", script, "swarmctl", dir, ...words], {
     stdio: ["pipe", "pipe", "inherit"],
   });
   return {
     place,
     socketPath,
     isOpen: untilOpen(child, watcher, () => existsSync(marker)),
-    readLog: () => readLog(join(folder, "log")),
+    readLog: () => readLog(join(dir, "log")),
     close: () => {
       watcher.close();
       child.stdin?.destroy();

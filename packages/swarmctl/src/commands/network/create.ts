@@ -1,6 +1,6 @@
 import type { DeepPartial, NetworkSpec } from "@swarmkit/proto/types";
 import { overlayDriver } from "@swarmkit/spec";
-import { version4Option } from "@swarmkit/spec/overlay";
+import { ipv4Option } from "@swarmkit/spec/overlay";
 import { usageError } from "../../base/errors.ts";
 import {
   type AnyCommand,
@@ -96,7 +96,7 @@ function describeDriver({
   opt,
 }: FlagValues<Flags>): Pick<DeepPartial<NetworkSpec>, "driverConfig"> {
   if (driver === undefined && opt === undefined && ipv4 !== false) return {};
-  const options = { ...opt, ...(ipv4 === false && { [version4Option]: "false" }) };
+  const options = { ...opt, ...(ipv4 === false && { [ipv4Option]: "false" }) };
   return { driverConfig: { name: driver ?? overlayDriver, options } };
 }
 

@@ -100,15 +100,15 @@ test("inspect shows the attached endpoints and the number of free addresses", as
 test("doctor reports connectivity problems between hosts, with remedies", async () => {
   const plugins = [{ type: "Network", name: "overlay" }];
   const path = (id: string): string => `swarmkit.ts.path.node${id}id`;
-  const carrier = (name: string, labels: Readonly<Record<string, string>>) =>
+  const overlayNode = (name: string, labels: Readonly<Record<string, string>>) =>
     aNode(name, {
       description: { hostname: name, engine: { plugins, labels } },
       status: { state: "READY", addr: `192.0.2.${name}` },
     });
   const nodes = [
-    carrier("1", { [path("2")]: "silent", [path("9")]: "silent" }),
-    carrier("2", { [path("1")]: "silent", [path("3")]: "large" }),
-    carrier("3", {}),
+    overlayNode("1", { [path("2")]: "silent", [path("9")]: "silent" }),
+    overlayNode("2", { [path("1")]: "silent", [path("3")]: "large" }),
+    overlayNode("3", {}),
     aNode("4", {
       description: {
         hostname: "4",
@@ -119,7 +119,7 @@ test("doctor reports connectivity problems between hosts, with remedies", async 
   ];
   const ill = ["network doctor", "network doctor 3", "network doctor 4 --format json"];
   const well = await transcribe(["network doctor"], {
-    handlers: fakeCluster({ nodes: [carrier("1", {}), carrier("2", {})] }),
+    handlers: fakeCluster({ nodes: [overlayNode("1", {}), overlayNode("2", {})] }),
   });
   const text = (await transcribe(ill, { handlers: fakeCluster({ nodes }) })) + well;
   await expect(text).toMatchFileSnapshot(golden("network-doctor"));
@@ -164,11 +164,11 @@ test("doctor names the port, addresses and IP versions that nodes really use", a
     });
     return transcribe(["network doctor"], { handlers: fakeCluster({ nodes }) });
   };
-  const version4 = ["10.88.0.1", "10.88.0.2"];
-  expect(await ask(version4, "silent")).toContain("7789 between 10.88.0.1 and 10.88.0.2");
-  expect(await ask(version4, "silent", { "data-path-port": "4790" })).toContain("port 4790");
-  expect(await ask(version4, "silent", { encrypted: "" })).toContain("ports 51821 and 789");
-  expect(await ask(version4, "large")).toContain("mtu=1230' (1170 if encrypted)");
+  const ipv4 = ["10.88.0.1", "10.88.0.2"];
+  expect(await ask(ipv4, "silent")).toContain("7789 between 10.88.0.1 and 10.88.0.2");
+  expect(await ask(ipv4, "silent", { "data-path-port": "4790" })).toContain("port 4790");
+  expect(await ask(ipv4, "silent", { encrypted: "" })).toContain("ports 51821 and 789");
+  expect(await ask(ipv4, "large")).toContain("mtu=1230' (1170 if encrypted)");
   expect(await ask(["fd77::1", "fd77::2"], "large")).toContain("mtu=1210' (1130 if encrypted)");
   const mixed = await ask(["10.88.0.1", "fd77::2"], "silent");
   expect(mixed).toContain("IPv4 on 0 (10.88.0.1); IPv6 on 1 (fd77::2)");

@@ -1,7 +1,7 @@
 // Builds the address pools of a new network. As in Go SwarmKit's swarmctl, each range and gateway is matched to the
 // subnet that contains it.
 import type { DeepPartial, IPAMConfig } from "@swarmkit/proto/types";
-import { isVersion6 } from "@swarmkit/spec/addresses";
+import { isIpv6 } from "@swarmkit/spec/addresses";
 import { usageError } from "../../base/errors.ts";
 import type { FlagRecords, FlagValues } from "../../cli/command/define-command.ts";
 import { list } from "../../cli/flags/flag-records.ts";
@@ -47,7 +47,7 @@ export function toPools(flags: FlagValues<PoolFlags>): readonly DeepPartial<IPAM
     ([name, part]) => [findSubnet(subnets, part, "--aux-address"), name, part.text] as const,
   );
   return subnets.map((subnet) => ({
-    family: isVersion6(subnet.text) ? "IPV6" : "IPV4",
+    family: isIpv6(subnet.text) ? "IPV6" : "IPV4",
     subnet: subnet.text,
     gateway: gateways.get(subnet) ?? "",
     range: ranges.get(subnet) ?? "",

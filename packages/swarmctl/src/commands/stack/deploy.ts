@@ -53,7 +53,7 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
       const change = {
         stack: plan.stack,
         cause: "deploy",
-        message: flags.message ?? toMessage(await context.describeCommit(prepared.input.folder)),
+        message: flags.message ?? toMessage(await context.describeCommit(prepared.input.dir)),
         present,
         history,
         specs: listPlannedSpecs(prepared),

@@ -33,7 +33,7 @@ async function copy(words: string) {
   const { exitCode } = await runSwarmctl(`task cp ${words}`, {
     handlers: { ...cluster, callEngine },
     world: {
-      folder: "/shop/web",
+      dir: "/shop/web",
       openLocalFiles: async () => ({
         ...files,
         pack: (path, name) => files.pack(path, name).finally(() => steps.push(`pack ${name}`)),

@@ -100,9 +100,9 @@ async function copyToTask(
 }
 
 /** The name `..` would put the copy outside the destination. */
-function nameSource({ folder }: CommandContext, source: string): string {
+function nameSource({ dir }: CommandContext, source: string): string {
   const name = posix.basename(source);
-  return name === ".." ? posix.basename(posix.resolve(folder, source)) : name;
+  return name === ".." ? posix.basename(posix.resolve(dir, source)) : name;
 }
 
 /** The engine would replace it with a regular file. */

@@ -70,7 +70,7 @@ const tasks = [
     },
   }),
   web("new", { nodeId: "", status: { state: "NEW", err: "network front has no free address" } }),
-  web("uncarried", {
+  web("overlayless", {
     nodeId: "",
     networks: [{ network: { id: "frontid", driverState: { name: "overlay" } } }],
     status: {

@@ -51,8 +51,8 @@ function noTasks(name: string, service: Service | undefined, nodes: readonly Nod
     return new CliError("not-found", { what, why: "it was scaled to 0", remedy });
   }
   if (service !== undefined && isGlobal(service.spec)) {
-    const wish = constraints.length === 0 ? "" : ` that matches ${constraints.join(" and ")}`;
-    const why = `it runs one task on each available node${wish}, and none of the ${nodes.length} nodes qualifies`;
+    const clause = constraints.length === 0 ? "" : ` that matches ${constraints.join(" and ")}`;
+    const why = `it runs one task on each available node${clause}, and none of the ${nodes.length} nodes qualifies`;
     return new CliError("not-found", {
       what,
       why,

@@ -73,9 +73,9 @@ export interface LeaveOptions {
  */
 export function leaveStep({ isForced, purges }: LeaveOptions): Step {
   const leave = isForced ? "swarmctl swarm leave --force" : "swarmctl swarm leave";
-  const script = `${beginScript}${dpkgFunction}${findSwarmdFunction}folder=$(read_setting state-dir)
-folder=\${folder:-/var/lib/swarmd}
-if [ -e "$folder/certificates/swarm-node.crt" ]; then
+  const script = `${beginScript}${dpkgFunction}${findSwarmdFunction}directory=$(read_setting state-dir)
+directory=\${directory:-/var/lib/swarmd}
+if [ -e "$directory/certificates/swarm-node.crt" ]; then
   systemctl start swarmd.service
   end=$(($(date +%s) + ${demotionTimeoutSeconds}))
   until answer=$(${leave} 2>&1 </dev/null); do
@@ -84,7 +84,7 @@ if [ -e "$folder/certificates/swarm-node.crt" ]; then
   done
 fi
 systemctl disable --now swarmd.service >&2 2>/dev/null || true
-rm -f "$folder/worker/executor"
+rm -f "$directory/worker/executor"
 ${reportContainersScript}if dpkg-query --show swarmkit >/dev/null 2>&1; then run_dpkg --purge swarmkit || fail "$why"; fi
 for prefix in /usr/local /usr; do
   cd $prefix
@@ -95,7 +95,7 @@ for prefix in /usr/local /usr; do
 done
 systemctl daemon-reload
 rm -rf /etc/swarmkit /var/cache/swarmd /var/cache/swarmctl
-${purges ? 'rm -rf "$folder" /var/cache/swarmkit\n' : ""}if find_swarmd; then echo "${factMark}remains $program"; fi
+${purges ? 'rm -rf "$directory" /var/cache/swarmkit\n' : ""}if find_swarmd; then echo "${factMark}remains $program"; fi
 `;
   return { script };
 }

@@ -55,9 +55,9 @@ export async function readPackage(path: string): Promise<HostPackage> {
  */
 export async function findOwnPackage(program: string): Promise<HostPackage | undefined> {
   const architecture = architectures[process.arch];
-  const folder = dirname(await realpath(program));
-  const prefix = dirname(dirname(folder));
-  const list = join(folder, "files.txt");
+  const directory = dirname(await realpath(program));
+  const prefix = dirname(dirname(directory));
+  const list = join(directory, "files.txt");
   const text = await readFile(list, "utf8").catch(() => undefined);
   if (text === undefined || process.platform !== "linux" || architecture === undefined) {
     return undefined;

@@ -18,19 +18,21 @@ interface RunOptions {
 }
 
 function ask(shell: readonly string[], { programs = {}, isBare = false }: RunOptions): HostFacts {
-  const folder = mkdtempSync(join(tmpdir(), "host-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const directory = mkdtempSync(join(tmpdir(), "host-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
   for (const [name, body] of Object.entries(programs)) {
-    writeFileSync(join(folder, name), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
+    writeFileSync(join(directory, name), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
   }
   const [program = "sh", ...words] = shell;
   const path = execFileSync("sh", ["-c", `command -v ${program}`], { encoding: "utf8" }).trim();
-  const input = isBare ? hostFactsScript.replace(/^PATH=.*$/m, `PATH=${folder}`) : hostFactsScript;
+  const input = isBare
+    ? hostFactsScript.replace(/^PATH=.*$/m, `PATH=${directory}`)
+    : hostFactsScript;
   const { status, stderr, stdout } = spawnSync(path, [...words, "-s"], {
     input,
     encoding: "utf8",
     env: {
-      PATH: `${folder}:${process.env["PATH"]}`,
+      PATH: `${directory}:${process.env["PATH"]}`,
       LANG: "de_DE.UTF-8",
       DOCKER_HOST: "tcp://x",
     },

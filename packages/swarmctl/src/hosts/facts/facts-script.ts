@@ -94,21 +94,21 @@ report_swarmd() {
     report swarmd
     bounded swarmd --version | report_lines swarmd
   fi
-  folder=$(find_setting state-dir)
-  folder=\${folder:-/var/lib/swarmd}
-  report state-dir "$folder"
+  directory=$(find_setting state-dir)
+  directory=\${directory:-/var/lib/swarmd}
+  report state-dir "$directory"
   report executor "$(find_setting executor)"
-  report_file executor "$folder/worker/executor"
-  certificate=$folder/certificates/swarm-node.crt
+  report_file executor "$directory/worker/executor"
+  certificate=$directory/certificates/swarm-node.crt
   if [ -r "$certificate" ]; then
     report identity yes
     report_lines certificate <"$certificate"
   elif [ -e "$certificate" ]; then report identity yes
-  elif [ ! -e "$folder" ] || [ -x "$folder/certificates" ]; then report identity no
-  elif [ -r "$folder" ] && [ -x "$folder" ] && [ ! -e "$folder/certificates" ]; then report identity no
+  elif [ ! -e "$directory" ] || [ -x "$directory/certificates" ]; then report identity no
+  elif [ -r "$directory" ] && [ -x "$directory" ] && [ ! -e "$directory/certificates" ]; then report identity no
   fi
-  while [ ! -d "$folder" ] && [ "$folder" != "\${folder%/*}" ]; do folder=\${folder%/*}; done
-  bounded df -P -k "\${folder:-/}" | report_lines disk
+  while [ ! -d "$directory" ] && [ "$directory" != "\${directory%/*}" ]; do directory=\${directory%/*}; done
+  bounded df -P -k "\${directory:-/}" | report_lines disk
 }
 
 ${reportInstallationFunction}

@@ -47,8 +47,8 @@ report_installation() {
   report program "$program"
   [ "$program" -ef "$(command -v swarmd)" ] || bounded "$program" --version | report_lines program-version
   is_stale && report stale yes
-  for folder in ${systemPath.replaceAll(":", " ")}; do
-    [ -x "$folder/swarmd" ] && [ ! "$folder/swarmd" -ef "$program" ] && report hidden "$(readlink -f "$folder/swarmd")"
+  for directory in ${systemPath.replaceAll(":", " ")}; do
+    [ -x "$directory/swarmd" ] && [ ! "$directory/swarmd" -ef "$program" ] && report hidden "$(readlink -f "$directory/swarmd")"
   done
   package=$(dpkg-query --show --showformat='\${db:Status-Status} \${Version}' swarmkit) || return 0
   report package "$package"

@@ -31,13 +31,13 @@ export function chooseAddress({
   const listen = readListenHost(settings);
   if (listen === reached ? isUsable : usable.some(({ address }) => address === listen))
     return listen;
-  if (isUsable && isVersion4(reached)) return reached;
+  if (isUsable && isIpv4(reached)) return reached;
   const device = zone ?? addresses.find(({ address }) => address === reached)?.interface;
   const onDevice = usable.filter((own) => device !== undefined && own.interface === device);
-  const version4 = onDevice.find(({ address }) => isVersion4(address))?.address;
-  return version4 ?? (isUsable ? reached : (onDevice[0] ?? usable[0])?.address);
+  const ipv4 = onDevice.find(({ address }) => isIpv4(address))?.address;
+  return ipv4 ?? (isUsable ? reached : (onDevice[0] ?? usable[0])?.address);
 }
 
-function isVersion4(address: string): boolean {
+function isIpv4(address: string): boolean {
   return !address.includes(":");
 }

@@ -43,9 +43,9 @@ if [ -r $file ]; then
 fi
 [ -e ${pendingFile} ] && report up-unconfirmed yes
 bounded swarmd --help | sed -n 's/^  \\(-., \\)\\{0,1\\}--\\([a-z0-9-]*\\).*/\\2/p' | report_lines up-flag
-folder=$(find_setting state-dir)
-report_file up-executor "\${folder:-/var/lib/swarmd}/worker/executor"
-grep -q ENCRYPTED "\${folder:-/var/lib/swarmd}/certificates/swarm-node.key" &&
+directory=$(find_setting state-dir)
+report_file up-executor "\${directory:-/var/lib/swarmd}/worker/executor"
+grep -q ENCRYPTED "\${directory:-/var/lib/swarmd}/certificates/swarm-node.key" &&
   case $unit$(cat $(echo "$unit" | sed -n 's/^ *EnvironmentFile *= *-*//p')) in *SWARMD_UNLOCK_KEY* | *--unlock-key*) ;; *) report up-locked yes ;; esac
 if [ "$(systemctl show -p NRestarts --value swarmd.service)" -ge 2 ]; then
   started=$(cut -d ' ' -f 22 "/proc/$(systemctl show -p MainPID --value swarmd.service)/stat")

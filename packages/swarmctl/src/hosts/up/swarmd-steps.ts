@@ -123,8 +123,8 @@ restart_swarmd() {
 export const printStatusScript: string = `echo "${factMark}pid $(main_pid)"
 echo "${factMark}state $(systemctl is-active swarmd.service)"
 echo "${factMark}digest $(cat ${settingsFile} 2>/dev/null | sha256sum)"
-folder=$(read_setting state-dir)
-sed 's/^/${factMark}certificate /' "\${folder:-/var/lib/swarmd}/certificates/swarm-node.crt" 2>/dev/null || true
+directory=$(read_setting state-dir)
+sed 's/^/${factMark}certificate /' "\${directory:-/var/lib/swarmd}/certificates/swarm-node.crt" 2>/dev/null || true
 `;
 
 /** Reports swarmd's status without changing anything. */

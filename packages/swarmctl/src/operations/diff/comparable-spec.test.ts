@@ -16,7 +16,7 @@ describe("equivalent specs", () => {
       { task: { networks: [{ target: "b" }, { target: "a", aliases: ["y", "x"] }] } },
     ],
     [
-      "a folder that is made if need be, and one that is there",
+      "a dir that is made if need be, and one that is there",
       { task: { container: { mounts: [{ ...bind, bindOptions: { createmountpoint: true } }] } } },
       { task: { container: { mounts: [bind] } } },
     ],

@@ -13,7 +13,7 @@ import {
 import { CliError, usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { RpcError } from "../../client/rpc-error.ts";
-import { describeTrouble, isPassing } from "../../client/trouble.ts";
+import { describeTrouble, isTransient } from "../../client/trouble.ts";
 import { formatBytes } from "../../format/quantity.ts";
 import type { SavedImage } from "../../local/saved-image.ts";
 import { ProgressOutput } from "../progress-output.ts";
@@ -123,7 +123,7 @@ class Push {
           const bytes = this.#storedBytes;
           if (bytes !== undefined && bytes !== failure?.bytes) failure = { bytes, at: now() };
           const mayRecover =
-            isPassing(error) && failure !== undefined && now() - failure.at < troubleMsMax;
+            isTransient(error) && failure !== undefined && now() - failure.at < troubleMsMax;
           if (signal.aborted || !mayRecover) throw error;
           this.#progress.show([
             { text: `${this.#image.name}: resuming after an error: ${describeTrouble(error)}` },

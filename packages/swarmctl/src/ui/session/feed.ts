@@ -2,7 +2,7 @@ import { listRecords } from "@swarmkit/proto/records";
 import { autoscaleRecords } from "@swarmkit/spec/autoscale";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { hasStatus } from "../../client/rpc-error.ts";
-import { describeTrouble, isPassing } from "../../client/trouble.ts";
+import { describeTrouble, isTransient } from "../../client/trouble.ts";
 import { type NextMessage, watchActions, watchSwarm } from "../../operations/watch-swarm.ts";
 import type { ListedSwarm, ViewStore } from "../model/store.ts";
 import { withCancel } from "./scope.ts";
@@ -23,11 +23,11 @@ export async function startFeed(context: CommandContext, store: ViewStore): Prom
   // Unlike a command, a user interface retries for as long as it is open.
   const backOff = async (error: unknown): Promise<void> => {
     if (!isLoaded || signal.aborted) throw error;
-    const isTransient = isPassing(error) || hasStatus(error, "DEADLINE_EXCEEDED");
+    const mayRetry = isTransient(error) || hasStatus(error, "DEADLINE_EXCEEDED");
     const message = describeTrouble(error);
-    store.setConnection({ state: isTransient ? "reconnecting" : "failed", message });
-    if (isTransient) await pause(retryDelayMs, signal);
-    if (!isTransient || signal.aborted) throw error;
+    store.setConnection({ state: mayRetry ? "reconnecting" : "failed", message });
+    if (mayRetry) await pause(retryDelayMs, signal);
+    if (!mayRetry || signal.aborted) throw error;
   };
   watchSwarm(context, {
     entries: kinds.map((kind) => ({ kind, action: watchActions.all })),

@@ -8,7 +8,7 @@ import { compareTaskStates, engineShutdownMessage, isTerminal } from "@swarmkit/
 import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
-import { carriedNetworkIds } from "../model/carried-networks.ts";
+import { overlayNetworkIds } from "../model/overlay-networks.ts";
 import { startingMessage } from "../model/start-failure.ts";
 import { isUnhealthy, unhealthyMessage } from "../model/unhealthy.ts";
 import type { CallOutcome, ControllerCall, Observation } from "./call.ts";
@@ -189,7 +189,7 @@ export class TaskMachine {
   /** Only running tasks on overlay networks receive load-balanced connections, so only they need draining. */
   #mustDrain(): boolean {
     const { networks, status } = this.#task;
-    const mayBeCalled = status.state === "RUNNING" && carriedNetworkIds(networks).length > 0;
+    const mayBeCalled = status.state === "RUNNING" && overlayNetworkIds(networks).length > 0;
     return this.#mustEnd() && mayBeCalled && !this.#hasDrained;
   }
 

@@ -9,7 +9,7 @@ import {
   type Subnet,
   usableRange,
 } from "@swarmkit/spec";
-import { toVersion6, version6SubnetOf } from "@swarmkit/spec/addresses";
+import { ipv6SubnetOf, toIpv6 } from "@swarmkit/spec/addresses";
 import { formatFullNetworks } from "@swarmkit/spec/placement";
 import { type Allocation, allocated, waitFor } from "./allocation.ts";
 import type { AllocationPool } from "./allocation-pool.ts";
@@ -18,7 +18,7 @@ import { addressKey, numberKey } from "./keys.ts";
 
 interface AddressRequest {
   /** Requested addresses. If any are given, the first free one is used. */
-  readonly wishes?: readonly string[];
+  readonly requests?: readonly string[];
   /** The number of addresses that must remain free. */
   readonly reserve?: number;
 }
@@ -28,12 +28,12 @@ export function pickAddress(
   held: AllocationPool,
   owner: string,
   network: Network,
-  { wishes = [], reserve = 0 }: AddressRequest = {},
+  { requests = [], reserve = 0 }: AddressRequest = {},
 ): Allocation<string> {
   const { name } = network.spec.annotations;
   const space = addressSpace(network.id);
   const configs = network.ipam?.configs ?? [];
-  if (wishes.length > 0) return pickWished(held, owner, network, wishes);
+  if (requests.length > 0) return pickRequested(held, owner, network, requests);
   const isReserved = reserve > 0 && !hasMoreAddresses(held, network, reserve);
   for (const { subnet: text, range } of isReserved ? [] : configs) {
     const subnet = parseSubnet(text);
@@ -60,27 +60,27 @@ export function hasMoreAddresses(
 
 /** Returns an endpoint's addresses: the given IPv4 address, plus the derived IPv6 address if the network has IPv6. */
 export function placeAt(address: string, network: Network): readonly string[] {
-  const subnet = version6SubnetOf(network);
-  return subnet === undefined ? [address] : [address, toVersion6(address, subnet)];
+  const subnet = ipv6SubnetOf(network);
+  return subnet === undefined ? [address] : [address, toIpv6(address, subnet)];
 }
 
-function pickWished(
+function pickRequested(
   held: AllocationPool,
   owner: string,
   network: Network,
-  wishes: readonly string[],
+  requests: readonly string[],
 ): Allocation<string> {
   const space = addressSpace(network.id);
   const keys: string[] = [];
-  for (const wish of wishes) {
-    const number = parseIpv4(wish);
+  for (const requested of requests) {
+    const number = parseIpv4(requested);
     const subnet = number === undefined ? undefined : findSubnet(network.ipam?.configs, number);
     if (number === undefined || subnet === undefined) continue;
     if (held.pick(owner, { space, number })) return allocated(toText(number, subnet));
     keys.push(numberKey({ space, number }));
   }
   const { name } = network.spec.annotations;
-  const wanted = wishes.join(" and ");
+  const wanted = requests.join(" and ");
   return keys.length === 0
     ? waitFor(
         `network ${name} does not contain the address ${wanted}: request an address in one of its subnets`,

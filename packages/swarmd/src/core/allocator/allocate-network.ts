@@ -12,7 +12,7 @@ import {
   usableRange,
   vxlanIdsOption,
 } from "@swarmkit/spec";
-import { chooseVersion6Subnet, findVersion6, isVersion6 } from "@swarmkit/spec/addresses";
+import { chooseIpv6Subnet, findIpv6, isIpv6 } from "@swarmkit/spec/addresses";
 import { isGateway } from "@swarmkit/spec/gateway";
 import { type Allocation, allocated, waitFor } from "./allocation.ts";
 import type { AllocationPool } from "./allocation-pool.ts";
@@ -55,14 +55,14 @@ export function allocateNetwork(network: Network, facts: NetworkFacts): Allocati
   if (!ids.ok) return ids;
   const options = { ...network.spec.driverConfig?.options, [vxlanIdsOption]: ids.value.join(",") };
   const driver = { name: "default", options: network.spec.ipam?.driver?.options ?? {} };
-  const ipam = { driver, configs: [...configs.value, ...chooseVersion6(network)] };
+  const ipam = { driver, configs: [...configs.value, ...chooseIpv6(network)] };
   return allocated({ driverState: { name, options }, ipam });
 }
 
-function chooseVersion6({ id, spec }: Network): readonly IPAMConfig[] {
+function chooseIpv6({ id, spec }: Network): readonly IPAMConfig[] {
   if (!spec.ipv6Enabled) return [];
-  const chosen = { ...anySubnet, family: "IPV6", subnet: chooseVersion6Subnet(id) } as const;
-  return [findVersion6(spec.ipam?.configs) ?? chosen];
+  const chosen = { ...anySubnet, family: "IPV6", subnet: chooseIpv6Subnet(id) } as const;
+  return [findIpv6(spec.ipam?.configs) ?? chosen];
 }
 
 function allocateSubnets(
@@ -70,7 +70,7 @@ function allocateSubnets(
   { held, subnets, defaults, hostSubnets }: NetworkFacts,
 ): Allocation<readonly IPAMConfig[]> {
   const all = network.spec.ipam?.configs ?? [];
-  const wanted = all.filter(({ subnet }) => !isVersion6(subnet));
+  const wanted = all.filter(({ subnet }) => !isIpv6(subnet));
   const taken = new Map(subnets);
   const configs: IPAMConfig[] = [];
   for (const config of wanted.length === 0 ? [anySubnet] : wanted) {

@@ -25,15 +25,15 @@ export function allocateTask(
     const addresses = placeAt(address.value, ingress);
     networks.push({ network: ingress, addresses, aliases: [], driverAttachmentOpts: {} });
   }
-  for (const wish of wantedNetworks(task.spec, service?.spec)) {
-    const found = findAllocated(wish.target, facts);
+  for (const requested of wantedNetworks(task.spec, service?.spec)) {
+    const found = findAllocated(requested.target, facts);
     if (!found.ok) return found;
     const network = found.value;
-    const { aliases, driverAttachmentOpts } = wish;
-    let { addresses } = wish;
+    const { aliases, driverAttachmentOpts } = requested;
+    let { addresses } = requested;
     if (!isLocal(network)) {
       const address = pickAddress(held, owner, network, {
-        wishes: wish.addresses,
+        requests: requested.addresses,
         reserve: reserveOf(network.id),
       });
       if (!address.ok) return address;

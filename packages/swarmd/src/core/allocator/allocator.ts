@@ -18,7 +18,7 @@ import { hostSubnetsOf } from "@swarmkit/spec/overlay";
 import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
-import { carriedNetworkIds } from "../model/carried-networks.ts";
+import { overlayNetworkIds } from "../model/overlay-networks.ts";
 import { isPendingNode } from "../model/pending-node.ts";
 import { inForce } from "../records/in-force.ts";
 import type { Component } from "../store/component.ts";
@@ -79,7 +79,7 @@ export class Allocator implements Component {
     takeFreed: () => this.#inUse.takeFreed(),
     attach: ({ networks, nodeId }, store) => {
       const isAttached = (id: string): boolean => this.#inUse.reserve.isAttached(nodeId, id);
-      if (!carriedNetworkIds(networks).every(isAttached)) this.#allocateNode(nodeId, store);
+      if (!overlayNetworkIds(networks).every(isAttached)) this.#allocateNode(nodeId, store);
     },
   };
 

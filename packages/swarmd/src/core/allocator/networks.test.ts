@@ -266,18 +266,18 @@ describe("an address", () => {
 
   test("that is requested is allocated once; of several, the first free one is used", () => {
     const harness = started(withPool("a", "10.1.0.0/24"));
-    const wishing = (...addresses: readonly string[]): Service =>
+    const requesting = (...addresses: readonly string[]): Service =>
       aService({
         spec: {
           endpoint: { mode: "DNSRR" },
           task: { networks: [{ target: "a", addresses, aliases: ["db"] }] },
         },
       });
-    const one = wishing("10.1.0.77");
+    const one = requesting("10.1.0.77");
     harness.create("service", one);
     harness.create("task", taskOf(one), taskOf(one, "task-2"));
-    const two = taskOf(wishing("10.1.0.77", "10.1.0.78"), "task-3");
-    harness.create("task", two, taskOf(wishing("10.2.0.1"), "task-4"));
+    const two = taskOf(requesting("10.1.0.77", "10.1.0.78"), "task-3");
+    harness.create("task", two, taskOf(requesting("10.2.0.1"), "task-4"));
     expect([addressesOf(harness), addressesOf(harness, "task-3")]).toEqual([
       [["a", "10.1.0.77/24"]],
       [["a", "10.1.0.78/24"]],
@@ -300,8 +300,8 @@ describe("an address", () => {
     );
     harness.create("task", ...twice);
     harness.remove("task", "task-1");
-    const wish = [{ target: "a", addresses: ["10.1.0.5"] }];
-    harness.create("task", aTask({ id: "task-3", spec: { networks: wish } }));
+    const requested = [{ target: "a", addresses: ["10.1.0.5"] }];
+    harness.create("task", aTask({ id: "task-3", spec: { networks: requested } }));
     expect(statusOf(harness, "task-3")[0]).toBe("NEW");
     harness.remove("task", "task-2");
     expect(statusOf(harness, "task-3")[0]).toBe("PENDING");

@@ -3,7 +3,7 @@
 // scheduler.
 import type { Node, Task } from "@swarmkit/proto/types";
 import { addCount } from "../lib/keyed.ts";
-import { carriedNetworkIds } from "../model/carried-networks.ts";
+import { overlayNetworkIds } from "../model/overlay-networks.ts";
 
 export class NodeReserve {
   readonly #pendingTasks = new Members();
@@ -14,7 +14,7 @@ export class NodeReserve {
   /** Records a task's state. Returns the networks whose reserve may have shrunk. */
   settleTask(id: string, task: Task | undefined): readonly string[] {
     const isPending = task?.status.state === "PENDING";
-    const networkIds = isPending ? carriedNetworkIds(task.networks) : [];
+    const networkIds = isPending ? overlayNetworkIds(task.networks) : [];
     return [
       ...this.#pendingTasks.set(id, networkIds),
       ...this.#untriedTasks.set(id, task?.status.err === "" ? networkIds : []),
@@ -23,7 +23,7 @@ export class NodeReserve {
 
   /** Records a node's attachments. Returns the networks whose reserve may have shrunk. */
   settleNode(id: string, node: Node | undefined): readonly string[] {
-    const networkIds = carriedNetworkIds(node?.attachments ?? []);
+    const networkIds = overlayNetworkIds(node?.attachments ?? []);
     const joined = networkIds.filter((networkId) => !this.isAttached(id, networkId));
     this.#nodes.set(id, networkIds);
     return node === undefined ? this.#pendingTasks.networkIds() : joined;

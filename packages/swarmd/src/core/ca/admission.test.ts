@@ -32,15 +32,15 @@ function transact<T>(change: (transaction: WriteTransaction) => T): T {
   return done.value;
 }
 
-interface Wish {
+interface Requested {
   readonly nodeId?: string;
   readonly wantsManager?: boolean;
   readonly host?: string;
 }
 
 /** A machine asks; its id is the number of the write. */
-function apply(csr: string, wish: Wish = {}): Outcome<Applicant> {
-  const application = { nodeId: "", wantsManager: false, host: "10.0.0.1", ...wish };
+function apply(csr: string, requested: Requested = {}): Outcome<Applicant> {
+  const application = { nodeId: "", wantsManager: false, host: "10.0.0.1", ...requested };
   const context = { now, ids: () => `id-${index}` };
   return transact((transaction) =>
     applyForMembership({ ...application, csr: Buffer.from(csr) }, transaction, context),

@@ -84,11 +84,11 @@ export function applyForMembership(
   if (refusal !== undefined) return refusal;
   const id = freshId(tx, ids);
   const node = createNode({ id, desiredRole: "WORKER", availability: "ACTIVE" });
-  const wish = wantsManager ? "awaiting acceptance as a manager" : "awaiting acceptance";
+  const reason = wantsManager ? "awaiting acceptance as a manager" : "awaiting acceptance";
   const written = tx.create("node", {
     ...node,
     spec: { ...node.spec, membership: isAccepted ? "ACCEPTED" : "PENDING" },
-    status: { state: "UNKNOWN", message: isAccepted ? "" : wish, addr: host },
+    status: { state: "UNKNOWN", message: isAccepted ? "" : reason, addr: host },
     certificate: pendingCertificate(id, "WORKER", csr, "PENDING"),
     VXLANUDPPort: cluster.VXLANUDPPort,
   });

@@ -1,4 +1,4 @@
-import { carriesByGossip } from "@swarmkit/spec/swarmd-version";
+import { usesGossip } from "@swarmkit/spec/swarmd-version";
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import type { Millis } from "../lib/time.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
@@ -60,7 +60,7 @@ export class AssignmentStreams {
     for (const { object, table } of commit.events) {
       if (table !== "task" || object.spec.attachment === undefined) continue;
       const node = view.get("node", object.nodeId);
-      if (node === undefined || !carriesByGossip(node)) continue;
+      if (node === undefined || !usesGossip(node)) continue;
       this.#byNode.get(object.nodeId)?.batcher.hold(now + engineSettleMs);
     }
   }

@@ -2,7 +2,7 @@
 // network, the engine gets the address that the swarm has allocated as if the client had requested it.
 import type { Network, Task } from "@swarmkit/proto/types";
 import { driverOf, isInSubnet, isLocal, parseIpv4, parseSubnet } from "@swarmkit/spec";
-import { toVersion4, version6SubnetOf } from "@swarmkit/spec/addresses";
+import { ipv6SubnetOf, toIpv4 } from "@swarmkit/spec/addresses";
 import { otherMarkers } from "@swarmkit/spec/labels";
 import { hasVersion4 } from "@swarmkit/spec/overlay";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
@@ -27,31 +27,30 @@ export function isBridge({ spec }: Network): boolean {
 export function requestedAddress(network: Network, config: EndpointConfig): Outcome<string> {
   if (isLocal(network) || isAllocated(config)) return succeed("");
   const { name } = network.spec.annotations;
-  const { IPv4Address: version4 = "", IPv6Address: version6 = "" } = config.IPAMConfig ?? {};
-  const derived =
-    version6 === "" ? version4 : toVersion4(version6, version6SubnetOf(network) ?? "");
+  const { IPv4Address: ipv4 = "", IPv6Address: ipv6 = "" } = config.IPAMConfig ?? {};
+  const derived = ipv6 === "" ? ipv4 : toIpv4(ipv6, ipv6SubnetOf(network) ?? "");
   const isInNetwork = (address: string): boolean => {
     const subnets = (network.ipam?.configs ?? []).flatMap(
       ({ subnet }) => parseSubnet(subnet) ?? [],
     );
     return subnets.some((subnet) => isInSubnet(subnet, parseIpv4(address) ?? -1));
   };
-  if (version4 !== "" && !isInNetwork(version4)) {
+  if (ipv4 !== "" && !isInNetwork(ipv4)) {
     return refuse(
       "invalid-argument",
-      `no subnet of network ${name} contains the IPv4Address ${version4}`,
+      `no subnet of network ${name} contains the IPv4Address ${ipv4}`,
     );
   }
   if (
     derived === "" ||
-    (derived !== undefined && isInNetwork(derived) && ["", derived].includes(version4))
+    (derived !== undefined && isInNetwork(derived) && ["", derived].includes(ipv4))
   ) {
     return succeed(derived);
   }
   const rule = "its IPv6 addresses end with the container's IPv4 address";
   return refuse(
     "invalid-argument",
-    `IPv6Address ${version6} is not supported on overlay network ${name}: ${rule}`,
+    `IPv6Address ${ipv6} is not supported on overlay network ${name}: ${rule}`,
   );
 }
 
@@ -76,13 +75,13 @@ export function toSettings(config: EndpointConfig): EndpointConfig {
 export function withAttachment(config: EndpointConfig, { networks, spec }: Task): EndpointConfig {
   const { addresses = [], network } = networks[0] ?? {};
   if (network === undefined || isLocal(network)) return toSettings(config);
-  const [version4 = "", version6 = ""] = addresses.map((address) => address.split("/")[0]);
+  const [ipv4 = "", ipv6 = ""] = addresses.map((address) => address.split("/")[0]);
   const { MacAddress: _, ...settings } = toSettings(config);
   const isRequested = spec.networks[0]?.addresses.length !== 0;
-  const IPv4Address = hasVersion4(network.driverState?.options ?? {}) ? version4 : "";
+  const IPv4Address = hasVersion4(network.driverState?.options ?? {}) ? ipv4 : "";
   return {
     ...settings,
-    IPAMConfig: { ...config.IPAMConfig, IPv4Address, IPv6Address: version6 },
+    IPAMConfig: { ...config.IPAMConfig, IPv4Address, IPv6Address: ipv6 },
     ...(!isRequested && { DriverOpts: { ...config.DriverOpts, [allocatedOption]: "true" } }),
   };
 }

@@ -1,8 +1,8 @@
 // Tracks, on the leader, which nodes may still route new connections to tasks that are shutting down.
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
-import { carriesByGossip } from "@swarmkit/spec/swarmd-version";
-import { carriedNetworkIds } from "../model/carried-networks.ts";
+import { usesGossip } from "@swarmkit/spec/swarmd-version";
+import { overlayNetworkIds } from "../model/overlay-networks.ts";
 import type { Commit, ReadView } from "../store/types.ts";
 
 export class DrainTracker {
@@ -44,13 +44,13 @@ export class DrainTracker {
     if (known !== undefined) return known;
     const task = view.get("task", taskId);
     if (task === undefined || !isToStop(task)) return undefined;
-    const networkIds = new Set(carriedNetworkIds(task.networks));
+    const networkIds = new Set(overlayNetworkIds(task.networks));
     const nodes = view.find("node", { by: "all" }).filter((node) => {
-      const isIn = carriedNetworkIds(node.attachments).some((id) => networkIds.has(id));
+      const isIn = overlayNetworkIds(node.attachments).some((id) => networkIds.has(id));
       // A task's own node stops it only after coming back, and then still has its old rules.
       const mayRoute = node.status.state !== "DOWN" || node.id === task.nodeId;
       // Docker Engine nodes learn of the shutdown through gossip and do not report back.
-      return isIn && mayRoute && !carriesByGossip(node);
+      return isIn && mayRoute && !usesGossip(node);
     });
     const awaited = new Set(nodes.map(({ id }) => id));
     this.#awaited.set(taskId, awaited);

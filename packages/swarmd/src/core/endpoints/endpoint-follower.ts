@@ -162,17 +162,17 @@ export class EndpointFollower {
   }
 }
 
-interface Taken<Carried> {
-  readonly changed: readonly Carried[];
+interface Taken<OverlayRecord> {
+  readonly changed: readonly OverlayRecord[];
   readonly removed: readonly string[];
 }
 
 /** Updates the set of sent records and returns the difference. */
-function take<Carried>(
-  told: Map<string, Carried>,
-  noted: readonly { readonly id: string; readonly record: Carried | undefined }[],
-): Taken<Carried> {
-  const changed: Carried[] = [];
+function take<OverlayRecord>(
+  told: Map<string, OverlayRecord>,
+  noted: readonly { readonly id: string; readonly record: OverlayRecord | undefined }[],
+): Taken<OverlayRecord> {
+  const changed: OverlayRecord[] = [];
   const removed: string[] = [];
   for (const { id, record } of noted) {
     if (record === undefined) {

@@ -8,7 +8,7 @@ import type {
   Task,
 } from "@swarmkit/proto/types";
 import { gatewayName } from "@swarmkit/spec/gateway";
-import { carriesByGossip } from "@swarmkit/spec/swarmd-version";
+import { usesGossip } from "@swarmkit/spec/swarmd-version";
 import { isEqual } from "../lib/equal.ts";
 import {
   factsOf,
@@ -17,7 +17,7 @@ import {
   placesOfTask,
   toCarriedNetwork,
   toCarriedService,
-} from "../model/carried-records.ts";
+} from "../model/overlay-records.ts";
 import { findGatewayNetwork, isIsolatedNetwork } from "../records/gateway.ts";
 import { inForce } from "../records/in-force.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
@@ -140,7 +140,7 @@ export class EndpointIndex {
       }
       case "node": {
         const { id } = event.object;
-        if (!isGone && carriesByGossip(event.object)) this.#engines.add(id);
+        if (!isGone && usesGossip(event.object)) this.#engines.add(id);
         else this.#engines.delete(id);
         this.#setEndpoints(id, isGone ? [] : placesOfNode(event.object));
         this.#setFacts(id, isGone ? undefined : factsOf(event.object), view);

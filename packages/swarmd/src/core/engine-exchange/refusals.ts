@@ -1,6 +1,6 @@
 // The errors returned to clients when a request cannot be proxied to a node's engine.
 import type { EngineRefusal, Node } from "@swarmkit/proto/types";
-import { carriesByGossip, swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
+import { swarmdVersionOf, usesGossip } from "@swarmkit/spec/swarmd-version";
 import { type ApiCode, type Refusal, refuse } from "../lib/outcome.ts";
 import { knowsStandalone } from "../model/engine-support.ts";
 import { exchangesPerNodeMax } from "./engine-limits.ts";
@@ -56,7 +56,7 @@ export function checkEngineAvailable(node: Node): Refusal | undefined {
     return refuse("failed-precondition", message);
   }
   if (node.status.state === "DOWN") return refuse("unavailable", `${name} is down`);
-  if (carriesByGossip(node)) {
+  if (usesGossip(node)) {
     const message = `${name} runs Docker's own agent, which does not allow remote access to its engine`;
     return refuse("failed-precondition", message);
   }

@@ -3,11 +3,11 @@ import { expect, test } from "vitest";
 import { testEpoch } from "../../testing/builders.ts";
 import { createIdSource } from "../lib/ids.ts";
 import { createPrng } from "../lib/prng.ts";
-import type { ClusterFounding } from "../model/new-cluster.ts";
+import type { ClusterInit } from "../model/new-cluster.ts";
 import { MemoryStore } from "../store/memory-store.ts";
 import { bootstrap } from "./bootstrap.ts";
 
-const founding: ClusterFounding = {
+const clusterInit: ClusterInit = {
   id: "cluster1",
   rootCertificatePem: new TextEncoder().encode("certificate"),
   rootKeyPem: new TextEncoder().encode("key"),
@@ -17,10 +17,10 @@ const founding: ClusterFounding = {
   electionTicks: 10,
 };
 
-function run(store: MemoryStore, index: number, withFounding: boolean): boolean {
+function run(store: MemoryStore, index: number, withBootstrap: boolean): boolean {
   const options = {
     nodeId: "node1",
-    founding: withFounding ? founding : undefined,
+    clusterInit: withBootstrap ? clusterInit : undefined,
     ids: createIdSource(createPrng(index)),
     randomBytes: (length: number) => new Uint8Array(length).fill(index),
   };

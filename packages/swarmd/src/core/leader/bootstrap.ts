@@ -1,7 +1,7 @@
 import type { Cluster } from "@swarmkit/proto/types";
 import type { IdSource } from "../lib/ids.ts";
 import { fillNetworkKeys } from "../model/network-keys.ts";
-import { type ClusterFounding, createCluster } from "../model/new-cluster.ts";
+import { type ClusterInit, createCluster } from "../model/new-cluster.ts";
 import { createNode } from "../model/new-node.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { WriteTransaction } from "../store/types.ts";
@@ -15,7 +15,7 @@ export type BootstrapResult =
 
 export interface BootstrapOptions {
   readonly nodeId: string;
-  readonly founding: ClusterFounding | undefined;
+  readonly clusterInit: ClusterInit | undefined;
   readonly ids: IdSource;
   readonly randomBytes: (length: number) => Uint8Array;
 }
@@ -29,10 +29,10 @@ export function bootstrap(
   transaction: WriteTransaction,
   options: BootstrapOptions,
 ): BootstrapResult {
-  const { nodeId, founding, ids, randomBytes } = options;
+  const { nodeId, clusterInit, ids, randomBytes } = options;
   const existing = findCluster(transaction);
-  if (existing === undefined && founding === undefined) return { ok: false };
-  const cluster = existing ?? createCluster(founding as ClusterFounding);
+  if (existing === undefined && clusterInit === undefined) return { ok: false };
+  const cluster = existing ?? createCluster(clusterInit as ClusterInit);
   if (existing === undefined) {
     transaction.create("cluster", { ...cluster, ...fillNetworkKeys(cluster, randomBytes) });
     transaction.create("network", newIngressNetwork(ids()));

@@ -31,7 +31,7 @@ class World {
   }
 }
 
-test("each time of leading asks for the calls anew, and knows nothing of earlier ones", () => {
+test("each time of leading asks for the calls again, and knows nothing of earlier ones", () => {
   const { now, volumes } = new World();
   const [first] = volumes.start(now);
   if (first === undefined) throw new Error("nothing was asked for");

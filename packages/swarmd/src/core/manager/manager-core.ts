@@ -10,7 +10,7 @@ import { assert } from "../lib/assert.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { earliest, type Millis } from "../lib/time.ts";
 import type { ClusterMember } from "../model/cluster-member.ts";
-import type { ClusterFounding } from "../model/new-cluster.ts";
+import type { ClusterInit } from "../model/new-cluster.ts";
 import type { EntryCodec, MembershipCodec } from "../replica/codec.ts";
 import { electionTimeoutFactor } from "../replica/election-timeout.ts";
 import type { Replica } from "../replica/replica.ts";
@@ -51,7 +51,7 @@ export interface ManagerCoreOptions extends ComponentOptions {
   /** Returns the time of the event being handled. */
   readonly now: () => Millis;
   /** The data for initializing a new swarm. Undefined if this manager already belongs to one. */
-  readonly founding: ClusterFounding | undefined;
+  readonly clusterInit: ClusterInit | undefined;
   /** Whether the last message to a member was delivered. */
   readonly isReachable: (raftId: RaftId) => boolean;
   readonly observer: ManagerObserver;
@@ -215,11 +215,11 @@ export class ManagerCore implements ReplicaHost {
 
   /** Starts the components once the cluster object and this manager's node object exist. */
   #leadOnceFounded(): void {
-    const { nodeId, founding, ids, randomBytes, now, observer } = this.#options;
+    const { nodeId, clusterInit, ids, randomBytes, now, observer } = this.#options;
     this.store.write(
       now(),
       (transaction) => {
-        const { ok } = bootstrap(transaction, { nodeId, founding, ids, randomBytes });
+        const { ok } = bootstrap(transaction, { nodeId, clusterInit, ids, randomBytes });
         return ok ? succeed(undefined) : refuse("not-found", "no cluster object");
       },
       (outcome) => {

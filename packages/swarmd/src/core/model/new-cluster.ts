@@ -11,7 +11,7 @@ const snapshotInterval = 10_000;
 const logEntriesForSlowFollowers = 500;
 
 /** The data from which a manager initializes a new swarm. */
-export interface ClusterFounding {
+export interface ClusterInit {
   /** The cluster ID, which is also the organization in all of the swarm's certificates. */
   readonly id: string;
   readonly rootCertificatePem: Uint8Array;
@@ -30,46 +30,46 @@ export interface ClusterFounding {
 }
 
 /** Creates the cluster object with SwarmKit's defaults (swarmkit manager/manager.go). */
-export function createCluster(founding: ClusterFounding): Cluster {
+export function createCluster(clusterInit: ClusterInit): Cluster {
   return {
-    id: founding.id,
+    id: clusterInit.id,
     meta: emptyMeta,
     spec: {
       annotations: { ...emptyAnnotations, name: "default" },
       acceptancePolicy: {
-        policies: founding.autoAcceptsWorkers ? [{ role: "WORKER", autoaccept: true }] : [],
+        policies: clusterInit.autoAcceptsWorkers ? [{ role: "WORKER", autoaccept: true }] : [],
       },
       orchestration: { taskHistoryRetentionLimit },
       raft: {
         snapshotInterval,
         keepOldSnapshots: 0,
         logEntriesForSlowFollowers,
-        heartbeatTick: founding.heartbeatTicks,
-        electionTick: founding.electionTicks,
+        heartbeatTick: clusterInit.heartbeatTicks,
+        electionTick: clusterInit.electionTicks,
       },
       dispatcher: { heartbeatPeriod: toDuration(heartbeatPeriodMs) },
       caConfig: {
         nodeCertExpiry: toDuration(nodeCertificateExpiryMs),
-        externalCas: founding.externalCas ?? [],
+        externalCas: clusterInit.externalCas ?? [],
         signingCaCert: new Uint8Array(),
         signingCaKey: new Uint8Array(),
         forceRotate: 0,
       },
       taskDefaults: {},
-      encryptionConfig: { autoLockManagers: founding.unlockKey !== undefined },
+      encryptionConfig: { autoLockManagers: clusterInit.unlockKey !== undefined },
     },
     rootCa: {
-      caKey: founding.rootKeyPem,
-      caCert: founding.rootCertificatePem,
-      caCertHash: founding.rootDigest,
-      joinTokens: founding.joinTokens,
+      caKey: clusterInit.rootKeyPem,
+      caCert: clusterInit.rootCertificatePem,
+      caCertHash: clusterInit.rootDigest,
+      joinTokens: clusterInit.joinTokens,
       rootRotation: undefined,
       lastForcedRotation: 0,
     },
     networkBootstrapKeys: [],
     encryptionKeyLamportClock: "0",
     blacklistedCertificates: {},
-    unlockKeys: founding.unlockKey === undefined ? [] : [toManagerKey(founding.unlockKey)],
+    unlockKeys: clusterInit.unlockKey === undefined ? [] : [toManagerKey(clusterInit.unlockKey)],
     fips: false,
     defaultAddressPool: [],
     subnetSize: 0,

@@ -1,6 +1,6 @@
 // The nftables rules that load-balance a service's virtual IP across its tasks, in the network's namespace. Tasks see
 // the client's source IP. Conntrack keeps established connections on their task, so the rules can change at any time.
-import { isVersion6 } from "@swarmkit/spec/addresses";
+import { isIpv6 } from "@swarmkit/spec/addresses";
 import type { Balancer, NetworkPlan } from "./network-plan.ts";
 
 export type BalancedNetwork = Pick<NetworkPlan, "balancers" | "localAddresses" | "version6Address">;
@@ -57,7 +57,7 @@ export function balancerScript(
 }
 
 function ofFamily({ balancers, localAddresses }: typeof nothing, family: Family): typeof nothing {
-  const isOf = (address: string): boolean => isVersion6(address) === (family === ipv6);
+  const isOf = (address: string): boolean => isIpv6(address) === (family === ipv6);
   return {
     balancers: balancers.filter(({ address }) => isOf(address)),
     localAddresses: localAddresses.filter(isOf),

@@ -1,7 +1,7 @@
 // Plans the WireGuard tunnel for encrypted overlay networks. Each node has its own key pair and receives the other
 // nodes' public keys from the managers. Every peer also uses a preshared key, which the managers rotate.
 import type { EncryptionKey } from "@swarmkit/proto/types";
-import { isVersion6 } from "@swarmkit/spec/addresses";
+import { isIpv6 } from "@swarmkit/spec/addresses";
 import {
   encryptedPort,
   isEncrypted,
@@ -39,11 +39,11 @@ export function planEncryption(map: EndpointMap, nodeId: string): EncryptionPlan
   );
   const own = nodes.find((node) => node.nodeId === nodeId);
   if (own === undefined) return undefined;
-  const underlay = { isVersion6: isVersion6(own.nodeAddress) };
+  const underlay = { isIpv6: isIpv6(own.nodeAddress) };
   // A node can be in several networks, so deduplicate. Nodes without a public key cannot be peers.
   const peers = new Map(
     nodes
-      .filter((node) => isVersion6(node.nodeAddress) === underlay.isVersion6)
+      .filter((node) => isIpv6(node.nodeAddress) === underlay.isIpv6)
       .filter((node) => node.nodeId !== nodeId && node.tunnelKey !== "" && node.nodeAddress !== "")
       .map((node) => [node.nodeId, { publicKey: node.tunnelKey, host: node.nodeAddress }]),
   );
@@ -71,8 +71,8 @@ export function tunnelSettings(
     "[Peer]",
     `PublicKey = ${publicKey}`,
     `PresharedKey = ${sharedKey}`,
-    `AllowedIPs = ${host}/${isVersion6(host) ? 128 : 32}`,
-    `Endpoint = ${isVersion6(host) ? `[${host}]` : host}:${tunnelPort}`,
+    `AllowedIPs = ${host}/${isIpv6(host) ? 128 : 32}`,
+    `Endpoint = ${isIpv6(host) ? `[${host}]` : host}:${tunnelPort}`,
   ]);
   return [...own, ...others, ""].join("\n");
 }

@@ -15,7 +15,7 @@ export const gossipProtocols: readonly PortConfigProtocol[] = ["TCP", "UDP", "SC
 /** Docker's container name for a task: `web.2` followed by the task ID. */
 const taskName = /^(.+)\.([0-9a-z]{25})$/;
 
-export function toCarriedRecords(
+export function toOverlayRecords(
   networkId: string,
   found: readonly GossipEndpoint[],
 ): EngineRecords {

@@ -1,7 +1,7 @@
 // Docker Engine nodes protect encrypted overlay networks with IPsec (ESP in transport mode). swarmd does the same for
 // traffic to and from those nodes, with Docker's keys, SPIs and marks.
 import type { EncryptionKey } from "@swarmkit/proto/types";
-import { isVersion6 } from "@swarmkit/spec/addresses";
+import { isIpv6 } from "@swarmkit/spec/addresses";
 import { isEncrypted } from "@swarmkit/spec/overlay";
 import { toMappedBytes } from "../gossip/wire/host.ts";
 import { keyRingOf } from "../model/network-keys.ts";
@@ -31,7 +31,7 @@ export function planIpsec(map: EndpointMap, nodeId: string): IpsecPlan | undefin
   const others = endpoints
     .filter(({ byGossip, nodeAddress }) => byGossip && nodeAddress !== "" && nodeAddress !== host)
     .map(({ nodeAddress }) => nodeAddress)
-    .filter((other) => isVersion6(other) === isVersion6(host));
+    .filter((other) => isIpv6(other) === isIpv6(host));
   if (host === "" || others.length === 0) return undefined;
   const vxlanIds = networks.flatMap(({ subnets }) => subnets.map(({ vxlanId }) => vxlanId));
   return {
@@ -59,7 +59,7 @@ export function ipsecLines(
     lines.set(stateOf({ from, to, spi }), how);
     return spi;
   };
-  const bits = isVersion6(host) ? 128 : 32;
+  const bits = isIpv6(host) ? 128 : 32;
   for (const other of others) {
     for (const key of all) addState(other, host, key);
     const route = `src ${host} dst ${other} proto esp spi 0x${addState(host, other, primary)}`;

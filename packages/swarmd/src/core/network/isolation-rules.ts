@@ -1,6 +1,6 @@
 // The nftables rules of an isolated network, in its namespace. Each node restricts the connections that its own tasks
 // open. Tasks on a node without these rules stay unrestricted, because its DNS still gives them this network's addresses.
-import { isVersion6 } from "@swarmkit/spec/addresses";
+import { isIpv6 } from "@swarmkit/spec/addresses";
 import { responderPort } from "@swarmkit/spec/gateway";
 import { bare } from "./addresses.ts";
 import { holdAddress } from "./dns-standby-rules.ts";
@@ -39,7 +39,7 @@ function toTable(
   const reset = `table ${family} ${table}\ndelete table ${family} ${table}\n`;
   if (proxyAddresses === undefined) return reset;
   const sources = [own, ...proxyAddresses, ...neighbors.map(({ address }) => address)].filter(
-    (address) => isVersion6(address) === (family === "ip6"),
+    (address) => isIpv6(address) === (family === "ip6"),
   );
   const infrastructure =
     family === "ip"

@@ -1,6 +1,6 @@
 // Computes the `ip -batch` and `bridge -batch` commands that move a network's namespace from one state to another. The
 // commands are idempotent.
-import { isVersion6 } from "@swarmkit/spec/addresses";
+import { isIpv6 } from "@swarmkit/spec/addresses";
 import { addressOf } from "./addresses.ts";
 import { anyNode } from "./mesh-rules.ts";
 import { type Neighbor, type NetworkPlan, tunnelPrefix } from "./network-plan.ts";
@@ -46,7 +46,7 @@ export function toKernelNetwork({ balancers, neighbors }: NetworkPlan): KernelNe
   return {
     neighbors: new Map(neighbors.map((neighbor) => [neighbor.address, neighbor])),
     serviceAddresses: new Set(
-      balancers.map(({ address }) => `${address}/${isVersion6(address) ? 128 : 32}`),
+      balancers.map(({ address }) => `${address}/${isIpv6(address) ? 128 : 32}`),
     ),
   };
 }
@@ -97,7 +97,7 @@ function forget({ address, iface, mac }: Neighbor): readonly string[] {
 
 /** Skips duplicate address detection for IPv6. */
 export function addAddress(address: string): string {
-  return `addr replace ${address} dev ${bridgeInterface}${isVersion6(address) ? " nodad" : ""}`;
+  return `addr replace ${address} dev ${bridgeInterface}${isIpv6(address) ? " nodad" : ""}`;
 }
 
 /**

@@ -7,7 +7,7 @@ import type {
   PortConfig,
 } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
-import { isVersion6, toVersion4, toVersion6 } from "@swarmkit/spec/addresses";
+import { isIpv6, toIpv4, toIpv6 } from "@swarmkit/spec/addresses";
 import { hasVersion4 } from "@swarmkit/spec/overlay";
 import { bare } from "./addresses.ts";
 import { type EndpointMap, normalizeName } from "./endpoint-map.ts";
@@ -57,7 +57,7 @@ export class Names {
   /** The scope of the container that has these addresses. */
   scopeOf(addresses: readonly string[]): NameScope {
     const endpoints = addresses
-      .flatMap((address) => this.#map.tasksAt(this.#toVersion4(address)))
+      .flatMap((address) => this.#map.tasksAt(this.#toIpv4(address)))
       .flatMap(({ taskId }) => this.#map.endpointsOfTask(taskId));
     const ids = new Set(endpoints.map(({ networkId }) => networkId));
     const all = [...ids].flatMap((id) => this.#map.networks.get(id) ?? []);
@@ -82,7 +82,7 @@ export class Names {
       const { addresses, network } = match;
       if (version === 4) return hasVersion4(network.options) ? addresses : [];
       const subnet = network.version6Subnet;
-      return subnet === "" ? [] : addresses.map((address) => toVersion6(address, subnet));
+      return subnet === "" ? [] : addresses.map((address) => toIpv6(address, subnet));
     }
     return undefined;
   }
@@ -114,7 +114,7 @@ export class Names {
    */
   findOwner(wanted: string, { networks }: NameScope): string | undefined {
     for (const { id, name, version6Subnet } of networks) {
-      const address = isVersion6(wanted) ? toVersion4(wanted, version6Subnet) : wanted;
+      const address = isIpv6(wanted) ? toIpv4(wanted, version6Subnet) : wanted;
       if (address === undefined) continue;
       const task = this.#map.tasksAt(address).find(({ networkId }) => networkId === id);
       if (task !== undefined) {
@@ -142,10 +142,10 @@ export class Names {
   }
 
   /** The map is indexed by IPv4 addresses, also for networks whose tasks have none. */
-  #toVersion4(address: string): string {
-    if (!isVersion6(address)) return address;
+  #toIpv4(address: string): string {
+    if (!isIpv6(address)) return address;
     const networks = [...this.#map.networks.values()];
-    const found = networks.map(({ version6Subnet }) => toVersion4(address, version6Subnet));
+    const found = networks.map(({ version6Subnet }) => toIpv4(address, version6Subnet));
     return found.find((other) => other !== undefined) ?? address;
   }
 

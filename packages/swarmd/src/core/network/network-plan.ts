@@ -8,7 +8,7 @@ import {
   parseSubnet,
   subnetAt,
 } from "@swarmkit/spec";
-import { isVersion6, toVersion6 } from "@swarmkit/spec/addresses";
+import { isIpv6, toIpv6 } from "@swarmkit/spec/addresses";
 import { gatewayName } from "@swarmkit/spec/gateway";
 import { hasVersion4, isEncrypted, overlayMtu, overlayPort } from "@swarmkit/spec/overlay";
 import { bare, macOf } from "./addresses.ts";
@@ -30,7 +30,7 @@ export interface Tunnel {
 
 /** Leaves the source address to the routing table. */
 export function anySource(host: string): string {
-  return isVersion6(host) ? "::" : "0.0.0.0";
+  return isIpv6(host) ? "::" : "0.0.0.0";
 }
 
 /** An address on another node. */
@@ -111,11 +111,11 @@ export function planNetwork(
   const isProxy = ({ serviceId }: CarriedEndpoint): boolean =>
     map.services.get(serviceId)?.name === gatewayName;
   const host = own.nodeAddress;
-  const underlay = { isVersion6: isVersion6(host) };
+  const underlay = { isIpv6: isIpv6(host) };
   // Older managers ignore `--data-path-addr` and advertise a different address to the other nodes.
   const source = host === map.chosenDataPath ? host : anySource(host);
   const remote = endpoints.filter(
-    (other) => other.nodeId !== nodeId && isVersion6(other.nodeAddress) === underlay.isVersion6,
+    (other) => other.nodeId !== nodeId && isIpv6(other.nodeAddress) === underlay.isIpv6,
   );
   return {
     id,
@@ -123,7 +123,7 @@ export function planNetwork(
     namespace: namespaceOf(id),
     address: own.address,
     hasVersion4: hasVersion4(options),
-    version6Address: hasIpv6 ? toVersion6(own.address, network.version6Subnet) : undefined,
+    version6Address: hasIpv6 ? toIpv6(own.address, network.version6Subnet) : undefined,
     mac: macOf(own.address),
     mtu: overlayMtu(options, underlay),
     isIngress: ingress,
@@ -225,7 +225,7 @@ export function addressesOf({
   });
   return (endpoint) => {
     const address = bare(endpoint.address);
-    const version6Address = version6Subnet === "" ? "" : toVersion6(address, version6Subnet);
+    const version6Address = version6Subnet === "" ? "" : toIpv6(address, version6Subnet);
     const number = parseIpv4(address);
     const home = homes.find(({ range }) => number !== undefined && isInSubnet(range, number));
     const isReached = home !== undefined && endpoint.nodeAddress !== "";
@@ -264,7 +264,7 @@ function balancersOf(
       targets: targets.map((target) => target.address),
     })),
     ...(version6Subnet === "" ? [] : balancers).map(({ address, isSticky, targets }) => ({
-      address: toVersion6(address, version6Subnet),
+      address: toIpv6(address, version6Subnet),
       isSticky,
       targets: targets.map((target) => target.version6Address),
     })),

@@ -7,14 +7,14 @@ import type {
   Task,
 } from "@swarmkit/proto/types";
 import { stackLabel } from "@swarmkit/spec/stack";
-import { factsOf, placesOfNode, placesOfTask, toCarriedNetwork } from "../model/carried-records.ts";
+import { factsOf, placesOfNode, placesOfTask, toCarriedNetwork } from "../model/overlay-records.ts";
 
 export function toOwnRecords(node: Node, tasks: readonly Task[]): EndpointsMessage {
   const attachments = [...node.attachments, ...tasks.flatMap(({ networks }) => networks)];
   const networks = new Map<string, CarriedNetwork>();
   for (const { network } of attachments) {
-    const carried = network && toCarriedNetwork(network);
-    if (carried !== undefined) networks.set(carried.id, carried);
+    const record = network && toCarriedNetwork(network);
+    if (record !== undefined) networks.set(record.id, record);
   }
   const facts = factsOf(node);
   const services = new Map(tasks.map((task) => [task.serviceId, toService(task)]));

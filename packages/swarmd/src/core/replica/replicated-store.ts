@@ -348,7 +348,7 @@ export class ReplicatedStore {
       const data = this.#options.codec.encodeEntry(this.#requestId, encodedActions);
       const result = log.propose(data);
       if (!result.ok) {
-        if (!isPassing(result.reason)) this.abandon();
+        if (!isTransient(result.reason)) this.abandon();
         return;
       }
       this.#loggedCount += 1;
@@ -363,7 +363,8 @@ export class ReplicatedStore {
     const [next] = this.#waitingChanges;
     if (next === undefined) return;
     const result = log.proposeConfChange(next.change);
-    if (!result.ok && (isPassing(result.reason) || result.reason === "conf-change-pending")) return;
+    if (!result.ok && (isTransient(result.reason) || result.reason === "conf-change-pending"))
+      return;
     this.#waitingChanges.shift();
     if (!result.ok) {
       const isLost = result.reason === "no-leader" || result.reason === "not-leader";
@@ -411,6 +412,6 @@ function toOutcome<T>(settlement: Settlement, value: Outcome<T>): Outcome<T> {
  * Whether a rejection is temporary. A full queue drains and a transfer ends, but any other reason means that leadership
  * was lost.
  */
-function isPassing(reason: (ReplicaProposal & { readonly ok: false })["reason"]): boolean {
+function isTransient(reason: (ReplicaProposal & { readonly ok: false })["reason"]): boolean {
   return reason === "queue-full" || reason === "transfer-pending";
 }

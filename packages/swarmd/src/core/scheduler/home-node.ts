@@ -94,9 +94,9 @@ export function chooseHome(
   if (predecessor?.nodeId === node.id) {
     return isWanted(predecessor) ? wait(obstacle) : { kind: "wait", reason: "" };
   }
-  const isPassing =
+  const isTransient =
     mayReturn(node.node) || (user !== undefined && node.node.status.state !== "DOWN");
-  return home.isRequired || isPassing ? wait(obstacle) : anywhere;
+  return home.isRequired || isTransient ? wait(obstacle) : anywhere;
 }
 
 function findHome(task: Task, service: Service, locator: VolumeLocator): Home | undefined {

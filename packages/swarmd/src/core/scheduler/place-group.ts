@@ -20,23 +20,23 @@ export interface GroupPlacement {
   /** By node ID, the service's tasks that are about to be replaced. */
   readonly replaced: ReadonlyMap<string, number>;
   /** These outrank all other preferences. */
-  readonly wishes: readonly Filter[];
+  readonly preferred: readonly Filter[];
   /** Takes the task out of the group. Returns false if it could not be assigned. `task` is undefined if it is gone. */
   assign(taskId: string, task: Task | undefined, node: NodeInfo): boolean;
 }
 
 /** Returns the rejection of every node if tasks remain. */
 export function placeGroup(group: TaskGroup, placement: GroupPlacement): readonly Rejection[] {
-  const wishes = listWishes(group, placement);
+  const preferred = listPreferences(group, placement);
   for (;;) {
-    const granted = grant(wishes, group.filters, placement.nodes);
+    const granted = grant(preferred, group.filters, placement.nodes);
     const rejected = fill(group, [...group.filters, ...granted], placement);
     if (granted.length === 0 || group.tasks.size === 0) return rejected;
   }
 }
 
-function listWishes(group: TaskGroup, placement: GroupPlacement): readonly Filter[] {
-  const { nodes, now, view, wishes } = placement;
+function listPreferences(group: TaskGroup, placement: GroupPlacement): readonly Filter[] {
+  const { nodes, now, view, preferred } = placement;
   const { sample, softFilters: soft } = group;
   const key = groupKey(sample);
   const hasPressure = nodes.some(({ node }) => pressuresOf(node).length > 0);
@@ -49,7 +49,7 @@ function listWishes(group: TaskGroup, placement: GroupPlacement): readonly Filte
   };
   const roomFilter = lenderIdOf(sample) === undefined ? undefined : resourceFilter(sample.spec);
   return [
-    ...wishes,
+    ...preferred,
     ...(hasPressure ? [pressureFilter] : []),
     ...(roomFilter === undefined ? [] : [roomFilter]),
     ...(avoidsFaulty ? [soundFilter] : []),
@@ -57,16 +57,16 @@ function listWishes(group: TaskGroup, placement: GroupPlacement): readonly Filte
   ];
 }
 
-/** Returns the wishes that some suitable node fulfills together, preferring the earlier ones. */
+/** Returns the preferred that some suitable node fulfills together, preferring the earlier ones. */
 function grant(
-  wishes: readonly Filter[],
+  preferred: readonly Filter[],
   filters: readonly Filter[],
   nodes: readonly NodeInfo[],
 ): readonly Filter[] {
-  if (wishes.length === 0) return [];
+  if (preferred.length === 0) return [];
   let suitable = nodes.filter((node) => filters.every((filter) => filter.passes(node)));
-  return wishes.filter((wish) => {
-    const fulfilling = suitable.filter((node) => wish.passes(node));
+  return preferred.filter((prefer) => {
+    const fulfilling = suitable.filter((node) => prefer.passes(node));
     if (fulfilling.length > 0) suitable = fulfilling;
     return fulfilling.length > 0;
   });

@@ -33,8 +33,8 @@ import { ReplacedTasks } from "./replaced-tasks.ts";
 import { findLeavingNodes, PlacementRules, selectFilters } from "./rules/placement-rules.ts";
 import { findSharedNode } from "./shared-place.ts";
 import { groupKey, TaskGroup, uniqueKey } from "./task-group.ts";
+import { listVolumePreferences } from "./volume-preferences.ts";
 import { VolumeSet } from "./volume-set.ts";
-import { listVolumeWishes } from "./volume-wishes.ts";
 import { withdrawVolume } from "./volume-writes.ts";
 import { compareWaiting } from "./waiting-tasks.ts";
 
@@ -419,7 +419,7 @@ export class Scheduler implements Component {
       now,
       nodes: [...this.#nodes.values()],
       replaced: this.#replaced.countByNode(sample.serviceId, store),
-      wishes: listVolumeWishes(sample, this.#locate(store)),
+      preferred: listVolumePreferences(sample, this.#locate(store)),
       assign: (taskId, task, node) => {
         // An earlier assignment of this pass may have put the task's volumes on a node.
         const home = task && this.#homed.has(taskId) && this.#chooseHome(task, store, now);

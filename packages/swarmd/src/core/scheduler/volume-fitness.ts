@@ -17,7 +17,7 @@ export interface VolumeUse {
   readonly isReadonly: boolean;
 }
 
-interface Wish {
+interface Demand {
   readonly mount: Mount;
   readonly node: Node;
   /** The volume's existing mounts. */
@@ -25,7 +25,7 @@ interface Wish {
 }
 
 /** Returns why the volume cannot be mounted on the node, as a phrase that follows the volume's name. */
-export function findObstacle(volume: Volume, { mount, node, uses }: Wish): string | undefined {
+export function findObstacle(volume: Volume, { mount, node, uses }: Demand): string | undefined {
   const { spec, volumeInfo, publishStatus } = volume;
   if (volume.pendingDelete) return "is being deleted";
   if (spec.availability !== "ACTIVE") {
@@ -48,19 +48,20 @@ export function findObstacle(volume: Volume, { mount, node, uses }: Wish): strin
   return findConflict(volume, { mount, node, uses });
 }
 
-function findConflict({ spec, publishStatus }: Volume, wish: Wish): string | undefined {
-  const isElsewhere = ({ nodeId }: { readonly nodeId: string }): boolean => nodeId !== wish.node.id;
-  const rival = findRival(spec.accessMode?.sharing, wish);
+function findConflict({ spec, publishStatus }: Volume, demand: Demand): string | undefined {
+  const isElsewhere = ({ nodeId }: { readonly nodeId: string }): boolean =>
+    nodeId !== demand.node.id;
+  const rival = findRival(spec.accessMode?.sharing, demand);
   const mayBeOnMany = spec.accessMode !== undefined && isForManyNodes(spec.accessMode);
   if (rival !== undefined || mayBeOnMany) return rival;
-  if (wish.uses.some(isElsewhere)) return "is in use on another node";
+  if (demand.uses.some(isElsewhere)) return "is in use on another node";
   // The last task there is gone, but the node, which may be down, has not released the volume yet.
   return publishStatus.some(isElsewhere) ? "is still published to another node" : undefined;
 }
 
 function findRival(
   sharing: VolumeAccessModeSharing | undefined,
-  { mount, uses }: Wish,
+  { mount, uses }: Demand,
 ): string | undefined {
   switch (sharing) {
     case "READ_ONLY":

@@ -3,7 +3,7 @@ import { createHash, createPublicKey, randomBytes } from "node:crypto";
 import type { ExternalCA } from "@swarmkit/proto/types";
 import { formatJoinToken, joinSecretBytes } from "../../core/ca/join-token.ts";
 import type { IdSource } from "../../core/lib/ids.ts";
-import type { ClusterFounding } from "../../core/model/new-cluster.ts";
+import type { ClusterInit } from "../../core/model/new-cluster.ts";
 import { formatRootHash } from "../../core/model/root-certificate.ts";
 import { unlockKeyBytes } from "../../core/model/unlock-key.ts";
 import { exportKey } from "../tls/export-key.ts";
@@ -16,7 +16,7 @@ const certificateValidityMs = 90 * 24 * 3_600_000;
 /** A new swarm, which exists only in memory until its cluster object is committed. */
 export interface NewSwarm {
   readonly identity: NodeIdentity;
-  readonly cluster: ClusterFounding;
+  readonly cluster: ClusterInit;
 }
 
 /** The flags that configure a new swarm. */
@@ -63,7 +63,7 @@ export function bootstrapCluster(
   { organization, rootPem }: NodeIdentity,
   rootKeyPem: Uint8Array,
   flags: BootstrapFlags,
-): ClusterFounding {
+): ClusterInit {
   const { heartbeatTicks, electionTicks, autolock = false } = flags;
   const { autoAcceptsWorkers = false, externalCas = [] } = flags;
   const digest = createHash("sha256").update(rootPem).digest();

@@ -144,7 +144,7 @@ export function trustOf({ security }: Pick<ManagerOptions, "security">): Trust {
 }
 
 function createCore(options: ManagerOptions, links: ManagerLinks): ManagerCore {
-  const { clock, founding, ids, security } = options;
+  const { clock, clusterInit, ids, security } = options;
   return new ManagerCore({
     nodeId: security.identity.nodeId,
     codec: replicaCodec,
@@ -160,7 +160,7 @@ function createCore(options: ManagerOptions, links: ManagerLinks): ManagerCore {
       ? readHostSubnets
       : undefined,
     now: () => clock.now(),
-    founding,
+    clusterInit,
     isReachable: (raftId) => links.transport()?.isActive(raftId) ?? false,
     observer: links.observer,
   });

@@ -40,9 +40,9 @@ export class ManagerLog {
 
   /** Rejects with a coded error if the key file has no data key. */
   async loadKeys(): Promise<DataKeys> {
-    const { founding, paths, security } = this.#options.manager;
+    const { clusterInit, paths, security } = this.#options.manager;
     // Without a log, no existing data depends on an older key.
-    const create = !hasLog(paths) || founding !== undefined;
+    const create = !hasLog(paths) || clusterInit !== undefined;
     return await security.keys.loadDataKeys({ create });
   }
 

@@ -1,6 +1,6 @@
 import type { IdSource } from "../../core/lib/ids.ts";
 import type { Prng } from "../../core/lib/prng.ts";
-import type { ClusterFounding } from "../../core/model/new-cluster.ts";
+import type { ClusterInit } from "../../core/model/new-cluster.ts";
 import type { Clock } from "../base/clock.ts";
 import type { Logger } from "../base/log.ts";
 import type { Meter } from "../base/metrics/meter.ts";
@@ -14,7 +14,7 @@ import type { PluginFinder } from "../plugins/plugin-finder.ts";
 export interface ManagerOptions {
   readonly security: SecurityConfig;
   /** The settings of a new swarm; undefined if this manager is already a member of a swarm or is joining one. */
-  readonly founding: ClusterFounding | undefined;
+  readonly clusterInit: ClusterInit | undefined;
   /** True if this node has never run tasks, so its log may come from an interrupted initialization. */
   readonly mayBeUninitialized: boolean;
   /** `host:port` of the manager through which to join the Raft group if there is no log yet. */

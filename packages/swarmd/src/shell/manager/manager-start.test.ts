@@ -21,7 +21,7 @@ async function aJoiningManager() {
   const proxy = createServer(forward).listen(0, "127.0.0.1");
   await once(proxy, "listening");
   const address = `127.0.0.1:${(proxy.address() as AddressInfo).port}`;
-  const join = { address, token: swarm.founding.joinTokens.manager };
+  const join = { address, token: swarm.clusterInit.joinTokens.manager };
   const { manager, flags, stateDir } = await createManager({ path: directory.path, join });
   onTestFinished(async () => {
     await manager.stop();
@@ -69,7 +69,7 @@ test("a manager that stops before it serves disconnects the waiting clients", as
 test("a manager that fails to start removes its control socket", async () => {
   const swarm = await RealManagers.bootstrap();
   const directory = makeTempDir();
-  const join = { address: swarm.first.address, token: swarm.founding.joinTokens.worker };
+  const join = { address: swarm.first.address, token: swarm.clusterInit.joinTokens.worker };
   const { manager, flags, stateDir } = await createManager({ path: directory.path, join });
   onTestFinished(async () => {
     await manager.stop();

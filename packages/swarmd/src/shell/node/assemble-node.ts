@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { IdSource } from "../../core/lib/ids.ts";
-import type { ClusterFounding } from "../../core/model/new-cluster.ts";
+import type { ClusterInit } from "../../core/model/new-cluster.ts";
 import { systemClock } from "../base/clock.ts";
 import type { Logger } from "../base/log.ts";
 import type { Meter } from "../base/metrics/meter.ts";
@@ -39,7 +39,7 @@ export interface AssemblyOptions {
   readonly security: SecurityConfig;
   readonly executor: Executor;
   /** The swarm that this node is about to initialize, if any. */
-  readonly founding: ClusterFounding | undefined;
+  readonly clusterInit: ClusterInit | undefined;
   /** The manager that admitted this node, if it joined during this run. */
   readonly entrance: string | undefined;
   readonly gossip: SwarmGossip;
@@ -121,7 +121,7 @@ function createSupervisor(
   const { route, renewer, storagePlugins, updates } = parts;
   const clock = systemClock;
   const plugins = createPluginFinder(flags);
-  let founding = options.founding;
+  let clusterInit = options.clusterInit;
   return new ManagerSupervisor({
     security,
     clock,
@@ -130,11 +130,11 @@ function createSupervisor(
       // Loaded on demand, so that a worker does not keep the manager's code in memory.
       const { Manager } = await import("../manager/manager.ts");
       const joinAddress =
-        hasLog(paths) || founding !== undefined ? undefined : findJoinAddress(options, route);
+        hasLog(paths) || clusterInit !== undefined ? undefined : findJoinAddress(options, route);
       const mayBeUninitialized = !existsSync(journalPath(paths));
       const manager = new Manager({
         security,
-        founding,
+        clusterInit,
         mayBeUninitialized,
         joinAddress,
         otherManagers: () => route.remotes(),
@@ -157,7 +157,7 @@ function createSupervisor(
       return manager;
     },
     started: async () => {
-      founding = undefined;
+      clusterInit = undefined;
       options.executor.socketCreated?.(flags.listenControlApi);
       await unmarkJoining(paths);
     },

@@ -5,15 +5,15 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import type { SwarmdFlags } from "../base/swarmd-flags.ts";
 import { parseFlags, type SwarmdCommand } from "./flags.ts";
 
-let folder: string;
+let dir: string;
 let file: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "settings-"));
-  file = join(folder, "swarmd.conf");
+  dir = mkdtempSync(join(tmpdir(), "settings-"));
+  file = join(dir, "swarmd.conf");
 });
 
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 type Run = Extract<SwarmdCommand, { kind: "run" }>;
 
@@ -90,9 +90,9 @@ test("a command-line error is not attributed to the file", () => {
 });
 
 test("a missing, unreadable or oversized file is rejected with the reason", () => {
-  const missing = join(folder, "none");
+  const missing = join(dir, "none");
   expect(() => parseFlags(["--config-file", missing])).toThrow(`${missing} does not exist: create`);
-  expect(() => parseFlags(["--config-file", folder])).toThrow(`${folder} cannot be read: EISDIR`);
+  expect(() => parseFlags(["--config-file", dir])).toThrow(`${dir} cannot be read: EISDIR`);
   expect(() => run("#".repeat(1_000_001))).toThrow("is larger than 1000000 bytes");
 });
 

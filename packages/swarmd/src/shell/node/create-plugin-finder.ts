@@ -30,8 +30,8 @@ export function createStoragePlugins(
   const engine = new Engine(engineSocketOf(flags));
   const ofEngine = () => withinLimit(askEngine(engine, listStoragePlugins), listLimitMs);
   // The path must be absolute, because plugins have their own working directory.
-  const volumeFolder = resolve(paths.worker, "volumes");
-  return new StoragePlugins({ socketFolder: flags.csiDir, volumeFolder, ofEngine, log });
+  const volumeDir = resolve(paths.worker, "volumes");
+  return new StoragePlugins({ socketDir: flags.csiDir, volumeDir, ofEngine, log });
 }
 
 async function listStoragePlugins(engine: Engine): Promise<readonly StoragePlugin[]> {

@@ -62,16 +62,16 @@ describe("over TCP", () => {
   const { certificatePem, keyPem, rootPem } = new SwarmAuthority().issue("swarm-manager");
   const other = new SwarmAuthority().issue("swarm-manager");
   const listen = ["--listen-docker-api", "tcp://127.0.0.1:2376"];
-  let folder: ReturnType<typeof makeTempDir>;
+  let dir: ReturnType<typeof makeTempDir>;
 
   beforeEach(() => {
-    folder = makeTempDir();
+    dir = makeTempDir();
   });
-  afterEach(() => folder.remove());
+  afterEach(() => dir.remove());
 
   function flagsFor(files: Readonly<Record<string, string>>): readonly string[] {
     return Object.entries(files).flatMap(([name, text]) => {
-      const path = join(folder.path, `${name}.pem`);
+      const path = join(dir.path, `${name}.pem`);
       writeFileSync(path, text);
       return [`--docker-api-tls-${name}`, path];
     });

@@ -9,16 +9,16 @@ const keys = ["AAgQGCAoMDhASFBYYGhweICIkJigqLC4wMjQ2ODo8Pg", "A".repeat(43)].map
 );
 const [first = "", second = ""] = keys;
 
-let folder: string;
+let dir: string;
 let file: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "flags-"));
-  file = join(folder, "key");
+  dir = mkdtempSync(join(tmpdir(), "flags-"));
+  file = join(dir, "key");
   writeFileSync(file, `${first}\n`);
 });
 
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 function keyOf(argv: readonly string[], SWARMD_UNLOCK_KEY?: string): string | undefined {
   const command = parseFlags(argv, { SWARMD_UNLOCK_KEY });
@@ -42,9 +42,7 @@ test("an invalid key source is reported without the key", () => {
   expect(() => keyOf(["--unlock-key-file", file])).toThrow(
     `--unlock-key-file does not contain ${none}`,
   );
-  expect(() => keyOf(["--unlock-key-file", join(folder, "none")])).toThrow(
-    "cannot be read: ENOENT",
-  );
+  expect(() => keyOf(["--unlock-key-file", join(dir, "none")])).toThrow("cannot be read: ENOENT");
   const both = ["--unlock-key", first, "--unlock-key-file", file];
   expect(() => keyOf(both)).toThrow("--unlock-key and --unlock-key-file cannot be used together");
 });

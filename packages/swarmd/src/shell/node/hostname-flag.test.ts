@@ -6,9 +6,9 @@ import { makeTempDir } from "../manager/raft/testing/temp-dir.ts";
 import { parseFlags } from "./flags.ts";
 
 function makeStateDir(): string {
-  const folder = makeTempDir();
-  onTestFinished(() => folder.remove());
-  return folder.path;
+  const dir = makeTempDir();
+  onTestFinished(() => dir.remove());
+  return dir.path;
 }
 
 test.each([

@@ -59,6 +59,6 @@ test.each(["", "{", "[]", '{"keyPem": "secret"}'])(
 test("a member's join request that a crash left behind is removed", async () => {
   await found();
   await saveJoinRequest(state.paths, createJoinRequest("the root"));
-  expect((await found()).founding).toBeUndefined();
+  expect((await found()).clusterInit).toBeUndefined();
   expect(await loadJoinRequest(state.paths)).toBeUndefined();
 });

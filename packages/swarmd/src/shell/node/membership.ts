@@ -1,7 +1,7 @@
 // Determines the node's identity at startup: loads it from the state directory, joins a swarm, or initializes one.
 import type { IdSource } from "../../core/lib/ids.ts";
 import type { Millis } from "../../core/lib/time.ts";
-import type { ClusterFounding } from "../../core/model/new-cluster.ts";
+import type { ClusterInit } from "../../core/model/new-cluster.ts";
 import type { UnlockKey } from "../../core/model/unlock-key.ts";
 import { SwarmdError } from "../base/errors.ts";
 import type { Logger } from "../base/log.ts";
@@ -35,7 +35,7 @@ export interface MembershipOptions {
 export interface NodeMembership {
   readonly credentials: NodeCredentials;
   /** The swarm that this node is about to initialize, if any. */
-  readonly founding: ClusterFounding | undefined;
+  readonly clusterInit: ClusterInit | undefined;
   /** The manager that just admitted the node. */
   readonly entrance?: string;
 }
@@ -46,7 +46,7 @@ export async function findMembership(options: MembershipOptions): Promise<NodeMe
   const known = await loadNodeCredentials(paths, flags.unlockKey);
   const membership =
     known !== undefined
-      ? { credentials: known, founding: bootstrapWithExternalCa(known, options) }
+      ? { credentials: known, clusterInit: bootstrapWithExternalCa(known, options) }
       : await (flags.join === undefined ? bootstrap(options) : join(options, flags.join));
   await dropJoinRequest(paths);
   return membership;
@@ -71,7 +71,7 @@ async function join(options: MembershipOptions, target: JoinFlags): Promise<Node
     await markJoining(paths);
   }
   const credentials = await createNodeCredentials(paths, identity, unlockKey);
-  return { credentials, founding: undefined, entrance: managers.current };
+  return { credentials, clusterInit: undefined, entrance: managers.current };
 }
 
 /**
@@ -81,7 +81,7 @@ async function join(options: MembershipOptions, target: JoinFlags): Promise<Node
 function bootstrapWithExternalCa(
   { identity }: NodeCredentials,
   { flags, paths }: MembershipOptions,
-): ClusterFounding | undefined {
+): ClusterInit | undefined {
   const isFirst = flags.externalCas.length > 0 && flags.join === undefined && !hasLog(paths);
   if (!isFirst || isJoining(paths) || identity.role !== "swarm-manager") return undefined;
   return bootstrapCluster(identity, new Uint8Array(), flags);
@@ -91,7 +91,7 @@ async function bootstrap({ flags, ids, nowMs, paths }: MembershipOptions): Promi
   if ((await loadJoinRequest(paths)) !== undefined) throw waitsElsewhere(paths);
   if (flags.externalCas.length > 0) throw needsCertificates(paths);
   const { identity, cluster } = bootstrapSwarm({ ...flags, ids, nowMs });
-  return { credentials: await createNodeCredentials(paths, identity), founding: cluster };
+  return { credentials: await createNodeCredentials(paths, identity), clusterInit: cluster };
 }
 
 function needsCertificates({ certificates }: StatePaths): SwarmdError {

@@ -42,9 +42,14 @@ async function codeOf(promise: Promise<unknown>): Promise<string> {
 
 test("the node that initializes a swarm is its manager", () => {
   const ids = createIdSource(createPrng(1));
-  const founding = bootstrapSwarm({ ids, nowMs: testEpoch, heartbeatTicks: 1, electionTicks: 10 });
-  expect(founding.identity.role).toBe("swarm-manager");
-  expect(founding.identity.organization).toBe(founding.cluster.id);
+  const clusterInit = bootstrapSwarm({
+    ids,
+    nowMs: testEpoch,
+    heartbeatTicks: 1,
+    electionTicks: 10,
+  });
+  expect(clusterInit.identity.role).toBe("swarm-manager");
+  expect(clusterInit.identity.organization).toBe(clusterInit.cluster.id);
 });
 
 describe("known managers", () => {

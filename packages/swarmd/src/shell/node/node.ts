@@ -271,7 +271,7 @@ export class SwarmNode {
   async #assemble(
     paths: StatePaths,
     security: SecurityConfig,
-    { entrance, founding }: NodeMembership,
+    { entrance, clusterInit }: NodeMembership,
   ): Promise<NodeParts> {
     const { fatal, flags, log } = this.#options;
     const executor = this.#executor;
@@ -282,7 +282,7 @@ export class SwarmNode {
       paths,
       security,
       executor,
-      founding,
+      clusterInit,
       entrance,
       gossip: this.#gossip,
       meter: this.#observation.meter,

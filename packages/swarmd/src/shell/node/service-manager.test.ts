@@ -7,15 +7,15 @@ import type { Clock } from "../base/clock.ts";
 import { silentLogger } from "../base/log.ts";
 import { ServiceManager } from "./service-manager.ts";
 
-let folder: string;
+let dir: string;
 let warnings: string[];
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "notify-"));
+  dir = mkdtempSync(join(tmpdir(), "notify-"));
   warnings = [];
 });
 
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 /** Time that goes on when the next look is due, and not before the last one is over. */
 class LookClock implements Clock {
@@ -47,20 +47,20 @@ class LookClock implements Clock {
 
 /** Stands for systemd's program; it writes down what it is told. */
 function installProgram(status = 0): void {
-  const script = `#!/bin/sh\necho "$NOTIFY_SOCKET $*" >>"${folder}/told"\nexit ${status}\n`;
-  writeFileSync(join(folder, "systemd-notify"), script, { mode: 0o755 });
+  const script = `#!/bin/sh\necho "$NOTIFY_SOCKET $*" >>"${dir}/told"\nexit ${status}\n`;
+  writeFileSync(join(dir, "systemd-notify"), script, { mode: 0o755 });
 }
 
 function told(): readonly string[] {
-  const lines = readFileSync(join(folder, "told"), "utf8").trim().split("\n");
+  const lines = readFileSync(join(dir, "told"), "utf8").trim().split("\n");
   return lines.map((line) => line.replace(`/notify --pid=${process.pid} `, ""));
 }
 
 function manage(clock: Clock, variables: Record<string, string>): ServiceManager {
   const log = { ...silentLogger, warn: (message: string) => warnings.push(message) };
-  const environment: Record<string, string | undefined> = { PATH: folder, ...variables };
+  const environment: Record<string, string | undefined> = { PATH: dir, ...variables };
   const manager = new ServiceManager({ clock, log, environment });
-  expect(environment).toEqual({ PATH: folder });
+  expect(environment).toEqual({ PATH: dir });
   return manager;
 }
 
@@ -96,7 +96,7 @@ test("a notification that may have been lost is resent, and logged once", async 
 test("a missing systemd-notify is logged once, and the node continues", async () => {
   const warned = Promise.withResolvers<string>();
   const log = { ...silentLogger, warn: warned.resolve };
-  const environment = { PATH: folder, NOTIFY_SOCKET: "/notify" };
+  const environment = { PATH: dir, NOTIFY_SOCKET: "/notify" };
   const manager = new ServiceManager({ clock: new LookClock(), log, environment });
   manager.follow(() => worker);
   expect(await warned.promise).toContain("because systemd-notify is not installed: install it, or");

@@ -7,21 +7,21 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { silentLogger } from "../base/log.ts";
 import { type NodeStatus, StatusSocket } from "./status-socket.ts";
 
-let folder: string;
+let dir: string;
 let path: string;
 let status: NodeStatus;
 let opened: StatusSocket[];
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "status-"));
-  path = join(folder, "swarmd.sock");
+  dir = mkdtempSync(join(tmpdir(), "status-"));
+  path = join(dir, "swarmd.sock");
   status = { state: "joining", managers: ["10.0.0.1:4242"] };
   opened = [];
 });
 
 afterEach(() => {
   for (const socket of opened) socket.close();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(dir, { recursive: true, force: true });
 });
 
 async function open(): Promise<StatusSocket> {

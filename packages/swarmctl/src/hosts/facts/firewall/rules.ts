@@ -30,7 +30,7 @@ export interface RuleSet {
 
 const addressBits = 128;
 /** Clouds assign a /32 or /128, but neighboring hosts are still within a /24 or /64. The values are in 128-bit form. */
-const prefixBitsMax = { version4: 120, version6: 64 } as const;
+const prefixBitsMax = { ipv4: 120, ipv6: 64 } as const;
 const containerBridge = /^(docker0|docker_gwbridge|br-[0-9a-f]{12})$/;
 
 /** Parses the output of `ip -o addr`. */
@@ -39,14 +39,14 @@ export function readInterfaces(lines: readonly string[]): readonly LocalInterfac
     const [, name, address = ""] = /^\d+:\s+(\S+)\s+inet6?\s+(\S+)/.exec(line) ?? [];
     const block = parseBlock(address);
     if (name === undefined || block === undefined || containerBridge.test(name)) return [];
-    const widest = isVersion4(block) ? prefixBitsMax.version4 : prefixBitsMax.version6;
+    const widest = isIpv4(block) ? prefixBitsMax.ipv4 : prefixBitsMax.ipv6;
     return [{ name, network: { ...block, prefixBits: Math.min(block.prefixBits, widest) } }];
   });
   return interfaces.length > 0 ? interfaces : [{}];
 }
 
 export function hasVersion({ network }: LocalInterface, version: 4 | 6): boolean {
-  return network === undefined || isVersion4(network) === (version === 4);
+  return network === undefined || isIpv4(network) === (version === 4);
 }
 
 /** Whether other nodes can reach a port such as `4242/tcp`. */
@@ -91,6 +91,6 @@ function parseBlock(text: string): Block | undefined {
   return base === undefined ? parseAddressBlock(text) : { base, prefixBits: addressBits };
 }
 
-function isVersion4({ base }: Block): boolean {
+function isIpv4({ base }: Block): boolean {
   return base >> 32n === 0xffffn;
 }

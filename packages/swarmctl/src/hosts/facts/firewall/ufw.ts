@@ -19,8 +19,8 @@ function readRow(line: string, local: LocalInterface): Rule | undefined {
   if (toText === undefined || direction !== "IN") return undefined;
   const to = readEnd(toText);
   const from = readEnd(fromText);
-  const isVersion6 = row.includes("(v6)") || `${to.address}${from.address}`.includes(":");
-  if (!hasVersion(local, isVersion6 ? 6 : 4)) return undefined;
+  const isIpv6 = row.includes("(v6)") || `${to.address}${from.address}`.includes(":");
+  if (!hasVersion(local, isIpv6 ? 6 : 4)) return undefined;
   const device = / on (\S+)/.exec(toText)?.[1];
   if (device !== undefined && !isOnDevice(local, device)) return undefined;
   // Nodes use arbitrary source ports.

@@ -3,7 +3,7 @@ import { formatAddress, parseAddress } from "@swarmkit/spec/addresses";
 /** Parses an IP address into its gossip encoding of 4 or 16 bytes. */
 export function parseHost(text: string): Uint8Array | undefined {
   const bytes = toMappedBytes(text);
-  return bytes !== undefined && isVersion4(bytes) ? bytes.subarray(12) : bytes;
+  return bytes !== undefined && isIpv4(bytes) ? bytes.subarray(12) : bytes;
 }
 
 export function toHost(bytes: Uint8Array): string {
@@ -20,6 +20,6 @@ export function toMappedBytes(text: string): Uint8Array | undefined {
   );
 }
 
-function isVersion4(bytes: Uint8Array): boolean {
+function isIpv4(bytes: Uint8Array): boolean {
   return bytes.subarray(0, 12).every((byte, position) => byte === (position < 10 ? 0 : 0xff));
 }

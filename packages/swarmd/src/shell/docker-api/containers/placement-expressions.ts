@@ -4,7 +4,7 @@ import type { Node } from "@swarmkit/proto/types";
 import { compilePattern, listImageNames } from "@swarmkit/spec/placement";
 import type { Constraints } from "../../../core/docker-api/choose-node.ts";
 import type { CreateBody } from "../../../core/docker-api/create-body.ts";
-import { readWishes, type Wish } from "../../../core/docker-api/run-wishes.ts";
+import { type Expression, readExpressions } from "../../../core/docker-api/run-expressions.ts";
 import { hostOf } from "../../../core/model/engine-support.ts";
 import { ApiProblem, take } from "../http/api-problem.ts";
 import type { Engines } from "./engines.ts";
@@ -15,18 +15,18 @@ export async function readPlacement(
   engines: Engines,
   { Env: env, Labels: labels }: CreateBody,
 ): Promise<{ readonly place: RunPlace & Constraints; readonly warnings: readonly string[] }> {
-  const read = take(readWishes(env ?? [], labels ?? {}));
+  const read = take(readExpressions(env ?? [], labels ?? {}));
   const constraints: string[] = [];
   const hardConstraints: string[] = [];
   const warnings: string[] = [];
-  for (const wish of read.wishes) {
-    const found = await toConstraints(engines, wish);
-    if (!wish.isSoft) hardConstraints.push(...(found ?? []));
+  for (const expression of read.expressions) {
+    const found = await toConstraints(engines, expression);
+    if (!expression.isSoft) hardConstraints.push(...(found ?? []));
     if (found !== undefined) constraints.push(...found);
-    else if (wish.isSoft)
-      warnings.push(`no node satisfies the soft condition ${wish.key} ${wish.value}`);
+    else if (expression.isSoft)
+      warnings.push(`no node satisfies the soft condition ${expression.key} ${expression.value}`);
     else {
-      const what = `${wish.kind}:${wish.key}${wish.isEqual ? "==" : "!="}${wish.value}`;
+      const what = `${expression.kind}:${expression.key}${expression.isEqual ? "==" : "!="}${expression.value}`;
       throw new ApiProblem(
         500,
         `Unable to find a node that satisfies the following conditions [${what}]`,
@@ -37,23 +37,27 @@ export async function readPlacement(
 }
 
 /** Returns undefined if no node satisfies the expression. */
-async function toConstraints(engines: Engines, wish: Wish): Promise<readonly string[] | undefined> {
+async function toConstraints(
+  engines: Engines,
+  expression: Expression,
+): Promise<readonly string[] | undefined> {
   const nodes = await engines.nodes();
-  const sign = wish.isEqual ? "==" : "!=";
-  if (wish.kind === "affinity") {
-    const near = await findNear(engines, wish);
-    if (wish.isEqual && new Set(near).size === 1) return [`node.id==${near[0]}`];
-    const excluded = nodes.filter(({ id }) => near.includes(id) !== wish.isEqual);
+  const sign = expression.isEqual ? "==" : "!=";
+  if (expression.kind === "affinity") {
+    const near = await findNear(engines, expression);
+    if (expression.isEqual && new Set(near).size === 1) return [`node.id==${near[0]}`];
+    const excluded = nodes.filter(({ id }) => near.includes(id) !== expression.isEqual);
     return excluded.length === nodes.length
       ? undefined
       : excluded.map(({ id }) => `node.id!=${id}`);
   }
-  const fits = compile(wish.value);
-  const meant = nodes.filter((node) => fits(propertyOf(node, wish.key)));
-  if (wish.isEqual && meant.length === 0) return undefined;
-  if (!isPattern(wish.value)) return [`${nameProperty(nodes, wish.key)}${sign}${wish.value}`];
+  const fits = compile(expression.value);
+  const meant = nodes.filter((node) => fits(propertyOf(node, expression.key)));
+  if (expression.isEqual && meant.length === 0) return undefined;
+  if (!isPattern(expression.value))
+    return [`${nameProperty(nodes, expression.key)}${sign}${expression.value}`];
   // Constraints do not support patterns, so exclude the other nodes by ID.
-  const others = wish.isEqual ? nodes.filter((node) => !meant.includes(node)) : meant;
+  const others = expression.isEqual ? nodes.filter((node) => !meant.includes(node)) : meant;
   return others.map(({ id }) => `node.id!=${id}`);
 }
 
@@ -82,7 +86,7 @@ function isPattern(value: string): boolean {
 }
 
 /** Returns the IDs of the nodes that have a matching container, image or task of a service, or a container with the label. */
-async function findNear(engines: Engines, { key, value }: Wish): Promise<readonly string[]> {
+async function findNear(engines: Engines, { key, value }: Expression): Promise<readonly string[]> {
   if (key === "container" && !isPattern(value))
     return [(await findContainer(engines, value)).node.id];
   // A service's stopped containers are only its history.

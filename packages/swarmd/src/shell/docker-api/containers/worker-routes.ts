@@ -3,7 +3,7 @@ import type { CreateBody } from "../../../core/docker-api/create-body.ts";
 import { createFields } from "../../../core/docker-api/create-fields.ts";
 import { readFilters } from "../../../core/docker-api/filters.ts";
 import { readFields } from "../../../core/docker-api/read-fields.ts";
-import { readWishes } from "../../../core/docker-api/run-wishes.ts";
+import { readExpressions } from "../../../core/docker-api/run-expressions.ts";
 import { readEngineRequest } from "../../../core/engine-exchange/engine-request.ts";
 import { type Answer, answerPlainJson } from "../http/answer.ts";
 import { ApiProblem, take } from "../http/api-problem.ts";
@@ -70,7 +70,7 @@ function queryOf({ path }: Route, call: ApiCall): URLSearchParams {
 async function checkCreate(call: ApiCall): Promise<ApiCall> {
   const text = await readJsonText(call);
   const { Env = [], Labels = {} } = take(readFields<CreateBody>(text, createFields)).body;
-  if (take(readWishes(Env, Labels)).wishes.length === 0) return { ...call, text };
+  if (take(readExpressions(Env, Labels)).expressions.length === 0) return { ...call, text };
   const why = "a worker creates containers only on its own engine";
   throw new ApiProblem(400, `constraints and affinities require a manager, because ${why}`);
 }

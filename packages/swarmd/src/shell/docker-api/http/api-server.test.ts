@@ -19,7 +19,7 @@ const shortLimits = { headersMsMax: 100, restMsMax: 100, body: { bytesMax: 1000,
 
 /** What the routes have done. */
 let done: string[];
-let folder: ReturnType<typeof makeTempDir>;
+let dir: ReturnType<typeof makeTempDir>;
 let server: ApiServer;
 /** The same with short limits. */
 let hasty: ApiServer;
@@ -66,7 +66,7 @@ function answerEndless({ signal }: ApiCall): ReturnType<Route["answer"]> {
 
 beforeEach(async () => {
   done = [];
-  folder = makeTempDir();
+  dir = makeTempDir();
   server = await serve("usual", { limits: usualLimits });
   hasty = await serve("hasty", { limits: shortLimits });
 });
@@ -74,7 +74,7 @@ beforeEach(async () => {
 afterEach(() => {
   server.close();
   hasty.close();
-  folder.remove();
+  dir.remove();
 });
 
 async function serve(name: string, options: Partial<ApiServerOptions>): Promise<ApiServer> {
@@ -85,7 +85,7 @@ async function serve(name: string, options: Partial<ApiServerOptions>): Promise<
 }
 
 function socketPath(name = "usual"): string {
-  return join(folder.path, name);
+  return join(dir.path, name);
 }
 
 function typed(question: Question): Promise<HttpAnswer> {

@@ -8,8 +8,8 @@ import { DockerApiWorld } from "../testing/docker-api-world.ts";
 import { AuthorizationPlugins } from "./authorization.ts";
 import { toBody } from "./proxy.ts";
 
-const folder = makeTempDir();
-const socketPath = join(folder.path, "judge.sock");
+const dir = makeTempDir();
+const socketPath = join(dir.path, "judge.sock");
 const secret = { Name: "password", Labels: {}, Data: Buffer.from("hush").toString("base64") };
 
 let plugin: MockPlugin;

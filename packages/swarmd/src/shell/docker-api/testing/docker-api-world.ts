@@ -76,7 +76,7 @@ export class DockerApiWorld {
     throw new RefusalError("unavailable", "no engine here");
   };
   isManager = true;
-  readonly #folder = makeTempDir();
+  readonly #dir = makeTempDir();
   readonly #events = new EventSource();
   readonly #api: DockerApi;
 
@@ -88,7 +88,7 @@ export class DockerApiWorld {
     const facts = { nodeId: "node1", managers: ["h:1"], isManager: true };
     const addresses = ["whole", "readonly"].map((name) => ({
       kind: "unix" as const,
-      path: join(this.#folder.path, name),
+      path: join(this.#dir.path, name),
       group: undefined,
       isReadOnly: name === "readonly",
     }));
@@ -107,11 +107,11 @@ export class DockerApiWorld {
   }
 
   get socketPath(): string {
-    return join(this.#folder.path, "whole");
+    return join(this.#dir.path, "whole");
   }
 
   get readOnlySocketPath(): string {
-    return join(this.#folder.path, "readonly");
+    return join(this.#dir.path, "readonly");
   }
 
   get connectionCount(): number {
@@ -130,7 +130,7 @@ export class DockerApiWorld {
   close(): void {
     this.#api.close();
     this.#events.close();
-    this.#folder.remove();
+    this.#dir.remove();
   }
 
   ask(question: Question): Promise<HttpAnswer> {

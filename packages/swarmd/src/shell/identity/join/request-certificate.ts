@@ -100,12 +100,12 @@ async function untilAnswered<Answer>(
     try {
       return await call();
     } catch (error) {
-      const isPassing = error instanceof RpcError && passing.has(error.code);
-      if (!isPassing || performance.now() >= giveUpAt) throw error;
+      const isTransient = error instanceof RpcError && transient.has(error.code);
+      if (!isTransient || performance.now() >= giveUpAt) throw error;
     }
     await delay(retryDelayMs);
   }
 }
 
 /** Transient error codes. */
-const passing: ReadonlySet<string> = new Set(["unavailable", "aborted", "resource-exhausted"]);
+const transient: ReadonlySet<string> = new Set(["unavailable", "aborted", "resource-exhausted"]);

@@ -22,11 +22,16 @@ import { systemWalFiles } from "../raft/wal/wal-files.ts";
 import { issueFromOwnLog } from "./renew-expired.ts";
 
 const dayMs = 24 * 3_600_000;
-const foundedMs = Date.parse("2026-01-01T00:00:00Z");
-const lateMs = foundedMs + 100 * dayMs;
+const initializedMs = Date.parse("2026-01-01T00:00:00Z");
+const lateMs = initializedMs + 100 * dayMs;
 const segmentBytes = 65_536;
 const ids = createIdSource(createPrng(1));
-const founding = bootstrapSwarm({ ids, nowMs: foundedMs, heartbeatTicks: 1, electionTicks: 10 });
+const clusterInit = bootstrapSwarm({
+  ids,
+  nowMs: initializedMs,
+  heartbeatTicks: 1,
+  electionTicks: 10,
+});
 
 let directory: ReturnType<typeof makeTempDir>;
 let state: StateDir;
@@ -35,7 +40,7 @@ let keys: DataKeys;
 beforeEach(async () => {
   directory = makeTempDir();
   state = await openStateDir(join(directory.path, "state"));
-  const credentials = await createNodeCredentials(state.paths, founding.identity);
+  const credentials = await createNodeCredentials(state.paths, clusterInit.identity);
   keys = await credentials.keys.loadDataKeys({ create: true });
 });
 
@@ -46,7 +51,7 @@ afterEach(async () => {
 
 /** A manager's log in which the cluster object and the manager's own were committed. */
 async function writeLog(cluster: Cluster, role: NodeRole = "MANAGER"): Promise<void> {
-  const { nodeId } = founding.identity;
+  const { nodeId } = clusterInit.identity;
   const { wal, storage } = await openRaftLog({
     files: systemWalFiles,
     directories: { wal: state.paths.wal, snapshots: state.paths.snapshots },
@@ -70,7 +75,7 @@ async function writeLog(cluster: Cluster, role: NodeRole = "MANAGER"): Promise<v
 
 const issue = (nowMs: number, isForced = false): Promise<NodeIdentity | undefined> =>
   issueFromOwnLog({
-    identity: founding.identity,
+    identity: clusterInit.identity,
     paths: state.paths,
     keys,
     nowMs,
@@ -82,15 +87,15 @@ const validUntil = (identity: NodeIdentity | undefined): number =>
   identity === undefined ? 0 : readCertificateFacts(identity).notAfter;
 
 test("a node that its own log lists as manager gets a one-day certificate for the same key", async () => {
-  await writeLog(createCluster(founding.cluster));
+  await writeLog(createCluster(clusterInit.cluster));
   const identity = await issue(lateMs);
-  expect(identity).toMatchObject({ ...founding.identity, certificatePem: expect.any(String) });
+  expect(identity).toMatchObject({ ...clusterInit.identity, certificatePem: expect.any(String) });
   expect(validUntil(identity)).toBe(lateMs + dayMs);
-  expect(findFlaw(identity ?? founding.identity, lateMs)).toBeUndefined();
+  expect(findFlaw(identity ?? clusterInit.identity, lateMs)).toBeUndefined();
 });
 
 test("with --force-new-cluster it gets a regular certificate, however long ago it expired", async () => {
-  await writeLog(createCluster(founding.cluster));
+  await writeLog(createCluster(clusterInit.cluster));
   const veryLateMs = lateMs + 1000 * dayMs;
   await expect(issue(veryLateMs)).rejects.toMatchObject({
     code: "certificate-expired",
@@ -100,12 +105,12 @@ test("with --force-new-cluster it gets a regular certificate, however long ago i
 });
 
 test("a node that its log does not list as manager cannot renew by itself", async () => {
-  await writeLog(createCluster(founding.cluster), "WORKER");
+  await writeLog(createCluster(clusterInit.cluster), "WORKER");
   expect(await issue(lateMs)).toBeUndefined();
 });
 
 test("no certificate is issued without the root key", async () => {
-  const cluster = createCluster(founding.cluster);
+  const cluster = createCluster(clusterInit.cluster);
   await writeLog({ ...cluster, rootCa: { ...cluster.rootCa, caKey: new Uint8Array() } });
   expect([await issue(lateMs), await issue(lateMs, true)]).toEqual([undefined, undefined]);
 });

@@ -33,9 +33,9 @@ const ids = (): string => formatId(randomBytes(idEntropyBytes));
 const nowMs = Date.now();
 const unlockKey = new Uint8Array(32).fill(9);
 const segmentBytes = 65_536;
-const founding = bootstrapSwarm({ ids, nowMs, heartbeatTicks: 1, electionTicks: 10 });
+const clusterInit = bootstrapSwarm({ ids, nowMs, heartbeatTicks: 1, electionTicks: 10 });
 const codec = getCodec("Cluster");
-const cluster = codec.decode(codec.encode(createCluster(founding.cluster)));
+const cluster = codec.decode(codec.encode(createCluster(clusterInit.cluster)));
 
 let directory: ReturnType<typeof makeTempDir>;
 let state: StateDir;
@@ -111,8 +111,8 @@ test("a backup restores the same swarm with one manager, which is a new node", a
 
   const identity = (await loadNodeCredentials(state.paths))?.identity;
   expect(identity).toMatchObject({ organization: cluster.id, role: "swarm-manager" });
-  expect(identity?.rootPem).toBe(founding.identity.rootPem);
-  expect(identity?.nodeId).not.toBe(founding.identity.nodeId);
+  expect(identity?.rootPem).toBe(clusterInit.identity.rootPem);
+  expect(identity?.nodeId).not.toBe(clusterInit.identity.nodeId);
   const validTo = new X509Certificate(identity?.certificatePem ?? "").validToDate.getTime();
   expect(validTo - nowMs).toBeGreaterThan(89 * 24 * 3_600_000);
 

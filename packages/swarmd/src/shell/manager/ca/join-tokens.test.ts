@@ -26,7 +26,7 @@ let tokens: JoinTokens;
 beforeAll(async () => {
   swarm = await RealManagers.bootstrap();
   joiner = new RpcClient(swarm.first.address, swarm.asCaller());
-  tokens = swarm.founding.joinTokens;
+  tokens = swarm.clusterInit.joinTokens;
 });
 afterAll(async () => {
   joiner.close();
@@ -121,7 +121,7 @@ async function addManagerNode(): Promise<string> {
 async function rotateWorkerToken(): Promise<string> {
   const client = new RpcClient(swarm.first.socket, { kind: "local" });
   const { GetCluster, UpdateCluster } = services.Control;
-  const clusterId = swarm.founding.id;
+  const clusterId = swarm.clusterInit.id;
   const { cluster } = await client.call(GetCluster, { clusterId }, { timeoutMs });
   const rotation = { workerJoinToken: true, managerJoinToken: false, managerUnlockKey: false };
   const request = {

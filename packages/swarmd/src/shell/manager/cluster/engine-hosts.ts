@@ -2,7 +2,7 @@
 // nodes.
 
 import { advertisedAddressOf } from "@swarmkit/spec/overlay";
-import { carriesByGossip } from "@swarmkit/spec/swarmd-version";
+import { usesGossip } from "@swarmkit/spec/swarmd-version";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { Commit, ReadView } from "../../../core/store/types.ts";
 import type { SwarmGossip } from "../../gossip/swarm-gossip.ts";
@@ -22,11 +22,9 @@ export class EngineHosts {
 
   handle({ events }: Commit): void {
     const { gossip, view } = this.#options;
-    const isOfEngine = events.some(
-      (event) => event.table === "node" && carriesByGossip(event.object),
-    );
+    const isOfEngine = events.some((event) => event.table === "node" && usesGossip(event.object));
     if (!isOfEngine) return;
-    const nodes = view().find("node", { by: "all" }).filter(carriesByGossip);
+    const nodes = view().find("node", { by: "all" }).filter(usesGossip);
     const hosts = nodes.map(advertisedAddressOf).filter((host) => host !== "");
     if (hosts.length === 0 || isEqual(hosts, this.#hosts)) return;
     this.#hosts = hosts;

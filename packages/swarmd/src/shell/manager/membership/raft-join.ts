@@ -56,7 +56,7 @@ export async function joinRaft(options: {
       try {
         return await tryJoin({ ...options, address, deadlineMs });
       } catch (error) {
-        if (!(error instanceof RefusalError) || !isPassing(error)) throw error;
+        if (!(error instanceof RefusalError) || !isTransient(error)) throw error;
         failure = error;
       }
       if (clock.now() >= deadlineMs) throw failure;
@@ -88,6 +88,6 @@ async function tryJoin(options: {
 }
 
 /** Whether a retry may succeed soon, for example after an election. */
-function isPassing({ code }: RefusalError): boolean {
+function isTransient({ code }: RefusalError): boolean {
   return ["unavailable", "failed-precondition", "aborted", "resource-exhausted"].includes(code);
 }

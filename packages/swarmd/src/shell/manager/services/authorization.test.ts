@@ -83,7 +83,7 @@ const hourMs = 3_600_000;
 const aManager = { nodeId: "manager9", role: "swarm-manager" };
 const theManager = (): ServerIdentity => swarm.leaf(aManager);
 const nobody = { cn: "", ou: "", org: "" };
-const someNode = (cn: string, ou: string) => ({ cn, ou, org: swarm.founding.id });
+const someNode = (cn: string, ou: string) => ({ cn, ou, org: swarm.clusterInit.id });
 
 const callers: readonly Caller[] = [
   { name: "no certificate", mayCall: whatIsOpen },

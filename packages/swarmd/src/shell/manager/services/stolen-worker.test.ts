@@ -201,7 +201,7 @@ function forwarding(nodeId: string, role: string): Metadata {
     forwarded_cert: "true",
     forwarded_cert_cn: nodeId,
     forwarded_cert_ou: role,
-    forwarded_cert_org: swarm.founding.id,
+    forwarded_cert_org: swarm.clusterInit.id,
     remote_addr: "10.0.0.9:9",
   };
 }

@@ -9,7 +9,7 @@ import {
 import { join as joinPath } from "node:path";
 import { services } from "@swarmkit/proto";
 import { formatId, idEntropyBytes } from "../../../core/lib/ids.ts";
-import type { ClusterFounding } from "../../../core/model/new-cluster.ts";
+import type { ClusterInit } from "../../../core/model/new-cluster.ts";
 import { type Clock, systemClock } from "../../base/clock.ts";
 import { silentLogger } from "../../base/log.ts";
 import { idleMeter, type Meter } from "../../base/metrics/meter.ts";
@@ -42,7 +42,7 @@ export interface CreatedManager {
   readonly security: SecurityConfig;
   readonly stateDir: StateDir;
   /** The settings of the new swarm; undefined for a manager that joins one. */
-  readonly founding: ClusterFounding | undefined;
+  readonly clusterInit: ClusterInit | undefined;
   /** The errors that would have terminated the process. */
   readonly fatal: readonly Error[];
 }
@@ -74,15 +74,15 @@ export async function createManager(options: {
   const stateDir = await openStateDir(path);
   const { paths } = stateDir;
   const own = { flags, paths, ids, nowMs: Date.now(), log: silentLogger };
-  const { credentials, founding } = await findMembership(own);
+  const { credentials, clusterInit } = await findMembership(own);
   const security = new SecurityConfig(credentials);
   const fatal: Error[] = [];
-  const folders = { socketFolder: `${path}/csi`, volumeFolder: `${path}/volumes` };
+  const dirs = { socketDir: `${path}/csi`, volumeDir: `${path}/volumes` };
   const ofEngine = async () => [];
-  const storagePlugins = new StoragePlugins({ ...folders, ofEngine, log: silentLogger });
+  const storagePlugins = new StoragePlugins({ ...dirs, ofEngine, log: silentLogger });
   const manager = new Manager({
     security,
-    founding,
+    clusterInit,
     mayBeUninitialized: true,
     joinAddress: join?.address,
     flags,
@@ -101,7 +101,7 @@ export async function createManager(options: {
     copied: () => undefined,
     renewCertificate: () => undefined,
   });
-  return { manager, flags, security, stateDir, founding, fatal };
+  return { manager, flags, security, stateDir, clusterInit, fatal };
 }
 
 /** A running manager. */
@@ -136,7 +136,7 @@ export class RealManagers {
   readonly #directory = makeTempDir();
   readonly #managers: RealManager[] = [];
   readonly #shared: SharedParts;
-  #founding: ClusterFounding | undefined;
+  #clusterInit: ClusterInit | undefined;
 
   private constructor(shared: SharedParts) {
     this.#shared = shared;
@@ -154,14 +154,14 @@ export class RealManagers {
     return first;
   }
 
-  get founding(): ClusterFounding {
-    if (this.#founding === undefined) throw new Error("no swarm has been initialized");
-    return this.#founding;
+  get clusterInit(): ClusterInit {
+    if (this.#clusterInit === undefined) throw new Error("no swarm has been initialized");
+    return this.#clusterInit;
   }
 
   /** The swarm's CA certificate and key. */
   get authority(): Authority {
-    const { rootCertificatePem, rootKeyPem } = this.founding;
+    const { rootCertificatePem, rootKeyPem } = this.clusterInit;
     const certificatePem = Buffer.from(rootCertificatePem).toString();
     return { certificatePem, key: createPrivateKey(Buffer.from(rootKeyPem)) };
   }
@@ -170,7 +170,7 @@ export class RealManagers {
   join(): Promise<RealManager> {
     return this.#start({
       address: this.first.address,
-      token: this.founding.joinTokens.manager,
+      token: this.clusterInit.joinTokens.manager,
     });
   }
 
@@ -183,7 +183,7 @@ export class RealManagers {
       subject: {
         nodeId: "node1",
         role: "swarm-worker",
-        organization: this.founding.id,
+        organization: this.clusterInit.id,
         ...choice,
       },
       nowMs: Date.now() + inMs,
@@ -202,7 +202,7 @@ export class RealManagers {
   /** Joins a node with the worker token and returns its ID. */
   async addWorker(): Promise<string> {
     const client = new JoinClient(new JoinAddresses([this.first.address]), this.asCaller());
-    const token = this.founding.joinTokens.worker;
+    const token = this.clusterInit.joinTokens.worker;
     const order = { client, token, role: "WORKER", availability: "ACTIVE" } as const;
     const { certificatePem } = await requestCertificate(order);
     client.close();
@@ -227,7 +227,7 @@ export class RealManagers {
   async #start(join: { address: string; token: string } | undefined): Promise<RealManager> {
     const path = `${this.#directory.path}/${this.#managers.length}`;
     const created = await createManager({ path, ...this.#shared, ...(join && { join }) });
-    this.#founding ??= created.founding;
+    this.#clusterInit ??= created.clusterInit;
     await created.manager.start();
     const { nodeId } = created.security.identity;
     const socket = `unix:${created.flags.listenControlApi}`;

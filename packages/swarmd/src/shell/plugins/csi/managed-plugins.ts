@@ -2,7 +2,7 @@
 // this information from inside the engine.
 import { join } from "node:path";
 import { type ManagedPlugin, pluginsDirectory } from "../plugin-finder.ts";
-import type { PluginFolder, StoragePlugin, StorageRole } from "./storage-plugin.ts";
+import type { PluginDir, StoragePlugin, StorageRole } from "./storage-plugin.ts";
 
 /** Roles by capability name, as in `docker.csinode/1.0`. */
 const roles: ReadonlyMap<string, StorageRole> = new Map([
@@ -21,7 +21,7 @@ export function toStoragePlugin(plugin: ManagedPlugin, engineRoot: string): Stor
   const home = join(engineRoot, "plugins", Id);
   // Only mounts below the propagated mount are visible on the host.
   const { PropagatedMount: shared = "" } = Config;
-  const toFolder = (ofPlugin: string): PluginFolder => {
+  const toDir = (ofPlugin: string): PluginDir => {
     const isShared = shared !== "" && ofPlugin.startsWith(shared);
     const ofHost = isShared
       ? join(home, "propagated-mount", ofPlugin.slice(shared.length))
@@ -32,8 +32,8 @@ export function toStoragePlugin(plugin: ManagedPlugin, engineRoot: string): Stor
     name: Name,
     roles: rolesOf(plugin),
     socketPath: join(pluginsDirectory, Id, Config.Interface.Socket),
-    staging: toFolder("/data/staged"),
-    publishing: toFolder("/data/published"),
+    staging: toDir("/data/staged"),
+    publishing: toDir("/data/published"),
   };
 }
 

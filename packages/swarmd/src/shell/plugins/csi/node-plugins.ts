@@ -77,11 +77,11 @@ async function publish(
     secrets: toSecretTexts(data),
   };
   // Plugins create only the last component of the target path.
-  await makeFolder(publishing.ofHost);
+  await makeDir(publishing.ofHost);
   await usePlugin(socketPath, budget, async (call) => {
     const stagingTargetPath = (await isStaging(call)) ? join(staging.ofPlugin, id) : "";
     if (stagingTargetPath !== "") {
-      await makeFolder(join(staging.ofHost, id));
+      await makeDir(join(staging.ofHost, id));
       await call("NodeStageVolume", { ...common, stagingTargetPath });
     }
     const targetPath = join(publishing.ofPlugin, id);
@@ -104,7 +104,7 @@ async function unpublish(
   });
 }
 
-async function makeFolder(path: string): Promise<void> {
+async function makeDir(path: string): Promise<void> {
   await mkdir(path, { recursive: true, mode: 0o700 });
 }
 

@@ -2,7 +2,7 @@
 export type StorageRole = "controller" | "node";
 
 /** A directory's path as seen by the plugin and by the host. They differ if the plugin has its own root file system. */
-export interface PluginFolder {
+export interface PluginDir {
   readonly ofPlugin: string;
   readonly ofHost: string;
 }
@@ -14,7 +14,7 @@ export interface StoragePlugin {
   readonly roles: readonly StorageRole[];
   readonly socketPath: string;
   /** The directory in which volumes are staged. */
-  readonly staging: PluginFolder;
+  readonly staging: PluginDir;
   /** The directory in which volumes are published for tasks. */
-  readonly publishing: PluginFolder;
+  readonly publishing: PluginDir;
 }

@@ -20,13 +20,13 @@ let plugins: StoragePlugins;
 
 beforeEach(async () => {
   home = mkdtempSync(join(tmpdir(), "storage-"));
-  const socketFolder = join(home, "csi");
-  mkdirSync(socketFolder);
-  const socketPath = join(socketFolder, "disks.sock");
-  plugin = await FakeStoragePlugin.start({ folder: join(home, "disks"), socketPath, nodeId: "n1" });
-  const volumeFolder = join(home, "volumes");
+  const socketDir = join(home, "csi");
+  mkdirSync(socketDir);
+  const socketPath = join(socketDir, "disks.sock");
+  plugin = await FakeStoragePlugin.start({ dir: join(home, "disks"), socketPath, nodeId: "n1" });
+  const volumeDir = join(home, "volumes");
   const ofEngine = () => Promise.reject(new Error("no engine"));
-  plugins = new StoragePlugins({ socketFolder, volumeFolder, ofEngine, log: silentLogger });
+  plugins = new StoragePlugins({ socketDir, volumeDir, ofEngine, log: silentLogger });
 });
 
 afterEach(() => {
@@ -183,8 +183,8 @@ test("engine plugins are found by capability too, after those in the plugin dire
     ofEngine("x", "controller"),
   ];
   const both = new StoragePlugins({
-    socketFolder: join(home, "csi"),
-    volumeFolder: home,
+    socketDir: join(home, "csi"),
+    volumeDir: home,
     ofEngine: async () => managed,
     log: silentLogger,
   });

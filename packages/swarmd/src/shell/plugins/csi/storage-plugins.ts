@@ -4,15 +4,15 @@ import { join } from "node:path";
 import { isPluginNamed } from "../../../core/model/plugin-name.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
-import type { PluginFolder, StoragePlugin, StorageRole } from "./storage-plugin.ts";
+import type { PluginDir, StoragePlugin, StorageRole } from "./storage-plugin.ts";
 
 const socketEnding = ".sock";
 
 export interface StoragePluginsOptions {
   /** Contains a socket `NAME.sock` for each plugin. The directory need not exist. */
-  readonly socketFolder: string;
+  readonly socketDir: string;
   /** The directory in which those plugins mount volumes. */
-  readonly volumeFolder: string;
+  readonly volumeDir: string;
   /** Lists the engine's managed plugins. May reject, because a host need not have an engine. */
   readonly ofEngine: () => Promise<readonly StoragePlugin[]>;
   readonly log: Logger;
@@ -30,7 +30,7 @@ export class StoragePlugins {
    * Lists plugins sorted by name. A socket in the directory takes precedence over a managed plugin of the same name.
    */
   async list(role: StorageRole): Promise<readonly StoragePlugin[]> {
-    const all = [...(await this.#ofEngine()), ...(await this.#ofFolder())];
+    const all = [...(await this.#ofEngine()), ...(await this.#ofDir())];
     const byName = new Map(
       all.filter(({ roles }) => roles.includes(role)).map((plugin) => [plugin.name, plugin]),
     );
@@ -41,16 +41,16 @@ export class StoragePlugins {
   async get(name: string, role: StorageRole): Promise<StoragePlugin> {
     const plugin = (await this.list(role)).find((candidate) => isPluginNamed(candidate.name, name));
     if (plugin !== undefined) return plugin;
-    const socketPath = join(this.#options.socketFolder, `${name}${socketEnding}`);
+    const socketPath = join(this.#options.socketDir, `${name}${socketEnding}`);
     throw new Error(`plugin not found on this host: start it and have it listen on ${socketPath}`);
   }
 
-  async #ofFolder(): Promise<readonly StoragePlugin[]> {
-    const { socketFolder, volumeFolder } = this.#options;
+  async #ofDir(): Promise<readonly StoragePlugin[]> {
+    const { socketDir, volumeDir } = this.#options;
     // The directory does not exist on most hosts.
-    const files = await readdir(socketFolder).catch((): readonly string[] => []);
-    const toFolder = (name: string): PluginFolder => {
-      const path = join(volumeFolder, name);
+    const files = await readdir(socketDir).catch((): readonly string[] => []);
+    const toDir = (name: string): PluginDir => {
+      const path = join(volumeDir, name);
       return { ofPlugin: path, ofHost: path };
     };
     return files
@@ -58,9 +58,9 @@ export class StoragePlugins {
       .map((file) => ({
         name: file.slice(0, -socketEnding.length),
         roles: ["controller", "node"],
-        socketPath: join(socketFolder, file),
-        staging: toFolder("staged"),
-        publishing: toFolder("published"),
+        socketPath: join(socketDir, file),
+        staging: toDir("staged"),
+        publishing: toDir("published"),
       }));
   }
 

@@ -68,7 +68,7 @@ class ContainerLogs {
         // If the stream ends while the container is running, the engine has lost track of it. Retry later.
         if (hasBegun) watch.hintLater();
       } catch (error) {
-        if (!isPassing(error)) throw error;
+        if (!isTransient(error)) throw error;
         watch.hintLater();
       }
       await watch.next(signal);
@@ -101,7 +101,7 @@ class ContainerLogs {
 }
 
 /** Whether the error is transient: the engine is down or closed the connection mid-response. */
-function isPassing(error: unknown): boolean {
+function isTransient(error: unknown): boolean {
   if (error instanceof ExecutorError) return error.retryable;
   return error instanceof Error && "code" in error && error.code === "ECONNRESET";
 }

@@ -1,6 +1,6 @@
 import type { IPAMConfig, NetworkAttachment, Task } from "@swarmkit/proto/types";
 import { driverOf, overlayDriver } from "@swarmkit/spec";
-import { chooseVersion6Subnet, isVersion6 } from "@swarmkit/spec/addresses";
+import { chooseIpv6Subnet, isIpv6 } from "@swarmkit/spec/addresses";
 import { gatewayIpv6Name } from "@swarmkit/spec/gateway";
 import { otherMarkers } from "@swarmkit/spec/labels";
 import { hasVersion4 } from "@swarmkit/spec/overlay";
@@ -81,9 +81,7 @@ export function toNetworkOptions(
       Config: poolsOf(attached, ipam?.configs).map(({ subnet, range, gateway }, position) => ({
         Subnet: subnet,
         ...(range !== "" && { IPRange: range }),
-        ...(ownRange !== undefined &&
-          position === 0 &&
-          !isVersion6(subnet) && { IPRange: ownRange }),
+        ...(ownRange !== undefined && position === 0 && !isIpv6(subnet) && { IPRange: ownRange }),
         ...(gateway !== "" && { Gateway: gateway }),
       })),
     },
@@ -96,8 +94,8 @@ function poolsOf(
 ): readonly Pick<IPAMConfig, "gateway" | "range" | "subnet">[] {
   // Before Docker 27, the engine has no pool of IPv6 subnets.
   if (network.name === gatewayIpv6Name && configs.length === 0)
-    return [{ subnet: chooseVersion6Subnet(gatewayIpv6Name), range: "", gateway: "" }];
-  return lacksIpv4(network) ? configs.filter(({ subnet }) => isVersion6(subnet)) : configs;
+    return [{ subnet: chooseIpv6Subnet(gatewayIpv6Name), range: "", gateway: "" }];
+  return lacksIpv4(network) ? configs.filter(({ subnet }) => isIpv6(subnet)) : configs;
 }
 
 /** Builds a container's endpoint settings: its addresses and aliases in the network. */

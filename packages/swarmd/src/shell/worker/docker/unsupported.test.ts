@@ -34,7 +34,7 @@ test.each<[string, DeepPartial<Task>, RegExp]>([
     /hostname is 71 characters long, but Linux allows at most 64/,
   ],
   [
-    "a folder of a volume",
+    "a dir of a volume",
     { spec: { container: { image, mounts: [{ volumeOptions: { subpath: "a" } }] } } },
     /volume-subpath/,
   ],

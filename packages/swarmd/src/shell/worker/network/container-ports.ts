@@ -1,6 +1,6 @@
 // Creates and removes the overlay network endpoints of containers at the engine's request.
 import { isInSubnet, parseIpv4, parseSubnet } from "@swarmkit/spec";
-import { isVersion6, toVersion4 } from "@swarmkit/spec/addresses";
+import { isIpv6, toIpv4 } from "@swarmkit/spec/addresses";
 import type { Millis } from "../../../core/lib/time.ts";
 import { bare, macOf } from "../../../core/network/addresses.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
@@ -65,8 +65,8 @@ export class ContainerPorts implements NetworkPorts {
     }
     const plan = planNow();
     if (!plan?.isAttachable) throw refuse(plan, address);
-    const wish: Attachment = { networkId: plan.id, address: toOwn(plan, address), endpointId };
-    const attachmentId = await attached.ask(wish);
+    const requested: Attachment = { networkId: plan.id, address: toOwn(plan, address), endpointId };
+    const attachmentId = await attached.ask(requested);
     const given = await this.#waitForEndpoint(address);
     if (given !== undefined) return given;
     await attached.giveUp(attachmentId);
@@ -158,11 +158,11 @@ async function removeInterface(iface: string): Promise<void> {
 
 /** Returns the IPv4 address that managers track. On an IPv6-only network, the engine knows only the IPv6 address. */
 function toOwn({ version6Address = "" }: NetworkPlan, address: string): string {
-  return isVersion6(address) ? (toVersion4(bare(address), version6Address) ?? "") : bare(address);
+  return isIpv6(address) ? (toIpv4(bare(address), version6Address) ?? "") : bare(address);
 }
 
 function holds({ address: own, version6Address = "" }: NetworkPlan, address: string): boolean {
-  if (isVersion6(address)) return toVersion4(bare(address), version6Address) !== undefined;
+  if (isIpv6(address)) return toIpv4(bare(address), version6Address) !== undefined;
   const subnet = parseSubnet(address);
   const number = parseIpv4(own);
   return subnet !== undefined && number !== undefined && isInSubnet(subnet, number);

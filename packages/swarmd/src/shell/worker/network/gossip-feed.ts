@@ -6,7 +6,7 @@ import { readEndpoints } from "../../../core/gossip/records.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { announce, planAnnouncements } from "../../../core/network/announcements.ts";
 import type { EndpointMap } from "../../../core/network/endpoint-map.ts";
-import { toCarriedRecords } from "../../../core/network/engine-endpoints.ts";
+import { toOverlayRecords } from "../../../core/network/engine-endpoints.ts";
 import type { Clock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";
 import type { GossipListener, SwarmGossip } from "../../gossip/swarm-gossip.ts";
@@ -157,7 +157,7 @@ export class GossipFeed implements GossipListener {
     gossip.act(({ networks }) => {
       for (const id of networkIds) {
         const others = networks.entriesOf(id).filter(({ owner }) => owner !== networks.own);
-        map.hear(id, toCarriedRecords(id, readEndpoints(others)));
+        map.hear(id, toOverlayRecords(id, readEndpoints(others)));
       }
     });
     changed();

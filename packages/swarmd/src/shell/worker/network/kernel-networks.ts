@@ -1,6 +1,6 @@
 // Reconciles the kernel with the endpoint map. One round runs at a time, and changes made during a round are applied in
 // the next.
-import { isVersion6 } from "@swarmkit/spec/addresses";
+import { isIpv6 } from "@swarmkit/spec/addresses";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { MeshPlan } from "../../../core/network/mesh.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
@@ -180,7 +180,7 @@ export class KernelNetworks {
         forwardsMesh: mesh !== undefined,
         hasMesh: mesh?.sourceIp !== undefined,
         hasTunnel: encryption !== undefined,
-        hasIpv6Tunnel: isVersion6(encryption?.host ?? ""),
+        hasIpv6Tunnel: isIpv6(encryption?.host ?? ""),
       }),
     );
     const problem = await this.#options.encryption.apply(wanted).then(

@@ -1,6 +1,6 @@
 // All changes to kernel networking go through this module, which runs iproute2 and nftables in batches.
 import { execFile } from "node:child_process";
-import { isVersion6 } from "@swarmkit/spec/addresses";
+import { isIpv6 } from "@swarmkit/spec/addresses";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { StaleFlows } from "../../../core/network/udp-flows.ts";
 import { messageOf } from "../../base/message-of.ts";
@@ -198,7 +198,7 @@ export async function readStatesOfIpsec(): Promise<string> {
 }
 
 function familyOf(address: string): string {
-  return isVersion6(address) ? "ipv6" : "ipv4";
+  return isIpv6(address) ? "ipv6" : "ipv4";
 }
 
 function inNamespace(namespace: string | undefined): readonly string[] {

@@ -12,8 +12,8 @@ export async function removeLeftoverTunnel(iface: string): Promise<boolean> {
   await changeLinks([`netns attach ${name} ${process.pid}`], { isForced: true });
   // Another swarmd in its own network namespace uses the same interface names.
   const script = `
-carrier=$(ip -oneline link show ${iface} type vxlan | sed -n 's/.* link-netns \\([^ \\]*\\).*/\\1/p')
-[ "${namespacesDirectory}/$carrier" -ef ${namespacesDirectory}/${name} ] || exit ${notYetStatus}
+owner=$(ip -oneline link show ${iface} type vxlan | sed -n 's/.* link-netns \\([^ \\]*\\).*/\\1/p')
+[ "${namespacesDirectory}/$owner" -ef ${namespacesDirectory}/${name} ] || exit ${notYetStatus}
 ip link del ${iface}`;
   try {
     for (const path of paths) if (await runInside(path, script, "")) return true;

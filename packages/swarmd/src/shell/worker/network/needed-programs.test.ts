@@ -6,18 +6,18 @@ import { expect, onTestFinished, test } from "vitest";
 import { findMissingPrograms } from "./needed-programs.ts";
 
 test("all missing programs are reported at once, with their packages", async () => {
-  const [one, two] = [makeFolder(["ip", "nft", "nsenter"]), makeFolder(["sysctl"])];
+  const [one, two] = [makeDir(["ip", "nft", "nsenter"]), makeDir(["sysctl"])];
   const wanted = [...neededPrograms, "conntrack"] as const;
   // A file that cannot be run is no program.
   writeFileSync(join(two, "conntrack"), "");
   expect(await findMissingPrograms(wanted, `${one}:${two}`)).toBe(
     "bridge, ss, conntrack not found on this host: install iproute2, conntrack",
   );
-  const rest = makeFolder(["bridge", "ss", "conntrack"]);
+  const rest = makeDir(["bridge", "ss", "conntrack"]);
   expect(await findMissingPrograms(wanted, `${one}::${two}:${rest}`)).toBeUndefined();
 });
 
-function makeFolder(programs: readonly string[]): string {
+function makeDir(programs: readonly string[]): string {
   const directory = mkdtempSync(join(tmpdir(), "programs-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   for (const program of programs) {

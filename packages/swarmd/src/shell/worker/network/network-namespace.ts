@@ -1,7 +1,7 @@
 // One overlay network on this host: a Linux namespace with a bridge for tasks, VXLAN tunnels to the other nodes, and
 // the virtual IPs of services. It outlives swarmd and is adopted after a restart.
 
-import { isVersion6 } from "@swarmkit/spec/addresses";
+import { isIpv6 } from "@swarmkit/spec/addresses";
 import { isEqual } from "../../../core/lib/equal.ts";
 import { macOf } from "../../../core/network/addresses.ts";
 import { balancerScript } from "../../../core/network/balancer-rules.ts";
@@ -143,7 +143,7 @@ export class NetworkNamespace {
 
 function absentOf({ localAddresses }: NetworkPlan, links: readonly ShownLink[]): readonly string[] {
   const macs = new Set(links.filter(isPort).map(({ ifalias }) => ifalias));
-  return localAddresses.filter((address) => !isVersion6(address) && !macs.has(macOf(address)));
+  return localAddresses.filter((address) => !isIpv6(address) && !macs.has(macOf(address)));
 }
 
 function hasSameInterfaces(last: NetworkPlan | undefined, next: NetworkPlan): boolean {

@@ -1,6 +1,6 @@
 // Moves the UDP flows of one network namespace when its NAT rules change.
 import { networkInterfaces } from "node:os";
-import { isVersion6 } from "@swarmkit/spec/addresses";
+import { isIpv6 } from "@swarmkit/spec/addresses";
 import type { NetworkProblem } from "@swarmkit/spec/overlay";
 import {
   canStrandFlows,
@@ -48,7 +48,7 @@ export class UdpFlows {
     this.#last = undefined;
     if (last === undefined || isInvalidated || canStrandFlows(last, translations)) {
       const frontends = [...(last?.frontends ?? []), ...translations.frontends];
-      const hasIpv6 = frontends.some(({ address }) => isVersion6(address));
+      const hasIpv6 = frontends.some(({ address }) => isIpv6(address));
       const listing = await readUdpFlows({ hasIpv6 }, this.#target);
       const local = this.#target.namespace === undefined ? readHostAddresses() : [];
       for (const flows of findStaleFlows(listing, translations, new Set(local))) {

@@ -7,7 +7,7 @@ import type { ControlTree } from "./control-trees.ts";
 
 const limits = { nanoCpus: 15e8, memoryBytes: 2 ** 26, pids: 50 };
 
-// Folders in the place of the kernel's: they keep what is written. Real groups are tested with real tasks.
+// Directories in the place of the kernel's: they keep what is written. Real groups are tested with real tasks.
 let root: string;
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), "control-group-"));

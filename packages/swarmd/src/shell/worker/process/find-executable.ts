@@ -8,7 +8,7 @@ export function findExecutable(
 ): string | undefined {
   const candidates = program.includes("/")
     ? [program]
-    : searchPath.split(delimiter).map((folder) => join(folder, program));
+    : searchPath.split(delimiter).map((dir) => join(dir, program));
   return candidates.map((path) => resolve(directory, path)).find(isExecutable);
 }
 

@@ -128,8 +128,8 @@ function toBind(text: string): object {
   };
 }
 
-function toMemory(folders: HostConfig["Tmpfs"]): readonly object[] {
-  return Object.entries(folders ?? {}).map(([target, options]) => ({
+function toMemory(dirs: HostConfig["Tmpfs"]): readonly object[] {
+  return Object.entries(dirs ?? {}).map(([target, options]) => ({
     Type: "tmpfs",
     Target: target,
     TmpfsOptions: {

@@ -116,14 +116,14 @@ export class ContainerRedirects {
   #remove(isIt: (endpoint: ContainerEndpoint) => boolean): RedirectedContainer | undefined {
     const container = this.all.find(({ endpoints }) => endpoints.some(isIt));
     if (container === undefined) return undefined;
-    const [carrier] = container.endpoints;
+    const [primary] = container.endpoints;
     container.endpoints = container.endpoints.filter((endpoint) => !isIt(endpoint));
     if (container.endpoints.length === 0) {
       container.close();
       this.#bySandbox.delete(container.sandbox);
     }
     // The container may keep running without this network.
-    if (container.endpoints[0] !== carrier) container.apply().catch(this.#options.completed);
+    if (container.endpoints[0] !== primary) container.apply().catch(this.#options.completed);
     return container;
   }
 

@@ -105,10 +105,10 @@ export class RedirectedContainer {
   async #write(): Promise<boolean> {
     const isGone = (): boolean => inspectSandbox(this.sandbox) !== "visible";
     if (isGone()) return true;
-    const [carrier] = this.endpoints;
+    const [primary] = this.endpoints;
     try {
-      if (carrier !== undefined) {
-        const { address: containerAddress, hasVersion4, serverAddress } = carrier;
+      if (primary !== undefined) {
+        const { address: containerAddress, hasVersion4, serverAddress } = primary;
         return await redirectQueries(
           this.sandbox,
           { containerAddress, serverAddress },

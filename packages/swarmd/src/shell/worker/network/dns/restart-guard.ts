@@ -64,12 +64,14 @@ export class RestartGuard {
     if (containers.length === 0 && state.profiles.size === 0) this.clear();
     else this.#save(state);
     const names = new Names(state.map);
-    const byCarrier = Map.groupBy(containers, ({ endpoints }) => endpoints[0]?.networkId);
+    const byNetwork = Map.groupBy(containers, ({ endpoints }) => endpoints[0]?.networkId);
     for (const { id, namespace } of state.networks) {
-      const carried = byCarrier.get(id) ?? [];
-      const addresses = carried.flatMap(({ endpoints }) => endpoints.map(({ address }) => address));
+      const attached = byNetwork.get(id) ?? [];
+      const addresses = attached.flatMap(({ endpoints }) =>
+        endpoints.map(({ address }) => address),
+      );
       const script = standbyNamesScript({
-        redirected: carried.flatMap(({ endpoints }) => endpoints[0]?.address ?? []),
+        redirected: attached.flatMap(({ endpoints }) => endpoints[0]?.address ?? []),
         names: names.scopeOf(addresses).networks.flatMap((own) => listKnownNames(state.map, own)),
       });
       if (script === this.#scripts.get(id)) continue;

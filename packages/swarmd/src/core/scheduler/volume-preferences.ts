@@ -10,7 +10,7 @@ import type { VolumeLocator } from "../records/volume-locator.ts";
 import type { Filter } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
 
-export function listVolumeWishes(task: Task, locator: VolumeLocator): readonly Filter[] {
+export function listVolumePreferences(task: Task, locator: VolumeLocator): readonly Filter[] {
   const mounts = listVolumeMounts(task);
   const service = mounts.length === 0 ? undefined : findServiceOf(locator.view, task);
   if (service === undefined) return [];
@@ -18,8 +18,8 @@ export function listVolumeWishes(task: Task, locator: VolumeLocator): readonly F
     const sourceId = findDataHome(locator, task)?.nodeId ?? "";
     const { volumes, services } = findMoveGroup(locator, task, sourceId);
     return [
-      wish(({ id }) => !volumes.some((name) => hasOtherData(locator.view, name, id))),
-      wish(({ node }) => services.every(({ spec }) => meetsConstraints(spec.task, node))),
+      prefer(({ id }) => !volumes.some((name) => hasOtherData(locator.view, name, id))),
+      prefer(({ node }) => services.every(({ spec }) => meetsConstraints(spec.task, node))),
     ];
   }
   const names = mounts.filter((mount) => !isSpread(service.spec, mount)).map(({ name }) => name);
@@ -29,17 +29,19 @@ export function listVolumeWishes(task: Task, locator: VolumeLocator): readonly F
   // A node that joined later lacks the definition of a network volume, and would create a local one.
   const defined = mounts.flatMap(({ name }) => {
     const remote = listCopies(locator.view, name).filter(({ state }) => state === "remote");
-    return remote.length === 0 ? [] : wish(({ id }) => remote.some(({ nodeId }) => nodeId === id));
+    return remote.length === 0
+      ? []
+      : prefer(({ id }) => remote.some(({ nodeId }) => nodeId === id));
   });
   if (others.length === 0) return defined;
   return [
     ...defined,
-    wish(({ node }) => others.every((it) => meetsConstraints(it.service.spec.task, node))),
+    prefer(({ node }) => others.every((it) => meetsConstraints(it.service.spec.task, node))),
     // A reader that has started first would otherwise have to be replaced.
-    wish((node) => others.some((it) => node.activeCountOf(it.service.id) > 0)),
+    prefer((node) => others.some((it) => node.activeCountOf(it.service.id) > 0)),
   ];
 }
 
-function wish(passes: (node: NodeInfo) => boolean): Filter {
+function prefer(passes: (node: NodeInfo) => boolean): Filter {
   return { isStatic: true, reason: "constraints", passes };
 }

@@ -20,10 +20,10 @@ import {
   vxlanIdsOption,
   wantedNetworks,
 } from "@swarmkit/spec";
-import { isVersion6, version6SubnetOf } from "@swarmkit/spec/addresses";
+import { ipv6SubnetOf, isIpv6 } from "@swarmkit/spec/addresses";
 import { dataPathAddressOf, isSticky, tunnelKeyOf } from "@swarmkit/spec/overlay";
 import { stackLabel } from "@swarmkit/spec/stack";
-import { carriesByGossip } from "@swarmkit/spec/swarmd-version";
+import { usesGossip } from "@swarmkit/spec/swarmd-version";
 import { dnsNamesOf } from "./task-dns-names.ts";
 import type { TemplateNode } from "./task-scope.ts";
 import { isUnhealthy } from "./unhealthy.ts";
@@ -44,7 +44,7 @@ export function factsOf(node: Node): NodeFacts {
   const isDown = node.status.state === "DOWN";
   const { hostname = "", platform } = node.description ?? {};
   const description = { hostname, platform };
-  return { address: dataPathAddressOf(node), isDown, byGossip: carriesByGossip(node), description };
+  return { address: dataPathAddressOf(node), isDown, byGossip: usesGossip(node), description };
 }
 
 /** Returns undefined for a node-local network, or one that has not been allocated yet. */
@@ -53,7 +53,7 @@ export function toCarriedNetwork(network: Network, isolated = false): CarriedNet
   if (isLocal(network) || driverState === undefined) return undefined;
   const vxlanIds = (driverState.options[vxlanIdsOption] ?? "").split(",").map(Number);
   const subnets = (ipam?.configs ?? [])
-    .filter(({ subnet }) => !isVersion6(subnet))
+    .filter(({ subnet }) => !isIpv6(subnet))
     .map(({ subnet, gateway }, position) => ({
       subnet,
       gateway,
@@ -68,7 +68,7 @@ export function toCarriedNetwork(network: Network, isolated = false): CarriedNet
     ingress: isIngress(network),
     attachable: spec.attachable,
     isolated,
-    version6Subnet: version6SubnetOf(network) ?? "",
+    version6Subnet: ipv6SubnetOf(network) ?? "",
   };
 }
 
@@ -158,7 +158,7 @@ export function toCarriedService({ endpoint, id, spec }: Service): CarriedServic
     endpoint?.virtualIps.map(({ networkId, addr }) => [networkId, addr]) ?? [],
   );
   const wanted = wantedNetworks(spec.task, spec);
-  const aliases = new Map(wanted.map((wish) => [wish.target, wish.aliases]));
+  const aliases = new Map(wanted.map((requested) => [requested.target, requested.aliases]));
   const networkIds = new Set([...addresses.keys(), ...aliases.keys()]);
   const isOfMesh = ({ publishMode }: PortConfig): boolean => publishMode === "INGRESS";
   const ports = endpoint?.ports ?? [];

@@ -4,29 +4,26 @@ import type { IPAMConfig, Network } from "@swarmkit/proto/types";
 import { blockContains, formatAddress, parseAddress, parseAddressBlock } from "./ip-address.ts";
 
 /** The longest prefix that leaves room for an embedded IPv4 address. */
-export const version6PrefixBitsMax = 96;
+export const ipv6PrefixBitsMax = 96;
 /** The prefix length of automatically chosen subnets. */
 const chosenPrefixBits = 64;
 const embedded = 0xffffffffn;
 
-export function isVersion6(text: string): boolean {
+export function isIpv6(text: string): boolean {
   return text.includes(":");
 }
 
 /** Returns an allocated network's IPv6 subnet, or undefined if it has none. */
-export function version6SubnetOf({
-  ipam,
-  spec,
-}: Pick<Network, "ipam" | "spec">): string | undefined {
-  return findVersion6(ipam?.configs ?? spec.ipam?.configs)?.subnet;
+export function ipv6SubnetOf({ ipam, spec }: Pick<Network, "ipam" | "spec">): string | undefined {
+  return findIpv6(ipam?.configs ?? spec.ipam?.configs)?.subnet;
 }
 
-export function findVersion6(configs: readonly IPAMConfig[] | undefined): IPAMConfig | undefined {
-  return configs?.find(({ subnet }) => isVersion6(subnet));
+export function findIpv6(configs: readonly IPAMConfig[] | undefined): IPAMConfig | undefined {
+  return configs?.find(({ subnet }) => isIpv6(subnet));
 }
 
 /** Returns the IPv6 address that matches an IPv4 address. The result has a prefix length if the input has one. */
-export function toVersion6(address: string, subnet: string): string {
+export function toIpv6(address: string, subnet: string): string {
   const [bare = "", prefix] = address.split("/");
   const block = parseAddressBlock(subnet);
   const number = parseAddress(bare);
@@ -36,7 +33,7 @@ export function toVersion6(address: string, subnet: string): string {
 }
 
 /** Returns the IPv4 address that matches an IPv6 address, or undefined if the address is not in this subnet. */
-export function toVersion4(address: string, subnet: string): string | undefined {
+export function toIpv4(address: string, subnet: string): string | undefined {
   const block = parseAddressBlock(subnet);
   const number = parseAddress(address);
   if (block === undefined || number === undefined || !blockContains(block, number))
@@ -48,7 +45,7 @@ export function toVersion4(address: string, subnet: string): string | undefined 
  * Derives a unique local subnet (RFC 4193) from the network ID, for a network that specifies none. The result is
  * deterministic, so every node computes the same subnet.
  */
-export function chooseVersion6Subnet(networkId: string): string {
+export function chooseIpv6Subnet(networkId: string): string {
   // FNV-1a.
   let hash = 0xcbf29ce484222325n;
   for (const character of networkId) {

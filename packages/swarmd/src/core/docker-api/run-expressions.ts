@@ -3,12 +3,12 @@
 import { type Condition, splitCondition } from "@swarmkit/spec/placement";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 
-export interface Wish extends Condition {
+export interface Expression extends Condition {
   readonly kind: "constraint" | "affinity";
 }
 
-export interface ReadWishes {
-  readonly wishes: readonly Wish[];
+export interface ReadExpressions {
+  readonly expressions: readonly Expression[];
   /** The remaining environment and labels, which are passed to the container. */
   readonly env: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
@@ -20,20 +20,22 @@ const labelKinds = {
   "com.docker.swarm.affinities": "affinity",
 } as const;
 
-export function readWishes(
+export function readExpressions(
   env: readonly string[],
   labels: Readonly<Record<string, string>>,
-): Outcome<ReadWishes> {
+): Outcome<ReadExpressions> {
   const written = [
     ...env.flatMap((variable) => {
       const [, kind, text] = prefix.exec(variable) ?? [];
-      return kind === undefined || text === undefined ? [] : [{ kind: kind as Wish["kind"], text }];
+      return kind === undefined || text === undefined
+        ? []
+        : [{ kind: kind as Expression["kind"], text }];
     }),
     ...Object.entries(labelKinds).flatMap(([label, kind]) =>
       readList(labels[label]).map((text) => ({ kind, text })),
     ),
   ];
-  const wishes: Wish[] = [];
+  const expressions: Expression[] = [];
   for (const { kind, text } of written) {
     const condition = splitCondition(text);
     if (condition === undefined) {
@@ -43,10 +45,10 @@ export function readWishes(
         `invalid ${kind} "${kind}:${text}": use ${form}, with the operator ==, != or ==~`,
       );
     }
-    wishes.push({ ...condition, kind });
+    expressions.push({ ...condition, kind });
   }
   return succeed({
-    wishes,
+    expressions,
     env: env.filter((variable) => !prefix.test(variable)),
     labels: Object.fromEntries(
       Object.entries(labels).filter(([label]) => !Object.hasOwn(labelKinds, label)),
