@@ -91,6 +91,7 @@ export function referencesOf(task: Task): readonly Reference[] {
     found.push({ table: "secret", id: secretId });
   for (const { configId } of container?.configs ?? [])
     found.push({ table: "config", id: configId });
+  if (found.length < 2) return found;
   return [...new Map(found.map((item) => [`${item.table} ${item.id}`, item])).values()];
 }
 
