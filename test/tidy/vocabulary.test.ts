@@ -61,7 +61,7 @@ test("test names use standard terms", () => {
 
 /** These are in the protocol, in stored data, in JSON output, or exported by a released library. */
 const releasedNames =
-  /Carried(Endpoint|Network|Service|Subnet)|version6(Address|Subnet)|\w+ as \w+[,\s]|\b(folder|projectFolder): |loaded\.folder/g;
+  /Carried(Endpoint|Network|Service|Subnet)|version6(Address|Subnet)|isVersion6|\w+ as \w+[,\s]|\b(folder|projectFolder): |loaded\.folder/g;
 
 test("identifiers use standard terms", () => {
   const found = code.flatMap(({ path, text }) => {

@@ -15,7 +15,7 @@ const olderPort: NumberOption = { ...port, name: "swarmkit.vxlan-port" };
 
 /** The IP version of the nodes' data-path addresses. */
 export interface Underlay {
-  readonly isIpv6: boolean;
+  readonly isVersion6: boolean;
 }
 
 const ethernetMtu = 1500;
@@ -39,7 +39,7 @@ export function hasVersion4(options: Options): boolean {
 }
 
 /** The MTU of the tasks' interfaces. */
-export function overlayMtu(options: Options, underlay: Underlay = { isIpv6: false }): number {
+export function overlayMtu(options: Options, underlay: Underlay = { isVersion6: false }): number {
   return read(options, mtu) ?? mtuOnPath(ethernetMtu, options, underlay);
 }
 
@@ -54,8 +54,8 @@ export function vxlanBytes(underlay: Underlay): number {
   return ipHeaderBytes(underlay) + 30;
 }
 
-function ipHeaderBytes({ isIpv6 }: Underlay): number {
-  return isIpv6 ? 40 : 20;
+function ipHeaderBytes({ isVersion6 }: Underlay): number {
+  return isVersion6 ? 40 : 20;
 }
 
 /** The UDP port that carries a network's VXLAN traffic. `swarmPort` applies if the network does not set its own. */

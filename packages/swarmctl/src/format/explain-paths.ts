@@ -93,7 +93,7 @@ function adviseOnSilence(pair: Pair, network: Network | undefined): string {
 }
 
 function adviseOnMtu([node]: Pair, network: Network | undefined): string {
-  const underlay = { isIpv6: usesIpv6(node) };
+  const underlay = { isVersion6: usesIpv6(node) };
   const options = network?.spec.driverConfig?.options ?? {};
   const cause =
     "the path between them has a smaller MTU than their interfaces: allow IP fragments, or recreate the networks, including ingress, with";

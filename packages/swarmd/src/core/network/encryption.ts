@@ -39,11 +39,11 @@ export function planEncryption(map: EndpointMap, nodeId: string): EncryptionPlan
   );
   const own = nodes.find((node) => node.nodeId === nodeId);
   if (own === undefined) return undefined;
-  const underlay = { isIpv6: isIpv6(own.nodeAddress) };
+  const underlay = { isVersion6: isIpv6(own.nodeAddress) };
   // A node can be in several networks, so deduplicate. Nodes without a public key cannot be peers.
   const peers = new Map(
     nodes
-      .filter((node) => isIpv6(node.nodeAddress) === underlay.isIpv6)
+      .filter((node) => isIpv6(node.nodeAddress) === underlay.isVersion6)
       .filter((node) => node.nodeId !== nodeId && node.tunnelKey !== "" && node.nodeAddress !== "")
       .map((node) => [node.nodeId, { publicKey: node.tunnelKey, host: node.nodeAddress }]),
   );

@@ -111,11 +111,11 @@ export function planNetwork(
   const isProxy = ({ serviceId }: CarriedEndpoint): boolean =>
     map.services.get(serviceId)?.name === gatewayName;
   const host = own.nodeAddress;
-  const underlay = { isIpv6: isIpv6(host) };
+  const underlay = { isVersion6: isIpv6(host) };
   // Older managers ignore `--data-path-addr` and advertise a different address to the other nodes.
   const source = host === map.chosenDataPath ? host : anySource(host);
   const remote = endpoints.filter(
-    (other) => other.nodeId !== nodeId && isIpv6(other.nodeAddress) === underlay.isIpv6,
+    (other) => other.nodeId !== nodeId && isIpv6(other.nodeAddress) === underlay.isVersion6,
   );
   return {
     id,
