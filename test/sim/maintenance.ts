@@ -21,6 +21,8 @@ const stepMs = 2000;
 const stepsCount = 12;
 const skipsMs = [0, 0.5, 0.5, 1, 1, 3, 6, 12].map((minutes) => minutes * minuteMs);
 const agentsMin = 3;
+/** The longest back-off of an order, which also outlasts a blob's lease and the grace period of an untagged image. */
+const backOffMsMax = 6 * 60 * minuteMs;
 
 export interface MaintenanceOptions {
   readonly world: World;
@@ -57,8 +59,10 @@ export class Maintenance {
     this.#await(() => this.#findRequestTrouble());
     // The gateway needs a node, and all others may have been removed.
     this.#addAgents(cluster.agents.length + 1);
-    // The longest back-off of an order, which also outlasts a blob's lease and the grace period of an untagged image.
-    cluster.skipTime(6 * 60 * minuteMs);
+    cluster.skipTime(backOffMsMax);
+    // An order that became invalid during the faults may fail only now, which starts one more back-off.
+    this.#await(() => this.#routes.findUnfinished(cluster.leader()?.view()), 6 * minuteMs);
+    cluster.skipTime(backOffMsMax);
     this.#await(() => this.#findTrouble(), 6 * minuteMs);
   }
 

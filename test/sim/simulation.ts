@@ -107,7 +107,7 @@ class Simulation {
 
   run(): RunResult {
     try {
-      this.#found();
+      this.#bootstrap();
       this.#suffer();
       const healingMs = this.#heal();
       this.#finish();
@@ -124,7 +124,7 @@ class Simulation {
     return hasReleases && hasServices && agentsCount > 0;
   }
 
-  #found(): void {
+  #bootstrap(): void {
     const { managersCount, agentsCount } = this.#config;
     const { operator } = this.#cluster;
     for (let count = 1; count < managersCount; count += 1) operator.joinManager();

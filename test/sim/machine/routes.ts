@@ -5,6 +5,7 @@ import {
   gatewayName,
 } from "../../../packages/spec/src/gateway/index.ts";
 import { readKeyPair } from "../../../packages/swarmd/src/core/gateway/certificate-store.ts";
+import { findOrder } from "../../../packages/swarmd/src/core/gateway/order-steps.ts";
 import {
   configureAcme,
   renewCertificate,
@@ -55,6 +56,12 @@ export class Routes {
         });
       }
     }
+  }
+
+  findUnfinished(view: ReadView | undefined): string | undefined {
+    if (view === undefined) return "there is no leader";
+    const host = [...this.#routed].find((name) => findOrder(view, name).orderUrl !== "");
+    return host && `the order for ${host} does not finish`;
   }
 
   findTrouble(view: ReadView): string | undefined {
