@@ -47,3 +47,11 @@ test("a node whose swarmd is stopped must be started with its old executor befor
   });
   expect(stderr).toMatch(/swarmctl up w1 --setting executor=docker.*node drain w1/);
 });
+
+test("an executor that swarmd has not read yet gets a warning that asks for a drain", async () => {
+  const swarm = new FakeSwarmHosts(1, 1);
+  await runSwarmctl("up m1 w1 --setting executor=process", { hosts: swarm.access });
+  swarm.member("w1").facts = { "up-executor": "docker", "up-edited": "yes" };
+  const { stderr } = await runSwarmctl("up m1 w1", { hosts: swarm.access });
+  expect(stderr).toMatch(/w1: swarmd has not been restarted.*once its node is drained/);
+});

@@ -35,3 +35,13 @@ test.each(commands)("%s names a down node whose proxy was running", async (line)
   expect(await run(line, "DOWN", "SHUTDOWN")).toBe(false);
   expect(await run(line, "READY", "RUNNING")).toBe(false);
 });
+
+test.each(["gateway status", "route ls"])(
+  "%s names every down node once a disabled gateway's tasks are gone",
+  async (line) => {
+    const nodes = [aNode("a", { description: { hostname: "a" }, status: { state: "DOWN" } })];
+    const GetGateway = () => ({ routes: [{ host: "a.test" }] });
+    const handlers = { ...fakeCluster({ nodes }), GetGateway };
+    expect((await runSwarmctl(line, { handlers })).stderr).toContain("and passwords: a;");
+  },
+);

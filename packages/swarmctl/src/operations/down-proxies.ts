@@ -6,20 +6,23 @@ import { nameSome } from "../format/names.ts";
 
 type Context = Pick<CommandContext, "client" | "tell">;
 
-export async function warnOfDownProxies({ client, tell }: Context): Promise<void> {
+/** `isDisabled` means that there are routes but no gateway. A new leader then deletes the tasks that tell where it ran. */
+export async function warnOfDownProxies(
+  { client, tell }: Context,
+  isDisabled = false,
+): Promise<void> {
   const { nodes } = await client.call("ListNodes", {});
   const down = nodes.filter(({ status }) => status.state === "DOWN");
   if (down.length === 0) return;
-  // The tasks outlive the service when the gateway is disabled.
   const { tasks } = await client.call("ListTasks", {
     filters: { nodeIds: down.map(({ id }) => id) },
   });
   const proxies = tasks.filter((task) => isGatewayTask(task) && task.status.state === "RUNNING");
   const names = down
-    .filter(({ id }) => proxies.some(({ nodeId }) => nodeId === id))
+    .filter(({ id }) => isDisabled || proxies.some(({ nodeId }) => nodeId === id))
     .map(({ description, id }) => description?.hostname || id);
   if (names.length === 0) return;
-  const what = `these nodes are down, but their proxies may still serve earlier routes and passwords: ${nameSome(names)}`;
+  const what = `these nodes are down, but a proxy on them may still serve earlier routes and passwords: ${nameSome(names)}`;
   tell(`Warning: ${what}; if such a host is running, start its swarmd or stop its proxy\n`);
 }
 

@@ -17,7 +17,7 @@ export const gatewayStatus: AnyCommand = defineCommand<object>({
   flags: {},
   async run({ client, nowMs, tell, widthMax, write }) {
     const { acme, certificates, routes, serviceId } = await client.call("GetGateway", {});
-    await warnOfDownProxies({ client, tell });
+    await warnOfDownProxies({ client, tell }, serviceId === "" && routes.length > 0);
     if (serviceId === "") return write("Gateway: disabled\n");
     const { service } = await client.call("GetService", { serviceId });
     const filters = { serviceIds: [serviceId], desiredStates: ["RUNNING" as const] };

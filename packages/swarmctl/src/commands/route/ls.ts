@@ -26,9 +26,10 @@ export const routeLs: AnyCommand = defineCommand<ListFlags>({
       objects: routes,
       makeTable: () => toRouteTable(routes, context.nowMs),
     });
-    if (gateway.serviceId === "" && all.length > 0) {
+    const isDisabled = gateway.serviceId === "" && all.length > 0;
+    if (isDisabled) {
       context.tell("Warning: the gateway is disabled, so no route is served\n");
     }
-    await warnOfDownProxies(context);
+    await warnOfDownProxies(context, isDisabled);
   },
 });

@@ -204,7 +204,8 @@ function printWarnings(
       .map(({ what, why, remedy }) => `${what}: ${why}; ${remedy}`);
     texts.push(...[hint, describeKeptExecutor(plan)].filter((text) => text !== undefined));
     const isUnread = host.isEdited && !host.hasOwnUnit && !starts && action === "keep";
-    if (isUnread && !changesExecutor(plan)) texts.push(editedWarning);
+    if (isUnread)
+      texts.push(editedWarning + (changesExecutor(plan) ? ", once its node is drained" : ""));
     if (host.hasOwnUnit && host.wanted.settings.size > 0) texts.push(ownUnitWarning);
     for (const text of texts) alike.set(text, [...(alike.get(text) ?? []), host.wanted.name]);
   }
