@@ -78,7 +78,7 @@ describe.runIf(isPossible)(title, () => {
       printf '[Service]\\nExecStartPre=rm -f /opt/docker.sock\\n' >/etc/systemd/system/swarmd.service.d/a.conf
       systemctl daemon-reload`);
     const { stderr } = await up("--setting engine-addr=unix:///opt/docker.sock");
-    expect(stderr).toMatch(/\/root\/docker.sock cannot be reached.*previous settings again/);
+    expect(stderr).toMatch(/\/opt\/docker.sock cannot be reached.*previous settings again/);
     const tasks = await ctl("--host ssh://manager service ps web --quiet");
     expect(tasks.stdout.trim().split("\n"), tasks.stderr).toEqual([expect.stringMatching(/^\w+$/)]);
     expect(await sh("docker ps -q")).toBe(container);
