@@ -185,6 +185,8 @@ export class Engine {
     name: string,
     signal: AbortSignal,
   ): Promise<Docker.VolumeInspectInfo | undefined> {
+    // No volume has such a name. The engine would redirect the request, which makes dockerode throw an uncaught error.
+    if (/(^|\/)(\.{0,2}\/|\.{1,2}$)/.test(name)) return undefined;
     return await this.#api.find({ signal }, (abortSignal) =>
       this.#api.short.getVolume(name).inspect({ abortSignal }),
     );
