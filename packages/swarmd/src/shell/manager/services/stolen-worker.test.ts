@@ -125,7 +125,7 @@ test.each(cases)(
       const answered = method.serverStreaming
         ? thief.follow(method, request, metadata)
         : thief.ask(method, request, metadata);
-      // There is nothing to say on these until somebody wants something of his own node.
+      // These streams stay silent until there is a request for the caller's own node.
       if (!quiet.has(method)) await answered;
     }
 
@@ -136,7 +136,7 @@ test.each(cases)(
     while (read.length === 0) await new Promise(setImmediate);
     expect(read).toEqual(["planted-output"]);
 
-    // What would have come to him by mistake has come when this has, which is for him.
+    // Any misdirected message would have arrived before this one, which is for the caller.
     await createServiceFor(victim, { env: ["OF=planted-environment"] });
     const sessionId = await register(thief);
     void thief.follow(Dispatcher.Assignments, { sessionId });
