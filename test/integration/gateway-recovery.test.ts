@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { runOrThrow } from "../../scripts/lib/base/run.ts";
 import { hasCondaProgramsFor } from "../../scripts/lib/debian/conda-programs.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { productionHeartbeat } from "../../scripts/lib/hosts/container-hosts.ts";
@@ -162,7 +163,7 @@ async function cutLink(): Promise<void> {
   ]);
   for (const name of others)
     await untilServed(addressOf(name), "/shop", new RegExp(`^shop-${lost}`));
-  const stream = curl(addressOf(first), "/stream", "-m", "200");
+  const stream = readStream(addressOf(first));
   const script = `dns.resolve4("shop", (_, found) => console.log(found[0]))`;
   const virtualIp = (await hosts.exec("chat", "/node", "-e", script)).trim();
   const loads = await startLoads(others.map(addressOf), virtualIp);
@@ -192,6 +193,13 @@ async function cutLink(): Promise<void> {
   await hosts.runOn(lost, "ip", "link", "set", "eth0", "up");
   for (const name of others)
     await untilServed(addressOf(name), "/shop", new RegExp(`^shop-${lost}`));
+}
+
+/** The stream lasts for the whole outage, which can exceed the default timeout of a command. */
+async function readStream(address: string): Promise<string> {
+  const flags = ["-sS", ...lab.pebble.curlFlags(address, "root.pem"), `https://${host}/stream`];
+  const [program = "", ...words] = [...(await lab.hosts.launcherOutside()), "curl", ...flags];
+  return (await runOrThrow(program, words, { timeoutMs: 200_000 })).stdout.trim();
 }
 
 /** Only the gateway hides a lost node. The other loads show how long a client has to retry. */
