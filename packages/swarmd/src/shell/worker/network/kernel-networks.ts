@@ -196,7 +196,7 @@ export class KernelNetworks {
         // The routing mesh depends only on the ingress network.
         const isMeshDone = plan.id !== mesh?.networkId || (await this.#applyMesh(mesh, plan));
         if (!isDone || !isMeshDone) return false;
-        return await this.#try(plan.name, async () => await this.find(plan.id)?.moveUdpFlows(mesh));
+        return await this.#try(plan.name, async () => await this.find(plan.id)?.moveFlows(mesh));
       }),
     );
     if (mesh === undefined) done.push(await this.#try("ingress", () => this.#mesh.remove()));

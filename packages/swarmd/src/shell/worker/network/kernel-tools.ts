@@ -2,7 +2,11 @@
 import { execFile } from "node:child_process";
 import { isIpv6 } from "@swarmkit/spec/addresses";
 import type { Millis } from "../../../core/lib/time.ts";
-import type { StaleFlows } from "../../../core/network/udp-flows.ts";
+import {
+  type FlowProtocol,
+  movableFlows,
+  type StaleFlows,
+} from "../../../core/network/stale-flows.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { ToolShell } from "./tool-shell.ts";
 
@@ -105,22 +109,24 @@ export async function forgetConnections(address: string, target: NamespaceOption
   await change(...within(target, "conntrack", words), [], true);
 }
 
-/** The output of `conntrack -L` for UDP; empty on a host without that program. */
-export async function readUdpFlows(
+/** The output of `conntrack -L` for movable flows; empty on a host without that program. */
+export async function readFlows(
+  protocol: FlowProtocol,
   { hasIpv6 }: { readonly hasIpv6: boolean },
   target: NamespaceOption,
 ): Promise<string> {
   const listings = (hasIpv6 ? ["ipv4", "ipv6"] : ["ipv4"]).map((family) =>
-    run(...within(target, "conntrack", ["-L", "-f", family, "-p", "udp"]), [], true),
+    run(...within(target, "conntrack", ["-L", "-f", family, ...movableFlows[protocol]]), [], true),
   );
   return (await Promise.all(listings)).join("");
 }
 
-export async function forgetUdpFlows(
+export async function forgetFlows(
+  protocol: FlowProtocol,
   { address, backend, port }: StaleFlows,
   target: NamespaceOption,
 ): Promise<void> {
-  const flows = ["-p", "udp", "--orig-dst", address, "--orig-port-dst", String(port)];
+  const flows = [...movableFlows[protocol], "--orig-dst", address, "--orig-port-dst", String(port)];
   const words = ["-D", "-f", familyOf(address), ...flows, "--reply-src", backend];
   await change(...within(target, "conntrack", words), [], true);
 }

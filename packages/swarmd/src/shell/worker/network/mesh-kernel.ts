@@ -12,11 +12,11 @@ import {
 } from "../../../core/network/mesh-rules.ts";
 import type { SourceIpPlan } from "../../../core/network/mesh-source-ip.ts";
 import { routeTables } from "../../../core/network/routing-rules.ts";
-import { hostTranslations } from "../../../core/network/udp-flows.ts";
+import { hostTranslations } from "../../../core/network/stale-flows.ts";
 import { changeBridge, changeLinks, changeRules, changeSettings } from "./kernel-tools.ts";
 import { listInterfaces } from "./namespaces.ts";
 import type { PublishedPorts } from "./published-ports.ts";
-import { UdpFlows } from "./udp-flows.ts";
+import { FlowCleaner } from "./stale-flows.ts";
 
 /** Routing table IDs in the ingress namespace. */
 const [nodeTable, taskTable] = [29548, 29549];
@@ -28,7 +28,7 @@ const insideRules = [
 
 export class MeshKernel {
   readonly #ports: PublishedPorts;
-  readonly #flows = new UdpFlows({});
+  readonly #flows = new FlowCleaner("udp", {});
   #namespace = "";
   #isLinked = false;
   /** Whether the routes for marked packets are installed. */

@@ -18,7 +18,7 @@ import { messageOf } from "../../base/message-of.ts";
 import { hasTable, nodeWithin, readKernel } from "./kernel-tools.ts";
 import type { ShownAddresses } from "./namespaces.ts";
 import type { ProblemReports } from "./problem-reports.ts";
-import { restoreClientAddresses } from "./udp-flows.ts";
+import { restoreClientAddresses } from "./stale-flows.ts";
 
 /** Matches the names of the engine's bridge interfaces. */
 const engineBridge = /^(docker0|docker_gwbridge|br-[0-9a-f]{12})$/;

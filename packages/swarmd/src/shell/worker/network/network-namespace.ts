@@ -13,13 +13,13 @@ import {
 } from "../../../core/network/kernel-network.ts";
 import type { MeshPlan } from "../../../core/network/mesh.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
-import { networkTranslations } from "../../../core/network/udp-flows.ts";
+import { networkTranslations } from "../../../core/network/stale-flows.ts";
 import { HeldNamespace } from "./held-namespace.ts";
 import { changeBridge, changeLinks, changeRules, forgetConnections } from "./kernel-tools.ts";
 import { isPort, listLinks, type ShownLink } from "./namespaces.ts";
 import { attachPorts, setUpInterfaces } from "./network-interfaces.ts";
 import { readBack } from "./read-back.ts";
-import { UdpFlows } from "./udp-flows.ts";
+import { FlowCleaner } from "./stale-flows.ts";
 
 /** The veth pair of a task's endpoint. */
 export interface Port {
@@ -32,7 +32,8 @@ export interface Port {
 
 export class NetworkNamespace {
   readonly #held: HeldNamespace;
-  readonly #flows: UdpFlows;
+  readonly #udp: FlowCleaner;
+  readonly #tcp: FlowCleaner;
   readonly #closing = new AbortController();
   /** The last applied plan. */
   #plan: NetworkPlan | undefined;
@@ -45,7 +46,8 @@ export class NetworkNamespace {
   /** `name` is the namespace name from the plan. */
   constructor(name: string) {
     this.#held = new HeldNamespace(name);
-    this.#flows = new UdpFlows({ namespace: name });
+    this.#udp = new FlowCleaner("udp", { namespace: name });
+    this.#tcp = new FlowCleaner("tcp", { namespace: name });
   }
 
   /** Undefined until the network is ready for tasks. */
@@ -61,7 +63,8 @@ export class NetworkNamespace {
   /** Makes the next `apply` read the kernel's actual state. */
   invalidate(): void {
     this.#isInvalidated = true;
-    this.#flows.invalidate();
+    this.#udp.invalidate();
+    this.#tcp.invalidate();
   }
 
   /** Reconciles the kernel with the plan. */
@@ -83,9 +86,12 @@ export class NetworkNamespace {
     }
   }
 
-  /** Moves UDP flows to current tasks. Call it after the network's rules and the mesh's are in place. */
-  async moveUdpFlows(mesh: MeshPlan | undefined): Promise<void> {
-    if (this.#plan !== undefined) await this.#flows.follow(networkTranslations(this.#plan, mesh));
+  /** Moves UDP flows and unanswered TCP handshakes to current tasks. Call it after the network's rules and the mesh's are in place. */
+  async moveFlows(mesh: MeshPlan | undefined): Promise<void> {
+    const plan = this.#plan;
+    if (plan === undefined) return;
+    await this.#udp.follow(networkTranslations(plan, mesh, "udp"));
+    await this.#tcp.follow(networkTranslations(plan, mesh, "tcp"));
   }
 
   /**

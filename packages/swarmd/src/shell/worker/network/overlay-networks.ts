@@ -33,7 +33,7 @@ import { NodeEndpoints } from "./node-endpoints.ts";
 import { PathProbes } from "./path-probes.ts";
 import { ProblemReports } from "./problem-reports.ts";
 import { PublishedPorts } from "./published-ports.ts";
-import { noConntrack } from "./udp-flows.ts";
+import { noConntrack } from "./stale-flows.ts";
 import { waitForNetwork } from "./wait-for-network.ts";
 
 /** How long the node description waits for the engine to find the network driver. */

@@ -1,18 +1,19 @@
-// Moves the UDP flows of one network namespace when its NAT rules change.
+// Moves the flows of one protocol in one network namespace when its NAT rules change.
 import { networkInterfaces } from "node:os";
 import { isIpv6 } from "@swarmkit/spec/addresses";
 import type { NetworkProblem } from "@swarmkit/spec/overlay";
 import {
   canStrandFlows,
+  type FlowProtocol,
   findMaskedBackends,
   findStaleFlows,
   type Translations,
-} from "../../../core/network/udp-flows.ts";
+} from "../../../core/network/stale-flows.ts";
 import {
+  forgetFlows,
   forgetMasqueradedUdpFlows,
-  forgetUdpFlows,
   type NamespaceOption,
-  readUdpFlows,
+  readFlows,
 } from "./kernel-tools.ts";
 
 /** Only conntrack's netlink interface can delete an entry: nftables cannot, and Node has no netlink sockets. */
@@ -22,13 +23,15 @@ export const noConntrack: NetworkProblem = {
   affectsPaths: false,
 };
 
-export class UdpFlows {
+export class FlowCleaner {
+  readonly #protocol: FlowProtocol;
   readonly #target: NamespaceOption;
   /** Undefined until the first call: flows may be left from an earlier swarmd. */
   #last: Translations | undefined;
   #isInvalidated = false;
 
-  constructor(target: NamespaceOption) {
+  constructor(protocol: FlowProtocol, target: NamespaceOption) {
+    this.#protocol = protocol;
     this.#target = target;
   }
 
@@ -40,7 +43,7 @@ export class UdpFlows {
     this.#isInvalidated = true;
   }
 
-  /** Call it after the rules are in place, or the next datagram recreates the stale entry. */
+  /** Call it after the rules are in place, or the next packet recreates the stale entry. */
   async follow(translations: Translations): Promise<void> {
     const last = this.#last;
     const isInvalidated = this.#isInvalidated && translations.frontends.length > 0;
@@ -49,10 +52,10 @@ export class UdpFlows {
     if (last === undefined || isInvalidated || canStrandFlows(last, translations)) {
       const frontends = [...(last?.frontends ?? []), ...translations.frontends];
       const hasIpv6 = frontends.some(({ address }) => isIpv6(address));
-      const listing = await readUdpFlows({ hasIpv6 }, this.#target);
+      const listing = await readFlows(this.#protocol, { hasIpv6 }, this.#target);
       const local = this.#target.namespace === undefined ? readHostAddresses() : [];
       for (const flows of findStaleFlows(listing, translations, new Set(local))) {
-        await forgetUdpFlows(flows, this.#target);
+        await forgetFlows(this.#protocol, flows, this.#target);
       }
     }
     this.#last = translations;
@@ -66,7 +69,7 @@ export async function restoreClientAddresses(
   target: NamespaceOption,
 ): Promise<void> {
   if (tasks.length === 0) return;
-  const masked = findMaskedBackends(await readUdpFlows({ hasIpv6: false }, target), ambiguous);
+  const masked = findMaskedBackends(await readFlows("udp", { hasIpv6: false }, target), ambiguous);
   for (const task of tasks) if (masked.has(task)) await forgetMasqueradedUdpFlows(task, target);
 }
 

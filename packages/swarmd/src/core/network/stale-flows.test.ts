@@ -6,14 +6,14 @@ import {
   hostTranslations,
   networkTranslations,
   type Translations,
-} from "./udp-flows.ts";
+} from "./stale-flows.ts";
 
 const port = { protocol: "udp", published: 5514, target: 514, isSticky: false } as const;
 const virtualIp = "10.0.1.2";
 
 function serviceOf(...targets: readonly string[]): Translations {
   const balancers = [{ address: virtualIp, targets, isSticky: false }];
-  return networkTranslations({ id: "back", balancers }, undefined);
+  return networkTranslations({ id: "back", balancers }, undefined, "udp");
 }
 
 /** Of flows as "ADDRESS PORT BACKEND", the stale ones. */
@@ -53,11 +53,32 @@ test("in the mesh, each published port has its own tasks", () => {
     { ...port, published: 53, tasks: ["10.0.0.6"] },
     { ...port, protocol: "tcp", tasks: ["10.0.0.6"] },
   ] as const;
-  const mesh = networkTranslations({ id: "in", balancers: [] }, { networkId: "in", ports });
+  const mesh = networkTranslations({ id: "in", balancers: [] }, { networkId: "in", ports }, "udp");
   const flows = ["5514 10.0.0.6", "5514 10.0.0.5", "53 10.0.0.6"].map(
     (to) => `169.254.254.2 ${to}`,
   );
   expect(staleOf(mesh, flows)).toEqual(flows.slice(0, 1));
+});
+
+test("an unanswered TCP handshake is stale once its task has left the virtual IP or the port", () => {
+  const [kept, lost] = ["10.0.0.5", "10.0.0.8"];
+  const balancers = [{ address: virtualIp, targets: [kept], isSticky: false }];
+  const ports = [
+    { ...port, protocol: "tcp", tasks: [kept] },
+    { ...port, tasks: [lost] },
+  ] as const;
+  const translations = networkTranslations(
+    { id: "in", balancers },
+    { networkId: "in", ports },
+    "tcp",
+  );
+  const line = (address: string, backend: string) =>
+    `tcp      6 100 SYN_SENT src=192.0.2.4 dst=${address} sport=58290 dport=5514 [UNREPLIED] src=${backend} dst=192.0.2.4 sport=514 dport=58290 mark=0 use=1\n`;
+  const frontends = [virtualIp, "169.254.254.2"];
+  const translated = frontends.map((address) => line(address, kept) + line(address, lost));
+  expect(findStaleFlows(translated.join("") + line(lost, lost), translations, new Set())).toEqual(
+    frontends.map((address) => ({ address, port: 5514, backend: lost })),
+  );
 });
 
 test("in the host, flows follow ports that are published or removed, and others are left alone", () => {

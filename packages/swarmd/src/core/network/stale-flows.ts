@@ -1,10 +1,18 @@
-// Finds UDP flows with stale conntrack entries. NAT is decided on a flow's first datagram, and each later datagram
-// refreshes the entry. A client that keeps its socket would therefore never reach a new task unless the entry is
-// deleted.
+// Finds flows with stale conntrack entries. NAT is decided on a flow's first packet. Unless the entry is deleted, a UDP
+// client that keeps its socket never reaches a new task, and an unanswered TCP handshake sends each connection that
+// reuses its source port to the same lost task for two minutes.
 import { isInSubnet, parseIpv4, parseSubnet } from "@swarmkit/spec";
 import type { MeshPlan, MeshPort } from "./mesh.ts";
 import { meshLink } from "./mesh-rules.ts";
 import type { NetworkPlan } from "./network-plan.ts";
+
+export type FlowProtocol = "udp" | "tcp";
+
+/** The `conntrack` filters for flows that may move to another task. Established TCP connections must stay. */
+export const movableFlows: Readonly<Record<FlowProtocol, readonly string[]>> = {
+  udp: ["-p", "udp"],
+  tcp: ["-p", "tcp", "--state", "SYN_SENT"],
+};
 
 /** An address that is translated, on one port or on all of them. */
 export interface Frontend {
@@ -34,9 +42,11 @@ const anyLocal = "local";
 export function networkTranslations(
   { balancers, id }: Pick<NetworkPlan, "balancers" | "id">,
   mesh: Pick<MeshPlan, "networkId" | "ports"> | undefined,
+  protocol: FlowProtocol,
 ): Translations {
   const { address } = meshLink.inside;
-  const ports = mesh?.networkId === id ? mesh.ports.filter(isUdp) : [];
+  const ports =
+    mesh?.networkId === id ? mesh.ports.filter((port) => port.protocol === protocol) : [];
   return {
     frontends: [
       ...balancers.map((balancer) => ({ address: balancer.address, backends: balancer.targets })),
@@ -49,7 +59,7 @@ export function networkTranslations(
 export function hostTranslations(ports: readonly MeshPort[]): Translations {
   const ownBackend = meshLink.inside.address;
   const frontends = ports
-    .filter(isUdp)
+    .filter(({ protocol }) => protocol === "udp")
     .map(({ published }) => ({ address: anyLocal, port: published, backends: [ownBackend] }));
   return { frontends, ownBackend };
 }
@@ -116,8 +126,4 @@ function toBackends({ frontends }: Translations): ReadonlyMap<string, ReadonlySe
       new Set(backends),
     ]),
   );
-}
-
-function isUdp({ protocol }: MeshPort): boolean {
-  return protocol === "udp";
 }
