@@ -1,7 +1,7 @@
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { confirmRemoval, type YesFlag, yesFlag } from "../../cli/flags/yes-flag.ts";
 import { shortenDigest } from "../../format/images.ts";
-import { listImages } from "../../operations/images/list-images.ts";
+import { listImages, noteKeptImages } from "../../operations/images/list-images.ts";
 
 export const imagePrune: AnyCommand = defineCommand<YesFlag & { readonly dryRun: boolean }>({
   summary: "Remove the pushed images that no service runs or would roll back to",
@@ -17,5 +17,6 @@ export const imagePrune: AnyCommand = defineCommand<YesFlag & { readonly dryRun:
     if (flags.yes !== true) await confirmRemoval(context, ["these images"]);
     for (const digest of new Set(unused.map(({ id }) => id)))
       await context.client.call("RemoveImage", { digest });
+    await noteKeptImages(context, unused);
   },
 });

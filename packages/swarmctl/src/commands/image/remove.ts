@@ -1,5 +1,6 @@
+import { toPushedName } from "@swarmkit/spec/images";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
-import { listImages } from "../../operations/images/list-images.ts";
+import { listImages, noteKeptImages } from "../../operations/images/list-images.ts";
 import { removeEach } from "../../operations/remove-each.ts";
 
 export const imageRemove: AnyCommand = defineCommand<object>({
@@ -12,6 +13,11 @@ export const imageRemove: AnyCommand = defineCommand<object>({
       const hex = /^(?:sha256:)?([0-9a-f]{12,64})$/.exec(name)?.[1];
       const digest = hex && images.find(({ id }) => id.startsWith(`sha256:${hex}`))?.id;
       await context.client.call("RemoveImage", digest ? { digest } : { name });
+      const tagged = toPushedName(name);
+      await noteKeptImages(
+        context,
+        images.filter((it) => it.id === digest || it.name === tagged),
+      );
     });
   },
 });

@@ -11,7 +11,7 @@ import {
 import { stackRecords } from "@swarmkit/spec/releases";
 import type { CommandContext } from "../../cli/command/context.ts";
 import type { ControlClient } from "../../client/control-client.ts";
-import type { ListedImage } from "../../format/images.ts";
+import { type ListedImage, shortenDigest } from "../../format/images.ts";
 
 /** Returns one entry for each name, and one for each image that has lost its name. The newest comes first. */
 export async function listImages({ client }: CommandContext): Promise<readonly ListedImage[]> {
@@ -38,6 +38,18 @@ export async function listImages({ client }: CommandContext): Promise<readonly L
         services: users.get(digest) ?? [],
       }));
     });
+}
+
+/** After a removal, names the images that the managers have kept without a name for a task that has not stopped. */
+export async function noteKeptImages(
+  context: CommandContext,
+  removed: readonly ListedImage[],
+): Promise<void> {
+  for (const { id, name } of await listImages(context)) {
+    if (!name.endsWith("<none>") || !removed.some((image) => image.id === id)) continue;
+    const until = "until its last task has stopped, or that task's node is removed";
+    context.tell(`Note: image ${shortenDigest(id)} stays on the managers ${until}\n`);
+  }
 }
 
 export async function loadStackRecords(client: ControlClient): Promise<StackRecords> {
