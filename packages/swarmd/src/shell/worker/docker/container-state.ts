@@ -2,6 +2,9 @@
 import type { ContainerInspectInfo } from "dockerode";
 import { ExecutorError, type TaskExit } from "../executor/port.ts";
 
+/** The number of failed probes after which the engine considers a container unhealthy. */
+const defaultRetries = 3;
+
 /** Whether a container in this state has processes. A paused container does. */
 export function isRunning(state: string): boolean {
   return state !== "created" && state !== "exited" && state !== "dead";
@@ -18,8 +21,11 @@ export function toExit({ State }: ContainerInspectInfo): TaskExit | undefined {
   return { exitCode: State.ExitCode, ...(cause !== "" && { cause }) };
 }
 
-export function describeUnhealthy({ State: { Health } }: ContainerInspectInfo): string | undefined {
-  if (Health?.Status !== "unhealthy") return undefined;
+/** The engine calls a container unhealthy from the moment it is paused until a probe succeeds, so the probes are counted. */
+export function describeUnhealthy({ Config, State }: ContainerInspectInfo): string | undefined {
+  const { Health } = State;
+  const retries = Config.Healthcheck?.Retries || defaultRetries;
+  if (Health?.Status !== "unhealthy" || Health.FailingStreak < retries) return undefined;
   const output = Health.Log?.at(-1)?.Output?.trim() ?? "";
   return `unhealthy container${output === "" ? "" : `: ${output}`}`;
 }

@@ -167,7 +167,7 @@ export class TaskContainer {
         await this.stop(signal);
         throw new ExecutorError("failed", reason);
       }
-      return info.State.Health?.Status === "starting" ? undefined : true;
+      return ["starting", "unhealthy"].includes(info.State.Health?.Status ?? "") ? undefined : true;
     });
   }
 }
