@@ -108,7 +108,7 @@ export const layers: readonly Layer[] = [
   component("agent"),
   component("allocator"),
   component("autoscale"),
-  component("backup"),
+  component("backup", `${core}/control`, `${core}/images`),
   component("ca"),
   component("control", `${core}/container`),
   component("csi"),

@@ -374,6 +374,19 @@ export const messages: Readonly<Record<string, string>> = {
   AwaitDrainedRequest: `swarmkit.extension.v1.AwaitDrainedRequest
 1 task_id string`,
   AwaitDrainedResponse: `swarmkit.extension.v1.AwaitDrainedResponse`,
+  BackupEntry: `swarmkit.extension.v1.BackupEntry
+1 id string
+2 service string
+3 time_ms uint64
+4 method string
+5 files BackupFile repeated
+6 epoch uint64`,
+  BackupFile: `swarmkit.extension.v1.BackupFile
+1 snapshot_id string
+2 path string
+3 slot uint64
+4 source string
+5 hostname string`,
   BlacklistedCertificate: `docker.swarmkit.v1.BlacklistedCertificate
 1 expiry Timestamp`,
   BlobData: `swarmkit.extension.v1.BlobData
@@ -392,6 +405,9 @@ export const messages: Readonly<Record<string, string>> = {
 3 signing_ca_cert bytes
 4 signing_ca_key bytes
 5 force_rotate uint64`,
+  CancelRestoreRequest: `swarmkit.extension.v1.CancelRestoreRequest
+1 service_id string`,
+  CancelRestoreResponse: `swarmkit.extension.v1.CancelRestoreResponse`,
   CapacityRange: `docker.swarmkit.v1.CapacityRange
 1 required_bytes int64
 2 limit_bytes int64`,
@@ -705,6 +721,8 @@ export const messages: Readonly<Record<string, string>> = {
   DetachNetworkRequest: `docker.swarmkit.v1.DetachNetworkRequest
 1 attachment_id string`,
   DetachNetworkResponse: `docker.swarmkit.v1.DetachNetworkResponse`,
+  DisableBackupsRequest: `swarmkit.extension.v1.DisableBackupsRequest`,
+  DisableBackupsResponse: `swarmkit.extension.v1.DisableBackupsResponse`,
   DiscreteGenericResource: `docker.swarmkit.v1.DiscreteGenericResource
 1 kind string
 2 value int64`,
@@ -716,6 +734,8 @@ export const messages: Readonly<Record<string, string>> = {
   Duration: `google.protobuf.Duration
 1 seconds int64
 2 nanos int32`,
+  EnableBackupsRequest: `swarmkit.extension.v1.EnableBackupsRequest
+1 variables string map`,
   EncryptionConfig: `docker.swarmkit.v1.EncryptionConfig
 1 auto_lock_managers bool`,
   EncryptionKey: `docker.swarmkit.v1.EncryptionKey
@@ -870,6 +890,7 @@ export const messages: Readonly<Record<string, string>> = {
 1 node_id string`,
   GetNodeResponse: `docker.swarmkit.v1.GetNodeResponse
 1 node Node`,
+  GetRecoveryKitRequest: `swarmkit.extension.v1.GetRecoveryKitRequest`,
   GetResourceRequest: `docker.swarmkit.v1.GetResourceRequest
 1 resource_id string`,
   GetResourceResponse: `docker.swarmkit.v1.GetResourceResponse
@@ -1050,6 +1071,10 @@ export const messages: Readonly<Record<string, string>> = {
   Leftover: `swarmkit.extension.v1.Leftover
 1 task_id string
 2 node_id string`,
+  ListBackupsRequest: `swarmkit.extension.v1.ListBackupsRequest
+1 service string`,
+  ListBackupsResponse: `swarmkit.extension.v1.ListBackupsResponse
+1 backups BackupEntry repeated`,
   ListClustersRequest: `docker.swarmkit.v1.ListClustersRequest
 1 filters ListClustersRequestFilters`,
   ListClustersRequestFilters: `docker.swarmkit.v1.ListClustersRequest.Filters
@@ -1533,6 +1558,8 @@ export const messages: Readonly<Record<string, string>> = {
 1 service_ids string repeated`,
   RebalanceResponse: `swarmkit.extension.v1.RebalanceResponse
 1 skipped string map`,
+  RecoveryKit: `swarmkit.extension.v1.RecoveryKit
+1 variables string map`,
   RefusedChange: `swarmkit.extension.v1.RefusedChange
 1 index uint32
 2 message string
@@ -1637,11 +1664,21 @@ export const messages: Readonly<Record<string, string>> = {
 2 delay Duration
 3 max_attempts uint64
 4 window Duration`,
+  RestoreBackupRequest: `swarmkit.extension.v1.RestoreBackupRequest
+1 service_id string
+2 backup_id string
+3 node_id string
+4 command string
+5 copy_name string`,
+  RestoreBackupResponse: `swarmkit.extension.v1.RestoreBackupResponse
+1 restore_id string`,
   RestoreServiceRequest: `swarmkit.extension.v1.RestoreServiceRequest
 1 service_id string
 2 service_version Version
 3 spec ServiceSpec
 4 cause string`,
+  ResumeRecoveryRequest: `swarmkit.extension.v1.ResumeRecoveryRequest`,
+  ResumeRecoveryResponse: `swarmkit.extension.v1.ResumeRecoveryResponse`,
   ResumeUpdateRequest: `swarmkit.extension.v1.ResumeUpdateRequest
 1 service_id string`,
   RootCA: `docker.swarmkit.v1.RootCA
@@ -1666,6 +1703,11 @@ export const messages: Readonly<Record<string, string>> = {
 8 certificate_id string
 9 owner_name string
 10 options string repeated`,
+  RunBackupRequest: `swarmkit.extension.v1.RunBackupRequest
+1 service_id string
+2 force bool`,
+  RunBackupResponse: `swarmkit.extension.v1.RunBackupResponse
+1 ticket uint64`,
   RunJobRequest: `swarmkit.extension.v1.RunJobRequest
 1 service_id string`,
   RuntimeTarget: `docker.swarmkit.v1.RuntimeTarget`,

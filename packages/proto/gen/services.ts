@@ -31,6 +31,25 @@ export interface Services {
      */
     readonly SaveSnapshot: Method<"SaveSnapshotRequest", "SnapshotChunk", false, true>;
   };
+  /** Backs up volumes, images and the swarm's state to a restic repository. Progress and results are in store resources. */
+  readonly BackupRepository: {
+    /** Initializes the repository if necessary, checks that it can be written and read, and then starts to use it. */
+    readonly EnableBackups: Method<"EnableBackupsRequest", "RecoveryKit", false, false>;
+    /** Forgets the repository and its credentials. The backups stay in it. */
+    readonly DisableBackups: Method<"DisableBackupsRequest", "DisableBackupsResponse", false, false>;
+    /** Returns the kit of the repository that is in use. */
+    readonly GetRecoveryKit: Method<"GetRecoveryKitRequest", "RecoveryKit", false, false>;
+    /** Reads this swarm's complete backups from the repository, oldest first. */
+    readonly ListBackups: Method<"ListBackupsRequest", "ListBackupsResponse", false, false>;
+    /** Queues a backup. */
+    readonly RunBackup: Method<"RunBackupRequest", "RunBackupResponse", false, false>;
+    /** Queues a restore. A service has at most one at a time. */
+    readonly RestoreBackup: Method<"RestoreBackupRequest", "RestoreBackupResponse", false, false>;
+    /** Gives up a restore that has failed or has not replaced anything yet, and lets the service start. */
+    readonly CancelRestore: Method<"CancelRestoreRequest", "CancelRestoreResponse", false, false>;
+    /** Continues a disaster recovery once all hosts have joined, and repeats whatever has failed. */
+    readonly ResumeRecovery: Method<"ResumeRecoveryRequest", "ResumeRecoveryResponse", false, false>;
+  };
   /** Transfers blobs. Every manager serves this locally. */
   readonly Blobs: {
     /** Reports how much of each blob this manager has, and protects the blobs from garbage collection for an hour. */
@@ -488,6 +507,14 @@ export interface Rpcs {
   readonly Apply: Services["Admission"]["Apply"];
   readonly RenewExpired: Services["Admission"]["RenewExpired"];
   readonly SaveSnapshot: Services["Backup"]["SaveSnapshot"];
+  readonly EnableBackups: Services["BackupRepository"]["EnableBackups"];
+  readonly DisableBackups: Services["BackupRepository"]["DisableBackups"];
+  readonly GetRecoveryKit: Services["BackupRepository"]["GetRecoveryKit"];
+  readonly ListBackups: Services["BackupRepository"]["ListBackups"];
+  readonly RunBackup: Services["BackupRepository"]["RunBackup"];
+  readonly RestoreBackup: Services["BackupRepository"]["RestoreBackup"];
+  readonly CancelRestore: Services["BackupRepository"]["CancelRestore"];
+  readonly ResumeRecovery: Services["BackupRepository"]["ResumeRecovery"];
   readonly FindBlobs: Services["Blobs"]["FindBlobs"];
   readonly FindMissingImages: Services["Blobs"]["FindMissingImages"];
   readonly PushBlob: Services["Blobs"]["PushBlob"];
@@ -632,6 +659,104 @@ export const services: Services = {
       response: "SnapshotChunk",
       clientStreaming: false,
       serverStreaming: true,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+  },
+  BackupRepository: {
+    EnableBackups: {
+      path: "/swarmkit.extension.v1.BackupRepository/EnableBackups",
+      request: "EnableBackupsRequest",
+      response: "RecoveryKit",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    DisableBackups: {
+      path: "/swarmkit.extension.v1.BackupRepository/DisableBackups",
+      request: "DisableBackupsRequest",
+      response: "DisableBackupsResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    GetRecoveryKit: {
+      path: "/swarmkit.extension.v1.BackupRepository/GetRecoveryKit",
+      request: "GetRecoveryKitRequest",
+      response: "RecoveryKit",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    ListBackups: {
+      path: "/swarmkit.extension.v1.BackupRepository/ListBackups",
+      request: "ListBackupsRequest",
+      response: "ListBackupsResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    RunBackup: {
+      path: "/swarmkit.extension.v1.BackupRepository/RunBackup",
+      request: "RunBackupRequest",
+      response: "RunBackupResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    RestoreBackup: {
+      path: "/swarmkit.extension.v1.BackupRepository/RestoreBackup",
+      request: "RestoreBackupRequest",
+      response: "RestoreBackupResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    CancelRestore: {
+      path: "/swarmkit.extension.v1.BackupRepository/CancelRestore",
+      request: "CancelRestoreRequest",
+      response: "CancelRestoreResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    ResumeRecovery: {
+      path: "/swarmkit.extension.v1.BackupRepository/ResumeRecovery",
+      request: "ResumeRecoveryRequest",
+      response: "ResumeRecoveryResponse",
+      clientStreaming: false,
+      serverStreaming: false,
       isDeprecated: false,
       authorization: {
         roles: ["swarm-manager"],

@@ -532,6 +532,31 @@ export interface AwaitDrainedRequest extends Message {
 /** Empty. */
 export interface AwaitDrainedResponse extends Message {}
 
+/** One backup of a service or of the swarm. */
+export interface BackupEntry extends Message {
+  readonly id: string;
+  /** The name of the service, or "@swarm". */
+  readonly service: string;
+  /** When the backup began, in Unix milliseconds. */
+  readonly timeMs: number;
+  /** "command", "live", "pause" or "swarm". */
+  readonly method: string;
+  readonly files: readonly BackupFile[];
+  /** When the swarm that wrote the backup began to use the repository, in Unix milliseconds. */
+  readonly epoch: number;
+}
+
+/** One restic snapshot of a backup. */
+export interface BackupFile extends Message {
+  readonly snapshotId: string;
+  /** The path for `restic dump`. */
+  readonly path: string;
+  readonly slot: number;
+  /** The volume as named in the service's spec. Empty for a command's output. */
+  readonly source: string;
+  readonly hostname: string;
+}
+
 /** The certificate of a removed node, which is rejected until it expires. */
 export interface BlacklistedCertificate extends Message {
   readonly expiry?: Timestamp | undefined;
@@ -575,6 +600,14 @@ export interface CAConfig extends Message {
   /** Changing this counter starts a rotation to a new root CA that the managers generate. */
   readonly forceRotate: number;
 }
+
+/** Names the service. */
+export interface CancelRestoreRequest extends Message {
+  readonly serviceId: string;
+}
+
+/** Empty. */
+export interface CancelRestoreResponse extends Message {}
 
 /** The minimum and maximum size of a volume. */
 export interface CapacityRange extends Message {
@@ -1217,6 +1250,12 @@ export interface DetachNetworkRequest extends Message {
 /** An empty response. */
 export interface DetachNetworkResponse extends Message {}
 
+/** Empty. */
+export interface DisableBackupsRequest extends Message {}
+
+/** Empty. */
+export interface DisableBackupsResponse extends Message {}
+
 /** A quantity of a resource whose units have no individual names. */
 export interface DiscreteGenericResource extends Message {
   readonly kind: string;
@@ -1239,6 +1278,12 @@ export interface Driver extends Message {
 export interface Duration extends Message {
   readonly seconds: number;
   readonly nanos: number;
+}
+
+/** Names the repository and its credentials. */
+export interface EnableBackupsRequest extends Message {
+  /** The environment for restic. Without RESTIC_PASSWORD, the swarm's own password is used. */
+  readonly variables: Readonly<Record<string, string>>;
 }
 
 /** The settings for encrypting manager data at rest. */
@@ -1590,6 +1635,9 @@ export interface GetNodeRequest extends Message {
 export interface GetNodeResponse extends Message {
   readonly node?: Node | undefined;
 }
+
+/** Empty. */
+export interface GetRecoveryKitRequest extends Message {}
 
 /** Identifies the resource to return. */
 export interface GetResourceRequest extends Message {
@@ -1991,6 +2039,17 @@ export interface Leftover extends Message {
   readonly taskId: string;
   /** The node that started the task. */
   readonly nodeId: string;
+}
+
+/** Selects the backups to list. */
+export interface ListBackupsRequest extends Message {
+  /** The name of a service, which may have been removed. Empty for all backups. */
+  readonly service: string;
+}
+
+/** The backups whose files are all in the repository. */
+export interface ListBackupsResponse extends Message {
+  readonly backups: readonly BackupEntry[];
 }
 
 /** Requests a list of cluster objects, optionally filtered. */
@@ -3012,6 +3071,11 @@ export interface RebalanceResponse extends Message {
   readonly skipped: Readonly<Record<string, string>>;
 }
 
+/** Everything that is needed to read the repository. */
+export interface RecoveryKit extends Message {
+  readonly variables: Readonly<Record<string, string>>;
+}
+
 /** Why a change would be rejected. */
 export interface RefusedChange extends Message {
   /** The zero-based position of the change in the request. */
@@ -3268,6 +3332,24 @@ export interface RestartPolicy extends Message {
   readonly window?: Duration | undefined;
 }
 
+/** Says which backup to restore, and where. */
+export interface RestoreBackupRequest extends Message {
+  readonly serviceId: string;
+  readonly backupId: string;
+  /** Empty to prefer the node that has the data now. */
+  readonly nodeId: string;
+  /** Overrides the service's restore command. */
+  readonly command: string;
+  /** If set, the data goes to a new, isolated copy of the service with this name. */
+  readonly copyName: string;
+}
+
+/** Identifies the queued restore. */
+export interface RestoreBackupResponse extends Message {
+  /** The `id` field of the restore's record. */
+  readonly restoreId: string;
+}
+
 /** An earlier spec of a service. */
 export interface RestoreServiceRequest extends Message {
   /** Empty to create the service. */
@@ -3277,6 +3359,12 @@ export interface RestoreServiceRequest extends Message {
   /** Shown in the service's history. At most 100 characters. */
   readonly cause: string;
 }
+
+/** Empty. */
+export interface ResumeRecoveryRequest extends Message {}
+
+/** Empty. */
+export interface ResumeRecoveryResponse extends Message {}
 
 /** Identifies a service whose update is paused. */
 export interface ResumeUpdateRequest extends Message {
@@ -3330,6 +3418,20 @@ export interface RouteStatus extends Message {
   readonly ownerName: string;
   /** As in `--route`, such as `allow=10.0.0.0/8`. */
   readonly options: readonly string[];
+}
+
+/** Says what to back up. */
+export interface RunBackupRequest extends Message {
+  /** Empty for the swarm's state and images. */
+  readonly serviceId: string;
+  /** Saves the data even if most of it has disappeared since the last backup. */
+  readonly force: boolean;
+}
+
+/** Identifies the queued backup. */
+export interface RunBackupResponse extends Message {
+  /** The backup has finished when the `served` field of its status record reaches this number. */
+  readonly ticket: number;
 }
 
 /** Identifies a cron job. */
@@ -4200,12 +4302,16 @@ export interface MessageTypes {
   readonly AttachNetworkResponse: AttachNetworkResponse;
   readonly AwaitDrainedRequest: AwaitDrainedRequest;
   readonly AwaitDrainedResponse: AwaitDrainedResponse;
+  readonly BackupEntry: BackupEntry;
+  readonly BackupFile: BackupFile;
   readonly BlacklistedCertificate: BlacklistedCertificate;
   readonly BlobData: BlobData;
   readonly BlobReference: BlobReference;
   readonly BlobState: BlobState;
   readonly BoolValue: BoolValue;
   readonly CAConfig: CAConfig;
+  readonly CancelRestoreRequest: CancelRestoreRequest;
+  readonly CancelRestoreResponse: CancelRestoreResponse;
   readonly CapacityRange: CapacityRange;
   readonly CarriedEndpoint: CarriedEndpoint;
   readonly CarriedNetwork: CarriedNetwork;
@@ -4289,10 +4395,13 @@ export interface MessageTypes {
   readonly CsiVolumeCapabilityMountVolume: CsiVolumeCapabilityMountVolume;
   readonly DetachNetworkRequest: DetachNetworkRequest;
   readonly DetachNetworkResponse: DetachNetworkResponse;
+  readonly DisableBackupsRequest: DisableBackupsRequest;
+  readonly DisableBackupsResponse: DisableBackupsResponse;
   readonly DiscreteGenericResource: DiscreteGenericResource;
   readonly DispatcherConfig: DispatcherConfig;
   readonly Driver: Driver;
   readonly Duration: Duration;
+  readonly EnableBackupsRequest: EnableBackupsRequest;
   readonly EncryptionConfig: EncryptionConfig;
   readonly EncryptionKey: EncryptionKey;
   readonly Endpoint: Endpoint;
@@ -4337,6 +4446,7 @@ export interface MessageTypes {
   readonly GetNetworkResponse: GetNetworkResponse;
   readonly GetNodeRequest: GetNodeRequest;
   readonly GetNodeResponse: GetNodeResponse;
+  readonly GetRecoveryKitRequest: GetRecoveryKitRequest;
   readonly GetResourceRequest: GetResourceRequest;
   readonly GetResourceResponse: GetResourceResponse;
   readonly GetRootCACertificateRequest: GetRootCACertificateRequest;
@@ -4393,6 +4503,8 @@ export interface MessageTypes {
   readonly LeaveSwarmRequest: LeaveSwarmRequest;
   readonly LeaveSwarmResponse: LeaveSwarmResponse;
   readonly Leftover: Leftover;
+  readonly ListBackupsRequest: ListBackupsRequest;
+  readonly ListBackupsResponse: ListBackupsResponse;
   readonly ListClustersRequest: ListClustersRequest;
   readonly ListClustersRequestFilters: ListClustersRequestFilters;
   readonly ListClustersResponse: ListClustersResponse;
@@ -4506,6 +4618,7 @@ export interface MessageTypes {
   readonly RaftpbSnapshotMetadata: RaftpbSnapshotMetadata;
   readonly RebalanceRequest: RebalanceRequest;
   readonly RebalanceResponse: RebalanceResponse;
+  readonly RecoveryKit: RecoveryKit;
   readonly RefusedChange: RefusedChange;
   readonly ReleaseResponse: ReleaseResponse;
   readonly RemoveCertificateRequest: RemoveCertificateRequest;
@@ -4553,11 +4666,17 @@ export interface MessageTypes {
   readonly ResourceRequirements: ResourceRequirements;
   readonly Resources: Resources;
   readonly RestartPolicy: RestartPolicy;
+  readonly RestoreBackupRequest: RestoreBackupRequest;
+  readonly RestoreBackupResponse: RestoreBackupResponse;
   readonly RestoreServiceRequest: RestoreServiceRequest;
+  readonly ResumeRecoveryRequest: ResumeRecoveryRequest;
+  readonly ResumeRecoveryResponse: ResumeRecoveryResponse;
   readonly ResumeUpdateRequest: ResumeUpdateRequest;
   readonly RootCA: RootCA;
   readonly RootRotation: RootRotation;
   readonly RouteStatus: RouteStatus;
+  readonly RunBackupRequest: RunBackupRequest;
+  readonly RunBackupResponse: RunBackupResponse;
   readonly RunJobRequest: RunJobRequest;
   readonly RuntimeTarget: RuntimeTarget;
   readonly SaveSnapshotRequest: SaveSnapshotRequest;

@@ -10,7 +10,9 @@ const packages = {
   cosign: "cosign=3",
   docker: "docker-cli=29",
   "docker-compose": "docker-compose=5",
+  minio: "minio-server=2025",
   nomad: "nomad=1.11",
+  restic: "restic=0.18",
   traefik: "traefik=3.7",
 } as const;
 

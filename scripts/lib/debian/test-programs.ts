@@ -41,6 +41,7 @@ const packageOfProgram = {
   prometheus: "prometheus",
   promtool: "prometheus",
   "redis-server": "redis-server",
+  restic: "restic",
   rsync: "rsync",
   script: "bsdutils",
   setfacl: "acl",

@@ -14,6 +14,7 @@ import {
 import { suggest } from "../parse/suggest.ts";
 import { modeOf } from "../service-mode.ts";
 import { findAutoscaleProblem } from "./autoscale-policy.ts";
+import { findBackupProblem } from "./check-backup.ts";
 import { findCronProblem } from "./check-cron.ts";
 import { clusterPolicies } from "./cluster-policies.ts";
 import { containerPolicies, loopbackPortsPolicy, networkModePolicy } from "./container-policies.ts";
@@ -121,6 +122,7 @@ function checkCombination(
   const problem =
     findModeProblem(spec, added) ??
     findCronProblem(spec, before, added) ??
+    findBackupProblem(spec, before) ??
     findAutoscaleProblem(spec, before) ??
     findZoneProblem(spec, before);
   return problem === undefined ? undefined : refuse(problem);

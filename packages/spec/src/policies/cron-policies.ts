@@ -9,9 +9,9 @@ import { replicasMax } from "../replicas.ts";
 import { definePolicy, type Labeled, type Policy, type PolicyType, withPolicy } from "./policy.ts";
 import { choiceType, countType, durationOrNever, parseCount } from "./types.ts";
 
-const noSchedule = "none";
+export const noSchedule = "none";
 
-const expressionType: PolicyType<string> = {
+export const expressionType: PolicyType<string> = {
   placeholder: "expression",
   choices: ["@hourly", "@daily", "@weekly", "@monthly", noSchedule],
   parse: (text) => (isNoSchedule(text) ? accept(noSchedule) : parseCronExpression(text)),

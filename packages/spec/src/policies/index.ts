@@ -58,6 +58,7 @@ export {
 } from "./node-features.ts";
 export { drainDeadlinePolicy, moveVolumesPolicy, nodePolicies } from "./node-policies.ts";
 export {
+  isPolicySet,
   type Labeled,
   type LeaderFeature,
   leaderFeatures,

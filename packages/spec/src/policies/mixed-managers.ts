@@ -9,6 +9,7 @@ import { type LeaderFeature, type Policy, readPolicy } from "./policy.ts";
 export const statefulFeature: LeaderFeature = "stateful";
 export const imagesFeature: LeaderFeature = "images";
 export const volumeIndexFeature: LeaderFeature = "volume-index";
+export const backupsFeature: LeaderFeature = "backups";
 const routeOptionsFeature: LeaderFeature = "route-options";
 
 /** Whether the node can enforce the policies as a leader, and copy volumes as an agent. */
@@ -34,6 +35,11 @@ export function indexesVolumes(node: Node): boolean {
 /** Whether the node, as a manager or with a proxy, serves routes that have options. */
 export function supportsRouteOptions(node: Node): boolean {
   return listFeatures(node).includes(routeOptionsFeature);
+}
+
+/** Whether the node runs backups as a leader, and serves their volume requests as an agent. */
+export function supportsBackups(node: Node): boolean {
+  return listFeatures(node).includes(backupsFeature);
 }
 
 function listFeatures({ description }: Node): readonly string[] {

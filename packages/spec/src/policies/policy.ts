@@ -14,6 +14,7 @@ export const leaderFeatures = [
   "autoscale",
   "volume-index",
   "route-options",
+  "backups",
 ] as const;
 
 export type LeaderFeature = (typeof leaderFeatures)[number];

@@ -18,7 +18,7 @@ const weightType: PolicyType<number | "auto"> = {
 };
 
 /** The label keeps the user's quoting. */
-const commandType: PolicyType<string> = {
+export const commandType: PolicyType<string> = {
   placeholder: "command",
   parse: (text) => {
     const words = parseShellWords(text, { hasComments: false });

@@ -3,6 +3,7 @@
 
 import { accept, refuse } from "../parse/parsed.ts";
 import { autoscalePolicy } from "./autoscale-policy.ts";
+import { backupPolicies } from "./backup-policies.ts";
 import { containerPolicies } from "./container-policies.ts";
 import { cronPolicies } from "./cron-policies.ts";
 import { type Dependencies, dependenciesType } from "./dependencies-type.ts";
@@ -98,5 +99,6 @@ export const servicePolicies: readonly Policy[] = [
   ...placementPolicies,
   ...releasePolicies,
   ...cronPolicies,
+  ...backupPolicies,
   ...containerPolicies,
 ];

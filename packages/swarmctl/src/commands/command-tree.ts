@@ -18,6 +18,21 @@ export interface Noun {
 
 export const nouns: readonly Noun[] = [
   {
+    name: "backup",
+    aliases: [],
+    summary: "Back up and restore data, images and the swarm",
+    verbs: [
+      verb("disable", async () => (await import("./backup/disable.ts")).backupDisable),
+      verb("enable", async () => (await import("./backup/enable.ts")).backupEnable),
+      verb("kit", async () => (await import("./backup/kit.ts")).backupKit),
+      verb("ls", async () => (await import("./backup/ls.ts")).backupLs, "list"),
+      verb("recover", async () => (await import("./backup/recover.ts")).backupRecover),
+      verb("restore", async () => (await import("./backup/restore.ts")).backupRestore),
+      verb("run", async () => (await import("./backup/run.ts")).backupRun),
+      verb("status", async () => (await import("./backup/status.ts")).backupStatus),
+    ],
+  },
+  {
     name: "cluster",
     aliases: ["swarm"],
     summary: "Manage the swarm",

@@ -11,10 +11,18 @@ const troubleMsMax = 60_000;
 
 export type PollResult<T> = { readonly result: T } | { readonly lines: readonly ProgressLine[] };
 
-/** `operation` names it in errors, as in "the drain". Throws CliError after --timeout or an interrupt. */
+interface PollOptions {
+  /** Names the operation in errors, as in "the drain". */
+  readonly operation: string;
+  readonly isQuiet: boolean;
+  /** The command that shows the operation's progress, if `task ls` does not. */
+  readonly statusCommand?: string;
+}
+
+/** Throws CliError after --timeout or an interrupt. */
 export async function poll<T>(
   context: CommandContext,
-  { operation, isQuiet }: { readonly operation: string; readonly isQuiet: boolean },
+  { operation, isQuiet, statusCommand }: PollOptions,
   check: () => Promise<PollResult<T>>,
 ): Promise<T> {
   const { now, pause, signal, timeoutMs = Infinity } = context;
@@ -39,6 +47,8 @@ export async function poll<T>(
   throw new CliError(signal.aborted ? "interrupted" : "timeout", {
     what: signal.aborted ? "interrupted" : "timed out",
     why: `${operation} continues in the background`,
-    remedy: "run 'swarmctl task ls' to see the tasks",
+    remedy: statusCommand
+      ? `run 'swarmctl ${statusCommand}'`
+      : "run 'swarmctl task ls' to see the tasks",
   });
 }

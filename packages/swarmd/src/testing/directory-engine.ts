@@ -13,6 +13,7 @@ export class DirectoryEngine implements VolumeEngine {
   readonly remote: Set<string> = new Set();
   /** Volumes that a running container has mounted, and whether it can write to them. */
   readonly mounted: Map<string, boolean> = new Map();
+  isPaused = false;
   /** How many more requests are served before one is refused. */
   requestsLeft: number = Number.POSITIVE_INFINITY;
 
@@ -67,8 +68,13 @@ export class DirectoryEngine implements VolumeEngine {
     return [...this.mounted].map(([Name, RW]) => ({
       Id: "1",
       Names: ["/db"],
+      State: this.isPaused ? "paused" : "running",
       Mounts: [{ Name, RW }],
     }));
+  }
+
+  async setPaused(_id: string, isPaused: boolean): Reply<"setPaused"> {
+    this.isPaused = isPaused;
   }
 
   async findContainer(): Reply<"findContainer"> {

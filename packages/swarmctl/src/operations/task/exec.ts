@@ -1,9 +1,9 @@
+import { splitFrames } from "@swarmkit/proto/engine-frames";
 import { CommandExit } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import type { FlagValues } from "../../cli/command/define-command.ts";
 import type { Keyboard } from "../../cli/command/world.ts";
 import { fillVariables, type Variable } from "../../cli/parse/environment.ts";
-import { splitFrames } from "../../format/engine-frames.ts";
 import { askEngine, toRefusal } from "../ask-engine.ts";
 import type { RunningContainer } from "./find-running.ts";
 

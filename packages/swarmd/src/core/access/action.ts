@@ -15,6 +15,7 @@ export type Verb =
   | "participate";
 
 export type ResourceType =
+  | "backup"
   | "cluster"
   | "config"
   | "container"

@@ -10,6 +10,7 @@ import {
 } from "@swarmkit/spec/policies";
 import type { Millis } from "../lib/time.ts";
 import { findRecord, putRecord } from "../records/records.ts";
+import { isRecovering } from "../records/restore-holds.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
@@ -53,6 +54,7 @@ export class BackupSchedule implements JobPlanner<BackupJob, BackupResult> {
     const { id: clusterId, spec } = cluster;
     const intervalMs = readPolicy(backupIntervalPolicy, spec);
     if (!Number.isFinite(intervalMs)) return [];
+    if (isRecovering(store)) this.#notBefore = now + retryDelayMs;
     const { savedAt } = findLatest(store);
     // A time in the future comes from a clock that was wrong.
     const dueAt = Math.max(savedAt > now ? 0 : savedAt + intervalMs, this.#notBefore);

@@ -23,6 +23,9 @@ const audited = {
   inspect: false,
   freeze: false,
   handover: true,
+  snapshot: true,
+  restore: true,
+  unused: false,
 } as const;
 
 export type VolumeOperation = keyof typeof audited;

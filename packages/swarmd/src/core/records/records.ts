@@ -62,6 +62,17 @@ export function putRecord<T>(
   assert(written.ok, `cannot write ${annotations.name}`);
 }
 
+/** Does nothing if the record does not exist. */
+export function changeRecord<T>(
+  transaction: WriteTransaction,
+  kind: RecordKind<T>,
+  key: string,
+  changes: Partial<T>,
+): void {
+  const old = findRecord(transaction, kind, key);
+  if (old !== undefined) putRecord(transaction, kind, key, { ...old, ...changes });
+}
+
 export function removeRecord<T>(
   transaction: WriteTransaction,
   kind: RecordKind<T>,

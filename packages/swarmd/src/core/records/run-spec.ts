@@ -71,6 +71,27 @@ export function toHookSpec(
   };
 }
 
+/** A job that runs the slot's own program, so that a restore can load data into it. It has no networks and waits for nothing. */
+export function toLoaderSpec(
+  owner: Service,
+  name: string,
+  { slot, nodeId }: { readonly slot: number; readonly nodeId: string },
+): ServiceSpec {
+  const { task } = owner.spec;
+  const container = task.container && expandInMounts(task.container, "Task.Slot", String(slot));
+  // The slot's task may still hold the reservations.
+  const resources = task.resources && { ...task.resources, reservations: undefined };
+  const loader = { ...task, container, resources, restart: noRestart };
+  const spec = toJobSpec(owner, name, constrain(loader, `node.id==${nodeId}`), {});
+  const { [dependenciesLabel]: _, ...labels } = spec.annotations.labels;
+  return {
+    ...spec,
+    annotations: { ...spec.annotations, labels },
+    task: { ...spec.task, networks: [] },
+    replicatedJob: { maxConcurrent: 1, totalCompletions: 1 },
+  };
+}
+
 /** A finished run starts no more tasks, and keeps no network, secret, config or volume from being removed. */
 export function toRetiredSpec(spec: ServiceSpec): ServiceSpec {
   const { container } = spec.task;

@@ -1,5 +1,5 @@
 // Creates and finds the runs of cron jobs and pre-deploy hooks.
-import type { Service } from "@swarmkit/proto/types";
+import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { listVolumeMounts, slotOfService } from "@swarmkit/spec/local-data";
 import {
   formatRunTime,
@@ -53,16 +53,7 @@ export function startRun(tx: WriteTransaction, owner: Service, request: RunReque
     trigger === "hook"
       ? toHookSpec(owner, name, hasMarkers ? undefined : findDataNode(tx, owner, 1))
       : toCronSpec(owner, name);
-  const jobStatus = { jobIteration: { index: 0 }, lastExecution: toTimestamp(now) };
-  const job = {
-    id,
-    meta: emptyMeta,
-    spec,
-    pendingDelete: false,
-    specVersion: { index: 0 },
-    jobStatus,
-  };
-  assert(tx.create("service", job).ok, `cannot create the run ${name}`);
+  createJob(tx, id, spec, now);
   const number = (listRuns(tx, owner.id)[0]?.number ?? 0) + 1;
   const run = {
     ...newRun,
@@ -75,6 +66,19 @@ export function startRun(tx: WriteTransaction, owner: Service, request: RunReque
     startedAt: Math.floor(now),
   };
   putRecord(tx, runRecords, runKey(run), run);
+}
+
+export function createJob(tx: WriteTransaction, id: string, spec: ServiceSpec, now: Millis): void {
+  const jobStatus = { jobIteration: { index: 0 }, lastExecution: toTimestamp(now) };
+  const job = {
+    id,
+    meta: emptyMeta,
+    spec,
+    pendingDelete: false,
+    specVersion: { index: 0 },
+    jobStatus,
+  };
+  assert(tx.create("service", job).ok, `cannot create the job ${spec.annotations.name}`);
 }
 
 /** Returns a name such as `backup-20261228-023000`, in UTC. The run's ID takes the place of a name that is in use. */

@@ -12,6 +12,7 @@ import { isStateful, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { earliest, type Millis } from "../lib/time.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
 import { claimVolumes } from "../records/claim-volumes.ts";
+import { RestoreHolds } from "../records/restore-holds.ts";
 import { VolumeLocator } from "../records/volume-locator.ts";
 import type { Component } from "../store/component.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";
@@ -52,6 +53,7 @@ export class Scheduler implements Component {
   readonly #volumes = new VolumeSet();
   /** Tasks that are waiting for their dependencies and are not being scheduled yet. */
   readonly #gate = new DependencyGate();
+  readonly #holds = new RestoreHolds();
   /** Groups of pending tasks that can go to any node. */
   readonly #groups = new Map<string, TaskGroup>();
   /** The group key of each task in `#groups`. */
@@ -87,6 +89,7 @@ export class Scheduler implements Component {
 
   start(store: Batch, now: Millis): void {
     this.#gate.begin(store, now);
+    this.#holds.refresh(store);
     for (const node of store.find("node", { by: "all" })) this.#nodes.put(node);
     this.#volumes.refresh(store.find("volume", { by: "all" }));
     for (const service of store.find("service", { by: "all" })) this.#rules.put(service.id, store);
@@ -138,6 +141,10 @@ export class Scheduler implements Component {
     this.#gate.observe(event, store, now);
     this.#rebalancer.observe(event, now);
     this.#learnRules(event, store);
+    if (this.#holds.observe(event, store)) {
+      for (const task of store.find("task", { by: "all" }))
+        if (task.status.state === "PENDING") this.#putWaiting(task, store, now);
+    }
     if (event.table === "node") {
       const node = store.get("node", id);
       if (node === undefined) this.#dropNode(id);
@@ -232,6 +239,12 @@ export class Scheduler implements Component {
     if (!isWanted(task)) {
       this.#dropTask(task.id);
       if (task.desiredState === "SHUTDOWN") shutDownTask(task, store, now);
+      return;
+    }
+    const hold = this.#holds.explain(task);
+    if (hold !== undefined) {
+      this.#dropWaiting(task.id);
+      describeFailure(task.id, hold, store, now);
       return;
     }
     if (this.#preassigned.has(task.id) || this.#groupOf.has(task.id)) return;

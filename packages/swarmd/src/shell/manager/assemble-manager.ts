@@ -109,6 +109,7 @@ export function assembleManager(options: ManagerOptions, links: ManagerLinks): M
   });
   const membership = createMembership(options, links, core);
   const replica = { clock, view: () => store.view(), newestIndex: () => core.replica.appliedIndex };
+  const blobs = createBlobParts(options, links, { core, store });
   const isReplaying = (): boolean => core.replica.leader === undefined;
   const events = new EventApi({ clock, log, view: replica.view, isReplaying });
   return {
@@ -117,7 +118,7 @@ export function assembleManager(options: ManagerOptions, links: ManagerLinks): M
     timer,
     store,
     secrets,
-    leaderServices: createLeaderServices(options, { core, store, secrets }),
+    leaderServices: createLeaderServices(options, { core, store, secrets, blobs }),
     roots: new RootChanges({ store, log, wallNow: Date.now, identity: () => security.identity }),
     watches: new WatchApi({
       newestIndex: () => core.replica.appliedIndex,
@@ -132,7 +133,7 @@ export function assembleManager(options: ManagerOptions, links: ManagerLinks): M
     membership,
     keyKeeper,
     cluster: new ClusterFollower({ flags, log, keyKeeper, listeners }),
-    blobs: createBlobParts(options, links, { core, store }),
+    blobs,
     raftLog: createLog(options, links, { core, store, events, keyKeeper, membership }),
   };
 }
@@ -168,11 +169,13 @@ function createCore(options: ManagerOptions, links: ManagerLinks): ManagerCore {
 
 function createLeaderServices(
   options: ManagerOptions,
-  parts: Pick<ManagerParts, "core" | "store" | "secrets">,
+  parts: Pick<ManagerParts, "blobs" | "core" | "store" | "secrets">,
 ): LeaderServices {
   const { clock, ids, log, prng, security, storagePlugins } = options;
-  const { core, secrets, store } = parts;
+  const { blobs, core, secrets, store } = parts;
   return new LeaderServices({
+    blobs,
+    paths: options.paths,
     store,
     secrets,
     security,

@@ -40,6 +40,7 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
       commitImage(request, { store, blobs, peers: parts.blobs.peers, wallNow }),
     admission: new AdmissionApi({ store, log, context, wallNow }),
     backups,
+    repository: leaderServices.repository,
     control,
     plans: new PlanApi({ store, control, ids, clock }),
     engines: new EngineApi({ exchanges, leader, authorization, log }),

@@ -222,7 +222,7 @@ function defineSwarmFlags(command: Command): void {
     )
     .option(
       "--restore <file>",
-      "restore a swarm from a backup; requires an empty state directory",
+      "restore a swarm from a backup or a recovery kit; requires an empty state directory",
       "",
     )
     .option("--autolock", "initialize a swarm whose managers require an unlock key to restart")

@@ -1,33 +1,38 @@
-// Takes tasks off nodes for reasons other than a failure or an update: a drain, a requested move, or a node that has
-// been down for long enough. It follows each service's update order and availability budget, and never edits a spec.
+// Takes tasks off nodes for reasons other than a failure or an update: a drain, a requested move, a restore, or a node
+// that has been down for long enough. It follows each service's update order and availability budget, and never edits a spec.
 import { earliest, type Millis } from "../../lib/time.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { Drains } from "./drains.ts";
 import { LostNodes } from "./lost-nodes.ts";
 import { Moves } from "./moves.ts";
+import { RestoreStops } from "./restore-stops.ts";
 
 export class Mover {
   readonly #moves: Moves;
   readonly #drains: Drains;
   readonly #lostNodes: LostNodes;
+  readonly #restores: RestoreStops;
 
   constructor(restarts: RestartSupervisor) {
     this.#moves = new Moves(restarts);
     this.#drains = new Drains(restarts);
     this.#lostNodes = new LostNodes(restarts);
+    this.#restores = new RestoreStops(restarts);
   }
 
   start(store: Batch, now: Millis): void {
     this.#moves.start(store, now);
     this.#drains.start(store, now);
     this.#lostNodes.start(store, now);
+    this.#restores.start(store);
   }
 
   observe(event: StoreEvent, view: ReadView, now: Millis): void {
     this.#moves.observe(event, now);
     this.#drains.observe(event, now);
     this.#lostNodes.observe(event, view, now);
+    this.#restores.observe(event, view);
   }
 
   /** Must run before restarts and updates, which would otherwise replace the task of a move that has failed. */
@@ -37,6 +42,7 @@ export class Mover {
 
   /** Must run after restarts and updates, so that the budgets account for them. */
   evict(store: Batch, now: Millis): void {
+    this.#restores.run(store, now);
     this.#lostNodes.run(store, now);
     this.#drains.run(store, now);
   }

@@ -17,12 +17,14 @@ import {
 import type { IdSource } from "../../lib/ids.ts";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
 import { findRecord, putRecord, removeRecord } from "../../records/records.ts";
+import { isRecovering } from "../../records/restore-holds.ts";
 import { activeRunsMax, isRunActive, listRuns, startRun } from "../../records/runs.ts";
 import type { Batch } from "../../store/types.ts";
 import { finishRun } from "./tend-runs.ts";
 
 /** A clock that goes back further than this was wrong before, and waiting for it would suspend the job. */
 const correctionMsMin: Millis = 24 * 3_600_000;
+const recoveryCheckMs: Millis = 5000;
 /** Increase this when an expression gets other times, so that the stored ones are computed again. */
 const rules = 1;
 
@@ -43,7 +45,8 @@ export function tendCron(moment: CronMoment, service: Service): Millis | undefin
   }
   const record = ensureRecord(moment, service);
   if (record.nextAt === 0) return undefined;
-  return record.nextAt > wallNow ? record.nextAt : fire(moment, service, record);
+  if (record.nextAt > wallNow) return record.nextAt;
+  return isRecovering(store) ? wallNow + recoveryCheckMs : fire(moment, service, record);
 }
 
 /** A changed schedule counts from the change. */

@@ -21,6 +21,8 @@ export interface StatePaths {
   readonly backups: string;
   /** A manager's blobs of pushed images. */
   readonly blobs: string;
+  /** restic's cache, and pushed images while they are being restored. */
+  readonly restic: string;
 }
 
 /** The paths below `root`. */
@@ -41,5 +43,6 @@ export function statePaths(root: string): StatePaths {
     worker: join(root, "worker"),
     backups: join(root, "backups"),
     blobs: join(root, "blobs"),
+    restic: join(root, "restic"),
   };
 }

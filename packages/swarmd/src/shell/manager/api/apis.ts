@@ -1,6 +1,7 @@
 import type { CommitImageRequest, CommitImageResponse } from "@swarmkit/proto/types";
 import type { GatewayApi } from "../gateway/gateway-api.ts";
 import type { GatewayStreams } from "../gateway/gateway-streams.ts";
+import type { RepositoryApi } from "../repository/repository-api.ts";
 import type { AdmissionApi } from "./admission-api.ts";
 import type { BackupApi } from "./backup-api.ts";
 import type { BlobApi } from "./blob-api.ts";
@@ -41,6 +42,7 @@ export interface Apis {
   readonly logs: LogApi;
   readonly members: MembershipApi;
   readonly plans: PlanApi;
+  readonly repository: RepositoryApi;
   readonly usage: UsageApi;
   readonly watches: WatchApi;
 }

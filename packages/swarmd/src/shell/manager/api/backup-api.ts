@@ -61,6 +61,11 @@ export class BackupApi {
     }
   }
 
+  /** Yields a backup file without a lock, for a destination that has its own encryption. */
+  async *saveUnlocked(): AsyncGenerator<Uint8Array, void, undefined> {
+    yield* writeBackup({ ...(await this.#takeSource()), unlockKey: undefined });
+  }
+
   async #takeSource(): Promise<BackupSource> {
     const { takeState, wallNow } = this.#options;
     const state = unwrap(await takeState());

@@ -3,6 +3,10 @@
 
 import type { RpcName, Services } from "@swarmkit/proto";
 import type { ServiceSpec } from "@swarmkit/proto/types";
+import { runBackup } from "../../../core/backup/backup-status.ts";
+import { resumeRecovery } from "../../../core/backup/recovery.ts";
+import { disableBackups, getRecoveryKit } from "../../../core/backup/repository.ts";
+import { cancelRestore, restoreBackup } from "../../../core/backup/restore-requests.ts";
 import {
   attachContainer,
   attachNetwork,
@@ -193,6 +197,20 @@ export const rpcTable: RpcTable = {
     yield await commitImage(request);
   }),
   RemoveImage: inTransaction("delete", "image", (request, tx) => removeImage(tx, request)),
+
+  // Backups.
+  EnableBackups: onLeader("update", "backup", ({ repository }, request, { signal }) =>
+    repository.enable(request, signal),
+  ),
+  DisableBackups: inTransaction("delete", "backup", disableBackups),
+  GetRecoveryKit: inView("reveal", "backup", getRecoveryKit),
+  ListBackups: onLeader("read", "backup", ({ repository }, request, { signal }) =>
+    repository.list(request, signal),
+  ),
+  RunBackup: inTransaction("create", "backup", runBackup),
+  RestoreBackup: inTransaction("update", "backup", restoreBackup),
+  CancelRestore: inTransaction("update", "backup", cancelRestore),
+  ResumeRecovery: inTransaction("update", "backup", resumeRecovery),
 
   // Events, logs, usage and engines.
   Watch: onAnyManager("read", "event", ({ watches }, request, { signal }) =>

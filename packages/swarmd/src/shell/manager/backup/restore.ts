@@ -30,6 +30,7 @@ import { drawRaftId } from "../raft/raft-id.ts";
 import { createRestoredLog } from "../raft/restored-log.ts";
 import { segmentBytesDefault } from "../raft/wal/wal.ts";
 import { systemWalFiles } from "../raft/wal/wal-files.ts";
+import { fetchSwarm, readKit } from "../repository/fetch-swarm.ts";
 import { exemptBackup } from "./backup-files.ts";
 import { type Backup, findFileDigest, readBackup } from "./backup-reader.ts";
 import { issueOwnCertificate } from "./own-authority.ts";
@@ -44,7 +45,7 @@ const restoredIndexGap = 1_000_000;
 export interface RestoreOptions {
   /** The paths of a state directory that this process has locked. */
   readonly paths: StatePaths;
-  /** Path of the backup file. */
+  /** Path of the backup file or of a recovery kit. */
   readonly file: string;
   /** The unlock key at the time of the backup, if autolock was enabled. */
   readonly unlockKey: Uint8Array | undefined;
@@ -78,7 +79,10 @@ export async function prepareRestore(options: RestoreOptions): Promise<RestoreOu
   }
   const source = { digest: await findFileDigest(file), file: resolve(file), atMs: nowMs };
   if (record?.state !== "under-way") await refuseUsed(paths);
-  const backup = await readBackup(file, options.unlockKey);
+  const kit = await readKit(file);
+  const backup = await (kit === undefined
+    ? readBackup(file, options.unlockKey)
+    : fetchSwarm(kit, { cacheDirectory: join(paths.restic, "cache"), ids: options.ids, nowMs }));
   const cluster = findCluster(backup, file);
   const identity = makeIdentity(options, cluster);
   // The restored leader saves a backup at once, and retention would then delete this one. It may be on read-only media.

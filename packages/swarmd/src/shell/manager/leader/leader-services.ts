@@ -3,6 +3,7 @@
 
 import { Autoscaler } from "../../../core/autoscale/autoscaler.ts";
 import { BackupSchedule } from "../../../core/backup/backup-schedule.ts";
+import { RepositoryPlanner } from "../../../core/backup/repository-planner.ts";
 import { lockDelayMs, VolumeManager } from "../../../core/csi/volume-manager.ts";
 import { CertificateOrders } from "../../../core/gateway/certificate-orders.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
@@ -28,6 +29,8 @@ import { createBackupSaver } from "../backup/scheduled-backups.ts";
 import { CertificateSigner } from "../ca/certificate-signer.ts";
 import { AcmeClient } from "../gateway/acme-client.ts";
 import { CopyService } from "../local-data/copy-service.ts";
+import type { RepositoryServices } from "../repository/job-context.ts";
+import { RepositoryApi } from "../repository/repository-api.ts";
 import type { ServiceFacts } from "../service-facts.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import { JobRunner } from "./job-runner.ts";
@@ -40,7 +43,7 @@ interface LeaderService {
   stop(): void;
 }
 
-export interface LeaderServicesOptions {
+export interface LeaderServicesOptions extends Pick<RepositoryServices, "blobs" | "paths"> {
   readonly store: StoreClient;
   readonly security: SecurityConfig;
   readonly clock: Clock;
@@ -63,6 +66,7 @@ export class LeaderServices implements LeaderService {
   readonly exchanges: ExchangeApi;
   readonly usage: UsageApi;
   readonly backups: BackupApi;
+  readonly repository: RepositoryApi;
   readonly #all: readonly LeaderService[];
 
   constructor(options: LeaderServicesOptions) {
@@ -90,17 +94,23 @@ export class LeaderServices implements LeaderService {
     const { dispatcher, logs, exchanges, ca, drains } = this;
     const copies = new CopyService({ store, clock, log, callNode: callOverExchange });
     this.backups = new BackupApi({ takeState: options.facts.takeState, wallNow: Date.now });
+    const saveState = (): AsyncIterable<Uint8Array> => this.backups.saveUnlocked();
+    this.repository = new RepositoryApi({ ...options, callNode: callOverExchange, saveState }, log);
+    const services = [dispatcher, logs, copies, this.usage, exchanges, signer, ca, drains];
+    this.#all = [...services, ...this.#createRunners(options)];
+  }
+
+  #createRunners(options: LeaderServicesOptions): readonly LeaderService[] {
+    const { store, security, clock, ids, log } = options;
+    const { nodeId } = security.identity;
     const acme = new AcmeClient({ store, clock, log, wallNow: Date.now, environment: process.env });
     const createKey = (): string => exportKey(createPrivateKey());
-    this.#all = [
-      dispatcher,
-      logs,
-      copies,
-      this.usage,
-      exchanges,
-      signer,
-      ca,
-      drains,
+    return [
+      new JobRunner(
+        options,
+        () => new RepositoryPlanner({ ids, wallNow: Date.now }),
+        (job, signal) => this.repository.perform(job, signal),
+      ),
       new JobRunner(
         options,
         (now) => new VolumeManager(now + lockDelayMs),

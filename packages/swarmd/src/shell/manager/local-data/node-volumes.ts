@@ -24,9 +24,9 @@ const responseBytesMax = 64 * 1024;
 
 export class NodeVolumes {
   readonly #call: CallNode;
-  readonly #end: CopyEnd;
+  readonly #end: Pick<CopyEnd, "hostname" | "nodeId">;
 
-  constructor(call: CallNode, end: CopyEnd) {
+  constructor(call: CallNode, end: Pick<CopyEnd, "hostname" | "nodeId">) {
     this.#call = call;
     this.#end = end;
   }

@@ -115,6 +115,13 @@ export class Engine {
     );
   }
 
+  /** Does nothing if the container is missing or has stopped. */
+  async setPaused(reference: string, isPaused: boolean): Promise<void> {
+    await this.#api.find({ tolerated: [404, 409] }, (abortSignal) =>
+      this.#api.short.getContainer(reference)[isPaused ? "pause" : "unpause"]({ abortSignal }),
+    );
+  }
+
   /** Force-removes a container and its anonymous volumes. Does nothing if it is missing. */
   async removeContainer(reference: string, signal?: AbortSignal): Promise<void> {
     await this.#api.find({ signal }, (abortSignal) =>

@@ -17,6 +17,7 @@ export interface VolumeEngine {
     id: string,
     signal: AbortSignal,
   ): Promise<{ readonly State: { readonly Running: boolean } } | undefined>;
+  setPaused(id: string, isPaused: boolean): Promise<void>;
   setup(): Promise<{ readonly DockerRootDir: string }>;
 }
 
@@ -28,9 +29,10 @@ export interface EngineVolume {
   readonly Options: Readonly<Record<string, string>> | null;
 }
 
-interface VolumeUser {
+export interface VolumeUser {
   readonly Id: string;
   readonly Names: readonly string[];
+  readonly State: string;
   readonly Mounts: readonly { readonly Name?: string | undefined; readonly RW: boolean }[];
 }
 

@@ -22,11 +22,18 @@ const environment = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C" };
  */
 const enterVolume = `
 set -e
+[ -z "$4" ] || exec 5< "$4"
 cd "$1"
 mount -n -t tmpfs -o size=1m,mode=755 confined /tmp
 mkdir /tmp/volume /tmp/dev
 mount -n --no-canonicalize --bind . /tmp/volume
 mount -n --no-canonicalize -o "remount,bind,$2,nodev,nosuid" . /tmp/volume
+if [ -n "$4" ]; then
+  mkdir /tmp/original
+  mount -n --no-canonicalize --bind /proc/self/fd/5 /tmp/original
+  mount -n -o remount,bind,ro,nodev,nosuid /tmp/original
+  exec 5<&-
+fi
 for name in usr bin sbin lib lib64; do
   if [ -L "/$name" ]; then cp -P "/$name" /tmp
   elif [ -d "/$name" ]; then mkdir "/tmp/$name"; mount -n --bind -o ro "/$name" "/tmp/$name"
@@ -35,7 +42,7 @@ done
 : > /tmp/dev/null
 mount -n --bind /dev/null /tmp/dev/null
 script=$3
-shift 3
+shift 4
 exec chroot /tmp sh -c "cd /volume; $script" sh "$@"
 `;
 
@@ -56,6 +63,8 @@ export interface ConfinedOptions {
   /** The volume's directory on the host. It is the script's working directory, /volume. */
   readonly directory: string;
   readonly access: "ro" | "rw";
+  /** Another volume's directory, which the script can read at /original. */
+  readonly original?: string;
   readonly script: string;
   readonly words?: readonly string[];
   /** Connects input and output to one socket, descriptor 3, instead of the standard streams. */
@@ -94,10 +103,10 @@ interface ProgramOptions extends Pick<ConfinedOptions, "usesSocket" | "signal"> 
 }
 
 export function startConfined(options: ConfinedOptions): Confined {
-  const { directory, access, script, words = [] } = options;
+  const { directory, access, original = "", script, words = [] } = options;
   const namespaces = ["--mount", "--pid", "--fork", "--kill-child"];
   const command = ["unshare", ...namespaces, "sh", "-c", enterVolume, "sh", directory, access];
-  return startProgram([...command, script, ...words], { ...options, stopSignal: "KILL" });
+  return startProgram([...command, script, original, ...words], { ...options, stopSignal: "KILL" });
 }
 
 /** Starts a program without confinement, so it must not open any file of a volume. */

@@ -8,7 +8,7 @@ import { isSuperseded } from "@swarmkit/spec/local-data";
 import type { CopyMarker } from "@swarmkit/spec/records";
 import { toImported } from "../../../core/volume-copy/markers.ts";
 import { syncDirectory } from "../../base/atomic-file.ts";
-import type { VolumeEngine } from "../executor/volume-engine.ts";
+import type { VolumeEngine, VolumeUser } from "../executor/volume-engine.ts";
 import { hasFiles, markerPath, readMarker, writeMarker } from "./marker-file.ts";
 import { VolumeError } from "./volume-error.ts";
 import { VolumeMarkers } from "./volume-markers.ts";
@@ -92,6 +92,36 @@ export class LocalVolumes {
   async hasData(name: string, signal: AbortSignal): Promise<boolean> {
     if ((await this.#engine.findVolume(name, signal)) === undefined) return false;
     return await hasFiles(await this.locate(name, signal));
+  }
+
+  /** Returns the running and paused containers that can write to any of the volumes. */
+  async listWriters(names: readonly string[], signal: AbortSignal): Promise<readonly VolumeUser[]> {
+    const containers = await this.#engine.listContainers([], signal);
+    return containers.filter(
+      ({ Mounts, State }) =>
+        (State === "running" || State === "paused") &&
+        Mounts.some(({ Name = "", RW }) => RW && names.includes(Name)),
+    );
+  }
+
+  async setPaused(containers: readonly VolumeUser[], isPaused: boolean): Promise<void> {
+    const calls = containers.map(({ Id }) => this.#engine.setPaused(Id, isPaused));
+    // A pause that is still in flight could otherwise overtake the call that undoes it.
+    await Promise.allSettled(calls);
+    await Promise.all(calls);
+  }
+
+  /** Resumes the containers that a backup had paused when swarmd exited. The backup's staging volume is the evidence. */
+  async resumeInterrupted(signal: AbortSignal): Promise<void> {
+    const staged = (await this.#engine.listVolumes("", signal)).flatMap(
+      (name) => /^(.*)\.incoming-[0-9a-f]{8}$/.exec(name)?.[1] ?? [],
+    );
+    if (staged.length === 0) return;
+    const writers = await this.listWriters(staged, signal);
+    await this.setPaused(
+      writers.filter(({ State }) => State === "paused"),
+      false,
+    );
   }
 
   /** Throws if a running container has the volume mounted. */

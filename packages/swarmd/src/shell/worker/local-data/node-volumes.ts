@@ -49,7 +49,7 @@ export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
   /** The held tasks for which the engine has created volumes, until they start. */
   const unstarted = new Set<string>();
   return {
-    target: volumeTarget(volumes, log),
+    target: volumeTarget(volumes, log, signal),
     reporter,
     guard: {
       prepare: async (task, callSignal, create, remove) => {

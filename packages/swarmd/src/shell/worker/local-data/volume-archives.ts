@@ -11,11 +11,19 @@ const blockBytes = 512;
 /** This many blocks of zeros end an archive. */
 const endMarkerBlocks = 2;
 
-export async function exportVolume({ volumes, name, signal }: VolumeRequest): Promise<VolumeReply> {
+/** With `strict`, the volume must not change. A `trailer` follows the archive, as proof that nothing has cut it short. */
+export async function exportVolume(request: VolumeRequest): Promise<VolumeReply> {
+  const { volumes, name, query, signal } = request;
   const directory = await volumes.locate(name, signal);
   // Status 1 means that a file changed while it was read, which is expected while the volume is in use.
-  const script = `${tar} --sparse --format=posix --warning=no-file-ignored -cf - . || [ $? = 1 ]`;
-  return streamReply(startConfined({ directory, access: "ro", script, signal }));
+  const tolerance = query.has("strict") ? "" : "|| [ $? = 1 ]";
+  // Access and change times differ in every copy, and would keep backups from sharing data.
+  const format =
+    "--format=posix --pax-option=exthdr.name=%d/PaxHeaders/%f,delete=atime,delete=ctime";
+  const create = `${tar} --sparse ${format} --sort=name --warning=no-file-ignored -cf - .`;
+  const script = `${create} ${tolerance} && printf %s "$1"`;
+  const words = [query.get("trailer") ?? ""];
+  return streamReply(startConfined({ directory, access: "ro", script, words, signal }));
 }
 
 export async function importVolume(request: VolumeRequest): Promise<VolumeReply> {
@@ -32,6 +40,17 @@ export async function importVolume(request: VolumeRequest): Promise<VolumeReply>
     await volumes.unstage(name).catch(() => undefined);
     throw error;
   }
+}
+
+/** Creates a staging volume beside one that may be in use, and fills it if there is an `archive`. */
+export async function restoreVolume(request: VolumeRequest): Promise<VolumeReply> {
+  const { volumes, name, query, signal } = request;
+  // Fails for a volume that cannot be replaced.
+  await volumes.hasData(name, signal);
+  const staging = await volumes.stage(name, signal);
+  volumes.sweepAfterMove(staging);
+  if (query.has("archive")) await extract(await volumes.locateStaging(staging, signal), request);
+  return jsonReply({ staging });
 }
 
 /**

@@ -7,10 +7,11 @@ import { drained } from "../../grpc/drained.ts";
 import type { ExchangeTarget, TargetConnection } from "../agent/exchange-target.ts";
 import type { LocalVolumes } from "./local-volumes.ts";
 import { freeze, handover, inspect } from "./marker-requests.ts";
-import { exportVolume, importVolume } from "./volume-archives.ts";
+import { exportVolume, importVolume, restoreVolume } from "./volume-archives.ts";
 import * as checks from "./volume-checks.ts";
 import { VolumeError } from "./volume-error.ts";
 import { jsonReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
+import { snapshot } from "./volume-snapshot.ts";
 import * as sync from "./volume-sync.ts";
 
 const handlers: Readonly<
@@ -36,19 +37,32 @@ const handlers: Readonly<
   inspect,
   freeze,
   handover,
+  snapshot,
+  restore: restoreVolume,
+  unused: ({ volumes, name, signal }) =>
+    volumes.checkUnused(name, "any", signal).then(() => jsonReply({})),
 };
 
 type VolumeResponse = Awaited<TargetConnection["response"]>;
 
-export function volumeTarget(volumes: LocalVolumes, log: Logger): ExchangeTarget {
+export function volumeTarget(
+  volumes: LocalVolumes,
+  log: Logger,
+  stopping: AbortSignal,
+): ExchangeTarget {
+  // A paused container must not wait for a manager. If the engine is not up yet, `prepare` tries again.
+  const resumed = volumes.resumeInterrupted(stopping).catch(() => undefined);
   return {
     // No transfer outlives swarmd, so the partial copies from before its start are useless.
     prepare: () =>
-      volumes.unstage(undefined).catch((error: unknown) => {
-        log.warn("cannot remove the partial copies of interrupted transfers", {
-          error: String(error),
-        });
-      }),
+      resumed
+        .then(() => volumes.resumeInterrupted(stopping))
+        .then(() => volumes.unstage(undefined))
+        .catch((error: unknown) => {
+          log.warn("cannot remove the partial copies of interrupted transfers", {
+            error: String(error),
+          });
+        }),
     connect(head, signal) {
       const action = readEngineRequest(head.method, head.path);
       if (!action.ok || action.value.volumeOperation === undefined) return undefined;

@@ -1,0 +1,36 @@
+// Backups to a restic repository, for the leader and the clients alike.
+export {
+  backupCommandPolicy,
+  backupMethodPolicy,
+  backupPolicy,
+  backupRetentionPolicy,
+  type Retention,
+  type RetentionPeriod,
+  restoreCommandPolicy,
+} from "../policies/backup-policies.ts";
+export { backupsFeature, supportsBackups } from "../policies/mixed-managers.ts";
+export {
+  type BackupStatus,
+  currentKey,
+  isRestoreActive,
+  newBackupStatus,
+  newRecovery,
+  newRestore,
+  overdueMs,
+  type RecoveryRecord,
+  type RepositoryRecord,
+  type RestoreRecord,
+  recoveryRecords,
+  repositoryRecords,
+  restoreRecords,
+  statusRecords,
+  swarmKey,
+} from "./records.ts";
+export {
+  checkVariables,
+  formatKit,
+  type KitVariables,
+  parseKit,
+  redactLocation,
+  selectCredentials,
+} from "./recovery-kit.ts";

@@ -1,0 +1,168 @@
+// The records of backups and restores. The repository has the backups themselves. Times are Unix milliseconds.
+import { resourceKinds } from "../labels.ts";
+import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
+
+/** The key of the only record of its kind. */
+export const currentKey = "current";
+/** Takes the place of a service's name for the swarm's own state and images. */
+export const swarmKey = "@swarm";
+/** A backup is overdue if it has not succeeded this long after its scheduled time. */
+export const overdueMs: number = 60 * 60_000;
+
+/** Exists while backups are enabled. The credentials are in an internal secret. */
+export interface RepositoryRecord {
+  /** Without any password. */
+  readonly location: string;
+  /** When this swarm began to use the repository. It tells a recovered swarm from its original, which has the same ID. */
+  readonly epoch: number;
+  readonly prunedAt: number;
+}
+
+export const repositoryRecords: RecordKind<RepositoryRecord> = defineRecordKind<RepositoryRecord>(
+  resourceKinds.backupRepository,
+  "The backup repository",
+  { location: "", epoch: 0, prunedAt: 0 },
+);
+
+/** Keyed by the service's name, and kept after its removal, so that a successor's empty volume is recognized. */
+export interface BackupStatus {
+  /** Empty once the service has been removed. */
+  readonly serviceId: string;
+  /** Empty if there is none. */
+  readonly schedule: string;
+  /** When the next backup is due, or 0. Only a success advances it. */
+  readonly nextAt: number;
+  /** When `nextAt` was computed. */
+  readonly plannedAt: number;
+  /** The number of backups that were requested outside the schedule, and how many of them have finished. */
+  readonly requested: number;
+  readonly served: number;
+  readonly isForced: boolean;
+  readonly isRunning: boolean;
+  /** The latest backup. `savedAt` is 0 if there is none. */
+  readonly backupId: string;
+  readonly savedAt: number;
+  readonly bytes: number;
+  /** JSON: the size of each of its files, with 0 for an empty volume. */
+  readonly sizes: string;
+  /** What the latest backup lacks, or why old backups could not be removed. */
+  readonly warning: string;
+  /** Why the latest attempt failed. Empty if it succeeded. */
+  readonly error: string;
+  readonly failures: number;
+  readonly retryAt: number;
+  readonly isOverdue: boolean;
+}
+
+export const newBackupStatus: BackupStatus = {
+  serviceId: "",
+  schedule: "",
+  nextAt: 0,
+  plannedAt: 0,
+  requested: 0,
+  served: 0,
+  isForced: false,
+  isRunning: false,
+  backupId: "",
+  savedAt: 0,
+  bytes: 0,
+  sizes: "{}",
+  warning: "",
+  error: "",
+  failures: 0,
+  retryAt: 0,
+  isOverdue: false,
+};
+
+export const statusRecords: RecordKind<BackupStatus> = defineRecordKind(
+  resourceKinds.backupStatus,
+  "The backups of each service",
+  newBackupStatus,
+);
+
+/** The latest restore of a service, keyed by the service's name. docs/inside/backups.md describes the phases. */
+export interface RestoreRecord {
+  readonly id: string;
+  readonly serviceId: string;
+  /** Empty for the service's latest backup. */
+  readonly backupId: string;
+  /** Empty if the leader chooses. */
+  readonly nodeId: string;
+  /** Empty for the service's own restore command. */
+  readonly command: string;
+  /** Precedes the names that the volumes have in the backup. */
+  readonly volumePrefix: string;
+  readonly isRecovery: boolean;
+  readonly phase: "waiting" | "loading" | "replacing" | "done" | "failed" | "canceled";
+  /** Comma-separated volumes that no task may use. */
+  readonly heldVolumes: string;
+  /** Whether those volumes lack their data, so that they stay held after a failure. */
+  readonly isIncomplete: boolean;
+  /** The job that is running the restore command. */
+  readonly loaderId: string;
+  readonly loadedBytes: number;
+  /** The time of the backup, once it has been found. */
+  readonly savedAt: number;
+  /** Lines that say where the data went, and where the replaced data is. */
+  readonly notes: string;
+  /** Why the restore, or its previous attempt to load, has failed. */
+  readonly error: string;
+}
+
+export const newRestore: RestoreRecord = {
+  id: "",
+  serviceId: "",
+  backupId: "",
+  nodeId: "",
+  command: "",
+  volumePrefix: "",
+  isRecovery: false,
+  phase: "waiting",
+  heldVolumes: "",
+  isIncomplete: false,
+  loaderId: "",
+  loadedBytes: 0,
+  savedAt: 0,
+  notes: "",
+  error: "",
+};
+
+export const restoreRecords: RecordKind<RestoreRecord> = defineRecordKind(
+  resourceKinds.restore,
+  "Restores from backups",
+  newRestore,
+);
+
+export function isRestoreActive({ phase }: RestoreRecord): boolean {
+  return phase === "waiting" || phase === "loading" || phase === "replacing";
+}
+
+/** Exists in a swarm that was built from a recovery kit. */
+export interface RecoveryRecord {
+  /** No task starts before `data`. Cron jobs and backups wait for `done`. */
+  readonly phase: "joining" | "placing" | "images" | "data" | "done";
+  /** The backup of the swarm. */
+  readonly backupId: string;
+  readonly savedAt: number;
+  /** JSON: the lost nodes, until new ones have taken their places. */
+  readonly formerNodes: string;
+  /** Lines that say what differs from the lost swarm. */
+  readonly notes: string;
+  /** Why pushed images are missing. */
+  readonly imagesError: string;
+}
+
+export const newRecovery: RecoveryRecord = {
+  phase: "joining",
+  backupId: "",
+  savedAt: 0,
+  formerNodes: "[]",
+  notes: "",
+  imagesError: "",
+};
+
+export const recoveryRecords: RecordKind<RecoveryRecord> = defineRecordKind(
+  resourceKinds.recovery,
+  "The recovery of the swarm from a backup",
+  newRecovery,
+);

@@ -1,0 +1,87 @@
+// The policies that say when and how a service's data is backed up, and how it is loaded again.
+import { accept, refuse } from "../parse/parsed.ts";
+import { expressionType, noSchedule } from "./cron-policies.ts";
+import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
+import { commandType } from "./release-policies.ts";
+import { choiceType, parseCount } from "./types.ts";
+
+const periods = ["last", "hourly", "daily", "weekly", "monthly", "yearly"] as const;
+const keptMax = 10_000;
+
+export type RetentionPeriod = (typeof periods)[number];
+
+/** How many backups to keep for each period, as in the `--keep-*` flags of `restic forget`. */
+export type Retention = Readonly<Partial<Record<RetentionPeriod, number>>>;
+
+const retentionType: PolicyType<Retention> = {
+  placeholder: "count|period=count,...",
+  parse: (text) => {
+    const counts: Partial<Record<RetentionPeriod, number>> = {};
+    for (const item of text.toLowerCase().split(",")) {
+      const [, name = "last", number = ""] = /^\s*(?:(\w+)\s*=)?\s*(\S*)\s*$/.exec(item) ?? [];
+      const period = periods.find((known) => known === name);
+      if (period === undefined || period in counts)
+        return refuse(`${name} is unknown or repeated`, `use each of ${periods.join(", ")} once`);
+      const count = parseCount(number, keptMax);
+      if (!count.ok) return count;
+      counts[period] = count.value;
+    }
+    return accept(counts);
+  },
+  format: (counts) =>
+    periods.flatMap((period) => (period in counts ? `${period}=${counts[period]}` : [])).join(),
+};
+
+export const backupPolicy: Policy<string> = definePolicy({
+  name: "backup",
+  title: "Backup",
+  summary: "back up the service on a schedule in UTC, such as '30 2 * * *' or @hourly",
+  type: expressionType,
+  default: noSchedule,
+  modes: ["replicated"],
+  leaderFeature: "backups",
+});
+
+export const backupCommandPolicy: Policy<string> = definePolicy({
+  name: "backup-command",
+  title: "Backup Command",
+  summary: "back up the output of this command, which runs in each task; best for databases",
+  type: commandType,
+  default: "",
+  modes: ["replicated"],
+});
+
+export const backupMethodPolicy: Policy<"live" | "pause" | "none"> = definePolicy({
+  name: "backup-method",
+  title: "Backup Method",
+  summary: "back up the volumes while they change (live), or from a copy made with a short pause",
+  type: choiceType(["live", "pause", "none"] as const),
+  default: "none",
+  modes: ["replicated"],
+});
+
+export const backupRetentionPolicy: Policy<Retention> = definePolicy<Retention>({
+  name: "backup-keep",
+  title: "Backup Retention",
+  summary: "backups to keep (default last=3,hourly=24,daily=7,weekly=4,monthly=6)",
+  type: retentionType,
+  default: { last: 3, hourly: 24, daily: 7, weekly: 4, monthly: 6 },
+  modes: ["replicated"],
+});
+
+export const restoreCommandPolicy: Policy<string> = definePolicy({
+  name: "restore-command",
+  title: "Restore Command",
+  summary: "command that loads the output of --backup-command from standard input",
+  type: commandType,
+  default: "",
+  modes: ["replicated"],
+});
+
+export const backupPolicies: readonly Policy[] = [
+  backupPolicy,
+  backupCommandPolicy,
+  backupMethodPolicy,
+  backupRetentionPolicy,
+  restoreCommandPolicy,
+];

@@ -1,0 +1,69 @@
+import { findRecord } from "@swarmkit/proto/records";
+import {
+  checkVariables,
+  redactLocation,
+  selectCredentials,
+  statusRecords,
+  swarmKey,
+} from "@swarmkit/spec/backups";
+import { usageError } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import {
+  type AnyCommand,
+  defineCommand,
+  type ValueFlag,
+} from "../../cli/command/define-command.ts";
+import { parseName } from "../../cli/parse/text.ts";
+import { awaitBackup } from "../../operations/backup/await-backup.ts";
+import { readPem } from "../../operations/gateway/read-pem.ts";
+import { type KitFlags, kitFlags, saveKit } from "./kit.ts";
+
+interface Flags extends KitFlags {
+  readonly sshKey: string;
+  readonly caCert: string;
+}
+
+export const backupEnable: AnyCommand = defineCommand<Flags>({
+  summary: "Start backing up to a restic repository, and write a recovery kit",
+  argument: { name: "location" },
+  flags: {
+    ...kitFlags,
+    sshKey: fileFlag("private key for an sftp: location, without a passphrase"),
+    caCert: fileFlag("CA certificate of a server that the managers do not trust"),
+  },
+  async run(context, { names: [location], flags }) {
+    const { client } = context;
+    const variables = {
+      ...selectCredentials(location, context.environment),
+      ...(flags.sshKey && { SWARM_SSH_KEY: await readFile(context, flags.sshKey) }),
+      ...(flags.caCert && { SWARM_CA_CERT: await readFile(context, flags.caCert) }),
+    };
+    const what = `cannot use ${redactLocation(location)}`;
+    const checked = checkVariables(variables);
+    if (!checked.ok) throw usageError(what, checked.why, checked.remedy);
+    if (flags.sshKey && !location.startsWith("sftp:"))
+      throw usageError(what, "--ssh-key applies only to sftp: locations", "remove the flag");
+    await saveKit(context, flags, () => client.call("EnableBackups", { variables }));
+    if (/^(local:)?\//.test(location))
+      context.tell(
+        "Warning: every manager must mount this directory from other storage, or the backups are lost with the leader's disk\n",
+      );
+    if ("AWS_SESSION_TOKEN" in variables)
+      context.tell("Warning: backups and the kit stop working when AWS_SESSION_TOKEN expires\n");
+    const swarm = await findRecord(client, statusRecords, swarmKey);
+    await awaitBackup(context, swarmKey, swarm?.record.requested ?? 0);
+    context.tell(
+      "Next step: swarmctl service update SERVICE --backup @daily --backup-method pause\n",
+    );
+  },
+});
+
+function fileFlag(summary: string): ValueFlag<string> {
+  return { kind: "value", placeholder: "file", summary, parse: parseName };
+}
+
+/** ssh rejects a key with Windows line endings, or without the last line break. */
+async function readFile(context: CommandContext, path: string): Promise<string> {
+  const text = (await readPem(context, path)).replace(/\r\n?/g, "\n").trim();
+  return Buffer.from(`${text}\n`).toString("base64");
+}

@@ -1,0 +1,18 @@
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { type FilterKeys, filterObjects, prefixKey } from "../../cli/filters/filter-key.ts";
+import { type ListFlags, listFlags, writeList } from "../../cli/print/output-flags.ts";
+import { type ListedBackup, toBackupTable, toListedBackup } from "../../format/backup-tables.ts";
+
+const keys: FilterKeys<ListedBackup> = { service: prefixKey(({ service }) => service) };
+
+export const backupLs: AnyCommand = defineCommand<ListFlags>({
+  summary: "List the backups in the repository, oldest first",
+  moreArguments: [{ name: "service", completes: "service" }],
+  flags: listFlags(keys),
+  async run(context, { more: [service = ""], flags }) {
+    const { backups } = await context.client.call("ListBackups", { service });
+    const objects = filterObjects(keys, flags.filter, backups.map(toListedBackup));
+    const makeTable = () => toBackupTable(objects, context.nowMs);
+    await writeList(context, flags, { objects, makeTable });
+  },
+});

@@ -1,0 +1,104 @@
+import { findRecord, listRecords, type Stored } from "@swarmkit/proto/records";
+import { isJob } from "@swarmkit/spec";
+import {
+  currentKey,
+  isRestoreActive,
+  newRecovery,
+  type RecoveryRecord,
+  type RestoreRecord,
+  recoveryRecords,
+  restoreRecords,
+} from "@swarmkit/spec/backups";
+import { nameSome } from "@swarmkit/spec/parse";
+import { CliError } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { describeBackupTime, describeRestore, formatNotes } from "../../format/backup-tables.ts";
+import { serviceName } from "../../format/names.ts";
+import { toPrintable } from "../../format/printable.ts";
+import { poll } from "../../operations/poll.ts";
+
+/** The wait for the services ends when no further task has started for this long. */
+const startMsMax = 2 * 60_000;
+const options = { operation: "the recovery", isQuiet: false, statusCommand: "backup recover" };
+
+interface Recovery {
+  readonly swarm: RecoveryRecord;
+  readonly restores: readonly Stored<RestoreRecord>[];
+}
+
+export const backupRecover: AnyCommand = defineCommand<object>({
+  summary: "Finish the recovery of a swarm from its kit, and report what could not be restored",
+  flags: {},
+  async run(context) {
+    const { client, nowMs, write } = context;
+    await client.call("ResumeRecovery", {});
+    const { swarm, restores } = await awaitData(context);
+    const failed = restores.filter(({ record }) => record.phase === "failed");
+    const stopped = await awaitTasks(context, failed.length > 0);
+    write(`The swarm is restored from its backup ${describeBackupTime(swarm.savedAt, nowMs)}\n`);
+    for (const { key, record } of restores.filter((it) => it.record.phase === "done"))
+      write(
+        formatNotes(
+          key,
+          `restored from its backup ${describeBackupTime(record.savedAt, nowMs)}\n${record.notes}`,
+        ),
+      );
+    write(formatNotes("Note", swarm.notes));
+    const problems = [
+      ...(swarm.imagesError === "" ? [] : [`pushed images: ${swarm.imagesError}`]),
+      ...failed.map(
+        ({ key, record }) =>
+          `${key}: ${record.error}. To start it with empty volumes instead, run 'swarmctl backup restore ${key} --cancel'`,
+      ),
+      ...stopped
+        .filter((name) => !failed.some(({ key }) => key === name))
+        .map((name) => `${name} is not running; run 'swarmctl service ps ${name}' for the cause`),
+    ];
+    if (problems.length === 0) return;
+    for (const problem of problems) write(`Not restored: ${toPrintable(problem)}\n`);
+    throw new CliError("failed", {
+      what: "the recovery is incomplete",
+      why: "see the lines that start with 'Not restored'",
+      remedy: "fix their causes, then run the command again",
+    });
+  },
+});
+
+function awaitData(context: CommandContext): Promise<Recovery> {
+  const { client } = context;
+  return poll(context, options, async () => {
+    const swarm = (await findRecord(client, recoveryRecords, currentKey))?.record ?? newRecovery;
+    const restores = await listRecords(client, restoreRecords, { fields: { isRecovery: true } });
+    if (swarm.phase === "done") return { result: { swarm, restores } };
+    if (swarm.phase !== "data") return { lines: [{ text: "restoring pushed images" }] };
+    const active = restores.filter(({ record }) => isRestoreActive(record));
+    return { lines: active.map(({ key, record }) => describeRestore(key, record)) };
+  });
+}
+
+/** Returns the services that lack tasks. Some may depend on one whose restore has failed, so the wait is shorter then. */
+function awaitTasks(context: CommandContext, isHurried: boolean): Promise<readonly string[]> {
+  const { client, now } = context;
+  let [mostRunning, changedAt] = [0, now()];
+  return poll(context, options, async () => {
+    const services = (await client.call("ListServices", {})).services.filter(
+      ({ spec }) => !isJob(spec),
+    );
+    const { statuses } = await client.call("ListServiceStatuses", {
+      services: services.map(({ id }) => id),
+    });
+    const running = statuses.reduce((sum, { runningTasks }) => sum + runningTasks, 0);
+    if (running > mostRunning) [mostRunning, changedAt] = [running, now()];
+    const lacking = statuses
+      .filter((it) => it.runningTasks < it.desiredTasks)
+      .map((it) => it.serviceId);
+    const names = services
+      .filter(({ id }) => lacking.includes(id))
+      .map(serviceName)
+      .sort();
+    if (names.length === 0 || now() - changedAt > startMsMax / (isHurried ? 6 : 1))
+      return { result: names };
+    return { lines: [{ text: `waiting for ${nameSome(names)} to start` }] };
+  });
+}

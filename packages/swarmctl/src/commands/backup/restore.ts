@@ -1,0 +1,136 @@
+import { findRecord } from "@swarmkit/proto/records";
+import type { BackupEntry } from "@swarmkit/proto/types";
+import { isRestoreActive, type RestoreRecord, restoreRecords } from "@swarmkit/spec/backups";
+import { CliError, usageError } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import {
+  type AnyCommand,
+  defineCommand,
+  type FlagValues,
+  type ValueFlag,
+} from "../../cli/command/define-command.ts";
+import { parseSince, type Since, toTimestamp } from "../../cli/parse/since.ts";
+import { parseName } from "../../cli/parse/text.ts";
+import { describeBackupTime, describeRestore, formatNotes } from "../../format/backup-tables.ts";
+import { serviceName } from "../../format/names.ts";
+import { toMs } from "../../format/time.ts";
+import { findNode, findService } from "../../operations/find-object.ts";
+import { poll } from "../../operations/poll.ts";
+import { awaitService } from "../../operations/service/await-service.ts";
+
+interface Flags {
+  readonly at: Since;
+  readonly id: string;
+  readonly from: string;
+  readonly node: string;
+  readonly as: string;
+  readonly command: string;
+  readonly cancel: boolean;
+  readonly detach: boolean;
+}
+
+export const backupRestore: AnyCommand = defineCommand<Flags>({
+  summary: "Replace a service's data with a backup, and keep the data that it had",
+  argument: { name: "service", completes: "service" },
+  flags: {
+    at: {
+      kind: "value",
+      placeholder: "time",
+      summary: "use the last backup up to a time (2026-01-02T15:04) or a duration ago (8h, 7d)",
+      parse: parseSince,
+    },
+    id: textFlag("backup", "use this backup from 'backup ls' (default: the latest)"),
+    from: textFlag("name", "use the backups of another service, such as the service's former name"),
+    node: {
+      ...textFlag("node", "node for the data (default: the one that has it now)"),
+      completes: "node",
+    },
+    as: textFlag("name", "restore into a new, isolated copy of the service, for a drill"),
+    command: textFlag(
+      "command",
+      "command that loads the backup (default: the service's --restore-command)",
+    ),
+    cancel: { kind: "switch", summary: "give up an unfinished restore, and let the service start" },
+    detach: { kind: "switch", short: "d", summary: "exit without waiting for the result" },
+  },
+  async run(context, { names: [wanted], flags }) {
+    const { client, tell } = context;
+    const service = await findService(context, wanted);
+    const serviceId = service.id;
+    if (flags.cancel === true) {
+      await client.call("CancelRestore", { serviceId });
+      return tell(
+        `${serviceName(service)} continues with the data that its volumes have, if any\n`,
+      );
+    }
+    const backup = await chooseBackup(context, flags.from ?? serviceName(service), flags);
+    const nodeId = flags.node === undefined ? "" : (await findNode(context, flags.node)).id;
+    const { as: copyName = "", command = "" } = flags;
+    const request = { serviceId, backupId: backup.id, nodeId, command, copyName };
+    const { restoreId } = await client.call("RestoreBackup", request);
+    const name = copyName || serviceName(service);
+    tell(
+      `${name}: restoring backup ${backup.id} ${describeBackupTime(backup.timeMs, context.nowMs)}\n`,
+    );
+    if (flags.detach === true) return;
+    const restore = await awaitRestore(context, name, restoreId);
+    tell(formatNotes(name, restore.notes));
+    if (restore.phase !== "done") throw toFailure(name, restore, copyName && backup.service);
+    const restored = await findService(context, restore.serviceId);
+    await awaitService(context, { service: restored, isScaling: true });
+    context.write(`${name}\n`);
+  },
+});
+
+function textFlag(placeholder: string, summary: string): ValueFlag<string> {
+  return { kind: "value", placeholder, summary, parse: parseName };
+}
+
+async function chooseBackup(
+  { client, nowMs }: CommandContext,
+  service: string,
+  { at, id }: FlagValues<Flags>,
+): Promise<BackupEntry> {
+  const what = `cannot restore a backup of ${service}`;
+  if (at !== undefined && id !== undefined)
+    throw usageError(what, "--at and --id exclude each other", "use one of them");
+  const { backups } = await client.call("ListBackups", { service });
+  const untilMs = at === undefined ? Infinity : toMs(toTimestamp(at, nowMs));
+  const backup = backups.findLast((it) => (id === undefined ? it.timeMs <= untilMs : it.id === id));
+  if (backup !== undefined) return backup;
+  const [oldest] = backups;
+  const tooOld = oldest && `the oldest one is ${describeBackupTime(oldest.timeMs, nowMs)}`;
+  throw new CliError("not-found", {
+    what,
+    why: id === undefined ? (tooOld ?? "there is none") : `it has none with the ID ${id}`,
+    remedy: "run 'swarmctl backup ls'; --from selects the backups of another name",
+  });
+}
+
+function awaitRestore(context: CommandContext, name: string, id: string): Promise<RestoreRecord> {
+  const options = { operation: "the restore", isQuiet: false, statusCommand: "backup status" };
+  return poll(context, options, async () => {
+    const { record } = (await findRecord(context.client, restoreRecords, name)) ?? {};
+    if (record?.id === id)
+      return isRestoreActive(record)
+        ? { lines: [describeRestore(name, record)] }
+        : { result: record };
+    const why = "the service was removed, or another restore has begun";
+    throw new CliError("failed", {
+      what: `cannot restore ${name}`,
+      why,
+      remedy: "run 'swarmctl backup status'",
+    });
+  });
+}
+
+function toFailure(name: string, restore: RestoreRecord, source: string): CliError {
+  const again = `swarmctl backup restore ${name}${source && ` --from ${source}`}`;
+  return new CliError("failed", {
+    what: `cannot restore ${name}`,
+    why: restore.phase === "canceled" ? "the restore was canceled" : restore.error,
+    remedy: restore.isIncomplete
+      ? `the service stays stopped; fix the cause, then run '${again}'`
+      : "its data is unchanged; fix the cause, then run the command again",
+  });
+}

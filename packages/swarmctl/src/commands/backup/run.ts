@@ -1,0 +1,37 @@
+import { findRecord } from "@swarmkit/proto/records";
+import { statusRecords, swarmKey } from "@swarmkit/spec/backups";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { serviceName } from "../../format/names.ts";
+import { awaitBackup } from "../../operations/backup/await-backup.ts";
+import { findService } from "../../operations/find-object.ts";
+
+interface Flags {
+  readonly force: boolean;
+  readonly detach: boolean;
+}
+
+export const backupRun: AnyCommand = defineCommand<Flags>({
+  summary: "Back up a service now, and then the swarm's state and images",
+  moreArguments: [{ name: "service", completes: "service" }],
+  flags: {
+    force: {
+      kind: "switch",
+      short: "f",
+      summary: "save the data even if most of it has disappeared since the last backup",
+    },
+    detach: { kind: "switch", short: "d", summary: "exit without waiting for the result" },
+  },
+  async run(context, { more: [wanted], flags }) {
+    const { client } = context;
+    const isSwarm = wanted === undefined || wanted === swarmKey;
+    const service = isSwarm ? undefined : await findService(context, wanted);
+    const request = { serviceId: service?.id ?? "", force: flags.force === true };
+    const { ticket } = await client.call("RunBackup", request);
+    if (flags.detach === true) return;
+    const key = service === undefined ? swarmKey : serviceName(service);
+    context.write(`${(await awaitBackup(context, key, ticket)).backupId}\n`);
+    if (service === undefined) return;
+    const swarm = await findRecord(client, statusRecords, swarmKey);
+    await awaitBackup(context, swarmKey, swarm?.record.requested ?? 0);
+  },
+});

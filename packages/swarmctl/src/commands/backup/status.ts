@@ -1,0 +1,55 @@
+import { findRecord, listRecords } from "@swarmkit/proto/records";
+import {
+  currentKey,
+  repositoryRecords,
+  restoreRecords,
+  statusRecords,
+  swarmKey,
+} from "@swarmkit/spec/backups";
+import { localVolumesOf } from "@swarmkit/spec/local-data";
+import { ownerIdOf } from "@swarmkit/spec/releases";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import {
+  type FormatFlags,
+  formatFlags,
+  showsTable,
+  writeList,
+} from "../../cli/print/output-flags.ts";
+import { toListedStatus, toStatusTable } from "../../format/backup-tables.ts";
+import { toPrintable } from "../../format/printable.ts";
+
+export const backupStatus: AnyCommand = defineCommand<FormatFlags>({
+  summary: "Show each service's latest backup, and the services that have none",
+  flags: formatFlags,
+  async run(context, { flags }) {
+    const { client, nowMs, tell } = context;
+    const [repository, statuses, restores, { services }] = await Promise.all([
+      findRecord(client, repositoryRecords, currentKey),
+      listRecords(client, statusRecords),
+      listRecords(client, restoreRecords),
+      client.call("ListServices", {}),
+    ]);
+    const names = services
+      .filter(({ id, spec }) => {
+        const isKnown = statuses.some(({ record }) => record.serviceId === id);
+        return isKnown || (localVolumesOf(spec.task).length > 0 && ownerIdOf(spec) === undefined);
+      })
+      .map(({ spec }) => spec.annotations.name);
+    const objects = [...(repository ? [swarmKey] : []), ...names.sort()].map((name) =>
+      toListedStatus(
+        name,
+        statuses.find(({ key }) => key === name)?.record,
+        restores.find(({ key }) => key === name)?.record,
+      ),
+    );
+    await writeList(context, flags, { objects, makeTable: () => toStatusTable(objects, nowMs) });
+    if (!showsTable(flags)) return;
+    for (const { name, messages } of objects)
+      for (const message of messages) tell(`${name}: ${toPrintable(message)}\n`);
+    tell(
+      repository
+        ? `Repository: ${toPrintable(repository.record.location)}\n`
+        : "Backups are not enabled; run 'swarmctl backup enable LOCATION'\n",
+    );
+  },
+});

@@ -1,0 +1,112 @@
+// Formats the output of the `backup` commands.
+import type { BackupEntry } from "@swarmkit/proto/types";
+import {
+  type BackupStatus,
+  isRestoreActive,
+  newBackupStatus,
+  type RestoreRecord,
+} from "@swarmkit/spec/backups";
+import { toPrintable } from "./printable.ts";
+import { formatBytes } from "./quantity.ts";
+import type { Table } from "./table.ts";
+import { formatRelative } from "./time.ts";
+
+export interface ListedBackup extends Pick<BackupEntry, "files" | "id" | "method" | "service"> {
+  readonly time: string;
+}
+
+export interface ListedStatus extends Pick<BackupStatus, "backupId" | "bytes" | "schedule"> {
+  readonly name: string;
+  readonly state: string;
+  /** Empty if there is none. */
+  readonly savedAt: string;
+  readonly nextAt: string;
+  readonly messages: readonly string[];
+}
+
+export function toListedBackup({ id, service, method, files, timeMs }: BackupEntry): ListedBackup {
+  return { id, service, time: formatTime(timeMs), method, files };
+}
+
+export function toBackupTable(backups: readonly ListedBackup[], nowMs: number): Table {
+  return {
+    columns: ["ID", "Service", "Time", "Age", "Method", "Files"],
+    rows: backups.map(({ id, service, time, method, files }) => [
+      id,
+      service,
+      time,
+      formatAge(Date.parse(time), nowMs),
+      method,
+      files.map(({ path }) => path).join(", "),
+    ]),
+  };
+}
+
+export function toListedStatus(
+  name: string,
+  status: BackupStatus = newBackupStatus,
+  restore: RestoreRecord | undefined = undefined,
+): ListedStatus {
+  const { backupId, bytes, schedule, error, warning } = status;
+  const hasFailedRestore = restore?.phase === "failed" && restore.isIncomplete;
+  const states = {
+    restoring: restore !== undefined && isRestoreActive(restore),
+    "restore failed": hasFailedRestore,
+    running: status.isRunning,
+    failed: error !== "",
+    overdue: status.isOverdue,
+    "not scheduled": schedule === "",
+    pending: backupId === "",
+  };
+  const [state = "ok"] = Object.entries(states).find(([, applies]) => applies) ?? [];
+  const restoreError =
+    restore?.phase === "failed" ? `the last restore failed: ${restore.error}` : "";
+  const messages = [error, warning, restoreError].filter(Boolean);
+  const times = {
+    savedAt: formatTime(status.savedAt),
+    nextAt: formatTime(Math.max(status.nextAt, status.retryAt)),
+  };
+  return { name, state, schedule, backupId, bytes, ...times, messages };
+}
+
+export function toStatusTable(statuses: readonly ListedStatus[], nowMs: number): Table {
+  return {
+    columns: ["Service", "Schedule", "State", "Last Backup", "Size", "Next Backup"],
+    rows: statuses.map(({ name, schedule, state, savedAt, bytes, nextAt }) => [
+      name,
+      schedule,
+      state,
+      savedAt === "" ? "never" : formatAge(Date.parse(savedAt), nowMs),
+      savedAt === "" ? "" : formatBytes(bytes),
+      schedule && nextAt && formatRelative(Math.max(Date.parse(nextAt), nowMs), nowMs),
+    ]),
+  };
+}
+
+export function describeBackupTime(timeMs: number, nowMs: number): string {
+  return `of ${formatTime(timeMs)} (${formatAge(timeMs, nowMs)})`;
+}
+
+export function describeRestore(
+  name: string,
+  { phase, loadedBytes, error }: RestoreRecord,
+): { readonly text: string; readonly detail: string } {
+  if (phase === "waiting") return { text: `${name}: waiting for its turn`, detail: "" };
+  if (phase === "replacing") return { text: `${name}: replacing the volumes`, detail: "" };
+  const retry = error && ` again, because ${error}`;
+  return { text: `${name}: loading the backup${retry}`, detail: formatBytes(loadedBytes) };
+}
+
+/** Prefixes each line. */
+export function formatNotes(prefix: string, notes: string): string {
+  const lines = notes.split("\n").filter(Boolean);
+  return lines.map((line) => `${prefix}: ${toPrintable(line)}\n`).join("");
+}
+
+function formatAge(timeMs: number, nowMs: number): string {
+  return formatRelative(Math.min(timeMs, nowMs), nowMs);
+}
+
+function formatTime(timeMs: number): string {
+  return timeMs === 0 ? "" : `${new Date(timeMs).toISOString().slice(0, 19)}Z`;
+}

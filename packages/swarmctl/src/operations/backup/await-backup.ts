@@ -1,0 +1,36 @@
+import { findRecord } from "@swarmkit/proto/records";
+import {
+  type BackupStatus,
+  newBackupStatus,
+  statusRecords,
+  swarmKey,
+} from "@swarmkit/spec/backups";
+import { CliError } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import { toPrintable } from "../../format/printable.ts";
+import { formatBytes } from "../../format/quantity.ts";
+import { poll } from "../poll.ts";
+
+/** Resolves when the requested backup has succeeded. Throws CliError otherwise. */
+export async function awaitBackup(
+  context: CommandContext,
+  key: string,
+  ticket: number,
+): Promise<BackupStatus> {
+  const name = key === swarmKey ? "the swarm" : key;
+  const options = { operation: "the backup", isQuiet: false, statusCommand: "backup status" };
+  const status = await poll(context, options, async () => {
+    const { record = newBackupStatus } =
+      (await findRecord(context.client, statusRecords, key)) ?? {};
+    if (record.served >= ticket) return { result: record };
+    const detail = record.isRunning ? "" : "waiting for its turn";
+    return { lines: [{ text: `Backing up ${name}`, detail }] };
+  });
+  if (status.error !== "") {
+    const remedy = `fix the cause, then run 'swarmctl backup run${key === swarmKey ? "" : ` ${key}`}'`;
+    throw new CliError("failed", { what: `cannot back up ${name}`, why: status.error, remedy });
+  }
+  context.tell(`Saved ${name} as backup ${status.backupId} (${formatBytes(status.bytes)})\n`);
+  if (status.warning !== "") context.tell(`Warning: ${toPrintable(status.warning)}\n`);
+  return status;
+}

@@ -1,0 +1,170 @@
+// Decides what one backup of a service reads, and on which nodes.
+import type { Node, Service, Task } from "@swarmkit/proto/types";
+import { isWanted } from "@swarmkit/spec";
+import { backupCommandPolicy, backupMethodPolicy, supportsBackups } from "@swarmkit/spec/backups";
+import {
+  isHeld,
+  isLocalVolume,
+  isMoveOver,
+  isWritableBind,
+  listVolumeMounts,
+  moveRecords,
+  slotKey,
+  slotOfService,
+  slotRecords,
+  splitList,
+  type VolumeMount,
+} from "@swarmkit/spec/local-data";
+import { nameSome, parseShellWords } from "@swarmkit/spec/parse";
+import { readPolicy } from "@swarmkit/spec/policies";
+import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
+import { hostOf } from "../model/engine-support.ts";
+import { describeDoubt } from "../records/data-home.ts";
+import { findVersionFor } from "../records/in-force.ts";
+import { listRecords } from "../records/records.ts";
+import { RestoreHolds } from "../records/restore-holds.ts";
+import { VolumeLocator } from "../records/volume-locator.ts";
+import type { ReadView } from "../store/types.ts";
+import type { FileHead } from "./catalog.ts";
+
+export interface SlotSource {
+  readonly nodeId: string;
+  readonly hostname: string;
+  /** Set for the command method, which has one file without a volume. */
+  readonly exec?: { readonly task: Task; readonly words: readonly string[] };
+  readonly files: readonly (FileHead & { readonly volume: string })[];
+}
+
+export interface BackupPlan {
+  readonly method: "command" | "live" | "pause";
+  readonly slots: readonly SlotSource[];
+  /** Names the data that the backup omits. */
+  readonly warning: string;
+}
+
+/** A file that has shrunk by more than this factor has probably lost its data. */
+const shrinkFactorMax = 10;
+
+export function planBackup(view: ReadView, service: Service): Outcome<BackupPlan> {
+  const words = splitCommand(readPolicy(backupCommandPolicy, service.spec));
+  const method = words.length > 0 ? "command" : readPolicy(backupMethodPolicy, service.spec);
+  if (method === "none")
+    return obstacle("the service has no backup method; set --backup-command or --backup-method");
+  const locator = new VolumeLocator(view);
+  const holds = new RestoreHolds();
+  holds.refresh(view);
+  const slots: SlotSource[] = [];
+  for (const slot of listSlots(view, service)) {
+    const key = slotKey(service.spec.annotations.name, slot);
+    const tasks = view.find("task", { by: "slot", serviceId: service.id, slot });
+    const hold = holds.explainVolumes(slotOfService(service, slot));
+    const home = hold === undefined ? findDataNode(locator, service, slot) : obstacle(hold);
+    if (!home.ok) return home;
+    const task = tasks.find((it) => isWanted(it) && it.status.state === "RUNNING" && !isHeld(it));
+    const node = method === "command" ? task && view.get("node", task.nodeId) : home.value;
+    if (node === undefined)
+      return obstacle(`${key} has no ${method === "command" ? "running task" : "data yet"}`);
+    const unusable = checkNode(node);
+    if (unusable !== undefined) return unusable;
+    const place = { nodeId: node.id, hostname: hostOf(node) };
+    const file = { slot, hostname: place.hostname, source: "", volume: "" };
+    const files = listWrittenVolumes(view, service, slot).map(({ name, source }) => ({
+      ...file,
+      path: `/${key}.${name}.tar`,
+      source,
+      volume: name,
+    }));
+    slots.push(
+      method === "command" && task !== undefined
+        ? { ...place, exec: { task, words }, files: [{ ...file, path: `/${key}.dump` }] }
+        : { ...place, files },
+    );
+  }
+  const omitted = method === "command" ? [] : listOtherMounts(service);
+  const warning = omitted.length === 0 ? "" : `the backup omits ${nameSome(omitted)}`;
+  return succeed({ method, slots, warning });
+}
+
+/** Saving such data would make it the latest backup, and push a good one out. */
+export function checkSize(path: string, bytes: number, previous = 0): string | undefined {
+  if (bytes * shrinkFactorMax >= previous) return undefined;
+  const what = bytes === 0 ? "has become empty" : `has shrunk from ${previous} to ${bytes} bytes`;
+  return `${path.slice(1)} ${what}, so it was not saved; restore the data, or accept the change with 'swarmctl backup run --force'`;
+}
+
+/** Returns the slots that have a task or, if none has, those that have had data. */
+export function listSlots(view: ReadView, service: Service): readonly number[] {
+  const tasks = view.find("task", { by: "service", serviceId: service.id }).filter(isWanted);
+  const prefix = `${service.spec.annotations.name}.`;
+  const records = [...listRecords(view, slotRecords, prefix).values()];
+  const known = tasks.length > 0 ? tasks : records.filter((it) => it.serviceId === service.id);
+  const slots = new Set(known.length > 0 ? known.map(({ slot }) => slot) : [1]);
+  return [...slots].sort((left, right) => left - right);
+}
+
+export function listWrittenVolumes(
+  view: ReadView,
+  service: Service,
+  slot: number,
+): readonly VolumeMount[] {
+  const version = findVersionFor(view, service, { slot, nodeId: "" });
+  return listVolumeMounts(slotOfService(version, slot)).filter(({ isWritable }) => isWritable);
+}
+
+/** Returns the sources of the writable mounts that backups cannot read. */
+export function listOtherMounts(service: Pick<Service, "id" | "spec">): readonly string[] {
+  const tracked = listVolumeMounts(slotOfService(service, 1)).map(({ source }) => source);
+  return (service.spec.task.container?.mounts ?? [])
+    .filter((mount) => (mount.type === "BIND" ? isWritableBind(mount) : !mount.readonly))
+    .filter(
+      (mount) => mount.source !== "" && !(isLocalVolume(mount) && tracked.includes(mount.source)),
+    )
+    .map(({ source }) => source);
+}
+
+export function checkNode(node: Node): Refusal | undefined {
+  if (node.status.state !== "READY")
+    return obstacle(`node ${hostOf(node)} is ${node.status.state}`);
+  if (supportsBackups(node)) return undefined;
+  return obstacle(`node ${hostOf(node)} runs Docker's agent or an older swarmd; upgrade it`);
+}
+
+export function findMove(view: ReadView, volumes: readonly string[]): Refusal | undefined {
+  const moves = [...listRecords(view, moveRecords).values()].filter((move) => !isMoveOver(move));
+  const moved = moves.flatMap((it) => splitList(it.volumes)).find((it) => volumes.includes(it));
+  return moved === undefined ? undefined : obstacle(`volume ${moved} is being moved`);
+}
+
+export function splitCommand(command: string): readonly string[] {
+  const words = parseShellWords(command, { hasComments: false });
+  return words.ok ? words.value : [];
+}
+
+export function obstacle(message: string): Refusal {
+  return refuse("failed-precondition", message);
+}
+
+/** Returns undefined if the slot has no data. A task that has started without its data must not be backed up. */
+function findDataNode(
+  locator: VolumeLocator,
+  service: Service,
+  slot: number,
+): Outcome<Node | undefined> {
+  const { view } = locator;
+  const user = slotOfService(findVersionFor(view, service, { slot, nodeId: "" }), slot);
+  const mounts = listWrittenVolumes(view, service, slot);
+  const nodes = new Set<Node | undefined>();
+  for (const mount of mounts) {
+    const location = locator.locate(user, mount);
+    nodes.add(location?.current.record.presence === "reserved" ? undefined : location?.node);
+    if (location === undefined) continue;
+    const alternatives = [...location.alternatives, ...location.current.rivals];
+    const doubt = describeDoubt({ ...location, alternatives });
+    if (doubt !== undefined) return obstacle(`${doubt}; see 'swarmctl volume ls --local'`);
+    const { hostname } = location.current.record;
+    if (location.node === undefined)
+      return obstacle(`volume ${mount.name} is on ${hostname}, which has left the swarm`);
+  }
+  const names = mounts.map(({ name }) => name);
+  return findMove(view, names) ?? succeed(nodes.size === 1 ? [...nodes][0] : undefined);
+}

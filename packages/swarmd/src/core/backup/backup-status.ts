@@ -1,0 +1,135 @@
+// Keeps each service's backup status: when its next backup is due, and how the last one went.
+import type { RunBackupRequest, RunBackupResponse } from "@swarmkit/proto/types";
+import { backOffDelayMs } from "@swarmkit/spec";
+import {
+  type BackupStatus,
+  backupPolicy,
+  currentKey,
+  type KitVariables,
+  newBackupStatus,
+  overdueMs,
+  repositoryRecords,
+  statusRecords,
+  swarmKey,
+} from "@swarmkit/spec/backups";
+import { readLabel } from "@swarmkit/spec/labels";
+import { readPolicy } from "@swarmkit/spec/policies";
+import { findNextTime } from "@swarmkit/spec/releases";
+import { notFound } from "../control/refusals.ts";
+import { type Outcome, succeed } from "../lib/outcome.ts";
+import type { Millis } from "../lib/time.ts";
+import { inForce } from "../records/in-force.ts";
+import { findRecord, listRecords, putRecord } from "../records/records.ts";
+import { isRecovering } from "../records/restore-holds.ts";
+import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
+import { obstacle } from "./backup-plan.ts";
+import { findKit, putKit } from "./repository.ts";
+
+const swarmSchedule = "@hourly";
+const retryDelays = { firstMs: 60_000, maxMs: 15 * 60_000 };
+
+export type BackupOutcome =
+  | Pick<BackupStatus, "backupId" | "savedAt" | "bytes" | "sizes" | "warning">
+  | Pick<BackupStatus, "error">;
+
+/** Brings the records in line with the services' policies and the time. */
+export function syncStatuses(store: Batch, wallNow: Millis): void {
+  const wanted = new Map<string, Pick<BackupStatus, "serviceId" | "schedule">>();
+  const stored = listRecords(store, statusRecords);
+  for (const service of store.find("service", { by: "all" })) {
+    const { spec } = inForce(store, service);
+    const { labels, name } = spec.annotations;
+    if (readLabel(labels, backupPolicy.label) === undefined && !stored.has(name)) continue;
+    const schedule = readPolicy(backupPolicy, spec);
+    const serviceId = service.id;
+    wanted.set(name, { serviceId, schedule: schedule === backupPolicy.default ? "" : schedule });
+  }
+  if (findRecord(store, repositoryRecords, currentKey) !== undefined)
+    wanted.set(swarmKey, { serviceId: "", schedule: swarmSchedule });
+  for (const key of new Set([...stored.keys(), ...wanted.keys()])) {
+    const { serviceId = "", schedule = "" } = wanted.get(key) ?? {};
+    let status = stored.get(key) ?? newBackupStatus;
+    // A time in the future comes from a clock that was wrong.
+    if (status.schedule !== schedule || status.plannedAt > wallNow + overdueMs) {
+      const nextAt = schedule === "" ? 0 : wallNow;
+      status = { ...status, nextAt, plannedAt: wallNow, error: "", failures: 0, retryAt: 0 };
+    }
+    const isOverdue = status.nextAt > 0 && status.nextAt + overdueMs <= wallNow;
+    const next = { ...status, serviceId, schedule, isOverdue };
+    store.update((tx) => putRecord(tx, statusRecords, key, next));
+  }
+}
+
+/** New settings, which have a later `epoch`, end the back-off. */
+export function dueAtOf(status: BackupStatus, epoch: Millis): Millis {
+  if (status.requested > status.served) return 0;
+  if (status.nextAt === 0) return Infinity;
+  return status.plannedAt < epoch ? status.nextAt : Math.max(status.nextAt, status.retryAt);
+}
+
+export function enableBackups(
+  tx: WriteTransaction,
+  kit: KitVariables,
+  wallNow: Millis,
+): Outcome<void> {
+  putKit(tx, kit, wallNow);
+  requestBackup(tx, swarmKey);
+  return succeed(undefined);
+}
+
+export function runBackup(
+  { serviceId, force }: RunBackupRequest,
+  tx: WriteTransaction,
+): Outcome<RunBackupResponse> {
+  const key = serviceId === "" ? swarmKey : tx.get("service", serviceId)?.spec.annotations.name;
+  if (key === undefined) return notFound("service", serviceId);
+  const kit = findKit(tx);
+  if (!kit.ok) return kit;
+  if (isRecovering(tx))
+    return obstacle("the swarm is being recovered; run 'swarmctl backup recover' first");
+  return succeed({ ticket: requestBackup(tx, key, force) });
+}
+
+export function requestBackup(tx: WriteTransaction, key: string, isForced = false): number {
+  const old = findStatus(tx, key);
+  const requested = old.requested + 1;
+  putRecord(tx, statusRecords, key, { ...old, requested, isForced: old.isForced || isForced });
+  return requested;
+}
+
+/** `ticket` is the last request that existed when the backup began. */
+export function recordOutcome(
+  tx: WriteTransaction,
+  { key, ticket }: { readonly key: string; readonly ticket: number },
+  outcome: BackupOutcome,
+  wallNow: Millis,
+): void {
+  const old = findStatus(tx, key);
+  const isForced = old.isForced && old.requested > ticket;
+  const served = { ...old, ...outcome, served: ticket, isForced, isRunning: false };
+  if ("error" in outcome) {
+    const retryAt = wallNow + backOffDelayMs(retryDelays, old.failures);
+    const nextAt = Math.min(old.nextAt, wallNow);
+    putRecord(tx, statusRecords, key, {
+      ...served,
+      nextAt,
+      plannedAt: wallNow,
+      retryAt,
+      failures: old.failures + 1,
+    });
+    return;
+  }
+  putRecord(tx, statusRecords, key, { ...served, ...planNext(old, wallNow) });
+  // The data is of no use without the service's spec, secrets and image.
+  if (key !== swarmKey) requestBackup(tx, swarmKey);
+}
+
+export function planNext({ schedule }: BackupStatus, wallNow: Millis): Partial<BackupStatus> {
+  const nextAt = schedule && findNextTime({ expression: schedule, zone: "UTC" }, wallNow);
+  const times = { nextAt: nextAt || 0, plannedAt: wallNow, retryAt: 0 };
+  return { ...times, error: "", failures: 0, isOverdue: false };
+}
+
+export function findStatus(view: ReadView, key: string): BackupStatus {
+  return findRecord(view, statusRecords, key) ?? newBackupStatus;
+}

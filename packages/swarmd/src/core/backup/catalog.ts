@@ -1,0 +1,68 @@
+// Describes backups in restic's tags, and finds them again. A backup has one snapshot for each file, and exists only if
+// the repository has all of them. docs/inside/backups.md lists the tags.
+import type { BackupEntry, BackupFile } from "@swarmkit/proto/types";
+import type { Millis } from "../lib/time.ts";
+
+export interface ResticSnapshot {
+  readonly id: string;
+  readonly timeMs: Millis;
+  readonly tags?: readonly string[] | null;
+}
+
+export type BackupHead = Omit<BackupEntry, "files">;
+export type FileHead = Omit<BackupFile, "snapshotId">;
+
+export interface Catalog {
+  /** Oldest first. */
+  readonly complete: readonly BackupEntry[];
+  readonly incomplete: readonly BackupEntry[];
+}
+
+export function toTags(backup: BackupHead, file: FileHead, fileCount: number): readonly string[] {
+  const { id, service, method, epoch } = backup;
+  const { path, slot, source, hostname } = file;
+  const fields = { service, backup: id, method, epoch, files: fileCount };
+  const entries = Object.entries({ ...fields, file: path.slice(1), slot, source, node: hostname });
+  // restic splits tags at commas and trims them.
+  const encode = (text: string): string => text.replace(/[%,\s]/g, encodeURIComponent);
+  return entries
+    .filter(([, value]) => value !== "" && value !== 0)
+    .map(([key, value]) => `${key}=${encode(String(value))}`);
+}
+
+/** Ignores the snapshots that others have saved. */
+export function readCatalog(snapshots: readonly ResticSnapshot[]): Catalog {
+  const tagged = snapshots.map((snapshot) => ({ snapshot, tag: readTags(snapshot) }));
+  const ours = tagged.filter(({ tag }) => tag("backup") !== "" && tag("files") !== "");
+  const [complete, incomplete]: [BackupEntry[], BackupEntry[]] = [[], []];
+  for (const [id, parts] of Map.groupBy(ours, ({ tag }) => tag("backup"))) {
+    const files = parts.map(({ snapshot, tag }) => ({
+      snapshotId: snapshot.id,
+      path: `/${tag("file")}`,
+      slot: Number(tag("slot")),
+      source: tag("source"),
+      hostname: tag("node"),
+    }));
+    const [{ snapshot, tag }] = parts as [(typeof parts)[number]];
+    const { timeMs } = snapshot;
+    const head = { id, service: tag("service"), method: tag("method"), timeMs };
+    const isComplete = new Set(files.map(({ path }) => path)).size === Number(tag("files"));
+    (isComplete ? complete : incomplete).push({ ...head, epoch: Number(tag("epoch")), files });
+  }
+  return { complete: complete.sort((left, right) => left.timeMs - right.timeMs), incomplete };
+}
+
+/**
+ * A recovered swarm has the ID of its original. If the original is still alive, as after a drill, the copy's backups
+ * would pass for the original's.
+ */
+export function findLiveOriginal({ complete }: Catalog, epoch: Millis): BackupEntry | undefined {
+  return complete.findLast((backup) => backup.epoch < epoch && backup.timeMs > epoch);
+}
+
+function readTags({ tags }: ResticSnapshot): (key: string) => string {
+  return (key) => {
+    const text = tags?.find((tag) => tag.startsWith(`${key}=`))?.slice(key.length + 1) ?? "";
+    return text.replace(/%([0-7][\dA-F])/g, (_, hex) => String.fromCharCode(parseInt(hex, 16)));
+  };
+}

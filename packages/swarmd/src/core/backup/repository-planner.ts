@@ -1,0 +1,274 @@
+// Decides what the leader does with the backup repository, one job at a time: restores first, then the backup that has
+// waited longest. A new leader repeats the job that its predecessor had begun. It has no deadline until backups are used.
+import type { Node, Service } from "@swarmkit/proto/types";
+import {
+  type BackupStatus,
+  backupPolicy,
+  backupRetentionPolicy,
+  currentKey,
+  isRestoreActive,
+  type KitVariables,
+  type RecoveryRecord,
+  type RestoreRecord,
+  type Retention,
+  recoveryRecords,
+  repositoryRecords,
+  restoreRecords,
+  statusRecords,
+  swarmKey,
+} from "@swarmkit/spec/backups";
+import { readLabel } from "@swarmkit/spec/labels";
+import { readPolicy } from "@swarmkit/spec/policies";
+import type { IdSource } from "../lib/ids.ts";
+import { succeed } from "../lib/outcome.ts";
+import { earliest, type Millis } from "../lib/time.ts";
+import { isPendingNode } from "../model/pending-node.ts";
+import { inForce } from "../records/in-force.ts";
+import { changeRecord, findRecord, listRecords, removeRecord } from "../records/records.ts";
+import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
+import type { Batch, Commit, StoreEvent } from "../store/types.ts";
+import { type BackupPlan, obstacle, planBackup } from "./backup-plan.ts";
+import {
+  type BackupOutcome,
+  dueAtOf,
+  planNext,
+  recordOutcome,
+  syncStatuses,
+} from "./backup-status.ts";
+import type { BackupHead } from "./catalog.ts";
+import { findEpoch, findKit, hasBackupRecords } from "./repository.ts";
+import { finishRestore, removeLoader } from "./restore-steps.ts";
+import { succeedNodes } from "./successors.ts";
+
+/** Groups the commits of a deployment into one plan. */
+const gatherMs: Millis = 100;
+/** The time of day can jump while a timer waits. */
+const sleepMsMax: Millis = 60_000;
+const recheckMs: Millis = 2000;
+/** A scheduled backup waits this long for a task that is starting or a volume that is moving, before it fails. */
+const patienceMs: Millis = 2 * 60_000;
+const swarmDelayMsMax: Millis = 90 * 60_000;
+const pruneIntervalMs: Millis = 24 * 3_600_000;
+
+export interface SaveJob {
+  readonly kind: "save";
+  readonly kit: KitVariables;
+  readonly key: string;
+  readonly ticket: number;
+  readonly head: BackupHead;
+  /** Undefined for the swarm's own backup. */
+  readonly plan: BackupPlan | undefined;
+  /** The sizes of the previous backup's files. Empty if the user has accepted any change. */
+  readonly sizes: Readonly<Record<string, number>>;
+  readonly retention: Retention;
+  readonly prunes: boolean;
+}
+
+export interface RestoreJob {
+  readonly kind: "restore";
+  readonly kit: KitVariables;
+  readonly key: string;
+  readonly restore: RestoreRecord;
+}
+
+export interface ImagesJob {
+  readonly kind: "images";
+  readonly kit: KitVariables;
+  readonly backupId: string;
+}
+
+export type RepositoryJob = SaveJob | RestoreJob | ImagesJob;
+/** The other jobs have only an error, which is empty after a success. */
+export type RepositoryResult = BackupOutcome;
+
+export interface RepositoryPlannerOptions {
+  readonly ids: IdSource;
+  readonly wallNow: () => Millis;
+}
+
+const ownKinds = [recoveryRecords, repositoryRecords, restoreRecords, statusRecords];
+
+export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryResult> {
+  readonly #options: RepositoryPlannerOptions;
+  #running: RepositoryJob | undefined;
+  #planAt: Millis | undefined;
+  #isUsed = false;
+
+  constructor(options: RepositoryPlannerOptions) {
+    this.#options = options;
+  }
+
+  concerns(event: StoreEvent): boolean {
+    if (event.table === "service") return this.#isUsed || isScheduled(event.object);
+    return event.table === "resource" && ownKinds.some(({ kind }) => kind === event.object.kind);
+  }
+
+  start({ now, store }: JobWorld): readonly RepositoryJob[] {
+    this.#isUsed =
+      hasBackupRecords(store) || store.find("service", { by: "all" }).some(isScheduled);
+    if (this.#isUsed) this.#planAt = now;
+    return [];
+  }
+
+  handle(_commit: Commit, { now }: JobWorld): readonly RepositoryJob[] {
+    this.#isUsed = true;
+    this.#planAt = earliest([this.#planAt, now + gatherMs]);
+    return [];
+  }
+
+  tick({ now, store }: JobWorld): readonly RepositoryJob[] {
+    const wallNow = Math.floor(this.#options.wallNow());
+    this.#planAt = now + sleepMsMax;
+    syncStatuses(store, wallNow);
+    if (this.#running !== undefined) return [];
+    cleanUp(store);
+    // A node that is about to reconnect may have the data.
+    const next = store.find("node", { by: "all" }).some(isReconnecting)
+      ? wallNow + recheckMs
+      : this.#chooseJob(store, wallNow);
+    if (typeof next === "number") this.#planAt = now + Math.min(next - wallNow, sleepMsMax);
+    else this.#running = next;
+    return this.#running === undefined ? [] : [this.#running];
+  }
+
+  finished(job: RepositoryJob, result: RepositoryResult, world: JobWorld): readonly never[] {
+    const wallNow = Math.floor(this.#options.wallNow());
+    const error = "error" in result ? result.error : "";
+    this.#running = undefined;
+    this.#planAt = world.now;
+    world.store.update((tx) => {
+      if (job.kind === "images")
+        return changeRecord(tx, recoveryRecords, currentKey, { phase: "data", imagesError: error });
+      if (job.kind === "save") {
+        if (job.prunes) changeRecord(tx, repositoryRecords, currentKey, { prunedAt: wallNow });
+        return recordOutcome(tx, job, result, wallNow);
+      }
+      const restore = findRecord(tx, restoreRecords, job.key);
+      if (restore?.id === job.restore.id && isRestoreActive(restore))
+        finishRestore(tx, job.key, error);
+    });
+    return [];
+  }
+
+  nextDeadline(): Millis | undefined {
+    return this.#planAt;
+  }
+
+  /** Returns the next job, or the time of day at which there may be one. */
+  #chooseJob(store: Batch, wallNow: Millis): RepositoryJob | Millis {
+    const kit = findKit(store);
+    const recovery = findRecord(store, recoveryRecords, currentKey);
+    if (recovery?.phase === "joining") return Infinity;
+    if (recovery?.phase === "placing") return place(store, recovery, wallNow);
+    if (recovery?.phase === "images" && kit.ok)
+      return { kind: "images", kit: kit.value, backupId: recovery.backupId };
+    const [key, restore] =
+      [...listRecords(store, restoreRecords)].find(([, it]) => isRestoreActive(it)) ?? [];
+    if (key !== undefined && restore !== undefined) {
+      if (kit.ok) return { kind: "restore", kit: kit.value, key, restore };
+      store.update((tx) => finishRestore(tx, key, kit.message));
+      return wallNow;
+    }
+    if (recovery !== undefined && recovery.phase !== "done") endRecovery(store, wallNow);
+    const epoch = findEpoch(store);
+    // One backup of the swarm follows those of all services that are due, unless they keep it waiting for too long.
+    const order = ([name, status]: readonly [string, BackupStatus]): number =>
+      name === swarmKey && status.savedAt + swarmDelayMsMax > wallNow
+        ? Number.MAX_VALUE
+        : dueAtOf(status, epoch);
+    const statuses = [...listRecords(store, statusRecords)];
+    let nextAt = Infinity;
+    for (const [name, status] of statuses.sort((left, right) => order(left) - order(right) || 0)) {
+      const dueAt = dueAtOf(status, epoch);
+      const next = dueAt > wallNow ? dueAt : this.#beginSave(store, name, status, wallNow);
+      if (typeof next !== "number") return next;
+      nextAt = Math.min(nextAt, next);
+    }
+    return nextAt;
+  }
+
+  #beginSave(store: Batch, key: string, status: BackupStatus, wallNow: Millis): SaveJob | Millis {
+    const stored = store.get("service", status.serviceId);
+    const service = stored && inForce(store, stored);
+    const kit = findKit(store);
+    const ticket = status.requested;
+    const orphan = key === swarmKey ? succeed(undefined) : obstacle("the service has been removed");
+    const plan = service === undefined ? orphan : planBackup(store, service);
+    if (!kit.ok || !plan.ok) {
+      const isPatient = kit.ok && ticket === status.served && wallNow < status.nextAt + patienceMs;
+      const error = kit.ok ? (plan.ok ? "" : plan.message) : kit.message;
+      if (!isPatient) store.update((tx) => recordOutcome(tx, { key, ticket }, { error }, wallNow));
+      return wallNow + recheckMs;
+    }
+    store.update((tx) => changeRecord(tx, statusRecords, key, { isRunning: true }));
+    const { prunedAt = wallNow } = findRecord(store, repositoryRecords, currentKey) ?? {};
+    // restic stores whole seconds, and they order the backups.
+    const timeMs = wallNow - (wallNow % 1000);
+    const head = {
+      id: this.#options.ids().slice(0, 12),
+      service: key,
+      timeMs,
+      epoch: findEpoch(store),
+    };
+    return {
+      kind: "save",
+      kit: kit.value,
+      key,
+      ticket,
+      head: { ...head, method: plan.value?.method ?? "swarm" },
+      plan: plan.value,
+      sizes: status.isForced ? {} : readSizes(status),
+      retention: service
+        ? readPolicy(backupRetentionPolicy, service.spec)
+        : backupRetentionPolicy.default,
+      prunes: key === swarmKey && Math.abs(wallNow - prunedAt) >= pruneIntervalMs,
+    };
+  }
+}
+
+/** Removes what finished or interrupted jobs have left, and the restores of removed services. */
+function cleanUp(store: Batch): void {
+  for (const [key, { isRunning }] of listRecords(store, statusRecords)) {
+    if (isRunning) store.update((tx) => changeRecord(tx, statusRecords, key, { isRunning: false }));
+  }
+  for (const [key, { serviceId }] of listRecords(store, restoreRecords)) {
+    store.update((tx) => {
+      removeLoader(tx, key);
+      if (tx.get("service", serviceId) === undefined) removeRecord(tx, restoreRecords, key);
+    });
+  }
+}
+
+function place(store: Batch, recovery: RecoveryRecord, wallNow: Millis): Millis {
+  const notes = [...succeedNodes(store, recovery.formerNodes), recovery.notes].filter(Boolean);
+  const placed = { phase: "images", formerNodes: "[]", notes: notes.join("\n") } as const;
+  store.update((tx) => changeRecord(tx, recoveryRecords, currentKey, placed));
+  return wallNow;
+}
+
+/** Backups resume at their next scheduled times, which leaves time to disable them after a drill. */
+function endRecovery(store: Batch, wallNow: Millis): void {
+  for (const [key, status] of listRecords(store, statusRecords))
+    store.update((tx) => changeRecord(tx, statusRecords, key, planNext(status, wallNow)));
+  store.update((tx) => changeRecord(tx, recoveryRecords, currentKey, { phase: "done" }));
+}
+
+function isScheduled({ spec }: Service): boolean {
+  return readLabel(spec.annotations.labels, backupPolicy.label) !== undefined;
+}
+
+function isReconnecting(node: Node): boolean {
+  const { state } = node.status;
+  return (
+    state !== "READY" && state !== "DOWN" && node.description !== undefined && !isPendingNode(node)
+  );
+}
+
+/** Any client can write a record. */
+function readSizes({ sizes }: BackupStatus): Readonly<Record<string, number>> {
+  try {
+    return { ...JSON.parse(sizes) };
+  } catch {
+    return {};
+  }
+}

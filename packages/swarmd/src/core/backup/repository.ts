@@ -1,0 +1,87 @@
+// The repository's settings in the store.
+import type { RecoveryKit } from "@swarmkit/proto/types";
+import {
+  backupsFeature,
+  currentKey,
+  isRestoreActive,
+  type KitVariables,
+  redactLocation,
+  repositoryRecords,
+  restoreRecords,
+  statusRecords,
+} from "@swarmkit/spec/backups";
+import { findUnawareManagers } from "@swarmkit/spec/policies";
+import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
+import type { Millis } from "../lib/time.ts";
+import {
+  putInternalSecret,
+  readInternalSecret,
+  removeInternalSecret,
+} from "../records/internal-secrets.ts";
+import { findRecord, listRecords, putRecord, removeRecord } from "../records/records.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
+
+const kitSecret = "backup/kit";
+/** Stored before a repository is initialized with it, and never removed, so that no failure can lose it. */
+const passwordSecret = "backup/password";
+
+export function findKit(view: ReadView): Outcome<KitVariables> {
+  const text = readInternalSecret(view, kitSecret);
+  if (text !== undefined) return succeed(JSON.parse(text));
+  const remedy = "run 'swarmctl backup enable LOCATION'";
+  return refuse("failed-precondition", `backups are not enabled; ${remedy}`);
+}
+
+export function getRecoveryKit(_request: object, view: ReadView): Outcome<RecoveryKit> {
+  const kit = findKit(view);
+  return kit.ok ? succeed({ variables: kit.value }) : kit;
+}
+
+export function findEpoch(view: ReadView): Millis {
+  return findRecord(view, repositoryRecords, currentKey)?.epoch ?? 0;
+}
+
+/** Returns the password for a repository for which the user has given none. */
+export function ensurePassword(tx: WriteTransaction, location: string, fresh: string): string {
+  const kit = findKit(tx);
+  const current = kit.ok && kit.value["RESTIC_REPOSITORY"] === location ? kit.value : {};
+  if (readInternalSecret(tx, passwordSecret) === undefined)
+    putInternalSecret(tx, passwordSecret, fresh);
+  return current["RESTIC_PASSWORD"] ?? readInternalSecret(tx, passwordSecret) ?? fresh;
+}
+
+export function putKit(tx: WriteTransaction, kit: KitVariables, epoch: Millis): void {
+  const location = redactLocation(kit["RESTIC_REPOSITORY"] ?? "");
+  putInternalSecret(tx, kitSecret, JSON.stringify(kit));
+  putRecord(tx, repositoryRecords, currentKey, { location, epoch, prunedAt: epoch });
+}
+
+export function disableBackups(_request: object, tx: WriteTransaction): Outcome<object> {
+  const refusal = checkNoRestore(tx);
+  if (refusal !== undefined) return refusal;
+  removeInternalSecret(tx, kitSecret);
+  removeRecord(tx, repositoryRecords, currentKey);
+  return succeed({});
+}
+
+export function checkNoRestore(view: ReadView): Refusal | undefined {
+  const [name] = [...listRecords(view, restoreRecords)].find(([, it]) => isRestoreActive(it)) ?? [];
+  if (name === undefined) return undefined;
+  const remedy = `wait, or run 'swarmctl backup restore ${name} --cancel'`;
+  return refuse("failed-precondition", `service ${name} is being restored; ${remedy}`);
+}
+
+/** Another leader would start tasks on volumes that a restore holds. */
+export function checkManagers(view: ReadView): Refusal | undefined {
+  const unaware = findUnawareManagers(view.find("node", { by: "all" }), backupsFeature);
+  if (unaware.length === 0) return undefined;
+  const what = `these managers do not support backups: ${unaware.join(", ")}`;
+  return refuse("failed-precondition", `${what}; upgrade or demote them`);
+}
+
+/** Whether the feature has ever been used. Until then, it needs no timer. */
+export function hasBackupRecords(view: ReadView): boolean {
+  return [repositoryRecords, restoreRecords, statusRecords].some(
+    ({ namePrefix: prefix }) => view.find("resource", { by: "name-prefix", prefix }).length > 0,
+  );
+}

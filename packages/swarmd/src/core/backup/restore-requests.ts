@@ -1,0 +1,144 @@
+// Handles the requests that start and cancel a restore.
+import type {
+  CancelRestoreRequest,
+  Mount,
+  RestoreBackupRequest,
+  RestoreBackupResponse,
+  Service,
+  ServiceSpec,
+} from "@swarmkit/proto/types";
+import { checkServiceSpec } from "@swarmkit/spec";
+import {
+  isRestoreActive,
+  newRestore,
+  restoreCommandPolicy,
+  restoreRecords,
+} from "@swarmkit/spec/backups";
+import { isLocalVolume } from "@swarmkit/spec/local-data";
+import { containerPolicies, stickyVolumesPolicy } from "@swarmkit/spec/policies";
+import { stackLabel } from "@swarmkit/spec/stack";
+import type { ControlContext } from "../control/context.ts";
+import { notFound } from "../control/refusals.ts";
+import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
+import { emptyMeta } from "../model/empty.ts";
+import { inForce } from "../records/in-force.ts";
+import { changeRecord, findRecord, putRecord } from "../records/records.ts";
+import { VolumeLocator } from "../records/volume-locator.ts";
+import type { WriteTransaction } from "../store/types.ts";
+import { listWrittenVolumes, obstacle } from "./backup-plan.ts";
+import { checkManagers, findKit } from "./repository.ts";
+
+export function restoreBackup(
+  { serviceId, backupId, nodeId, command, copyName }: RestoreBackupRequest,
+  tx: WriteTransaction,
+  { ids }: Pick<ControlContext, "ids">,
+): Outcome<RestoreBackupResponse> {
+  const stored = tx.get("service", serviceId);
+  if (stored === undefined) return notFound("service", serviceId);
+  if (nodeId !== "" && tx.get("node", nodeId) === undefined) return notFound("node", nodeId);
+  const kit = findKit(tx);
+  const refusal = kit.ok ? checkManagers(tx) : kit;
+  if (refusal !== undefined) return refusal;
+  const parsed = restoreCommandPolicy.type.parse(command);
+  if (!parsed.ok)
+    return refuse("invalid-argument", `invalid restore command: ${parsed.why}; ${parsed.remedy}`);
+  if (stored.spec.replicated === undefined || listWrittenVolumes(tx, stored, 1).length === 0)
+    return obstacle("only a replicated service with a named local volume can be restored");
+  const target =
+    copyName === "" ? succeed(stored) : createCopy(tx, inForce(tx, stored), copyName, ids());
+  if (!target.ok) return target;
+  const { name } = target.value.spec.annotations;
+  const found = findRecord(tx, restoreRecords, name);
+  const old = found?.serviceId === target.value.id ? found : undefined;
+  if (found !== undefined && isRestoreActive(found))
+    return obstacle(`service ${name} is already being restored; wait, or add --cancel`);
+  const request = { id: ids(), serviceId: target.value.id, backupId, nodeId, command };
+  const { heldVolumes, isIncomplete, isRecovery, volumePrefix } = old ?? newRestore;
+  const copy = copyName !== "" && {
+    volumePrefix: `${copyName}_`,
+    heldVolumes: listAllVolumes(tx, target.value).join(),
+    isIncomplete: true,
+  };
+  const inherited = {
+    heldVolumes,
+    isIncomplete,
+    volumePrefix,
+    isRecovery: isRecovery && isIncomplete,
+  };
+  putRecord(tx, restoreRecords, name, { ...newRestore, ...request, ...inherited, ...copy });
+  return succeed({ restoreId: request.id });
+}
+
+export function cancelRestore(
+  { serviceId }: CancelRestoreRequest,
+  tx: WriteTransaction,
+): Outcome<object> {
+  const name = tx.get("service", serviceId)?.spec.annotations.name;
+  if (name === undefined) return notFound("service", serviceId);
+  const restore = findRecord(tx, restoreRecords, name);
+  if (restore === undefined || restore.phase === "done")
+    return obstacle(`service ${name} has no unfinished restore`);
+  if (restore.phase === "replacing")
+    return obstacle(`the volumes of ${name} are being replaced; wait for the restore to finish`);
+  const released = { heldVolumes: "", isIncomplete: false };
+  changeRecord(tx, restoreRecords, name, { ...released, phase: "canceled" });
+  return succeed({});
+}
+
+/** Includes the volumes of the slots that have no task yet. */
+export function listAllVolumes(tx: WriteTransaction, service: Service): readonly string[] {
+  const tasks = tx.find("task", { by: "service", serviceId: service.id });
+  const count = Math.max(1, service.spec.replicated?.replicas ?? 0);
+  const slots = [
+    ...Array.from({ length: count }, (_, index) => index + 1),
+    ...tasks.map((it) => it.slot),
+  ];
+  const mounts = slots.flatMap((slot) => listWrittenVolumes(tx, service, slot));
+  return [...new Set(mounts.map(({ name }) => name))];
+}
+
+/** Gives the service other volumes, and takes away its write access to any other data. */
+export function withVolumes(spec: ServiceSpec, rename: (source: string) => string): ServiceSpec {
+  const { container } = spec.task;
+  const isolate = (mount: Mount): Mount => {
+    if (mount.readonly || mount.source === "") return mount;
+    const isPlain = Object.keys(mount.volumeOptions?.driverConfig?.options ?? {}).length === 0;
+    const source = isLocalVolume(mount) && isPlain ? rename(mount.source) : mount.source;
+    return { ...mount, source, readonly: source === mount.source };
+  };
+  const mounts = container?.mounts.map(isolate) ?? [];
+  return { ...spec, task: { ...spec.task, container: container && { ...container, mounts } } };
+}
+
+/** The copy has no networks, ports, routes, schedules or stack, so it neither receives requests nor acts for the original. */
+function createCopy(
+  tx: WriteTransaction,
+  original: Service,
+  name: string,
+  id: string,
+): Outcome<Service> {
+  const { annotations, task, replicated } = withVolumes(original.spec, (it) => `${name}_${it}`);
+  const kept = [...containerPolicies, stickyVolumesPolicy, restoreCommandPolicy];
+  const labels = Object.entries(annotations.labels).filter(([key]) =>
+    kept.some(({ label }) => label === key),
+  );
+  const { [stackLabel]: _, ...containerLabels } = task.container?.labels ?? {};
+  const container = task.container && { ...task.container, labels: containerLabels };
+  const spec: ServiceSpec = {
+    annotations: { name, labels: Object.fromEntries(labels), indices: [] },
+    task: { ...task, container, networks: [] },
+    replicated,
+    networks: [],
+  };
+  const refusal = checkServiceSpec(spec);
+  if (refusal !== undefined) return refusal;
+  const copy = { id, meta: emptyMeta, spec, pendingDelete: false, specVersion: { index: 0 } };
+  if (tx.find("service", { by: "name", name }).length > 0)
+    return refuse("already-exists", `service ${name} already exists; choose another name`);
+  const locator = new VolumeLocator(tx);
+  const taken = listAllVolumes(tx, copy).find((volume) => locator.sharersOf(volume).length > 0);
+  if (taken !== undefined)
+    return obstacle(`the copy would use volume ${taken}, which is in use; choose another name`);
+  tx.create("service", copy);
+  return succeed(copy);
+}

@@ -1,0 +1,129 @@
+// The store's part in each step of a restore. The shell moves the data in between.
+import type { Service, Task } from "@swarmkit/proto/types";
+import { type RestoreRecord, restoreRecords, statusRecords } from "@swarmkit/spec/backups";
+import {
+  chooseCopy,
+  isPerNodeWriter,
+  slotOfService,
+  splitList,
+  withRivals,
+} from "@swarmkit/spec/local-data";
+import type { CopyRecord } from "@swarmkit/spec/records";
+import type { IdSource } from "../lib/ids.ts";
+import type { Millis } from "../lib/time.ts";
+import { findVersionFor } from "../records/in-force.ts";
+import { changeRecord, findRecord } from "../records/records.ts";
+import { toLoaderSpec } from "../records/run-spec.ts";
+import { createJob } from "../records/runs.ts";
+import { keyOfSlot, recordDataNode } from "../records/slot-data.ts";
+import { mayRun } from "../records/task-liveness.ts";
+import { listCopies, putCopy } from "../records/volume-copies.ts";
+import { findMount, VolumeLocator } from "../records/volume-locator.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
+import { listTargetNames, type RestorePlan, type SlotTarget } from "./restore-plan.ts";
+import { withVolumes } from "./restore-requests.ts";
+
+/** Runs the service's own program on the staging volumes. `staged` has their names, by the volumes that they replace. */
+export function startLoader(
+  tx: WriteTransaction,
+  service: Service,
+  target: SlotTarget,
+  loader: {
+    readonly id: string;
+    readonly staged: ReadonlyMap<string, string>;
+    readonly now: Millis;
+  },
+): void {
+  const { id, staged, now } = loader;
+  const version = findVersionFor(tx, service, { slot: target.slot, nodeId: "" });
+  const rename = (source: string): string =>
+    staged.get(target.volumes.find((volume) => volume.source === source)?.name ?? "") ?? source;
+  const owner = { ...version, spec: withVolumes(version.spec, rename) };
+  const { name } = service.spec.annotations;
+  createJob(tx, id, toLoaderSpec(owner, `${name.slice(0, 29)}-restore-${id}`, target), now);
+  changeRecord(tx, restoreRecords, name, { loaderId: id });
+}
+
+export function removeLoader(tx: WriteTransaction, key: string): void {
+  const { loaderId = "" } = findRecord(tx, restoreRecords, key) ?? {};
+  if (tx.get("service", loaderId) !== undefined) tx.remove("service", loaderId);
+  changeRecord(tx, restoreRecords, key, { loaderId: "" });
+}
+
+export function findLoaderTask(view: ReadView, serviceId: string): Task | undefined {
+  return view.find("task", { by: "service", serviceId })[0];
+}
+
+/** Makes the swarm stop the volumes' users. */
+export function holdVolumes(tx: WriteTransaction, key: string, plan: RestorePlan): void {
+  const old = splitList(findRecord(tx, restoreRecords, key)?.heldVolumes ?? "");
+  const heldVolumes = [...new Set([...old, ...listTargetNames(plan)])].join();
+  changeRecord(tx, restoreRecords, key, { phase: "replacing", heldVolumes, error: "" });
+}
+
+/** Returns a task that may still be using one of the volumes. */
+export function findVolumeUser(view: ReadView, plan: RestorePlan): Task | undefined {
+  const names = listTargetNames(plan);
+  return view
+    .find("task", { by: "all" })
+    .filter((task) => mayRun(view, task))
+    .find((task) => names.some((name) => findMount(task, name) !== undefined));
+}
+
+/** Returns the markers that make the restored volumes the current copies, in place of the slots' data anywhere else. */
+export function planMarkers(
+  view: ReadView,
+  service: Service,
+  plan: RestorePlan,
+  ids: IdSource,
+): ReadonlyMap<SlotTarget, readonly CopyRecord[]> {
+  const locator = new VolumeLocator(view);
+  const planSlot = ({ slot, nodeId, hostname, volumes }: SlotTarget): readonly CopyRecord[] => {
+    const version = findVersionFor(view, service, { slot, nodeId: "" });
+    const user = slotOfService(version, slot);
+    return volumes.map(({ name }) => {
+      const mount = findMount(user, name);
+      const { current, alternatives = [] } = (mount && locator.locate(user, mount)) ?? {};
+      const givenUp = current === undefined ? [] : [current, ...alternatives].flatMap(withRivals);
+      const choice = {
+        place: { name, nodeId, hostname },
+        kept: undefined,
+        givenUp,
+        freshId: ids(),
+      };
+      return {
+        ...chooseCopy(listCopies(view, name), choice),
+        isPerNode: mount !== undefined && isPerNodeWriter(version.spec, mount),
+        writer: keyOfSlot(service, slot),
+        serviceId: service.id,
+        usedBy: "backup restore",
+      };
+    });
+  };
+  return new Map(plan.slots.map((target) => [target, planSlot(target)]));
+}
+
+/** Records a slot's new data. The node may have reported it already. */
+export function recordRestored(
+  tx: WriteTransaction,
+  service: Service,
+  { slot, nodeId }: SlotTarget,
+  copies: readonly CopyRecord[],
+): void {
+  for (const copy of copies) {
+    if (!listCopies(tx, copy.name).some(({ dataId }) => dataId === copy.dataId)) putCopy(tx, copy);
+  }
+  recordDataNode(tx, service, slot, nodeId);
+}
+
+/** After a failure, the volumes stay held unless they still have the service's data. */
+export function finishRestore(tx: WriteTransaction, key: string, error: string): void {
+  const old = findRecord(tx, restoreRecords, key);
+  if (old === undefined) return;
+  const released: Partial<RestoreRecord> = { heldVolumes: "", isIncomplete: false };
+  const phase = error === "" ? "done" : "failed";
+  const staysHeld = error !== "" && old.isIncomplete;
+  changeRecord(tx, restoreRecords, key, { phase, error, ...(!staysHeld && released) });
+  // An older backup may be much smaller than the latest.
+  if (error === "") changeRecord(tx, statusRecords, key, { sizes: "{}" });
+}

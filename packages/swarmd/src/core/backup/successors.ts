@@ -1,0 +1,103 @@
+// Lets the nodes of a recovered swarm take the places of the lost ones, so that placement constraints can be met.
+import type { Node, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
+import { compareText } from "@swarmkit/spec";
+import { type Labels, labelPrefix } from "@swarmkit/spec/labels";
+import { isEqual } from "../lib/equal.ts";
+import { hostOf } from "../model/engine-support.ts";
+import { isPendingNode } from "../model/pending-node.ts";
+import type { Batch, ReadView } from "../store/types.ts";
+
+interface FormerNode {
+  readonly id: string;
+  readonly hostname: string;
+  readonly labels: Labels;
+}
+
+const nodeConstraint = /^(\s*node\.(id|hostname)\s*[=!]=\s*)(.*?)\s*$/i;
+
+/** Returns JSON for `succeedNodes`. The project's own labels describe drains and other state of the lost hosts. */
+export function describeNodes(view: ReadView): string {
+  const former: readonly FormerNode[] = listNodes(view).map((node) => {
+    const labels = Object.entries(node.spec.annotations.labels);
+    const own = labels.filter(([key]) => !key.startsWith(labelPrefix));
+    return { id: node.id, hostname: hostOf(node), labels: Object.fromEntries(own) };
+  });
+  return JSON.stringify(former);
+}
+
+/** Copies labels and rewrites the constraints that name a node. Returns what the user should know. It can be repeated. */
+export function succeedNodes(store: Batch, formerNodes: string): readonly string[] {
+  const successors = chooseSuccessors(JSON.parse(formerNodes), listNodes(store));
+  const notes: string[] = [];
+  for (const [former, { id }] of successors) {
+    store.update((tx) => {
+      const node = tx.get("node", id);
+      if (node === undefined) return;
+      const { annotations } = node.spec;
+      const labels = { ...former.labels, ...annotations.labels };
+      tx.update("node", {
+        ...node,
+        spec: { ...node.spec, annotations: { ...annotations, labels } },
+      });
+      if (hostOf(node) !== former.hostname)
+        notes.push(`${hostOf(node)} takes the place of ${former.hostname}, with its labels`);
+    });
+  }
+  const rewrite = (task: TaskSpec): TaskSpec => rewriteConstraints(task, successors);
+  const rewriteSpec = (spec: ServiceSpec): ServiceSpec => ({ ...spec, task: rewrite(spec.task) });
+  for (const service of store.find("service", { by: "all" })) {
+    const spec = rewriteSpec(service.spec);
+    if (isEqual(spec, service.spec)) continue;
+    const previousSpec = service.previousSpec && rewriteSpec(service.previousSpec);
+    for (const task of store.find("task", { by: "service", serviceId: service.id }))
+      store.update((tx) => tx.update("task", { ...task, spec: rewrite(task.spec) }));
+    store.update((tx) => tx.update("service", { ...service, spec, previousSpec }));
+    const changed = spec.task.placement?.constraints.filter((it) => nodeConstraint.test(it));
+    notes.push(
+      `${spec.annotations.name} now has the constraint ${changed?.join(", ")}; update your files`,
+    );
+  }
+  return notes;
+}
+
+/** A host with the same name comes first. The others are paired in order, and take several places if there are too few. */
+function chooseSuccessors(
+  formers: readonly FormerNode[],
+  nodes: readonly Node[],
+): ReadonlyMap<FormerNode, Node> {
+  const isNew = (node: Node): boolean => !formers.some((it) => it.hostname === hostOf(node));
+  const queue = [...nodes.filter(isNew), ...nodes.filter((node) => !isNew(node))];
+  const successors = new Map<FormerNode, Node>();
+  let position = 0;
+  for (const former of formers) {
+    const namesake = nodes.find((node) => hostOf(node) === former.hostname);
+    const node = namesake ?? queue[position++ % queue.length];
+    if (node !== undefined) successors.set(former, node);
+  }
+  return successors;
+}
+
+function rewriteConstraints(task: TaskSpec, successors: ReadonlyMap<FormerNode, Node>): TaskSpec {
+  const { placement } = task;
+  if (placement === undefined) return task;
+  const replace = (whole: string, head: string, key: string, value: string): string => {
+    const isId = key.toLowerCase() === "id";
+    const isNamed = ({ id, hostname }: FormerNode): boolean =>
+      (isId ? id : hostname).toLowerCase() === value.toLowerCase();
+    const [, node] = [...successors].find(([former]) => isNamed(former)) ?? [];
+    return node === undefined ? whole : head + (isId ? node.id : hostOf(node));
+  };
+  const constraints = placement.constraints.map((it) => it.replace(nodeConstraint, replace));
+  return { ...task, placement: { ...placement, constraints } };
+}
+
+/** Managers first, and then by name. */
+function listNodes(view: ReadView): readonly Node[] {
+  const isWorker = ({ spec }: Node): number => Number(spec.desiredRole !== "MANAGER");
+  return view
+    .find("node", { by: "all" })
+    .filter((node) => node.description !== undefined && !isPendingNode(node))
+    .sort(
+      (left, right) => isWorker(left) - isWorker(right) || compareText(hostOf(left), hostOf(right)),
+    );
+}

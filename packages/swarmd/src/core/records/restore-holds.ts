@@ -1,0 +1,53 @@
+// Which tasks must not run because their data is being restored.
+import { currentKey, recoveryRecords, restoreRecords } from "@swarmkit/spec/backups";
+import { listVolumeMounts, splitList, type VolumeUser } from "@swarmkit/spec/local-data";
+import { isEqual } from "../lib/equal.ts";
+import type { ReadView, StoreEvent } from "../store/types.ts";
+import { findRecord, listRecords } from "./records.ts";
+
+export class RestoreHolds {
+  /** The reason for each held volume. */
+  #byVolume: Readonly<Record<string, string>> = {};
+  #hasVolumes = false;
+  #holdsAll = false;
+
+  /** Returns true if anything has changed. */
+  refresh(view: ReadView): boolean {
+    const before = [this.#byVolume, this.#holdsAll];
+    const entries = [...listRecords(view, restoreRecords)].flatMap(([service, restore]) =>
+      splitList(restore.heldVolumes).map((volume) => [
+        `/${volume}`,
+        restore.phase === "failed"
+          ? `volume ${volume} could not be restored; run 'swarmctl backup restore ${service}' again, or add --cancel to start without the backup`
+          : `waiting for volume ${volume} to be restored from a backup`,
+      ]),
+    );
+    this.#byVolume = Object.fromEntries(entries);
+    this.#hasVolumes = entries.length > 0;
+    const { phase = "done" } = findRecord(view, recoveryRecords, currentKey) ?? {};
+    this.#holdsAll = phase !== "data" && phase !== "done";
+    return !isEqual(before, [this.#byVolume, this.#holdsAll]);
+  }
+
+  observe(event: StoreEvent, view: ReadView): boolean {
+    const kind = event.table === "resource" && event.object.kind;
+    return (kind === restoreRecords.kind || kind === recoveryRecords.kind) && this.refresh(view);
+  }
+
+  /** Returns why the task must not be assigned. */
+  explain(task: VolumeUser): string | undefined {
+    if (!this.#holdsAll) return this.explainVolumes(task);
+    return "waiting for the recovery of the swarm; 'swarmctl backup recover' continues it";
+  }
+
+  /** Returns why the task must not use its volumes. */
+  explainVolumes(task: VolumeUser): string | undefined {
+    if (!this.#hasVolumes) return undefined;
+    return listVolumeMounts(task).flatMap(({ name }) => this.#byVolume[`/${name}`] ?? [])[0];
+  }
+}
+
+/** Cron jobs and backups wait while this is true. */
+export function isRecovering(view: ReadView): boolean {
+  return (findRecord(view, recoveryRecords, currentKey)?.phase ?? "done") !== "done";
+}

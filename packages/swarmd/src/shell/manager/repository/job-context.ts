@@ -1,0 +1,47 @@
+import type { IdSource } from "../../../core/lib/ids.ts";
+import type { Clock } from "../../base/clock.ts";
+import type { BlobFiles } from "../images/blob-files.ts";
+import type { BlobKeeper } from "../images/blob-keeper.ts";
+import { type CallNode, NodeVolumes } from "../local-data/node-volumes.ts";
+import type { StoreClient } from "../store/store-client.ts";
+import type { Restic } from "./restic.ts";
+
+/** What the jobs of the backup repository need from their manager. */
+export interface RepositoryServices {
+  readonly store: Pick<StoreClient, "batch" | "readFresh" | "view" | "write">;
+  readonly callNode: CallNode;
+  /** Streams the swarm's state as a backup file that needs no unlock key. */
+  readonly saveState: () => AsyncIterable<Uint8Array>;
+  readonly blobs: { readonly files: BlobFiles; readonly keeper: Pick<BlobKeeper, "copy"> };
+  readonly paths: { readonly blobs: string; readonly restic: string };
+  readonly clock: Clock;
+  readonly ids: IdSource;
+}
+
+export interface JobContext extends RepositoryServices {
+  readonly restic: Restic;
+  /** Aborted when leadership is lost. */
+  readonly signal: AbortSignal;
+}
+
+export const stateFile = "/swarm.backup";
+/** Stands for the snapshot of the blobs' directory. */
+export const imagesFile = "/images";
+
+const cleanUpTimeoutMs = 60_000;
+
+export interface NodePlace {
+  readonly nodeId: string;
+  readonly hostname: string;
+}
+
+export function volumesOn({ callNode }: RepositoryServices, place: NodePlace): NodeVolumes {
+  return new NodeVolumes(callNode, place);
+}
+
+/** A node that cannot be asked removes its staging volumes by itself, later. */
+export async function removeStaged(node: NodeVolumes, volumes: readonly string[]): Promise<void> {
+  const signal = AbortSignal.timeout(cleanUpTimeoutMs);
+  for (const volume of volumes)
+    await node.ask({ volume, operation: "unstage" }, signal).catch(() => undefined);
+}

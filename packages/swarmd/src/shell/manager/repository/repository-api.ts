@@ -1,0 +1,144 @@
+// Serves the requests that need the backup repository itself, and performs the planner's jobs.
+import { randomBytes } from "node:crypto";
+import { createReadStream } from "node:fs";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import type {
+  EnableBackupsRequest,
+  ListBackupsRequest,
+  ListBackupsResponse,
+  RecoveryKit,
+} from "@swarmkit/proto/types";
+import { checkVariables, type KitVariables, swarmKey } from "@swarmkit/spec/backups";
+import { enableBackups } from "../../../core/backup/backup-status.ts";
+import {
+  checkManagers,
+  checkNoRestore,
+  ensurePassword,
+  findKit,
+} from "../../../core/backup/repository.ts";
+import type {
+  ImagesJob,
+  RepositoryJob,
+  RepositoryResult,
+} from "../../../core/backup/repository-planner.ts";
+import { listBlobs } from "../../../core/images/pushed-images.ts";
+import { succeed } from "../../../core/lib/outcome.ts";
+import { findCluster } from "../../../core/store/find-cluster.ts";
+import type { Logger } from "../../base/log.ts";
+import { messageOf } from "../../base/message-of.ts";
+import { RefusalError, unwrap } from "../../base/refusal-error.ts";
+import { imagesFile, type JobContext, type RepositoryServices } from "./job-context.ts";
+import { Restic } from "./restic.ts";
+import { RestoreRun } from "./restore-backup.ts";
+import { BackupRun } from "./save-backup.ts";
+
+/** Each request runs a restic process, which takes up to 100 MiB. */
+const requestsMax = 4;
+const errorCharactersMax = 1000;
+
+export class RepositoryApi {
+  readonly #services: RepositoryServices;
+  readonly #log: Logger;
+  #requestCount = 0;
+
+  constructor(services: RepositoryServices, log: Logger) {
+    this.#services = services;
+    this.#log = log;
+  }
+
+  async enable({ variables }: EnableBackupsRequest, signal: AbortSignal): Promise<RecoveryKit> {
+    const { store } = this.#services;
+    const checked = checkVariables(variables);
+    if (!checked.ok)
+      throw new RefusalError("invalid-argument", `${checked.why}; ${checked.remedy}`);
+    const [location = "", fresh] = [
+      variables["RESTIC_REPOSITORY"],
+      randomBytes(24).toString("hex"),
+    ];
+    const given = await store.write((tx) => {
+      const defaults = { RESTIC_PASSWORD: ensurePassword(tx, location, fresh) };
+      const kit = { ...defaults, ...variables, SWARM_ID: findCluster(tx)?.id ?? "" };
+      return checkManagers(tx) ?? checkNoRestore(tx) ?? succeed(kit);
+    });
+    const kit = await this.#serve(unwrap(given), signal, (restic) => restic.prepare());
+    unwrap(await store.write((tx) => enableBackups(tx, kit, Date.now())));
+    return { variables: kit };
+  }
+
+  async list({ service }: ListBackupsRequest, signal: AbortSignal): Promise<ListBackupsResponse> {
+    const kit = unwrap(findKit(unwrap(await this.#services.store.readFresh())));
+    const { complete } = await this.#serve(kit, signal, (restic) => restic.list());
+    return { backups: complete.filter((backup) => service === "" || backup.service === service) };
+  }
+
+  async perform(job: RepositoryJob, term: AbortSignal): Promise<RepositoryResult> {
+    const abort = new AbortController();
+    const signal = AbortSignal.any([term, abort.signal]);
+    const context = { ...this.#services, signal, restic: this.#open(job.kit, signal) };
+    const fields = { job: job.kind, service: job.kind === "images" ? swarmKey : job.key };
+    try {
+      const saved = job.kind === "save" ? await new BackupRun(context, job).run() : undefined;
+      if (job.kind === "restore") await new RestoreRun(context, job, abort).run();
+      if (job.kind === "images") await restoreImages(context, job);
+      this.#log.info("a backup or restore has finished", fields);
+      return saved ?? { error: "" };
+    } catch (cause) {
+      const error = messageOf(cause).slice(0, errorCharactersMax).toWellFormed() || "unknown error";
+      this.#log.warn("a backup or restore has failed", { ...fields, error });
+      return { error };
+    } finally {
+      abort.abort();
+    }
+  }
+
+  async #serve<T>(
+    kit: KitVariables,
+    signal: AbortSignal,
+    work: (restic: Restic) => Promise<T>,
+  ): Promise<T> {
+    if (this.#requestCount >= requestsMax)
+      throw new RefusalError("resource-exhausted", "the backup repository is busy; try again");
+    this.#requestCount += 1;
+    try {
+      return await work(this.#open(kit, signal));
+    } catch (error) {
+      throw new RefusalError("failed-precondition", messageOf(error), { cause: error });
+    } finally {
+      this.#requestCount -= 1;
+    }
+  }
+
+  #open(kit: KitVariables, signal: AbortSignal): Restic {
+    return new Restic({ kit, signal, cacheDirectory: join(this.#services.paths.restic, "cache") });
+  }
+}
+
+/** The other managers then copy the blobs from this one. One damaged blob does not hold up the others. */
+async function restoreImages(context: JobContext, { backupId }: ImagesJob): Promise<void> {
+  const { blobs, paths, restic, store } = context;
+  const needed = listBlobs(store.view());
+  if (needed.size === 0) return;
+  const backup = (await restic.list()).complete.find(({ id }) => id === backupId);
+  const file = backup?.files.find(({ path }) => path === imagesFile);
+  const directory = join(paths.restic, "images");
+  let missingCount = 0;
+  try {
+    if (file !== undefined) await restic.readDirectory(file, directory);
+    for (const [digest, size] of needed) {
+      const path = join(directory, digest.slice("sha256:".length));
+      await blobs.files
+        .write({ digest, size }, async function* (start) {
+          yield* createReadStream(path, { start });
+        })
+        .catch(() => (missingCount += 1));
+      await rm(path, { force: true });
+    }
+  } finally {
+    await rm(directory, { recursive: true, force: true });
+  }
+  if (missingCount === 0) return;
+  const remedy =
+    "check the manager's disk space, or push the images that 'swarmctl image ls' marks as missing";
+  throw new Error(`${missingCount} of ${needed.size} layers are missing; ${remedy}`);
+}

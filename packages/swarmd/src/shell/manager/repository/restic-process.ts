@@ -1,0 +1,157 @@
+// Runs one restic command so that it can neither outlive swarmd nor mistake a broken input for a complete one.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import type { Readable, Writable } from "node:stream";
+import type { Millis } from "../../../core/lib/time.ts";
+import { startAsUsual } from "../../base/priority.ts";
+
+/** restic retries a failed request for a quarter of an hour, and all other backups would wait. */
+const retryMsMax: Millis = 45_000;
+const errorCharactersMax = 4000;
+
+/**
+ * restic saves a snapshot when its input ends, whatever the cause. So the shell keeps the pipe open until swarmd confirms
+ * the input on descriptor 3. If that descriptor closes first, because swarmd has exited, it kills the process group.
+ */
+const withInput = '{ cat; read -r line <&3 || kill -s KILL 0; } | exec nice restic "$@" 3<&-';
+const withoutInput = `(read -r line <&3; kill -s KILL 0) > /dev/null 2>&1 &
+exec nice restic "$@" 3<&-`;
+
+export interface ResticCall {
+  readonly words: readonly string[];
+  /** If it throws, restic is killed and the call fails with that error. */
+  readonly input?: AsyncIterable<Uint8Array>;
+  readonly directory?: string;
+  /** How long the command may go without any input or output. */
+  readonly idleMs: Millis;
+  readonly signal: AbortSignal;
+}
+
+/** The message is restic's own, and may contain credentials. */
+export class ResticError extends Error {
+  override readonly name = "ResticError";
+}
+
+/** Yields the standard output, and throws at its end unless restic has succeeded. Leaving the loop kills restic. */
+export async function* runRestic(
+  call: ResticCall,
+  environment: Readonly<Record<string, string>>,
+): AsyncGenerator<Uint8Array, void, undefined> {
+  const { words, input, directory = "/", idleMs } = call;
+  const failure = new AbortController();
+  const signal = AbortSignal.any([call.signal, failure.signal]);
+  signal.throwIfAborted();
+  const child = startAsUsual(() =>
+    spawn("sh", ["-c", input ? withInput : withoutInput, "restic", ...words], {
+      env: environment,
+      cwd: directory,
+      detached: true,
+      stdio: ["pipe", "pipe", "pipe", "pipe"],
+    }),
+  );
+  await once(child, "spawn");
+  const [stdin, stdout, stderr, lifeline] = child.stdio as [
+    Writable,
+    Readable,
+    Readable,
+    Writable,
+    undefined,
+  ];
+  // The exit status tells why restic has stopped reading.
+  for (const stream of [stdin, lifeline]) stream.on("error", () => undefined);
+  const exited = Promise.all([once(child, "exit"), once(stderr, "close")]);
+  const kill = (): void => killGroup(child.pid);
+  signal.addEventListener("abort", kill, { once: true });
+  if (signal.aborted) kill();
+  const watch = new ErrorWatch(stderr, idleMs, (error) => failure.abort(error));
+  try {
+    if (input === undefined) stdin.end();
+    else feed(input, { stdin, lifeline, watch, signal }).catch((error) => failure.abort(error));
+    for await (const chunk of stdout) {
+      watch.progressed();
+      yield chunk;
+    }
+    const [[status]] = await exited;
+    signal.throwIfAborted();
+    if (status !== 0) throw watch.explain(status === 127 ? notInstalled : `exit status ${status}`);
+  } finally {
+    watch.stop();
+    failure.abort();
+    lifeline.destroy();
+    stdin.destroy();
+  }
+}
+
+const notInstalled =
+  "it is not installed on this manager; install the package restic on every manager";
+
+async function feed(
+  input: AsyncIterable<Uint8Array>,
+  to: {
+    readonly stdin: Writable;
+    readonly lifeline: Writable;
+    readonly watch: ErrorWatch;
+    readonly signal: AbortSignal;
+  },
+): Promise<void> {
+  const { stdin, lifeline, watch, signal } = to;
+  for await (const chunk of input) {
+    watch.progressed();
+    const isTaken = await new Promise((done) => stdin.write(chunk, (error) => done(!error)));
+    // restic has exited, and its status is the error. Without the confirmation, the shell would wait.
+    if (!isTaken) return void lifeline.end("\n");
+  }
+  signal.throwIfAborted();
+  stdin.end();
+  lifeline.end("\n");
+}
+
+/** Collects the error output, and reports a command that has stalled or keeps retrying. */
+class ErrorWatch {
+  readonly #idleTimer: NodeJS.Timeout;
+  #text = "";
+  #retries: { readonly firstAt: Millis; lastAt: Millis } | undefined;
+
+  constructor(stderr: Readable, idleMs: Millis, fail: (error: Error) => void) {
+    const stalled = `no progress for ${Math.round(idleMs / 1000)} s`;
+    this.#idleTimer = setTimeout(() => fail(this.explain(stalled)), idleMs);
+    stderr.setEncoding("utf8").on("data", (text: string) => {
+      this.#text = (this.#text + text).slice(-errorCharactersMax);
+      if (!text.includes("retrying after")) return;
+      const now = performance.now();
+      if (this.#retries === undefined || now - this.#retries.lastAt > 2 * retryMsMax)
+        this.#retries = { firstAt: now, lastAt: now };
+      this.#retries.lastAt = now;
+      const isHopeless = /no space left|storage backend has reached|quota exceeded/i.test(text);
+      if (isHopeless || now - this.#retries.firstAt > retryMsMax) fail(this.explain(stalled));
+    });
+  }
+
+  progressed(): void {
+    this.#idleTimer.refresh();
+    this.#retries = undefined;
+  }
+
+  stop(): void {
+    clearTimeout(this.#idleTimer);
+  }
+
+  explain(fallback: string): ResticError {
+    const lines = this.#text.split(/[\r\n]+/).filter((line) => line.trim() !== "");
+    const fatal = lines.findLast((line) => /Fatal: |already locked/.test(line));
+    const causes = [
+      lines.findLast((line) => line.startsWith("subprocess ")),
+      fatal ?? lines.at(-1),
+    ];
+    const text = fallback === notInstalled ? "" : [...new Set(causes.filter(Boolean))].join("; ");
+    return new ResticError(text.replace(/Fatal: |, retrying after [\w.]+/g, "") || fallback);
+  }
+}
+
+function killGroup(pid: number | undefined): void {
+  try {
+    if (pid !== undefined) process.kill(-pid, "SIGKILL");
+  } catch {
+    // The group has exited.
+  }
+}

@@ -1,0 +1,72 @@
+// An S3 server for backups: MinIO from conda-forge, with its update check turned off.
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { run, waitUntil } from "../base/run.ts";
+import { ensureCondaProgram } from "../debian/conda-programs.ts";
+
+export interface MinioOptions {
+  /** The command prefix that runs a program on the server's machine. */
+  readonly launcher: readonly string[];
+  readonly address: string;
+  readonly directory: string;
+}
+
+export const minioCredentials = {
+  AWS_ACCESS_KEY_ID: "backup-user",
+  AWS_SECRET_ACCESS_KEY: "backup-secret-7f3a",
+} as const;
+
+export class Minio {
+  readonly #options: MinioOptions;
+  #process: ChildProcess | undefined;
+
+  constructor(options: MinioOptions) {
+    this.#options = options;
+  }
+
+  /** Returns the restic location of a bucket. */
+  locate(bucket: string): string {
+    return `s3:${this.#url}/${bucket}`;
+  }
+
+  async start(): Promise<void> {
+    const { launcher, address, directory } = this.#options;
+    mkdirSync(directory, { recursive: true });
+    const server = [await ensureCondaProgram("minio"), "server", "--quiet"];
+    const flags = ["--address", `${address}:9000`, "--certs-dir", join(directory, ".certs")];
+    const tied = ["setpriv", "--pdeathsig", "KILL"];
+    const [program = "", ...words] = [...launcher, ...tied, ...server, ...flags, directory];
+    const env = {
+      PATH: process.env["PATH"],
+      HOME: directory,
+      MINIO_UPDATE: "off",
+      MINIO_BROWSER: "off",
+      MINIO_ROOT_USER: minioCredentials.AWS_ACCESS_KEY_ID,
+      MINIO_ROOT_PASSWORD: minioCredentials.AWS_SECRET_ACCESS_KEY,
+    };
+    this.#process = spawn(program, words, { env, stdio: "ignore" });
+    const probe = [
+      ...launcher,
+      "curl",
+      "-fs",
+      "--noproxy",
+      "*",
+      `${this.#url}/minio/health/cluster`,
+    ];
+    const isReady = async (): Promise<true | undefined> =>
+      (await run(probe[0] ?? "", probe.slice(1))).status === 0 || undefined;
+    await waitUntil(isReady, { what: "MinIO to start", timeoutMs: 60_000 });
+  }
+
+  async kill(): Promise<void> {
+    const child = this.#process;
+    this.#process = undefined;
+    if (child?.kill("SIGKILL")) await once(child, "exit");
+  }
+
+  get #url(): string {
+    return `http://${this.#options.address}:9000`;
+  }
+}
