@@ -4,6 +4,7 @@
 import { realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { parseArgs } from "node:util";
+import { measureBackup } from "./bench/backup.ts";
 import { compareWithBaseline } from "./bench/baseline.ts";
 import { measureChurn } from "./bench/churn.ts";
 import { describeConditions, watchStolenTime } from "./bench/conditions.ts";
@@ -70,6 +71,7 @@ const shared: Readonly<Record<string, Measure<World>>> = {
 
 /** Benchmarks that start their own swarms. They run after the shared ones. */
 const alone: Readonly<Record<string, Measure<LonePlace>>> = {
+  backup: measureBackup,
   churn: measureChurn,
   "docker-api": measureDockerApi,
   everyday: measureEveryday,

@@ -80,6 +80,13 @@ export const areas: Readonly<Record<string, Area>> = {
     spec("local-data records"),
     swarmctl("commands/volume operations/volume"),
   ),
+  backups: area(
+    "backup*",
+    core("backup"),
+    shell("manager/repository worker/local-data"),
+    spec("backups"),
+    swarmctl("commands/backup operations/backup"),
+  ),
   images: area(
     "cosign-verdicts images-docker multi-platform-push pushed-images shop signed-images",
     core("images"),

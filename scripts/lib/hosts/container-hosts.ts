@@ -235,7 +235,7 @@ export class ContainerHosts {
   }
 
   async #find(task: string): Promise<{ readonly engine: GoEngine; readonly container: string }> {
-    for (const engine of this.engines.values()) {
+    for (const engine of [...this.engines.values()].filter(({ pid }) => pid > 0)) {
       const [container] = await engine.findContainers(`^${task}\\.`);
       if (container !== undefined) return { engine, container };
     }

@@ -44,10 +44,11 @@ export class TaskCommand {
     const words = ["sh", "-c", dumpScript, "sh", trailer.token, ...this.#options.words];
     const closed = Promise.withResolvers<IteratorResult<Uint8Array>>();
     const input = { [Symbol.asyncIterator]: () => ({ next: () => closed.promise }) };
+    const closeInput = (): void => closed.resolve({ done: true, value: undefined });
     try {
-      yield* trailer.strip(this.#start(await this.#create(words), input));
+      yield* trailer.strip(this.#start(await this.#create(words), input), closeInput);
     } finally {
-      closed.resolve({ done: true, value: undefined });
+      closeInput();
       this.#over.abort();
     }
     if (trailer.status === undefined)

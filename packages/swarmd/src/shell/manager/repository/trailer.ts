@@ -13,19 +13,24 @@ export class Trailer {
     return this.token + "0".repeat(statusDigits);
   }
 
-  /** Yields the data before the trailer, and stops there. */
-  async *strip(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
+  /** Yields the data before the trailer. It reads on to the end of the stream, which `arrived` may have to bring about. */
+  async *strip(
+    chunks: AsyncIterable<Uint8Array>,
+    arrived?: () => void,
+  ): AsyncGenerator<Uint8Array, void, undefined> {
     const { length } = this.success;
     let held = Buffer.alloc(0);
     for await (const chunk of chunks) {
+      if (this.status !== undefined) continue;
       countBulkData(chunk);
       const all = Buffer.concat([held, chunk]);
-      held = all.subarray(-length);
-      if (all.length > length) yield all.subarray(0, -length);
-      const text = held.toString("latin1");
-      if (held.length < length || !text.startsWith(this.token)) continue;
-      this.status = Number(text.slice(-statusDigits));
-      return;
+      const found = all.indexOf(this.token);
+      const end = found >= 0 ? found : Math.max(0, all.length - length);
+      held = all.subarray(end);
+      if (end > 0) yield all.subarray(0, end);
+      if (found < 0 || held.length < length) continue;
+      this.status = Number(held.toString("latin1", this.token.length, length));
+      arrived?.();
     }
   }
 }

@@ -1,0 +1,78 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import { text } from "node:stream/consumers";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { DirectoryEngine } from "../../../testing/directory-engine.ts";
+import { LocalVolumes } from "./local-volumes.ts";
+import { VolumeConnection } from "./volume-connection.ts";
+
+const canCopy =
+  spawnSync("unshare", ["--mount", "--pid", "--fork", "rsync", "--version"]).status === 0;
+const describeTree = `find . -printf '%p %y %m %n %l\\n' | sort; find . -type f -exec md5sum {} + | sort`;
+const files = `mkdir a b; echo 1 > a/f; echo 2 > b/f; echo 3 > c; ln c d; touch -d @1000 a/f b/f c`;
+
+/** Runs a script at the last moment before the container is paused. */
+class WritingEngine extends DirectoryEngine {
+  lastWrite = (): void => undefined;
+
+  override async setPaused(id: string, isPaused: boolean): Promise<void> {
+    if (isPaused) this.lastWrite();
+    await super.setPaused(id, isPaused);
+  }
+}
+
+let engine: WritingEngine;
+const runIn = (volume: string, script: string) =>
+  execFileSync("sh", ["-ec", script], { cwd: engine.pathOf(volume), encoding: "utf8" });
+
+beforeEach(async () => {
+  engine = new WritingEngine();
+  for (const Name of ["data", "logs"]) {
+    await engine.createVolume({ Name });
+    runIn(Name, files);
+  }
+  engine.mounted.set("data", true);
+});
+afterEach(() => engine.root.remove());
+
+async function snapshot(abort = new AbortController()) {
+  const volumes = new LocalVolumes(engine, () => undefined);
+  const request = {
+    volumes,
+    name: "data",
+    query: new URLSearchParams("also=logs"),
+    signal: abort.signal,
+  };
+  const { output } = await new VolumeConnection("snapshot", request).response;
+  return JSON.parse(await text(output));
+}
+
+describe.runIf(canCopy)("a snapshot", () => {
+  test.each([
+    ["new, removed and retyped files", "rm -r a c; echo 4 > a; mkdir c; ln -s /etc e"],
+    ["a write that keeps the size and the mtime", "echo 9 > a/f; touch -d @1000 a/f"],
+    ["a hard link that is broken", "rm d; echo 8 > d; touch -d @1000 d"],
+    ["swapped directories", "mv a t; mv b a; mv t b"],
+  ])("has all volumes as they were during the pause, after %s", async (name, script) => {
+    // Only files whose ctime is older than the first pass can be mistaken for unchanged ones.
+    if (name === "swapped directories") execFileSync("sleep", ["3"]);
+    engine.lastWrite = () => ["data", "logs"].map((volume) => runIn(volume, script));
+    const { stagings } = await snapshot();
+    expect(stagings.map((it: string) => runIn(it, describeTree))).toEqual([
+      runIn("data", describeTree),
+      runIn("logs", describeTree),
+    ]);
+    expect(engine.isPaused).toBe(false);
+  });
+
+  test("resumes the container and removes its copies if the leader is lost", async () => {
+    const abort = new AbortController();
+    engine.lastWrite = () => abort.abort();
+    expect(await snapshot(abort)).toHaveProperty("message");
+    expect([engine.isPaused, Object.keys(engine.contents())]).toEqual([false, ["data", "logs"]]);
+  });
+
+  test("fails if the container stops meanwhile, because it may have written again", async () => {
+    engine.lastWrite = () => engine.mounted.clear();
+    expect((await snapshot()).message).toContain("started or stopped");
+  });
+});

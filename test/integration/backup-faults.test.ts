@@ -1,0 +1,197 @@
+// Interrupts backups and restores on three managers with real engines, restic and MinIO. The tests run in order.
+import { createHash, randomBytes } from "node:crypto";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { run } from "../../scripts/lib/base/run.ts";
+import { BackupLab, hasBackupLabFor } from "../../scripts/lib/hosts/backup-lab.ts";
+
+const victims = ["the leader", "the node", "MinIO"] as const;
+const slowLink = "root tbf rate 16mbit burst 64kb latency 100ms".split(" ");
+
+const isPossible = hasBackupLabFor("interrupted backups");
+let lab: BackupLab;
+/** The digests of the payloads that have been complete at some time. */
+const written = new Set<string>();
+const digestOf = (data: Uint8Array) => createHash("sha256").update(data).digest("hex");
+const tryCtl = (line: string, ...more: string[]) =>
+  lab.hosts.local.ctlOn(lab.node("spare"), ...line.split(" "), ...more);
+const ctl = (line: string, ...more: string[]) =>
+  lab.hosts.local.mustCtl(...line.split(" "), ...more);
+const payloadPath = () => join(lab.hosts.engine("node").path, "data/volumes/data/_data/payload");
+const readPayload = async () =>
+  (await lab.hosts.exec("db", "sha256sum", "/data/payload")).slice(0, 64);
+const listBackups = async () => (await ctl("backup ls db --quiet")).split("\n").filter(Boolean);
+const listVolumes = () => lab.hosts.engine("node").docker("volume", "ls", "-q");
+
+function writePayload(): string {
+  const payload = randomBytes(24_000_000);
+  writeFileSync(payloadPath(), payload);
+  written.add(digestOf(payload));
+  return digestOf(payload);
+}
+
+beforeAll(async () => {
+  if (!isPossible) return;
+  lab = await BackupLab.start("baf", ["leader", "node", "spare"], "3g");
+  await lab.useRestic("conda-forge");
+  await ctl(
+    "service create --name db --volume data:/data --sticky-volumes --constraint node.hostname==node",
+    ...[
+      "--backup-method",
+      "live",
+      "--backup-keep",
+      "100",
+      "--stop-grace-period",
+      "1s",
+      "swarmkit-test:latest",
+    ],
+  );
+  writePayload();
+  await ctl("backup run db");
+});
+afterAll(() => lab?.destroy());
+
+describe.runIf(isPossible)("a service's data", () => {
+  test.each(victims)("is saved completely or not at all if %s is killed", async (victim) => {
+    const before = await listBackups();
+    writePayload();
+    await lab.hosts.runOn("node", "tc", "qdisc", "add", "dev", "eth0", ...slowLink);
+    const backup = tryCtl("backup run db");
+    await untilSent(() => lab.hosts.runOn("node", "tc", "-s", "qdisc", "show", "dev", "eth0"));
+    const revive = await kill(victim);
+    await lab.hosts.runOn("node", "tc", "qdisc", "del", "dev", "eth0", "root");
+    const { status, stderr } = await backup;
+    await revive();
+    // A new leader repeats the backup.
+    const added = victim === "the leader" ? 1 : 0;
+    expect(status, stderr).toBe(1 - added);
+    expect(await listBackups()).toHaveLength(before.length + added);
+  });
+
+  test.each(victims)("is restored completely or not at all if %s is killed", async (victim) => {
+    const saved = await readPayload();
+    await ctl("backup run db");
+    const current = writePayload();
+    await lab.hosts.runOutside("tc", "qdisc", "add", "dev", "eth0", ...slowLink);
+    const restore = tryCtl("backup restore db");
+    await untilSent(() => lab.hosts.runOutside("tc", "-s", "qdisc", "show", "dev", "eth0"));
+    const revive = await kill(victim);
+    await lab.hosts.runOutside("tc", "qdisc", "del", "dev", "eth0", "root");
+    const { status, stderr } = await restore;
+    await revive();
+    expect([status, await readPayload()], stderr).toEqual(
+      victim === "the leader" ? [0, saved] : [1, current],
+    );
+    await lab.hosts.until("the staging volumes to be removed", listVolumes, /^(?!.*incoming)/s);
+  });
+});
+
+describe.runIf(isPossible)("the volume", () => {
+  test("is not saved while the repository is full, and is saved again afterward", async () => {
+    const before = await listBackups();
+    const ballast = join(lab.directory, "minio", ".ballast");
+    writePayload();
+    await run("sh", [
+      "-c",
+      `fallocate -l $(($(df --output=avail -B1 "$0" | tail -1) - 8000000)) "$1"`,
+      join(lab.directory, "minio"),
+      ballast,
+    ]);
+    const { status, stderr } = await tryCtl("backup run db");
+    rmSync(ballast);
+    expect([status, stderr]).toEqual([
+      1,
+      expect.stringMatching(/cannot back up db.*(space|storage)/is),
+    ]);
+    expect(await listBackups()).toEqual(before);
+    // MinIO notices the free space with a delay.
+    await lab.hosts.until("a backup", () => ctl("backup run db"), /^\w{12}\n$/, 120_000);
+  });
+
+  test("is not saved if its command fails halfway", async () => {
+    const before = await listBackups();
+    await ctl(
+      "service update db --backup-method none --backup-command",
+      "sh -c 'head -c 20000000 /data/payload; echo broken >&2; exit 3'",
+    );
+    expect(await tryCtl("backup run db")).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("status 3: broken"),
+    });
+    expect(await listBackups()).toEqual(before);
+  });
+
+  test("is not saved once the volume has become empty, unless the user insists", async () => {
+    await ctl("service update db --backup-method pause --backup-command", "");
+    const [before, payload] = [await listBackups(), readFileSync(payloadPath())];
+    rmSync(payloadPath());
+    expect(await tryCtl("backup run db")).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("has become empty"),
+    });
+    expect(await listBackups()).toEqual(before);
+    writeFileSync(payloadPath(), payload);
+    await ctl("backup run db");
+  });
+
+  test("is resumed by a swarmd that was killed during the pause", async () => {
+    const engine = lab.hosts.engine("node");
+    const [container = ""] = await engine.findContainers("^db\\.");
+    await lab.node("node").stop("SIGKILL");
+    await engine.docker(
+      "volume",
+      "create",
+      "--label=swarmkit.ts.staging-for=data",
+      "data.incoming-0123abcd",
+    );
+    await engine.docker("pause", container);
+    lab.node("node").start();
+    await lab.hosts.until(
+      "the container to resume",
+      () => engine.docker("inspect", "-f", "{{.State.Status}}", container),
+      /running/,
+    );
+  });
+
+  test("is whole in every snapshot, and the repository passes its check", async () => {
+    const list =
+      'restic snapshots --tag service=db --json | grep -o \'"id":"[0-9a-f]*\' | cut -c 7-';
+    const each = `for id in $(${list}); do restic dump $id /db.1.data.tar | tar -xO ./payload | sha256sum; done`;
+    // The locks of killed processes on other hosts would take 30 minutes to expire.
+    const { status, stdout, stderr } = await lab.withKit(
+      `set -o pipefail; restic unlock -q --remove-all; restic check -q --read-data >&2; ${each}`,
+    );
+    expect(status, stderr).toBe(0);
+    const digests = stdout.match(/^\w{64}/gm) ?? [];
+    expect(digests).toHaveLength((await listBackups()).length);
+    expect(digests.filter((digest) => !written.has(digest))).toEqual([]);
+  });
+});
+
+/** Waits until a part of the payload has crossed the slow link. */
+async function untilSent(readStatistics: () => Promise<string>): Promise<void> {
+  await lab.hosts.until("the transfer to begin", readStatistics, /Sent ([3-9]\d{6}|\d{8,}) bytes/);
+}
+
+/** Returns the function that undoes it, after which the first host is the leader again. */
+async function kill(victim: (typeof victims)[number]): Promise<() => Promise<void>> {
+  if (victim === "MinIO") {
+    await lab.minio.kill();
+    return () => lab.minio.start();
+  }
+  const node = lab.node(victim === "the leader" ? "leader" : "node");
+  await node.stop("SIGKILL");
+  return async () => {
+    node.start();
+    await lab.hosts.local.waitUntilReachable();
+    // A leader that shuts down hands over to another manager.
+    for (let leader = await lab.hosts.local.waitForLeader(node); leader.name !== "leader"; ) {
+      await leader.stop();
+      leader.start();
+      await lab.hosts.local.waitUntilReachable();
+      leader = await lab.hosts.local.waitForLeader(lab.node("leader"));
+    }
+    await lab.untilReady();
+  };
+}
