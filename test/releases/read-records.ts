@@ -1,8 +1,10 @@
 // Decodes the records of every kind with the product's own readers. The test runs this file in the working tree, and
 // record.ts runs it in a checkout of the release, where the imports resolve to that release's code.
+
 import { getCodec, type Resource } from "../../packages/proto/src/index.ts";
 import { listRecords } from "../../packages/proto/src/records.ts";
 import { autoscaleRecords } from "../../packages/spec/src/autoscale/index.ts";
+import * as backups from "../../packages/spec/src/backups/index.ts";
 import * as gateway from "../../packages/spec/src/gateway/index.ts";
 import { imageRecords, parseBlobs, tagRecords } from "../../packages/spec/src/images/index.ts";
 import { resourceKinds } from "../../packages/spec/src/labels.ts";
@@ -41,6 +43,8 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     acme: await read(gateway.acmeRecords),
     autoscale: await read(autoscaleRecords),
     backup: await read(stateful.backupRecords),
+    backupRepository: await read(backups.repositoryRecords),
+    backupStatus: await read(backups.statusRecords),
     certificate: await read(gateway.certificateRecords, (_record, _resource, key) => {
       const { chainPem = "", keyPem = "" } = readKeyPair(view, key) ?? {};
       return { chain: Buffer.from(chainPem), privateKey: Buffer.from(keyPem) };
@@ -57,6 +61,8 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     imageTag: await read(tagRecords),
     move: await read(stateful.moveRecords),
     rebalance: await read(rebalanceRecords),
+    recovery: await read(backups.recoveryRecords),
+    restore: await read(backups.restoreRecords),
     revision: await read(releases.revisionRecords, (record, resource, key) => {
       const service = view.get("service", key.split("/")[0] ?? "");
       // The current revision is recognized by a stored digest of its spec, so the digest is a format too.

@@ -1,5 +1,6 @@
 // Makes a running manager store a record of every kind. record.ts runs this file in a checkout of the release, where
 // the imports resolve to that release's code.
+
 import { createPublicKey } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,6 +8,7 @@ import { Readable } from "node:stream";
 import { type ListEventsResponse, type Method, services } from "../../packages/proto/src/index.ts";
 import { createRecord } from "../../packages/proto/src/records.ts";
 import { autoscaleRecords } from "../../packages/spec/src/autoscale/index.ts";
+import * as backups from "../../packages/spec/src/backups/index.ts";
 import {
   type Blob,
   formatBlobs,
@@ -42,6 +44,7 @@ export async function writeRecords(release: RunningRelease): Promise<void> {
   await configureGateway(release);
   await writeImage(release);
   await writeDirectly(release);
+  await writeBackupRecords(release);
 }
 
 async function runCommands({ directory, swarmctl }: RunningRelease): Promise<void> {
@@ -157,6 +160,21 @@ async function writeDirectly({ control }: RunningRelease): Promise<void> {
   const record = await containers.createRecord({ swarm: client } as never, facts);
   await containers.confirmRecord(client, record, "c".repeat(64));
   await recordVolumes(client, facts);
+}
+
+/** These kinds need restic and an engine. The leader keeps a restore only while its service exists. */
+async function writeBackupRecords({ control }: RunningRelease): Promise<void> {
+  const [client, savedAt, backupId] = [toClient(control), 1_700_000_000_000, "test-backup"];
+  const listed = await control.must("ListServices", { filters: { names: ["db"] } });
+  const saved = { serviceId: listed.services[0]?.id ?? "", backupId, savedAt };
+  const repository = { location: "/backups/repository", epoch: savedAt, prunedAt: savedAt };
+  await createRecord(client, backups.repositoryRecords, backups.currentKey, repository);
+  const status = { ...backups.newBackupStatus, ...saved, bytes: 5_000_000_000 };
+  await createRecord(client, backups.statusRecords, "db", status);
+  const restore = { ...backups.newRestore, ...saved, id: "test-restore", phase: "done" } as const;
+  await createRecord(client, backups.restoreRecords, "db", restore);
+  const recovery = { ...backups.newRecovery, backupId, savedAt, phase: "done" } as const;
+  await createRecord(client, backups.recoveryRecords, backups.currentKey, recovery);
 }
 
 export async function listEvents(control: ControlCaller): Promise<readonly object[]> {

@@ -79,6 +79,20 @@ tests:
               summary: The last scheduled backup is over two days old
               description: Run swarmctl doctor.
 
+  - name: a backup keeps failing
+    interval: 1m
+    input_series:
+      - { series: 'swarm_service_backup_failing{service="db"}', values: "0x10 1x30" }
+    alert_rule_test:
+      - { alertname: SwarmBackupFailing, eval_time: 20m, exp_alerts: [] }
+      - alertname: SwarmBackupFailing
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, service: db }
+            exp_annotations:
+              summary: The backup of db has failed or is overdue
+              description: Run swarmctl backup status.
+
   - name: a node goes down
     interval: 1m
     input_series:

@@ -46,6 +46,14 @@ groups:
           summary: The last scheduled backup is over two days old
           description: Run swarmctl doctor.
 
+      - alert: SwarmBackupFailing
+        expr: max by (service) (swarm_service_backup_failing) == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: The backup of {{ $labels.service }} has failed or is overdue
+          description: Run swarmctl backup status.
+
   - name: swarm-nodes
     rules:
       - alert: SwarmNodeDown

@@ -3776,7 +3776,7 @@ export interface SwarmEvent extends Message {
   readonly version: number;
   /** By the leader's clock. */
   readonly timeMs: number;
-  /** `autoscale`, `certificate`, `cluster`, `config`, `network`, `node`, `secret`, `service`, `task` or `volume`. */
+  /** `autoscale`, `backup`, `certificate`, `cluster`, `config`, `network`, `node`, `secret`, `service`, `task` or `volume`. */
   readonly kind: string;
   /** `create`, `update` or `remove`. */
   readonly action: string;

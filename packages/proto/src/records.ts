@@ -62,6 +62,15 @@ export async function listRecords<T>(
   }));
 }
 
+/** Reads the records of several kinds with one request, without decoding them. */
+export async function listResources(
+  client: RecordClient,
+  kinds: readonly Pick<RecordKind<unknown>, "namePrefix">[],
+): Promise<readonly Resource[]> {
+  const namePrefixes = kinds.map(({ namePrefix }) => namePrefix);
+  return (await client.call("ListResources", { filters: { namePrefixes } })).resources;
+}
+
 export async function findRecord<T>(
   client: RecordClient,
   kind: RecordKind<T>,

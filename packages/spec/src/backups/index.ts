@@ -9,6 +9,16 @@ export {
   restoreCommandPolicy,
 } from "../policies/backup-policies.ts";
 export { backupsFeature, supportsBackups } from "../policies/mixed-managers.ts";
+export { describeRestoreChange, describeStatusChange } from "./changes.ts";
+export { formatVolumeHold, readRestoreHold, recoveryHold } from "./holds.ts";
+export {
+  type BackupProblem,
+  type BackupRecords,
+  backupRecordKinds,
+  findBackupProblems,
+  lacksRestoreCommand,
+  readBackupRecords,
+} from "./problems.ts";
 export {
   type BackupStatus,
   currentKey,

@@ -1,5 +1,6 @@
 export const eventKinds = [
   "autoscale",
+  "backup",
   "certificate",
   "cluster",
   "config",

@@ -63,7 +63,7 @@ export const backupMethodPolicy: Policy<"live" | "pause" | "none"> = definePolic
 export const backupRetentionPolicy: Policy<Retention> = definePolicy<Retention>({
   name: "backup-keep",
   title: "Backup Retention",
-  summary: "backups to keep (default last=3,hourly=24,daily=7,weekly=4,monthly=6)",
+  summary: "backups to keep (default last=3, hourly=24, daily=7, weekly=4, monthly=6)",
   type: retentionType,
   default: { last: 3, hourly: 24, daily: 7, weekly: 4, monthly: 6 },
   modes: ["replicated"],

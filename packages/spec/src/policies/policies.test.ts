@@ -23,7 +23,7 @@ describe("a new service label", () => {
     ["swarmkit.sticky-volumes", "true", "did you mean swarmkit.ts.sticky-volumes?"],
     ["Swarmkit.TS.Sticky-Volumes", "true", "did you mean swarmkit.ts.sticky-volumes?"],
     ["swarmkit.ts.zzz", "1", "are autoscale, depends-on, max-unavailable"],
-    ["swarmkit.ts.backup-keep", "3", "applies to a cluster, not to a service"],
+    ["swarmkit.ts.backup-interval", "1h", "applies to a cluster, not to a service"],
     ["swarmkit.ts.sticky", "yes", "use true or false"],
     ["swarmkit.ts.depends-on", "db=helthy", "did you mean db=healthy?"],
     ["swarmkit.ts.depends-on", "db", "is not SERVICE=CONDITION"],

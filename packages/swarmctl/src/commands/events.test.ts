@@ -6,6 +6,7 @@ import type {
   WatchRequest,
 } from "@swarmkit/proto/types";
 import { autoscaleRecords } from "@swarmkit/spec/autoscale";
+import { restoreRecords, statusRecords } from "@swarmkit/spec/backups";
 import { certificateRecords, noCertificate } from "@swarmkit/spec/gateway";
 import { serviceMarkers } from "@swarmkit/spec/labels";
 import { expect, test } from "vitest";
@@ -14,6 +15,7 @@ import { RpcError } from "../client/rpc-error.ts";
 import { aNode, aService, aTask, secondsAgo } from "../testing/builders.ts";
 import { fakeCluster } from "../testing/fake-cluster.ts";
 import { runSwarmctl, transcribe } from "../testing/run-swarmctl.ts";
+import { aStatus } from "../testing/small-backups.ts";
 
 const golden = "../../testdata/events.txt";
 const cluster = fakeCluster({ nodes: [aNode("a")], services: [aService("web")] });
@@ -82,6 +84,8 @@ test("the flags are passed to the manager in the request", async () => {
           kind: autoscaleRecords.kind,
           filters: [{ id: `${autoscaleRecords.namePrefix}servicewebid` }],
         },
+        { kind: statusRecords.kind },
+        { kind: restoreRecords.kind },
       ],
     },
     { entries: [{ kind: "task", action: 7, filters: [{ nodeId: "nodeaid" }] }] },
@@ -242,6 +246,22 @@ test("a watch shows the autoscaler's decisions, but not its other writes", async
   expect(stdout).toBe("2026-03-01T11:59:57Z  autoscale  update  old  scaled up\n");
 });
 
+test("without --kind, the history is asked for no kind, which an older manager may not know", async () => {
+  const handlers = { ...cluster, ListEvents: () => ({}) };
+  const { calls } = await runSwarmctl("events --until 1h", { handlers });
+  expect(calls).toMatchObject([{ method: "ListEvents", request: { kinds: [] } }]);
+});
+
+test("a watch shows the backup events of the selected service", async () => {
+  const watched = ["other", "servicewebid"].map((serviceId) => ({
+    version: { index: 20 },
+    events: [{ object: { resource: { ...aStatus("old", { serviceId }), id: "oldid", meta } } }],
+  }));
+  const page = { events: [{ ...recorded, kind: "backup", message: "overdue" }] };
+  const { stdout } = await runWithHistory("events --service web", [page, page], watched);
+  expect(stdout).toBe("2026-03-01T11:59:57Z  backup    update  old  overdue\n");
+});
+
 test("certificate events give the expiry and the cause of a failure", async () => {
   const states = [
     { isOrdering: true },
@@ -315,7 +335,7 @@ test("the new events of a cron job include its runs, and no other service", asyn
     { task: aTask("web", 1) },
   ];
   async function* watch({ entries }: WatchRequest) {
-    expect(entries.map(({ filters }) => filters.length)).toEqual([0, 0, 1]);
+    expect(entries.map(({ filters }) => filters.length)).toEqual([0, 0, 1, 0, 0]);
     yield { events: objects.map((object) => ({ action: "WATCH_ACTION_CREATE" as const, object })) };
   }
   const handlers = { ...fakeCluster({ services: [job] }), watch };

@@ -32,7 +32,10 @@ interface Flags {
 /** September 2001. Smaller numbers are always versions. */
 const unixTimeMin = 1e9;
 
-const kindsByOwner = { service: ["service", "task", "autoscale"], node: ["node", "task"] } as const;
+const kindsByOwner = {
+  service: ["service", "task", "autoscale", "backup"],
+  node: ["node", "task"],
+} as const;
 
 function words<T extends string>(
   placeholder: string,
@@ -155,5 +158,5 @@ function toSelection({ action, format, kind, node, service }: FlagValues<Flags>)
     throw usageError("no events can match", why, "omit --kind");
   }
   const actions = eventActions.filter((one) => action?.includes(one) ?? true);
-  return { kinds, actions, owner, isJson: format === "json" };
+  return { kinds, isEveryKind: kind === undefined, actions, owner, isJson: format === "json" };
 }

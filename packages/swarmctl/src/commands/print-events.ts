@@ -6,6 +6,7 @@ import type {
   WatchRequest,
 } from "@swarmkit/proto/types";
 import { autoscaleRecords } from "@swarmkit/spec/autoscale";
+import { restoreRecords, statusRecords } from "@swarmkit/spec/backups";
 import { describeObject, type EventKind, type eventActions } from "@swarmkit/spec/events";
 import { certificateRecords } from "@swarmkit/spec/gateway";
 import { readPolicy } from "@swarmkit/spec/policies";
@@ -34,6 +35,7 @@ import { watchActions } from "../operations/watch-swarm.ts";
 
 export interface EventSelection {
   readonly kinds: readonly EventKind[];
+  readonly isEveryKind: boolean;
   readonly actions: readonly (typeof eventActions)[number][];
   readonly owner:
     | { readonly kind: "service" | "node"; readonly names: readonly string[] }
@@ -46,12 +48,21 @@ const resourceKinds: Partial<Record<EventKind, string>> = {
   certificate: certificateRecords.kind,
 };
 
+/** The event kind of the records whose events are the difference between two versions. */
+const derivedKinds: ReadonlyMap<string, EventKind> = new Map([
+  [autoscaleRecords.kind, "autoscale"],
+  [restoreRecords.kind, "backup"],
+  [statusRecords.kind, "backup"],
+]);
+
 export async function printHistory(
   context: CommandContext,
-  { actions, isJson, kinds, owner }: EventSelection,
+  { actions, isEveryKind, isJson, kinds: selected, owner }: EventSelection,
   range: HistoryFilter,
 ): Promise<void> {
   const reported = new Set<string>();
+  // An older manager rejects the kinds that it does not know.
+  const kinds = isEveryKind ? [] : selected;
   try {
     const owners = await Promise.all(
       owner?.names.map((name) => selectInHistory(context, owner.kind, name)) ?? [],
@@ -111,8 +122,8 @@ export async function printWatch(
   await followEvents(context, { entries, resumeFrom }, async ({ events, version }) => {
     for (const event of events.filter(isSelected)) {
       const resource = event.object?.resource;
-      if (resource?.kind === autoscaleRecords.kind) {
-        printRecorded(context, await findDecision(context, resource, version?.index), isJson);
+      if (resource !== undefined && derivedKinds.has(resource.kind)) {
+        printRecorded(context, await findDerived(context, resource, version?.index), isJson);
       } else {
         context.write(
           isJson ? formatEventJson(event, version?.index) : formatEvent(event, nodeNames),
@@ -133,16 +144,16 @@ function printRecorded(
   if (lines.length > 0) write(lines.join(""));
 }
 
-/** An autoscaler decision is the difference between two records. A resumed watch lacks the old one; the history does not. */
-async function findDecision(
+/** A resumed watch lacks the old version of a record; the history has the difference. */
+async function findDerived(
   context: CommandContext,
-  { id, meta }: Resource,
+  { id, kind, meta }: Resource,
   version: number | undefined,
 ): Promise<readonly SwarmEvent[]> {
   const timeMs = toMs(meta.updatedAt);
   try {
     const { events } = await listEvents(context, {
-      kinds: ["autoscale"],
+      kinds: [derivedKinds.get(kind) ?? ""],
       sinceMs: timeMs,
       untilMs: timeMs,
     });
@@ -160,11 +171,16 @@ interface Watch {
 
 async function toWatch(
   context: CommandContext,
-  { actions, kinds, owner }: EventSelection,
+  { actions, kinds: selected, owner }: EventSelection,
 ): Promise<Watch> {
   const action = actions.reduce((sum, name) => sum | watchActions[name], 0);
   const toEntry = (kind: EventKind) => ({ kind: resourceKinds[kind] ?? kind, action });
-  if (owner === undefined) return { entries: kinds.map(toEntry), isSelected: () => true };
+  const kinds = selected.filter((kind) => kind !== "backup");
+  const backups = selected.includes("backup")
+    ? [statusRecords, restoreRecords].map(({ kind }) => ({ kind, action }))
+    : [];
+  if (owner === undefined)
+    return { entries: [...kinds.map(toEntry), ...backups], isSelected: () => true };
   const find = owner.kind === "node" ? findNode : findService;
   const found = await Promise.all(owner.names.map(async (name) => await find(context, name)));
   const ids = new Set(found.map(({ id }) => id));
@@ -181,9 +197,12 @@ async function toWatch(
     });
   });
   const isSelected = ({ object = {} }: WatchMessageEvent): boolean => {
-    if (!hasRuns || object.resource !== undefined) return true;
+    const { resource } = object;
+    if (resource !== undefined && derivedKinds.get(resource.kind) === "backup")
+      return ids.has(resource.annotations.labels["serviceId"] ?? "");
+    if (!hasRuns || resource !== undefined) return true;
     const { ownerId = "", serviceId = "" } = describeObject(object, new Map()) ?? {};
     return ids.has(serviceId) || ids.has(ownerId);
   };
-  return { entries, isSelected };
+  return { entries: [...entries, ...backups], isSelected };
 }

@@ -240,7 +240,7 @@ function checkRsync(facts: HostFacts): readonly Finding[] {
       subject: "volumes",
       weight: "limits",
       what: "rsync is not installed",
-      why: "moving a volume to or from this node requires it",
+      why: "moving a volume to or from this node requires it, and so does --backup-method pause",
       remedy: installPackages(facts, ["rsync"]),
     },
   ];

@@ -8,6 +8,7 @@ import type { NodeStatus } from "../client/node-status.ts";
 import { nameSome, nodeName } from "../format/names.ts";
 import { findNetworkHealth } from "../format/network-health.ts";
 import type { HostFacts } from "../hosts/facts/host-facts.ts";
+import { checkRestic } from "./check-backups.ts";
 import { checkResilience, type ResilienceFacts } from "./check-resilience.ts";
 import type { Finding } from "./finding.ts";
 import { setClock, showLog } from "./host-commands.ts";
@@ -43,7 +44,11 @@ export function checkNode(snapshot: NodeSnapshot): readonly Finding[] {
     ...checkReach(snapshot),
     ...(swarm.kind === "leaderless" ? [lostQuorum] : []),
     ...(swarm.kind === "seen"
-      ? [...checkSwarm(snapshot, swarm), ...checkResilience(swarm, snapshot.nowMs)]
+      ? [
+          ...checkSwarm(snapshot, swarm),
+          ...checkResilience(swarm, snapshot.nowMs),
+          ...checkRestic(snapshot.facts, swarm),
+        ]
       : []),
   ];
 }

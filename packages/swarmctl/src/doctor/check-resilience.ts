@@ -15,10 +15,11 @@ import {
 import { describeProblems } from "../format/gateway.ts";
 import { nameSome, nodeName, serviceName } from "../format/names.ts";
 import { formatSpan } from "../format/time.ts";
+import { type BackupFacts, checkRepository } from "./check-backups.ts";
 import { checkLocalData, type LocalDataFacts } from "./check-local-data.ts";
 import type { Finding } from "./finding.ts";
 
-export interface ResilienceFacts extends LocalDataFacts {
+export interface ResilienceFacts extends BackupFacts, LocalDataFacts {
   readonly backup?: BackupRecord | undefined;
   readonly certificates?: readonly CertificateStatus[];
 }
@@ -29,6 +30,7 @@ const zoneLabels = ["zone", "availability_zone", "topology.kubernetes.io/zone", 
 export function checkResilience(facts: ResilienceFacts, nowMs: number): readonly Finding[] {
   return [
     ...checkBackups(facts, nowMs),
+    ...checkRepository(facts, nowMs),
     ...checkCertificates(facts, nowMs),
     ...checkLocalData(facts),
     ...checkZones(facts),
@@ -53,7 +55,7 @@ function checkCertificates(
 }
 
 function checkBackups(
-  { backup, cluster, nodes }: ResilienceFacts,
+  { backup, backups, cluster, nodes }: ResilienceFacts,
   nowMs: number,
 ): readonly Finding[] {
   const intervalMs = cluster ? readPolicy(backupIntervalPolicy, cluster.spec) : Infinity;
@@ -71,11 +73,11 @@ function checkBackups(
       "check swarmd's log on the leader, and the directory set by 'swarmctl cluster update --backup-dir'";
     return [{ subject: "managers", weight: "limits", what, why, remedy }];
   }
+  if (backups?.isEnabled === true) return [];
   const node = nodes.find(({ id }) => id === nodeId);
   const why = `it is ${path} on ${node ? nodeName(node) : nodeId}`;
-  return [
-    { subject: "managers", weight: "note", what, why, remedy: "keep a copy outside the swarm" },
-  ];
+  const remedy = "run 'swarmctl backup enable LOCATION' to keep backups outside the swarm";
+  return [{ subject: "managers", weight: "note", what, why, remedy }];
 }
 
 /** Considers a label only if the nodes have at least two values for it, since a swarm in one zone has no choice. */

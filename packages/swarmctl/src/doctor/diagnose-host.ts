@@ -1,6 +1,7 @@
 // Diagnoses this host for `doctor`, using its shell, its swarmd, the managers that swarmd knows, and the swarm state.
 
-import { findRecord } from "@swarmkit/proto/records";
+import { findRecord, listResources } from "@swarmkit/proto/records";
+import { backupRecordKinds, readBackupRecords } from "@swarmkit/spec/backups";
 import { isGateway } from "@swarmkit/spec/gateway";
 import { backupKey, backupRecords } from "@swarmkit/spec/local-data";
 import { CliError } from "../base/errors.ts";
@@ -8,7 +9,7 @@ import type { CommandContext } from "../cli/command/context.ts";
 import type { ManagerProbe } from "../cli/command/world.ts";
 import type { NodeStatus } from "../client/node-status.ts";
 import { RpcError } from "../client/rpc-error.ts";
-import { ownFactsScript } from "../hosts/facts/facts-script.ts";
+import { factMark, ownFactsScript } from "../hosts/facts/facts-script.ts";
 import { type HostFacts, readHostFacts } from "../hosts/facts/host-facts.ts";
 import { loadVolumeIndex } from "../operations/volume/volume-index.ts";
 import { checkHost } from "./check-host.ts";
@@ -33,13 +34,14 @@ type DiagnosisContext = Pick<CommandContext, "client" | "findHost" | "now" | "pa
 export async function diagnoseHost(context: DiagnosisContext): Promise<Diagnosis> {
   const host = await context.findHost();
   const [output, status] = await Promise.all([
-    host.runScript(ownFactsScript),
+    host.runScript(`${ownFactsScript}has restic || report restic no\n`),
     context.client.findStatus(),
   ]);
   const facts = correctState(readHostFacts(output), status);
+  const hasRestic = !output.includes(`${factMark}restic no`);
   const ofHost = checkHost(facts).filter(({ subject }) => subject !== "installation");
   const [ofNode, isSwarmHidden] =
-    status === undefined ? [[], false] : await diagnoseNode(context, { facts, status });
+    status === undefined ? [[], false] : await diagnoseNode(context, { facts, status }, hasRestic);
   const unseen = [
     ...findSkippedChecks(facts),
     ...(isSwarmHidden ? ["the node's status in the swarm"] : []),
@@ -70,6 +72,7 @@ function correctState(facts: HostFacts, status: NodeStatus | undefined): HostFac
 async function diagnoseNode(
   context: DiagnosisContext,
   { facts, status }: { readonly facts: HostFacts; readonly status: NodeStatus },
+  hasRestic: boolean,
 ): Promise<readonly [ReturnType<typeof checkNode>, boolean]> {
   const host = await context.findHost();
   const isReady = status.state === "manager" && status.nodeId !== undefined;
@@ -81,7 +84,13 @@ async function diagnoseNode(
       .map(async (address) => [address, await host.probeManager(address)] as const),
   ]);
   const managers: ReadonlyMap<string, ManagerProbe> = new Map(probes);
-  const findings = checkNode({ facts, status, managers, swarm, nowMs: context.now() });
+  const findings = checkNode({
+    facts,
+    status,
+    managers,
+    swarm: swarm.kind === "seen" ? { ...swarm, hasRestic } : swarm,
+    nowMs: context.now(),
+  });
   return [findings, swarm.kind === "denied"];
 }
 
@@ -111,9 +120,10 @@ async function querySwarm({ client, pause }: DiagnosisContext): Promise<SwarmSna
 
 async function readSwarm(client: DiagnosisContext["client"]): Promise<SwarmSnapshot> {
   const { index, nodes, services } = await loadVolumeIndex(client);
-  const [{ clusters }, backup] = await Promise.all([
+  const [{ clusters }, backup, resources] = await Promise.all([
     client.call("ListClusters", {}),
     findRecord(client, backupRecords, backupKey),
+    listResources(client, backupRecordKinds),
   ]);
   // Asked only if there is a gateway, because earlier releases do not have the RPC.
   const hasGateway = services.some(({ spec }) => isGateway(spec.annotations));
@@ -124,6 +134,7 @@ async function readSwarm(client: DiagnosisContext["client"]): Promise<SwarmSnaps
     services,
     cluster: clusters[0],
     backup: backup?.record,
+    backups: readBackupRecords(resources),
     certificates,
     volumes: index,
   };

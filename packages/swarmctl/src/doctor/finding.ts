@@ -13,6 +13,7 @@ export const subjects = [
   "node",
   "managers",
   "networks",
+  "backups",
 ] as const;
 
 export type Subject = (typeof subjects)[number];

@@ -1,11 +1,13 @@
 // Explains the tasks that wait for the node with their data, or that run without that data.
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
+import type { BackupStatus } from "@swarmkit/spec/backups";
 import { describeLeftData } from "@swarmkit/spec/events";
 import {
   dataLeftOn,
   hasStickyVolumes,
   isAwaitingLostNode,
+  isAwaitingNode,
   isStateful,
   listVolumeMounts,
   lostNodeObstacles,
@@ -15,6 +17,7 @@ import {
   replaceAfterMs,
   splitDataDoubt,
 } from "@swarmkit/spec/local-data";
+import { describeBackupTime } from "./backup-tables.ts";
 import type { Reason } from "./explain-placement.ts";
 import { nodeName } from "./names.ts";
 import { placeName } from "./task-event.ts";
@@ -70,6 +73,29 @@ export function explainLeftData(task: Task, nodes: readonly Node[]): readonly Re
       remedy,
     },
   ];
+}
+
+/** Whether the task's data is on a node that is down or was removed, or has disappeared from its node. */
+export function hasLostData(task: Task, nodes: readonly Node[]): boolean {
+  if (isAwaitingNode(task)) return isAwaitingLostNode(task);
+  const leftOn = dataLeftOn(task);
+  const nodeId = leftOn ?? task.nodeId;
+  if (nodeId === "" || listVolumeMounts(task).length === 0) return false;
+  const { state = "DOWN" } = nodes.find(({ id }) => id === nodeId)?.status ?? {};
+  return state === "DOWN" || leftOn === task.nodeId;
+}
+
+export function explainBackup(
+  { spec }: Service,
+  { backupId, savedAt }: BackupStatus,
+  nowMs: number,
+): Reason {
+  const { name } = spec.annotations;
+  const scope = (spec.replicated?.replicas ?? 1) > 1 ? "the data of all replicas" : "its data";
+  return {
+    why: `the latest backup of ${name} is ${backupId} ${describeBackupTime(savedAt, nowMs)}`,
+    remedy: `if the data is lost, run 'swarmctl backup restore ${name}' to replace ${scope} with that backup`,
+  };
 }
 
 /** A move that nobody waited for would otherwise fail unnoticed. */

@@ -2,6 +2,7 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { engineShutdownMessage, isTerminal, isWanted } from "@swarmkit/spec";
+import { type BackupStatus, readRestoreHold } from "@swarmkit/spec/backups";
 import {
   isAwaitingNode,
   isHeld,
@@ -16,9 +17,11 @@ import { explainAwaited } from "./explain-awaited.ts";
 import {
   explainAwaitedNode,
   explainAwaitedVolume,
+  explainBackup,
   explainFailedMove,
   explainKeptTask,
   explainLeftData,
+  hasLostData,
 } from "./explain-data.ts";
 import { explainFailure, explainPast } from "./explain-failure.ts";
 import { explainPlacement, type Reason } from "./explain-placement.ts";
@@ -42,6 +45,8 @@ export interface TaskFacts {
   readonly siblings: readonly Task[];
   /** The latest move of the slot. */
   readonly move?: MoveRecord | undefined;
+  /** Needed only if the task has lost its data. */
+  readonly backup?: BackupStatus | undefined;
   /** By task ID, the hard affinity rules that no longer hold. */
   readonly brokenRules?: ReadonlyMap<string, Reason> | undefined;
   readonly nowMs: number;
@@ -68,7 +73,12 @@ export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
   const explain = (summary: string, reasons: readonly Reason[]): TaskExplanation => ({
     taskId,
     summary,
-    reasons: [...reasons, ...explainFailedMove(facts.move), ...explainService(facts)],
+    reasons: [
+      ...reasons,
+      ...offerBackup(task, facts),
+      ...explainFailedMove(facts.move),
+      ...explainService(facts),
+    ],
   });
   if (isTerminal(status.state)) {
     const after = explainSuccessor(task, facts);
@@ -81,6 +91,8 @@ export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
   if (!isWanted(task)) return explain("is stopping", [explainStop(task, facts)]);
   const node = facts.nodes.find(({ id }) => id === task.nodeId);
   const past = explainPast(task, facts.siblings, facts.nowMs);
+  const hold = readRestoreHold(task);
+  if (hold !== undefined) return explain("is waiting for a restore", [hold]);
   if (awaitedServicesOf(task).length > 0) {
     return explain("is waiting for other services", [...explainAwaited(task), ...past]);
   }
@@ -144,6 +156,11 @@ export function formatExplanation(
 ): string {
   const lines = reasonDetails("Why", reasons);
   return `${toPrintable(`Task ${name} ${summary}`)}\n${formatDetails(lines, widthMax)}`;
+}
+
+function offerBackup(task: Task, { backup, nodes, nowMs, service }: TaskFacts): readonly Reason[] {
+  if (!service || !backup?.savedAt || !isWanted(task) || readRestoreHold(task)) return [];
+  return hasLostData(task, nodes) ? [explainBackup(service, backup, nowMs)] : [];
 }
 
 /** An evicted task is rescheduled automatically, so warn if its data stays behind. */

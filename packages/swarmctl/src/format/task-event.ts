@@ -1,4 +1,5 @@
 import type { Task } from "@swarmkit/proto/types";
+import { readRestoreHold } from "@swarmkit/spec/backups";
 import { describeLeftData } from "@swarmkit/spec/events";
 import { isAwaitingData } from "@swarmkit/spec/local-data";
 import { hasDiagnosis, parseReasons } from "@swarmkit/spec/placement";
@@ -68,6 +69,8 @@ export function describeTaskEvent(task: Task, facts: TaskEventFacts): TaskEvent 
 }
 
 function describeWait(task: Task, err: string, node: string): string {
+  const hold = readRestoreHold(task);
+  if (hold !== undefined) return `is waiting: ${hold.why}; ${hold.remedy}`;
   if (awaitedServicesOf(task).length > 0 || isAwaitingData(task)) return err;
   return `${node === "" ? "is waiting for a node" : `is waiting on ${node}`}: ${err}`;
 }

@@ -1,5 +1,8 @@
 /** Valid arguments for each command that needs them, for use with `smallSwarm`. */
 export const commandArguments: Readonly<Record<string, string>> = {
+  "backup enable": "/mnt/backups",
+  "backup restore": "web",
+  "backup run": "web",
   "certificate add": "own --cert /shop/own.pem",
   "certificate remove": "own",
   "certificate renew": "shop.example.com",

@@ -26,6 +26,7 @@ async function candidates(line: string): Promise<readonly string[]> {
 }
 
 const firstWords: readonly string[] = [
+  "backup",
   "cluster",
   "config",
   "context",

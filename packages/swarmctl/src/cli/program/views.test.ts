@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { commandArguments } from "../../testing/command-arguments.ts";
 import { listCommands } from "../../testing/list-commands.ts";
 import { type RunOptions, runSwarmctl } from "../../testing/run-swarmctl.ts";
+import { smallBackups } from "../../testing/small-backups.ts";
 import { smallCanaries, smallReleases } from "../../testing/small-releases.ts";
 import { smallSwarm } from "../../testing/small-swarm.ts";
 
@@ -29,6 +30,7 @@ const views: readonly (readonly [string, string, RunOptions])[] = [
 ];
 
 function chooseHandlers(words) {
+  if (words.startsWith("backup ")) return smallBackups();
   if (words === "stack promote") return smallCanaries;
   return releaseCommands.test(words) ? smallReleases : smallSwarm;
 }

@@ -98,6 +98,11 @@ const samples: Readonly<Record<string, string>> = {
   updateCanary: "10%",
   updateCanaryWeight: "5%",
   updatePromoteAfter: "10m",
+  backup: "@hourly",
+  backupCommand: "'pg_dump shop'",
+  backupKeep: "daily=7,last=2",
+  backupMethod: "pause",
+  restoreCommand: "'psql shop'",
   cron: "@daily",
   cronHistory: "5",
   cronOverlap: "allow",
@@ -284,6 +289,7 @@ const emptySpec = specAfter("service create -d --name x y");
 /** What it takes for a flag to have an effect at all. */
 const neededFlags: Readonly<Record<string, string>> = {
   autoscale: "--reserve-cpu 0.1",
+  backup: "--backup-method live",
   loopbackPorts: "--publish-add published=9090,target=90,mode=host",
   networkMode: "--network-rm back --publish-rm 80",
   zoneMax: "--placement-pref-add spread=node.labels.zone",

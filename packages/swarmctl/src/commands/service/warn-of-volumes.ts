@@ -7,13 +7,16 @@ import {
   isUnprotected,
   unprotectedRisk,
 } from "../../format/unprotected-volumes.ts";
+import { warnOfBackups } from "../../operations/backup/warn-of-backups.ts";
 
 /** Warns about the risks to a service's local data that a request introduces. `before` is undefined for a new service. */
 export async function warnOfVolumes(
-  { client, tell }: CommandContext,
+  context: CommandContext,
   spec: ServiceSpec,
   before: ServiceSpec | undefined,
 ): Promise<void> {
+  const { client, tell } = context;
+  await warnOfBackups(context, [spec], before === undefined ? [] : [before]);
   if (mountsOf(spec).length === 0 && !hasUnboundVolumes(spec)) return;
   const [{ nodes }, { services }, { clusters }] = await Promise.all([
     client.call("ListNodes", {}),

@@ -8,6 +8,7 @@ import {
 import { type DryRunFlags, dryRunFlags, isDryRun } from "../../cli/flags/dry-run.ts";
 import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
 import { confirmRemoval, type YesFlag, yesFlag } from "../../cli/flags/yes-flag.ts";
+import { warnOfBackups } from "../../operations/backup/warn-of-backups.ts";
 import { warnIfRouted } from "../../operations/down-proxies.ts";
 import { type MessageFlag, messageFlag, toMessage } from "../../operations/history/messages.ts";
 import { pushImage } from "../../operations/images/push-image.ts";
@@ -59,6 +60,8 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
         specs: listPlannedSpecs(prepared),
         isDetached: options.isDetached,
       };
+      if (!options.isQuiet)
+        await warnOfBackups(context, change.specs, specsOf(present, plan.stack));
       await withRevision(context, change, () => applyPlan(context, prepared, options));
       await warnIfRouted(context, [...specsOf(present, plan.stack), ...change.specs]);
       if (!options.isDetached) await warnOfNestedVolumes(context, change.specs);

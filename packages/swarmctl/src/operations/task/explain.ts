@@ -1,7 +1,9 @@
 import { findRecord } from "@swarmkit/proto/records";
 import type { Service, Task } from "@swarmkit/proto/types";
+import { statusRecords } from "@swarmkit/spec/backups";
 import { moveMarkerOf, moveRecords, slotKey } from "@swarmkit/spec/local-data";
 import type { CommandContext } from "../../cli/command/context.ts";
+import { hasLostData } from "../../format/explain-data.ts";
 import { explainTask, type TaskExplanation, type TaskFacts } from "../../format/explain-task.ts";
 import { placeOf } from "../../format/predecessor.ts";
 import { loadBrokenRules } from "../service/load-broken-rules.ts";
@@ -32,7 +34,10 @@ export async function loadExplanation(
   const isMoving = siblings.some((other) => moveMarkerOf(other) !== undefined);
   const key = slotKey(task.serviceAnnotations.name, task.slot);
   const move = isMoving ? await findRecord(context.client, moveRecords, key) : undefined;
-  return explainTask(task, { ...facts, siblings, move: move?.record });
+  const backup = hasLostData(task, facts.nodes)
+    ? await findRecord(context.client, statusRecords, task.serviceAnnotations.name)
+    : undefined;
+  return explainTask(task, { ...facts, siblings, move: move?.record, backup: backup?.record });
 }
 
 /** Returns undefined for a removed service, whose tasks can briefly outlive it. */

@@ -36,6 +36,7 @@ export function findServiceProblem(
       nodes,
       tasks: siblings,
       siblings,
+      backup: objects.backups.statuses.get(name),
       nowMs,
     });
     return {

@@ -4,6 +4,7 @@ import { autoscaleRecords, newAutoscaleRecord } from "@swarmkit/spec/autoscale";
 import { gatewayLabels, gatewayName } from "@swarmkit/spec/gateway";
 import { expect, test } from "vitest";
 import { aNode, aService, aTask, secondsAgo, testNowMs } from "../../testing/builders.ts";
+import { aRepository, aStatus } from "../../testing/small-backups.ts";
 import { toListedSwarm } from "../../testing/view-builders.ts";
 import { ViewStore } from "./store.ts";
 
@@ -151,3 +152,22 @@ test.each([
     expect(send(store, { node: aNode("b") })?.problems?.removed).toEqual([web.id]);
   },
 );
+
+test("backup problems follow their records and the clock, and include the swarm's", () => {
+  const store = load([one, two]);
+  const titles = () => store.snapshot().problems?.set.map(({ title }) => title) ?? [];
+  send(store, { resource: aRepository });
+  send(store, { resource: aStatus("@swarm", { error: "disk full" }) });
+  send(store, { resource: aStatus("web", { nextAt: testNowMs }) });
+  expect(titles()).toEqual(["The backup of the swarm has failed"]);
+  expect(
+    send(store, { resource: aStatus("@swarm", { error: "disk full", isRunning: true }) }),
+  ).toBeUndefined();
+  send(store, { resource: aStatus("@swarm") });
+  expect(titles()).toEqual([]);
+  store.flush(testNowMs + 3_600_000);
+  expect(titles()).toEqual(["The backup of web is overdue"]);
+  store.reset(toListedSwarm({}));
+  store.flush(testNowMs + 3_600_000);
+  expect(titles()).toEqual([]);
+});

@@ -1,6 +1,8 @@
 // Derives the rows from the swarm's objects. A flush visits only what the events since the last one have affected.
+
 import type { Node, Resource, Service, Task, WatchMessage } from "@swarmkit/proto/types";
 import { compareSlots } from "@swarmkit/spec";
+import { type BackupRecords, findBackupProblems } from "@swarmkit/spec/backups";
 import { findNodeProblem } from "./node-problem.ts";
 import { toNodeRow } from "./node-row.ts";
 import { drain, RowTable } from "./row-table.ts";
@@ -30,7 +32,7 @@ export interface ListedSwarm {
   readonly nodes: readonly Node[];
   readonly services: readonly Service[];
   readonly tasks: readonly Task[];
-  /** The autoscaler's records. */
+  /** The records of the autoscaler and of backups. */
   readonly resources?: readonly Resource[];
 }
 
@@ -54,6 +56,8 @@ export class ViewStore {
   #connection: Connection = { state: "connecting", message: "" };
   #flushedConnection = this.#connection;
   #refreshedMs = -Infinity;
+  #checkedBackups: BackupRecords | undefined;
+  #backupProblemIds: readonly string[] = [];
 
   /** Works before the task's row is flushed, because its first log line can arrive earlier. */
   nameTask(id: string): string | undefined {
@@ -99,6 +103,7 @@ export class ViewStore {
     ) {
       this.#refreshedMs = nowMs;
       this.#explained = new WeakMap();
+      this.#checkedBackups = undefined;
       for (const key of this.#slots.recovering) dirty.slots.add(key);
       for (const id of services.keys()) dirty.services.add(id);
     }
@@ -106,6 +111,7 @@ export class ViewStore {
     for (const id of drain(dirty.tasks)) this.#updateTask(id);
     for (const id of drain(dirty.services)) this.#updateService(id, nowMs);
     for (const id of drain(dirty.nodes)) this.#updateNode(id);
+    if (this.#checkedBackups !== this.#objects.backups) this.#updateBackups(nowMs);
     for (const name of drain(this.#dirtyStacks))
       this.#tables.stacks.put(name, this.#toStackRow(name));
     const patches = this.#collect("takePatch");
@@ -175,6 +181,30 @@ export class ViewStore {
     const node = this.#objects.findNodeWithStatus(id);
     this.#tables.nodes.put(id, node && toNodeRow(node, this.#objects.loads.get(id)));
     this.#tables.problems.put(id, node && findNodeProblem(node));
+  }
+
+  #updateBackups(nowMs: number): void {
+    const { problems } = this.#tables;
+    const stale = new Set(this.#backupProblemIds);
+    this.#checkedBackups = this.#objects.backups;
+    this.#backupProblemIds = findBackupProblems(this.#checkedBackups, nowMs).map((problem) => {
+      const { code, name, remedy, serviceId, what, why } = problem;
+      const id = `${code}/${name}`;
+      stale.delete(id);
+      problems.put(id, {
+        id,
+        kind: "backup",
+        serviceId,
+        name,
+        severity: code === "restore-failed" ? "error" : "warning",
+        title: what.replace(/^the /, "The "),
+        reasons: [{ why, remedy }],
+        taskId: "",
+        changedAt: 0,
+      });
+      return id;
+    });
+    for (const id of stale) problems.put(id, undefined);
   }
 
   #addToStack(row: ServiceSummary | undefined, sign: 1 | -1): void {

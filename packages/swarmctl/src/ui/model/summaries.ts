@@ -28,11 +28,13 @@ export const healthOrder = [
 
 export type Health = (typeof healthOrder)[number];
 
-/** What is wrong with a service or a node, in the words of `task why`. Each has at most one problem. */
+/** What is wrong with a service or a node, in the words of `task why`. Each has at most one problem, apart from those of backups. */
 export interface Problem {
-  /** The ID of the service or node. */
+  /** The ID of the service or node, or the code and name of a backup problem. */
   readonly id: string;
-  readonly kind: "service" | "node";
+  readonly kind: "service" | "node" | "backup";
+  /** The service of a backup problem. Empty for the swarm's own. */
+  readonly serviceId?: string;
   readonly name: string;
   readonly severity: "error" | "warning";
   /** A sentence, such as "Task web.2 is waiting for a node". */
@@ -40,7 +42,7 @@ export interface Problem {
   readonly reasons: readonly Reason[];
   /** The task that is explained, or empty. */
   readonly taskId: string;
-  /** The last change of the task, update or node. */
+  /** The last change of the task, update or node, or 0. */
   readonly changedAt: number;
 }
 

@@ -11,6 +11,7 @@ import type {
 } from "@swarmkit/proto/types";
 import { isEqual, isGlobal } from "@swarmkit/spec";
 import { type AutoscaleRecord, autoscaleRecords } from "@swarmkit/spec/autoscale";
+import { type BackupRecords, backupRecordKinds, readBackupRecords } from "@swarmkit/spec/backups";
 import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
 import { networkProblemOf, portLimitProblem, takenPortsOf } from "@swarmkit/spec/overlay";
 import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
@@ -41,6 +42,14 @@ export class SwarmObjects {
   readonly #withPortProblems = new Map<string, Node>();
   #managers: ReadonlyMap<string, ManagerStatus | undefined> = new Map();
   #sortedNodes: readonly Node[] | undefined;
+  readonly #backupResources = new Map<string, Resource>();
+  #backups: BackupRecords | undefined;
+
+  /** The same object until one of the records changes. */
+  get backups(): BackupRecords {
+    this.#backups ??= readBackupRecords([...this.#backupResources.values()]);
+    return this.#backups;
+  }
 
   get sortedNodes(): readonly Node[] {
     this.#sortedNodes ??= sortNodes([...this.nodes.values()]);
@@ -134,6 +143,8 @@ export class SwarmObjects {
   }
 
   putResource(resource: Resource, isRemoved = false): void {
+    const isBackup = backupRecordKinds.some(({ kind }) => kind === resource.kind);
+    if (isBackup && store(this.#backupResources, resource, isRemoved)) this.#backups = undefined;
     if (resource.kind !== autoscaleRecords.kind) return;
     const serviceId = resource.annotations.name.slice(autoscaleRecords.namePrefix.length);
     if (isRemoved) this.autoscaling.delete(serviceId);

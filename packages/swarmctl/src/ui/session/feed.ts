@@ -1,5 +1,6 @@
-import { listRecords } from "@swarmkit/proto/records";
+import { listResources } from "@swarmkit/proto/records";
 import { autoscaleRecords } from "@swarmkit/spec/autoscale";
+import { backupRecordKinds } from "@swarmkit/spec/backups";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { hasStatus } from "../../client/rpc-error.ts";
 import { describeTrouble, isTransient } from "../../client/trouble.ts";
@@ -7,7 +8,8 @@ import { type NextMessage, watchActions, watchSwarm } from "../../operations/wat
 import type { ListedSwarm, ViewStore } from "../model/store.ts";
 import { withCancel } from "./scope.ts";
 
-const kinds = ["node", "service", "task", autoscaleRecords.kind];
+const recordKinds = [autoscaleRecords, ...backupRecordKinds];
+const kinds = ["node", "service", "task", ...recordKinds.map(({ kind }) => kind)];
 const retryDelayMs = 1000;
 const managersDelayMs = 1000;
 
@@ -47,13 +49,18 @@ async function applyEvents(next: NextMessage, store: ViewStore): Promise<void> {
 }
 
 async function listSwarm({ client }: CommandContext): Promise<ListedSwarm> {
-  const [{ nodes }, { services }, { tasks }, records] = await Promise.all([
+  const [{ nodes }, { services }, { tasks }, resources] = await Promise.all([
     client.call("ListNodes", {}),
     client.call("ListServices", {}),
     client.call("ListTasks", {}),
-    listRecords(client, autoscaleRecords),
+    listResources(client, recordKinds),
   ]);
-  return { nodes, services, tasks, resources: records.map(({ resource }) => resource) };
+  return {
+    nodes,
+    services,
+    tasks,
+    resources,
+  };
 }
 
 /** Neither a manager's reachability nor the loss of the quorum produces an event. */

@@ -3,6 +3,13 @@
 import type { SwarmEvent, Task } from "@swarmkit/proto/types";
 import { autoscaleRecords, describeAutoscaleChange } from "@swarmkit/spec/autoscale";
 import {
+  describeRestoreChange,
+  describeStatusChange,
+  newBackupStatus,
+  restoreRecords,
+  statusRecords,
+} from "@swarmkit/spec/backups";
+import {
   describeObject,
   type EventCategory,
   type EventNames,
@@ -71,7 +78,8 @@ function describeChange(change: StoreEvent, names: EventNames): ObjectDescriptio
   // V8 is slow to create an object with a computed key, and services change most often.
   const object =
     change.table === "service" ? { service: change.object } : { [change.table]: change.object };
-  const description = describeObject(object, names) ?? describeAutoscaling(change);
+  const description =
+    describeObject(object, names) ?? describeAutoscaling(change) ?? describeBackup(change);
   if (description === undefined) return undefined;
   const fields = changedFieldsOf(change);
   if (fields.length === 0 && isRepetition(change, description, names)) return undefined;
@@ -142,6 +150,24 @@ function describeAutoscaling(change: StoreEvent): ObjectDescription | undefined 
   if (state === undefined) return undefined;
   const { serviceName } = record;
   return { kind: "autoscale", name: serviceName, state, serviceId, serviceName };
+}
+
+function describeBackup(change: StoreEvent): ObjectDescription | undefined {
+  if (change.table !== "resource" || change.kind === "remove") return undefined;
+  const { object } = change;
+  const name = changedKey(change, statusRecords) ?? changedKey(change, restoreRecords);
+  if (name === undefined) return undefined;
+  const old = change.kind === "update" ? change.old : undefined;
+  const isStatus = object.kind === statusRecords.kind;
+  const state = isStatus
+    ? describeStatusChange(
+        old ? statusRecords.read(old) : newBackupStatus,
+        statusRecords.read(object),
+      )
+    : describeRestoreChange(old && restoreRecords.read(old), restoreRecords.read(object));
+  if (state === undefined) return undefined;
+  const { serviceId } = (isStatus ? statusRecords : restoreRecords).read(object);
+  return { kind: "backup", name, state, serviceId, serviceName: serviceId && name };
 }
 
 function namesIn(view: ReadView): EventNames {

@@ -6,6 +6,14 @@ import type {
   SwarmEvent,
 } from "@swarmkit/proto/types";
 import { autoscaleRecords, newAutoscaleRecord } from "@swarmkit/spec/autoscale";
+import {
+  type BackupStatus,
+  newBackupStatus,
+  newRestore,
+  type RestoreRecord,
+  restoreRecords,
+  statusRecords,
+} from "@swarmkit/spec/backups";
 import { certificateRecords, noCertificate } from "@swarmkit/spec/gateway";
 import { serviceMarkers } from "@swarmkit/spec/labels";
 import fc from "fast-check";
@@ -342,4 +350,51 @@ test("a certificate's events keep the CA's whole message, and its suggestion", (
     `order failed: ${problem}`,
     "the CA suggests renewal at 1970-01-01T01:00:00Z, see https://ca.test",
   ]);
+});
+
+test("backups report their outcomes, but neither progress nor repeated failures", () => {
+  const world = new World();
+  let status = newBackupStatus;
+  for (const change of [
+    { serviceId: "id", schedule: "@hourly" },
+    { isRunning: true },
+    { isRunning: false, error: "disk full", failures: 1 },
+    { failures: 2 },
+    { isOverdue: true },
+    { failures: 3 },
+    { backupId: "b1", bytes: 5, error: "", isOverdue: false },
+    { requested: 1 },
+  ] satisfies Partial<BackupStatus>[]) {
+    status = { ...status, ...change };
+    world.write((tx) => putRecord(tx, statusRecords, "db", status));
+  }
+  expect(world.lines({ kinds: ["backup"], service: "id" })).toEqual([
+    "update db failed: disk full",
+    "update db overdue",
+    "update db saved b1 (5 bytes)",
+  ]);
+});
+
+test("restores report their start and their end", () => {
+  const world = new World();
+  let restore = newRestore;
+  for (const change of [
+    { id: "1", backupId: "b1" },
+    { phase: "loading", loadedBytes: 5 },
+    { phase: "failed", error: "disk full", loaderId: "loader" },
+    { loaderId: "" },
+    { phase: "waiting" },
+    { phase: "canceled" },
+    { id: "2", phase: "waiting" },
+    { phase: "replacing" },
+    { phase: "done" },
+  ] satisfies Partial<RestoreRecord>[]) {
+    restore = { ...restore, ...change };
+    world.write((tx) => putRecord(tx, restoreRecords, "db", restore));
+  }
+  expect(world.list().events.map(({ message }) => message)).toEqual(
+    ["started", "failed: disk full", "started", "canceled", "started", "done"].map(
+      (end) => `restore of b1 ${end}`,
+    ),
+  );
 });

@@ -1,5 +1,11 @@
 // Which tasks must not run because their data is being restored.
-import { currentKey, recoveryRecords, restoreRecords } from "@swarmkit/spec/backups";
+import {
+  currentKey,
+  formatVolumeHold,
+  recoveryHold,
+  recoveryRecords,
+  restoreRecords,
+} from "@swarmkit/spec/backups";
 import { listVolumeMounts, splitList, type VolumeUser } from "@swarmkit/spec/local-data";
 import { isEqual } from "../lib/equal.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
@@ -17,9 +23,7 @@ export class RestoreHolds {
     const entries = [...listRecords(view, restoreRecords)].flatMap(([service, restore]) =>
       splitList(restore.heldVolumes).map((volume) => [
         `/${volume}`,
-        restore.phase === "failed"
-          ? `volume ${volume} could not be restored; run 'swarmctl backup restore ${service}' again, or add --cancel to start without the backup`
-          : `waiting for volume ${volume} to be restored from a backup`,
+        formatVolumeHold(volume, service, restore.phase === "failed"),
       ]),
     );
     this.#byVolume = Object.fromEntries(entries);
@@ -36,8 +40,7 @@ export class RestoreHolds {
 
   /** Returns why the task must not be assigned. */
   explain(task: VolumeUser): string | undefined {
-    if (!this.#holdsAll) return this.explainVolumes(task);
-    return "waiting for the recovery of the swarm; 'swarmctl backup recover' continues it";
+    return this.#holdsAll ? recoveryHold : this.explainVolumes(task);
   }
 
   /** Returns why the task must not use its volumes. */

@@ -25,7 +25,10 @@ export const problemTable: Table<Problem> = {
   empty: "No problems found. Press 3 for services.",
   list: ({ mirror }) =>
     worstFirst(mirror.problems.rows.values(), ({ severity }) => (severity === "error" ? 0 : 1)),
-  target: ({ kind, id, name }) => ({ kind, id, name }),
+  target: ({ kind, id, name, serviceId }) => {
+    if (kind !== "backup") return { kind, id, name };
+    return serviceId ? { kind: "service", id: serviceId, name } : undefined;
+  },
   columns: [
     nameColumn,
     { title: "KIND", text: ({ kind }) => kind, hideOrder: 2 },
@@ -38,7 +41,8 @@ export const problemTable: Table<Problem> = {
     { ...ageColumn("CHANGED", ({ changedAt }) => changedAt), hideOrder: 1 },
     {
       title: "PROBLEM",
-      text: ({ title, reasons: [first] }) => first?.why ?? title,
+      text: ({ kind, title, reasons: [first] }) =>
+        kind === "backup" ? title : (first?.why ?? title),
     },
   ],
 };

@@ -1,9 +1,16 @@
 // What Prometheus reads of a real manager.
+
 import { getCodec, services } from "@swarmkit/proto";
+import { newBackupStatus, statusRecords } from "@swarmkit/spec/backups";
+import { Registry } from "prom-client";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { putRecord } from "../../../core/records/records.ts";
+import { aService } from "../../../testing/builders.ts";
+import { ControlCaller } from "../../../testing/control-caller.ts";
 import { RpcClient } from "../../grpc/client/client.ts";
 import { RealManagers } from "../../manager/testing/real-managers.ts";
 import { Metrics } from "./metrics.ts";
+import { ServiceMetrics } from "./service-metrics.ts";
 
 const { Control } = services;
 const limits = { timeoutMs: 10_000 };
@@ -115,6 +122,26 @@ test("the leader exports its members, and a series for each existing service exc
   ]);
   await client.call(Control.RemoveService, { serviceId: service?.id ?? "" }, limits);
   expect(await read("swarm_service_")).toEqual([]);
+});
+
+test("backups have series only for services that exist", async () => {
+  const api = new ControlCaller();
+  for (const name of ["good", "bad", "unused"])
+    api.add("service", aService({ id: name, spec: { annotations: { name } } }));
+  const status = { ...newBackupStatus, schedule: "@hourly", savedAt: 5000 };
+  api.change((tx) => {
+    putRecord(tx, statusRecords, "good", { ...status, serviceId: "good" });
+    putRecord(tx, statusRecords, "bad", { ...status, serviceId: "bad", savedAt: 0, error: "x" });
+    putRecord(tx, statusRecords, "removed", status);
+  });
+  const registry = new Registry();
+  new ServiceMetrics(registry).refresh(api.store.view());
+  expect((await registry.metrics()).match(/^swarm_service_backup.*/gm)?.sort()).toEqual([
+    'swarm_service_backup_failing{service="bad"} 1',
+    'swarm_service_backup_failing{service="good"} 0',
+    'swarm_service_backup_timestamp_seconds{service="bad"} 0',
+    'swarm_service_backup_timestamp_seconds{service="good"} 5',
+  ]);
 });
 
 test("a node without a manager shows zeros", async () => {

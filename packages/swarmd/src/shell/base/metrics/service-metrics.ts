@@ -1,8 +1,15 @@
 // The health of each long-running service. Only the leader exports it, so that a swarm has one current copy. Jobs and
 // standalone containers are left out, because their names keep changing and their tasks are meant to exit.
+
 import type { Service } from "@swarmkit/proto/types";
 import { countOwn, isJob, isTerminal, isWanted } from "@swarmkit/spec";
 import { autoscaleRecords, isAutoscaleProblem } from "@swarmkit/spec/autoscale";
+import {
+  backupRecordKinds,
+  findBackupProblems,
+  readBackupRecords,
+  swarmKey,
+} from "@swarmkit/spec/backups";
 import { serviceMarkers } from "@swarmkit/spec/labels";
 import { describeCurrent, isCronJob } from "@swarmkit/spec/releases";
 import { Counter, Gauge, type Registry } from "prom-client";
@@ -16,7 +23,16 @@ export class ServiceMetrics {
   /** By service ID. */
   readonly #exitCounts = new Map<string, number>();
   readonly #gauges: Readonly<
-    Record<"desired" | "running" | "updateFailed" | "autoscale" | "omitted", Gauge>
+    Record<
+      | "desired"
+      | "running"
+      | "updateFailed"
+      | "autoscale"
+      | "backupTime"
+      | "backupFailing"
+      | "omitted",
+      Gauge
+    >
   >;
   readonly #exits: Counter;
 
@@ -37,6 +53,14 @@ export class ServiceMetrics {
       autoscale: gauge(
         "swarm_service_autoscale_blocked",
         "Whether an autoscaled service lacks metrics or cannot grow.",
+      ),
+      backupTime: gauge(
+        "swarm_service_backup_timestamp_seconds",
+        "Unix time of a service's latest successful backup, or 0 if there is none.",
+      ),
+      backupFailing: gauge(
+        "swarm_service_backup_failing",
+        "Whether a service's scheduled backup has failed or is overdue.",
       ),
       omitted: gauge(
         "swarm_manager_omitted_services",
@@ -78,6 +102,25 @@ export class ServiceMetrics {
       const count = counts.get(service.id) ?? 0;
       this.#exitCounts.set(service.id, count);
       this.#show(view, service, count);
+    }
+    this.#showBackups(view);
+  }
+
+  #showBackups(view: ReadView): void {
+    const records = readBackupRecords(
+      backupRecordKinds.flatMap(({ namePrefix: prefix }) =>
+        view.find("resource", { by: "name-prefix", prefix }),
+      ),
+    );
+    const problems = findBackupProblems(records, Date.now());
+    const failing = new Set(
+      problems.filter(({ code }) => code.startsWith("backup-")).map(({ name }) => name),
+    );
+    for (const [service, { savedAt, serviceId }] of records.statuses) {
+      // The exit counters have exactly the services that are within the limit.
+      if (service === swarmKey ? !records.isEnabled : !this.#exitCounts.has(serviceId)) continue;
+      this.#gauges.backupTime.set({ service }, savedAt / 1000);
+      this.#gauges.backupFailing.set({ service }, Number(failing.has(service)));
     }
   }
 

@@ -46,7 +46,8 @@ export function Problems() {
 }
 
 const Entry = memo(function Entry({ problem }: { problem: Problem }) {
-  const { id, kind, name, severity, title, reasons, changedAt } = problem;
+  const { kind, name, severity, title, reasons, changedAt } = problem;
+  const id = problem.serviceId ?? problem.id;
   // Only a task that has reached a node can have logs.
   const hasLogs = useMirror((mirror) =>
     [...mirror.tasksOfService(id).values()].some(({ nodeId }) => nodeId !== ""),
@@ -58,7 +59,11 @@ const Entry = memo(function Entry({ problem }: { problem: Problem }) {
         <div className="row">
           <span className="visually-hidden">{severity}:</span>
           <h3>
-            <NameLink to={`${kind}s`} row={problem} />
+            {id === "" ? (
+              name
+            ) : (
+              <NameLink to={kind === "node" ? "nodes" : "services"} row={{ id, name }} />
+            )}
           </h3>
           <span>{title}</span>
           {changedAt > 0 && <Time at={changedAt} />}

@@ -1,0 +1,25 @@
+// The text of `backup` events. Progress and repeated failures are not events.
+import { type BackupStatus, isRestoreActive, type RestoreRecord } from "./records.ts";
+
+export function describeStatusChange(old: BackupStatus, status: BackupStatus): string | undefined {
+  const { backupId, bytes, error, isOverdue, warning } = status;
+  if (backupId !== old.backupId)
+    return `saved ${backupId} (${bytes} bytes)${warning && `: ${warning}`}`;
+  const parts = [
+    isOverdue && !old.isOverdue && "overdue",
+    error !== "" && error !== old.error && `failed: ${error}`,
+  ];
+  return parts.filter(Boolean).join(", ") || undefined;
+}
+
+export function describeRestoreChange(
+  old: RestoreRecord | undefined,
+  restore: RestoreRecord,
+): string | undefined {
+  const { backupId, error, id, phase } = restore;
+  const subject = `restore${backupId && ` of ${backupId}`}`;
+  if (isRestoreActive(restore))
+    return old?.id === id && isRestoreActive(old) ? undefined : `${subject} started`;
+  if (old?.id === id && old.phase === phase) return undefined;
+  return `${subject} ${phase}${phase === "failed" ? `: ${error}` : ""}`;
+}

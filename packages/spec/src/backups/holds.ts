@@ -1,0 +1,29 @@
+// The messages of tasks that wait for a restore or a recovery.
+import type { Task } from "@swarmkit/proto/types";
+
+export const recoveryHold: string =
+  "waiting for the recovery of the swarm; 'swarmctl backup recover' continues it";
+
+export function formatVolumeHold(volume: string, service: string, hasFailed: boolean): string {
+  return hasFailed
+    ? `volume ${volume} could not be restored; run 'swarmctl backup restore ${service}' again, or add --cancel to start without the backup`
+    : `waiting for volume ${volume} to be restored from a backup`;
+}
+
+export interface RestoreHold {
+  readonly why: string;
+  readonly remedy: string;
+}
+
+export function readRestoreHold({ status: { err, state } }: Task): RestoreHold | undefined {
+  if (state !== "PENDING") return undefined;
+  if (err === recoveryHold)
+    return { why: "the swarm is being recovered", remedy: "run 'swarmctl backup recover'" };
+  const [, awaited] = /^waiting for (volume \S+) to be restored/.exec(err) ?? [];
+  if (awaited !== undefined) {
+    const remedy = "wait; 'swarmctl backup status' shows the state of the restore";
+    return { why: `${awaited} is being restored from a backup`, remedy };
+  }
+  const [, why, remedy = ""] = /^(volume \S+ could not be restored); (.*)/.exec(err) ?? [];
+  return why === undefined ? undefined : { why, remedy };
+}

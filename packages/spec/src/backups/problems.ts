@@ -1,0 +1,139 @@
+// Turns the records of backups into the problems that need an operator.
+import type { Resource, ServiceSpec } from "@swarmkit/proto/types";
+import { localVolumesOf } from "../local-data/local-volumes.ts";
+import { backupCommandPolicy, restoreCommandPolicy } from "../policies/backup-policies.ts";
+import { isPolicySet } from "../policies/policy.ts";
+import type { RecordKind } from "../records/record-kind.ts";
+import {
+  type BackupStatus,
+  overdueMs,
+  type RecoveryRecord,
+  type RestoreRecord,
+  recoveryRecords,
+  repositoryRecords,
+  restoreRecords,
+  statusRecords,
+  swarmKey,
+} from "./records.ts";
+
+export interface BackupRecords {
+  readonly isEnabled: boolean;
+  readonly statuses: ReadonlyMap<string, BackupStatus>;
+  readonly restores: ReadonlyMap<string, RestoreRecord>;
+  readonly recovery: RecoveryRecord | undefined;
+}
+
+export interface BackupProblem {
+  /** A name has at most one problem of each code. A backup that is both overdue and failing is `backup-overdue`. */
+  readonly code:
+    | "backup-failed"
+    | "backup-overdue"
+    | "restore-failed"
+    | "recovery-unfinished"
+    | "recovery-lacks-images";
+  /** The service's name, or `swarmKey`. */
+  readonly name: string;
+  /** Empty for the swarm. */
+  readonly serviceId: string;
+  readonly what: string;
+  readonly why: string;
+  readonly remedy: string;
+}
+
+export const backupRecordKinds: readonly Pick<RecordKind<unknown>, "kind" | "namePrefix">[] = [
+  recoveryRecords,
+  repositoryRecords,
+  restoreRecords,
+  statusRecords,
+];
+
+/** Ignores resources of other kinds. */
+export function readBackupRecords(resources: readonly Resource[]): BackupRecords {
+  const read = <T>(records: RecordKind<T>): ReadonlyMap<string, T> =>
+    new Map(
+      resources
+        .filter(({ kind }) => kind === records.kind)
+        .map((it) => [it.annotations.name.slice(records.namePrefix.length), records.read(it)]),
+    );
+  return {
+    isEnabled: read(repositoryRecords).size > 0,
+    statuses: read(statusRecords),
+    restores: read(restoreRecords),
+    recovery: [...read(recoveryRecords).values()][0],
+  };
+}
+
+export function findBackupProblems(
+  { isEnabled, recovery, restores, statuses }: BackupRecords,
+  nowMs: number,
+): readonly BackupProblem[] {
+  // Backups wait for the recovery, so none can be made until then.
+  const expected = recovery === undefined || recovery.phase === "done" ? [...statuses] : [];
+  return [
+    ...(recovery === undefined ? [] : checkRecovery(recovery)),
+    ...[...restores].flatMap(([name, restore]) => checkRestore(name, restore)),
+    ...expected.flatMap(([name, status]) => checkStatus(name, status, isEnabled, nowMs)),
+  ];
+}
+
+/** Only a service with a volume can have a restore command. */
+export function lacksRestoreCommand(spec: ServiceSpec): boolean {
+  return (
+    isPolicySet(backupCommandPolicy, spec) &&
+    !isPolicySet(restoreCommandPolicy, spec) &&
+    localVolumesOf(spec.task).length > 0
+  );
+}
+
+function checkStatus(
+  name: string,
+  { error, isOverdue, isRunning, nextAt, schedule, serviceId }: BackupStatus,
+  isEnabled: boolean,
+  nowMs: number,
+): readonly BackupProblem[] {
+  // A leader that does not support backups never sets `isOverdue`.
+  const isLate = isOverdue || (nextAt > 0 && nextAt + overdueMs <= nowMs);
+  if (schedule === "" || (error === "" && !isLate)) return [];
+  const [subject, argument] = name === swarmKey ? ["the swarm", ""] : [name, ` ${name}`];
+  const code = isLate ? "backup-overdue" : "backup-failed";
+  const what = `the backup of ${subject} ${isLate ? "is overdue" : "has failed"}`;
+  const explain = (why: string, remedy: string): readonly BackupProblem[] => [
+    { code, name, serviceId, what, why, remedy },
+  ];
+  if (!isEnabled)
+    return explain("backups are not enabled", "run 'swarmctl backup enable LOCATION'");
+  if (error !== "")
+    return explain(error, `fix the cause, then run 'swarmctl backup run${argument}'`);
+  if (isRunning)
+    return explain("it is still running", "wait; 'swarmctl backup status' shows the result");
+  return explain(
+    "the leader has not started it",
+    "run 'swarmctl backup status' to see whether another backup or restore is running; if none is, check that the leader runs a current swarmd",
+  );
+}
+
+function checkRestore(name: string, restore: RestoreRecord): readonly BackupProblem[] {
+  const { backupId, error, isIncomplete, isRecovery, phase, serviceId, volumePrefix } = restore;
+  if (phase !== "failed" || !isIncomplete) return [];
+  // Without the ID, the command would choose the latest backup. A copy has no backups of its own.
+  const source = `${volumePrefix && " --from SERVICE"}${backupId && ` --id ${backupId}`}`;
+  const again = isRecovery ? "recover" : `restore ${name}${source}`;
+  const remedy = `fix the cause, then run 'swarmctl backup ${again}'; to start it without the backup, run 'swarmctl backup restore ${name} --cancel'`;
+  const what = `${name} is stopped because its restore has failed`;
+  return [{ code: "restore-failed", name, serviceId, what, why: error, remedy }];
+}
+
+function checkRecovery({ imagesError, phase }: RecoveryRecord): readonly BackupProblem[] {
+  const swarm = { name: swarmKey, serviceId: "" };
+  const recover = "run 'swarmctl backup recover'";
+  if (phase !== "done") {
+    const what = "the recovery of the swarm is unfinished";
+    const why = `${phase === "data" ? "services without their data" : "all services"}, cron jobs and backups wait for it`;
+    const remedy = phase === "joining" ? `when all hosts have joined, ${recover}` : recover;
+    return [{ ...swarm, code: "recovery-unfinished", what, why, remedy }];
+  }
+  if (imagesError === "") return [];
+  const what = "the recovery could not restore all pushed images";
+  const remedy = `fix the cause, then ${recover}`;
+  return [{ ...swarm, code: "recovery-lacks-images", what, why: imagesError, remedy }];
+}
