@@ -113,11 +113,9 @@ function checkStatus(
 }
 
 function checkRestore(name: string, restore: RestoreRecord): readonly BackupProblem[] {
-  const { backupId, error, isIncomplete, isRecovery, phase, serviceId, volumePrefix } = restore;
+  const { error, isIncomplete, isRecovery, phase, serviceId } = restore;
   if (phase !== "failed" || !isIncomplete) return [];
-  // Without the ID, the command would choose the latest backup. A copy has no backups of its own.
-  const source = `${volumePrefix && " --from SERVICE"}${backupId && ` --id ${backupId}`}`;
-  const again = isRecovery ? "recover" : `restore ${name}${source}`;
+  const again = isRecovery ? "recover" : `restore ${name}`;
   const remedy = `fix the cause, then run 'swarmctl backup ${again}'; to start it without the backup, run 'swarmctl backup restore ${name} --cancel'`;
   const what = `${name} is stopped because its restore has failed`;
   return [{ code: "restore-failed", name, serviceId, what, why: error, remedy }];

@@ -63,9 +63,12 @@ export const backupRestore: AnyCommand = defineCommand<Flags>({
         `${serviceName(service)} continues with the data that its volumes have, if any\n`,
       );
     }
-    const backup = await chooseBackup(context, flags.from ?? serviceName(service), flags);
+    const failed = await findRepeated(context, serviceName(service), flags);
+    const backup = await (failed?.backupId
+      ? chooseBackup(context, "", { id: failed.backupId })
+      : chooseBackup(context, flags.from ?? serviceName(service), flags));
     const nodeId = flags.node === undefined ? "" : (await findNode(context, flags.node)).id;
-    const { as: copyName = "", command = "" } = flags;
+    const { as: copyName = "", command = failed?.command ?? "" } = flags;
     const request = { serviceId, backupId: backup.id, nodeId, command, copyName };
     const { restoreId } = await client.call("RestoreBackup", request);
     const name = copyName || serviceName(service);
@@ -75,7 +78,7 @@ export const backupRestore: AnyCommand = defineCommand<Flags>({
     if (flags.detach === true) return;
     const restore = await awaitRestore(context, name, restoreId);
     tell(formatNotes(name, restore.notes));
-    if (restore.phase !== "done") throw toFailure(name, restore, copyName && backup.service);
+    if (restore.phase !== "done") throw toFailure(name, restore);
     const restored = await findService(context, restore.serviceId);
     await awaitService(context, { service: restored, isScaling: true });
     context.write(`${name}\n`);
@@ -86,12 +89,23 @@ function textFlag(placeholder: string, summary: string): ValueFlag<string> {
   return { kind: "value", placeholder, summary, parse: parseName };
 }
 
+/** Without a choice of backup, the command repeats a restore that has failed and keeps the service stopped. */
+async function findRepeated(
+  { client }: CommandContext,
+  name: string,
+  { as, at, from, id }: FlagValues<Flags>,
+): Promise<RestoreRecord | undefined> {
+  if ((as ?? at ?? from ?? id) !== undefined) return undefined;
+  const { record } = (await findRecord(client, restoreRecords, name)) ?? {};
+  return record?.phase === "failed" && record.isIncomplete ? record : undefined;
+}
+
 async function chooseBackup(
   { client, nowMs }: CommandContext,
   service: string,
   { at, id }: FlagValues<Flags>,
 ): Promise<BackupEntry> {
-  const what = `cannot restore a backup of ${service}`;
+  const what = `cannot restore a backup${service && ` of ${service}`}`;
   if (at !== undefined && id !== undefined)
     throw usageError(what, "--at and --id exclude each other", "use one of them");
   const { backups } = await client.call("ListBackups", { service });
@@ -124,13 +138,12 @@ function awaitRestore(context: CommandContext, name: string, id: string): Promis
   });
 }
 
-function toFailure(name: string, restore: RestoreRecord, source: string): CliError {
-  const again = `swarmctl backup restore ${name}${source && ` --from ${source}`}`;
+function toFailure(name: string, restore: RestoreRecord): CliError {
   return new CliError("failed", {
     what: `cannot restore ${name}`,
     why: restore.phase === "canceled" ? "the restore was canceled" : restore.error,
     remedy: restore.isIncomplete
-      ? `the service stays stopped; fix the cause, then run '${again}'`
+      ? `the service stays stopped; fix the cause, then run 'swarmctl backup restore ${name}'`
       : "its data is unchanged; fix the cause, then run the command again",
   });
 }

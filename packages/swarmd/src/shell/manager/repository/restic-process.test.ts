@@ -25,7 +25,7 @@ function install(script: string): void {
 
 function run(script: string, call: Partial<ResticCall> = {}): Promise<string> {
   install(script);
-  const defaults = { words: [snapshot()], idleMs: 60_000, signal: new AbortController().signal };
+  const defaults = { words: [snapshot()], idleMs: 600_000, signal: new AbortController().signal };
   return text(runRestic({ ...defaults, ...call }, environment()));
 }
 

@@ -13,7 +13,7 @@ const errorCharactersMax = 4000;
  * restic saves a snapshot when its input ends, whatever the cause. So the shell keeps the pipe open until swarmd confirms
  * the input on descriptor 3. If that descriptor closes first, because swarmd has exited, it kills the process group.
  */
-const withInput = '{ cat; read -r line <&3 || kill -s KILL 0; } | exec nice restic "$@" 3<&-';
+const withInput = '{ cat && read -r line <&3 || kill -s KILL 0; } | exec nice restic "$@" 3<&-';
 const withoutInput = `(read -r line <&3; kill -s KILL 0) > /dev/null 2>&1 &
 exec nice restic "$@" 3<&-`;
 
@@ -98,8 +98,8 @@ async function feed(
   for await (const chunk of input) {
     watch.progressed();
     const isTaken = await new Promise((done) => stdin.write(chunk, (error) => done(!error)));
-    // restic has exited, and its status is the error. Without the confirmation, the shell would wait.
-    if (!isTaken) return void lifeline.end("\n");
+    // restic has exited, and has printed why.
+    if (!isTaken) return;
   }
   signal.throwIfAborted();
   stdin.end();
