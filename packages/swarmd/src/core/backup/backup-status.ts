@@ -60,11 +60,12 @@ export function syncStatuses(store: Batch, wallNow: Millis): void {
   }
 }
 
-/** New settings, which have a later `epoch`, end the back-off. */
-export function dueAtOf(status: BackupStatus, epoch: Millis): Millis {
+/** New settings, which have a later `epoch`, end the back-off. An epoch in the future would end every one. */
+export function dueAtOf(status: BackupStatus, epoch: Millis, wallNow: Millis): Millis {
   if (status.requested > status.served) return 0;
   if (status.nextAt === 0) return Infinity;
-  return status.plannedAt < epoch ? status.nextAt : Math.max(status.nextAt, status.retryAt);
+  const isRenewed = status.plannedAt < epoch && epoch <= wallNow;
+  return isRenewed ? status.nextAt : Math.max(status.nextAt, status.retryAt);
 }
 
 export function enableBackups(

@@ -173,13 +173,13 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
     const epoch = findEpoch(store);
     // One backup of the swarm follows those of all services that are due, unless they keep it waiting for too long.
     const order = ([name, status]: readonly [string, BackupStatus]): number =>
-      name === swarmKey && status.savedAt + swarmDelayMsMax > wallNow
+      name === swarmKey && Math.abs(wallNow - status.savedAt) < swarmDelayMsMax
         ? Number.MAX_VALUE
-        : dueAtOf(status, epoch);
+        : dueAtOf(status, epoch, wallNow);
     const statuses = [...listRecords(store, statusRecords)];
     let nextAt = Infinity;
     for (const [name, status] of statuses.sort((left, right) => order(left) - order(right) || 0)) {
-      const dueAt = dueAtOf(status, epoch);
+      const dueAt = dueAtOf(status, epoch, wallNow);
       const next = dueAt > wallNow ? dueAt : this.#beginSave(store, name, status, wallNow);
       if (typeof next !== "number") return next;
       nextAt = Math.min(nextAt, next);
