@@ -2,14 +2,16 @@
 import type { BackupEntry, BackupFile, Node, Service } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import { type RestoreRecord, restoreCommandPolicy } from "@swarmkit/spec/backups";
-import { slotKey, slotOfService } from "@swarmkit/spec/local-data";
+import { type CurrentCopy, isHeldBy, slotKey, slotOfService } from "@swarmkit/spec/local-data";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { copyRecords } from "@swarmkit/spec/records";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { findVersionFor } from "../records/in-force.ts";
-import { listRecordsOn } from "../records/volume-copies.ts";
-import { VolumeLocator } from "../records/volume-locator.ts";
+import { keyOfSlot } from "../records/slot-data.ts";
+import { isNodeLost } from "../records/task-liveness.ts";
+import { findCurrent, listCopies, listRecordsOn } from "../records/volume-copies.ts";
+import { type Location, VolumeLocator } from "../records/volume-locator.ts";
 import type { ReadView } from "../store/types.ts";
 import {
   checkNode,
@@ -59,6 +61,8 @@ export function planRestore(request: Request, backup: BackupEntry): Outcome<Rest
   // Scaling leaves gaps in the slot numbers.
   const spare = own.filter((slot) => !saved.has(slot));
   const [slots, notes]: [SlotTarget[], string[]] = [[], []];
+  const homes = new Map(own.map((slot) => [slot, survey(view, service, slot).homeIds[0]]));
+  const placed = new Map(homes);
   const origins = new Map<SlotTarget, string>();
   for (const [savedSlot, files] of [...saved].sort(([left], [right]) => left - right)) {
     const slot = own.includes(savedSlot) ? savedSlot : spare.shift();
@@ -72,22 +76,26 @@ export function planRestore(request: Request, backup: BackupEntry): Outcome<Rest
     const load = backup.method === "command" ? { dump: first, words } : undefined;
     const matched = matchVolumes(request, slot, load ? undefined : files);
     if (!matched.ok) return matched;
-    const volumes = matched.value;
-    const rivals = slots.filter((it) => it.volumes.some(({ name }) => name === volumes[0]?.name));
-    // Replicas on one node have shared the volume.
-    if (rivals.some((it) => origins.get(it) === first.hostname)) continue;
-    const node = chooseNode(
-      request,
-      slot,
-      rivals.map(({ nodeId }) => nodeId),
+    const names = matched.value.map((it) => it.name);
+    const rivals = slots.filter(({ volumes }) => volumes.some((it) => names.includes(it.name)));
+    // Replicas that have shared a volume on one node share it again, unless they have parted since.
+    const twin = rivals.find(
+      (it) =>
+        origins.get(it) === first.hostname &&
+        [undefined, homes.get(it.slot)].includes(homes.get(slot)),
     );
-    if (!node.ok) return node;
-    const target = { slot, nodeId: node.value.id, hostname: hostOf(node.value), volumes, load };
+    const place = twin ? succeed(twin) : chooseNode(request, slot, rivals, placed);
+    if (!place.ok) return place;
+    const volumes = matched.value.filter(
+      ({ name }) => !twin?.volumes.some((it) => it.name === name),
+    );
+    placed.set(slot, place.value.nodeId);
+    if (twin !== undefined && volumes.length === 0) continue;
+    const target = { ...place.value, slot, volumes, load };
     slots.push(target);
     origins.set(target, first.hostname);
     for (const mount of listWrittenVolumes(view, service, slot)) {
-      if (!volumes.some((it) => it.name === mount.name))
-        notes.push(`volume ${mount.name} is not in the backup`);
+      if (!names.includes(mount.name)) notes.push(`volume ${mount.name} is not in the backup`);
     }
   }
   for (const slot of spare) notes.push(`${slotKey(name, slot)} is not in the backup`);
@@ -107,7 +115,8 @@ function matchVolumes(
   if (files === undefined) return succeed(mounts.map((it) => ({ ...it, archive: undefined })));
   const volumes: TargetVolume[] = [];
   for (const archive of files) {
-    const named = mounts.find(({ source }) => source === restore.volumePrefix + archive.source);
+    const sources = [restore.volumePrefix + archive.source, archive.source];
+    const named = mounts.find(({ source }) => sources.includes(source));
     // A service that was renamed with its stack has renamed volumes too.
     const mount = named ?? (mounts.length === 1 && files.length === 1 ? mounts[0] : undefined);
     if (mount === undefined)
@@ -119,30 +128,45 @@ function matchVolumes(
   return succeed(volumes);
 }
 
-/** Prefers the node that has the slot's data, and then the one with the fewest volumes. */
+/** `rivals` get volumes of the same names. `placed` has the node of each slot of the service. */
 function chooseNode(
   { view, service, restore }: Request,
   slot: number,
-  takenIds: readonly string[],
-): Outcome<Node> {
-  const locator = new VolumeLocator(view);
-  const user = slotOfService(findVersionFor(view, service, { slot, nodeId: "" }), slot);
-  const check = (node: Node): Outcome<Node> => {
+  rivals: readonly SlotTarget[],
+  placed: ReadonlyMap<number, string | undefined>,
+): Outcome<Pick<SlotTarget, "nodeId" | "hostname">> {
+  const { spec } = findVersionFor(view, service, { slot, nodeId: "" });
+  const { foreign, homeIds, sharers, tied } = survey(view, service, slot);
+  const countReplicas = ({ id }: Node): number =>
+    [...placed].filter(([other, nodeId]) => other !== slot && nodeId === id).length;
+  const listMissing = ({ id }: Node): readonly Location[] =>
+    homeIds.includes(id) ? [] : tied.filter(({ node }) => node?.id !== id);
+  const check = (node: Node): ReturnType<typeof chooseNode> => {
+    const [hostname, isHome] = [hostOf(node), homeIds.includes(node.id)];
+    const taken = isHome ? undefined : foreign.find((it) => isHeldBy(it, node.id))?.record;
+    const isFull = !isHome && countReplicas(node) >= (spec.task.placement?.maxReplicas || Infinity);
     const why =
       (node.spec.availability !== "ACTIVE" && "is drained or paused") ||
-      (!meetsConstraints(user.spec, node) && "does not meet the service's constraints") ||
-      (takenIds.includes(node.id) && "gets the volume of another replica");
-    return checkNode(node) ?? (why ? obstacle(`node ${hostOf(node)} ${why}`) : succeed(node));
+      (!meetsConstraints(spec.task, node) && "does not meet the service's constraints") ||
+      (rivals.some((it) => it.nodeId === node.id) && "gets the volume of another replica") ||
+      (taken && `has the data of ${taken.writer || taken.usedBy} in volume ${taken.name}`) ||
+      (isFull && "has the maximum number of replicas");
+    const place = succeed({ nodeId: node.id, hostname });
+    return checkNode(node) ?? (why ? obstacle(`node ${hostname} ${why}`) : place);
   };
-  const wanted = view.get("node", restore.nodeId);
-  if (wanted !== undefined) return check(wanted);
-  const homeIds = locator.locateAll(user).map(({ node }) => node?.id);
-  const sharers = listWrittenVolumes(view, service, slot).flatMap((it) =>
-    locator.sharersOf(it.name),
-  );
+  if (restore.nodeId !== "") {
+    const wanted = view.get("node", restore.nodeId);
+    if (wanted === undefined) return obstacle("the node for the data has left the swarm");
+    const [missing] = listMissing(wanted);
+    if (missing === undefined) return check(wanted);
+    const what = `the data is used with volume ${missing.mount.name} on ${missing.current.record.hostname}`;
+    return obstacle(`${what}; omit --node, or run 'swarmctl service move' first`);
+  }
   const rank = (node: Node): readonly number[] => [
     homeIds.includes(node.id) ? 0 : 1,
-    sharers.filter((it) => !meetsConstraints(it.service.spec.task, node)).length,
+    listMissing(node).length,
+    sharers.filter((it) => !meetsConstraints(it.spec.task, node)).length,
+    countReplicas(node),
     listRecordsOn(view, copyRecords, node.id).length,
   ];
   const [best] = view
@@ -152,7 +176,41 @@ function chooseNode(
     .sort(
       (left, right) => left.rank.map((it, at) => it - (right.rank[at] ?? 0)).find(Boolean) ?? 0,
     );
-  if (best !== undefined) return succeed(best.node);
-  const key = slotKey(service.spec.annotations.name, slot);
+  if (best !== undefined) return check(best.node);
+  const key = keyOfSlot(service, slot);
   return obstacle(`no node is ready for ${key}: check the nodes and the service's constraints`);
+}
+
+interface Survey {
+  /** The nodes that have the slot's data. */
+  readonly homeIds: readonly (string | undefined)[];
+  readonly sharers: readonly Service[];
+  /** The other volumes that the users of the slot's volumes need on the same node. */
+  readonly tied: readonly Location[];
+  /** The copies under the same names that other slots have written. */
+  readonly foreign: readonly CurrentCopy[];
+}
+
+function survey(view: ReadView, service: Service, slot: number): Survey {
+  const locator = new VolumeLocator(view);
+  const names = listWrittenVolumes(view, service, slot).map(({ name }) => name);
+  const isWritten = ({ mount }: Location): boolean => names.includes(mount.name);
+  const sharers = names.flatMap((name) => locator.sharersOf(name)).map((it) => it.service);
+  const own = locator.locateAll(
+    slotOfService(findVersionFor(view, service, { slot, nodeId: "" }), slot),
+  );
+  const others = sharers
+    .filter(({ id }) => id !== service.id)
+    .flatMap((sharer) => locator.locateAll(slotOfService(sharer, 1)));
+  return {
+    homeIds: own.filter(isWritten).map(({ node }) => node?.id),
+    sharers,
+    tied: [...own, ...others].filter(
+      (it) => !isWritten(it) && !isNodeLost(it.node) && !it.current.record.isPerNode,
+    ),
+    foreign: names
+      .flatMap((name) => findCurrent(view, listCopies(view, name)))
+      .filter(({ record }) => record.writer !== keyOfSlot(service, slot))
+      .filter(({ record }) => view.get("service", record.serviceId) !== undefined),
+  };
 }
