@@ -3,6 +3,7 @@ import type { Service, Task } from "@swarmkit/proto/types";
 import { type RestoreRecord, restoreRecords, statusRecords } from "@swarmkit/spec/backups";
 import {
   chooseCopy,
+  isHeldBy,
   isPerNodeWriter,
   slotOfService,
   splitList,
@@ -17,7 +18,7 @@ import { toLoaderSpec } from "../records/run-spec.ts";
 import { createJob } from "../records/runs.ts";
 import { keyOfSlot, recordDataNode } from "../records/slot-data.ts";
 import { mayRun } from "../records/task-liveness.ts";
-import { listCopies, putCopy } from "../records/volume-copies.ts";
+import { findCurrent, listCopies, putCopy } from "../records/volume-copies.ts";
 import { findMount, VolumeLocator } from "../records/volume-locator.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { listTargetNames, type RestorePlan, type SlotTarget } from "./restore-plan.ts";
@@ -70,31 +71,45 @@ export function findVolumeUser(view: ReadView, plan: RestorePlan): Task | undefi
     .find((task) => names.some((name) => findMount(task, name) !== undefined));
 }
 
-/** Returns the markers that make the restored volumes the current copies, in place of the slots' data anywhere else. */
+export interface RestoredCopy extends CopyRecord {
+  /** The value of `replaces` once the restore of the slot has been recorded. */
+  readonly givenUpIds: string;
+}
+
+/**
+ * Returns the markers of the restored volumes. Only `recordRestored` gives up data that is current on another node: if the
+ * target goes down and the user cancels, the service continues with that data, which the target must not discard later.
+ */
 export function planMarkers(
   view: ReadView,
   service: Service,
   plan: RestorePlan,
   ids: IdSource,
-): ReadonlyMap<SlotTarget, readonly CopyRecord[]> {
+): ReadonlyMap<SlotTarget, readonly RestoredCopy[]> {
   const locator = new VolumeLocator(view);
-  const planSlot = ({ slot, nodeId, hostname, volumes }: SlotTarget): readonly CopyRecord[] => {
+  const planSlot = ({ slot, nodeId, hostname, volumes }: SlotTarget): readonly RestoredCopy[] => {
     const version = findVersionFor(view, service, { slot, nodeId: "" });
     const user = slotOfService(version, slot);
     return volumes.map(({ name }) => {
       const mount = findMount(user, name);
       const { current, alternatives = [] } = (mount && locator.locate(user, mount)) ?? {};
-      const givenUp = current === undefined ? [] : [current, ...alternatives].flatMap(withRivals);
+      const [copies, writer] = [listCopies(view, name), keyOfSlot(service, slot)];
+      // An interrupted restore may have left such a copy on another node.
+      const own = findCurrent(view, copies).filter(({ record }) => record.writer === writer);
+      const givenUp = [current ?? [], alternatives, own].flat().flatMap(withRivals);
       const choice = {
         place: { name, nodeId, hostname },
         kept: undefined,
         givenUp,
         freshId: ids(),
       };
+      const copy = chooseCopy(copies, choice);
       return {
-        ...chooseCopy(listCopies(view, name), choice),
+        ...copy,
+        replaces: current !== undefined && isHeldBy(current, nodeId) ? copy.replaces : "",
+        givenUpIds: copy.replaces,
         isPerNode: mount !== undefined && isPerNodeWriter(version.spec, mount),
-        writer: keyOfSlot(service, slot),
+        writer,
         serviceId: service.id,
         usedBy: "backup restore",
       };
@@ -108,10 +123,13 @@ export function recordRestored(
   tx: WriteTransaction,
   service: Service,
   { slot, nodeId }: SlotTarget,
-  copies: readonly CopyRecord[],
+  copies: readonly RestoredCopy[],
 ): void {
-  for (const copy of copies) {
-    if (!listCopies(tx, copy.name).some(({ dataId }) => dataId === copy.dataId)) putCopy(tx, copy);
+  for (const { givenUpIds: replaces, ...copy } of copies) {
+    if (replaces !== copy.replaces)
+      putCopy(tx, { ...copy, replaces, generation: copy.generation + 1 });
+    else if (!listCopies(tx, copy.name).some(({ dataId }) => dataId === copy.dataId))
+      putCopy(tx, copy);
   }
   recordDataNode(tx, service, slot, nodeId);
 }
