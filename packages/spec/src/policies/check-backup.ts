@@ -1,7 +1,5 @@
 // Validates the backup policies against the rest of a service's spec.
 import type { ServiceSpec } from "@swarmkit/proto/types";
-import { referenceMs } from "../cron/expression.ts";
-import { findNextTime } from "../cron/schedule.ts";
 import { hasProjectLabel } from "../labels.ts";
 import { listVolumeMounts, slotOfService } from "../local-data/volume-mounts.ts";
 import {
@@ -10,7 +8,7 @@ import {
   backupPolicy,
   restoreCommandPolicy,
 } from "./backup-policies.ts";
-import { isPolicySet, namePolicy, readPolicy } from "./policy.ts";
+import { isPolicySet, namePolicy } from "./policy.ts";
 
 /** A problem that the service already has does not block other changes. */
 export function findBackupProblem(
@@ -27,12 +25,8 @@ function describe(spec: ServiceSpec): string | undefined {
   const hasMethod = isPolicySet(backupMethodPolicy, spec);
   if (hasCommand && hasMethod)
     return `${command} and ${method} exclude each other: use --backup-command '' or --backup-method none`;
-  if (isPolicySet(backupPolicy, spec)) {
-    if (!hasCommand && !hasMethod) return `a backup needs either ${command} or ${method}`;
-    const schedule = { expression: readPolicy(backupPolicy, spec), zone: "UTC" };
-    if (findNextTime(schedule, referenceMs) === undefined)
-      return "the backup schedule never matches: check the expression";
-  }
+  if (isPolicySet(backupPolicy, spec) && !hasCommand && !hasMethod)
+    return `a backup needs either ${command} or ${method}`;
   const needy = [backupMethodPolicy, restoreCommandPolicy].find((it) => isPolicySet(it, spec));
   const hasVolume = (): boolean =>
     listVolumeMounts(slotOfService({ id: "", spec }, 1)).some(({ isWritable }) => isWritable);

@@ -24,7 +24,7 @@ export function toTags(backup: BackupHead, file: FileHead, fileCount: number): r
   const fields = { service, backup: id, method, epoch, files: fileCount };
   const entries = Object.entries({ ...fields, file: path.slice(1), slot, source, node: hostname });
   // restic splits tags at commas and trims them.
-  const encode = (text: string): string => text.replace(/[%,\s]/g, encodeURIComponent);
+  const encode = (text: string): string => text.replace(/[%, \t-\r]/g, encodeURIComponent);
   return entries
     .filter(([, value]) => value !== "" && value !== 0)
     .map(([key, value]) => `${key}=${encode(String(value))}`);

@@ -1,0 +1,44 @@
+import type { BackupEntry } from "@swarmkit/proto/types";
+import { expect, test } from "vitest";
+import { createPrng } from "../lib/prng.ts";
+import { type ResticSnapshot, readCatalog, toTags } from "./catalog.ts";
+
+const pieces = [..."ab0=,% \t\n./@é🙂", "x\u00a0x", "%2C", "%25", "%C2", "slot=9"];
+
+/** restic splits its argument at commas, and trims Go's white space. */
+function throughRestic(tags: readonly string[]): readonly string[] {
+  const trim = (tag: string): string => tag.replace(/^\p{White_Space}+|\p{White_Space}+$/gu, "");
+  return tags.join().split(",").map(trim);
+}
+
+test("a backup is read back with any names, and is complete only if it has all of its files", () => {
+  const prng = createPrng(1);
+  const below = (count: number): number => Math.floor(prng() * count);
+  const text = (): string =>
+    Array.from({ length: below(5) }, () => pieces[below(pieces.length)]).join("");
+  for (let round = 0; round < 200; round += 1) {
+    const [complete, incomplete]: [BackupEntry[], BackupEntry[]] = [[], []];
+    const snapshots: ResticSnapshot[] = [
+      { id: "untagged", timeMs: 0, tags: null },
+      { id: "foreign", timeMs: 0, tags: ["backup=nightly"] },
+    ];
+    for (let timeMs = 4000; timeMs > 0; timeMs -= 1000) {
+      const head = { id: `b${timeMs}`, service: text(), method: "live", timeMs, epoch: below(2) };
+      const all = Array.from({ length: 1 + below(3) }, (_, slot) => ({
+        snapshotId: `${timeMs}-${slot}`,
+        path: `/${slot}${text()}`,
+        slot,
+        source: text(),
+        hostname: text(),
+      }));
+      const files = all.filter(() => prng() < 0.8);
+      for (const file of files) {
+        const tags = throughRestic(toTags(head, file, all.length));
+        snapshots.push({ id: file.snapshotId, timeMs, tags });
+      }
+      if (files.length === all.length) complete.unshift({ ...head, files });
+      else if (files.length > 0) incomplete.push({ ...head, files });
+    }
+    expect(readCatalog(snapshots)).toEqual({ complete, incomplete });
+  }
+});
