@@ -2,6 +2,7 @@
 import type { UnpackedEngine } from "../lib/debian/debian-engine.ts";
 import { staticChecks } from "./static-checks.ts";
 import {
+  backupSequencesTest,
   bothEnginesTests,
   exclusiveTests,
   gateTests,
@@ -36,6 +37,7 @@ export interface Job {
 const seedJobCount = 4;
 const seedsPerJob = 250;
 const volumeSequenceCount = 500;
+const backupSequenceCount = 200;
 
 export function describeJob({ name, variant }: Job): string {
   return variant === undefined ? name : `${name} (${variant})`;
@@ -54,6 +56,7 @@ export function listFullJobs(commit: string): readonly Job[] {
   });
   seeds.push(
     toSeedsJob("volume sequences", volumeSequencesTest, `${firstSeed}+${volumeSequenceCount}`),
+    toSeedsJob("backup sequences", backupSequencesTest, `${firstSeed}+${backupSequenceCount}`),
   );
   const swarms = listSwarmTests().map(
     (file): Job => ({ ...toSwarmJob(file), needsNewestEngine: newestEngineTests.includes(file) }),

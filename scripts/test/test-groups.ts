@@ -9,11 +9,12 @@ export const ioTests: readonly string[] = [
   "packages/swarmctl/src/main.test.ts",
   "packages/swarmctl/src/hosts/{facts/facts-script,facts/installation-script,shell-host}.test.ts",
   "packages/swarmctl/src/ui/web/server/web-server.test.ts",
-  "test/{releases,runner,volumes}/**/*.test.ts",
+  "test/{backups,releases,runner,volumes}/**/*.test.ts",
 ];
 
 export const seedsTest = "test/sim/seeds.test.ts";
 export const volumeSequencesTest = "test/sim/volumes/sequences.test.ts";
+export const backupSequencesTest = "test/sim/volumes/backups.test.ts";
 
 /** The simulator tests that are too slow for the gate. */
 export const slowSimTests: readonly string[] = [

@@ -75,12 +75,14 @@ export class DeployWorld {
   isCauseFixed = false;
   /** Called each time the clock advances. */
   onStep: () => void = () => undefined;
+  onCommit: (commit: Commit) => void = () => undefined;
   readonly #prng: Prng;
   readonly #watchers = new Set<(commit: Commit) => void>();
 
   constructor(seed = 1, nodes: readonly NodeParts[] = [{ id: "node-1" }, { id: "node-2" }]) {
     this.#prng = createPrng(seed);
     this.swarm = new SwarmWorld(createPrng(seed + 1), (commit) => {
+      this.onCommit(commit);
       for (const watcher of this.#watchers) watcher(commit);
     });
     this.swarm.changeLeader();

@@ -72,16 +72,17 @@ export class HostMarkers {
     this.#frozenFor.set(name, moveId);
   }
 
-  /** Called before the contents are replaced, by a move or else by an import. */
+  /** Called before the contents are replaced, by a move, by a restore or else by an import. */
   replace(
     name: string,
     keptAs: string,
     now: number,
-    move?: { original: Original; id: string },
+    move?: { original: Original; id: string } | { restored: CopyMarker },
   ): void {
     const old = this.#read(name);
     if (isSuperseded(old)) this.#write(keptAs, old);
     if (move === undefined) this.#write(name, toImported(old, this.#newId(), now));
+    else if ("restored" in move) this.#write(name, move.restored);
     else if (move.original === undefined) this.remove(name);
     else this.#write(name, toIncoming(move.original, move.id));
   }

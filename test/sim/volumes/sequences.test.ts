@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { generateSequence, runSequence, shrink } from "./sequences.ts";
+import { generateSequence, runOrShrink } from "./sequences.ts";
 
 /** As `FIRST+COUNT`. */
 const { SWARMKIT_TEST_SEEDS: range = "1+40" } = process.env;
@@ -8,12 +8,7 @@ const [from = 0, count = 0] = range.split("+").map(Number);
 test(`${count} random sequences from seed ${from} see the last write and keep the only copy`, async () => {
   let accessCount = 0;
   for (let seed = from; seed < from + count; seed += 1) {
-    const sequence = generateSequence(seed);
-    const world = await runSequence(sequence).catch(async (error) =>
-      runSequence(await shrink(sequence, error.rule)).catch((smallest) => {
-        throw new Error(`seed ${seed}: ${smallest.message}`, { cause: smallest });
-      }),
-    );
+    const world = await runOrShrink(generateSequence(seed));
     accessCount += world.oracle.accessCount;
   }
   // A run in which no task starts finds nothing.

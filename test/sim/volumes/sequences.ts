@@ -8,6 +8,7 @@ export interface Sequence {
   readonly seed: number;
   readonly steps: readonly string[];
   readonly olderHosts?: readonly string[];
+  readonly createWorld?: (seed: number) => VolumeWorld;
 }
 
 const services = ["app", "db", "web"];
@@ -32,7 +33,7 @@ export function generateSequence(seed: number): Sequence {
   return { seed, steps, olderHosts };
 }
 
-function createSteps(random: Random): Record<string, () => readonly string[]> {
+export function createSteps(random: Random): Record<string, () => readonly string[]> {
   const [service, volume, host] = [services, volumes, hostNames].map(
     (all) => () => random.pick(all),
   );
@@ -92,8 +93,9 @@ function createSteps(random: Random): Record<string, () => readonly string[]> {
 }
 
 /** Throws a DataViolation with the transcript. */
-export async function runSequence({ seed, steps, olderHosts }: Sequence): Promise<VolumeWorld> {
-  const world = new VolumeWorld(seed, olderHosts);
+export async function runSequence(sequence: Sequence): Promise<VolumeWorld> {
+  const { seed, steps, olderHosts, createWorld } = sequence;
+  const world = createWorld?.(seed) ?? new VolumeWorld(seed, olderHosts);
   try {
     for (const step of steps) await world.do(step);
     await heal(world);
@@ -103,6 +105,15 @@ export async function runSequence({ seed, steps, olderHosts }: Sequence): Promis
     if (error instanceof Error) error.message += `\n${world.log.join("\n")}`;
     throw error;
   }
+}
+
+/** Throws the violation with the transcript of the shortest sequence that has it. */
+export function runOrShrink(sequence: Sequence): Promise<VolumeWorld> {
+  return runSequence(sequence).catch(async (error) =>
+    runSequence(await shrink(sequence, error.rule)).catch((smallest) => {
+      throw new Error(`seed ${sequence.seed}: ${smallest.message}`, { cause: smallest });
+    }),
+  );
 }
 
 /** Removes steps for as long as the same rule is violated. */
@@ -141,10 +152,12 @@ async function checkEnd(world: VolumeWorld): Promise<void> {
   }
   for (const task of world.view.find("task", { by: "task-state", state: "PENDING" })) {
     if (task.desiredState !== "RUNNING" || task.status.err.includes("other data is on")) continue;
+    // BackupWorld checks that a hold is justified.
+    if (task.status.err.includes("could not be restored")) continue;
     const isSimple = mountsOf(task).every(
       ({ stream, volume }) =>
         world.oracle.latestOf(stream).length === 1 &&
-        volume !== perNodeVolume &&
+        !volume.endsWith(perNodeVolume) &&
         !isDoubtful(volume),
     );
     const hasRemoved = world.log.some((line) => /^\$ (volume rm .*--force|restore)/.test(line));

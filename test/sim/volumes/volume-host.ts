@@ -27,9 +27,13 @@ export function mountsOf({ spec, slot }: Pick<Task, "spec" | "slot">): readonly 
   const named = (spec.container?.mounts ?? []).filter(({ source }) => source !== "");
   return named.map(({ source, readonly }) => {
     const volume = source.replace("{{.Task.Slot}}", String(slot));
-    const stream = volume === perNodeVolume ? `${volume}.${slot}` : volume;
-    return { volume, stream, isWritable: !readonly };
+    return { volume, stream: streamOf(volume, slot), isWritable: !readonly };
   });
+}
+
+/** The volumes of a restored copy of a service have a prefix. */
+export function streamOf(volume: string, slot: number): string {
+  return volume.endsWith(perNodeVolume) ? `${volume}.${slot}` : volume;
 }
 
 export class VolumeHost implements OracleHost {

@@ -1,0 +1,40 @@
+import type { DeepPartial, ServiceSpec } from "@swarmkit/proto/types";
+import { newRestore, restoreRecords } from "@swarmkit/spec/backups";
+import { expect, test } from "vitest";
+import { StatefulWorld } from "../../../testing/stateful-world.ts";
+import { putRecord } from "../../records/records.ts";
+
+const container = { mounts: [{ type: "VOLUME", source: "data", target: "/a" } as const] };
+const modes: Readonly<Record<string, DeepPartial<ServiceSpec>>> = {
+  "a replicated service": { replicated: { replicas: 2 } },
+  "a global service": { global: {} },
+  "a job": { replicatedJob: { maxConcurrent: 1, totalCompletions: 1 } },
+  "a global job": { globalJob: {} },
+};
+const cases = Object.keys(modes).flatMap((mode) =>
+  (["ANY", "NONE"] as const).map((condition) => [mode, condition] as const),
+);
+
+test.each(cases)("%s with the restart condition %s pauses during a hold", (mode, condition) => {
+  const world = new StatefulWorld(2);
+  const hold = (heldVolumes: string): void =>
+    world.harness.change((tx) =>
+      putRecord(tx, restoreRecords, "db", { ...newRestore, heldVolumes }),
+    );
+  const countStarted = (): number => {
+    world.harness.advance(30_000);
+    return world.live().filter((task) => !task.endsWith("/PENDING")).length;
+  };
+  world.createService({ spec: { ...modes[mode], task: { container, restart: { condition } } } });
+  const count = countStarted();
+  expect(count).toBeGreaterThan(0);
+  hold("other");
+  expect(world.tasks()).toHaveLength(countStarted());
+  hold("other,data");
+  expect(countStarted()).toBe(0);
+  world.changeLeader();
+  expect(countStarted()).toBe(0);
+  hold("");
+  expect(countStarted()).toBe(count);
+  expect(world.live().filter((task) => task.endsWith("/RUNNING"))).toHaveLength(count);
+});

@@ -1,0 +1,74 @@
+// Generates random sequences in which backups and restores cross the other commands and faults.
+import { Random } from "../engine/random.ts";
+import { BackupWorld } from "./backup-world.ts";
+import { create, createSteps, type Sequence } from "./sequences.ts";
+import { hostNames } from "./volume-world.ts";
+
+export function toBackupSequence(seed: number, steps: readonly string[]): Sequence {
+  return { seed, steps, createWorld: () => new BackupWorld(seed) };
+}
+
+export function generateBackupSequence(seed: number): Sequence {
+  const random = new Random(seed, "backup steps");
+  // A swarm that is restored from its own snapshot forgets the holds, and then promises nothing about a restore.
+  const { restore: _, ...others } = createSteps(random);
+  const names: string[] = [];
+  const withBackups = (step: string): readonly string[] => {
+    const [, name] = /^service create .* --name (\w+) .*:\/[ab] /.exec(step) ?? [];
+    if (name === undefined) return [step];
+    names.push(name);
+    const schedule = random.chance(0.25) ? "--backup '* * * * *' --backup-keep 2" : "";
+    const created = step.replace(/box$/, `--backup-method live ${schedule} box`);
+    return [created, "wait 3", `backup run -d ${name}`, "wait 4"];
+  };
+  const createParts = (): readonly string[] => {
+    const limit = random.pick(["", "--replicas-max-per-node 1"]);
+    const mount = "--volume parts-{{.Task.Slot}}:/a";
+    return [`${create} parts --sticky-volumes --replicas 2 ${limit} ${mount} box`];
+  };
+  const own = createBackupSteps(random, names);
+  const kinds = Object.values(others).filter(() => random.chance(0.45));
+  const first = random.pick([others["recreate"], others["create"], others["create"], createParts]);
+  const steps = random.chance(0.2) ? ["cluster update --sticky-volumes"] : [];
+  while (names.length === 0) steps.push(...(first?.() ?? []).flatMap(withBackups));
+  for (let count = random.whole(8, 18); count > 0; count -= 1) {
+    const make = random.pick(random.chance(0.45) ? own : [...kinds, others["create"]]);
+    steps.push(...(make?.() ?? []).flatMap(withBackups));
+    steps.push(`wait ${random.pick([0, 0, 1, 2, 3, 5, 8, 20, 40])}`);
+  }
+  return toBackupSequence(seed, [...steps, "repository up"]);
+}
+
+function createBackupSteps(random: Random, names: readonly string[]) {
+  const maybe = (text: string, chance: number) => (random.chance(chance) ? text : "");
+  const [service, host] = [() => random.pick(names), () => random.pick(hostNames)];
+  const restore = (name = service()) =>
+    `backup restore ${name} ${maybe(`--node ${host()}`, 0.35)} ${maybe(`--from ${service()}`, 0.1)}`;
+  const fault = (name: string) =>
+    random.pick([
+      "new-leader",
+      `power-off ${host()}`,
+      `power-off ${host()}`,
+      `${random.pick(["leave", "rejoin"])} ${host()}`,
+      `service move -d ${name}.1 ${host()}`,
+      `node drain ${host()} --move-volumes`,
+      `backup restore ${name} --cancel`,
+      `service rm ${name}`,
+      "repository down",
+    ]);
+  const interrupt = (name = service()) => [
+    `${restore(name)} -d`,
+    random.chance(0.5) ? "await activation" : `wait ${random.whole(0, 5)}`,
+    fault(name),
+  ];
+  return [
+    () => [`backup run ${service()} ${maybe("-d", 0.6)} ${maybe("--force", 0.2)}`],
+    () => [restore()],
+    () => [`power-off ${host()}`, "wait 40", restore()],
+    () => [...(random.chance(0.5) ? ["service rm drill"] : []), `${restore()} --as drill`],
+    () => [`backup restore ${service()} --cancel`],
+    () => ["repository up", `power-on ${host()}`],
+    () => interrupt(),
+    () => interrupt(),
+  ];
+}

@@ -1,0 +1,120 @@
+// Recovers random swarms from their snapshots, onto more, fewer or the same hosts.
+import { expect, test } from "vitest";
+import type { Task } from "../../../packages/proto/gen/types.ts";
+import {
+  currentKey,
+  isRestoreActive,
+  recoveryRecords,
+  restoreRecords,
+} from "../../../packages/spec/src/backups/index.ts";
+import {
+  prepareRecovery,
+  resumeRecovery,
+} from "../../../packages/swarmd/src/core/backup/recovery.ts";
+import { finishRestore } from "../../../packages/swarmd/src/core/backup/restore-steps.ts";
+import { succeedNodes } from "../../../packages/swarmd/src/core/backup/successors.ts";
+import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import {
+  changeRecord,
+  findRecord,
+  listRecords,
+} from "../../../packages/swarmd/src/core/records/records.ts";
+import { Random } from "../engine/random.ts";
+import { DeployWorld } from "../stacks/deploy-world.ts";
+
+const create = "service create -d --name";
+
+async function createSwarm(seed: number, random: Random): Promise<DeployWorld> {
+  const ids = ["old-1", "old-2", "old-3"];
+  const world = new DeployWorld(
+    seed,
+    ids.map((id) => ({ id, labels: { [id]: "yes" } })),
+  );
+  const host = (): string => random.pick(ids);
+  const constraint = (): string =>
+    random.pick([
+      "",
+      `--constraint node.hostname==${host()}`,
+      `--constraint 'node.id == ${host()}'`,
+      `--constraint node.labels.${host()}==yes`,
+    ]);
+  const run = async (line: string): Promise<void> => {
+    const { exitCode, stderr } = await world.run({ line });
+    expect(exitCode, stderr).toBe(0);
+    world.advance(2000);
+  };
+  await run(`${create} web --replicas 5 ${constraint()} box`);
+  await run(`${create} parts --replicas 6 --volume 'part-{{.Task.Slot}}:/a' box`);
+  await run(`${create} db --sticky-volumes --volume data:/a ${constraint()} box`);
+  await run(`${create} reader --volume data:/a:ro box`);
+  await run(`${create} agent --mode global box`);
+  await run(`${create} once --mode replicated-job ${constraint()} box`);
+  await run(`${create} nightly --cron '* * * * *' box`);
+  await run(`service scale -d web=${random.whole(1, 4)} parts=${random.whole(1, 4)}`);
+  world.advance(10_000);
+  return world;
+}
+
+function listTasks({ view }: DeployWorld, isIncluded: (task: Task) => boolean): readonly string[] {
+  const tasks = view.find("task", { by: "all" }).filter(isIncluded);
+  return tasks.map(({ serviceAnnotations, slot }) => `${serviceAnnotations.name}.${slot}`).sort();
+}
+
+const isRunningReplica = ({ jobIteration, slot, status }: Task): boolean =>
+  status.state === "RUNNING" && slot > 0 && jobIteration === undefined;
+
+test.each([1, 2, 3, 4, 5, 6])(
+  "seed %i: a swarm resumes in the order of the phases",
+  async (seed) => {
+    const random = new Random(seed, "recovery");
+    const world = await createSwarm(seed, random);
+    const { swarm } = world;
+    const replicas = listTasks(world, isRunningReplica);
+    const serviceCount = (): number => world.view.find("service", { by: "all" }).length;
+    const backup = { id: "b", service: "", method: "swarm", timeMs: 1, epoch: 0, files: [] };
+    const context = {
+      ...swarm.controlContext(),
+      kit: { RESTIC_REPOSITORY: "/r" },
+      backup,
+      index: 1,
+    };
+    const oldIds = new Set(world.view.find("task", { by: "all" }).map(({ id }) => id));
+    const isNew = ({ id }: Task): boolean => !oldIds.has(id);
+    const count = serviceCount();
+    swarm.agents.clear();
+    swarm.restore(prepareRecovery(swarm.save(), context));
+    const hostCount = 1 + (seed % 4);
+    for (let index = 1; index <= hostCount; index += 1) world.addNode({ id: `new-${index}` });
+    const enter = (phase: "images" | "data" | "done"): void => {
+      swarm.write((tx) => succeed(changeRecord(tx, recoveryRecords, currentKey, { phase })));
+      world.advance(10_000);
+    };
+    world.advance(70_000);
+    swarm.write((tx) => resumeRecovery({}, tx));
+    const { formerNodes = "" } = findRecord(world.view, recoveryRecords, currentKey) ?? {};
+    // A new leader repeats the step.
+    for (const _ of [1, 2]) swarm.batch((store) => succeedNodes(store, formerNodes));
+    enter("images");
+    expect(listTasks(world, (task) => isNew(task) && task.status.state !== "PENDING")).toEqual([]);
+    const labels = world.view
+      .find("node", { by: "all" })
+      .flatMap(({ spec }) => Object.keys(spec.annotations.labels));
+    expect(labels.sort()).toEqual(["old-1", "old-2", "old-3"]);
+
+    enter("data");
+    expect(listTasks(world, isRunningReplica)).toEqual(replicas.filter((it) => /^web/.test(it)));
+    expect(serviceCount(), "no cron job has fired").toBeLessThanOrEqual(count);
+    const restores = [...listRecords(world.view, restoreRecords)];
+    expect(restores.map(([key, it]) => [key, isRestoreActive(it)]).sort()).toEqual([
+      ["db", true],
+      ["parts", true],
+    ]);
+    for (const [key] of restores) swarm.write((tx) => succeed(finishRestore(tx, key, "")));
+    enter("done");
+    expect(listTasks(world, isRunningReplica)).toEqual(replicas);
+    const started = listTasks(world, isNew);
+    expect(started.filter((it) => /^once/.test(it))).toEqual([]);
+    expect(started.filter((it) => /^agent/.test(it))).toHaveLength(hostCount);
+    expect(started.filter((it) => /^nightly/.test(it))).not.toEqual([]);
+  },
+);

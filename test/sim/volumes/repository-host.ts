@@ -1,0 +1,203 @@
+// Performs the repository's jobs with the real BackupRun and RestoreRun, on a repository in memory and in virtual time.
+// Every request can take a while, so that faults can fall between any two.
+import type { BackupEntry, BackupFile } from "../../../packages/proto/gen/types.ts";
+import {
+  type Catalog,
+  type ResticSnapshot,
+  readCatalog,
+} from "../../../packages/swarmd/src/core/backup/catalog.ts";
+import {
+  type RepositoryJob,
+  RepositoryPlanner,
+  type RepositoryResult,
+} from "../../../packages/swarmd/src/core/backup/repository-planner.ts";
+import { LeaderJobs } from "../../../packages/swarmd/src/core/leader/leader-jobs.ts";
+import type { Commit } from "../../../packages/swarmd/src/core/store/types.ts";
+import type { Clock } from "../../../packages/swarmd/src/shell/base/clock.ts";
+import { messageOf } from "../../../packages/swarmd/src/shell/base/message-of.ts";
+import type { JobContext } from "../../../packages/swarmd/src/shell/manager/repository/job-context.ts";
+import type { SnapshotHead } from "../../../packages/swarmd/src/shell/manager/repository/restic.ts";
+import { RestoreRun } from "../../../packages/swarmd/src/shell/manager/repository/restore-backup.ts";
+import { BackupRun } from "../../../packages/swarmd/src/shell/manager/repository/save-backup.ts";
+import type { SwarmWorld } from "../../../packages/swarmd/src/testing/swarm-world.ts";
+import type { Random } from "../engine/random.ts";
+
+export interface NodeRequest {
+  readonly job: RepositoryJob;
+  readonly nodeId: string;
+  readonly volume: string;
+  readonly operation: string;
+  readonly query: URLSearchParams;
+  readonly body: string;
+}
+
+export interface RepositoryWorld {
+  readonly swarm: SwarmWorld;
+  isReachable(nodeId: string): boolean;
+  /** Throws the node's refusal. */
+  serve(request: NodeRequest): string | object;
+  /** Runs the step, and reports its error instead of letting the job take it for a failure of its own. */
+  guard(step: () => void): void;
+  begun(job: RepositoryJob): void;
+  saved(job: RepositoryJob, archive: string): void;
+}
+
+export class RepositoryHost {
+  isDown = false;
+  readonly #world: RepositoryWorld;
+  readonly #random: Random;
+  readonly #jobs: LeaderJobs<RepositoryJob, RepositoryResult>;
+  readonly #snapshots = new Map<string, ResticSnapshot & { readonly data: string }>();
+  readonly #timers = new Map<() => void, number>();
+  #term = new AbortController();
+
+  constructor(world: RepositoryWorld, random: Random) {
+    const { swarm } = world;
+    this.#world = world;
+    this.#random = random;
+    const batch: SwarmWorld["batch"] = (run) => swarm.batch(run);
+    this.#jobs = new LeaderJobs(
+      { view: () => swarm.view, batch: (run) => batch(run) ?? true },
+      () => new RepositoryPlanner({ ids: swarm.controlContext().ids, wallNow: () => swarm.now }),
+    );
+    this.#jobs.start(swarm.now);
+  }
+
+  get catalog(): Catalog {
+    return readCatalog([...this.#snapshots.values()]);
+  }
+
+  handle(commit: Commit): void {
+    this.#jobs.handle(commit, this.#world.swarm.now);
+  }
+
+  changeLeader(): void {
+    this.#term.abort(new Error("leadership was lost"));
+    this.#term = new AbortController();
+    this.#jobs.stop();
+    this.#jobs.start(this.#world.swarm.now);
+  }
+
+  /** The jobs continue when the caller next awaits. */
+  step(): void {
+    const { swarm } = this.#world;
+    for (const [fire, atMs] of [...this.#timers]) {
+      if (atMs <= swarm.now && this.#timers.delete(fire)) fire();
+    }
+    if ((this.#jobs.nextDeadline() ?? Infinity) > swarm.now) return;
+    for (const job of this.#jobs.tick(swarm.now)) {
+      this.#world.begun(job);
+      void this.#perform(job).then((result) =>
+        this.#world.guard(() => {
+          this.#jobs.finished(job, result, swarm.now);
+          swarm.settle();
+        }),
+      );
+    }
+  }
+
+  async #perform(job: RepositoryJob): Promise<RepositoryResult> {
+    const abort = new AbortController();
+    const context = this.#createContext(job, AbortSignal.any([this.#term.signal, abort.signal]));
+    try {
+      if (job.kind === "save") return await new BackupRun(context, job).run();
+      if (job.kind === "restore") await new RestoreRun(context, job, abort).run();
+      return { error: "" };
+    } catch (error) {
+      if (error instanceof TypeError) this.#world.guard(() => raise(error));
+      return { error: messageOf(error) };
+    } finally {
+      abort.abort();
+    }
+  }
+
+  #createContext(job: RepositoryJob, signal: AbortSignal): JobContext {
+    const [world, term] = [this.#world, this.#term.signal];
+    const { swarm } = world;
+    const clock: Clock = {
+      now: () => swarm.now,
+      setTimer: (atMs, fire) => {
+        this.#timers.set(fire, atMs);
+        return () => this.#timers.delete(fire);
+      },
+    };
+    const delay = async (): Promise<void> => {
+      if (this.#random.chance(0.35))
+        await new Promise<void>((resolve) => clock.setTimer(swarm.now + 1, resolve));
+      term.throwIfAborted();
+    };
+    const write: JobContext["store"]["write"] = async (change) => {
+      await delay();
+      const outcome = swarm.write(change);
+      world.guard(() => swarm.settle());
+      return outcome;
+    };
+    const callNode: JobContext["callNode"] = async (nodeId, { path, body }) => {
+      const reach = async (): Promise<void> => {
+        await delay();
+        if (!world.isReachable(nodeId)) throw new Error("the node is not connected");
+      };
+      const url = new URL(path, "http://node");
+      const [volume = "", operation = ""] = url.pathname.split("/").slice(-2);
+      const request = { job, nodeId, volume, operation, query: url.searchParams };
+      const text = await readText(body);
+      await reach();
+      const reply = world.serve({ ...request, body: text });
+      // The response can be lost after the node has acted.
+      await reach();
+      const sent = typeof reply === "string" ? reply : JSON.stringify(reply);
+      return { status: 200, headers: {}, body: toChunks(sent) };
+    };
+    return {
+      callNode,
+      clock,
+      ids: swarm.controlContext().ids,
+      restic: this.#createRestic(job, delay),
+      saveState: () => toChunks("state"),
+      signal,
+      store: { view: () => swarm.view, write },
+    } as unknown as JobContext;
+  }
+
+  #createRestic(job: RepositoryJob, delay: () => Promise<void>) {
+    const snapshots = this.#snapshots;
+    const reach = async (): Promise<void> => {
+      await delay();
+      if (this.isDown) throw new Error("the repository is unreachable");
+    };
+    return {
+      list: () => reach().then(() => this.catalog),
+      save: async (head: SnapshotHead, _path: string, input: AsyncIterable<Uint8Array>) => {
+        const data = await readText(input);
+        await reach();
+        const id = this.#world.swarm.controlContext().ids();
+        snapshots.set(id, { ...head, id, data });
+        this.#world.guard(() => this.#world.saved(job, data));
+      },
+      async *read({ snapshotId }: BackupFile) {
+        await reach();
+        yield* toChunks(snapshots.get(snapshotId)?.data ?? raise(new Error("no such snapshot")));
+      },
+      forget: async (backups: readonly BackupEntry[]) => {
+        await reach();
+        for (const { snapshotId } of backups.flatMap(({ files }) => files))
+          snapshots.delete(snapshotId);
+      },
+      prune: reach,
+    };
+  }
+}
+
+async function* toChunks(text: string): AsyncGenerator<Uint8Array> {
+  yield Buffer.from(text);
+}
+
+async function readText(chunks: AsyncIterable<Uint8Array> | undefined): Promise<string> {
+  let text = "";
+  for await (const chunk of chunks ?? []) text += String(chunk);
+  return text;
+}
+
+function raise(error: Error): never {
+  throw error;
+}
