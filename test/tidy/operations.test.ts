@@ -17,7 +17,14 @@ const exemptSections = [
   // Explanations without a procedure.
   "How many managers you need",
   "Keep services available",
-  // Procedures that rely on other programs, such as pg_dump and tar.
+  // Procedures that rely on other programs, such as restic, pg_dump and tar.
+  "Enable backups",
+  "Back up a service",
+  "When a backup fails",
+  "Restore a service",
+  "Recover from the loss of all hosts",
+  "Read backups without a swarm",
+  "Limits of the repository",
   "Schedule backups of the swarm",
   "Back up a volume",
   "Restore a volume",

@@ -139,9 +139,16 @@ function awaitRestore(context: CommandContext, name: string, id: string): Promis
 }
 
 function toFailure(name: string, restore: RestoreRecord): CliError {
+  const what = `cannot restore ${name}`;
+  if (restore.phase === "canceled")
+    return new CliError("failed", {
+      what,
+      why: "the restore was canceled",
+      remedy: "check the service's data",
+    });
   return new CliError("failed", {
-    what: `cannot restore ${name}`,
-    why: restore.phase === "canceled" ? "the restore was canceled" : restore.error,
+    what,
+    why: restore.error,
     remedy: restore.isIncomplete
       ? `the service stays stopped; fix the cause, then run 'swarmctl backup restore ${name}'`
       : "its data is unchanged; fix the cause, then run the command again",

@@ -54,10 +54,16 @@ export function readCatalog(snapshots: readonly ResticSnapshot[]): Catalog {
 
 /**
  * A recovered swarm has the ID of its original. If the original is still alive, as after a drill, the copy's backups
- * would pass for the original's.
+ * would pass for the original's. A backup from the future only shows that a clock was wrong.
  */
-export function findLiveOriginal({ complete }: Catalog, epoch: Millis): BackupEntry | undefined {
-  return complete.findLast((backup) => backup.epoch < epoch && backup.timeMs > epoch);
+export function findLiveOriginal(
+  { complete }: Catalog,
+  epoch: Millis,
+  now: Millis = Infinity,
+): BackupEntry | undefined {
+  return complete.findLast(
+    (backup) => backup.epoch < epoch && backup.timeMs > epoch && backup.timeMs <= now,
+  );
 }
 
 function readTags({ tags }: ResticSnapshot): (key: string) => string {

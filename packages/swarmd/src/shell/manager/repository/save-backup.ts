@@ -1,6 +1,6 @@
 // Saves one backup, of a service or of the swarm, and then forgets the backups that have expired.
 import { mkdir } from "node:fs/promises";
-import { restoreRecords } from "@swarmkit/spec/backups";
+import { isRestoreActive, restoreRecords } from "@swarmkit/spec/backups";
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
 import { checkSize, type SlotSource } from "../../../core/backup/backup-plan.ts";
 import type { BackupOutcome } from "../../../core/backup/backup-status.ts";
@@ -35,7 +35,7 @@ export class BackupRun {
     const { head, plan } = this.#job;
     // Listing first also fails early if the repository is unreachable, before any task is paused.
     const catalog = await this.#context.restic.list();
-    const rival = findLiveOriginal(catalog, head.epoch);
+    const rival = findLiveOriginal(catalog, head.epoch, head.timeMs);
     if (rival !== undefined) {
       const what = `the swarm from which this one was recovered has saved a backup at ${new Date(rival.timeMs).toISOString()}`;
       const remedy =
@@ -142,9 +142,9 @@ export class BackupRun {
   async #expire(before: Catalog): Promise<void> {
     const { restic, store } = this.#context;
     const { head: latest, key: service, prunes, retention } = this.#job;
-    const neededIds = [...listRecords(store.view(), restoreRecords).values()].map(
-      (it) => it.backupId,
-    );
+    const neededIds = [...listRecords(store.view(), restoreRecords).values()]
+      .filter((restore) => isRestoreActive(restore) || restore.isIncomplete)
+      .map(({ backupId }) => backupId);
     const catalog = { ...before, complete: [...before.complete, { ...latest, files: [] }] };
     await restic.forget(selectExpired(catalog, { service, retention, latest, neededIds }));
     if (prunes) await restic.prune();
