@@ -41,6 +41,7 @@ export async function fetchSwarm(
   // The file has the swarm's secrets in the clear.
   const directory = await mkdtemp(join(memoryDirectory, "swarmd-restore-"));
   try {
+    await restic.checkReadable();
     const backup = (await restic.list()).complete.findLast(({ service }) => service === swarmKey);
     const file = backup?.files.find(({ path }) => path === stateFile);
     if (backup === undefined || file === undefined)

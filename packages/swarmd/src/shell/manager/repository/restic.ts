@@ -52,6 +52,11 @@ export class Restic {
     return this.#kit;
   }
 
+  /** Fails sooner than `list` if the server does not respond. */
+  async checkReadable(): Promise<void> {
+    await this.#run({ words: ["cat", "config", "--no-lock"], idleMs: checkMs });
+  }
+
   async list(): Promise<Catalog> {
     const words = ["snapshots", "--json", "--no-lock", ...this.#host];
     const listed: readonly (ResticSnapshot & { readonly time: string })[] =
