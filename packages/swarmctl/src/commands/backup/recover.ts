@@ -31,11 +31,12 @@ export const backupRecover: AnyCommand = defineCommand<object>({
   summary: "Finish the recovery of a swarm from its kit, and report what could not be restored",
   flags: {},
   async run(context) {
-    const { client, nowMs, write } = context;
+    const { client, write } = context;
     await client.call("ResumeRecovery", {});
     const { swarm, restores } = await awaitData(context);
     const failed = restores.filter(({ record }) => record.phase === "failed");
     const stopped = await awaitTasks(context, failed.length > 0);
+    const nowMs = context.now();
     write(`The swarm is restored from its backup ${describeBackupTime(swarm.savedAt, nowMs)}\n`);
     for (const { key, record } of restores.filter((it) => it.record.phase === "done"))
       write(
