@@ -33,10 +33,10 @@ RUN node scripts/bootstrap.mjs scripts/build.ts \
   && chmod 755 packages/swarmd/dist/swarmd.cjs packages/swarmctl/dist/swarmctl.cjs
 
 FROM runtime
-# Required for overlay networks.
+# Required for overlay networks, volume moves and backups.
 RUN apt-get update \
   && apt-get install --yes --no-install-recommends \
-    conntrack iproute2 iptables nftables procps rsync wireguard-tools \
+    ca-certificates conntrack iproute2 iptables nftables openssh-client procps restic rsync wireguard-tools \
   && rm -rf /var/lib/apt/lists/*
 COPY --from=build /source/packages/swarmd/dist/swarmd.cjs /usr/local/bin/swarmd
 COPY --from=build /source/packages/swarmctl/dist/swarmctl.cjs /usr/local/bin/swarmctl

@@ -105,7 +105,7 @@ Architecture: ${architecture}
 Maintainer: SwarmKit in TypeScript
 Installed-Size: ${kibibytes}
 Depends: libc6 (>= 2.28), libgcc-s1 | libgcc1, libstdc++6 (>= 8)
-Recommends: conntrack, iproute2, nftables, procps, rsync, wireguard-tools
+Recommends: conntrack, iproute2, nftables, openssh-client, procps, restic, rsync, wireguard-tools
 Suggests: docker.io | docker-ce
 Section: admin
 Priority: optional

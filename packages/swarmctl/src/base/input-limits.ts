@@ -10,6 +10,7 @@ export type InputKind =
   | "inventory"
   | "package"
   | "pem"
+  | "recovery-kit"
   | "seccomp"
   | "secret";
 
@@ -33,6 +34,7 @@ export const inputLimits: Readonly<Record<InputKind, InputLimit>> = {
   // A release is about 50 MiB.
   package: atMost(512 * mebibyte, "a package"),
   pem: atMost(1000 * 1024, "a certificate or key file"),
+  "recovery-kit": atMost(mebibyte, "a recovery kit"),
   seccomp: atMost(textBytesMax, "a seccomp profile"),
   secret: storedInSwarm(secretBytesLimit, "a secret"),
 };

@@ -3,13 +3,14 @@ import type { CommandContext } from "../cli/command/context.ts";
 import { type AnyCommand, defineCommand } from "../cli/command/define-command.ts";
 import { choiceFlag } from "../cli/flags/choice-flag.ts";
 import { noComma } from "../cli/parse/commas.ts";
-import { parseTexts } from "../cli/parse/text.ts";
+import { parseName, parseTexts } from "../cli/parse/text.ts";
 import { describeTarget } from "../client/ssh/target.ts";
 import { checkResults } from "../hosts/execute/check-results.ts";
 import { HostRunner } from "../hosts/execute/host-runner.ts";
 import { type InventoryFlag, inventoryFlag, loadHosts } from "../hosts/execute/load-hosts.ts";
 import { type PreparedUp, prepareUp } from "../hosts/execute/prepare-up.ts";
 import { Progress } from "../hosts/execute/progress.ts";
+import { loadKit, recoverSwarm } from "../hosts/execute/recover-swarm.ts";
 import { UpRun } from "../hosts/execute/up-run.ts";
 import type { Role } from "../hosts/up/desired-host.ts";
 import { formatPlan, formatResults, formatSettingChanges } from "../hosts/up/format-up.ts";
@@ -22,6 +23,7 @@ interface Flags extends InventoryFlag {
   readonly setting: readonly string[];
   readonly settingRm: readonly string[];
   readonly newSwarm: boolean;
+  readonly restore: string;
   readonly upgrade: boolean;
   readonly dryRun: boolean;
 }
@@ -64,6 +66,12 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
       kind: "switch",
       summary: "create a separate swarm instead of using the current context's",
     },
+    restore: {
+      kind: "value",
+      placeholder: "file",
+      summary: "rebuild a lost swarm and its data on these hosts, from its recovery kit",
+      parse: parseName,
+    },
     upgrade: {
       kind: "switch",
       summary: "upgrade hosts that run another release, workers first, leader last",
@@ -73,6 +81,7 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
   async run(context, { more, flags }) {
     const { managers: managerCount, package: packages = [], role } = flags;
     const settings = readSettingFlags(flags.setting ?? [], flags.settingRm ?? []);
+    const kit = flags.restore === undefined ? undefined : await loadKit(context, flags.restore);
     // The command line takes precedence over the inventory.
     const wanted = (await loadHosts(context, more, flags)).map((host) => ({
       ...host,
@@ -85,7 +94,8 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
       managerCount,
       packages,
       upgrades: flags.upgrade === true,
-      ignoresContext: flags.newSwarm === true,
+      ignoresContext: flags.newSwarm === true || kit !== undefined,
+      kit,
     });
     const { plan, releases } = prepared;
     if (flags.dryRun === true) context.write(formatPlan(plan, context.widthMax, releases));
@@ -115,6 +125,7 @@ async function carryOut(
       remedy: "fix the errors above, then run the command again",
     });
   }
+  if (plan.kit !== undefined) await recoverSwarm(context, plan);
   const seconds = Math.round((context.now() - context.nowMs) / 1000);
   const count = plan.hosts.length === 1 ? "1 host" : `${plan.hosts.length} hosts`;
   context.tell(`${count} ready in ${seconds} s. Next step: ${suggestCommand(prepared)}\n`);

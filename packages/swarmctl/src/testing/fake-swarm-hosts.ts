@@ -23,7 +23,7 @@ export interface FakeMember {
   state: "READY" | "DOWN";
   /** The version that the node reports to the managers. */
   version: string;
-  facts: Readonly<Record<string, string>>;
+  facts: Readonly<Record<string, string | undefined>>;
 }
 
 function der(tag: number, ...parts: readonly Uint8Array[]): Buffer {

@@ -17,6 +17,8 @@ export interface HostScript {
   /** A script for `sh`. It is visible in process lists, so it must not contain secrets. */
   readonly script: string;
   readonly input?: Uint8Array | undefined;
+  /** Receives standard error as it arrives. */
+  readonly onErrors?: (text: string) => void;
 }
 
 export type RunScript = (target: SshTarget, script: HostScript) => Promise<SshAnswer>;
@@ -29,7 +31,7 @@ const connections = new SharedConnections();
 /** Runs a script, as root if that needs no password. Failures of ssh or the script are returned, not thrown. */
 export async function runScript(
   target: SshTarget,
-  { script, input }: HostScript,
+  { script, input, onErrors }: HostScript,
   signal: AbortSignal,
 ): Promise<SshAnswer> {
   const command = toRemoteCommand(script, { asRoot: true });
@@ -45,6 +47,7 @@ export async function runScript(
   });
   child.stderr.setEncoding("utf8").on("data", (text: string) => {
     errors = (errors + text).slice(-errorsCharactersMax);
+    onErrors?.(text);
   });
   // If the host disconnects during the write, the exit code reports it.
   child.stdin.on("error", () => undefined);

@@ -23,6 +23,7 @@ import {
 } from "../up/plan-release.ts";
 import { checkSurvey, findObstacles, findRemoved, type Obstacle } from "../up/preflight.ts";
 import { type ManagerAddress, reachScript, readReach } from "../up/reachability.ts";
+import { findRestoreObstacles, type RecoveryKit } from "../up/restore.ts";
 import { findSettingObstacles, findUnknownRemovals } from "../up/setting-obstacles.ts";
 import { isManagerNow } from "../up/survey.ts";
 import { isManager, isReachable } from "../up/swarm-node.ts";
@@ -43,6 +44,7 @@ export interface UpRequest {
   readonly upgrades: boolean;
   /** Whether hosts outside any swarm initialize a new one even though a context is in use. */
   readonly ignoresContext: boolean;
+  readonly kit: RecoveryKit | undefined;
 }
 
 export type PreparedUp = UpRunOptions;
@@ -53,21 +55,28 @@ export async function prepareUp(
   runner: HostRunner,
   request: UpRequest,
 ): Promise<PreparedUp> {
-  const { ignoresContext, upgrades, wanted } = request;
+  const { ignoresContext, kit, upgrades, wanted } = request;
   const { progress } = runner;
   // Report an invalid package before contacting what may be a hundred hosts.
   const given = await Promise.all(request.packages.map((path) => context.hosts.readPackage(path)));
   const { hosts, unreached } = await surveyHosts(context, wanted, progress);
   const found = await findSwarm(context, runner, { wanted, hosts, ignoresContext });
   const { nodes } = found;
-  const plan = planUp({ hosts, nodes, managerCount: request.managerCount, context: found.context });
+  const plan = planUp({
+    hosts,
+    nodes,
+    managerCount: request.managerCount,
+    context: found.context,
+    kit,
+  });
   const listed = new Set(hosts.map(({ facts }) => facts.certificate?.nodeId));
   const others = nodes.filter((node) => isManager(node) && !listed.has(node.id));
   const managerCount = plan.hosts.filter(({ role }) => role === "manager").length + others.length;
   const releases = await planReleases(context, plan, { given, nodes, upgrades });
   const obstacles = [
     ...unreached,
-    ...findObstacles(hosts, plan.swarmId),
+    ...findObstacles(hosts, kit?.swarmId ?? plan.swarmId),
+    ...(kit === undefined ? [] : findRestoreObstacles(hosts, nodes, kit)),
     ...found.obstacles,
     ...findRemoved(hosts, nodes, plan.swarmId),
     ...findUnknownRemovals(hosts),

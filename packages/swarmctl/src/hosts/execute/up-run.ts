@@ -9,10 +9,13 @@ import type { Role } from "../up/desired-host.ts";
 import type { HostPlan, UpPlan } from "../up/plan.ts";
 import type { ReleasePlan } from "../up/plan-release.ts";
 import { orderRestarts } from "../up/restart-order.ts";
+import { resticStep } from "../up/restic-step.ts";
+import { checkReleaseStep } from "../up/restore.ts";
 import {
   formatJoinSettings,
   formatSettings,
   readSettings,
+  restoreLine,
   toJoinAddress,
 } from "../up/settings-file.ts";
 import { installStep, type NodeChange } from "../up/steps.ts";
@@ -105,10 +108,28 @@ export class UpRun {
       }
       await this.#runner.run(host.wanted, "install", installStep(release));
       progress.say(host.wanted.name, "installed");
+      if (this.#options.plan.kit)
+        await this.#runner.run(host.wanted, "use the kit", checkReleaseStep);
     }
+    if (plan.installsRestic) await this.#installRestic(plan);
     if (starts) return;
     if (host.hasJoinSettings) await this.#runner.run(host.wanted, "finish", removeJoinSettingsStep);
     progress.finish(host.wanted.name);
+  }
+
+  /** A swarm works without restic, but a recovery does not. */
+  async #installRestic({ host: { wanted } }: HostPlan): Promise<void> {
+    const isRequired = this.#options.plan.kit !== undefined;
+    try {
+      await this.#runner.run(wanted, "install restic", resticStep({ isRequired }));
+      this.#runner.progress.say(wanted.name, "installed restic");
+    } catch (error) {
+      if (!(error instanceof HostError)) throw error;
+      const remedy = "install restic 0.14 or later on that host";
+      if (isRequired) throw new HostError({ ...error.details, remedy });
+      const warning = `warning: restic was not installed: ${error.details.why}; to use backups, ${remedy}`;
+      this.#runner.progress.say(wanted.name, warning);
+    }
   }
 
   async #roll(plans: readonly HostPlan[], work: (plan: HostPlan) => Promise<void>): Promise<void> {
@@ -129,14 +150,20 @@ export class UpRun {
     const { changesSettings, host, membership, settings } = plan;
     const isMember = membership === "stay";
     const writes = changesSettings || host.isUnconfirmed || host.hasJoinSettings || !isMember;
+    const kit = membership === "init" ? this.#options.plan.kit?.text : undefined;
+    const lines = kit === undefined ? settings.lines : [...settings.lines, restoreLine];
     const step = startStep({
-      settings: writes ? Buffer.from(formatSettings(settings.lines) + joinSettings) : undefined,
+      settings: writes ? Buffer.from(formatSettings(lines) + joinSettings) : undefined,
+      kit,
       replacedDigest: host.settingsDigest,
       isMember,
       health,
     });
     await this.#restarts.restart(plan, "start", step);
-    this.#runner.progress.say(host.wanted.name, describeStart(plan));
+    this.#runner.progress.say(
+      host.wanted.name,
+      kit ? "restored the swarm's state" : describeStart(plan),
+    );
     this.#runner.progress.finish(host.wanted.name);
   }
 

@@ -13,18 +13,18 @@ export function formatPlan(
   widthMax: number,
   releases: ReadonlyMap<HostPlan, ReleasePlan> = new Map(),
 ): string {
-  const { hosts, swarmId, contextManager } = upPlan;
+  const { hosts, swarmId, contextManager, kit } = upPlan;
   const source = contextManager === undefined ? "" : ` of ${contextManager}`;
   const headline =
     swarmId === undefined
-      ? "A new swarm would be initialized.\n"
-      : `Swarm ${swarmId}${source} already exists.\n`;
+      ? `${kit ? `Swarm ${toPrintable(kit.swarmId)} would be restored from its latest backup` : "A new swarm would be initialized"}.\n`
+      : `Swarm ${swarmId}${source} already exists.${kit ? " Its recovery would be resumed." : ""}\n`;
   const rows = hosts.map((plan) => [
     plan.host.wanted.name,
     plan.host.address,
     plan.role,
     plan.host.wanted.zone ?? "",
-    describeSteps(plan, releases.get(plan)).join(", "),
+    describeSteps(plan, releases.get(plan), kit !== undefined).join(", "),
     describePlannedVersion(releases.get(plan)),
   ]);
   const columns = ["Host", "Address", "Role", "Zone", "To do", "Version"];
@@ -64,13 +64,19 @@ function describeUpgrade(release: ReleasePlan | undefined): string | undefined {
 }
 
 /** A host that needs no change gets "nothing" rather than an empty cell. */
-function describeSteps(plan: HostPlan, release: ReleasePlan | undefined): readonly string[] {
+function describeSteps(
+  plan: HostPlan,
+  release: ReleasePlan | undefined,
+  restores: boolean,
+): readonly string[] {
   const upgrade = describeUpgrade(release);
-  if (isDone(plan)) return [upgrade ?? "nothing"];
+  const restic = plan.installsRestic ? ["install restic"] : [];
+  if (isDone(plan)) return upgrade ? [...restic, upgrade] : [restic[0] ?? "nothing"];
   const { changesRole, host, installs, labels, membership, role, starts } = plan;
   const steps: string[] = [];
   if (installs) steps.push("install");
-  if (membership === "init") steps.push("initialize the swarm");
+  steps.push(...restic);
+  if (membership === "init") steps.push(restores ? "restore the swarm" : "initialize the swarm");
   else if (membership === "join") steps.push("join");
   else if (starts) steps.push(plan.changesSettings ? "change settings" : "start");
   if (upgrade !== undefined) steps.push(upgrade);

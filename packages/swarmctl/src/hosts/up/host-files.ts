@@ -11,6 +11,10 @@ export const pendingFile: string = `${settingsFile}.pending`;
 export const unfinishedMark = "/etc/swarmkit/unfinished";
 /** Earlier releases of `up` record the package that they installed here, and trust the record. */
 export const releaseFile = "/etc/swarmkit/release";
+/** Exists only while swarmd starts from it, and never on a disk. swarmd records the path in its state directory. */
+export const kitFile = "/run/swarmkit-recovery-kit";
+/** Reads the output of `swarmd --help`, and succeeds if that release can start from a recovery kit. */
+export const kitSupportTest = "tr -s '\\n ' ' ' | grep -q 'recovery kit'";
 
 const lockFile = "/run/swarmkit-up.lock";
 /** Longer than a wait for dpkg, a start that times out, and the following restart combined. */

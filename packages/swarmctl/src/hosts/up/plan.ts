@@ -4,6 +4,7 @@ import { chooseManagers } from "./choose-managers.ts";
 import type { Role } from "./desired-host.ts";
 import { planSettings } from "./plan-settings.ts";
 import { findSwarmId } from "./preflight.ts";
+import type { RecoveryKit } from "./restore.ts";
 import type { SettingsEdit } from "./settings-file.ts";
 import type { SurveyedHost } from "./survey.ts";
 import { isManager } from "./swarm-node.ts";
@@ -12,6 +13,7 @@ export interface HostPlan {
   readonly host: SurveyedHost;
   readonly role: Role;
   readonly installs: boolean;
+  readonly installsRestic: boolean;
   /** `init` initializes a new swarm. `stay` means that the host is already a member. */
   readonly membership: "init" | "join" | "stay";
   /** Whether the host is a member with a running swarmd, so that a restart affects the swarm. */
@@ -32,6 +34,8 @@ export interface UpPlan {
   /** The context's manager, if the hosts are being added to its swarm. */
   readonly contextManager: string | undefined;
   readonly hosts: readonly HostPlan[];
+  /** Set if the swarm is being recovered. */
+  readonly kit?: RecoveryKit | undefined;
 }
 
 export interface PlanInput {
@@ -44,12 +48,13 @@ export interface PlanInput {
   readonly context?:
     | { readonly swarmId: string; readonly manager: { readonly name: string } }
     | undefined;
+  readonly kit?: RecoveryKit | undefined;
 }
 
 /** The node label for a host's zone. Services can be spread across its values. */
 const zoneLabel = "zone";
 
-export function planUp({ hosts, nodes, managerCount, context }: PlanInput): UpPlan {
+export function planUp({ hosts, nodes, managerCount, context, kit }: PlanInput): UpPlan {
   const swarmId = context?.swarmId ?? findSwarmId(hosts);
   const addsWorkers = context !== undefined && managerCount === undefined;
   const nodeOf = new Map(nodes.map((node) => [node.id, node]));
@@ -74,6 +79,7 @@ export function planUp({ hosts, nodes, managerCount, context }: PlanInput): UpPl
   return {
     swarmId,
     contextManager: context?.manager.name,
+    kit,
     hosts: hosts.map((host) => {
       const { name } = host.wanted;
       const role = managers.has(name) ? "manager" : "worker";
@@ -106,6 +112,7 @@ function planHost(
     host,
     role,
     installs: facts.swarmdVersion === undefined || host.isUnfinished,
+    installsRestic: role === "manager" && host.lacksRestic,
     membership: isMember ? "stay" : initializes ? "init" : "join",
     isRunning,
     settings,

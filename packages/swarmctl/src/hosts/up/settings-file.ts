@@ -3,12 +3,15 @@
 import { accept, type Parsed, refuse, suggest } from "@swarmkit/spec/parse";
 import { findValueFault, swarmdSettings } from "@swarmkit/spec/swarmd-settings";
 import type { Settings } from "./desired-host.ts";
+import { kitFile } from "./host-files.ts";
 
 const headline = "# swarmd settings. 'swarmctl up' preserves any lines that you add.";
 const formerHeadline =
   "# Written by 'swarmctl up', which will write it again: change its inventory.";
 /** Precedes the lines that stay in the file only until the host has joined. */
 export const joinComment = "# 'swarmctl up' removes the join settings when this host has joined.";
+/** Takes the place of the join settings on the first manager of a recovery, and is removed with them. */
+export const restoreLine: string = `restore = ${kitFile}`;
 
 export const joinNames: readonly string[] = ["join-addr", "join-token", "ca-hash"];
 export const settingNames: readonly string[] = swarmdSettings.map(({ name }) => name);
@@ -46,7 +49,7 @@ export function readListenHost(lines: readonly string[] | undefined): string | u
 /** Removes join settings left by an interrupted run. Join settings that a user wrote are kept. */
 export function withoutJoinLines(lines: readonly string[]): readonly string[] {
   const isFormer = lines.includes(formerHeadline) && readSettings(lines).has("join-token");
-  if (!isFormer && !lines.includes(joinComment)) return lines;
+  if (!isFormer && !lines.includes(joinComment)) return lines.filter((it) => it !== restoreLine);
   return lines.filter((line) => line !== joinComment && !line.startsWith("join-"));
 }
 

@@ -8,6 +8,8 @@ import { chooseAddress } from "./choose-address.ts";
 import type { DesiredHost } from "./desired-host.ts";
 import {
   awaitLockScript,
+  kitFile,
+  kitSupportTest,
   pendingFile,
   previousFile,
   settingsFile,
@@ -42,9 +44,13 @@ if [ -r $file ]; then
   is_after_start "$(stat -L -c %Y $file)" && report up-edited yes
 fi
 [ -e ${pendingFile} ] && report up-unconfirmed yes
-bounded swarmd --help | sed -n 's/^  \\(-., \\)\\{0,1\\}--\\([a-z0-9-]*\\).*/\\2/p' | report_lines up-flag
+help=$(bounded swarmd --help)
+echo "$help" | sed -n 's/^  \\(-., \\)\\{0,1\\}--\\([a-z0-9-]*\\).*/\\2/p' | report_lines up-flag
+echo "$help" | ${kitSupportTest} && report up-supports-kits yes
 directory=$(find_setting state-dir)
 report_file up-executor "\${directory:-/var/lib/swarmd}/worker/executor"
+grep -F '"${kitFile}"' "\${directory:-/var/lib/swarmd}/restore.json" | report_lines up-restore
+has restic || report up-lacks-restic yes
 grep -q ENCRYPTED "\${directory:-/var/lib/swarmd}/certificates/swarm-node.key" &&
   case $unit$(cat $(echo "$unit" | sed -n 's/^ *EnvironmentFile *= *-*//p')) in *SWARMD_UNLOCK_KEY* | *--unlock-key*) ;; *) report up-locked yes ;; esac
 if [ "$(systemctl show -p NRestarts --value swarmd.service)" -ge 2 ]; then
@@ -100,6 +106,10 @@ export interface SurveyedHost {
   /** For example `glibc 2.36`, or the path of musl's loader. Empty if unknown. */
   readonly libc: string;
   readonly isDpkgLocked: boolean;
+  readonly lacksRestic: boolean;
+  readonly supportsKits: boolean;
+  /** Whether `up --restore` has created the host's state. */
+  readonly isFromKit: boolean;
   /** How far the host's clock is ahead of the local clock. */
   readonly clockAheadMs: number | undefined;
 }
@@ -108,7 +118,12 @@ export interface SurveyedHost {
 export function readSurvey(wanted: DesiredHost, output: string, nowMs: number): SurveyedHost {
   const all = readFactLines(output);
   const has = (key: string): boolean => all(key).length > 0;
-  const facts = readHostFacts(output);
+  const restore = all("up-restore")[0] ?? "";
+  // The certificate of an interrupted restore is useless, and swarmd replaces it when it starts over.
+  const facts = {
+    ...readHostFacts(output),
+    ...(restore.includes('"under-way"') && { certificate: undefined, hasIdentity: false }),
+  };
   const file = readSettingsFile(all);
   const [kind, asked] = all("up-executor")[0]?.split(" ") ?? [];
   const chosen = chooseAddress({
@@ -135,6 +150,9 @@ export function readSurvey(wanted: DesiredHost, output: string, nowMs: number): 
     missingUnpackers: all("up-missing"),
     libc: all("up-libc")[0] ?? "",
     isDpkgLocked: has("up-dpkg-locked"),
+    lacksRestic: has("up-lacks-restic"),
+    supportsKits: has("up-supports-kits"),
+    isFromKit: restore.includes('"done"'),
     clockAheadMs: facts.clockMs === undefined ? undefined : facts.clockMs - nowMs,
   };
 }

@@ -6,12 +6,13 @@ import { factMark } from "../facts/facts-script.ts";
 import { readCertificate } from "../facts/read-certificate.ts";
 import {
   awaitLockScript,
+  kitFile,
   pendingFile,
   previousFile,
   settingsFile,
   takeLockScript,
 } from "./host-files.ts";
-import { joinComment } from "./settings-file.ts";
+import { joinComment, restoreLine } from "./settings-file.ts";
 import { beginScript, type Step } from "./steps.ts";
 
 /** How long swarmd must keep running before its start counts as successful. */
@@ -160,6 +161,8 @@ export interface StartOptions {
    */
   readonly isMember: boolean;
   readonly health: HealthCheck;
+  /** The recovery kit that `settings` name. */
+  readonly kit?: string | undefined;
 }
 
 /**
@@ -167,7 +170,8 @@ export interface StartOptions {
  * has read the file.
  */
 const removeJoinSettingsScript = `modified=$(stat -L -c %Y ${settingsFile})
-sed -i -e '/^join-/d' -e ${formatShellLine([`/^${joinComment}$/d`])} ${settingsFile}
+sed -i -e '/^join-/d' -e ${formatShellLine([`/^${joinComment}$/d`])} -e '\\|^${restoreLine}$|d' ${settingsFile}
+rm -f ${kitFile}
 touch -d "@$modified" ${settingsFile}
 `;
 
@@ -175,14 +179,18 @@ touch -d "@$modified" ${settingsFile}
 export const removeJoinSettingsStep: Step = { script: beginScript + removeJoinSettingsScript };
 
 /** Starts swarmd with new settings. If it does not become healthy, the old file is restored and the step fails. */
-export function startStep({ health, isMember, replacedDigest, settings }: StartOptions): Step {
+export function startStep(options: StartOptions): Step {
+  const { health, isMember, kit, replacedDigest, settings } = options;
   const begin = `${beginScript}${takeLockScript}${restartFunction(health)}`;
   const enable = `answer=$(systemctl enable swarmd.service 2>&1) || fail "$answer"\n`;
   if (settings === undefined) {
     return { script: `${begin}${enable}restart_swarmd || fail "$why"\n${printStatusScript}` };
   }
-  const script = `${begin}${enable}${replaceScript(settings.length, replacedDigest)}if ! restart_swarmd; then
+  const replace = replaceScript(settings.length, replacedDigest, kit !== undefined);
+  // With its old settings, a new host would initialize a swarm at the next boot, or when systemd restarts swarmd.
+  const script = `${begin}${isMember ? enable + replace : replace + enable}if ! restart_swarmd; then
   reason=$why fails_fast=false
+  ${isMember} || systemctl disable --now swarmd.service >/dev/null 2>&1 || true
   if [ -e ${previousFile} ]; then mv ${previousFile} ${settingsFile}; else rm ${settingsFile}; fi
   if ! ${isMember} || [ ! -e ${settingsFile} ]; then
     systemctl disable --now swarmd.service >/dev/null 2>&1 || true
@@ -195,17 +203,19 @@ export function startStep({ health, isMember, replacedDigest, settings }: StartO
 fi
 ${isMember ? "" : removeJoinSettingsScript}rm -f ${pendingFile} ${previousFile}
 ${printStatusScript}`;
-  return { script, input: settings, changesSettings: true };
+  const kitLine = kit === undefined ? "" : `${Buffer.from(kit).toString("base64")}\n`;
+  return { script, input: Buffer.concat([Buffer.from(kitLine), settings]), changesSettings: true };
 }
 
-/** Backs up the last confirmed file, and replaces the current one with standard input. */
-function replaceScript(bytes: number, replacedDigest: string): string {
+/** Backs up the last confirmed file, and replaces the current one with standard input. A kit is the first line. */
+function replaceScript(bytes: number, replacedDigest: string, hasKit: boolean): string {
+  const readKit = `read -r kit\nprintf %s "$kit" | base64 -d >${kitFile}\n`;
   return `mkdir -p /etc/swarmkit
 [ ! -L ${settingsFile} ] || fail "${settingsFile} is a symbolic link, so another tool manages it"
 umask 077
 new=${settingsFile}.new
-trap 'rm -f $new' EXIT
-cat >$new
+trap 'rm -f $new ${kitFile}' EXIT
+${hasKit ? readKit : ""}cat >$new
 [ "$(wc -c <$new)" -eq ${bytes} ] || fail "the new settings were truncated in transit"
 digest=
 [ ! -e ${settingsFile} ] || digest=$(sha256sum <${settingsFile})

@@ -1,0 +1,26 @@
+// Installs restic, which a manager needs for backups, with the host's package manager.
+import { takeLockScript } from "./host-files.ts";
+import { beginScript, type Step } from "./steps.ts";
+
+/** Only the first command has a timeout, because a package manager that is killed while it installs needs repair. */
+const script = `if command -v apt-get >/dev/null; then
+  refresh="apt-get -o Acquire::Retries=0 update"
+  install="apt-get -o Acquire::Retries=0 -o DPkg::Lock::Timeout=$seconds install --yes --no-remove --no-install-recommends"
+elif command -v dnf >/dev/null; then refresh="dnf makecache" install="dnf install --assumeyes"
+elif command -v yum >/dev/null; then refresh="yum makecache" install="yum install --assumeyes"
+elif command -v zypper >/dev/null; then refresh="zypper --non-interactive refresh" install="zypper --non-interactive install"
+elif command -v pacman >/dev/null; then refresh="pacman -Sw --noconfirm restic" install="pacman -S --noconfirm"
+else fail "the host has no known package manager"
+fi
+export LC_ALL=C DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
+timeout $seconds $refresh >/dev/null 2>&1 9>&- || [ $? -ne 124 ] || fail "the package sources did not respond within $seconds s"
+answer=$($install restic 2>&1 9>&-) || fail "$answer"
+`;
+
+/** Unless restic is required, the step gives up early on a host whose package sources do not respond. */
+export function resticStep({ isRequired }: { readonly isRequired: boolean }): Step {
+  const seconds = isRequired ? 600 : 15;
+  return {
+    script: `${beginScript}${takeLockScript}exec </dev/null\nseconds=${seconds}\n${script}`,
+  };
+}

@@ -1,0 +1,53 @@
+// What `up --restore` adds to the preflight checks and to the steps.
+import type { Node } from "@swarmkit/proto/types";
+import { kitSupportTest } from "./host-files.ts";
+import type { Obstacle } from "./preflight.ts";
+import { beginScript, type Step } from "./steps.ts";
+import type { SurveyedHost } from "./survey.ts";
+
+export interface RecoveryKit {
+  readonly swarmId: string;
+  /** Contains secrets. */
+  readonly text: string;
+}
+
+const tooOld = "its release of swarmd is too old for recovery kits";
+
+/**
+ * The recovered swarm has the ID of the original one. Its members are the host that was started with the kit, and the
+ * nodes of a list that includes that host.
+ */
+export function findRestoreObstacles(
+  hosts: readonly SurveyedHost[],
+  nodes: readonly Node[],
+  { swarmId }: RecoveryKit,
+): readonly Obstacle[] {
+  const isListed = ({ facts }: SurveyedHost): boolean =>
+    nodes.some(({ id }) => id === facts.certificate?.nodeId);
+  const isRecovered = hosts.some((host) => host.isFromKit && isListed(host));
+  const originals = hosts.filter(
+    ({ facts, isFromKit }) => facts.certificate?.swarmId === swarmId && !isFromKit && !isRecovered,
+  );
+  const outdated = hosts.filter((it) => it.swarmdFlags && !it.isUnfinished && !it.supportsKits);
+  return [
+    ...originals.map(({ wanted: { name } }) => ({
+      host: name,
+      what: "it is still a node of the swarm that the kit is for",
+      why: "a recovery needs hosts that are in no swarm",
+      remedy: `omit the host, or remove it from the swarm: swarmctl down ${name}; to resume a recovery, include its first manager`,
+    })),
+    ...outdated.map(({ wanted: { name } }) => ({
+      host: name,
+      what: "it cannot take part in a recovery",
+      why: tooOld,
+      remedy: `install a newer release on it, or uninstall this one: swarmctl down ${name}`,
+    })),
+  ];
+}
+
+/** What a package supports is known only once it is installed. */
+export const checkReleaseStep: Step = {
+  script: `${beginScript}swarmd --help | ${kitSupportTest} || fail "${tooOld}; remove it with 'swarmctl down', and use a newer package"\n`,
+};
+
+export const recoverStep: Step = { script: `${beginScript}swarmctl backup recover\n` };
