@@ -64,16 +64,18 @@ export function hasNetworkLabFor(what: string): boolean {
 
 export class NetworkLab {
   readonly #prefix: string;
+  readonly #firstNumber: number;
   readonly #machines = new Map<string, Machine>();
 
-  private constructor(prefix: string) {
+  private constructor(prefix: string, firstNumber: number) {
     this.#prefix = prefix;
+    this.#firstNumber = firstNumber;
   }
 
-  /** `tag` distinguishes the labs of one process and has at most three letters. */
-  static async create(tag: string): Promise<NetworkLab> {
+  /** `tag` distinguishes the labs of one process and has at most three letters. Addresses start at `firstNumber`. */
+  static async create(tag: string, firstNumber = 1): Promise<NetworkLab> {
     await removeLeftNamespaces();
-    const lab = new NetworkLab(`sk${process.pid}${tag}`);
+    const lab = new NetworkLab(`sk${process.pid}${tag}`, firstNumber);
     const wire = lab.#wire;
     await ip(`netns add ${wire}`);
     await ip(`-n ${wire} link add br0 type bridge`);
@@ -83,7 +85,7 @@ export class NetworkLab {
 
   /** Adds a machine and returns the address and launcher for a node on it. */
   async add(name: string): Promise<NodePlace> {
-    const number = this.#machines.size + 1;
+    const number = this.#firstNumber + this.#machines.size;
     const namespace = `${this.#prefix}-${number}`;
     const machine: Machine = { name, number, namespace, address: `${subnet}.${number}` };
     this.#machines.set(name, machine);

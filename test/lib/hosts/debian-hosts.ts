@@ -59,11 +59,11 @@ export class DebianHosts {
     this.#ssh = ssh;
   }
 
-  /** Resolves once all hosts have booted. */
-  static async start(names: readonly string[]): Promise<DebianHosts> {
+  /** Resolves once all hosts have booted. The operator's address ends in `firstNumber`, and those of the hosts follow. */
+  static async start(names: readonly string[], firstNumber = 1): Promise<DebianHosts> {
     await removeLeftHosts();
     const root = await ensureDebianRoot();
-    const lab = await NetworkLab.create("dh");
+    const lab = await NetworkLab.create("dh", firstNumber);
     const { launcher } = await lab.add(operator);
     const dir = mkdtempSync(join(tmpdir(), `swarmkit-hosts-${process.pid}-`));
     const ssh = await HostsSsh.create(join(dir, "ssh"), launcher);
