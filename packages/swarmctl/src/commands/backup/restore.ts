@@ -14,6 +14,7 @@ import { parseName } from "../../cli/parse/text.ts";
 import { describeBackupTime, describeRestore, formatNotes } from "../../format/backup-tables.ts";
 import { serviceName } from "../../format/names.ts";
 import { toMs } from "../../format/time.ts";
+import { describeRunningJob } from "../../operations/backup/await-backup.ts";
 import { findNode, findService } from "../../operations/find-object.ts";
 import { poll } from "../../operations/poll.ts";
 import { awaitService } from "../../operations/service/await-service.ts";
@@ -125,10 +126,11 @@ function awaitRestore(context: CommandContext, name: string, id: string): Promis
   const options = { operation: "the restore", isQuiet: false, statusCommand: "backup status" };
   return poll(context, options, async () => {
     const { record } = (await findRecord(context.client, restoreRecords, name)) ?? {};
-    if (record?.id === id)
-      return isRestoreActive(record)
-        ? { lines: [describeRestore(name, record)] }
-        : { result: record };
+    if (record?.id === id) {
+      if (!isRestoreActive(record)) return { result: record };
+      const wait = record.phase === "waiting" ? await describeRunningJob(context) : [];
+      return { lines: [describeRestore(name, record), ...wait] };
+    }
     const why = "the service was removed, or another restore has begun";
     throw new CliError("failed", {
       what: `cannot restore ${name}`,

@@ -23,15 +23,15 @@ const noReports: VolumeReports = { report: () => Promise.resolve(), changed: () 
 
 export class LocalVolumes {
   readonly #engine: VolumeEngine;
-  /** Removes a move's staging volume in the background, once the move is over. */
-  readonly sweepAfterMove: (staging: string) => void;
+  /** Removes a staging volume in the background, once its move is over, or soon if it is spent. */
+  readonly sweepAfterMove: (staging: string, isSpent?: boolean) => void;
 
   readonly markers: VolumeMarkers;
   readonly reports: VolumeReports;
 
   constructor(
     engine: VolumeEngine,
-    sweepAfterMove: (staging: string) => void,
+    sweepAfterMove: (staging: string, isSpent?: boolean) => void,
     reports: VolumeReports = noReports,
   ) {
     this.sweepAfterMove = sweepAfterMove;
@@ -172,6 +172,8 @@ export class LocalVolumes {
     await mkdir(staged)
       .then(() => this.#engine.removeVolume(staging))
       .catch(() => undefined);
+    // The engine keeps it until the stopped container that has loaded a backup into it is removed.
+    this.sweepAfterMove(staging, true);
     return kept;
   }
 

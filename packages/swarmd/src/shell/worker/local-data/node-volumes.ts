@@ -35,8 +35,8 @@ export interface NodeVolumes {
 
 export function createNodeVolumes(options: NodeVolumesOptions): NodeVolumes {
   const { engine, tasks, hostname, clock, log, signal } = options;
-  const sweep = (staging: string): void => {
-    const keptUntil = tasks().some(isHeld) ? 0 : clock.now() + tasklessMoveMsMax;
+  const sweep = (staging: string, isSpent = false): void => {
+    const keptUntil = isSpent || tasks().some(isHeld) ? 0 : clock.now() + tasklessMoveMsMax;
     const hasHeldTask = (): boolean => clock.now() < keptUntil || tasks().some(isHeld);
     void sweepAfterMove(staging, { engine, hasHeldTask, clock, log, signal });
   };
