@@ -11,6 +11,8 @@ export const overdueMs: number = 60 * 60_000;
 
 /** Exists while backups are enabled. The credentials are in an internal secret. */
 export interface RepositoryRecord {
+  /** restic's ID of the repository. */
+  readonly id: string;
   /** Without any password. */
   readonly location: string;
   /** When this swarm began to use the repository. It tells a recovered swarm from its original, which has the same ID. */
@@ -21,7 +23,7 @@ export interface RepositoryRecord {
 export const repositoryRecords: RecordKind<RepositoryRecord> = defineRecordKind<RepositoryRecord>(
   resourceKinds.backupRepository,
   "The backup repository",
-  { location: "", epoch: 0, prunedAt: 0 },
+  { id: "", location: "", epoch: 0, prunedAt: 0 },
 );
 
 /** Keyed by the service's name, and kept after its removal, so that a successor's empty volume is recognized. */
@@ -45,6 +47,10 @@ export interface BackupStatus {
   readonly bytes: number;
   /** JSON: the size of each of its files, with 0 for an empty volume. */
   readonly sizes: string;
+  /** JSON: the data ID of each volume that it was made of, by `VOLUME/SLOT`. */
+  readonly dataIds: string;
+  /** The repository to which the latest backup and `nextAt` refer. */
+  readonly repositoryId: string;
   /** What the latest backup lacks, or why old backups could not be removed. */
   readonly warning: string;
   /** Why the latest attempt failed. Empty if it succeeded. */
@@ -67,6 +73,8 @@ export const newBackupStatus: BackupStatus = {
   savedAt: 0,
   bytes: 0,
   sizes: "{}",
+  dataIds: "{}",
+  repositoryId: "",
   warning: "",
   error: "",
   failures: 0,

@@ -20,7 +20,10 @@ export interface VolumeMount {
 
 const slotTemplate = /\.Task\.Slot\b/;
 
-/** Omits the volumes that are named after a task or a node. A volume that is mounted twice is listed once. */
+/** A restore loads data into such a volume, which is not a copy of anything until it replaces the real one. */
+const stagingName = /\.incoming-[0-9a-f]{8}$/;
+
+/** Omits staging volumes, and the volumes that are named after a task or a node. A volume that is mounted twice is listed once. */
 export function listVolumeMounts(user: VolumeUser): readonly VolumeMount[] {
   const mounts = user.spec.container?.mounts ?? [];
   if (mounts.length === 0) return [];
@@ -38,7 +41,7 @@ export function toVolumeMount(
   user: Omit<VolumeUser, "spec">,
 ): VolumeMount | undefined {
   const name = isTemplate(source) ? expandName(source, user) : source;
-  if (name === undefined) return undefined;
+  if (name === undefined || stagingName.test(name)) return undefined;
   return { name, source, isWritable, isPerSlot: slotTemplate.test(source) };
 }
 

@@ -59,12 +59,7 @@ test.each<[string, readonly Resource[], RegExp | undefined]>([
   ["a slow backup", [aStatus("db", { ...late, isRunning: true })], /overdue: it is still running/],
   ["a harmless restore", [aRestore("db", { ...held, isIncomplete: false })], undefined],
   ["a running restore", [aRestore("db", { ...held, phase: "loading" })], undefined],
-  [
-    "a held service",
-    [aRestore("db", { ...held, backupId: "b1" })],
-    /disk full; .*restore db --id b1'/,
-  ],
-  ["a held copy", [aRestore("db", { ...held, volumePrefix: "db_" })], /restore db --from SERVICE'/],
+  ["a held service", [aRestore("db", { ...held, backupId: "b1" })], /disk full; .*restore db'/],
   ["an unrecovered service", [aRestore("db", { ...held, isRecovery: true })], /backup recover'/],
   ["a finished recovery", [aRecovery()], undefined],
   ["only the recovery", [aRecovery({ phase: "joining" }), aStatus("db", late)], /is unfinished/],

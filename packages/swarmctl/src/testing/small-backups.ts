@@ -17,6 +17,7 @@ function toResource<T>({ kind, write }: RecordKind<T>, key: string, record: T): 
 }
 
 export const aRepository: Resource = toResource(backups.repositoryRecords, backups.currentKey, {
+  id: "",
   location,
   epoch: 1,
   prunedAt: 1,

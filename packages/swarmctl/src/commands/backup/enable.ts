@@ -65,5 +65,11 @@ function fileFlag(summary: string): ValueFlag<string> {
 /** ssh rejects a key with Windows line endings, or without the last line break. */
 async function readFile(context: CommandContext, path: string): Promise<string> {
   const text = (await readPem(context, path)).replace(/\r\n?/g, "\n").trim();
+  if (!text.includes("-----BEGIN "))
+    throw usageError(
+      `cannot use ${path}`,
+      "it has no private key or certificate",
+      "check the file's name",
+    );
   return Buffer.from(`${text}\n`).toString("base64");
 }

@@ -45,7 +45,9 @@ export const backupRecover: AnyCommand = defineCommand<object>({
           `restored from its backup ${describeBackupTime(record.savedAt, nowMs)}\n${record.notes}`,
         ),
       );
-    write(formatNotes("Note", swarm.notes));
+    write(
+      formatNotes("Note", `${swarm.notes}\nif this is a drill, run 'swarmctl backup disable' now`),
+    );
     const problems = [
       ...(swarm.imagesError === "" ? [] : [`pushed images: ${swarm.imagesError}`]),
       ...failed.map(

@@ -38,6 +38,8 @@ export interface SlotSource {
 export interface BackupPlan {
   readonly method: "command" | "live" | "pause";
   readonly slots: readonly SlotSource[];
+  /** The identity of each volume's data, by `VOLUME/SLOT`. */
+  readonly dataIds: Readonly<Record<string, string>>;
   /** Names the data that the backup omits. */
   readonly warning: string;
 }
@@ -45,7 +47,12 @@ export interface BackupPlan {
 /** A file that has shrunk by more than this factor has probably lost its data. */
 const shrinkFactorMax = 10;
 
-export function planBackup(view: ReadView, service: Service): Outcome<BackupPlan> {
+/** `previousIds` are the `dataIds` of the previous backup. */
+export function planBackup(
+  view: ReadView,
+  service: Service,
+  previousIds: BackupPlan["dataIds"] = {},
+): Outcome<BackupPlan> {
   const words = splitCommand(readPolicy(backupCommandPolicy, service.spec));
   const method = words.length > 0 ? "command" : readPolicy(backupMethodPolicy, service.spec);
   if (method === "none")
@@ -80,16 +87,49 @@ export function planBackup(view: ReadView, service: Service): Outcome<BackupPlan
         : { ...place, files },
     );
   }
-  const omitted = method === "command" ? [] : listOtherMounts(service);
-  const warning = omitted.length === 0 ? "" : `the backup omits ${nameSome(omitted)}`;
-  return succeed({ method, slots, warning });
+  const dataIds = listDataIds(locator, service);
+  const [renewed] =
+    Object.entries(dataIds).find(([key, id]) => (previousIds[key] ?? id) !== id) ?? [];
+  if (renewed === undefined)
+    return succeed({ method, slots, dataIds, warning: describeOmissions(view, service, method) });
+  const what = `volume ${renewed.split("/")[0]} was created again or replaced since the last backup`;
+  return obstacle(`${what}, so it was not saved; ${adviseOnLoss(service.spec.annotations.name)}`);
+}
+
+function listDataIds(locator: VolumeLocator, service: Service): BackupPlan["dataIds"] {
+  const entries = listSlots(locator.view, service).flatMap((slot) =>
+    locator
+      .locateAll(slotOfService(service, slot))
+      .filter(({ mount }) => mount.isWritable)
+      .map(({ mount, current }) => [`${mount.name}/${slot}`, current.record.dataId]),
+  );
+  return Object.fromEntries(entries);
+}
+
+function describeOmissions(view: ReadView, service: Service, method: BackupPlan["method"]): string {
+  if (method !== "command") {
+    const omitted = listOtherMounts(service);
+    return omitted.length === 0 ? "" : `the backup omits ${nameSome(omitted)}`;
+  }
+  const names = listWrittenVolumes(view, service, 1).map(({ source }) => source);
+  if (names.length < 2) return "";
+  return `only the command's output is saved, not the files in ${nameSome(names)}; back up other data through another service`;
+}
+
+function adviseOnLoss(service: string): string {
+  return `run 'swarmctl backup restore ${service}', or accept the change with 'swarmctl backup run --force ${service}'`;
 }
 
 /** Saving such data would make it the latest backup, and push a good one out. */
-export function checkSize(path: string, bytes: number, previous = 0): string | undefined {
+export function checkSize(
+  service: string,
+  path: string,
+  bytes: number,
+  previous = 0,
+): string | undefined {
   if (bytes * shrinkFactorMax >= previous) return undefined;
   const what = bytes === 0 ? "has become empty" : `has shrunk from ${previous} to ${bytes} bytes`;
-  return `${path.slice(1)} ${what}, so it was not saved; restore the data, or accept the change with 'swarmctl backup run --force'`;
+  return `${path.slice(1)} ${what}, so it was not saved; ${adviseOnLoss(service)}`;
 }
 
 /** Returns the slots that have a task or, if none has, those that have had data. */

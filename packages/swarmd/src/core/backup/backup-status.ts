@@ -19,7 +19,7 @@ import { notFound } from "../control/refusals.ts";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { inForce } from "../records/in-force.ts";
-import { findRecord, listRecords, putRecord } from "../records/records.ts";
+import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import { isRecovering } from "../records/restore-holds.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
 import { obstacle } from "./backup-plan.ts";
@@ -44,13 +44,16 @@ export function syncStatuses(store: Batch, wallNow: Millis): void {
     const serviceId = service.id;
     wanted.set(name, { serviceId, schedule: schedule === backupPolicy.default ? "" : schedule });
   }
-  if (findRecord(store, repositoryRecords, currentKey) !== undefined)
-    wanted.set(swarmKey, { serviceId: "", schedule: swarmSchedule });
+  const repository = findRecord(store, repositoryRecords, currentKey);
+  if (repository !== undefined) wanted.set(swarmKey, { serviceId: "", schedule: swarmSchedule });
   for (const key of new Set([...stored.keys(), ...wanted.keys()])) {
     const { serviceId = "", schedule = "" } = wanted.get(key) ?? {};
     let status = stored.get(key) ?? newBackupStatus;
+    const { id: repositoryId = status.repositoryId } = repository ?? {};
+    const isElsewhere = status.repositoryId !== repositoryId;
+    if (isElsewhere) status = { ...status, repositoryId, backupId: "", savedAt: 0, warning: "" };
     // A time in the future comes from a clock that was wrong.
-    if (status.schedule !== schedule || status.plannedAt > wallNow + overdueMs) {
+    if (isElsewhere || status.schedule !== schedule || status.plannedAt > wallNow + overdueMs) {
       const nextAt = schedule === "" ? 0 : wallNow;
       status = { ...status, nextAt, plannedAt: wallNow, error: "", failures: 0, retryAt: 0 };
     }
@@ -72,8 +75,9 @@ export function enableBackups(
   tx: WriteTransaction,
   kit: KitVariables,
   wallNow: Millis,
+  repositoryId?: string,
 ): Outcome<void> {
-  putKit(tx, kit, wallNow);
+  putKit(tx, kit, wallNow, repositoryId);
   requestBackup(tx, swarmKey);
   return succeed(undefined);
 }
@@ -123,6 +127,14 @@ export function recordOutcome(
   putRecord(tx, statusRecords, key, { ...served, ...planNext(old, wallNow) });
   // The data is of no use without the service's spec, secrets and image.
   if (key !== swarmKey) requestBackup(tx, swarmKey);
+}
+
+/** Lets the next backups of these volumes differ in any way from the previous ones. */
+export function acceptData(tx: WriteTransaction, volumes: readonly string[]): void {
+  for (const [key, { dataIds }] of listRecords(tx, statusRecords)) {
+    if (volumes.some((name) => dataIds.includes(`"${name}/`)))
+      changeRecord(tx, statusRecords, key, { sizes: "{}", dataIds: "{}" });
+  }
 }
 
 export function planNext({ schedule }: BackupStatus, wallNow: Millis): Partial<BackupStatus> {

@@ -120,7 +120,7 @@ function disableAutolock(tx: WriteTransaction): readonly string[] {
   return ["autolock is off now; enable it again with 'swarmctl cluster update --autolock'"];
 }
 
-/** Holds every local volume until the restore of one of its writers has succeeded. Returns what no backup can have. */
+/** Holds every local volume until the backups of its writers have been restored. Returns what no backup can have. */
 function awaitData(tx: WriteTransaction, { ids }: RecoveryContext): readonly string[] {
   const rank = ({ spec }: Service): number =>
     Number(isPolicySet(backupPolicy, spec)) +
@@ -132,7 +132,8 @@ function awaitData(tx: WriteTransaction, { ids }: RecoveryContext): readonly str
     .sort((left, right) => rank(right) - rank(left));
   const held = new Set<string>();
   for (const service of services.filter(({ spec }) => spec.replicated !== undefined)) {
-    const volumes = listAllVolumes(tx, service).filter((name) => !held.has(name));
+    const hasBackups = findStatus(tx, service.spec.annotations.name).savedAt > 0;
+    const volumes = listAllVolumes(tx, service).filter((name) => hasBackups || !held.has(name));
     if (volumes.length === 0) continue;
     for (const name of volumes) held.add(name);
     const restore = { id: ids(), serviceId: service.id, heldVolumes: volumes.join() };

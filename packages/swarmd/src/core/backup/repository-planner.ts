@@ -3,6 +3,7 @@
 import type { Node, Service } from "@swarmkit/proto/types";
 import {
   type BackupStatus,
+  backupCommandPolicy,
   backupPolicy,
   backupRetentionPolicy,
   currentKey,
@@ -26,7 +27,7 @@ import { isPendingNode } from "../model/pending-node.ts";
 import { inForce } from "../records/in-force.ts";
 import { changeRecord, findRecord, listRecords, removeRecord } from "../records/records.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
-import type { Batch, Commit, StoreEvent } from "../store/types.ts";
+import type { Batch, Commit, ReadView, StoreEvent } from "../store/types.ts";
 import { type BackupPlan, obstacle, planBackup } from "./backup-plan.ts";
 import {
   type BackupOutcome,
@@ -36,7 +37,7 @@ import {
   syncStatuses,
 } from "./backup-status.ts";
 import type { BackupHead } from "./catalog.ts";
-import { findEpoch, findKit, hasBackupRecords } from "./repository.ts";
+import { findKit, findRepository, hasBackupRecords } from "./repository.ts";
 import { finishRestore, removeLoader } from "./restore-steps.ts";
 import { succeedNodes } from "./successors.ts";
 
@@ -48,7 +49,9 @@ const recheckMs: Millis = 2000;
 /** A scheduled backup waits this long for a task that is starting or a volume that is moving, before it fails. */
 const patienceMs: Millis = 2 * 60_000;
 const swarmDelayMsMax: Millis = 90 * 60_000;
-const pruneIntervalMs: Millis = 24 * 3_600_000;
+const hourMs: Millis = 3_600_000;
+const drillMarginMs: Millis = 10 * 60_000;
+const pruneIntervalMs: Millis = 24 * hourMs;
 
 export interface SaveJob {
   readonly kind: "save";
@@ -60,6 +63,7 @@ export interface SaveJob {
   readonly plan: BackupPlan | undefined;
   /** The sizes of the previous backup's files. Empty if the user has accepted any change. */
   readonly sizes: Readonly<Record<string, number>>;
+  readonly repositoryId: string;
   readonly retention: Retention;
   readonly prunes: boolean;
 }
@@ -141,6 +145,10 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
         return changeRecord(tx, recoveryRecords, currentKey, { phase: "data", imagesError: error });
       if (job.kind === "save") {
         if (job.prunes) changeRecord(tx, repositoryRecords, currentKey, { prunedAt: wallNow });
+        // The user may have changed the repository meanwhile.
+        const dataIds = JSON.stringify(job.plan?.dataIds ?? {});
+        if (error === "")
+          changeRecord(tx, statusRecords, job.key, { dataIds, repositoryId: job.repositoryId });
         return recordOutcome(tx, job, result, wallNow);
       }
       const restore = findRecord(tx, restoreRecords, job.key);
@@ -162,15 +170,14 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
     if (recovery?.phase === "placing") return place(store, recovery, wallNow);
     if (recovery?.phase === "images" && kit.ok)
       return { kind: "images", kit: kit.value, backupId: recovery.backupId };
-    const [key, restore] =
-      [...listRecords(store, restoreRecords)].find(([, it]) => isRestoreActive(it)) ?? [];
+    const [key, restore] = findNextRestore(store) ?? [];
     if (key !== undefined && restore !== undefined) {
       if (kit.ok) return { kind: "restore", kit: kit.value, key, restore };
       store.update((tx) => finishRestore(tx, key, kit.message));
       return wallNow;
     }
     if (recovery !== undefined && recovery.phase !== "done") endRecovery(store, wallNow);
-    const epoch = findEpoch(store);
+    const { epoch } = findRepository(store);
     // One backup of the swarm follows those of all services that are due, unless they keep it waiting for too long.
     const order = ([name, status]: readonly [string, BackupStatus]): number =>
       name === swarmKey && Math.abs(wallNow - status.savedAt) < swarmDelayMsMax
@@ -192,8 +199,11 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
     const service = stored && inForce(store, stored);
     const kit = findKit(store);
     const ticket = status.requested;
+    const previous = <T>(text: string): Readonly<Record<string, T>> =>
+      status.isForced ? {} : parseTable(text);
     const orphan = key === swarmKey ? succeed(undefined) : obstacle("the service has been removed");
-    const plan = service === undefined ? orphan : planBackup(store, service);
+    const plan =
+      service === undefined ? orphan : planBackup(store, service, previous(status.dataIds));
     if (!kit.ok || !plan.ok) {
       const isPatient = kit.ok && ticket === status.served && wallNow < status.nextAt + patienceMs;
       const error = kit.ok ? (plan.ok ? "" : plan.message) : kit.message;
@@ -201,14 +211,14 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
       return wallNow + recheckMs;
     }
     store.update((tx) => changeRecord(tx, statusRecords, key, { isRunning: true }));
-    const { prunedAt = wallNow } = findRecord(store, repositoryRecords, currentKey) ?? {};
+    const { epoch, id: repositoryId, prunedAt } = findRepository(store);
     // restic stores whole seconds, and they order the backups.
     const timeMs = wallNow - (wallNow % 1000);
     const head = {
       id: this.#options.ids().slice(0, 12),
       service: key,
       timeMs,
-      epoch: findEpoch(store),
+      epoch,
     };
     return {
       kind: "save",
@@ -217,13 +227,24 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
       ticket,
       head: { ...head, method: plan.value?.method ?? "swarm" },
       plan: plan.value,
-      sizes: status.isForced ? {} : readSizes(status),
+      sizes: previous(status.sizes),
+      repositoryId,
       retention: service
         ? readPolicy(backupRetentionPolicy, service.spec)
         : backupRetentionPolicy.default,
       prunes: key === swarmKey && Math.abs(wallNow - prunedAt) >= pruneIntervalMs,
     };
   }
+}
+
+/** Dumps come first, because loading one can empty a volume that another service's backup has. */
+function findNextRestore(view: ReadView): readonly [string, RestoreRecord] | undefined {
+  const active = [...listRecords(view, restoreRecords)].filter(([, it]) => isRestoreActive(it));
+  const isDump = ([, { serviceId }]: readonly [string, RestoreRecord]): boolean => {
+    const spec = view.get("service", serviceId)?.spec;
+    return spec !== undefined && readPolicy(backupCommandPolicy, spec) !== "";
+  };
+  return active.find(isDump) ?? active[0];
 }
 
 /** Removes what finished or interrupted jobs have left, and the restores of removed services. */
@@ -246,10 +267,14 @@ function place(store: Batch, recovery: RecoveryRecord, wallNow: Millis): Millis 
   return wallNow;
 }
 
-/** Backups resume at their next scheduled times, which leaves time to disable them after a drill. */
+/** No backup is saved until the original, if it is alive, has had time to save its hourly one and so reveal a drill. */
 function endRecovery(store: Batch, wallNow: Millis): void {
-  for (const [key, status] of listRecords(store, statusRecords))
-    store.update((tx) => changeRecord(tx, statusRecords, key, planNext(status, wallNow)));
+  const notBefore = wallNow - (wallNow % hourMs) + hourMs + drillMarginMs;
+  for (const [key, status] of listRecords(store, statusRecords)) {
+    const next = planNext(status, wallNow);
+    const nextAt = next.nextAt ? Math.max(next.nextAt, notBefore) : 0;
+    store.update((tx) => changeRecord(tx, statusRecords, key, { ...next, nextAt }));
+  }
   store.update((tx) => changeRecord(tx, recoveryRecords, currentKey, { phase: "done" }));
 }
 
@@ -265,9 +290,9 @@ function isReconnecting(node: Node): boolean {
 }
 
 /** Any client can write a record. */
-function readSizes({ sizes }: BackupStatus): Readonly<Record<string, number>> {
+function parseTable<T>(text: string): Readonly<Record<string, T>> {
   try {
-    return { ...JSON.parse(sizes) };
+    return { ...JSON.parse(text) };
   } catch {
     return {};
   }

@@ -5,6 +5,7 @@ import {
   currentKey,
   isRestoreActive,
   type KitVariables,
+  type RepositoryRecord,
   redactLocation,
   repositoryRecords,
   restoreRecords,
@@ -37,8 +38,15 @@ export function getRecoveryKit(_request: object, view: ReadView): Outcome<Recove
   return kit.ok ? succeed({ variables: kit.value }) : kit;
 }
 
-export function findEpoch(view: ReadView): Millis {
-  return findRecord(view, repositoryRecords, currentKey)?.epoch ?? 0;
+export function findRepository(view: ReadView): RepositoryRecord {
+  return (
+    findRecord(view, repositoryRecords, currentKey) ?? {
+      id: "",
+      location: "",
+      epoch: 0,
+      prunedAt: 0,
+    }
+  );
 }
 
 /** Returns the password for a repository for which the user has given none. */
@@ -50,10 +58,15 @@ export function ensurePassword(tx: WriteTransaction, location: string, fresh: st
   return current["RESTIC_PASSWORD"] ?? readInternalSecret(tx, passwordSecret) ?? fresh;
 }
 
-export function putKit(tx: WriteTransaction, kit: KitVariables, epoch: Millis): void {
+export function putKit(
+  tx: WriteTransaction,
+  kit: KitVariables,
+  epoch: Millis,
+  id: string = findRepository(tx).id,
+): void {
   const location = redactLocation(kit["RESTIC_REPOSITORY"] ?? "");
   putInternalSecret(tx, kitSecret, JSON.stringify(kit));
-  putRecord(tx, repositoryRecords, currentKey, { location, epoch, prunedAt: epoch });
+  putRecord(tx, repositoryRecords, currentKey, { id, location, epoch, prunedAt: epoch });
 }
 
 export function disableBackups(_request: object, tx: WriteTransaction): Outcome<object> {

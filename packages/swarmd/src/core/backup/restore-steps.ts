@@ -1,6 +1,6 @@
 // The store's part in each step of a restore. The shell moves the data in between.
 import type { Service, Task } from "@swarmkit/proto/types";
-import { type RestoreRecord, restoreRecords, statusRecords } from "@swarmkit/spec/backups";
+import { type RestoreRecord, restoreRecords } from "@swarmkit/spec/backups";
 import {
   chooseCopy,
   isHeldBy,
@@ -11,16 +11,19 @@ import {
 } from "@swarmkit/spec/local-data";
 import type { CopyRecord } from "@swarmkit/spec/records";
 import type { IdSource } from "../lib/ids.ts";
+import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { findVersionFor } from "../records/in-force.ts";
 import { changeRecord, findRecord } from "../records/records.ts";
 import { toLoaderSpec } from "../records/run-spec.ts";
 import { createJob } from "../records/runs.ts";
 import { keyOfSlot, recordDataNode } from "../records/slot-data.ts";
-import { mayRun } from "../records/task-liveness.ts";
+import { isNodeLost, mayRun } from "../records/task-liveness.ts";
 import { findCurrent, listCopies, putCopy } from "../records/volume-copies.ts";
 import { findMount, VolumeLocator } from "../records/volume-locator.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
+import { obstacle } from "./backup-plan.ts";
+import { acceptData } from "./backup-status.ts";
 import { listTargetNames, type RestorePlan, type SlotTarget } from "./restore-plan.ts";
 import { withVolumes } from "./restore-requests.ts";
 
@@ -53,6 +56,58 @@ export function removeLoader(tx: WriteTransaction, key: string): void {
 
 export function findLoaderTask(view: ReadView, serviceId: string): Task | undefined {
   return view.find("task", { by: "service", serviceId })[0];
+}
+
+/**
+ * A dump says nothing about the volumes that its restore command has not changed, so they keep their data if they have any
+ * on the node. `changed` are the names of the others.
+ */
+export function selectLoaded(
+  view: ReadView,
+  service: Service,
+  target: SlotTarget,
+  changed: readonly string[],
+): Outcome<SlotTarget> {
+  if (changed.length === 0) return obstacle("the restore command has not changed any volume");
+  const located = new VolumeLocator(view)
+    .locateAll(slotOfService(service, target.slot))
+    .filter(({ mount, node }) => !changed.includes(mount.name) && !isNodeLost(node));
+  const kept = located.filter(({ mount }) =>
+    target.volumes.some(({ name }) => name === mount.name),
+  );
+  const distant = kept.find(({ node }) => node?.id !== target.nodeId);
+  if (distant !== undefined) {
+    const what = `volume ${distant.mount.name} is not in the backup, and is on ${distant.current.record.hostname}`;
+    return obstacle(`${what}; omit --node, or run 'swarmctl service move' first`);
+  }
+  const volumes = target.volumes.filter(
+    ({ name }) => !kept.some(({ mount }) => mount.name === name),
+  );
+  return succeed({ ...target, volumes });
+}
+
+/** Returns who else is affected by the restore, and the nodes on which replaced data stays. */
+export function describeReplacement(
+  view: ReadView,
+  service: Service,
+  plan: RestorePlan,
+): readonly string[] {
+  const locator = new VolumeLocator(view);
+  const notes = plan.slots.flatMap(({ slot, nodeId, volumes }) =>
+    locator
+      .locateAll(slotOfService(service, slot))
+      .filter(({ mount }) => volumes.some(({ name }) => name === mount.name))
+      .flatMap(({ mount: { name }, current }) => [
+        ...locator
+          .sharersOf(name)
+          .filter((sharer) => sharer.service.id !== service.id)
+          .map((sharer) => `${sharer.service.spec.annotations.name} also uses volume ${name}`),
+        ...(isHeldBy(current, nodeId)
+          ? []
+          : [`the previous data of volume ${name} stays on ${current.record.hostname}`]),
+      ]),
+  );
+  return [...new Set(notes)];
 }
 
 /** Makes the swarm stop the volumes' users. */
@@ -132,6 +187,10 @@ export function recordRestored(
       putCopy(tx, copy);
   }
   recordDataNode(tx, service, slot, nodeId);
+  acceptData(
+    tx,
+    copies.map(({ name }) => name),
+  );
 }
 
 /** After a failure, the volumes stay held unless they still have the service's data. */
@@ -142,6 +201,4 @@ export function finishRestore(tx: WriteTransaction, key: string, error: string):
   const phase = error === "" ? "done" : "failed";
   const staysHeld = error !== "" && old.isIncomplete;
   changeRecord(tx, restoreRecords, key, { phase, error, ...(!staysHeld && released) });
-  // An older backup may be much smaller than the latest.
-  if (error === "") changeRecord(tx, statusRecords, key, { sizes: "{}" });
 }

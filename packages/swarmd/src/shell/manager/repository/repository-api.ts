@@ -61,8 +61,8 @@ export class RepositoryApi {
       const kit = { ...defaults, ...variables, SWARM_ID: findCluster(tx)?.id ?? "" };
       return checkManagers(tx) ?? checkNoRestore(tx) ?? succeed(kit);
     });
-    const kit = await this.#serve(unwrap(given), signal, (restic) => restic.prepare());
-    unwrap(await store.write((tx) => enableBackups(tx, kit, Date.now())));
+    const { kit, id } = await this.#serve(unwrap(given), signal, (restic) => restic.prepare());
+    unwrap(await store.write((tx) => enableBackups(tx, kit, Date.now(), id)));
     return { variables: kit };
   }
 

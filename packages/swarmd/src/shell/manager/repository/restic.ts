@@ -42,14 +42,17 @@ export class Restic {
     this.#kit = options.kit;
   }
 
-  /** Creates the repository if there is none, and checks the access to it. Returns the kit, with an SFTP server's host key. */
-  async prepare(): Promise<KitVariables> {
+  /** Creates the repository if there is none, and checks the access to it. The returned kit has an SFTP server's host key. */
+  async prepare(): Promise<{ readonly kit: KitVariables; readonly id: string }> {
     await this.#run({ words: ["init"], idleMs: checkMs }).catch((error: unknown) => {
       if (!/already (exists|initialized)/.test(String(error))) throw error;
     });
     // Locking writes a file and deletes it again.
-    await this.#run({ words: ["cat", "config"], idleMs: checkMs }, { unlocks: true });
-    return this.#kit;
+    const config = await this.#run(
+      { words: ["cat", "config"], idleMs: checkMs },
+      { unlocks: true },
+    );
+    return { kit: this.#kit, id: /"id": *"(\w+)"/.exec(config)?.[1] ?? "" };
   }
 
   /** Fails sooner than `list` if the server does not respond. */

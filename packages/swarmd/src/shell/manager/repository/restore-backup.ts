@@ -11,14 +11,17 @@ import {
   type SlotTarget,
 } from "../../../core/backup/restore-plan.ts";
 import {
+  describeReplacement,
   findLoaderTask,
   findVolumeUser,
   holdVolumes,
   planMarkers,
   recordRestored,
   removeLoader,
+  selectLoaded,
   startLoader,
 } from "../../../core/backup/restore-steps.ts";
+import type { VolumeCheckpoint } from "../../../core/engine-exchange/volume-request.ts";
 import { refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { inForce } from "../../../core/records/in-force.ts";
@@ -47,6 +50,7 @@ export class RestoreRun {
   readonly #abort: AbortController;
   /** The staging volumes of each slot, by the volumes that they will replace. */
   readonly #staged = new Map<SlotTarget, Map<string, string>>();
+  readonly #notes: string[] = [];
   #loadedBytes = 0;
 
   /** Aborting `abort` aborts the context's signal. */
@@ -66,15 +70,16 @@ export class RestoreRun {
         changeRecord(tx, restoreRecords, key, { savedAt: backup.timeMs });
         return planRestore({ view: tx, service, restore }, backup);
       }).then(unwrap);
-      for (const target of plan.slots) await this.#load(target);
-      await this.#replace(plan);
-    } catch (error) {
+      const slots: SlotTarget[] = [];
+      this.#notes.push(...plan.notes);
+      for (const target of plan.slots) slots.push(await this.#load(target));
+      await this.#replace({ ...plan, slots });
+    } finally {
       for (const target of this.#staged.keys())
         await removeStaged(
           volumesOn(this.#context, target),
           target.volumes.map(({ name }) => name),
         );
-      throw error;
     }
   }
 
@@ -89,15 +94,37 @@ export class RestoreRun {
     throw new Error(backupId ? `backup ${backupId} does not exist` : "the service has no backup");
   }
 
-  async #load(target: SlotTarget): Promise<void> {
-    if (target.load === undefined) return await this.#stage(target);
-    for (const [attempt, delayMs] of loadDelaysMs.entries()) {
+  /** Returns the target with the volumes that are to be replaced. */
+  async #load(target: SlotTarget): Promise<SlotTarget> {
+    if (target.load === undefined) return await this.#stage(target).then(() => target);
+    let lastError = "";
+    for (const delayMs of loadDelaysMs) {
       await this.#stage(target);
-      const error = await this.#runLoader(target, target.load, delayMs);
-      if (error === undefined) return;
-      if (attempt === loadDelaysMs.length - 1) throw new Error(error);
+      const { error, since } = await this.#runLoader(target, target.load, delayMs);
+      if (error === undefined) return await this.#selectChanged(target, since);
       await this.#change({ error });
+      lastError = error;
     }
+    throw new Error(lastError);
+  }
+
+  async #selectChanged(target: SlotTarget, since: number): Promise<SlotTarget> {
+    const { signal } = this.#context;
+    const staged = this.#staged.get(target) ?? new Map<string, string>();
+    const changed: string[] = [];
+    for (const [name, volume] of staged) {
+      const call = { volume, operation: "changes", query: `since=${since}` } as const;
+      let bytes = 0;
+      for await (const paths of volumesOn(this.#context, target).stream(call, signal))
+        bytes += paths.length;
+      if (bytes > 0) changed.push(name);
+      else this.#notes.push(`volume ${name} is not in the backup`);
+    }
+    const selected = unwrap(
+      await this.#write((tx, service) => selectLoaded(tx, service, target, changed)),
+    );
+    this.#staged.set(selected, staged);
+    return selected;
   }
 
   async #stage(target: SlotTarget): Promise<void> {
@@ -115,12 +142,12 @@ export class RestoreRun {
     }
   }
 
-  /** Returns the command's error. Other failures are thrown, because another attempt would not help. */
+  /** Returns the command's error, and when it began by the node's clock. Other failures are thrown, because another attempt would not help. */
   async #runLoader(
     target: SlotTarget,
     { dump, words }: NonNullable<SlotTarget["load"]>,
     delayMs: Millis,
-  ): Promise<string | undefined> {
+  ): Promise<{ readonly error: string | undefined; readonly since: number }> {
     const { callNode, clock, ids, restic, signal, store } = this.#context;
     const loader = { id: ids(), staged: this.#staged.get(target) ?? new Map(), now: clock.now() };
     await this.#write((tx, service) => startLoader(tx, service, target, loader));
@@ -139,6 +166,12 @@ export class RestoreRun {
     await pause(clock, delayMs, signal);
     await this.#waitWhile(isStarting);
     const task = findTask() as Task;
+    const [volume = ""] = loader.staged.values();
+    const node = volumesOn(this.#context, target);
+    const { seconds: since } = await node.ask<VolumeCheckpoint>(
+      { volume, operation: "checkpoint" },
+      signal,
+    );
     const command = new TaskCommand({ callNode, task, words, signal, view: () => store.view() });
     const error = await command
       .load(this.#count(restic.read(dump)))
@@ -152,7 +185,7 @@ export class RestoreRun {
         ? "the task that has loaded the data is still running"
         : undefined;
     });
-    return error;
+    return { error, since };
   }
 
   async #replace(plan: RestorePlan): Promise<void> {
@@ -170,9 +203,10 @@ export class RestoreRun {
     }
     const markers = await this.#write((tx, service) => {
       changeRecord(tx, restoreRecords, key, { isIncomplete: true });
+      this.#notes.push(...describeReplacement(tx, service, plan));
       return planMarkers(tx, service, plan, ids);
     });
-    const notes = [...plan.notes];
+    const notes = this.#notes;
     for (const [target, copies] of markers) {
       for (const copy of copies) {
         const staging = this.#staged.get(target)?.get(copy.name) ?? "";

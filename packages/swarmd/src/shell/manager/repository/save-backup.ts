@@ -119,6 +119,7 @@ export class BackupRun {
 
   /** The size is checked before restic's input is closed, so a rejected file leaves no snapshot. */
   async #saveFile(file: FileHead, data: AsyncIterable<Uint8Array>, hasFiles = true): Promise<void> {
+    const { key: service } = this.#job;
     const [sizes, previous] = [this.#sizes, this.#job.sizes[file.path]];
     async function* check(): AsyncGenerator<Uint8Array> {
       let bytes = 0;
@@ -128,7 +129,7 @@ export class BackupRun {
       }
       if (bytes === 0) throw new Error("the backup command has written no output");
       sizes[file.path] = hasFiles ? bytes : 0;
-      const problem = checkSize(file.path, hasFiles ? bytes : 0, previous);
+      const problem = checkSize(service, file.path, hasFiles ? bytes : 0, previous);
       if (problem !== undefined) throw new Error(problem);
     }
     await this.#context.restic.save(this.#describe(file), file.path, check());

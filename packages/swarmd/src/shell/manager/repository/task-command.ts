@@ -72,6 +72,8 @@ export class TaskCommand {
       const id = await this.#create(this.#options.words);
       for await (const _ of this.#start(id, send()));
       const { ExitCode: status } = await this.#ask<{ ExitCode: number | null }>(`/exec/${id}/json`);
+      if (status === 126 || status === 127)
+        throw this.#fail("restore", "was not found or cannot be run");
       if (status !== 0) throw this.#fail("restore", `exited with status ${status ?? "unknown"}`);
       if (!isSent) throw this.#fail("restore", "exited before it had read the whole backup");
     } catch (error) {

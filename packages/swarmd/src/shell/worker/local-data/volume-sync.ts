@@ -1,6 +1,6 @@
 // The steps of copying a volume to another node with rsync. The leader connects the two nodes' streams, and
 // docs/inside/stateful.md explains how the steps fit together. `checkpoint`, `listChanges`, `invalidate` and `digest`
-// serve only moves in which the leader or the other node cannot verify contents.
+// serve moves in which the leader or the other node cannot verify contents. Restores use the first two as well.
 import { createHash } from "node:crypto";
 import { statfs } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
