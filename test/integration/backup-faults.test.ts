@@ -169,6 +169,30 @@ describe.runIf(isPossible)("the volume", () => {
   });
 });
 
+describe.runIf(isPossible)("a second service", () => {
+  test("keeps the volume that its dump does not have", async () => {
+    await ctl(
+      "service create --name app --volume rows:/rows --volume uploads:/uploads --stop-grace-period 1s",
+      ...["--backup", "@weekly", "--backup-command", "cat /rows/all"],
+      ...["--restore-command", "sh -c 'cat > /rows/all'", "swarmkit-test:latest"],
+    );
+    const write = (text: string) =>
+      lab.hosts.exec("app", "sh", "-c", `echo ${text} | tee /rows/all > /uploads/file`);
+    await write("old");
+    await ctl("backup run app");
+    await write("new");
+    await ctl("backup restore app");
+    expect(await lab.hosts.exec("app", "cat", "/rows/all", "/uploads/file")).toBe("old\nnew\n");
+    const list = () => ctl("volume ls --local");
+    await lab.hosts.until("the staging volumes to be removed", list, /^(?!.*incoming)/s);
+  });
+
+  test("is backed up at once to a new repository", async () => {
+    await ctl("backup enable --force --output", lab.kit, lab.minio.locate("other"));
+    await lab.hosts.until("its backup", () => ctl("backup ls app --quiet"), /^\w+\n$/);
+  });
+});
+
 /** Waits until a part of the payload has crossed the slow link. */
 async function untilSent(readStatistics: () => Promise<string>): Promise<void> {
   await lab.hosts.until("the transfer to begin", readStatistics, /Sent ([3-9]\d{6}|\d{8,}) bytes/);

@@ -102,3 +102,9 @@ test("a restore gives up the copy that an interrupted one has left", async () =>
   const log = await run([...activated, ...failure, "backup restore db --node h2", list], 3);
   expect(log).toContain("data h1 discarded\ndata h2 current\ndata h3 discarded");
 });
+
+test("a volume that was created again does not become the latest backup", async () => {
+  const again = ["service rm db", "wait 15", "volume rm data --node h1 --force", "wait 3", ...db];
+  const log = await run([...db, ...again, "backup restore db", "wait 3", "backup run db"]);
+  expect(log).toMatch(/Saved db.*volume data was created again.*has replaced data.*Saved db/s);
+});

@@ -4,8 +4,10 @@ import type { Task } from "../../../packages/proto/gen/types.ts";
 import {
   currentKey,
   isRestoreActive,
+  newBackupStatus,
   recoveryRecords,
   restoreRecords,
+  statusRecords,
 } from "../../../packages/spec/src/backups/index.ts";
 import {
   prepareRecovery,
@@ -18,6 +20,7 @@ import {
   changeRecord,
   findRecord,
   listRecords,
+  putRecord,
 } from "../../../packages/swarmd/src/core/records/records.ts";
 import { Random } from "../engine/random.ts";
 import { DeployWorld } from "../stacks/deploy-world.ts";
@@ -118,3 +121,21 @@ test.each([1, 2, 3, 4, 5, 6])(
     expect(started.filter((it) => /^nightly/.test(it))).not.toEqual([]);
   },
 );
+
+test("every service that has backups is restored, even if another holds all of its volumes", async () => {
+  const world = await createSwarm(1, new Random(1, "recovery"));
+  const { swarm } = world;
+  await world.run({ line: `${create} writer --volume data:/a box` });
+  for (const name of ["db", "writer"])
+    swarm.write((tx) =>
+      succeed(putRecord(tx, statusRecords, name, { ...newBackupStatus, savedAt: 1 })),
+    );
+  const backup = { id: "b", service: "", method: "swarm", timeMs: 1, epoch: 0, files: [] };
+  const context = { ...swarm.controlContext(), kit: {}, backup, index: 1 };
+  swarm.restore(prepareRecovery(swarm.save(), context));
+  expect([...listRecords(world.view, restoreRecords).keys()].sort()).toEqual([
+    "db",
+    "parts",
+    "writer",
+  ]);
+});
