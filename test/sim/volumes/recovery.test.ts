@@ -5,11 +5,13 @@ import {
   currentKey,
   isRestoreActive,
   newBackupStatus,
+  newRestore,
   recoveryRecords,
   restoreRecords,
   statusRecords,
 } from "../../../packages/spec/src/backups/index.ts";
 import {
+  interruptRestores,
   prepareRecovery,
   resumeRecovery,
 } from "../../../packages/swarmd/src/core/backup/recovery.ts";
@@ -130,6 +132,7 @@ test("every service that has backups is restored, even if another holds all of i
     swarm.write((tx) =>
       succeed(putRecord(tx, statusRecords, name, { ...newBackupStatus, savedAt: 1 })),
     );
+  world.advance(2000);
   const backup = { id: "b", service: "", method: "swarm", timeMs: 1, epoch: 0, files: [] };
   const context = { ...swarm.controlContext(), kit: {}, backup, index: 1 };
   swarm.restore(prepareRecovery(swarm.save(), context));
@@ -138,4 +141,19 @@ test("every service that has backups is restored, even if another holds all of i
     "parts",
     "writer",
   ]);
+});
+
+test("a plain snapshot does not repeat the restore that was under way in it", async () => {
+  const world = await createSwarm(1, new Random(1, "recovery"));
+  const { swarm } = world;
+  const stamp = { index: 1, now: swarm.now };
+  expect(interruptRestores(swarm.save(), stamp)).toBeUndefined();
+  const restore = { ...newRestore, phase: "replacing", heldVolumes: "data" } as const;
+  swarm.write((tx) => succeed(putRecord(tx, restoreRecords, "db", restore)));
+  world.advance(2000);
+  swarm.restore(interruptRestores(swarm.save(), stamp) ?? swarm.save());
+  expect(findRecord(world.view, restoreRecords, "db")).toMatchObject({
+    phase: "failed",
+    heldVolumes: "",
+  });
 });

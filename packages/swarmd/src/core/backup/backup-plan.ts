@@ -1,5 +1,5 @@
 // Decides what one backup of a service reads, and on which nodes.
-import type { Node, Service, Task } from "@swarmkit/proto/types";
+import type { Mount, Node, Service, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { backupCommandPolicy, backupMethodPolicy, supportsBackups } from "@swarmkit/spec/backups";
 import {
@@ -57,6 +57,8 @@ export function planBackup(
   const method = words.length > 0 ? "command" : readPolicy(backupMethodPolicy, service.spec);
   if (method === "none")
     return obstacle("the service has no backup method; set --backup-command or --backup-method");
+  if (method !== "command" && listWrittenVolumes(view, service, 1).length === 0)
+    return obstacle("the service has no volume without driver options; use --backup-command");
   const locator = new VolumeLocator(view);
   const holds = new RestoreHolds();
   holds.refresh(view);
@@ -148,7 +150,10 @@ export function listWrittenVolumes(
   slot: number,
 ): readonly VolumeMount[] {
   const version = findVersionFor(view, service, { slot, nodeId: "" });
-  return listVolumeMounts(slotOfService(version, slot)).filter(({ isWritable }) => isWritable);
+  const others = listOtherMounts(version);
+  return listVolumeMounts(slotOfService(version, slot)).filter(
+    ({ isWritable, source }) => isWritable && !others.includes(source),
+  );
 }
 
 /** Returns the sources of the writable mounts that backups cannot read. */
@@ -157,9 +162,15 @@ export function listOtherMounts(service: Pick<Service, "id" | "spec">): readonly
   return (service.spec.task.container?.mounts ?? [])
     .filter((mount) => (mount.type === "BIND" ? isWritableBind(mount) : !mount.readonly))
     .filter(
-      (mount) => mount.source !== "" && !(isLocalVolume(mount) && tracked.includes(mount.source)),
+      (mount) => mount.source !== "" && !(isPlainVolume(mount) && tracked.includes(mount.source)),
     )
     .map(({ source }) => source);
+}
+
+/** The engine mounts a volume with driver options only while a container uses it. */
+export function isPlainVolume(mount: Mount): boolean {
+  const { options = {} } = mount.volumeOptions?.driverConfig ?? {};
+  return isLocalVolume(mount) && Object.keys(options).length === 0;
 }
 
 export function checkNode(node: Node): Refusal | undefined {

@@ -1,9 +1,16 @@
 // Turns the backup of a lost swarm into the state of a new one, in which nothing runs until its data is back.
-import type { BackupEntry, ClusterSpec, Service, StoreSnapshot } from "@swarmkit/proto/types";
+import type {
+  BackupEntry,
+  ClusterSpec,
+  Resource,
+  Service,
+  StoreSnapshot,
+} from "@swarmkit/proto/types";
 import { isJob, isTerminal, isWanted } from "@swarmkit/spec";
 import {
   backupPolicy,
   currentKey,
+  isRestoreActive,
   type KitVariables,
   newRecovery,
   newRestore,
@@ -28,7 +35,7 @@ import { type Outcome, succeed } from "../lib/outcome.ts";
 import { newTask } from "../model/new-task.ts";
 import { findVersionFor, inForce } from "../records/in-force.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
-import { Draft } from "../store/draft.ts";
+import { Draft, type Stamp } from "../store/draft.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import { createRoot } from "../store/root.ts";
 import { fromSnapshot, toSnapshot } from "../store/snapshot.ts";
@@ -37,7 +44,7 @@ import { listOtherMounts, obstacle } from "./backup-plan.ts";
 import { findStatus } from "./backup-status.ts";
 import { putKit } from "./repository.ts";
 import { listAllVolumes } from "./restore-requests.ts";
-import { removeLoader } from "./restore-steps.ts";
+import { finishRestore, removeLoader } from "./restore-steps.ts";
 import { describeNodes } from "./successors.ts";
 
 export interface RecoveryContext
@@ -73,6 +80,24 @@ export function prepareRecovery(snapshot: StoreSnapshot, context: RecoveryContex
     const notes = [...disableAutolock(tx), ...awaitData(tx, context)].join("\n");
     const source = { backupId: backup.id, savedAt: backup.timeMs };
     putRecord(tx, recoveryRecords, currentKey, { ...newRecovery, ...source, formerNodes, notes });
+  });
+  return toSnapshot(draft.root);
+}
+
+/** A restore that was under way in a snapshot may have finished since, and repeating it would discard newer data. */
+export function interruptRestores(
+  snapshot: StoreSnapshot,
+  stamp: Stamp,
+): StoreSnapshot | undefined {
+  const isActive = (resource: Resource): boolean =>
+    resource.kind === restoreRecords.kind && isRestoreActive(restoreRecords.read(resource));
+  if (!snapshot.resources.some(isActive)) return undefined;
+  const draft = new Draft(fromSnapshot(snapshot, createRoot()).root, stamp);
+  const error =
+    "the swarm was restored from a snapshot, so this restore may have finished; check the data first";
+  draft.run((tx) => {
+    for (const [key, restore] of listRecords(tx, restoreRecords))
+      if (isRestoreActive(restore)) finishRestore(tx, key, error);
   });
   return toSnapshot(draft.root);
 }

@@ -14,7 +14,6 @@ import {
   restoreCommandPolicy,
   restoreRecords,
 } from "@swarmkit/spec/backups";
-import { isLocalVolume } from "@swarmkit/spec/local-data";
 import { containerPolicies, stickyVolumesPolicy } from "@swarmkit/spec/policies";
 import { stackLabel } from "@swarmkit/spec/stack";
 import type { ControlContext } from "../control/context.ts";
@@ -25,7 +24,7 @@ import { inForce } from "../records/in-force.ts";
 import { changeRecord, findRecord, putRecord } from "../records/records.ts";
 import { VolumeLocator } from "../records/volume-locator.ts";
 import type { WriteTransaction } from "../store/types.ts";
-import { listWrittenVolumes, obstacle } from "./backup-plan.ts";
+import { isPlainVolume, listWrittenVolumes, obstacle } from "./backup-plan.ts";
 import { checkManagers, findKit } from "./repository.ts";
 
 export function restoreBackup(
@@ -102,8 +101,7 @@ export function withVolumes(spec: ServiceSpec, rename: (source: string) => strin
   const { container } = spec.task;
   const isolate = (mount: Mount): Mount => {
     if (mount.readonly || mount.source === "") return mount;
-    const isPlain = Object.keys(mount.volumeOptions?.driverConfig?.options ?? {}).length === 0;
-    const source = isLocalVolume(mount) && isPlain ? rename(mount.source) : mount.source;
+    const source = isPlainVolume(mount) ? rename(mount.source) : mount.source;
     return { ...mount, source, readonly: source === mount.source };
   };
   const mounts = container?.mounts.map(isolate) ?? [];
@@ -134,7 +132,7 @@ function createCopy(
   if (refusal !== undefined) return refusal;
   const copy = { id, meta: emptyMeta, spec, pendingDelete: false, specVersion: { index: 0 } };
   if (tx.find("service", { by: "name", name }).length > 0)
-    return refuse("already-exists", `service ${name} already exists; choose another name`);
+    return refuse("already-exists", `service ${name} already exists`);
   const locator = new VolumeLocator(tx);
   const taken = listAllVolumes(tx, copy).find((volume) => locator.sharersOf(volume).length > 0);
   if (taken !== undefined)

@@ -9,7 +9,9 @@
 import { createPublicKey } from "node:crypto";
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
+import { getCodec } from "@swarmkit/proto";
 import type { Cluster } from "@swarmkit/proto/types";
+import { interruptRestores } from "../../../core/backup/recovery.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import { unlockKeyOf } from "../../../core/model/unlock-key.ts";
 import { toDiskError } from "../../base/disk-error.ts";
@@ -96,7 +98,11 @@ export async function prepareRestore(options: RestoreOptions): Promise<RestoreOu
   await clear(paths);
   const { keys } = await createNodeCredentials(paths, identity, unlockKeyOf(cluster));
   const dataKeys = await keys.loadDataKeys({ create: true });
-  await writeLog(options, backup, { keys: dataKeys, nodeId: identity.nodeId });
+  await writeLog(options, backup, {
+    keys: dataKeys,
+    nodeId: identity.nodeId,
+    isRecovery: kit !== undefined,
+  });
   await writeRestoreRecord(paths, { state: "done", ...source });
   const { clusterId, createdAtMs, index } = backup.header;
   const createdAt = new Date(createdAtMs).toISOString();
@@ -163,10 +169,17 @@ function makeIdentity({ file, ids, nowMs }: RestoreOptions, cluster: Cluster): N
 async function writeLog(
   options: RestoreOptions,
   backup: Backup,
-  { keys, nodeId }: { readonly keys: DataKeys; readonly nodeId: string },
+  {
+    keys,
+    nodeId,
+    isRecovery,
+  }: { readonly keys: DataKeys; readonly nodeId: string; readonly isRecovery: boolean },
 ): Promise<void> {
-  const { address, paths, segmentBytes = segmentBytesDefault } = options;
+  const { address, nowMs, paths, segmentBytes = segmentBytesDefault } = options;
   const { index, term } = backup.header;
+  const changed = isRecovery
+    ? undefined
+    : interruptRestores(backup.store, { index: index + 1, now: nowMs });
   await createRestoredLog({
     files: systemWalFiles,
     directories: { wal: paths.wal, snapshots: paths.snapshots },
@@ -175,7 +188,7 @@ async function writeLog(
     member: { raftId: drawRaftId(Math.random), nodeId, addr: address },
     index: index + restoredIndexGap,
     term,
-    store: backup.storeBytes,
+    store: changed ? getCodec("StoreSnapshot").encode(changed) : backup.storeBytes,
   });
 }
 
