@@ -5,15 +5,13 @@ import {
   type BackupStatus,
   backupCommandPolicy,
   backupPolicy,
-  backupRetentionPolicy,
+  backupRecordKinds,
   currentKey,
   isRestoreActive,
   type KitVariables,
   type RecoveryRecord,
   type RestoreRecord,
-  type Retention,
   recoveryRecords,
-  repositoryRecords,
   restoreRecords,
   statusRecords,
   swarmKey,
@@ -21,52 +19,24 @@ import {
 import { readLabel } from "@swarmkit/spec/labels";
 import { readPolicy } from "@swarmkit/spec/policies";
 import type { IdSource } from "../lib/ids.ts";
-import { succeed } from "../lib/outcome.ts";
 import { earliest, type Millis } from "../lib/time.ts";
 import { isPendingNode } from "../model/pending-node.ts";
-import { inForce } from "../records/in-force.ts";
 import { changeRecord, findRecord, listRecords, removeRecord } from "../records/records.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
 import type { Batch, Commit, ReadView, StoreEvent } from "../store/types.ts";
-import { type BackupPlan, obstacle, planBackup } from "./backup-plan.ts";
-import {
-  type BackupOutcome,
-  dueAtOf,
-  planNext,
-  recordOutcome,
-  syncStatuses,
-} from "./backup-status.ts";
-import type { BackupHead } from "./catalog.ts";
+import { type BackupOutcome, dueAtOf, planNext, syncStatuses } from "./backup-status.ts";
 import { findKit, findRepository, hasBackupRecords } from "./repository.ts";
 import { finishRestore, removeLoader } from "./restore-steps.ts";
+import { beginSave, finishSave, recheckMs, type SaveJob } from "./save-job.ts";
 import { succeedNodes } from "./successors.ts";
 
 /** Groups the commits of a deployment into one plan. */
 const gatherMs: Millis = 100;
 /** The time of day can jump while a timer waits. */
 const sleepMsMax: Millis = 60_000;
-const recheckMs: Millis = 2000;
-/** A scheduled backup waits this long for a task that is starting or a volume that is moving, before it fails. */
-const patienceMs: Millis = 2 * 60_000;
 const swarmDelayMsMax: Millis = 90 * 60_000;
 const hourMs: Millis = 3_600_000;
 const drillMarginMs: Millis = 10 * 60_000;
-const pruneIntervalMs: Millis = 24 * hourMs;
-
-export interface SaveJob {
-  readonly kind: "save";
-  readonly kit: KitVariables;
-  readonly key: string;
-  readonly ticket: number;
-  readonly head: BackupHead;
-  /** Undefined for the swarm's own backup. */
-  readonly plan: BackupPlan | undefined;
-  /** The sizes of the previous backup's files. Empty if the user has accepted any change. */
-  readonly sizes: Readonly<Record<string, number>>;
-  readonly repositoryId: string;
-  readonly retention: Retention;
-  readonly prunes: boolean;
-}
 
 export interface RestoreJob {
   readonly kind: "restore";
@@ -90,8 +60,6 @@ export interface RepositoryPlannerOptions {
   readonly wallNow: () => Millis;
 }
 
-const ownKinds = [recoveryRecords, repositoryRecords, restoreRecords, statusRecords];
-
 export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryResult> {
   readonly #options: RepositoryPlannerOptions;
   #running: RepositoryJob | undefined;
@@ -104,7 +72,9 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
 
   concerns(event: StoreEvent): boolean {
     if (event.table === "service") return this.#isUsed || isScheduled(event.object);
-    return event.table === "resource" && ownKinds.some(({ kind }) => kind === event.object.kind);
+    return (
+      event.table === "resource" && backupRecordKinds.some(({ kind }) => kind === event.object.kind)
+    );
   }
 
   start({ now, store }: JobWorld): readonly RepositoryJob[] {
@@ -143,14 +113,7 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
     world.store.update((tx) => {
       if (job.kind === "images")
         return changeRecord(tx, recoveryRecords, currentKey, { phase: "data", imagesError: error });
-      if (job.kind === "save") {
-        if (job.prunes) changeRecord(tx, repositoryRecords, currentKey, { prunedAt: wallNow });
-        // The user may have changed the repository meanwhile.
-        const dataIds = JSON.stringify(job.plan?.dataIds ?? {});
-        if (error === "")
-          changeRecord(tx, statusRecords, job.key, { dataIds, repositoryId: job.repositoryId });
-        return recordOutcome(tx, job, result, wallNow);
-      }
+      if (job.kind === "save") return finishSave(tx, job, result, wallNow);
       const restore = findRecord(tx, restoreRecords, job.key);
       if (restore?.id === job.restore.id && isRestoreActive(restore))
         finishRestore(tx, job.key, error);
@@ -187,53 +150,14 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
     let nextAt = Infinity;
     for (const [name, status] of statuses.sort((left, right) => order(left) - order(right) || 0)) {
       const dueAt = dueAtOf(status, epoch, wallNow);
-      const next = dueAt > wallNow ? dueAt : this.#beginSave(store, name, status, wallNow);
+      const next =
+        dueAt > wallNow
+          ? dueAt
+          : beginSave(store, name, status, { ids: this.#options.ids, wallNow });
       if (typeof next !== "number") return next;
       nextAt = Math.min(nextAt, next);
     }
     return nextAt;
-  }
-
-  #beginSave(store: Batch, key: string, status: BackupStatus, wallNow: Millis): SaveJob | Millis {
-    const stored = store.get("service", status.serviceId);
-    const service = stored && inForce(store, stored);
-    const kit = findKit(store);
-    const ticket = status.requested;
-    const previous = <T>(text: string): Readonly<Record<string, T>> =>
-      status.isForced ? {} : parseTable(text);
-    const orphan = key === swarmKey ? succeed(undefined) : obstacle("the service has been removed");
-    const plan =
-      service === undefined ? orphan : planBackup(store, service, previous(status.dataIds));
-    if (!kit.ok || !plan.ok) {
-      const isPatient = kit.ok && ticket === status.served && wallNow < status.nextAt + patienceMs;
-      const error = kit.ok ? (plan.ok ? "" : plan.message) : kit.message;
-      if (!isPatient) store.update((tx) => recordOutcome(tx, { key, ticket }, { error }, wallNow));
-      return wallNow + recheckMs;
-    }
-    store.update((tx) => changeRecord(tx, statusRecords, key, { isRunning: true }));
-    const { epoch, id: repositoryId, prunedAt } = findRepository(store);
-    // restic stores whole seconds, and they order the backups.
-    const timeMs = wallNow - (wallNow % 1000);
-    const head = {
-      id: this.#options.ids().slice(0, 12),
-      service: key,
-      timeMs,
-      epoch,
-    };
-    return {
-      kind: "save",
-      kit: kit.value,
-      key,
-      ticket,
-      head: { ...head, method: plan.value?.method ?? "swarm" },
-      plan: plan.value,
-      sizes: previous(status.sizes),
-      repositoryId,
-      retention: service
-        ? readPolicy(backupRetentionPolicy, service.spec)
-        : backupRetentionPolicy.default,
-      prunes: key === swarmKey && Math.abs(wallNow - prunedAt) >= pruneIntervalMs,
-    };
   }
 }
 
@@ -287,13 +211,4 @@ function isReconnecting(node: Node): boolean {
   return (
     state !== "READY" && state !== "DOWN" && node.description !== undefined && !isPendingNode(node)
   );
-}
-
-/** Any client can write a record. */
-function parseTable<T>(text: string): Readonly<Record<string, T>> {
-  try {
-    return { ...JSON.parse(text) };
-  } catch {
-    return {};
-  }
 }

@@ -10,8 +10,8 @@ import {
   findLiveOriginal,
   toTags,
 } from "../../../core/backup/catalog.ts";
-import type { SaveJob } from "../../../core/backup/repository-planner.ts";
 import { selectExpired } from "../../../core/backup/retention.ts";
+import type { SaveJob } from "../../../core/backup/save-job.ts";
 import { listBlobs } from "../../../core/images/pushed-images.ts";
 import { listRecords } from "../../../core/records/records.ts";
 import { messageOf } from "../../base/message-of.ts";

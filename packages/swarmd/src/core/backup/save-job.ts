@@ -1,0 +1,110 @@
+// Begins and finishes the job that saves one backup.
+import {
+  type BackupStatus,
+  backupRetentionPolicy,
+  currentKey,
+  type KitVariables,
+  type Retention,
+  repositoryRecords,
+  statusRecords,
+  swarmKey,
+} from "@swarmkit/spec/backups";
+import { readPolicy } from "@swarmkit/spec/policies";
+import type { IdSource } from "../lib/ids.ts";
+import { succeed } from "../lib/outcome.ts";
+import type { Millis } from "../lib/time.ts";
+import { inForce } from "../records/in-force.ts";
+import { changeRecord } from "../records/records.ts";
+import type { Batch, WriteTransaction } from "../store/types.ts";
+import { type BackupPlan, obstacle, planBackup } from "./backup-plan.ts";
+import { type BackupOutcome, recordOutcome } from "./backup-status.ts";
+import type { BackupHead } from "./catalog.ts";
+import { findKit, findRepository } from "./repository.ts";
+
+export const recheckMs: Millis = 2000;
+/** A scheduled backup waits this long for a task that is starting or a volume that is moving, before it fails. */
+const graceMs: Millis = 2 * 60_000;
+const pruneIntervalMs: Millis = 24 * 3_600_000;
+
+export interface SaveJob {
+  readonly kind: "save";
+  readonly kit: KitVariables;
+  readonly key: string;
+  readonly ticket: number;
+  readonly head: BackupHead;
+  /** Undefined for the swarm's own backup. */
+  readonly plan: BackupPlan | undefined;
+  /** The sizes of the previous backup's files. Empty if the user has accepted any change. */
+  readonly sizes: Readonly<Record<string, number>>;
+  readonly repositoryId: string;
+  readonly retention: Retention;
+  readonly prunes: boolean;
+}
+
+/** Returns the job, or the time of day at which to try again. */
+export function beginSave(
+  store: Batch,
+  key: string,
+  status: BackupStatus,
+  { ids, wallNow }: { readonly ids: IdSource; readonly wallNow: Millis },
+): SaveJob | Millis {
+  const ticket = status.requested;
+  const fail = (error: string): Millis => {
+    store.update((tx) => recordOutcome(tx, { key, ticket }, { error }, wallNow));
+    return wallNow + recheckMs;
+  };
+  const kit = findKit(store);
+  if (!kit.ok) return fail(kit.message);
+  const stored = store.get("service", status.serviceId);
+  const service = stored && inForce(store, stored);
+  const previous = status.isForced ? { dataIds: "{}", sizes: "{}" } : status;
+  const noService =
+    key === swarmKey ? succeed(undefined) : obstacle("the service has been removed");
+  const plan = service ? planBackup(store, service, parseTable(previous.dataIds)) : noService;
+  if (!plan.ok) {
+    const canWait = ticket === status.served && wallNow < status.nextAt + graceMs;
+    return canWait ? wallNow + recheckMs : fail(plan.message);
+  }
+  store.update((tx) => changeRecord(tx, statusRecords, key, { isRunning: true }));
+  const { epoch, id: repositoryId, prunedAt } = findRepository(store);
+  // restic stores whole seconds, and they order the backups.
+  const timeMs = wallNow - (wallNow % 1000);
+  const method = plan.value?.method ?? "swarm";
+  return {
+    kind: "save",
+    kit: kit.value,
+    key,
+    ticket,
+    head: { id: ids().slice(0, 12), service: key, timeMs, epoch, method },
+    plan: plan.value,
+    sizes: parseTable(previous.sizes),
+    repositoryId,
+    retention: service
+      ? readPolicy(backupRetentionPolicy, service.spec)
+      : backupRetentionPolicy.default,
+    prunes: key === swarmKey && Math.abs(wallNow - prunedAt) >= pruneIntervalMs,
+  };
+}
+
+/** The job's repository is recorded, because the user may have changed to another one meanwhile. */
+export function finishSave(
+  tx: WriteTransaction,
+  job: SaveJob,
+  outcome: BackupOutcome,
+  wallNow: Millis,
+): void {
+  const { key, plan, prunes, repositoryId } = job;
+  if (prunes) changeRecord(tx, repositoryRecords, currentKey, { prunedAt: wallNow });
+  const dataIds = JSON.stringify(plan?.dataIds ?? {});
+  if (!("error" in outcome)) changeRecord(tx, statusRecords, key, { dataIds, repositoryId });
+  recordOutcome(tx, job, outcome, wallNow);
+}
+
+/** Any client can write a record. */
+function parseTable<T>(text: string): Readonly<Record<string, T>> {
+  try {
+    return { ...JSON.parse(text) };
+  } catch {
+    return {};
+  }
+}
