@@ -181,6 +181,9 @@ describe.runIf(isPossible)("a second service", () => {
     await write("old");
     await ctl("backup run app");
     await write("new");
+    const noisy = ["--command", "sh -c 'cat > /rows/all; touch /uploads/heartbeat'"];
+    expect((await tryCtl("backup restore app", ...noisy)).stderr).toContain("add --volume");
+    await ctl("backup restore app --volume rows", ...noisy);
     await ctl("backup restore app");
     expect(await lab.hosts.exec("app", "cat", "/rows/all", "/uploads/file")).toBe("old\nnew\n");
     const list = () => ctl("volume ls --local");

@@ -3342,6 +3342,8 @@ export interface RestoreBackupRequest extends Message {
   readonly command: string;
   /** If set, the data goes to a new, isolated copy of the service with this name. */
   readonly copyName: string;
+  /** For a command's output: the volumes to replace, as named in the spec. Empty for the one that the load changes. */
+  readonly volumes: readonly string[];
 }
 
 /** Identifies the queued restore. */

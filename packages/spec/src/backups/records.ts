@@ -98,6 +98,8 @@ export interface RestoreRecord {
   readonly nodeId: string;
   /** Empty for the service's own restore command. */
   readonly command: string;
+  /** Comma-separated volumes that a dump replaces, as named in the spec. Empty if the load must show that. */
+  readonly chosenVolumes: string;
   /** Precedes the names that the volumes have in the backup. */
   readonly volumePrefix: string;
   readonly isRecovery: boolean;
@@ -123,6 +125,7 @@ export const newRestore: RestoreRecord = {
   backupId: "",
   nodeId: "",
   command: "",
+  chosenVolumes: "",
   volumePrefix: "",
   isRecovery: false,
   phase: "waiting",

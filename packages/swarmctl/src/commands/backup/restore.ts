@@ -9,8 +9,9 @@ import {
   type FlagValues,
   type ValueFlag,
 } from "../../cli/command/define-command.ts";
+import { noComma } from "../../cli/parse/commas.ts";
 import { parseSince, type Since, toTimestamp } from "../../cli/parse/since.ts";
-import { parseName } from "../../cli/parse/text.ts";
+import { parseName, parseNames } from "../../cli/parse/text.ts";
 import { describeBackupTime, describeRestore, formatNotes } from "../../format/backup-tables.ts";
 import { serviceName } from "../../format/names.ts";
 import { toMs } from "../../format/time.ts";
@@ -26,6 +27,7 @@ interface Flags {
   readonly node: string;
   readonly as: string;
   readonly command: string;
+  readonly volume: readonly string[];
   readonly cancel: boolean;
   readonly detach: boolean;
 }
@@ -51,6 +53,13 @@ export const backupRestore: AnyCommand = defineCommand<Flags>({
       "command",
       "command that loads the backup (default: the service's --restore-command)",
     ),
+    volume: {
+      kind: "list",
+      placeholder: "volume",
+      summary: "volume that a command's output replaces, if loading it changes several",
+      commas: noComma,
+      parse: parseNames,
+    },
     cancel: { kind: "switch", summary: "give up an unfinished restore, and let the service start" },
     detach: { kind: "switch", short: "d", summary: "exit without waiting for the result" },
   },
@@ -70,7 +79,14 @@ export const backupRestore: AnyCommand = defineCommand<Flags>({
       : chooseBackup(context, flags.from ?? serviceName(service), flags));
     const nodeId = flags.node === undefined ? "" : (await findNode(context, flags.node)).id;
     const { as: copyName = "", command = failed?.command ?? "" } = flags;
-    const request = { serviceId, backupId: backup.id, nodeId, command, copyName };
+    const { volume: volumes = [] } = flags;
+    if (volumes.length > 0 && backup.method !== "command")
+      throw usageError(
+        "cannot use --volume",
+        "the backup is not a command's output",
+        "remove the flag",
+      );
+    const request = { serviceId, backupId: backup.id, nodeId, command, copyName, volumes };
     const { restoreId } = await client.call("RestoreBackup", request);
     const name = copyName || serviceName(service);
     tell(

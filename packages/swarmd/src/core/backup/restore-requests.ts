@@ -28,7 +28,7 @@ import { isPlainVolume, listWrittenVolumes, obstacle } from "./backup-plan.ts";
 import { checkManagers, findKit } from "./repository.ts";
 
 export function restoreBackup(
-  { serviceId, backupId, nodeId, command, copyName }: RestoreBackupRequest,
+  { serviceId, backupId, nodeId, command, copyName, volumes }: RestoreBackupRequest,
   tx: WriteTransaction,
   { ids }: Pick<ControlContext, "ids">,
 ): Outcome<RestoreBackupResponse> {
@@ -47,11 +47,21 @@ export function restoreBackup(
     copyName === "" ? succeed(stored) : createCopy(tx, inForce(tx, stored), copyName, ids());
   if (!target.ok) return target;
   const { name } = target.value.spec.annotations;
+  const sources = listWrittenVolumes(tx, target.value, 1).map(({ source }) => source);
+  const unknown = volumes.find((volume) => !sources.includes(volume));
+  if (unknown !== undefined) return obstacle(`service ${name} does not write to volume ${unknown}`);
   const found = findRecord(tx, restoreRecords, name);
   const old = found?.serviceId === target.value.id ? found : undefined;
   if (found !== undefined && isRestoreActive(found))
     return obstacle(`service ${name} is already being restored; wait, or add --cancel`);
-  const request = { id: ids(), serviceId: target.value.id, backupId, nodeId, command };
+  const request = {
+    id: ids(),
+    serviceId: target.value.id,
+    backupId,
+    nodeId,
+    command,
+    chosenVolumes: volumes.join(),
+  };
   const { heldVolumes, isIncomplete, isRecovery, volumePrefix } = old ?? newRestore;
   const copy = copyName !== "" && {
     volumePrefix: `${copyName}_`,
@@ -59,6 +69,8 @@ export function restoreBackup(
     isIncomplete: true,
   };
   const inherited = {
+    // The planner may not have removed the job of a canceled restore yet.
+    loaderId: found?.loaderId ?? "",
     heldVolumes,
     isIncomplete,
     volumePrefix,

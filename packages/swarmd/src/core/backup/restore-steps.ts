@@ -60,21 +60,32 @@ export function findLoaderTask(view: ReadView, serviceId: string): Task | undefi
 
 /**
  * A dump says nothing about the volumes that its restore command has not changed, so they keep their data if they have any
- * on the node. `changed` are the names of the others.
+ * on the node. `written` are the names of the others. The program may also write to one that has nothing to do with the dump,
+ * so the user must choose if there are several.
  */
 export function selectLoaded(
   view: ReadView,
   service: Service,
   target: SlotTarget,
-  changed: readonly string[],
+  written: readonly string[],
 ): Outcome<SlotTarget> {
-  if (changed.length === 0) return obstacle("the restore command has not changed any volume");
+  if (written.length === 0) return obstacle("the restore command has not changed any volume");
+  const restore = findRecord(view, restoreRecords, service.spec.annotations.name);
+  const chosen = splitList(restore?.chosenVolumes ?? "");
+  const changed = target.volumes.filter(({ name, source }) =>
+    chosen.length > 0 ? chosen.includes(source) : written.includes(name),
+  );
   const located = new VolumeLocator(view)
     .locateAll(slotOfService(service, target.slot))
-    .filter(({ mount, node }) => !changed.includes(mount.name) && !isNodeLost(node));
-  const kept = located.filter(({ mount }) =>
-    target.volumes.some(({ name }) => name === mount.name),
-  );
+    .filter(
+      ({ mount, node }) =>
+        !isNodeLost(node) && target.volumes.some(({ name }) => name === mount.name),
+    );
+  const kept = located.filter(({ mount }) => !changed.some(({ name }) => name === mount.name));
+  if (chosen.length === 0 && changed.length > 1 && kept.length < located.length) {
+    const what = `the load has changed the volumes ${changed.map(({ source }) => source).join(", ")}`;
+    return obstacle(`${what}; add --volume for each one that the backup should replace`);
+  }
   const distant = kept.find(({ node }) => node?.id !== target.nodeId);
   if (distant !== undefined) {
     const what = `volume ${distant.mount.name} is not in the backup, and is on ${distant.current.record.hostname}`;
