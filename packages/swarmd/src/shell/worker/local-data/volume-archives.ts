@@ -1,6 +1,7 @@
 // Exports and imports volumes as tar streams, with GNU tar. Node has no access to extended attributes or holes.
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
+import { countBulkData } from "@swarmkit/proto/bulk-data";
 import { startConfined } from "./confined.ts";
 import { VolumeError } from "./volume-error.ts";
 import { jsonReply, streamReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
@@ -65,6 +66,7 @@ async function extract(directory: string, { body, signal }: VolumeRequest): Prom
   async function* count(): AsyncGenerator<Uint8Array> {
     for await (const chunk of body) {
       bytes += chunk.length;
+      countBulkData(chunk);
       yield chunk;
     }
   }

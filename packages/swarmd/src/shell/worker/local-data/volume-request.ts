@@ -1,5 +1,6 @@
 // The interface of the handlers that serve volume requests on a node.
 import { pipeline } from "node:stream/promises";
+import { countBulkData } from "@swarmkit/proto/bulk-data";
 import type { Confined } from "./confined.ts";
 import type { LocalVolumes } from "./local-volumes.ts";
 
@@ -26,6 +27,9 @@ export async function* streamReply(
   if (body === undefined) input.end();
   // The program may exit before it has read everything, and its exit status tells whether that is an error.
   else pipeline(body, input).catch(() => undefined);
-  yield* output;
+  for await (const chunk of output) {
+    countBulkData(chunk);
+    yield chunk;
+  }
   await finished;
 }
