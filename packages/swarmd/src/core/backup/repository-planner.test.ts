@@ -95,7 +95,7 @@ class PlannerWorld {
   }
 
   restore(serviceId: string): void {
-    const request = { serviceId, backupId: "", nodeId: "", command: "", copyName: "" };
+    const request = { serviceId, backupId: "", nodeId: "", command: "", copyName: "", volumes: [] };
     this.harness.change((tx) => restoreBackup(request, tx, { ids: this.#ids }));
   }
 
