@@ -132,6 +132,8 @@ export class Maintenance {
     const view = leader.view();
     const down = view
       .find("node", { by: "role", role: "WORKER" })
+      // A simulated manager has no agent, and a node that has never registered stays UNKNOWN until the next election.
+      .filter(({ description, status }) => description !== undefined || status.state !== "UNKNOWN")
       .find(({ status }) => status.state !== "READY");
     if (down !== undefined) return `${down.id} is neither ready nor removed`;
     const backupAgeMs = leader.now() - (checks.backups.latestAt ?? 0);
