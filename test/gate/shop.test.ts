@@ -5,6 +5,7 @@ import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { runOrThrow } from "../../scripts/lib/base/run.ts";
+import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
@@ -17,8 +18,10 @@ const what = "the reference application";
 const isPossible =
   hasGoEngine("gate/shop.test.ts") && hasNetworkLabFor(what) && hasShopProgramsFor(what);
 const canUpgrade = isPossible && (await hasReleaseFor(`the upgrade of ${what}`));
+const canBackUp = isPossible && hasProgramsFor("the backup of a volume", ["restic"]);
 
 const [image, newImage] = ["swarmkit-test:latest", "swarmkit-test:2"];
+const value = randomUUID();
 const onManager = "--constraint node.role==manager";
 const flags = [
   ...["--listen-docker-api", "unix:///run/docker/swarm.sock"],
@@ -158,8 +161,6 @@ describe.runIf(isPossible)(`${what} behind the gateway`, () => {
 });
 
 describe.runIf(isPossible)("the same swarm, with small services,", () => {
-  const value = randomUUID();
-
   beforeAll(async () => {
     for (const { socketPath } of lab.hosts.engines.values()) {
       await ensureTestImage(socketPath, newImage);
@@ -241,6 +242,16 @@ describe.runIf(isPossible)("the manager of that swarm", () => {
       const busy = tasks.filter(({ serviceAnnotations }) => serviceAnnotations.name === "busy");
       return busy.filter(({ status }) => status.state === "RUNNING").length === 2 || undefined;
     });
+  });
+
+  test.runIf(canBackUp)("backs up a volume and restores it", async () => {
+    const { path } = lab.hosts.engine("host-1");
+    await ctl(`backup enable ${join(path, "repository")} --output ${join(path, "kit.txt")}`);
+    await ctl("service update store --backup-method pause --detach");
+    await ctl("backup run store");
+    await ctl("task exec store rm /data/value");
+    await ctl("backup restore store");
+    expect(await ctl("task exec store cat /data/value")).toBe(`${value}\n`);
   });
 
   test("exports metrics", async () => {
