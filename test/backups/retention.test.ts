@@ -84,3 +84,13 @@ test("expires only the service's past backups that no restore needs", () => {
   const expired = selectExpired({ complete, incomplete }, { ...request, neededIds: [needed] });
   expect(expired.map(({ id }) => id)).toEqual([old, broken]);
 });
+
+test("keeps the last backup of a file that later backups lack", () => {
+  const paths = [["a", "b"], ["a", "b"], ["a"], ["a"], ["c"], ["c"], ["c"]];
+  const complete = times.map((time, at) =>
+    toBackup(time, { files: paths[at].map((path) => ({ path })) }),
+  );
+  const request = { service: "db", retention: { last: 1 }, latest: complete[6], neededIds: [] };
+  const expired = selectExpired({ complete, incomplete: [] }, request);
+  expect(expired.map(({ id }) => times.indexOf(id))).toEqual([5, 4, 2, 0]);
+});

@@ -1,6 +1,6 @@
 // Selects the backups to forget. `restic forget` has the same rules, but it would count the files of a backup separately.
 import type { BackupEntry } from "@swarmkit/proto/types";
-import type { Retention, RetentionPeriod } from "@swarmkit/spec/backups";
+import { type Retention, type RetentionPeriod, swarmKey } from "@swarmkit/spec/backups";
 import { formatRunTime } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
 import type { Catalog } from "./catalog.ts";
@@ -38,6 +38,11 @@ export function selectExpired(catalog: Catalog, request: RetentionRequest): read
     const buckets = [...Map.groupBy(newestFirst, bucketOf[period as RetentionPeriod]).values()];
     for (const [newest] of buckets.slice(0, count)) keptIds.add(newest?.id ?? "");
   }
+  // A volume or a replica that later backups lack would otherwise lose its last backup.
+  const files = newestFirst.flatMap(({ id, files }) => files.map(({ path }) => ({ id, path })));
+  if (service !== swarmKey)
+    for (const [newest] of Map.groupBy(files, ({ path }) => path).values())
+      keptIds.add(newest?.id ?? "");
   return [...newestFirst, ...catalog.incomplete.filter(isPast)].filter(
     ({ id }) => !keptIds.has(id),
   );

@@ -142,11 +142,14 @@ export class BackupRun {
 
   async #expire(before: Catalog): Promise<void> {
     const { restic, store } = this.#context;
-    const { head: latest, key: service, prunes, retention } = this.#job;
+    const { head: latest, key: service, plan, prunes, retention } = this.#job;
     const neededIds = [...listRecords(store.view(), restoreRecords).values()]
       .filter((restore) => isRestoreActive(restore) || restore.isIncomplete)
       .map(({ backupId }) => backupId);
-    const catalog = { ...before, complete: [...before.complete, { ...latest, files: [] }] };
+    const files = (plan?.slots ?? []).flatMap((slot) =>
+      slot.files.map((file) => ({ ...file, snapshotId: "" })),
+    );
+    const catalog = { ...before, complete: [...before.complete, { ...latest, files }] };
     await restic.forget(selectExpired(catalog, { service, retention, latest, neededIds }));
     if (prunes) await restic.prune();
   }
