@@ -122,6 +122,19 @@ describe.runIf(isPossible)("the volume", () => {
     expect(await listBackups()).toEqual(before);
   });
 
+  test("is not saved if its command hangs and the user cancels the backup", async () => {
+    const before = await listBackups();
+    await ctl(
+      "service update db --backup-command",
+      "sh -c 'cat /data/payload; touch /hung; sleep 999'",
+    );
+    const running = tryCtl("backup run db");
+    await lab.hosts.until("the command to hang", () => lab.hosts.exec("db", "ls", "/"), /hung/);
+    await ctl("backup run db --cancel");
+    expect(await running).toMatchObject({ status: 1, stderr: expect.stringContaining("canceled") });
+    expect(await listBackups()).toEqual(before);
+  });
+
   test("is not saved once the volume has become empty, unless the user insists", async () => {
     await ctl("service update db --backup-method pause --backup-command", "");
     const [before, payload] = [await listBackups(), readFileSync(payloadPath())];
@@ -134,7 +147,9 @@ describe.runIf(isPossible)("the volume", () => {
     writeFileSync(payloadPath(), payload);
     await ctl("backup run db");
   });
+});
 
+describe.runIf(isPossible)("the service", () => {
   test("is resumed by a swarmd that was killed during the pause", async () => {
     const engine = lab.hosts.engine("node");
     const [container = ""] = await engine.findContainers("^db\\.");

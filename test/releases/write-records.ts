@@ -167,7 +167,13 @@ async function writeBackupRecords({ control }: RunningRelease): Promise<void> {
   const [client, savedAt, backupId] = [toClient(control), 1_700_000_000_000, "test-backup"];
   const listed = await control.must("ListServices", { filters: { names: ["db"] } });
   const saved = { serviceId: listed.services[0]?.id ?? "", backupId, savedAt };
-  const repository = { location: "/backups/repository", epoch: savedAt, prunedAt: savedAt };
+  const repository = {
+    location: "/backups/repository",
+    epoch: savedAt,
+    prunedAt: savedAt,
+    id: "test",
+    resumeAt: 0,
+  };
   await createRecord(client, backups.repositoryRecords, backups.currentKey, repository);
   const status = { ...backups.newBackupStatus, ...saved, bytes: 5_000_000_000 };
   await createRecord(client, backups.statusRecords, "db", status);

@@ -1706,7 +1706,8 @@ export const messages: Readonly<Record<string, string>> = {
 10 options string repeated`,
   RunBackupRequest: `swarmkit.extension.v1.RunBackupRequest
 1 service_id string
-2 force bool`,
+2 force bool
+3 cancel bool`,
   RunBackupResponse: `swarmkit.extension.v1.RunBackupResponse
 1 ticket uint64`,
   RunJobRequest: `swarmkit.extension.v1.RunJobRequest

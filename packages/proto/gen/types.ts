@@ -3428,6 +3428,8 @@ export interface RunBackupRequest extends Message {
   readonly serviceId: string;
   /** Saves the data even if most of it has disappeared since the last backup. */
   readonly force: boolean;
+  /** Stops the backup that is running, instead of requesting one. */
+  readonly cancel: boolean;
 }
 
 /** Identifies the queued backup. */

@@ -1,5 +1,6 @@
 // Adds backups and restores to the volume sequences, with the rules that the oracle cannot check by itself.
-import { restoreRecords } from "../../../packages/spec/src/backups/index.ts";
+
+import { newRestore, restoreRecords } from "../../../packages/spec/src/backups/index.ts";
 import { splitList } from "../../../packages/spec/src/local-data/index.ts";
 import { toMarker } from "../../../packages/spec/src/records/index.ts";
 import type { Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
@@ -8,7 +9,13 @@ import type {
   RepositoryJob,
   RestoreJob,
 } from "../../../packages/swarmd/src/core/backup/repository-planner.ts";
-import { findRecord, listRecords } from "../../../packages/swarmd/src/core/records/records.ts";
+import { listAllVolumes } from "../../../packages/swarmd/src/core/backup/restore-requests.ts";
+import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import {
+  findRecord,
+  listRecords,
+  putRecord,
+} from "../../../packages/swarmd/src/core/records/records.ts";
 import { Random } from "../engine/random.ts";
 import { DataViolation, type Write } from "./data-oracle.ts";
 import { type NodeRequest, RepositoryHost, type RepositoryWorld } from "./repository-host.ts";
@@ -72,6 +79,7 @@ export class BackupWorld extends VolumeWorld implements RepositoryWorld {
       else await this.#awaitActivation();
       return "";
     }
+    if (event === "recover") return await this.#recover(word);
     const before = this.#activationCount;
     const printed = await super.do(step);
     if (printed.includes("unknown option")) throw new Error(printed);
@@ -157,7 +165,7 @@ export class BackupWorld extends VolumeWorld implements RepositoryWorld {
     const restored = toMarker(JSON.parse(query.get("marker") ?? ""));
     const stream = streamOf(volume, Number(restored.writer.split(".").at(-1)));
     this.guard(() => {
-      if (archive.backupId !== job.restore.backupId)
+      if (!job.restore.isRecovery && archive.backupId !== job.restore.backupId)
         throw new DataViolation("restore", `${volume} gets the data of another backup`);
       const user = this.#listUsingHosts(volume)[0];
       if (user !== undefined)
@@ -169,6 +177,7 @@ export class BackupWorld extends VolumeWorld implements RepositoryWorld {
     const choose = () => this.oracle.choose(host, volume, stream);
     if (isInPlace) choose();
     this.log.push(`(${host.name} has replaced ${volume})`);
+    if (job.restore.isRecovery) this.log.push(`(${volume} has the backup of ${job.key})`);
     this.#activationCount += 1;
     this.#choices.set(stream, { job, choose });
     this.#replaced.set(job.key, (this.#replaced.get(job.key) ?? new Set<string>()).add(volume));
@@ -233,6 +242,21 @@ export class BackupWorld extends VolumeWorld implements RepositoryWorld {
       if (task.desiredState === "RUNNING" && task.status.state === "PENDING" && isRestored)
         throw new DataViolation("runs again", `${name}.${task.slot}: ${task.status.err}`);
     }
+  }
+
+  /** Requests the restores that a recovery would, for comma-separated services. */
+  async #recover(names: string): Promise<string> {
+    this.swarm.write((tx) => {
+      for (const name of splitList(names)) {
+        const [service] = tx.find("service", { by: "name", name });
+        const held = { heldVolumes: listAllVolumes(tx, service).join(), isIncomplete: true };
+        const request = { id: name, serviceId: service.id, isRecovery: true };
+        putRecord(tx, restoreRecords, name, { ...newRestore, ...held, ...request });
+      }
+      return succeed(undefined);
+    });
+    await this.#wait(30);
+    return "";
   }
 
   /** Lets the next fault fall into the replacement of the volumes. */

@@ -108,3 +108,92 @@ test("a volume that was created again does not become the latest backup", async 
   const log = await run([...db, ...again, "backup restore db", "wait 3", "backup run db"]);
   expect(log).toMatch(/Saved db.*volume data was created again.*has replaced data.*Saved db/s);
 });
+
+test("a new volume under another name does not become the latest backup", async () => {
+  const renamed = ["service rm db", "wait 15", ...saved("db", "--volume typo:/a")];
+  const log = await run([...db, ...renamed, "backup restore db", "wait 3", "backup run db"]);
+  expect(log).toMatch(
+    /Saved db.*volume data was .*nothing was saved.*has replaced typo.*Saved db/s,
+  );
+});
+
+test("a service that was scaled down is still backed up", async () => {
+  const pair = saved("pair", `--replicas 2 ${parts}`);
+  const log = await run([...pair, "service scale pair=1", "wait 9", "backup run pair"]);
+  expect(log.match(/Saved pair/g)).toHaveLength(2);
+});
+
+test("a drill replaces the volumes of an earlier drill, but not those of a removed service", async () => {
+  const removed = [`${create} other --volume shop_data:/a box`, "wait 3", "service rm other"];
+  const drill = (name) => [`backup restore db --as ${name}`, `service rm ${name}`, "wait 15"];
+  const log = await run([...db, ...removed, ...["drill", "drill", "shop"].flatMap(drill)]);
+  expect(log.match(/(?<=has replaced )\w+/g)).toEqual(["drill_data", "drill_data"]);
+  expect(log).toContain("volume shop_data, which has other data or users");
+});
+
+test.each(["h1", "h2", "h3"])(
+  "a replica that has failed over from %s is restored there",
+  async (host) => {
+    const shards = saved("shards", "--replicas 3 --volume shard:/a --sticky-volumes=false");
+    const restore = ["wait 40", "backup restore shards"];
+    const log = await run([
+      ...shards,
+      `power-off ${host}`,
+      ...restore,
+      `power-on ${host}`,
+      ...restore,
+      "backup run shards",
+    ]);
+    expect(log).toMatch(RegExp(`no node can take the data of .*node ${host} is DOWN`));
+    expect(log.match(/h\d(?= has replaced)/g)?.sort()).toEqual(["h1", "h2", "h3"]);
+    expect(log.match(/Saved shards/g)).toHaveLength(2);
+  },
+);
+
+test.each([
+  [["service rollback db"], 1],
+  [["service update db --label-rm swarmkit.ts.backup"], 1],
+  [["service rm db", "wait 15", ...db], 0],
+])(
+  "a schedule that is lost by %j is reported until the user confirms that",
+  async (steps, warnings) => {
+    const status = ["wait 9", "backup status --format '{{.Service}} is {{.State}}'"];
+    const schedule = (value) => [`service update db --backup ${value}`, ...status];
+    const log = await run([...db, ...schedule("@daily"), ...steps, ...status, ...schedule("none")]);
+    expect(log.match(/(?<=^db is ).*/gm), log).toEqual(["ok", "schedule removed", "not scheduled"]);
+    expect(log.match(/db will no longer be backed up/g) ?? []).toHaveLength(warnings);
+  },
+);
+
+test.each([
+  ["db", "copy"],
+  ["copy", "db"],
+])(
+  "a recovery that restores %s before %s leaves the newer backup in their volume",
+  async (first, second) => {
+    const newer = saved("copy", "--volume data:/a");
+    const log = await run([...db, ...newer, `recover ${first}`, `recover ${second}`]);
+    expect(log.match(/(?<=data has the backup of )\w+/g)?.at(-1)).toBe("copy");
+  },
+);
+
+test.each([
+  ["db", "0/1"],
+  ["db,app", "1/1"],
+])(
+  "after a recovery of %s, a service with a volume that its own backup lacks has %s tasks",
+  async (names, tasks) => {
+    const added = "service update db --mount-add source=logs,target=/b";
+    const count = ["wait 9", "service ls --format '{{.Name}} has {{.Replicas}}'"];
+    const log = await run([
+      ...db,
+      ...app,
+      added,
+      `recover ${names}`,
+      ...count,
+      "backup restore db --cancel",
+      ...count,
+    ]);
+    expect(log.match(/(?<=^db has ).*/gm)).toEqual([tasks, "1/1"]);
+  },
+);

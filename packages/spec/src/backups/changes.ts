@@ -1,11 +1,17 @@
 // The text of `backup` events. Progress and repeated failures are not events.
-import { type BackupStatus, isRestoreActive, type RestoreRecord } from "./records.ts";
+import {
+  type BackupStatus,
+  hasLostSchedule,
+  isRestoreActive,
+  type RestoreRecord,
+} from "./records.ts";
 
 export function describeStatusChange(old: BackupStatus, status: BackupStatus): string | undefined {
   const { backupId, bytes, error, isOverdue, warning } = status;
-  if (backupId !== old.backupId)
+  if (backupId !== "" && backupId !== old.backupId)
     return `saved ${backupId} (${bytes} bytes)${warning && `: ${warning}`}`;
   const parts = [
+    hasLostSchedule(status) && !hasLostSchedule(old) && "schedule removed",
     isOverdue && !old.isOverdue && "overdue",
     error !== "" && error !== old.error && `failed: ${error}`,
   ];

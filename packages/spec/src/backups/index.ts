@@ -22,6 +22,7 @@ export {
 export {
   type BackupStatus,
   currentKey,
+  hasLostSchedule,
   isRestoreActive,
   newBackupStatus,
   newRecovery,

@@ -6,6 +6,7 @@ import { isPolicySet } from "../policies/policy.ts";
 import type { RecordKind } from "../records/record-kind.ts";
 import {
   type BackupStatus,
+  hasLostSchedule,
   overdueMs,
   type RecoveryRecord,
   type RestoreRecord,
@@ -28,6 +29,7 @@ export interface BackupProblem {
   readonly code:
     | "backup-failed"
     | "backup-overdue"
+    | "backup-unscheduled"
     | "restore-failed"
     | "recovery-unfinished"
     | "recovery-lacks-images";
@@ -73,6 +75,7 @@ export function findBackupProblems(
     ...(recovery === undefined ? [] : checkRecovery(recovery)),
     ...[...restores].flatMap(([name, restore]) => checkRestore(name, restore)),
     ...expected.flatMap(([name, status]) => checkStatus(name, status, isEnabled, nowMs)),
+    ...(isEnabled ? expected.flatMap(([name, status]) => checkSchedule(name, status)) : []),
   ];
 }
 
@@ -110,6 +113,15 @@ function checkStatus(
     "the leader has not started it",
     "run 'swarmctl backup status' to see whether another backup or restore is running; if none is, check that the leader runs a current swarmd",
   );
+}
+
+function checkSchedule(name: string, status: BackupStatus): readonly BackupProblem[] {
+  if (!hasLostSchedule(status)) return [];
+  const { lastSchedule, serviceId } = status;
+  const what = `${name} is no longer backed up`;
+  const why = `a deployment, an update or a rollback has removed its schedule ${lastSchedule}`;
+  const remedy = `set its backup options again, in the Compose file if it has one, or confirm with 'swarmctl service update ${name} --backup none'`;
+  return [{ code: "backup-unscheduled", name, serviceId, what, why, remedy }];
 }
 
 function checkRestore(name: string, restore: RestoreRecord): readonly BackupProblem[] {

@@ -18,12 +18,14 @@ export interface RepositoryRecord {
   /** When this swarm began to use the repository. It tells a recovered swarm from its original, which has the same ID. */
   readonly epoch: number;
   readonly prunedAt: number;
+  /** No scheduled backup is due before this time. */
+  readonly resumeAt: number;
 }
 
 export const repositoryRecords: RecordKind<RepositoryRecord> = defineRecordKind<RepositoryRecord>(
   resourceKinds.backupRepository,
   "The backup repository",
-  { id: "", location: "", epoch: 0, prunedAt: 0 },
+  { id: "", location: "", epoch: 0, prunedAt: 0, resumeAt: 0 },
 );
 
 /** Keyed by the service's name, and kept after its removal, so that a successor's empty volume is recognized. */
@@ -32,6 +34,8 @@ export interface BackupStatus {
   readonly serviceId: string;
   /** Empty if there is none. */
   readonly schedule: string;
+  /** The last schedule that was set. It outlasts its label, unless that was set to `none`. */
+  readonly lastSchedule: string;
   /** When the next backup is due, or 0. Only a success advances it. */
   readonly nextAt: number;
   /** When `nextAt` was computed. */
@@ -41,6 +45,8 @@ export interface BackupStatus {
   readonly served: number;
   readonly isForced: boolean;
   readonly isRunning: boolean;
+  /** Set until the running backup, or its repetition by a new leader, has stopped. */
+  readonly isCanceled: boolean;
   /** The latest backup. `savedAt` is 0 if there is none. */
   readonly backupId: string;
   readonly savedAt: number;
@@ -63,12 +69,14 @@ export interface BackupStatus {
 export const newBackupStatus: BackupStatus = {
   serviceId: "",
   schedule: "",
+  lastSchedule: "",
   nextAt: 0,
   plannedAt: 0,
   requested: 0,
   served: 0,
   isForced: false,
   isRunning: false,
+  isCanceled: false,
   backupId: "",
   savedAt: 0,
   bytes: 0,
@@ -87,6 +95,10 @@ export const statusRecords: RecordKind<BackupStatus> = defineRecordKind(
   "The backups of each service",
   newBackupStatus,
 );
+
+export function hasLostSchedule({ lastSchedule, schedule, serviceId }: BackupStatus): boolean {
+  return serviceId !== "" && schedule === "" && lastSchedule !== "";
+}
 
 /** The latest restore of a service, keyed by the service's name. docs/inside/backups.md describes the phases. */
 export interface RestoreRecord {
@@ -111,6 +123,8 @@ export interface RestoreRecord {
   /** The job that is running the restore command. */
   readonly loaderId: string;
   readonly loadedBytes: number;
+  /** Comma-separated `VOLUME/NODE_ID` of the copies that have received the backup's data. */
+  readonly loadedVolumes: string;
   /** The time of the backup, once it has been found. */
   readonly savedAt: number;
   /** Lines that say where the data went, and where the replaced data is. */
@@ -133,6 +147,7 @@ export const newRestore: RestoreRecord = {
   isIncomplete: false,
   loaderId: "",
   loadedBytes: 0,
+  loadedVolumes: "",
   savedAt: 0,
   notes: "",
   error: "",

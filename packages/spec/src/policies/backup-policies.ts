@@ -38,6 +38,8 @@ export const backupPolicy: Policy<string> = definePolicy({
   summary: "back up the service on a schedule in UTC, such as '30 2 * * *' or @hourly",
   type: expressionType,
   default: noSchedule,
+  // An explicit `none` tells a decision from a schedule that a deployment or a rollback has dropped.
+  overridesSwarm: true,
   modes: ["replicated"],
   leaderFeature: "backups",
 });

@@ -49,7 +49,7 @@ interface PolicyRecord<T> {
   readonly summary: string;
   readonly type: PolicyType<T>;
   readonly default: T;
-  /** True if even the default is stored as a label, because the swarm can have another default. */
+  /** True if even the default is stored as a label, because a missing label has another meaning, such as the swarm's default. */
   readonly overridesSwarm?: boolean;
   /** The service modes that support the policy. All of them by default. */
   readonly modes?: readonly ServiceMode[];

@@ -46,12 +46,19 @@ async function doctor(resources: readonly Resource[], { labels = {}, restic = "y
 }
 
 const held = { phase: "failed", isIncomplete: true, error: "disk full" } as const;
+const lost = { schedule: "", lastSchedule: "@daily" };
 const late = { nextAt: testNowMs - 3_600_000 };
 
 test.each<[string, readonly Resource[], RegExp | undefined]>([
   ["a good backup", [aStatus("db")], undefined],
   ["a failure without a schedule", [aStatus("db", { schedule: "", error: "x" })], undefined],
   ["a backup that is not overdue yet", [aStatus("db", { nextAt: late.nextAt + 1000 })], undefined],
+  [
+    "a lost schedule",
+    [aStatus("db", lost)],
+    /^db is no longer backed up: .* @daily; .*--backup none'$/,
+  ],
+  ["a removed service", [aStatus("db", { ...lost, serviceId: "" })], undefined],
   ["a failure", [aStatus("db", { error: "x" })], /^the backup of db has failed: x; .* run db'$/],
   ["the swarm's failure", [aStatus("@swarm", { error: "x" })], /of the swarm .* backup run'$/],
   ["the leader's verdict", [aStatus("db", { isOverdue: true, error: "x" })], /db is overdue: x;/],
@@ -174,12 +181,12 @@ test("create and update warn about the settings that they introduce", async () =
   );
 });
 
-test("--backup none and an empty command remove the settings", async () => {
+test("--backup none is stored, and an empty command removes the setting", async () => {
   const { labels } = await change(
     "service update db --detach --backup none --backup-command=",
     scheduled,
   );
-  expect(Object.keys(labels)).toEqual(["swarmkit.ts.sticky-volumes"]);
+  expect(labels).toEqual({ "swarmkit.ts.backup": "none", "swarmkit.ts.sticky-volumes": "true" });
 });
 
 test("a stack sets the policies with labels, and only its first deployment warns", async () => {

@@ -2,6 +2,7 @@
 import type { BackupEntry } from "@swarmkit/proto/types";
 import {
   type BackupStatus,
+  hasLostSchedule,
   isRestoreActive,
   newBackupStatus,
   type RestoreRecord,
@@ -55,6 +56,7 @@ export function toListedStatus(
     running: status.isRunning,
     failed: error !== "",
     overdue: status.isOverdue,
+    "schedule removed": hasLostSchedule(status),
     "not scheduled": schedule === "",
     pending: backupId === "",
   };

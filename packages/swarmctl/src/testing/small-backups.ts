@@ -21,6 +21,7 @@ export const aRepository: Resource = toResource(backups.repositoryRecords, backu
   location,
   epoch: 1,
   prunedAt: 1,
+  resumeAt: 0,
 });
 
 export function aStatus(name: string, parts: Partial<backups.BackupStatus> = {}): Resource {

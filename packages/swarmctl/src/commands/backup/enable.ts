@@ -1,5 +1,7 @@
 import { findRecord } from "@swarmkit/proto/records";
 import {
+  backupMethodPolicy,
+  backupPolicy,
   checkVariables,
   redactLocation,
   selectCredentials,
@@ -53,7 +55,8 @@ export const backupEnable: AnyCommand = defineCommand<Flags>({
     const swarm = await findRecord(client, statusRecords, swarmKey);
     await awaitBackup(context, swarmKey, swarm?.record.requested ?? 0);
     context.tell(
-      "Next step: swarmctl service update SERVICE --backup @daily --backup-method pause\n",
+      "Next step: swarmctl service update SERVICE --backup @daily --backup-method pause\n" +
+        `For a service of a stack, set the labels ${backupPolicy.label} and ${backupMethodPolicy.label} in its Compose file instead.\n`,
     );
   },
 });

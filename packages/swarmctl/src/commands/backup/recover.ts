@@ -52,7 +52,7 @@ export const backupRecover: AnyCommand = defineCommand<object>({
       ...(swarm.imagesError === "" ? [] : [`pushed images: ${swarm.imagesError}`]),
       ...failed.map(
         ({ key, record }) =>
-          `${key}: ${record.error}. To start it with empty volumes instead, run 'swarmctl backup restore ${key} --cancel'`,
+          `${key}: ${record.error}. To start it without the missing data, run 'swarmctl backup restore ${key} --cancel'`,
       ),
       ...stopped
         .filter((name) => !failed.some(({ key }) => key === name))

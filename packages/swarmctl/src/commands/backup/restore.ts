@@ -144,7 +144,8 @@ function awaitRestore(context: CommandContext, name: string, id: string): Promis
     const { record } = (await findRecord(context.client, restoreRecords, name)) ?? {};
     if (record?.id === id) {
       if (!isRestoreActive(record)) return { result: record };
-      const wait = record.phase === "waiting" ? await describeRunningJob(context) : [];
+      const wait =
+        record.phase === "waiting" ? await describeRunningJob(context, `restore of ${name}`) : [];
       return { lines: [describeRestore(name, record), ...wait] };
     }
     const why = "the service was removed, or another restore has begun";

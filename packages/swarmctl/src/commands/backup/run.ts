@@ -7,6 +7,7 @@ import { findService } from "../../operations/find-object.ts";
 
 interface Flags {
   readonly force: boolean;
+  readonly cancel: boolean;
   readonly detach: boolean;
 }
 
@@ -19,14 +20,21 @@ export const backupRun: AnyCommand = defineCommand<Flags>({
       short: "f",
       summary: "save the data even if most of it has disappeared since the last backup",
     },
+    cancel: {
+      kind: "switch",
+      summary: "stop the running backup, so that restores and other backups can start",
+    },
     detach: { kind: "switch", short: "d", summary: "exit without waiting for the result" },
   },
   async run(context, { more: [wanted], flags }) {
     const { client } = context;
     const isSwarm = wanted === undefined || wanted === swarmKey;
     const service = isSwarm ? undefined : await findService(context, wanted);
-    const request = { serviceId: service?.id ?? "", force: flags.force === true };
+    const { cancel = false, force = false } = flags;
+    const request = { serviceId: service?.id ?? "", force, cancel };
     const { ticket } = await client.call("RunBackup", request);
+    if (cancel)
+      return context.tell("Stopping the backup; a backup command may keep running in its task\n");
     if (flags.detach === true) return;
     const key = service === undefined ? swarmKey : serviceName(service);
     context.write(`${(await awaitBackup(context, key, ticket)).backupId}\n`);

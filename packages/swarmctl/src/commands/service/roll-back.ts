@@ -6,6 +6,7 @@ import type { FlagValues } from "../../cli/command/define-command.ts";
 import { type DryRunFlags, isDryRun, showTaskPlan } from "../../cli/flags/dry-run.ts";
 import { type WaitFlags, waitAsFlagged } from "../../cli/flags/wait-flags.ts";
 import { toPrintable } from "../../format/printable.ts";
+import { warnOfBackups } from "../../operations/backup/warn-of-backups.ts";
 import { findChanges } from "../../operations/diff/find-changes.ts";
 import { type MessageFlag, recordMessage } from "../../operations/history/messages.ts";
 import { findLostImages } from "../../operations/history/obstacles.ts";
@@ -23,6 +24,8 @@ export async function rollBack(
   const response = await context.client.call("UpdateService", request);
   context.write(`${response.service?.id ?? service.id}\n`);
   await recordMessage(context, flags, service, response.service);
+  if (flags.quiet !== true && response.service)
+    await warnOfBackups(context, [response.service.spec], [service.spec]);
   const { fields } = findChanges(service.spec, response.service?.spec ?? service.spec);
   // The last good version may be several changes back, and have earlier secrets.
   if (flags.quiet !== true && fields.length > 0)

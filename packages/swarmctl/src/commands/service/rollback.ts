@@ -1,6 +1,7 @@
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../cli/flags/dry-run.ts";
 import { type WaitFlags, waitAsFlagged, waitFlags } from "../../cli/flags/wait-flags.ts";
+import { warnOfBackups } from "../../operations/backup/warn-of-backups.ts";
 import { findService } from "../../operations/find-object.ts";
 import { type MessageFlag, messageFlag, recordMessage } from "../../operations/history/messages.ts";
 import { forceFlag } from "../../operations/history/obstacles.ts";
@@ -26,6 +27,8 @@ export const serviceRollback: AnyCommand = defineCommand<Flags>({
     const response = await restoreService(context, service, target);
     context.write(`${service.id}\n`);
     await recordMessage(context, flags, service, response.service);
+    if (flags.quiet !== true && response.service)
+      await warnOfBackups(context, [response.service.spec], [service.spec]);
     await waitAsFlagged(context, flags, response);
   },
 });

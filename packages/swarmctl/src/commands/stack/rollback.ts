@@ -5,6 +5,7 @@ import type { CommandContext } from "../../cli/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
 import { confirmRemoval, type YesFlag, yesFlag } from "../../cli/flags/yes-flag.ts";
+import { warnOfBackups } from "../../operations/backup/warn-of-backups.ts";
 import { changeNewest } from "../../operations/change-newest.ts";
 import { warnIfRouted } from "../../operations/down-proxies.ts";
 import { findService } from "../../operations/find-object.ts";
@@ -82,6 +83,7 @@ export const stackRollback: AnyCommand = defineCommand<Flags>({
     if (flags.yes !== true) await confirmRemoval(context, lost, { what: "nothing was changed" });
     const cause = toRollbackCause(revision);
     const specs = applySteps(specsOf(present, stack), steps);
+    if (!options.isQuiet) await warnOfBackups(context, specs, specsOf(present, stack));
     const record = new DeploymentRecord(context, stack, cause);
     const { message = "" } = flags;
     await withRevision(

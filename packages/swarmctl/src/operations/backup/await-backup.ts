@@ -25,7 +25,7 @@ export async function awaitBackup(
     const { record = newBackupStatus } =
       (await findRecord(context.client, statusRecords, key)) ?? {};
     if (record.served >= ticket) return { result: record };
-    const wait = record.isRunning ? [] : await describeRunningJob(context);
+    const wait = record.isRunning ? [] : await describeRunningJob(context, `backup of ${key}`);
     return { lines: [{ text: `Backing up ${name}` }, ...wait] };
   });
   if (status.error !== "") {
@@ -37,16 +37,19 @@ export async function awaitBackup(
   return status;
 }
 
-/** The leader runs one job at a time. */
-export async function describeRunningJob({
-  client,
-}: CommandContext): Promise<readonly ProgressLine[]> {
+/** The leader runs one job at a time. It may have begun the caller's `own` since the caller has looked. */
+export async function describeRunningJob(
+  { client }: CommandContext,
+  own: string,
+): Promise<readonly ProgressLine[]> {
   const [backups, restores] = await Promise.all([
     listRecords(client, statusRecords, { fields: { isRunning: true } }),
     listRecords(client, restoreRecords, { fields: { phase: "loading" } }),
   ]);
   return [
-    ...backups.map(({ key }) => ({ text: `Waiting for the backup of ${key}` })),
-    ...restores.map(({ key }) => ({ text: `Waiting for the restore of ${key}` })),
-  ];
+    ...backups.map(({ key }) => `backup of ${key}`),
+    ...restores.map(({ key }) => `restore of ${key}`),
+  ]
+    .filter((job) => job !== own)
+    .map((job) => ({ text: `Waiting for the ${job}` }));
 }

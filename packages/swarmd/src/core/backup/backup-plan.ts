@@ -90,12 +90,27 @@ export function planBackup(
     );
   }
   const dataIds = listDataIds(locator, service);
-  const [renewed] =
-    Object.entries(dataIds).find(([key, id]) => (previousIds[key] ?? id) !== id) ?? [];
-  if (renewed === undefined)
+  const lost = findLostVolume(previousIds, dataIds, listSlots(view, service));
+  if (lost === undefined)
     return succeed({ method, slots, dataIds, warning: describeOmissions(view, service, method) });
-  const what = `volume ${renewed.split("/")[0]} was created again or replaced since the last backup`;
-  return obstacle(`${what}, so it was not saved; ${adviseOnLoss(service.spec.annotations.name)}`);
+  const what = `volume ${lost} was created again, unmounted or left on another node since the last backup, so nothing was saved`;
+  const back = "return to its data if 'swarmctl volume ls --local' lists it";
+  return obstacle(`${what}; ${back}, ${adviseOnLoss(service.spec.annotations.name)}`);
+}
+
+/** Returns a volume whose data the service no longer uses. Scaling down is no loss, as long as some of the data remains. */
+function findLostVolume(
+  previous: BackupPlan["dataIds"],
+  current: BackupPlan["dataIds"],
+  slots: readonly number[],
+): string | undefined {
+  const keys = Object.keys(previous);
+  const isKept = (key: string): boolean =>
+    Object.entries(current).some(
+      ([other, id]) => id === previous[key] && other.split("/")[0] === key.split("/")[0],
+    );
+  const lost = keys.filter((key) => !isKept(key)).map((key) => key.split("/"));
+  return lost.find(([, slot]) => lost.length === keys.length || slots.includes(Number(slot)))?.[0];
 }
 
 function listDataIds(locator: VolumeLocator, service: Service): BackupPlan["dataIds"] {

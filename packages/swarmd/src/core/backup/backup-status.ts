@@ -13,10 +13,10 @@ import {
   swarmKey,
 } from "@swarmkit/spec/backups";
 import { readLabel } from "@swarmkit/spec/labels";
-import { readPolicy } from "@swarmkit/spec/policies";
+import { isPolicySet, readPolicy } from "@swarmkit/spec/policies";
 import { findNextTime } from "@swarmkit/spec/releases";
 import { notFound } from "../control/refusals.ts";
-import { type Outcome, succeed } from "../lib/outcome.ts";
+import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { inForce } from "../records/in-force.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
@@ -26,6 +26,8 @@ import { obstacle } from "./backup-plan.ts";
 import { findKit, putKit } from "./repository.ts";
 
 const swarmSchedule = "@hourly";
+/** A longer wait after a recovery comes from a clock that was wrong. */
+const resumeDelayMsMax: Millis = 90 * 60_000;
 const retryDelays = { firstMs: 60_000, maxMs: 15 * 60_000 };
 
 export type BackupOutcome =
@@ -34,22 +36,32 @@ export type BackupOutcome =
 
 /** Brings the records in line with the services' policies and the time. */
 export function syncStatuses(store: Batch, wallNow: Millis): void {
-  const wanted = new Map<string, Pick<BackupStatus, "serviceId" | "schedule">>();
+  const wanted = new Map<string, Partial<BackupStatus>>();
   const stored = listRecords(store, statusRecords);
   for (const service of store.find("service", { by: "all" })) {
     const { spec } = inForce(store, service);
     const { labels, name } = spec.annotations;
-    if (readLabel(labels, backupPolicy.label) === undefined && !stored.has(name)) continue;
-    const schedule = readPolicy(backupPolicy, spec);
-    const serviceId = service.id;
-    wanted.set(name, { serviceId, schedule: schedule === backupPolicy.default ? "" : schedule });
+    const hasLabel = readLabel(labels, backupPolicy.label) !== undefined;
+    if (!hasLabel && !stored.has(name)) continue;
+    const schedule = isPolicySet(backupPolicy, spec) ? readPolicy(backupPolicy, spec) : "";
+    // Only a replicated service can have the label.
+    const isChosen = hasLabel || spec.replicated === undefined;
+    wanted.set(name, {
+      serviceId: service.id,
+      schedule,
+      ...(isChosen && { lastSchedule: schedule }),
+    });
   }
   const repository = findRecord(store, repositoryRecords, currentKey);
   if (repository !== undefined) wanted.set(swarmKey, { serviceId: "", schedule: swarmSchedule });
   for (const key of new Set([...stored.keys(), ...wanted.keys()])) {
-    const { serviceId = "", schedule = "" } = wanted.get(key) ?? {};
     let status = stored.get(key) ?? newBackupStatus;
-    const { id: repositoryId = status.repositoryId } = repository ?? {};
+    const {
+      serviceId = "",
+      schedule = "",
+      lastSchedule = status.lastSchedule,
+    } = wanted.get(key) ?? {};
+    const { id: repositoryId = status.repositoryId, resumeAt = 0 } = repository ?? {};
     const isElsewhere = status.repositoryId !== repositoryId;
     if (isElsewhere) status = { ...status, repositoryId, backupId: "", savedAt: 0, warning: "" };
     // A time in the future comes from a clock that was wrong.
@@ -57,8 +69,10 @@ export function syncStatuses(store: Batch, wallNow: Millis): void {
       const nextAt = schedule === "" ? 0 : wallNow;
       status = { ...status, nextAt, plannedAt: wallNow, error: "", failures: 0, retryAt: 0 };
     }
+    if (status.nextAt > 0 && resumeAt <= wallNow + resumeDelayMsMax)
+      status = { ...status, nextAt: Math.max(status.nextAt, resumeAt) };
     const isOverdue = status.nextAt > 0 && status.nextAt + overdueMs <= wallNow;
-    const next = { ...status, serviceId, schedule, isOverdue };
+    const next = { ...status, serviceId, schedule, lastSchedule, isOverdue };
     store.update((tx) => putRecord(tx, statusRecords, key, next));
   }
 }
@@ -83,16 +97,24 @@ export function enableBackups(
 }
 
 export function runBackup(
-  { serviceId, force }: RunBackupRequest,
+  { serviceId, force, cancel }: RunBackupRequest,
   tx: WriteTransaction,
 ): Outcome<RunBackupResponse> {
   const key = serviceId === "" ? swarmKey : tx.get("service", serviceId)?.spec.annotations.name;
   if (key === undefined) return notFound("service", serviceId);
+  if (cancel) return cancelBackup(tx, key);
   const kit = findKit(tx);
   if (!kit.ok) return kit;
   if (isRecovering(tx))
     return obstacle("the swarm is being recovered; run 'swarmctl backup recover' first");
   return succeed({ ticket: requestBackup(tx, key, force) });
+}
+
+function cancelBackup(tx: WriteTransaction, key: string): Outcome<RunBackupResponse> {
+  const { isRunning, served } = findStatus(tx, key);
+  if (!isRunning) return refuse("not-found", `no backup of ${key} is running`);
+  changeRecord(tx, statusRecords, key, { isCanceled: true });
+  return succeed({ ticket: served });
 }
 
 export function requestBackup(tx: WriteTransaction, key: string, isForced = false): number {
@@ -111,7 +133,14 @@ export function recordOutcome(
 ): void {
   const old = findStatus(tx, key);
   const isForced = old.isForced && old.requested > ticket;
-  const served = { ...old, ...outcome, served: ticket, isForced, isRunning: false };
+  const served = {
+    ...old,
+    ...outcome,
+    served: ticket,
+    isForced,
+    isRunning: false,
+    isCanceled: false,
+  };
   if ("error" in outcome) {
     const retryAt = wallNow + backOffDelayMs(retryDelays, old.failures);
     const nextAt = Math.min(old.nextAt, wallNow);
@@ -129,10 +158,14 @@ export function recordOutcome(
   if (key !== swarmKey) requestBackup(tx, swarmKey);
 }
 
-/** Lets the next backups of these volumes differ in any way from the previous ones. */
-export function acceptData(tx: WriteTransaction, volumes: readonly string[]): void {
+/** Lets the next backups of a service, and of all others that have these volumes, differ in any way from the previous ones. */
+export function acceptData(
+  tx: WriteTransaction,
+  service: string,
+  volumes: readonly string[],
+): void {
   for (const [key, { dataIds }] of listRecords(tx, statusRecords)) {
-    if (volumes.some((name) => dataIds.includes(`"${name}/`)))
+    if (key === service || volumes.some((name) => dataIds.includes(`"${name}/`)))
       changeRecord(tx, statusRecords, key, { sizes: "{}", dataIds: "{}" });
   }
 }

@@ -75,7 +75,12 @@ export function prepareRecovery(snapshot: StoreSnapshot, context: RecoveryContex
     for (const volume of tx.find("volume", { by: "all" }))
       tx.update("volume", { ...volume, publishStatus: [] });
     for (const [key, { requested }] of listRecords(tx, statusRecords))
-      changeRecord(tx, statusRecords, key, { served: requested, isForced: false, error: "" });
+      changeRecord(tx, statusRecords, key, {
+        served: requested,
+        isForced: false,
+        isCanceled: false,
+        error: "",
+      });
     putKit(tx, kit, Math.floor(now));
     const notes = [...disableAutolock(tx), ...awaitData(tx, context)].join("\n");
     const source = { backupId: backup.id, savedAt: backup.timeMs };

@@ -157,7 +157,7 @@ function listActions(world: PlannerWorld): readonly (() => void)[] {
   return [
     () => world.deploy(name(), world.pick(schedules), world.pick([true, true, false])),
     () => world.deploy(name(), world.pick([undefined, ...schedules])),
-    () => harness.change((tx) => runBackup({ serviceId: name(), force: false }, tx)),
+    () => harness.change((tx) => runBackup({ serviceId: name(), force: false, cancel: false }, tx)),
     () => world.restore(name()),
     () => harness.change((tx) => cancelRestore({ serviceId: name() }, tx)),
     () => world.changeLeader(),
@@ -269,3 +269,22 @@ test.each([0, 9000 * hourMs])(
     }
   },
 );
+
+test("no schedule starts a backup before ten past the hour after a recovery, not even a new one", () => {
+  const world = new PlannerWorld(1);
+  const { begun, harness } = world;
+  world.enable();
+  world.deploy("a", "* * * * *");
+  world.jobMsMax = 0;
+  pass(world, 5.5 * minuteMs);
+  harness.change((tx) =>
+    putRecord(tx, recoveryRecords, currentKey, { ...newRecovery, phase: "data" }),
+  );
+  begun.length = 0;
+  pass(world, minuteMs);
+  world.deploy("b", "@daily");
+  pass(world, hourMs - (world.wallNow % hourMs) + 9 * minuteMs);
+  expect(begun).toEqual([]);
+  pass(world, 2 * minuteMs);
+  expect(new Set(begun.map(({ key }) => key))).toEqual(new Set(["a", "b", swarmKey]));
+});

@@ -12,6 +12,7 @@ import {
   type RecoveryRecord,
   type RestoreRecord,
   recoveryRecords,
+  repositoryRecords,
   restoreRecords,
   statusRecords,
   swarmKey,
@@ -193,12 +194,11 @@ function place(store: Batch, recovery: RecoveryRecord, wallNow: Millis): Millis 
 
 /** No backup is saved until the original, if it is alive, has had time to save its hourly one and so reveal a drill. */
 function endRecovery(store: Batch, wallNow: Millis): void {
-  const notBefore = wallNow - (wallNow % hourMs) + hourMs + drillMarginMs;
-  for (const [key, status] of listRecords(store, statusRecords)) {
-    const next = planNext(status, wallNow);
-    const nextAt = next.nextAt ? Math.max(next.nextAt, notBefore) : 0;
-    store.update((tx) => changeRecord(tx, statusRecords, key, { ...next, nextAt }));
-  }
+  const resumeAt = wallNow - (wallNow % hourMs) + hourMs + drillMarginMs;
+  store.update((tx) => changeRecord(tx, repositoryRecords, currentKey, { resumeAt }));
+  for (const [key, status] of listRecords(store, statusRecords))
+    store.update((tx) => changeRecord(tx, statusRecords, key, planNext(status, wallNow)));
+  syncStatuses(store, wallNow);
   store.update((tx) => changeRecord(tx, recoveryRecords, currentKey, { phase: "done" }));
 }
 

@@ -45,6 +45,7 @@ export function findRepository(view: ReadView): RepositoryRecord {
       location: "",
       epoch: 0,
       prunedAt: 0,
+      resumeAt: 0,
     }
   );
 }
@@ -66,7 +67,13 @@ export function putKit(
 ): void {
   const location = redactLocation(kit["RESTIC_REPOSITORY"] ?? "");
   putInternalSecret(tx, kitSecret, JSON.stringify(kit));
-  putRecord(tx, repositoryRecords, currentKey, { id, location, epoch, prunedAt: epoch });
+  putRecord(tx, repositoryRecords, currentKey, {
+    id,
+    location,
+    epoch,
+    prunedAt: epoch,
+    resumeAt: 0,
+  });
 }
 
 export function disableBackups(_request: object, tx: WriteTransaction): Outcome<object> {

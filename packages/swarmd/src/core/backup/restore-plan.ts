@@ -3,6 +3,7 @@ import type { BackupEntry, BackupFile, Node, Service } from "@swarmkit/proto/typ
 import { meetsConstraints } from "@swarmkit/spec";
 import { type RestoreRecord, restoreCommandPolicy } from "@swarmkit/spec/backups";
 import { type CurrentCopy, isHeldBy, slotKey, slotOfService } from "@swarmkit/spec/local-data";
+import { nameSome } from "@swarmkit/spec/parse";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { copyRecords } from "@swarmkit/spec/records";
 import { type Outcome, succeed } from "../lib/outcome.ts";
@@ -27,6 +28,8 @@ export interface TargetVolume {
   readonly source: string;
   /** Undefined if the restore command fills the volume. */
   readonly archive: BackupFile | undefined;
+  /** Set if the restore command has run and has not filled it. */
+  readonly isUnfilled?: boolean;
 }
 
 export interface SlotTarget {
@@ -64,7 +67,15 @@ export function planRestore(request: Request, backup: BackupEntry): Outcome<Rest
   const homes = new Map(own.map((slot) => [slot, survey(view, service, slot).homeIds[0]]));
   const placed = new Map(homes);
   const origins = new Map<SlotTarget, string>();
-  for (const [savedSlot, files] of [...saved].sort(([left], [right]) => left - right)) {
+  // A replica that has failed over to another one's node must not take that node from it.
+  const hasLeft = ([slot, [file]]: readonly [number, readonly BackupFile[]]): number => {
+    const home = view.get("node", homes.get(slot) ?? "");
+    return Number(home === undefined || hostOf(home) !== file?.hostname);
+  };
+  const ordered = [...saved].sort(
+    (left, right) => hasLeft(left) - hasLeft(right) || left[0] - right[0],
+  );
+  for (const [savedSlot, files] of ordered) {
     const slot = own.includes(savedSlot) ? savedSlot : spare.shift();
     if (slot === undefined) {
       notes.push(
@@ -98,6 +109,7 @@ export function planRestore(request: Request, backup: BackupEntry): Outcome<Rest
       if (!names.includes(mount.name)) notes.push(`volume ${mount.name} is not in the backup`);
     }
   }
+  slots.sort((left, right) => left.slot - right.slot);
   for (const slot of spare) notes.push(`${slotKey(name, slot)} is not in the backup`);
   return findMove(view, listTargetNames({ slots, notes })) ?? succeed({ slots, notes });
 }
@@ -169,8 +181,8 @@ function chooseNode(
     countReplicas(node),
     listRecordsOn(view, copyRecords, node.id).length,
   ];
-  const [best] = view
-    .find("node", { by: "all" })
+  const nodes = view.find("node", { by: "all" });
+  const [best] = nodes
     .filter((node) => check(node).ok)
     .map((node) => ({ node, rank: rank(node) }))
     .sort(
@@ -178,7 +190,10 @@ function chooseNode(
     );
   if (best !== undefined) return check(best.node);
   const key = keyOfSlot(service, slot);
-  return obstacle(`no node is ready for ${key}: check the nodes and the service's constraints`);
+  const reasons = nodes.map(check).flatMap((place) => (place.ok ? [] : place.message));
+  return obstacle(
+    `no node can take the data of ${key}: ${nameSome(reasons)}; add a node, or make one available`,
+  );
 }
 
 interface Survey {

@@ -22,6 +22,7 @@ import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { emptyMeta } from "../model/empty.ts";
 import { inForce } from "../records/in-force.ts";
 import { changeRecord, findRecord, putRecord } from "../records/records.ts";
+import { listCopies } from "../records/volume-copies.ts";
 import { VolumeLocator } from "../records/volume-locator.ts";
 import type { WriteTransaction } from "../store/types.ts";
 import { isPlainVolume, listWrittenVolumes, obstacle } from "./backup-plan.ts";
@@ -146,9 +147,16 @@ function createCopy(
   if (tx.find("service", { by: "name", name }).length > 0)
     return refuse("already-exists", `service ${name} already exists`);
   const locator = new VolumeLocator(tx);
-  const taken = listAllVolumes(tx, copy).find((volume) => locator.sharersOf(volume).length > 0);
+  // Only the volumes of an earlier copy with the same name may be replaced.
+  const taken = listAllVolumes(tx, copy).find(
+    (volume) =>
+      locator.sharersOf(volume).length > 0 ||
+      listCopies(tx, volume).some(({ writer }) => !writer.startsWith(`${name}.`)),
+  );
   if (taken !== undefined)
-    return obstacle(`the copy would use volume ${taken}, which is in use; choose another name`);
+    return obstacle(
+      `the copy would use volume ${taken}, which has other data or users; choose another name`,
+    );
   tx.create("service", copy);
   return succeed(copy);
 }

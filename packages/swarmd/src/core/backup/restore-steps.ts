@@ -91,9 +91,9 @@ export function selectLoaded(
     const what = `volume ${distant.mount.name} is not in the backup, and is on ${distant.current.record.hostname}`;
     return obstacle(`${what}; omit --node, or run 'swarmctl service move' first`);
   }
-  const volumes = target.volumes.filter(
-    ({ name }) => !kept.some(({ mount }) => mount.name === name),
-  );
+  const volumes = target.volumes
+    .filter(({ name }) => !kept.some(({ mount }) => mount.name === name))
+    .map((volume) => ({ ...volume, isUnfilled: !changed.includes(volume) }));
   return succeed({ ...target, volumes });
 }
 
@@ -188,7 +188,7 @@ export function planMarkers(
 export function recordRestored(
   tx: WriteTransaction,
   service: Service,
-  { slot, nodeId }: SlotTarget,
+  { slot, nodeId, volumes }: SlotTarget,
   copies: readonly RestoredCopy[],
 ): void {
   for (const { givenUpIds: replaces, ...copy } of copies) {
@@ -198,8 +198,13 @@ export function recordRestored(
       putCopy(tx, copy);
   }
   recordDataNode(tx, service, slot, nodeId);
+  const key = service.spec.annotations.name;
+  const loaded = new Set(splitList(findRecord(tx, restoreRecords, key)?.loadedVolumes ?? ""));
+  for (const { name, isUnfilled } of volumes) if (!isUnfilled) loaded.add(`${name}/${nodeId}`);
+  changeRecord(tx, restoreRecords, key, { loadedVolumes: [...loaded].join() });
   acceptData(
     tx,
+    key,
     copies.map(({ name }) => name),
   );
 }

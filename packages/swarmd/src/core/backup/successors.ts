@@ -2,6 +2,7 @@
 import type { Node, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
 import { type Labels, labelPrefix } from "@swarmkit/spec/labels";
+import { ownerIdOf } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { isPendingNode } from "../model/pending-node.ts";
@@ -52,6 +53,7 @@ export function succeedNodes(store: Batch, formerNodes: string): readonly string
     for (const task of store.find("task", { by: "service", serviceId: service.id }))
       store.update((tx) => tx.update("task", { ...task, spec: rewrite(task.spec) }));
     store.update((tx) => tx.update("service", { ...service, spec, previousSpec }));
+    if (ownerIdOf(spec) !== undefined) continue;
     const changed = spec.task.placement?.constraints.filter((it) => nodeConstraint.test(it));
     notes.push(
       `${spec.annotations.name} now has the constraint ${changed?.join(", ")}; update your files`,

@@ -60,7 +60,7 @@ export class ServiceMetrics {
       ),
       backupFailing: gauge(
         "swarm_service_backup_failing",
-        "Whether a service's scheduled backup has failed or is overdue.",
+        "Whether a service's scheduled backup has failed, is overdue or has lost its schedule.",
       ),
       omitted: gauge(
         "swarm_manager_omitted_services",

@@ -10,7 +10,7 @@ import type {
   RecoveryKit,
 } from "@swarmkit/proto/types";
 import { checkVariables, type KitVariables, swarmKey } from "@swarmkit/spec/backups";
-import { enableBackups } from "../../../core/backup/backup-status.ts";
+import { enableBackups, findStatus } from "../../../core/backup/backup-status.ts";
 import {
   checkManagers,
   checkNoRestore,
@@ -27,6 +27,7 @@ import { succeed } from "../../../core/lib/outcome.ts";
 import { findCluster } from "../../../core/store/find-cluster.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
+import { pause } from "../../base/pause.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import { imagesFile, type JobContext, type RepositoryServices } from "./job-context.ts";
 import { Restic } from "./restic.ts";
@@ -35,6 +36,7 @@ import { BackupRun } from "./save-backup.ts";
 
 /** Each request runs a restic process, which takes up to 100 MiB. */
 const requestsMax = 4;
+const cancelCheckMs = 1000;
 const errorCharactersMax = 1000;
 
 export class RepositoryApi {
@@ -77,6 +79,7 @@ export class RepositoryApi {
     const signal = AbortSignal.any([term, abort.signal]);
     const context = { ...this.#services, signal, restic: this.#open(job.kit, signal) };
     const fields = { job: job.kind, service: job.kind === "images" ? swarmKey : job.key };
+    if (job.kind === "save") void abortWhenCanceled(context, job.key, abort);
     try {
       const saved = job.kind === "save" ? await new BackupRun(context, job).run() : undefined;
       if (job.kind === "restore") await new RestoreRun(context, job, abort).run();
@@ -111,6 +114,17 @@ export class RepositoryApi {
 
   #open(kit: KitVariables, signal: AbortSignal): Restic {
     return new Restic({ kit, signal, cacheDirectory: join(this.#services.paths.restic, "cache") });
+  }
+}
+
+async function abortWhenCanceled(
+  { clock, signal, store }: JobContext,
+  key: string,
+  abort: AbortController,
+): Promise<void> {
+  while (!signal.aborted) {
+    await pause(clock, cancelCheckMs, signal);
+    if (findStatus(store.view(), key).isCanceled) abort.abort(new Error("the backup was canceled"));
   }
 }
 

@@ -1,5 +1,6 @@
 // The operations on a restic repository. They work with restic 0.14 and later.
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { hostname } from "node:os";
 import { join } from "node:path";
 import { countBulkData } from "@swarmkit/proto/bulk-data";
 import type { BackupEntry, BackupFile } from "@swarmkit/proto/types";
@@ -140,8 +141,13 @@ export class Restic {
       const words = [...(files ? await this.#writeFiles(files) : []), ...call.words];
       yield* runRestic({ ...call, words, signal }, environment);
     } catch (error) {
-      if (error instanceof ResticError) throw new Error(`restic: ${this.#mask(error.message)}`);
-      throw error;
+      if (!(error instanceof ResticError)) throw error;
+      const isUnmounted =
+        /^(local:)?\//.test(this.#location) && error.message.includes("unable to open config file");
+      const hint = isUnmounted
+        ? `; mount that directory on ${hostname()} and all other managers`
+        : "";
+      throw new Error(`restic: ${this.#mask(error.message)}${hint}`);
     } finally {
       if (files && key) await this.#keepHostKey(files);
       if (files) await rm(files, { recursive: true, force: true });

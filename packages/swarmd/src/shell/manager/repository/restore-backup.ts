@@ -4,6 +4,7 @@ import type { BackupEntry, Service, Task } from "@swarmkit/proto/types";
 import { isTerminal, taskName } from "@swarmkit/spec";
 import { isRestoreActive, type RestoreRecord, restoreRecords } from "@swarmkit/spec/backups";
 import { toMarker } from "@swarmkit/spec/records";
+import { describeMissing, omitSuperseded } from "../../../core/backup/recovered-volumes.ts";
 import type { RestoreJob } from "../../../core/backup/repository-planner.ts";
 import {
   planRestore,
@@ -49,7 +50,7 @@ export class RestoreRun {
   readonly #job: RestoreJob;
   readonly #abort: AbortController;
   /** The staging volumes of each slot, by the volumes that they will replace. */
-  readonly #staged = new Map<SlotTarget, Map<string, string>>();
+  readonly #staged = new Map<number, Map<string, string>>();
   readonly #notes: string[] = [];
   #loadedBytes = 0;
 
@@ -62,6 +63,7 @@ export class RestoreRun {
 
   async run(): Promise<void> {
     const { key, restore } = this.#job;
+    const begun: SlotTarget[] = [];
     void this.#reportProgress();
     try {
       await this.#change({ phase: "loading", loadedBytes: 0, notes: "" });
@@ -71,11 +73,15 @@ export class RestoreRun {
         return planRestore({ view: tx, service, restore }, backup);
       }).then(unwrap);
       const slots: SlotTarget[] = [];
-      this.#notes.push(...plan.notes);
-      for (const target of plan.slots) slots.push(await this.#load(target));
+      for (const target of plan.slots) {
+        begun.push(target);
+        slots.push(await this.#load(target));
+      }
       await this.#replace({ ...plan, slots });
+      const missing = await this.#write(describeMissing);
+      if (missing !== undefined) throw new Error(missing);
     } finally {
-      for (const target of this.#staged.keys())
+      for (const target of begun)
         await removeStaged(
           volumesOn(this.#context, target),
           target.volumes.map(({ name }) => name),
@@ -110,7 +116,7 @@ export class RestoreRun {
 
   async #selectChanged(target: SlotTarget, since: number): Promise<SlotTarget> {
     const { signal } = this.#context;
-    const staged = this.#staged.get(target) ?? new Map<string, string>();
+    const staged = this.#staged.get(target.slot) ?? new Map<string, string>();
     const changed: string[] = [];
     for (const [name, volume] of staged) {
       const call = { volume, operation: "changes", query: `since=${since}` } as const;
@@ -120,18 +126,14 @@ export class RestoreRun {
       if (bytes > 0) changed.push(name);
       else this.#notes.push(`volume ${name} is not in the backup`);
     }
-    const selected = unwrap(
-      await this.#write((tx, service) => selectLoaded(tx, service, target, changed)),
-    );
-    this.#staged.set(selected, staged);
-    return selected;
+    return unwrap(await this.#write((tx, service) => selectLoaded(tx, service, target, changed)));
   }
 
   async #stage(target: SlotTarget): Promise<void> {
     const { restic, signal } = this.#context;
     const node = volumesOn(this.#context, target);
     const staged = new Map<string, string>();
-    this.#staged.set(target, staged);
+    this.#staged.set(target.slot, staged);
     for (const { name: volume, archive } of target.volumes) {
       const source = archive && { query: "archive", body: this.#count(restic.read(archive)) };
       const call = { volume, operation: "restore", ...source } as const;
@@ -149,7 +151,11 @@ export class RestoreRun {
     delayMs: Millis,
   ): Promise<{ readonly error: string | undefined; readonly since: number }> {
     const { callNode, clock, ids, restic, signal, store } = this.#context;
-    const loader = { id: ids(), staged: this.#staged.get(target) ?? new Map(), now: clock.now() };
+    const loader = {
+      id: ids(),
+      staged: this.#staged.get(target.slot) ?? new Map(),
+      now: clock.now(),
+    };
     await this.#write((tx, service) => startLoader(tx, service, target, loader));
     const findTask = (): Task | undefined => findLoaderTask(store.view(), loader.id);
     const isStarting = (): string | undefined => {
@@ -188,10 +194,13 @@ export class RestoreRun {
     return { error, since };
   }
 
-  async #replace(plan: RestorePlan): Promise<void> {
+  async #replace(loaded: RestorePlan): Promise<void> {
     const { ids, signal } = this.#context;
     const { key } = this.#job;
-    await this.#write((tx) => holdVolumes(tx, key, plan));
+    const plan = await this.#write((tx, service) => {
+      holdVolumes(tx, key, loaded);
+      return omitSuperseded(tx, service, loaded);
+    });
     await this.#waitWhile((view) => {
       const user = findVolumeUser(view, plan);
       return user && `task ${taskName(user)} has not stopped`;
@@ -203,13 +212,13 @@ export class RestoreRun {
     }
     const markers = await this.#write((tx, service) => {
       changeRecord(tx, restoreRecords, key, { isIncomplete: true });
-      this.#notes.push(...describeReplacement(tx, service, plan));
+      this.#notes.push(...plan.notes, ...describeReplacement(tx, service, plan));
       return planMarkers(tx, service, plan, ids);
     });
     const notes = this.#notes;
     for (const [target, copies] of markers) {
       for (const copy of copies) {
-        const staging = this.#staged.get(target)?.get(copy.name) ?? "";
+        const staging = this.#staged.get(target.slot)?.get(copy.name) ?? "";
         const query = String(
           new URLSearchParams({ staging, marker: JSON.stringify(toMarker(copy)) }),
         );

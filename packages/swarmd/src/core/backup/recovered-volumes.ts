@@ -1,0 +1,57 @@
+// A recovery restores each service separately, but services can share volumes. These rules span its restores.
+import type { Service } from "@swarmkit/proto/types";
+import { type RestoreRecord, restoreRecords } from "@swarmkit/spec/backups";
+import { splitList } from "@swarmkit/spec/local-data";
+import { nameSome } from "@swarmkit/spec/parse";
+import { listRecords } from "../records/records.ts";
+import type { ReadView } from "../store/types.ts";
+import { listSlots, listWrittenVolumes } from "./backup-plan.ts";
+import type { RestorePlan } from "./restore-plan.ts";
+
+/** Omits the volumes that already have the data of another service's newer backup. */
+export function omitSuperseded(view: ReadView, service: Service, plan: RestorePlan): RestorePlan {
+  const { own, others } = listRestores(view, service);
+  if (own === undefined) return plan;
+  const newer = others.filter(([, { savedAt }]) => savedAt > own.savedAt);
+  const notes = [...plan.notes];
+  const slots = plan.slots.map((target) => ({
+    ...target,
+    volumes: target.volumes.filter(({ name }) => {
+      const copy = `${name}/${target.nodeId}`;
+      const [other] = newer.find(([, it]) => splitList(it.loadedVolumes).includes(copy)) ?? [];
+      if (other !== undefined) notes.push(`volume ${name} has the newer backup of ${other}`);
+      return other === undefined;
+    }),
+  }));
+  return { slots, notes };
+}
+
+/** Returns an error if the service has a volume that no restore has loaded, and that no other one still holds. */
+export function describeMissing(view: ReadView, service: Service): string | undefined {
+  const { own, others } = listRestores(view, service);
+  if (own === undefined) return undefined;
+  const covered = [
+    own.loadedVolumes,
+    ...others.flatMap(([, it]) => [it.loadedVolumes, it.heldVolumes]),
+  ]
+    .flatMap((list) => splitList(list))
+    .map((entry) => entry.split("/")[0]);
+  const missing = listSlots(view, service)
+    .flatMap((slot) => listWrittenVolumes(view, service, slot).map(({ name }) => name))
+    .filter((name) => !covered.includes(name));
+  if (missing.length === 0) return undefined;
+  return `its backup was restored, but lacks volume ${nameSome([...new Set(missing)])}`;
+}
+
+/** `own` is undefined if the user has asked for the service's restore, and so has chosen its backup. */
+function listRestores(
+  view: ReadView,
+  { id }: Service,
+): {
+  readonly own: RestoreRecord | undefined;
+  readonly others: readonly (readonly [string, RestoreRecord])[];
+} {
+  const all = [...listRecords(view, restoreRecords)].filter(([, it]) => it.isRecovery);
+  const [, own] = all.find(([, it]) => it.serviceId === id && it.backupId === "") ?? [];
+  return { own, others: all.filter(([, it]) => it.serviceId !== id) };
+}
