@@ -16,6 +16,8 @@ test.each([
   ["dns", `DNS problem: looking up A for ${host}: DNSSEC: Bogus`, /check the domain's delegation/],
   ["dns", "DNS problem: NXDOMAIN looking up A for dnssec.example.com", /add an A or AAAA/],
   ["connection", "could not resolve URL", /add an A or AAAA/],
+  ["unauthorized", "Invalid response from http://a.test/x: 502", /check that swarmd runs/],
+  ["unauthorized", "Non-200 status code from HTTP: http://a.test/x returned 502", /swarmd runs/],
   ["unauthorized", "Invalid response from account.example.com: 403", /points elsewhere, or a CDN/],
   ["unauthorized", 'Account is not valid, has status "deactivated"', /the swarm's account/],
   ["unreachable", "self-signed certificate in certificate chain", /--acme-roots/],

@@ -23,6 +23,7 @@ const causes: readonly (readonly [cause: string, types: RegExp, message: RegExp]
   ["nameServers", /^dns$/, /SERVFAIL|REFUSED|DNSSEC|timed out|networking error/],
   ["dns", /^connection$/, /[Cc]ould not resolve|no such host/],
   ["account", /^unauthorized$/, /^(?:An |The )?[Aa]ccount /],
+  ["badGateway", /^unauthorized$/, /(?::| returned) 50[234]\b/],
   ["untrusted", /^unreachable$/, /^(?:self.signed certificate|unable to (?:get|verify) )/],
   ["proxy", /^unreachable$/, /HTTPS_PROXY|through the proxy/],
 ];
@@ -63,6 +64,8 @@ function advise(host: string, cause: string): string {
     case "incorrectResponse":
     case "tls":
       return `DNS for ${host} points elsewhere, or a CDN or load balancer did not forward the challenge: point every A and AAAA record to the gateway's nodes, or forward /.well-known/acme-challenge/ to them without caching, authentication or bot checks`;
+    case "badGateway":
+      return `a proxy for ${host} could not forward the challenge: check that swarmd runs on the gateway's nodes, and that any CDN or load balancer reaches them`;
     case "account":
       return "the CA does not accept the swarm's account: contact the CA, or use another one";
     case "paused":
