@@ -104,7 +104,8 @@ export async function ensureNameIsFree(engines: Engines, name: string): Promise<
   if (record === undefined) return;
   const node = await nodeOf(engines, record);
   if (node !== undefined && !hasEngine(node)) {
-    const remedy = `start that node, or remove it with 'docker node rm ${hostOf(node)}'`;
+    // A host that has rejoined has two nodes with one name.
+    const remedy = `start ${hostOf(node)}, or remove it with 'docker node rm ${node.id}'`;
     throw nameConflict(name, record.containerId, `Its node is unavailable: ${remedy}.`);
   }
   const [kept] = await removeStaleRecords(engines, node, [record]);
