@@ -1,8 +1,8 @@
 // Interrupts backups and restores on three managers with real engines, restic and MinIO. The tests run in order.
 import { createHash, randomBytes } from "node:crypto";
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { run } from "../../scripts/lib/base/run.ts";
 import { BackupLab, hasBackupLabFor } from "../../scripts/lib/hosts/backup-lab.ts";
 
@@ -208,6 +208,37 @@ describe.runIf(isPossible)("a second service", () => {
   test("is backed up at once to a new repository", async () => {
     await ctl("backup enable --force --output", lab.kit, lab.minio.locate("other"));
     await lab.hosts.until("its backup", () => ctl("backup ls app --quiet"), /^\w+\n$/);
+  });
+});
+
+describe.runIf(isPossible)("an image with a volume of its own", () => {
+  test("fails the backup of the volume around it, once it has data", async () => {
+    const engine = lab.hosts.engine("node");
+    const id = (await engine.docker("create", "swarmkit-test:latest")).trim();
+    await engine.docker("commit", "--change", "VOLUME /outer/inner", id, "nested:1");
+    await ctl(
+      "service create --no-resolve-image --name nested --constraint node.hostname==node --backup-method live",
+      ...["--volume", "outer:/outer", "--mount", "target=/outer/cache", "nested:1"],
+    );
+    await lab.hosts.exec("nested", "touch", "/outer/cache/file");
+    await ctl("backup run nested");
+    await lab.hosts.exec("nested", "touch", "/outer/inner/file");
+    await expect(ctl("backup run nested")).rejects.toThrow("/outer/inner is not in volume outer");
+  });
+
+  test("returns from the repository if every manager has lost its blobs", async () => {
+    vi.stubEnv("DOCKER_HOST", `unix://${lab.hosts.engine("node").socketPath}`);
+    await ctl("image push nested:1").finally(vi.unstubAllEnvs);
+    await ctl("backup run");
+    const listBlobs = ({ stateDirectory }) => globSync(join(stateDirectory, "blobs/*")).sort();
+    const before = listBlobs(lab.node("leader"));
+    expect(before).not.toEqual([]);
+    for (const path of lab.hosts.local.nodes.flatMap(listBlobs)) rmSync(path);
+    expect(await tryCtl("backup run")).toMatchObject({
+      status: 0,
+      stderr: expect.not.stringContaining("Warning"),
+    });
+    expect(listBlobs(lab.node("leader"))).toEqual(before);
   });
 });
 

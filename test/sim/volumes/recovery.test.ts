@@ -11,9 +11,9 @@ import {
   statusRecords,
 } from "../../../packages/spec/src/backups/index.ts";
 import {
-  interruptRestores,
   prepareRecovery,
   resumeRecovery,
+  suspendRepositoryJobs,
 } from "../../../packages/swarmd/src/core/backup/recovery.ts";
 import { finishRestore } from "../../../packages/swarmd/src/core/backup/restore-steps.ts";
 import { succeedNodes } from "../../../packages/swarmd/src/core/backup/successors.ts";
@@ -143,15 +143,17 @@ test("every service that has backups is restored, even if another holds all of i
   ]);
 });
 
-test("a plain snapshot does not repeat the restore that was under way in it", async () => {
+test("a plain snapshot does not repeat the restore that was under way in it, and suspends backups", async () => {
   const world = await createSwarm(1, new Random(1, "recovery"));
   const { swarm } = world;
   const stamp = { index: 1, now: swarm.now };
-  expect(interruptRestores(swarm.save(), stamp)).toBeUndefined();
+  expect(suspendRepositoryJobs(swarm.save(), stamp)).toBeUndefined();
   const restore = { ...newRestore, phase: "replacing", heldVolumes: "data" } as const;
   swarm.write((tx) => succeed(putRecord(tx, restoreRecords, "db", restore)));
+  swarm.write((tx) => succeed(putRecord(tx, statusRecords, "db", newBackupStatus)));
   world.advance(2000);
-  swarm.restore(interruptRestores(swarm.save(), stamp) ?? swarm.save());
+  swarm.restore(suspendRepositoryJobs(swarm.save(), stamp) ?? swarm.save());
+  expect(findRecord(world.view, statusRecords, "db")?.needsForce).toBe(true);
   expect(findRecord(world.view, restoreRecords, "db")).toMatchObject({
     phase: "failed",
     heldVolumes: "",

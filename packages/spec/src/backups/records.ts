@@ -44,6 +44,8 @@ export interface BackupStatus {
   readonly requested: number;
   readonly served: number;
   readonly isForced: boolean;
+  /** Set by the restore of a snapshot file, after which the repository may have newer data than the swarm. */
+  readonly needsForce: boolean;
   readonly isRunning: boolean;
   /** Set until the running backup, or its repetition by a new leader, has stopped. */
   readonly isCanceled: boolean;
@@ -75,6 +77,7 @@ export const newBackupStatus: BackupStatus = {
   requested: 0,
   served: 0,
   isForced: false,
+  needsForce: false,
   isRunning: false,
   isCanceled: false,
   backupId: "",

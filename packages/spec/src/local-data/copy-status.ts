@@ -19,6 +19,8 @@ export interface VolumeInspection {
   readonly hasFiles: boolean;
   /** Whether something has written to the copy since it became outdated. */
   readonly isModified: boolean;
+  /** Where containers have an anonymous volume with files inside the request's `outer` volume. */
+  readonly nestedPaths?: readonly string[];
 }
 
 /** `copies` are the volume's records, and `current` is what `findCurrentCopies` makes of them. */

@@ -69,7 +69,7 @@ export class DirectoryEngine implements VolumeEngine {
       Id: "1",
       Names: ["/db"],
       State: this.isPaused ? "paused" : "running",
-      Mounts: [{ Name, RW }],
+      Mounts: [{ Name, Destination: "/data", RW }],
     }));
   }
 

@@ -26,6 +26,7 @@ import { RestoreHolds } from "../records/restore-holds.ts";
 import { VolumeLocator } from "../records/volume-locator.ts";
 import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
+import { checkDataIds, type DataIds } from "./data-checks.ts";
 
 export interface SlotSource {
   readonly nodeId: string;
@@ -38,20 +39,16 @@ export interface SlotSource {
 export interface BackupPlan {
   readonly method: "command" | "live" | "pause";
   readonly slots: readonly SlotSource[];
-  /** The identity of each volume's data, by `VOLUME/SLOT`. */
-  readonly dataIds: Readonly<Record<string, string>>;
+  readonly dataIds: DataIds;
   /** Names the data that the backup omits. */
   readonly warning: string;
 }
-
-/** A file that has shrunk by more than this factor has probably lost its data. */
-const shrinkFactorMax = 10;
 
 /** `previousIds` are the `dataIds` of the previous backup. */
 export function planBackup(
   view: ReadView,
   service: Service,
-  previousIds: BackupPlan["dataIds"] = {},
+  previousIds: DataIds = {},
 ): Outcome<BackupPlan> {
   const words = splitCommand(readPolicy(backupCommandPolicy, service.spec));
   const method = words.length > 0 ? "command" : readPolicy(backupMethodPolicy, service.spec);
@@ -90,30 +87,17 @@ export function planBackup(
     );
   }
   const dataIds = listDataIds(locator, service);
-  const lost = findLostVolume(previousIds, dataIds, listSlots(view, service));
-  if (lost === undefined)
-    return succeed({ method, slots, dataIds, warning: describeOmissions(view, service, method) });
-  const what = `volume ${lost} was created again, unmounted or left on another node since the last backup, so nothing was saved`;
-  const back = "return to its data if 'swarmctl volume ls --local' lists it";
-  return obstacle(`${what}; ${back}, ${adviseOnLoss(service.spec.annotations.name)}`);
+  const loss = checkDataIds(
+    service.spec.annotations.name,
+    previousIds,
+    dataIds,
+    listSlots(view, service),
+  );
+  if (loss !== undefined) return obstacle(loss);
+  return succeed({ method, slots, dataIds, warning: describeOmissions(view, service, method) });
 }
 
-/** Returns a volume whose data the service no longer uses. Scaling down is no loss, as long as some of the data remains. */
-function findLostVolume(
-  previous: BackupPlan["dataIds"],
-  current: BackupPlan["dataIds"],
-  slots: readonly number[],
-): string | undefined {
-  const keys = Object.keys(previous);
-  const isKept = (key: string): boolean =>
-    Object.entries(current).some(
-      ([other, id]) => id === previous[key] && other.split("/")[0] === key.split("/")[0],
-    );
-  const lost = keys.filter((key) => !isKept(key)).map((key) => key.split("/"));
-  return lost.find(([, slot]) => lost.length === keys.length || slots.includes(Number(slot)))?.[0];
-}
-
-function listDataIds(locator: VolumeLocator, service: Service): BackupPlan["dataIds"] {
+function listDataIds(locator: VolumeLocator, service: Service): DataIds {
   const entries = listSlots(locator.view, service).flatMap((slot) =>
     locator
       .locateAll(slotOfService(service, slot))
@@ -131,22 +115,6 @@ function describeOmissions(view: ReadView, service: Service, method: BackupPlan[
   const names = listWrittenVolumes(view, service, 1).map(({ source }) => source);
   if (names.length < 2) return "";
   return `only the command's output is saved, not the files in ${nameSome(names)}; back up other data through another service`;
-}
-
-function adviseOnLoss(service: string): string {
-  return `run 'swarmctl backup restore ${service}', or accept the change with 'swarmctl backup run --force ${service}'`;
-}
-
-/** Saving such data would make it the latest backup, and push a good one out. */
-export function checkSize(
-  service: string,
-  path: string,
-  bytes: number,
-  previous = 0,
-): string | undefined {
-  if (bytes * shrinkFactorMax >= previous) return undefined;
-  const what = bytes === 0 ? "has become empty" : `has shrunk from ${previous} to ${bytes} bytes`;
-  return `${path.slice(1)} ${what}, so it was not saved; ${adviseOnLoss(service)}`;
 }
 
 /** Returns the slots that have a task or, if none has, those that have had data. */

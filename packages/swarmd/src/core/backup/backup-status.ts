@@ -166,7 +166,7 @@ export function acceptData(
 ): void {
   for (const [key, { dataIds }] of listRecords(tx, statusRecords)) {
     if (key === service || volumes.some((name) => dataIds.includes(`"${name}/`)))
-      changeRecord(tx, statusRecords, key, { sizes: "{}", dataIds: "{}" });
+      changeRecord(tx, statusRecords, key, { sizes: "{}", dataIds: "{}", needsForce: false });
   }
 }
 

@@ -1,11 +1,5 @@
 // Turns the backup of a lost swarm into the state of a new one, in which nothing runs until its data is back.
-import type {
-  BackupEntry,
-  ClusterSpec,
-  Resource,
-  Service,
-  StoreSnapshot,
-} from "@swarmkit/proto/types";
+import type { BackupEntry, ClusterSpec, Service, StoreSnapshot } from "@swarmkit/proto/types";
 import { isJob, isTerminal, isWanted } from "@swarmkit/spec";
 import {
   backupPolicy,
@@ -79,6 +73,7 @@ export function prepareRecovery(snapshot: StoreSnapshot, context: RecoveryContex
         served: requested,
         isForced: false,
         isCanceled: false,
+        needsForce: false,
         error: "",
       });
     putKit(tx, kit, Math.floor(now));
@@ -89,20 +84,28 @@ export function prepareRecovery(snapshot: StoreSnapshot, context: RecoveryContex
   return toSnapshot(draft.root);
 }
 
-/** A restore that was under way in a snapshot may have finished since, and repeating it would discard newer data. */
-export function interruptRestores(
+/**
+ * Prepares the restore of a snapshot file. A restore that was under way in it may have finished since, and repeating it would
+ * discard newer data. A backup could save an outdated copy, because the node with the current one may not have joined yet.
+ */
+export function suspendRepositoryJobs(
   snapshot: StoreSnapshot,
   stamp: Stamp,
 ): StoreSnapshot | undefined {
-  const isActive = (resource: Resource): boolean =>
-    resource.kind === restoreRecords.kind && isRestoreActive(restoreRecords.read(resource));
-  if (!snapshot.resources.some(isActive)) return undefined;
+  const kinds = [restoreRecords.kind, statusRecords.kind];
+  if (!snapshot.resources.some(({ kind }) => kinds.includes(kind))) return undefined;
   const draft = new Draft(fromSnapshot(snapshot, createRoot()).root, stamp);
   const error =
     "the swarm was restored from a snapshot, so this restore may have finished; check the data first";
   draft.run((tx) => {
     for (const [key, restore] of listRecords(tx, restoreRecords))
       if (isRestoreActive(restore)) finishRestore(tx, key, error);
+    for (const [key, { requested }] of listRecords(tx, statusRecords))
+      changeRecord(tx, statusRecords, key, {
+        needsForce: true,
+        isForced: false,
+        served: requested,
+      });
   });
   return toSnapshot(draft.root);
 }

@@ -288,3 +288,21 @@ test("no schedule starts a backup before ten past the hour after a recovery, not
   pass(world, 2 * minuteMs);
   expect(new Set(begun.map(({ key }) => key))).toEqual(new Set(["a", "b", swarmKey]));
 });
+
+test("after the restore of a snapshot file, each backup waits until it has been forced once", () => {
+  const world = new PlannerWorld(1);
+  const { begun, harness } = world;
+  world.enable();
+  for (const name of ["a", "b"]) world.deploy(name, "@hourly");
+  pass(world, 20 * minuteMs);
+  harness.change((tx) => {
+    for (const key of world.statuses.keys())
+      changeRecord(tx, statusRecords, key, { needsForce: true });
+  });
+  begun.length = 0;
+  harness.advance(hourMs);
+  expect(world.statuses.get("a")?.error).toContain("backup run --force a");
+  harness.change((tx) => runBackup({ serviceId: "a", force: true, cancel: false }, tx));
+  harness.advance(hourMs);
+  expect(begun.map(({ key }) => key)).toEqual(["a", "a"]);
+});

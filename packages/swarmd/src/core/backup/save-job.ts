@@ -55,6 +55,7 @@ export function beginSave(
   };
   const kit = findKit(store);
   if (!kit.ok) return fail(kit.message);
+  if (status.needsForce && !status.isForced) return fail(describeSuspension(key));
   const stored = store.get("service", status.serviceId);
   const service = stored && inForce(store, stored);
   const previous = status.isForced ? { dataIds: "{}", sizes: "{}" } : status;
@@ -96,8 +97,14 @@ export function finishSave(
   const { key, plan, prunes, repositoryId } = job;
   if (prunes) changeRecord(tx, repositoryRecords, currentKey, { prunedAt: wallNow });
   const dataIds = JSON.stringify(plan?.dataIds ?? {});
-  if (!("error" in outcome)) changeRecord(tx, statusRecords, key, { dataIds, repositoryId });
+  if (!("error" in outcome))
+    changeRecord(tx, statusRecords, key, { dataIds, repositoryId, needsForce: false });
   recordOutcome(tx, job, outcome, wallNow);
+}
+
+function describeSuspension(key: string): string {
+  const why = "the swarm was restored from a snapshot file, so the repository may have newer data";
+  return `${why}; once all hosts have rejoined and you have checked the data, run 'swarmctl backup run --force ${key}'`;
 }
 
 /** Any client can write a record. */

@@ -11,7 +11,7 @@ import { mkdir, readdir, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { getCodec } from "@swarmkit/proto";
 import type { Cluster } from "@swarmkit/proto/types";
-import { interruptRestores } from "../../../core/backup/recovery.ts";
+import { suspendRepositoryJobs } from "../../../core/backup/recovery.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import { unlockKeyOf } from "../../../core/model/unlock-key.ts";
 import { toDiskError } from "../../base/disk-error.ts";
@@ -179,7 +179,7 @@ async function writeLog(
   const { index, term } = backup.header;
   const changed = isRecovery
     ? undefined
-    : interruptRestores(backup.store, { index: index + 1, now: nowMs });
+    : suspendRepositoryJobs(backup.store, { index: index + 1, now: nowMs });
   await createRestoredLog({
     files: systemWalFiles,
     directories: { wal: paths.wal, snapshots: paths.snapshots },

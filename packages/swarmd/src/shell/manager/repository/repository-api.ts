@@ -1,7 +1,5 @@
 // Serves the requests that need the backup repository itself, and performs the planner's jobs.
 import { randomBytes } from "node:crypto";
-import { createReadStream } from "node:fs";
-import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type {
   EnableBackupsRequest,
@@ -17,21 +15,17 @@ import {
   ensurePassword,
   findKit,
 } from "../../../core/backup/repository.ts";
-import type {
-  ImagesJob,
-  RepositoryJob,
-  RepositoryResult,
-} from "../../../core/backup/repository-planner.ts";
-import { listBlobs } from "../../../core/images/pushed-images.ts";
+import type { RepositoryJob, RepositoryResult } from "../../../core/backup/repository-planner.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
 import { findCluster } from "../../../core/store/find-cluster.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
-import { imagesFile, type JobContext, type RepositoryServices } from "./job-context.ts";
+import type { JobContext, RepositoryServices } from "./job-context.ts";
 import { Restic } from "./restic.ts";
 import { RestoreRun } from "./restore-backup.ts";
+import { restoreImages } from "./restore-images.ts";
 import { BackupRun } from "./save-backup.ts";
 
 /** Each request runs a restic process, which takes up to 100 MiB. */
@@ -83,7 +77,7 @@ export class RepositoryApi {
     try {
       const saved = job.kind === "save" ? await new BackupRun(context, job).run() : undefined;
       if (job.kind === "restore") await new RestoreRun(context, job, abort).run();
-      if (job.kind === "images") await restoreImages(context, job);
+      if (job.kind === "images") await restoreImages(context, job.backupId);
       this.#log.info("a backup or restore has finished", fields);
       return saved ?? { error: "" };
     } catch (cause) {
@@ -126,33 +120,4 @@ async function abortWhenCanceled(
     await pause(clock, cancelCheckMs, signal);
     if (findStatus(store.view(), key).isCanceled) abort.abort(new Error("the backup was canceled"));
   }
-}
-
-/** The other managers then copy the blobs from this one. One damaged blob does not hold up the others. */
-async function restoreImages(context: JobContext, { backupId }: ImagesJob): Promise<void> {
-  const { blobs, paths, restic, store } = context;
-  const needed = listBlobs(store.view());
-  if (needed.size === 0) return;
-  const backup = (await restic.list()).complete.find(({ id }) => id === backupId);
-  const file = backup?.files.find(({ path }) => path === imagesFile);
-  const directory = join(paths.restic, "images");
-  let missingCount = 0;
-  try {
-    if (file !== undefined) await restic.readDirectory(file, directory);
-    for (const [digest, size] of needed) {
-      const path = join(directory, digest.slice("sha256:".length));
-      await blobs.files
-        .write({ digest, size }, async function* (start) {
-          yield* createReadStream(path, { start });
-        })
-        .catch(() => (missingCount += 1));
-      await rm(path, { force: true });
-    }
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
-  if (missingCount === 0) return;
-  const remedy =
-    "check the manager's disk space, or push the images that 'swarmctl image ls' marks as missing";
-  throw new Error(`${missingCount} of ${needed.size} layers are missing; ${remedy}`);
 }

@@ -18,7 +18,7 @@ const streamIdleMs: Millis = 10 * 60_000;
 /** For the commands that print nothing while they work. */
 const silentMs: Millis = 12 * 3_600_000;
 const outputBytesMax = 64 * 1024 * 1024;
-const forgottenAtOnceMax = 1000;
+const argumentsMax = 1000;
 /** ssh and restic read keys only from files, and these must not reach a disk. */
 export const memoryDirectory = "/dev/shm";
 const inheritedNames = /^(PATH|HOME|TMPDIR|SSL_CERT_(FILE|DIR)|(HTTPS?|NO)_PROXY)$/i;
@@ -92,15 +92,21 @@ export class Restic {
     }
   }
 
-  async readDirectory({ snapshotId }: BackupFile, target: string): Promise<void> {
-    const words = ["restore", "--no-lock", "--quiet", "--target", target, snapshotId];
+  /** Reads at least these files of a directory, and ignores those that it lacks. */
+  async readFiles(
+    { snapshotId }: BackupFile,
+    names: readonly string[],
+    target: string,
+  ): Promise<void> {
+    const only = names.length > argumentsMax ? [] : names.map((name) => `--include=${name}`);
+    const words = ["restore", "--no-lock", "--quiet", "--target", target, ...only, snapshotId];
     await this.#run({ words, idleMs: silentMs });
   }
 
   async forget(backups: readonly BackupEntry[]): Promise<void> {
     const ids = backups.flatMap(({ files }) => files.map(({ snapshotId }) => snapshotId));
     if (ids.length === 0) return;
-    const words = ["forget", "--quiet", ...ids.slice(0, forgottenAtOnceMax)];
+    const words = ["forget", "--quiet", ...ids.slice(0, argumentsMax)];
     await this.#run({ words, idleMs: streamIdleMs }, { unlocks: true });
   }
 

@@ -2,7 +2,7 @@
 import { mkdir } from "node:fs/promises";
 import { isRestoreActive, restoreRecords } from "@swarmkit/spec/backups";
 import type { VolumeInspection } from "@swarmkit/spec/local-data";
-import { checkSize, type SlotSource } from "../../../core/backup/backup-plan.ts";
+import type { SlotSource } from "../../../core/backup/backup-plan.ts";
 import type { BackupOutcome } from "../../../core/backup/backup-status.ts";
 import {
   type Catalog,
@@ -10,6 +10,7 @@ import {
   findLiveOriginal,
   toTags,
 } from "../../../core/backup/catalog.ts";
+import { checkNested, checkSize } from "../../../core/backup/data-checks.ts";
 import { selectExpired } from "../../../core/backup/retention.ts";
 import type { SaveJob } from "../../../core/backup/save-job.ts";
 import { listBlobs } from "../../../core/images/pushed-images.ts";
@@ -17,6 +18,7 @@ import { listRecords } from "../../../core/records/records.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { imagesFile, type JobContext, removeStaged, stateFile, volumesOn } from "./job-context.ts";
 import type { SnapshotHead } from "./restic.ts";
+import { restoreBlobs } from "./restore-images.ts";
 import { TaskCommand } from "./task-command.ts";
 import { Trailer } from "./trailer.ts";
 
@@ -43,7 +45,7 @@ export class BackupRun {
       throw new Error(`${what}; ${remedy}`);
     }
     this.#fileCount = plan?.slots.flatMap(({ files }) => files).length ?? 0;
-    const omitted = plan === undefined ? await this.#saveSwarm() : plan.warning;
+    const omitted = plan === undefined ? await this.#saveSwarm(catalog) : plan.warning;
     for (const slot of plan?.slots ?? []) await this.#saveSlot(slot);
     const kept = await this.#expire(catalog).then(
       () => "",
@@ -59,19 +61,25 @@ export class BackupRun {
   }
 
   /** The state comes first: an image that is pushed meanwhile is then merely not needed. Returns a warning. */
-  async #saveSwarm(): Promise<string> {
+  async #saveSwarm({ complete }: Catalog): Promise<string> {
     const { blobs, paths, restic, saveState, store } = this.#context;
     const file = { slot: 0, source: "", hostname: "" };
     const hasImages = listBlobs(store.view()).size > 0;
     this.#fileCount = hasImages ? 2 : 1;
     await this.#saveFile({ ...file, path: stateFile }, saveState());
-    let [bytes, missingCount] = [0, 0];
+    const lost = new Map<string, number>();
+    let bytes = 0;
     for (const [digest, size] of listBlobs(store.view())) {
       bytes += size;
-      await blobs.keeper.copy({ digest, size }).catch(() => (missingCount += 1));
+      await blobs.keeper.copy({ digest, size }).catch(() => lost.set(digest, size));
     }
     if (!hasImages && bytes > 0) throw new Error("the first image was pushed during the backup");
     if (!hasImages) return "";
+    // A backup that lacks these blobs would displace the ones that have them.
+    const previous = complete.findLast(({ files }) =>
+      files.some(({ path }) => path === imagesFile),
+    );
+    const missingCount = await restoreBlobs(this.#context, previous, lost);
     // restic refuses to save nothing, which is all there is if every blob has been lost.
     await mkdir(`${paths.blobs}/.keep`, { recursive: true, mode: 0o700 });
     await restic.saveDirectory(
@@ -106,7 +114,10 @@ export class BackupRun {
         : { stagings: [volume, ...others] };
       for (const [index, file] of files.entries()) {
         const call = { volume: stagings[index] ?? "", operation: "inspect" } as const;
-        const { hasFiles } = await node.ask<VolumeInspection>(call, signal);
+        const inspect = { ...call, query: `outer=${file.volume}` };
+        const { hasFiles, nestedPaths = [] } = await node.ask<VolumeInspection>(inspect, signal);
+        const problem = checkNested(store.view(), file.volume, nestedPaths);
+        if (problem !== undefined) throw new Error(problem);
         const trailer = new Trailer();
         const options = `trailer=${trailer.success}${isPaused ? "&strict" : ""}`;
         const archive = node.stream({ ...call, operation: "export", query: options }, signal);

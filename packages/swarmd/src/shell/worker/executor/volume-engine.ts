@@ -33,7 +33,11 @@ export interface VolumeUser {
   readonly Id: string;
   readonly Names: readonly string[];
   readonly State: string;
-  readonly Mounts: readonly { readonly Name?: string | undefined; readonly RW: boolean }[];
+  readonly Mounts: readonly {
+    readonly Name?: string | undefined;
+    readonly Destination: string;
+    readonly RW: boolean;
+  }[];
 }
 
 /** Whether swarmd can write to the engine's volumes. An empty directory at their path does not count. */

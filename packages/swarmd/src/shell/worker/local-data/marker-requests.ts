@@ -5,11 +5,17 @@ import { toMarker } from "@swarmkit/spec/records";
 import { handOver } from "../../../core/volume-copy/markers.ts";
 import { runConfined } from "./confined.ts";
 import { hasFiles, markerPath } from "./marker-file.ts";
+import { listNestedPaths } from "./nested-volumes.ts";
 import { VolumeError } from "./volume-error.ts";
 import { jsonReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 
 /** Brings the index up to date, and tells what it does not record. */
-export async function inspect({ volumes, name, signal }: VolumeRequest): Promise<VolumeReply> {
+export async function inspect({
+  volumes,
+  name,
+  query,
+  signal,
+}: VolumeRequest): Promise<VolumeReply> {
   await volumes.reports.report();
   let directory = "";
   const marker = await volumes.markers.change(name, signal, (old, path) => {
@@ -18,7 +24,9 @@ export async function inspect({ volumes, name, signal }: VolumeRequest): Promise
   });
   const isModified = marker.state === "outdated" && (await isChangedSinceMarker(directory, signal));
   const inspection: VolumeInspection = { hasFiles: await hasFiles(directory), isModified };
-  return jsonReply(inspection);
+  const outer = query.get("outer");
+  if (outer === null) return jsonReply(inspection);
+  return jsonReply({ ...inspection, nestedPaths: await listNestedPaths(volumes, outer, signal) });
 }
 
 export async function freeze({ volumes, name, query }: VolumeRequest): Promise<VolumeReply> {
