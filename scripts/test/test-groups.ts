@@ -58,6 +58,7 @@ export const gateTests: readonly string[] = [
 
 /** These require that no request fails while their clients have real timeouts, so nothing runs beside them. */
 export const exclusiveTests: readonly string[] = [
+  "test/integration/engine-migration.test.ts",
   "test/integration/engine-overlays.test.ts",
   "test/integration/shop.test.ts",
   "test/integration/shop-maintenance.test.ts",
