@@ -190,6 +190,8 @@ test.each([
       ...app,
       added,
       `recover ${names}`,
+      // Repeating the restore does not end the hold.
+      "backup restore db",
       ...count,
       "backup restore db --cancel",
       ...count,

@@ -153,7 +153,7 @@ async function checkEnd(world: VolumeWorld): Promise<void> {
   for (const task of world.view.find("task", { by: "task-state", state: "PENDING" })) {
     if (task.desiredState !== "RUNNING" || task.status.err.includes("other data is on")) continue;
     // BackupWorld checks that a hold is justified.
-    if (task.status.err.includes("could not be restored")) continue;
+    if (/^the restore of \S+ is incomplete/.test(task.status.err)) continue;
     const isSimple = mountsOf(task).every(
       ({ stream, volume }) =>
         world.oracle.latestOf(stream).length === 1 &&

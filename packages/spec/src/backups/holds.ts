@@ -6,7 +6,7 @@ export const recoveryHold: string =
 
 export function formatVolumeHold(volume: string, service: string, hasFailed: boolean): string {
   return hasFailed
-    ? `volume ${volume} could not be restored; run 'swarmctl backup restore ${service}' again, or add --cancel to start without the backup`
+    ? `the restore of ${service} is incomplete; fix the cause that 'swarmctl backup status' shows and run 'swarmctl backup restore ${service}' again, or add --cancel to start without the missing data`
     : `waiting for volume ${volume} to be restored from a backup`;
 }
 
@@ -24,6 +24,6 @@ export function readRestoreHold({ status: { err, state } }: Task): RestoreHold |
     const remedy = "wait; 'swarmctl backup status' shows the state of the restore";
     return { why: `${awaited} is being restored from a backup`, remedy };
   }
-  const [, why, remedy = ""] = /^(volume \S+ could not be restored); (.*)/.exec(err) ?? [];
+  const [, why, remedy = ""] = /^(the restore of \S+ is incomplete); (.*)/.exec(err) ?? [];
   return why === undefined ? undefined : { why, remedy };
 }

@@ -144,7 +144,7 @@ test.each([{}, awaiting("the node is drained"), leftOn("nodebid")])(
 test.each([
   [recoveryHold, "the swarm is being recovered", /backup recover'/],
   [formatVolumeHold("data", "db", false), "volume data is being restored from a backup", /^wait/],
-  [formatVolumeHold("data", "db", true), "volume data could not be restored", /restore db' again/],
+  [formatVolumeHold("data", "db", true), "the restore of db is incomplete", /restore db' again/],
 ])("why explains the hold %j", async (err, cause, remedy) => {
   expect(await why(pending(err))).toMatchObject({
     summary: expect.stringMatching(/^is waiting for a restore/),

@@ -169,7 +169,7 @@ function toFailure(name: string, restore: RestoreRecord): CliError {
     what,
     why: restore.error,
     remedy: restore.isIncomplete
-      ? `the service stays stopped; fix the cause, then run 'swarmctl backup restore ${name}'`
+      ? `the service stays stopped; fix the cause, then run 'swarmctl backup restore ${name}', or add --cancel to start without the missing data`
       : "its data is unchanged; fix the cause, then run the command again",
   });
 }

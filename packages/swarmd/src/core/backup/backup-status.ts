@@ -16,7 +16,7 @@ import { readLabel } from "@swarmkit/spec/labels";
 import { isPolicySet, readPolicy } from "@swarmkit/spec/policies";
 import { findNextTime } from "@swarmkit/spec/releases";
 import { notFound } from "../control/refusals.ts";
-import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
+import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { inForce } from "../records/in-force.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
@@ -112,7 +112,7 @@ export function runBackup(
 
 function cancelBackup(tx: WriteTransaction, key: string): Outcome<RunBackupResponse> {
   const { isRunning, served } = findStatus(tx, key);
-  if (!isRunning) return refuse("not-found", `no backup of ${key} is running`);
+  if (!isRunning) return obstacle(`no backup of ${key} is running; see 'swarmctl backup status'`);
   changeRecord(tx, statusRecords, key, { isCanceled: true });
   return succeed({ ticket: served });
 }
@@ -146,6 +146,8 @@ export function recordOutcome(
     const nextAt = Math.min(old.nextAt, wallNow);
     putRecord(tx, statusRecords, key, {
       ...served,
+      // A request that was queued would start the canceled backup again at once.
+      ...(old.isCanceled && { served: old.requested, isForced: false }),
       nextAt,
       plannedAt: wallNow,
       retryAt,

@@ -11,7 +11,8 @@ import type { RestorePlan } from "./restore-plan.ts";
 /** Omits the volumes that already have the data of another service's newer backup. */
 export function omitSuperseded(view: ReadView, service: Service, plan: RestorePlan): RestorePlan {
   const { own, others } = listRestores(view, service);
-  if (own === undefined) return plan;
+  // A backup that the user has chosen wins.
+  if (own === undefined || own.backupId !== "") return plan;
   const newer = others.filter(([, { savedAt }]) => savedAt > own.savedAt);
   const notes = [...plan.notes];
   const slots = plan.slots.map((target) => ({
@@ -40,10 +41,11 @@ export function describeMissing(view: ReadView, service: Service): string | unde
     .flatMap((slot) => listWrittenVolumes(view, service, slot).map(({ name }) => name))
     .filter((name) => !covered.includes(name));
   if (missing.length === 0) return undefined;
-  return `its backup was restored, but lacks volume ${nameSome([...new Set(missing)])}`;
+  const what = `its backup was restored, but lacks volume ${nameSome([...new Set(missing)])}`;
+  return `${what}; 'swarmctl backup ls' shows whether an older backup has it`;
 }
 
-/** `own` is undefined if the user has asked for the service's restore, and so has chosen its backup. */
+/** Includes the restores with which the user repeats a failed one. */
 function listRestores(
   view: ReadView,
   { id }: Service,
@@ -52,6 +54,6 @@ function listRestores(
   readonly others: readonly (readonly [string, RestoreRecord])[];
 } {
   const all = [...listRecords(view, restoreRecords)].filter(([, it]) => it.isRecovery);
-  const [, own] = all.find(([, it]) => it.serviceId === id && it.backupId === "") ?? [];
+  const [, own] = all.find(([, it]) => it.serviceId === id) ?? [];
   return { own, others: all.filter(([, it]) => it.serviceId !== id) };
 }

@@ -39,6 +39,7 @@ import { findStatus } from "./backup-status.ts";
 import { putKit } from "./repository.ts";
 import { listAllVolumes } from "./restore-requests.ts";
 import { finishRestore, removeLoader } from "./restore-steps.ts";
+import { describeSuspension } from "./save-job.ts";
 import { describeNodes } from "./successors.ts";
 
 export interface RecoveryContext
@@ -103,6 +104,7 @@ export function suspendRepositoryJobs(
     for (const [key, { requested }] of listRecords(tx, statusRecords))
       changeRecord(tx, statusRecords, key, {
         needsForce: true,
+        error: describeSuspension(key),
         isForced: false,
         served: requested,
       });

@@ -102,7 +102,7 @@ export function finishSave(
   recordOutcome(tx, job, outcome, wallNow);
 }
 
-function describeSuspension(key: string): string {
+export function describeSuspension(key: string): string {
   const why = "the swarm was restored from a snapshot file, so the repository may have newer data";
   return `${why}; once all hosts have rejoined and you have checked the data, run 'swarmctl backup run --force ${key}'`;
 }
