@@ -100,4 +100,7 @@ export const resourceKinds = {
   revision: "swarmkit.ts.revision",
   revisionMessage: "swarmkit.ts.revision-message",
   stackRevision: "swarmkit.ts.stack-revision",
+  user: "swarmkit.ts.user",
+  userKey: "swarmkit.ts.user-key",
+  loginRule: "swarmkit.ts.login-rule",
 } as const;

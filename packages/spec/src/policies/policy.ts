@@ -15,6 +15,7 @@ export const leaderFeatures = [
   "volume-index",
   "route-options",
   "backups",
+  "users",
 ] as const;
 
 export type LeaderFeature = (typeof leaderFeatures)[number];

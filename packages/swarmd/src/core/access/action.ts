@@ -11,10 +11,15 @@ export type Verb =
   | "delete"
   /** Sends arbitrary requests to a node's engine, including those that run commands. */
   | "exec"
+  /** Tells the caller about itself and the managers, or continues its own session. Every valid key may do this. */
+  | "identify"
+  /** Exchanges a token for a key. It is the only verb that an unknown key may use. */
+  | "login"
   /** Takes part in the swarm as a node. No user may do this, because the handlers trust the caller's node ID. */
   | "participate";
 
 export type ResourceType =
+  | "audit"
   | "backup"
   | "cluster"
   | "config"
@@ -35,6 +40,8 @@ export type ResourceType =
   | "task"
   | "unlock-key"
   | "usage"
+  /** Users, their keys and login rules. */
+  | "user"
   | "volume";
 
 export interface Action {

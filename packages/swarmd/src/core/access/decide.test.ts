@@ -1,6 +1,7 @@
 import { getCodec } from "@swarmkit/proto";
 import { expect, test } from "vitest";
-import { decide, readOnlyUser } from "./decide.ts";
+import { readOnlyPrincipal } from "../model/principal.ts";
+import { decide } from "./decide.ts";
 import { withoutSecrets } from "./redaction.ts";
 import { findRouteAction } from "./route-actions.ts";
 
@@ -18,7 +19,7 @@ test.each([
     "/as/sent: not allowed on the read-only socket, because the response may contain secrets",
   ],
 ])("a viewer is refused %s %s", (method, path, message) => {
-  const decision = decide(readOnlyUser, findRouteAction(method, path, "/as/sent"));
+  const decision = decide(readOnlyPrincipal, findRouteAction(method, path, "/as/sent"));
   expect(decision).toEqual({ ok: false, code: "permission-denied", message });
 });
 

@@ -1,39 +1,28 @@
 // Decides what a principal may do and see. Every RPC, Docker API route and engine request is checked here.
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
-import type { Principal, UserPrincipal } from "../model/principal.ts";
+import type { Principal } from "../model/principal.ts";
 import type { Action } from "./action.ts";
 import { canHideSecrets } from "./hide-secrets.ts";
 import { type Redaction, unredacted, withoutSecrets } from "./redaction.ts";
 
-type Role = (action: Action) => Outcome<Redaction>;
-
-/** The client of the read-only Docker API. */
-export const readOnlyUser: UserPrincipal = { kind: "user", name: "read-only", role: "viewer" };
-
 const unrestricted = succeed(unredacted);
-const roles: ReadonlyMap<string, Role> = new Map([["viewer", decideForViewer]]);
 
 /** Refuses an action unless a rule allows it. Otherwise returns the redaction to apply to the request and its results. */
 export function decide(principal: Principal, action: Action): Outcome<Redaction> {
-  switch (principal.kind) {
-    case "local":
-      return unrestricted;
-    case "node":
-      if (principal.isManager || action.verb === "participate") return unrestricted;
-      return deny(`${action.name}: only managers may make this request`);
-    case "user": {
-      if (action.verb === "participate")
-        return deny(`${action.name}: only nodes may make this request`);
-      const role = roles.get(principal.role);
-      return (
-        role?.(action) ??
-        deny(`${action.name}: the role ${principal.role} is unknown to this manager`)
-      );
-    }
+  const { name, verb } = action;
+  if (principal.kind === "local") return unrestricted;
+  if (principal.kind === "node") {
+    if (principal.isManager || verb === "participate") return unrestricted;
+    return deny(`${name}: only managers may make this request`);
   }
+  if (principal.kind === "guest") return verb === "login" ? unrestricted : deny(principal.reason);
+  if (verb === "participate") return deny(`${name}: only nodes may make this request`);
+  if (principal.kind === "read-only") return decideForReadOnly(action);
+  if (principal.role === "admin" || verb === "identify" || verb === "login") return unrestricted;
+  return deny(`${name}: the role ${principal.role} is unknown to this manager`);
 }
 
-function decideForViewer({ name, resource, response, verb }: Action): Outcome<Redaction> {
+function decideForReadOnly({ name, resource, response, verb }: Action): Outcome<Redaction> {
   if (verb !== "read" && verb !== "reveal") return deny(`${name}: this socket is read-only`);
   if (verb === "read" && (response === undefined || canHideSecrets(response)))
     return succeed(withoutSecrets);

@@ -85,7 +85,7 @@ describe("forwarded calls", () => {
 });
 
 describe("a principal that the sender names", () => {
-  const user = { kind: "user", name: "ci", role: "viewer" } as const;
+  const user = { kind: "read-only" } as const;
 
   test("replaces a manager's identity, so that a user never acts as a node", () => {
     const decision = authorize(

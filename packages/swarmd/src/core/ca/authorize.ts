@@ -2,9 +2,12 @@
 // `core/access/decide.ts` then applies the rules for the caller's principal.
 import type { Outcome } from "../lib/outcome.ts";
 import {
+  type GuestPrincipal,
   type LocalPrincipal,
   localPrincipal,
   type Principal,
+  type ReadOnlyPrincipal,
+  readOnlyPrincipal,
   type UserPrincipal,
 } from "../model/principal.ts";
 
@@ -24,15 +27,23 @@ export type Peer =
   | { readonly kind: "local"; readonly address: string }
   /** The client presented no certificate. */
   | { readonly kind: "anonymous"; readonly address: string }
-  | { readonly kind: "node"; readonly address: string; readonly certificate: CertificateIdentity };
+  | { readonly kind: "node"; readonly address: string; readonly certificate: CertificateIdentity }
+  /** A client on the users' port, which has proved that it holds this key. The ID is empty if it presented none. */
+  | { readonly kind: "key"; readonly address: string; readonly keyId: string };
 
 /**
- * A user that this manager has authenticated. A user is never the `Peer` of a gRPC connection: calls on those are
- * forwarded as bytes, which cannot be redacted.
+ * A client of a read-only Docker API socket. It is never the `Peer` of a gRPC connection: the manager that accepts its
+ * requests must redact the responses, and calls on those connections are forwarded as bytes.
  */
-export interface UserPeer extends UserPrincipal {
+export interface ReadOnlyPeer extends ReadOnlyPrincipal {
   readonly address: string;
 }
+
+/**
+ * A manager forwards a user's key as an identity with this role. No certificate has it, so a leader that cannot
+ * enforce roles, such as Docker or an earlier release, refuses the request.
+ */
+export const userRole = "swarm-user";
 
 /** Metadata with which a manager that forwards a request identifies the original caller. */
 export interface ForwardedMetadata {
@@ -43,7 +54,7 @@ export interface ForwardedMetadata {
   readonly roles: readonly string[];
   readonly address: string;
   /** Set if the sender forwards the request under its own certificate, for a client that has none. */
-  readonly principal?: LocalPrincipal | UserPrincipal;
+  readonly principal?: LocalPrincipal | ReadOnlyPrincipal;
 }
 
 export interface AuthorizationRule {
@@ -58,6 +69,8 @@ export interface AuthorizationContext {
   /** The ID of this node. Local callers act as this node. */
   readonly nodeId: string;
   isBlacklisted(nodeId: string): boolean;
+  /** Omitted where there is no store, and therefore no users. */
+  readonly authenticate?: (keyId: string) => UserPrincipal | GuestPrincipal;
   /**
    * Whether a node has been demoted to worker. Its manager certificate remains valid for TLS after the demotion.
    * Omitted where only the certificate should be trusted, because the local state may be older than the caller's.
@@ -85,7 +98,7 @@ export interface Caller {
  */
 export function authorize(
   rule: AuthorizationRule,
-  peer: Peer | UserPeer,
+  peer: Peer | ReadOnlyPeer,
   forwarded: ForwardedMetadata,
   context: AuthorizationContext,
 ): Outcome<Caller> {
@@ -98,7 +111,8 @@ export function authorize(
       address,
     });
   }
-  if (peer.kind === "user") return allowed(asUser(peer, address));
+  if (peer.kind === "read-only") return allowed(asClient(readOnlyPrincipal, address));
+  if (peer.kind === "key") return authorizeKey(peer.keyId, address, context);
   if (forwarded.isForwarded) return authorizeForwarded(rule, peer, forwarded, context);
   if (peer.kind === "anonymous") {
     return rule.insecure
@@ -113,7 +127,7 @@ export function authorize(
     // Only a manager may name a principal, and no principal has more rights than a manager.
     if (principal === undefined || caller.role !== "swarm-manager") return allowed(caller);
     return allowed(
-      principal.kind === "user" ? asUser(principal, address) : { ...caller, principal },
+      principal.kind === "read-only" ? asClient(principal, address) : { ...caller, principal },
     );
   }
   // Methods that allow anonymous callers treat an unacceptable certificate as no certificate.
@@ -122,7 +136,7 @@ export function authorize(
 
 function authorizeForwarded(
   rule: AuthorizationRule,
-  peer: Exclude<Peer, { kind: "local" }>,
+  peer: Extract<Peer, { kind: "anonymous" | "node" }>,
   forwarded: ForwardedMetadata,
   context: AuthorizationContext,
 ): Outcome<Caller> {
@@ -134,6 +148,7 @@ function authorizeForwarded(
   // it had been removed.
   if (refusal !== undefined) return denied(refusal);
   const { address, nodeId, organization, roles } = forwarded;
+  if (roles.includes(userRole)) return authorizeKey(nodeId, address, context);
   if (nodeId === "" || organization === "" || roles.length === 0) {
     return rule.insecure
       ? allowed(asAnonymous(address))
@@ -146,6 +161,17 @@ function authorizeForwarded(
     return allowed({ ...asNode(certificate, address), forwardedBy: forwarder.nodeId });
   }
   return rule.insecure ? allowed(asAnonymous(address)) : denied(forwardedRefusal);
+}
+
+function authorizeKey(
+  keyId: string,
+  address: string,
+  context: AuthorizationContext,
+): Outcome<Caller> {
+  const principal = context.authenticate?.(keyId);
+  return principal === undefined
+    ? denied("this server has no users")
+    : allowed(asClient(principal, address));
 }
 
 /** Replaces the manager role with the worker role if the node has been demoted. */
@@ -190,8 +216,8 @@ function asAnonymous(address: string): Caller {
   };
 }
 
-function asUser({ name, role }: UserPrincipal, address: string): Caller {
-  return { principal: { kind: "user", name, role }, nodeId: "", role: undefined, address };
+function asClient(principal: Principal, address: string): Caller {
+  return { principal, nodeId: "", role: undefined, address };
 }
 
 function allowed(caller: Caller): Outcome<Caller> {

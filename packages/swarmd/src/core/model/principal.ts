@@ -1,9 +1,22 @@
+import type { Grant } from "@swarmkit/spec/access";
+import type { Millis } from "../lib/time.ts";
+
 /** The identity on whose behalf a request runs. `core/access/decide.ts` decides what each one may do. */
-export type Principal = LocalPrincipal | NodePrincipal | UserPrincipal;
+export type Principal =
+  | LocalPrincipal
+  | ReadOnlyPrincipal
+  | NodePrincipal
+  | UserPrincipal
+  | GuestPrincipal;
 
 /** A client of a manager's control socket or read-write Docker API. Whoever can connect controls the manager. */
 export interface LocalPrincipal {
   readonly kind: "local";
+}
+
+/** A client of a read-only Docker API socket. */
+export interface ReadOnlyPrincipal {
+  readonly kind: "read-only";
 }
 
 export interface NodePrincipal {
@@ -13,13 +26,25 @@ export interface NodePrincipal {
   readonly isManager: boolean;
 }
 
-/** A client that a manager has authenticated, and whose rights are limited by a role. */
-export interface UserPrincipal {
+/** A client of the users' port whose key is valid. */
+export interface UserPrincipal extends Grant {
   readonly kind: "user";
-  /** Printable ASCII, because it is forwarded in a header. */
   readonly name: string;
-  /** A manager of a newer release may forward a role that is unknown here. Such a role has no rights. */
-  readonly role: string;
+  readonly keyId: string;
+  /** When the key expires, by the wall clock. Infinity if it does not. */
+  readonly expiresAt: Millis;
+}
+
+/** A client of the users' port whose key is unknown, expired or revoked. It may only log in. */
+export interface GuestPrincipal {
+  readonly kind: "guest";
+  /** Empty if the client presented no key. */
+  readonly keyId: string;
+  /** The user who had the key. Empty if the key is unknown. */
+  readonly name: string;
+  /** Why the key is not valid, and what to do. */
+  readonly reason: string;
 }
 
 export const localPrincipal: LocalPrincipal = { kind: "local" };
+export const readOnlyPrincipal: ReadOnlyPrincipal = { kind: "read-only" };

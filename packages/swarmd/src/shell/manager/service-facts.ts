@@ -1,5 +1,6 @@
 // The state of the manager and its swarm that the API reads on each request.
 import { randomBytes } from "node:crypto";
+import { authenticate } from "../../core/access/authenticate.ts";
 import type { AuthorizationContext } from "../../core/ca/authorize.ts";
 import type { ControlContext } from "../../core/control/context.ts";
 import type { IdSource } from "../../core/lib/ids.ts";
@@ -38,6 +39,7 @@ export function createServiceFacts(sources: Sources): ServiceFacts {
       nodeId,
       isBlacklisted: (id) =>
         Object.hasOwn(findCluster(store.view())?.blacklistedCertificates ?? {}, id),
+      authenticate: (keyId) => authenticate(store.view(), keyId, Date.now()),
       isDemoted: (id) => {
         const node = store.view().get("node", id);
         return node?.role === "WORKER" && node.spec.desiredRole === "WORKER";

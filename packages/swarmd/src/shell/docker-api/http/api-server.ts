@@ -10,12 +10,12 @@ import { createServer as createTlsServer } from "node:https";
 import type { Socket } from "node:net";
 import { pipeline } from "node:stream/promises";
 import type { SecureContextOptions } from "node:tls";
-import { decide, readOnlyUser } from "../../../core/access/decide.ts";
+import { decide } from "../../../core/access/decide.ts";
 import { findRouteAction } from "../../../core/access/route-actions.ts";
 import { newestVersion, readVersion, splitVersion } from "../../../core/docker-api/versions.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import { localPrincipal } from "../../../core/model/principal.ts";
+import { localPrincipal, readOnlyPrincipal } from "../../../core/model/principal.ts";
 import type { Logger } from "../../base/log.ts";
 import { version as softwareVersion } from "../../base/version.ts";
 import type { Answer } from "./answer.ts";
@@ -50,7 +50,7 @@ export interface ApiServerOptions {
   readonly routes: readonly Route[];
   /** TLS certificates, for a TCP listener. */
   readonly tls?: SecureContextOptions | undefined;
-  /** Gives every client the viewer role. */
+  /** Lets every client only read, without secrets. */
   readonly isReadOnly: boolean;
   /** Plugins that must approve each request. */
   readonly authorization?: AuthorizationPlugins | undefined;
@@ -184,7 +184,7 @@ export class ApiServer {
     const version = take(readVersion(asked));
     checkAge(found, version);
     response.setHeader("Docker-Experimental", "false");
-    const principal = this.#options.isReadOnly ? readOnlyUser : localPrincipal;
+    const principal = this.#options.isReadOnly ? readOnlyPrincipal : localPrincipal;
     const redaction = take(
       decide(principal, findRouteAction(route.method, route.path, url.pathname)),
     );

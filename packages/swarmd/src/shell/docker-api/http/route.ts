@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import type { Redaction } from "../../../core/access/redaction.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import type { LocalPrincipal, UserPrincipal } from "../../../core/model/principal.ts";
+import type { LocalPrincipal, ReadOnlyPrincipal } from "../../../core/model/principal.ts";
 import type { Answer } from "./answer.ts";
 
 export interface BodyLimits {
@@ -20,7 +20,7 @@ export interface ApiCall {
   readonly request: IncomingMessage;
   /** Undefined selects the default limits. */
   readonly bodyLimits?: BodyLimits | undefined;
-  readonly principal: LocalPrincipal | UserPrincipal;
+  readonly principal: LocalPrincipal | ReadOnlyPrincipal;
   /** Apply this to what an engine returns. The manager's responses are already redacted. */
   readonly redaction: Redaction;
   /** The body, if it was already read for the authorization plugins. */

@@ -1,8 +1,15 @@
 // The metadata with which a forwarding manager identifies the original client. Names and semantics are SwarmKit's,
-// except for the keys that name a user.
+// except for the keys that mark a read-only client.
 import type { OutgoingHttpHeaders } from "node:http2";
 import { Metadata } from "@grpc/grpc-js";
-import type { Caller, ForwardedMetadata, Peer, UserPeer } from "../../../core/ca/authorize.ts";
+import {
+  type Caller,
+  type CertificateIdentity,
+  type ForwardedMetadata,
+  type Peer,
+  type ReadOnlyPeer,
+  userRole,
+} from "../../../core/ca/authorize.ts";
 
 /** Holds the address of the client on whose behalf the call was forwarded. */
 const redirectKey = "redirect";
@@ -50,6 +57,10 @@ export const notForwarded: ForwardedMetadata = {
 };
 
 const forwardedForLocal: ForwardedMetadata = { ...notForwarded, principal: { kind: "local" } };
+const forwardedForReadOnly: ForwardedMetadata = {
+  ...notForwarded,
+  principal: { kind: "read-only" },
+};
 
 /** Reads the original client from a call's metadata. Whether to trust it depends on the sender. */
 export function readForwarded(metadata: Pick<Metadata, "get">): ForwardedMetadata {
@@ -58,9 +69,7 @@ export function readForwarded(metadata: Pick<Metadata, "get">): ForwardedMetadat
   const first = (key: string): string => texts(key)[0] ?? "";
   if (flag.length !== 1 || flag[0] !== "true") {
     if (first(redirectKey) !== localRedirect) return notForwarded;
-    const [name] = texts(userKey);
-    if (name === undefined) return forwardedForLocal;
-    return { ...notForwarded, principal: { kind: "user", name, role: first(userRoleKey) } };
+    return texts(userKey).length === 0 ? forwardedForLocal : forwardedForReadOnly;
   }
   return {
     isForwarded: true,
@@ -99,16 +108,15 @@ export function toForwarded(
  * control of this manager. Every other client must be identified. A client without a valid certificate (`caller` has no
  * node ID) is sent with empty fields, because it would otherwise inherit this manager's privileges.
  *
- * An older leader ignores the name of a user and sees only this manager, so a user's request must already have been
- * allowed here, and its response must be redacted here.
+ * An older leader ignores the mark of a read-only client and sees only this manager, so that client's request must
+ * already have been allowed here, and its response must be redacted here. A user's request is decided by the leader.
  */
-export function nameCaller(peer: Peer | UserPeer, caller: Caller): OutgoingHttpHeaders {
+export function nameCaller(peer: Peer | ReadOnlyPeer, caller: Caller): OutgoingHttpHeaders {
   if (peer.kind === "local") return { [redirectKey]: localRedirect };
-  if (peer.kind === "user") {
-    return { [redirectKey]: localRedirect, [userKey]: peer.name, [userRoleKey]: peer.role };
+  if (peer.kind === "read-only") {
+    return { [redirectKey]: localRedirect, [userKey]: "read-only", [userRoleKey]: "viewer" };
   }
-  const isNamed = peer.kind === "node" && caller.nodeId !== "";
-  const { nodeId, organization, roles } = isNamed ? peer.certificate : notForwarded;
+  const { nodeId, organization, roles } = findIdentity(peer, caller);
   return {
     [redirectKey]: peer.address,
     forwarded_cert: "true",
@@ -117,6 +125,11 @@ export function nameCaller(peer: Peer | UserPeer, caller: Caller): OutgoingHttpH
     forwarded_cert_ou: roles.length === 0 ? "" : [...roles],
     remote_addr: peer.address,
   };
+}
+
+function findIdentity(peer: Peer, caller: Caller): CertificateIdentity {
+  if (peer.kind === "key") return { nodeId: peer.keyId, organization: userRole, roles: [userRole] };
+  return peer.kind === "node" && caller.nodeId !== "" ? peer.certificate : notForwarded;
 }
 
 /** Creates trailers with a single entry. */

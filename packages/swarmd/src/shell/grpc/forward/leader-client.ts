@@ -7,7 +7,7 @@ import {
   authorize,
   type Caller,
   type Peer,
-  type UserPeer,
+  type ReadOnlyPeer,
 } from "../../../core/ca/authorize.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import { drained } from "../drained.ts";
@@ -20,7 +20,7 @@ import { type CallerOutput, createRelay } from "./relay.ts";
 
 /** The client, as identified by the protocol that it uses. */
 export interface Origin {
-  readonly peer: Peer | UserPeer;
+  readonly peer: Peer | ReadOnlyPeer;
   /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
   /** The client's wall-clock deadline, or Infinity for none. */

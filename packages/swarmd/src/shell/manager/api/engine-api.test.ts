@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { readOnlyUser } from "../../../core/access/decide.ts";
+import { readOnlyPrincipal } from "../../../core/model/principal.ts";
 import { EngineWorld } from "../../../testing/engine-world.ts";
 import type { EngineCall, EngineReply } from "./engine-api.ts";
 
@@ -251,7 +251,7 @@ test.each([0, 1] as const)(
       received.push(url);
       response.end("[]");
     });
-    const viewer = { ...world.user, peer: { ...readOnlyUser, address: "docker-api" } };
+    const viewer = { ...world.user, peer: { ...readOnlyPrincipal, address: "docker-api" } };
     const askAsViewer = (method: string, path: string): Promise<EngineReply> =>
       world.managers[0].engines.exchange("worker1", { method, path, headers: {} }, viewer);
     for (const path of ["/containers/web/stop", "/containers/web/exec", "/exec/e1/resize"]) {

@@ -110,7 +110,9 @@ export class EngineApi {
     // Only managers may call RequestExchange, so this manager makes the call for the user whom it has just admitted.
     const { address, kind } = caller.peer;
     const origin: Origin =
-      kind === "user" ? { ...caller, peer: { kind: "local", address } } : caller;
+      kind === "read-only" || kind === "key"
+        ? { ...caller, peer: { kind: "local", address } }
+        : caller;
     try {
       yield* this.#leader.converse<EngineRequest, EngineAnswer>(
         { method, requests: prepend<EngineRequest>(first, rest), origin },
@@ -153,6 +155,8 @@ function toPeer(
   { address, nodeId, principal, role }: Caller,
   organization: string,
 ): Origin["peer"] {
+  if (principal.kind === "user" || principal.kind === "guest")
+    return { kind: "key", address, keyId: principal.keyId };
   if (principal.kind !== "node") return { ...principal, address };
   const roles = role === undefined ? [] : [role];
   return { kind: "node", address, certificate: { nodeId, roles, organization } };

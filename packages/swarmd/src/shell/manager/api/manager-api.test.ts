@@ -2,10 +2,10 @@
 import { getCodec, rpcs } from "@swarmkit/proto";
 import type { SubscribeLogsMessage } from "@swarmkit/proto/types";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { readOnlyUser } from "../../../core/access/decide.ts";
 import type { Caller, Peer } from "../../../core/ca/authorize.ts";
 import { refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Principal } from "../../../core/model/principal.ts";
+import { readOnlyPrincipal } from "../../../core/model/principal.ts";
 import { aService } from "../../../testing/builders.ts";
 import { silentLogger } from "../../base/log.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
@@ -50,7 +50,7 @@ class Parts {
 }
 
 const spec = { task: { container: { image: "shop", env: ["PASSWORD=hush"] } } };
-const viewer = { ...readOnlyUser, address: "docker-api" };
+const viewer = { ...readOnlyPrincipal, address: "docker-api" };
 const user: Peer = { kind: "local", address: "@" };
 const request = getCodec("SubscribeLogsRequest").create();
 
@@ -114,7 +114,7 @@ describe.each(["self", "other"] as const)("with the leader being %s", (where) =>
 
   test("the handler receives the principal", async () => {
     for (const peer of [user, viewer]) await api.call("GetNode", { nodeId: "any" }, from(peer));
-    expect(parts[index].principals).toEqual([{ kind: "local" }, readOnlyUser]);
+    expect(parts[index].principals).toEqual([{ kind: "local" }, readOnlyPrincipal]);
   });
 
   test("only a viewer's response is redacted", async () => {
@@ -208,7 +208,7 @@ test("a viewer gains nothing under an older leader, which knows no users", async
   expect(removed).toEqual(["root's"]);
 });
 
-test("the leader checks a forwarded user again, and refuses a role that it does not know", async () => {
+test("the leader checks a forwarded read-only client again", async () => {
   managers[0].route.setLeader(managers[1].member);
   const context = {
     organization: testOrganization,
@@ -216,11 +216,11 @@ test("the leader checks a forwarded user again, and refuses a role that it does 
     isBlacklisted: () => false,
   };
   const call = {
-    method: rpcs.GetNode,
-    request: { nodeId: "any" },
-    origin: from({ ...viewer, role: "auditor" }),
+    method: rpcs.RemoveService,
+    request: { serviceId: "any" },
+    origin: from(viewer),
   };
   const answer = new LeaderClient(managers[0].route, context).call(call, () => undefined);
-  await expect(answer).rejects.toThrow("GetNode: the role auditor is unknown to this manager");
+  await expect(answer).rejects.toThrow("RemoveService: this socket is read-only");
   expect(parts[1].count).toBe(0);
 });

@@ -1,7 +1,8 @@
 import { rpcs } from "@swarmkit/proto";
 import { expect, test } from "vitest";
-import { decide, readOnlyUser } from "../../../core/access/decide.ts";
+import { decide } from "../../../core/access/decide.ts";
 import type { Principal } from "../../../core/model/principal.ts";
+import { readOnlyPrincipal } from "../../../core/model/principal.ts";
 import { toAction } from "./rpc.ts";
 import { rpcTable, type TableRpc } from "./rpc-table.ts";
 
@@ -33,7 +34,7 @@ test("a manager and the control socket may make every call, and an unknown role 
 });
 
 test("a viewer may make only the reads whose responses have a redaction rule", () => {
-  expect(allowedFor(readOnlyUser).toSorted().join(" ")).toBe(
+  expect(allowedFor(readOnlyPrincipal).toSorted().join(" ")).toBe(
     "GetCluster GetConfig GetNetwork GetNode GetSecret GetService GetTask GetVolume " +
       "ListClusters ListConfigs ListNetworks ListNodes ListResources ListSecrets ListServiceStatuses " +
       "ListServices ListTasks ListVolumes SubscribeLogs Watch",

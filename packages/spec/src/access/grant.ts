@@ -1,0 +1,63 @@
+// What a user or a login rule may do. docs/reference/security.md describes the roles.
+
+export const roles = ["viewer", "deployer", "admin"] as const;
+
+export type Role = (typeof roles)[number];
+
+/** Only a deployer has the fields other than the role. */
+export interface Grant {
+  /** A newer release may have stored a role that is unknown here. Such a role has no rights. */
+  readonly role: string;
+  readonly stacks: readonly string[];
+  /** Whether the user may run commands in the stacks' containers, and copy files to and from them. */
+  readonly exec: boolean;
+  /** The routes that the stacks may claim: `HOST`, `HOST/PATH` or `*.DOMAIN`, in lowercase. */
+  readonly routes: readonly string[];
+  /** The ports that the stacks may publish: `PORT` or `FIRST-LAST`. */
+  readonly ports: readonly string[];
+  /** Whether the stacks' tasks must stay off the managers. */
+  readonly workersOnly: boolean;
+}
+
+/** A grant as a record stores it, with comma-separated lists. */
+export interface GrantFields {
+  readonly role: string;
+  readonly stacks: string;
+  readonly exec: boolean;
+  readonly routes: string;
+  readonly ports: string;
+  readonly workersOnly: boolean;
+}
+
+export const noGrantFields: GrantFields = {
+  role: "",
+  stacks: "",
+  exec: false,
+  routes: "",
+  ports: "",
+  workersOnly: false,
+};
+
+export function readGrant({ exec, ports, role, routes, stacks, workersOnly }: GrantFields): Grant {
+  const split = (list: string): readonly string[] => (list === "" ? [] : list.split(","));
+  return {
+    role,
+    stacks: split(stacks),
+    exec,
+    routes: split(routes),
+    ports: split(ports),
+    workersOnly,
+  };
+}
+
+export function toGrantFields(grant: Grant): GrantFields {
+  const { exec, ports, role, routes, stacks, workersOnly } = grant;
+  return {
+    role,
+    stacks: stacks.join(),
+    exec,
+    routes: routes.join(),
+    ports: ports.join(),
+    workersOnly,
+  };
+}

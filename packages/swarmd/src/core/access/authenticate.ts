@@ -1,0 +1,35 @@
+// Finds the user who holds a key. It runs for every request, so a revocation takes effect with its commit.
+import { keyRecords, loginRuleRecords, readGrant, userRecords } from "@swarmkit/spec/access";
+import type { Millis } from "../lib/time.ts";
+import type { GuestPrincipal, UserPrincipal } from "../model/principal.ts";
+import { findRecord } from "../records/records.ts";
+import type { ReadView } from "../store/types.ts";
+
+const remedy = "run 'swarmctl login', or ask an administrator for a new key";
+
+/** `keyId` is empty if the client presented no key. `wallNow` is the wall clock. */
+export function authenticate(
+  view: ReadView,
+  keyId: string,
+  wallNow: Millis,
+): UserPrincipal | GuestPrincipal {
+  const key = keyId === "" ? undefined : findRecord(view, keyRecords, keyId);
+  const name = key?.user ?? "";
+  const asGuest = (why: string): GuestPrincipal => ({
+    kind: "guest",
+    keyId,
+    name,
+    reason: `${why}; ${remedy}`,
+  });
+  if (keyId === "") return asGuest("the client presented no key");
+  if (key === undefined) return asGuest("the key is unknown to this swarm, or has been revoked");
+  const holder =
+    key.rule === ""
+      ? findRecord(view, userRecords, name)
+      : findRecord(view, loginRuleRecords, key.rule);
+  if (key.isRevoked || holder === undefined || holder.id !== key.holderId)
+    return asGuest(`the key of ${name} has been revoked`);
+  const expiresAt = key.expiresAt === 0 ? Infinity : key.expiresAt;
+  if (expiresAt <= wallNow) return asGuest(`the key of ${name} has expired`);
+  return { kind: "user", name, keyId, expiresAt, ...readGrant(holder) };
+}
