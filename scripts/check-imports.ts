@@ -130,6 +130,7 @@ export const layers: readonly Layer[] = [
   component("volume-copy", `${core}/container`, `${core}/engine-exchange`),
   // Redacts the objects of the Control API and the Docker API.
   component("access", `${core}/control`, `${core}/docker-api`),
+  component("users", `${core}/access`),
   // The only layer that knows which components run on the leader.
   component(
     "leader",

@@ -331,6 +331,17 @@ export const messages: Readonly<Record<string, string>> = {
   AddCertificateResponse: `swarmkit.extension.v1.AddCertificateResponse
 1 certificate CertificateStatus
 2 warnings string repeated`,
+  AddLoginRuleRequest: `swarmkit.extension.v1.AddLoginRuleRequest
+1 rule LoginRule`,
+  AddUserKeyRequest: `swarmkit.extension.v1.AddUserKeyRequest
+1 name string
+2 key_id string
+3 expires_at Timestamp`,
+  AddUserRequest: `swarmkit.extension.v1.AddUserRequest
+1 name string
+2 grant UserGrant
+3 key_id string
+4 expires_at Timestamp`,
   Annotations: `docker.swarmkit.v1.Annotations
 1 name string
 2 labels string map
@@ -591,6 +602,12 @@ export const messages: Readonly<Record<string, string>> = {
 2 description string`,
   CreateExtensionResponse: `docker.swarmkit.v1.CreateExtensionResponse
 1 extension Extension`,
+  CreateLoginLinkRequest: `swarmkit.extension.v1.CreateLoginLinkRequest
+1 name string`,
+  CreateLoginLinkResponse: `swarmkit.extension.v1.CreateLoginLinkResponse
+1 token string
+2 name string
+3 expires_at Timestamp`,
   CreateNetworkRequest: `docker.swarmkit.v1.CreateNetworkRequest
 1 spec NetworkSpec`,
   CreateNetworkResponse: `docker.swarmkit.v1.CreateNetworkResponse
@@ -1109,6 +1126,10 @@ export const messages: Readonly<Record<string, string>> = {
 2 version uint64
 3 has_more bool
 4 gaps EventGap repeated`,
+  ListLoginRulesRequest: `swarmkit.extension.v1.ListLoginRulesRequest`,
+  ListLoginRulesResponse: `swarmkit.extension.v1.ListLoginRulesResponse
+1 rules LoginRule repeated
+2 audience string`,
   ListNetworksRequest: `docker.swarmkit.v1.ListNetworksRequest
 1 filters ListNetworksRequestFilters`,
   ListNetworksRequestFilters: `docker.swarmkit.v1.ListNetworksRequest.Filters
@@ -1187,6 +1208,10 @@ export const messages: Readonly<Record<string, string>> = {
 9 runtimes string repeated`,
   ListTasksResponse: `docker.swarmkit.v1.ListTasksResponse
 1 tasks Task repeated`,
+  ListUsersRequest: `swarmkit.extension.v1.ListUsersRequest
+1 name string`,
+  ListUsersResponse: `swarmkit.extension.v1.ListUsersResponse
+1 users User repeated`,
   ListVolumesRequest: `docker.swarmkit.v1.ListVolumesRequest
 1 filters ListVolumesRequestFilters`,
   ListVolumesRequestFilters: `docker.swarmkit.v1.ListVolumesRequest.Filters
@@ -1222,6 +1247,33 @@ export const messages: Readonly<Record<string, string>> = {
 2 follow bool
 3 tail int64
 4 since Timestamp`,
+  LoginProvider: `swarmkit.extension.v1.LoginProvider
+1 issuer string
+2 client_id string
+3 scopes string repeated
+4 ca_certificates string`,
+  LoginRequest: `swarmkit.extension.v1.LoginRequest
+1 id_token string
+2 link_token string
+3 rule string`,
+  LoginResponse: `swarmkit.extension.v1.LoginResponse
+1 providers LoginProvider repeated
+2 audience string
+3 user User`,
+  LoginRule: `swarmkit.extension.v1.LoginRule
+1 name string
+2 kind string
+3 issuer string
+4 client_id string
+5 scopes string repeated
+6 claims string map
+7 ca_certificates string
+8 allow_bearer_tokens bool
+9 grant UserGrant
+10 version uint64`,
+  LoginRuleResponse: `swarmkit.extension.v1.LoginRuleResponse
+1 rule LoginRule
+2 audience string`,
   ManagerStatus: `docker.swarmkit.v1.ManagerStatus
 1 raft_id uint64 decimal
 2 addr string
@@ -1579,6 +1631,9 @@ export const messages: Readonly<Record<string, string>> = {
 1 name string
 2 digest string`,
   RemoveImageResponse: `swarmkit.extension.v1.RemoveImageResponse`,
+  RemoveLoginRuleRequest: `swarmkit.extension.v1.RemoveLoginRuleRequest
+1 name string`,
+  RemoveLoginRuleResponse: `swarmkit.extension.v1.RemoveLoginRuleResponse`,
   RemoveNetworkRequest: `docker.swarmkit.v1.RemoveNetworkRequest
 1 name string
 2 network_id string`,
@@ -1682,6 +1737,13 @@ export const messages: Readonly<Record<string, string>> = {
   ResumeRecoveryResponse: `swarmkit.extension.v1.ResumeRecoveryResponse`,
   ResumeUpdateRequest: `swarmkit.extension.v1.ResumeUpdateRequest
 1 service_id string`,
+  RevokeUserRequest: `swarmkit.extension.v1.RevokeUserRequest
+1 name string
+2 key_id string`,
+  RevokeUserResponse: `swarmkit.extension.v1.RevokeUserResponse
+1 name string
+2 key_ids string repeated
+3 rules string repeated`,
   RootCA: `docker.swarmkit.v1.RootCA
 1 ca_key bytes
 2 ca_cert bytes
@@ -1971,6 +2033,8 @@ export const messages: Readonly<Record<string, string>> = {
 3 spec ConfigSpec`,
   UpdateConfigResponse: `docker.swarmkit.v1.UpdateConfigResponse
 1 config Config`,
+  UpdateLoginRuleRequest: `swarmkit.extension.v1.UpdateLoginRuleRequest
+1 rule LoginRule`,
   UpdateNodeRequest: `docker.swarmkit.v1.UpdateNodeRequest
 1 node_id string
 2 node_version Version
@@ -2009,6 +2073,10 @@ export const messages: Readonly<Record<string, string>> = {
 1 task_id string
 2 status TaskStatus`,
   UpdateTaskStatusResponse: `docker.swarmkit.v1.UpdateTaskStatusResponse`,
+  UpdateUserRequest: `swarmkit.extension.v1.UpdateUserRequest
+1 name string
+2 grant UserGrant
+3 version uint64`,
   UpdateVolumeRequest: `docker.swarmkit.v1.UpdateVolumeRequest
 1 volume_id string
 2 volume_version Version
@@ -2030,6 +2098,27 @@ export const messages: Readonly<Record<string, string>> = {
 5 disk_write_bytes_per_second uint64
 6 network_receive_bytes_per_second uint64
 7 network_transmit_bytes_per_second uint64`,
+  User: `swarmkit.extension.v1.User
+1 name string
+2 grant UserGrant
+3 rule string
+4 keys UserKey repeated
+5 version uint64`,
+  UserGrant: `swarmkit.extension.v1.UserGrant
+1 role string
+2 stacks string repeated
+3 exec bool
+4 routes string repeated
+5 ports string repeated
+6 workers_only bool`,
+  UserKey: `swarmkit.extension.v1.UserKey
+1 id string
+2 origin string
+3 created_at Timestamp
+4 expires_at Timestamp
+5 is_expired bool`,
+  UserResponse: `swarmkit.extension.v1.UserResponse
+1 user User`,
   Version: `docker.swarmkit.v1.Version
 1 index uint64`,
   Volume: `docker.swarmkit.v1.Volume
@@ -2113,4 +2202,5 @@ export const messages: Readonly<Record<string, string>> = {
   WeightedPeer: `docker.swarmkit.v1.WeightedPeer
 1 peer Peer
 2 weight int64`,
+  WhoAmIRequest: `swarmkit.extension.v1.WhoAmIRequest`,
 };

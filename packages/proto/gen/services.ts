@@ -484,6 +484,40 @@ export interface Services {
      */
     readonly GetUsage: Method<"GetUsageRequest", "GetUsageResponse", false, false>;
   };
+  /**
+   * A client API, served by the leader. A key's ID is the SHA-256 digest of its SubjectPublicKeyInfo, in lowercase
+   * hexadecimal. Calls that give access return FAILED_PRECONDITION while a manager does not support users.
+   */
+  readonly Users: {
+    /** Adds a user with one key. */
+    readonly AddUser: Method<"AddUserRequest", "UserResponse", false, false>;
+    /** Replaces a user's grant. The user's keys stay valid. */
+    readonly UpdateUser: Method<"UpdateUserRequest", "UserResponse", false, false>;
+    /** Gives a user another key. */
+    readonly AddUserKey: Method<"AddUserKeyRequest", "UserResponse", false, false>;
+    /** Lists the added users, and the people and pipelines that are logged in. */
+    readonly ListUsers: Method<"ListUsersRequest", "ListUsersResponse", false, false>;
+    /** Removes a user and revokes its keys, or revokes one key. */
+    readonly RevokeUser: Method<"RevokeUserRequest", "RevokeUserResponse", false, false>;
+    /** Describes the caller. Every valid key may call it. */
+    readonly WhoAmI: Method<"WhoAmIRequest", "UserResponse", false, false>;
+    /** Adds a rule that gives a grant to matching ID tokens. */
+    readonly AddLoginRule: Method<"AddLoginRuleRequest", "LoginRuleResponse", false, false>;
+    /** Replaces a rule. A new grant applies to the rule's keys at once, and a change to what the rule matches revokes them. */
+    readonly UpdateLoginRule: Method<"UpdateLoginRuleRequest", "LoginRuleResponse", false, false>;
+    /** Lists the rules by name. */
+    readonly ListLoginRules: Method<"ListLoginRulesRequest", "ListLoginRulesResponse", false, false>;
+    /** Removes a rule, which revokes its keys. */
+    readonly RemoveLoginRule: Method<"RemoveLoginRuleRequest", "RemoveLoginRuleResponse", false, false>;
+    /** Creates a token that Login accepts once, within 10 minutes. Every valid key may call it, unless it came from a link. */
+    readonly CreateLoginLink: Method<"CreateLoginLinkRequest", "CreateLoginLinkResponse", false, false>;
+    /**
+     * Registers the key of the caller's TLS connection, which must be new to the swarm. Without a token, it only describes
+     * how to log in. It is the only call that an unknown key may make. A rejected token returns PERMISSION_DENIED, and too
+     * many of them from one address return RESOURCE_EXHAUSTED.
+     */
+    readonly Login: Method<"LoginRequest", "LoginResponse", false, false>;
+  };
   /** Lets a node report its local volumes. */
   readonly VolumeCopies: {
     /**
@@ -620,6 +654,18 @@ export interface Rpcs {
   readonly AttachNetwork: Services["ResourceAllocator"]["AttachNetwork"];
   readonly DetachNetwork: Services["ResourceAllocator"]["DetachNetwork"];
   readonly GetUsage: Services["Usage"]["GetUsage"];
+  readonly AddUser: Services["Users"]["AddUser"];
+  readonly UpdateUser: Services["Users"]["UpdateUser"];
+  readonly AddUserKey: Services["Users"]["AddUserKey"];
+  readonly ListUsers: Services["Users"]["ListUsers"];
+  readonly RevokeUser: Services["Users"]["RevokeUser"];
+  readonly WhoAmI: Services["Users"]["WhoAmI"];
+  readonly AddLoginRule: Services["Users"]["AddLoginRule"];
+  readonly UpdateLoginRule: Services["Users"]["UpdateLoginRule"];
+  readonly ListLoginRules: Services["Users"]["ListLoginRules"];
+  readonly RemoveLoginRule: Services["Users"]["RemoveLoginRule"];
+  readonly CreateLoginLink: Services["Users"]["CreateLoginLink"];
+  readonly Login: Services["Users"]["Login"];
   readonly ReportCopies: Services["VolumeCopies"]["ReportCopies"];
   readonly Watch: Services["Watch"]["Watch"];
 }
@@ -2077,6 +2123,152 @@ export const services: Services = {
       path: "/swarmkit.extension.v1.Usage/GetUsage",
       request: "GetUsageRequest",
       response: "GetUsageResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+  },
+  Users: {
+    AddUser: {
+      path: "/swarmkit.extension.v1.Users/AddUser",
+      request: "AddUserRequest",
+      response: "UserResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    UpdateUser: {
+      path: "/swarmkit.extension.v1.Users/UpdateUser",
+      request: "UpdateUserRequest",
+      response: "UserResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    AddUserKey: {
+      path: "/swarmkit.extension.v1.Users/AddUserKey",
+      request: "AddUserKeyRequest",
+      response: "UserResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    ListUsers: {
+      path: "/swarmkit.extension.v1.Users/ListUsers",
+      request: "ListUsersRequest",
+      response: "ListUsersResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    RevokeUser: {
+      path: "/swarmkit.extension.v1.Users/RevokeUser",
+      request: "RevokeUserRequest",
+      response: "RevokeUserResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    WhoAmI: {
+      path: "/swarmkit.extension.v1.Users/WhoAmI",
+      request: "WhoAmIRequest",
+      response: "UserResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    AddLoginRule: {
+      path: "/swarmkit.extension.v1.Users/AddLoginRule",
+      request: "AddLoginRuleRequest",
+      response: "LoginRuleResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    UpdateLoginRule: {
+      path: "/swarmkit.extension.v1.Users/UpdateLoginRule",
+      request: "UpdateLoginRuleRequest",
+      response: "LoginRuleResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    ListLoginRules: {
+      path: "/swarmkit.extension.v1.Users/ListLoginRules",
+      request: "ListLoginRulesRequest",
+      response: "ListLoginRulesResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    RemoveLoginRule: {
+      path: "/swarmkit.extension.v1.Users/RemoveLoginRule",
+      request: "RemoveLoginRuleRequest",
+      response: "RemoveLoginRuleResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    CreateLoginLink: {
+      path: "/swarmkit.extension.v1.Users/CreateLoginLink",
+      request: "CreateLoginLinkRequest",
+      response: "CreateLoginLinkResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    Login: {
+      path: "/swarmkit.extension.v1.Users/Login",
+      request: "LoginRequest",
+      response: "LoginResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

@@ -434,6 +434,28 @@ export interface AddCertificateResponse extends Message {
   readonly warnings: readonly string[];
 }
 
+/** A new rule. */
+export interface AddLoginRuleRequest extends Message {
+  readonly rule?: LoginRule | undefined;
+}
+
+/** Another key of an added user. */
+export interface AddUserKeyRequest extends Message {
+  readonly name: string;
+  readonly keyId: string;
+  /** Unset if the key does not expire. */
+  readonly expiresAt?: Timestamp | undefined;
+}
+
+/** A new user and its first key. */
+export interface AddUserRequest extends Message {
+  readonly name: string;
+  readonly grant?: UserGrant | undefined;
+  readonly keyId: string;
+  /** Unset if the key does not expire. */
+  readonly expiresAt?: Timestamp | undefined;
+}
+
 /** The name and user-defined metadata of an object. */
 export interface Annotations extends Message {
   readonly name: string;
@@ -961,6 +983,21 @@ export interface CreateExtensionRequest extends Message {
 /** Returns the created extension. */
 export interface CreateExtensionResponse extends Message {
   readonly extension?: Extension | undefined;
+}
+
+/** Identifies the user as whom a link logs in. */
+export interface CreateLoginLinkRequest extends Message {
+  /** Empty for the caller. Only an administrator may name another user, who must be an added user. */
+  readonly name: string;
+}
+
+/** The key that the link registers is valid for at most 12 hours, and only while the key that created the link is. */
+export interface CreateLoginLinkResponse extends Message {
+  /** A secret, safe to use in a URL. The swarm stores only its digest. */
+  readonly token: string;
+  readonly name: string;
+  /** When the link expires. */
+  readonly expiresAt?: Timestamp | undefined;
 }
 
 /** Specifies the network to create. */
@@ -2123,6 +2160,16 @@ export interface ListEventsResponse extends Message {
   readonly gaps: readonly EventGap[];
 }
 
+/** Has no parameters. */
+export interface ListLoginRulesRequest extends Message {}
+
+/** All rules. */
+export interface ListLoginRulesResponse extends Message {
+  readonly rules: readonly LoginRule[];
+  /** See LoginResponse. */
+  readonly audience: string;
+}
+
 /** Requests a list of networks, optionally filtered. */
 export interface ListNetworksRequest extends Message {
   readonly filters?: ListNetworksRequestFilters | undefined;
@@ -2285,6 +2332,17 @@ export interface ListTasksResponse extends Message {
   readonly tasks: readonly Task[];
 }
 
+/** Selects users. */
+export interface ListUsersRequest extends Message {
+  /** Empty for all users. */
+  readonly name: string;
+}
+
+/** Users, sorted by name. */
+export interface ListUsersResponse extends Message {
+  readonly users: readonly User[];
+}
+
 /** Requests a list of volumes, optionally filtered. */
 export interface ListVolumesRequest extends Message {
   readonly filters?: ListVolumesRequestFilters | undefined;
@@ -2354,6 +2412,64 @@ export interface LogSubscriptionOptions extends Message {
   readonly tail: number;
   /** Excludes messages older than this time. */
   readonly since?: Timestamp | undefined;
+}
+
+/** An OpenID Connect provider at which people can log in. */
+export interface LoginProvider extends Message {
+  readonly issuer: string;
+  readonly clientId: string;
+  /** All scopes to request, including openid. */
+  readonly scopes: readonly string[];
+  /** See LoginRule. */
+  readonly caCertificates: string;
+}
+
+/** At most one token. Both are secrets. */
+export interface LoginRequest extends Message {
+  /** An OpenID Connect ID token. Its nonce (people) or audience (CI) must be AUDIENCE:KEY_ID. */
+  readonly idToken: string;
+  /** From CreateLoginLink. */
+  readonly linkToken: string;
+  /** The rule to use. By default, the matching rule with the strongest role, and among those the first by name. */
+  readonly rule: string;
+}
+
+/** Either how to log in, or the result of a login. */
+export interface LoginResponse extends Message {
+  /** Without a token: the providers for people. */
+  readonly providers: readonly LoginProvider[];
+  /** Without a token: "swarmkit:" and the cluster's ID, which every manager's certificate also shows. */
+  readonly audience: string;
+  /** With a token: the caller's name, grant, rule and key. */
+  readonly user?: User | undefined;
+}
+
+/** Gives a grant to the ID tokens of an issuer that have all the claims. */
+export interface LoginRule extends Message {
+  readonly name: string;
+  /** "people", "github", "gitlab", or "ci" for other CI systems. */
+  readonly kind: string;
+  readonly issuer: string;
+  /** For people: the ID of a public client. */
+  readonly clientId: string;
+  /** For people: the scopes to request besides openid, email and profile. */
+  readonly scopes: readonly string[];
+  /** Exact values. A list matches if it contains the value. */
+  readonly claims: Readonly<Record<string, string>>;
+  /** PEM certificates to trust for the issuer's HTTPS server, instead of the default ones. */
+  readonly caCertificates: string;
+  /** For CI: also accept a token whose audience names only the swarm and no key, once. */
+  readonly allowBearerTokens: boolean;
+  readonly grant?: UserGrant | undefined;
+  /** Set by the manager. Unless it is 0, UpdateLoginRule returns ABORTED if the rule has another version. */
+  readonly version: number;
+}
+
+/** A rule as stored. */
+export interface LoginRuleResponse extends Message {
+  readonly rule?: LoginRule | undefined;
+  /** See LoginResponse. */
+  readonly audience: string;
 }
 
 /** The Raft membership status of a manager node. */
@@ -3124,6 +3240,14 @@ export interface RemoveImageRequest extends Message {
 /** Confirms the removal. */
 export interface RemoveImageResponse extends Message {}
 
+/** Identifies a rule. */
+export interface RemoveLoginRuleRequest extends Message {
+  readonly name: string;
+}
+
+/** Has no fields. */
+export interface RemoveLoginRuleResponse extends Message {}
+
 /** Identifies the network to delete by ID, or by name if the ID is empty. */
 export interface RemoveNetworkRequest extends Message {
   readonly name: string;
@@ -3371,6 +3495,22 @@ export interface ResumeRecoveryResponse extends Message {}
 /** Identifies a service whose update is paused. */
 export interface ResumeUpdateRequest extends Message {
   readonly serviceId: string;
+}
+
+/** Identifies a user or one of its keys. */
+export interface RevokeUserRequest extends Message {
+  /** The "#" and the digest may be omitted if the rest is unambiguous. */
+  readonly name: string;
+  /** A unique prefix of a key's ID. Empty for the user and all its keys. */
+  readonly keyId: string;
+}
+
+/** What was revoked. */
+export interface RevokeUserResponse extends Message {
+  readonly name: string;
+  readonly keyIds: readonly string[];
+  /** The rules through which the user had logged in, and can log in again. */
+  readonly rules: readonly string[];
 }
 
 /** The swarm's root CA. */
@@ -3986,6 +4126,11 @@ export interface UpdateConfigResponse extends Message {
   readonly config?: Config | undefined;
 }
 
+/** The replacement for the rule of the same name. */
+export interface UpdateLoginRuleRequest extends Message {
+  readonly rule?: LoginRule | undefined;
+}
+
 /** Specifies an update to a node. */
 export interface UpdateNodeRequest extends Message {
   readonly nodeId: string;
@@ -4064,6 +4209,14 @@ export interface UpdateTaskStatusRequestTaskStatusUpdate extends Message {
 /** An empty acknowledgment, sent before the updates are written to the store. */
 export interface UpdateTaskStatusResponse extends Message {}
 
+/** The new grant of an added user. */
+export interface UpdateUserRequest extends Message {
+  readonly name: string;
+  readonly grant?: UserGrant | undefined;
+  /** Unless it is 0, the call returns ABORTED if the user has another version. */
+  readonly version: number;
+}
+
 /** Specifies an update to a volume. */
 export interface UpdateVolumeRequest extends Message {
   readonly volumeId: string;
@@ -4105,6 +4258,48 @@ export interface UsageSample extends Message {
   readonly diskWriteBytesPerSecond: number;
   readonly networkReceiveBytesPerSecond: number;
   readonly networkTransmitBytesPerSecond: number;
+}
+
+/** An added user, or a person or pipeline that has logged in. */
+export interface User extends Message {
+  /** After a login, a readable name, "#" and a digest of the issuer and the subject. "root" on the control socket. */
+  readonly name: string;
+  readonly grant?: UserGrant | undefined;
+  /** The login rule that gives the grant. Empty for an added user. */
+  readonly rule: string;
+  /** Oldest first. WhoAmI and Login return only the caller's key. */
+  readonly keys: readonly UserKey[];
+  /** Changes with the grant. */
+  readonly version: number;
+}
+
+/** What a user may do. Only a deployer has the fields other than the role. */
+export interface UserGrant extends Message {
+  /** "viewer", "deployer" or "admin". */
+  readonly role: string;
+  readonly stacks: readonly string[];
+  readonly exec: boolean;
+  /** HOST, HOST/PATH or *.DOMAIN, in lowercase. */
+  readonly routes: readonly string[];
+  /** PORT or FIRST-LAST. */
+  readonly ports: readonly string[];
+  readonly workersOnly: boolean;
+}
+
+/** A key that has not been revoked. */
+export interface UserKey extends Message {
+  readonly id: string;
+  /** "added", "login" or "link". */
+  readonly origin: string;
+  readonly createdAt?: Timestamp | undefined;
+  /** Unset if the key does not expire. */
+  readonly expiresAt?: Timestamp | undefined;
+  readonly isExpired: boolean;
+}
+
+/** A user as stored. */
+export interface UserResponse extends Message {
+  readonly user?: User | undefined;
 }
 
 /** The version of an object. An update must specify the version that it modifies. */
@@ -4284,6 +4479,9 @@ export interface WeightedPeer extends Message {
   readonly weight: number;
 }
 
+/** Has no parameters. */
+export interface WhoAmIRequest extends Message {}
+
 /** All message types, by name. */
 export interface MessageTypes {
   readonly AcceptancePolicy: AcceptancePolicy;
@@ -4292,6 +4490,9 @@ export interface MessageTypes {
   readonly AcmeSettings: AcmeSettings;
   readonly AddCertificateRequest: AddCertificateRequest;
   readonly AddCertificateResponse: AddCertificateResponse;
+  readonly AddLoginRuleRequest: AddLoginRuleRequest;
+  readonly AddUserKeyRequest: AddUserKeyRequest;
+  readonly AddUserRequest: AddUserRequest;
   readonly Annotations: Annotations;
   readonly Any: Any;
   readonly ApplyRequest: ApplyRequest;
@@ -4347,6 +4548,8 @@ export interface MessageTypes {
   readonly CreateConfigResponse: CreateConfigResponse;
   readonly CreateExtensionRequest: CreateExtensionRequest;
   readonly CreateExtensionResponse: CreateExtensionResponse;
+  readonly CreateLoginLinkRequest: CreateLoginLinkRequest;
+  readonly CreateLoginLinkResponse: CreateLoginLinkResponse;
   readonly CreateNetworkRequest: CreateNetworkRequest;
   readonly CreateNetworkResponse: CreateNetworkResponse;
   readonly CreateResourceRequest: CreateResourceRequest;
@@ -4517,6 +4720,8 @@ export interface MessageTypes {
   readonly ListConfigsResponse: ListConfigsResponse;
   readonly ListEventsRequest: ListEventsRequest;
   readonly ListEventsResponse: ListEventsResponse;
+  readonly ListLoginRulesRequest: ListLoginRulesRequest;
+  readonly ListLoginRulesResponse: ListLoginRulesResponse;
   readonly ListNetworksRequest: ListNetworksRequest;
   readonly ListNetworksRequestFilters: ListNetworksRequestFilters;
   readonly ListNetworksResponse: ListNetworksResponse;
@@ -4540,6 +4745,8 @@ export interface MessageTypes {
   readonly ListTasksRequest: ListTasksRequest;
   readonly ListTasksRequestFilters: ListTasksRequestFilters;
   readonly ListTasksResponse: ListTasksResponse;
+  readonly ListUsersRequest: ListUsersRequest;
+  readonly ListUsersResponse: ListUsersResponse;
   readonly ListVolumesRequest: ListVolumesRequest;
   readonly ListVolumesRequestFilters: ListVolumesRequestFilters;
   readonly ListVolumesResponse: ListVolumesResponse;
@@ -4550,6 +4757,11 @@ export interface MessageTypes {
   readonly LogMessage: LogMessage;
   readonly LogSelector: LogSelector;
   readonly LogSubscriptionOptions: LogSubscriptionOptions;
+  readonly LoginProvider: LoginProvider;
+  readonly LoginRequest: LoginRequest;
+  readonly LoginResponse: LoginResponse;
+  readonly LoginRule: LoginRule;
+  readonly LoginRuleResponse: LoginRuleResponse;
   readonly ManagerStatus: ManagerStatus;
   readonly MarkerChange: MarkerChange;
   readonly MaskOutputRequest: MaskOutputRequest;
@@ -4633,6 +4845,8 @@ export interface MessageTypes {
   readonly RemoveExtensionResponse: RemoveExtensionResponse;
   readonly RemoveImageRequest: RemoveImageRequest;
   readonly RemoveImageResponse: RemoveImageResponse;
+  readonly RemoveLoginRuleRequest: RemoveLoginRuleRequest;
+  readonly RemoveLoginRuleResponse: RemoveLoginRuleResponse;
   readonly RemoveNetworkRequest: RemoveNetworkRequest;
   readonly RemoveNetworkResponse: RemoveNetworkResponse;
   readonly RemoveNodeRequest: RemoveNodeRequest;
@@ -4676,6 +4890,8 @@ export interface MessageTypes {
   readonly ResumeRecoveryRequest: ResumeRecoveryRequest;
   readonly ResumeRecoveryResponse: ResumeRecoveryResponse;
   readonly ResumeUpdateRequest: ResumeUpdateRequest;
+  readonly RevokeUserRequest: RevokeUserRequest;
+  readonly RevokeUserResponse: RevokeUserResponse;
   readonly RootCA: RootCA;
   readonly RootRotation: RootRotation;
   readonly RouteStatus: RouteStatus;
@@ -4732,6 +4948,7 @@ export interface MessageTypes {
   readonly UpdateConfig: UpdateConfig;
   readonly UpdateConfigRequest: UpdateConfigRequest;
   readonly UpdateConfigResponse: UpdateConfigResponse;
+  readonly UpdateLoginRuleRequest: UpdateLoginRuleRequest;
   readonly UpdateNodeRequest: UpdateNodeRequest;
   readonly UpdateNodeResponse: UpdateNodeResponse;
   readonly UpdateResourceRequest: UpdateResourceRequest;
@@ -4744,12 +4961,17 @@ export interface MessageTypes {
   readonly UpdateTaskStatusRequest: UpdateTaskStatusRequest;
   readonly UpdateTaskStatusRequestTaskStatusUpdate: UpdateTaskStatusRequestTaskStatusUpdate;
   readonly UpdateTaskStatusResponse: UpdateTaskStatusResponse;
+  readonly UpdateUserRequest: UpdateUserRequest;
   readonly UpdateVolumeRequest: UpdateVolumeRequest;
   readonly UpdateVolumeResponse: UpdateVolumeResponse;
   readonly UpdateVolumeStatusRequest: UpdateVolumeStatusRequest;
   readonly UpdateVolumeStatusRequestVolumeStatusUpdate: UpdateVolumeStatusRequestVolumeStatusUpdate;
   readonly UpdateVolumeStatusResponse: UpdateVolumeStatusResponse;
   readonly UsageSample: UsageSample;
+  readonly User: User;
+  readonly UserGrant: UserGrant;
+  readonly UserKey: UserKey;
+  readonly UserResponse: UserResponse;
   readonly Version: Version;
   readonly Volume: Volume;
   readonly VolumeAccessMode: VolumeAccessMode;
@@ -4771,6 +4993,7 @@ export interface MessageTypes {
   readonly WatchRequest: WatchRequest;
   readonly WatchRequestWatchEntry: WatchRequestWatchEntry;
   readonly WeightedPeer: WeightedPeer;
+  readonly WhoAmIRequest: WhoAmIRequest;
 }
 
 /** The name of a message. */

@@ -1,12 +1,23 @@
 // Users, roles and keys.
+export { findGrantFault, findNameFault } from "./check-grant.ts";
 export {
   type Grant,
   type GrantFields,
+  noGrantFields,
   type Role,
   readGrant,
   roles,
   toGrantFields,
 } from "./grant.ts";
+export {
+  bindToKey,
+  findRuleFault,
+  githubIssuer,
+  gitlabIssuer,
+  isSecureUrl,
+  loginKinds,
+  swarmAudience,
+} from "./login-rule.ts";
 export {
   type GrantHolder,
   type KeyRecord,

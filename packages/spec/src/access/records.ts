@@ -23,16 +23,37 @@ export const userRecords: RecordKind<UserRecord> = defineRecordKind<UserRecord>(
 
 /** Gives a grant to the ID tokens that match it. Keyed by the rule's name. */
 export interface LoginRuleRecord extends GrantHolder {
+  /** One of `loginKinds`. A rule of a kind that is unknown here matches nothing. */
+  readonly kind: string;
   readonly issuer: string;
+  readonly clientId: string;
+  /** Separated by spaces. */
+  readonly scopes: string;
+  /** A JSON object with string values. */
+  readonly claims: string;
+  readonly caCertificates: string;
+  readonly allowBearerTokens: boolean;
 }
 
 export const loginRuleRecords: RecordKind<LoginRuleRecord> = defineRecordKind<LoginRuleRecord>(
   resourceKinds.loginRule,
   "Rules that map ID tokens to roles",
-  { ...noHolder, issuer: "" },
+  {
+    ...noHolder,
+    kind: "",
+    issuer: "",
+    clientId: "",
+    scopes: "",
+    claims: "{}",
+    caCertificates: "",
+    allowBearerTokens: false,
+  },
 );
 
-/** Keyed by the key's ID: the SHA-256 digest of its SubjectPublicKeyInfo, in lowercase hexadecimal. */
+/**
+ * Keyed by the key's ID: the SHA-256 digest of its SubjectPublicKeyInfo, in lowercase hexadecimal. A login link that has
+ * not been used is stored as a key too, under `link-` and the digest of its token, which no client's key can have as its ID.
+ */
 export interface KeyRecord {
   /** The name under which the key's requests are audited. */
   readonly user: string;
@@ -43,12 +64,28 @@ export interface KeyRecord {
   readonly createdAt: number;
   /** 0 if the key does not expire. */
   readonly expiresAt: number;
-  /** A revoked login keeps its record until it expires, so that its token cannot be replayed. */
+  /** A revoked key keeps its record for a while, so that neither the key nor its token can be used to log in again. */
   readonly isRevoked: boolean;
+  /** "login", "link" or "unused-link" for a short-lived key. Omitted or "added" for one that an administrator has added. */
+  readonly origin?: string;
+  /** The key that created the link. This key is valid only while that one is. */
+  readonly parentKeyId?: string;
+  /** Identifies the ID token that was exchanged for the key, if the token had an ID. */
+  readonly tokenId?: string;
 }
 
 export const keyRecords: RecordKind<KeyRecord> = defineRecordKind<KeyRecord>(
   resourceKinds.userKey,
   "The public keys of users",
-  { user: "", rule: "", holderId: "", createdAt: 0, expiresAt: 0, isRevoked: false },
+  {
+    user: "",
+    rule: "",
+    holderId: "",
+    createdAt: 0,
+    expiresAt: 0,
+    isRevoked: false,
+    origin: "added",
+    parentKeyId: "",
+    tokenId: "",
+  },
 );

@@ -31,5 +31,21 @@ export function authenticate(
     return asGuest(`the key of ${name} has been revoked`);
   const expiresAt = key.expiresAt === 0 ? Infinity : key.expiresAt;
   if (expiresAt <= wallNow) return asGuest(`the key of ${name} has expired`);
+  const { parentKeyId = "" } = key;
+  if (parentKeyId !== "" && !isParentValid(view, parentKeyId, key.createdAt, wallNow))
+    return asGuest(`the key that created the link for ${name} has been revoked`);
   return { kind: "user", name, keyId, expiresAt, ...readGrant(holder) };
+}
+
+/** A parent that is newer than its child was revoked and then registered again, possibly for another user. */
+function isParentValid(
+  view: ReadView,
+  keyId: string,
+  childCreatedAt: Millis,
+  wallNow: Millis,
+): boolean {
+  const parent = findRecord(view, keyRecords, keyId);
+  if (parent === undefined || parent.parentKeyId !== "" || parent.createdAt > childCreatedAt)
+    return false;
+  return authenticate(view, keyId, wallNow).kind === "user";
 }

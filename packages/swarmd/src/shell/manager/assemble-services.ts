@@ -12,6 +12,7 @@ import { ImageApi } from "./api/image-api.ts";
 import { ListApi } from "./api/list-api.ts";
 import { MembershipApi } from "./api/membership-api.ts";
 import { PlanApi } from "./api/plan-api.ts";
+import { UserApi } from "./api/user-api.ts";
 import { type ManagerParts, trustOf } from "./assemble-manager.ts";
 import { GatewayApi } from "./gateway/gateway-api.ts";
 import type { ManagerOptions } from "./manager-options.ts";
@@ -53,6 +54,7 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
     exchanges,
     logs,
     usage,
+    users: new UserApi({ store, ids, wallNow }),
     lists: new ListApi(store, counter),
     members: new MembershipApi({
       control: membership,

@@ -19,6 +19,7 @@ import type { LogApi } from "./log-api.ts";
 import type { MembershipApi } from "./membership-api.ts";
 import type { PlanApi } from "./plan-api.ts";
 import type { UsageApi } from "./usage-api.ts";
+import type { UserApi } from "./user-api.ts";
 import type { WatchApi } from "./watch-api.ts";
 
 /** The components that the handlers in the RPC table use. */
@@ -44,5 +45,6 @@ export interface Apis {
   readonly plans: PlanApi;
   readonly repository: RepositoryApi;
   readonly usage: UsageApi;
+  readonly users: UserApi;
   readonly watches: WatchApi;
 }

@@ -76,6 +76,20 @@ import {
 } from "../../../core/control/volumes.ts";
 import { judgeLeftovers } from "../../../core/dispatcher/leftovers.ts";
 import { removeImage } from "../../../core/images/pushed-images.ts";
+import {
+  addLoginRule,
+  listLoginRules,
+  removeLoginRule,
+  updateLoginRule,
+} from "../../../core/users/login-rules.ts";
+import {
+  addUser,
+  addUserKey,
+  listUsers,
+  revokeUser,
+  updateUser,
+  whoAmI,
+} from "../../../core/users/users.ts";
 import { reportCopies } from "../../../core/volume-copy/copy-reports.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import { inTransaction, inView, onAnyManager, onLeader, type Row } from "./rpc.ts";
@@ -211,6 +225,42 @@ export const rpcTable: RpcTable = {
   RestoreBackup: inTransaction("update", "backup", restoreBackup),
   CancelRestore: inTransaction("update", "backup", cancelRestore),
   ResumeRecovery: inTransaction("update", "backup", resumeRecovery),
+
+  // Users and logins.
+  AddUser: onLeader("create", "user", ({ users }, request, call) =>
+    users.write(addUser, request, call),
+  ),
+  UpdateUser: onLeader("update", "user", ({ users }, request, call) =>
+    users.write(updateUser, request, call),
+  ),
+  AddUserKey: onLeader("update", "user", ({ users }, request, call) =>
+    users.write(addUserKey, request, call),
+  ),
+  ListUsers: onLeader("read", "user", ({ users }, request, call) =>
+    users.read(listUsers, request, call),
+  ),
+  RevokeUser: onLeader("delete", "user", ({ users }, request, call) =>
+    users.write(revokeUser, request, call),
+  ),
+  WhoAmI: onLeader("identify", "user", ({ users }, request, call) =>
+    users.read(whoAmI, request, call),
+  ),
+  AddLoginRule: onLeader("create", "user", ({ users }, request, call) =>
+    users.write(addLoginRule, request, call),
+  ),
+  UpdateLoginRule: onLeader("update", "user", ({ users }, request, call) =>
+    users.write(updateLoginRule, request, call),
+  ),
+  ListLoginRules: onLeader("read", "user", ({ users }, request, call) =>
+    users.read(listLoginRules, request, call),
+  ),
+  RemoveLoginRule: onLeader("delete", "user", ({ users }, request, call) =>
+    users.write(removeLoginRule, request, call),
+  ),
+  CreateLoginLink: onLeader("identify", "user", ({ users }, request, call) =>
+    users.createLink(request, call),
+  ),
+  Login: onLeader("login", "user", ({ users }, request, call) => users.login(request, call)),
 
   // Events, logs, usage and engines.
   Watch: onAnyManager("read", "event", ({ watches }, request, { signal }) =>

@@ -1,0 +1,158 @@
+// The handlers for login rules. Names ignore case, and are stored in lowercase.
+import type {
+  AddLoginRuleRequest,
+  ListLoginRulesRequest,
+  ListLoginRulesResponse,
+  LoginRule,
+  LoginRuleResponse,
+  RemoveLoginRuleRequest,
+  RemoveLoginRuleResponse,
+  UpdateLoginRuleRequest,
+} from "@swarmkit/proto/types";
+import {
+  findRuleFault,
+  type LoginRuleRecord,
+  loginRuleRecords,
+  readGrant,
+  swarmAudience,
+  toGrantFields,
+} from "@swarmkit/spec/access";
+import { isEqual } from "../lib/equal.ts";
+import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
+import {
+  findRecord,
+  findResource,
+  listRecords,
+  putRecord,
+  removeRecord,
+} from "../records/records.ts";
+import { findCluster } from "../store/find-cluster.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
+import { checkManagers, sweepKeys, type UserContext } from "./keys.ts";
+
+const rulesMax = 500;
+
+export function addLoginRule(
+  { rule }: AddLoginRuleRequest,
+  tx: WriteTransaction,
+  context: UserContext,
+): Outcome<LoginRuleResponse> {
+  const name = rule?.name.toLowerCase() ?? "";
+  if (findRecord(tx, loginRuleRecords, name) !== undefined)
+    return refuse(
+      "already-exists",
+      `login rule ${name} already exists; change it with 'swarmctl login-rule update ${name}'`,
+    );
+  if (listRecords(tx, loginRuleRecords).size >= rulesMax)
+    return refuse(
+      "resource-exhausted",
+      `the swarm has ${rulesMax} login rules, which is the limit; remove some`,
+    );
+  return checkManagers(tx) ?? putRule(rule, tx, context);
+}
+
+export function updateLoginRule(
+  { rule }: UpdateLoginRuleRequest,
+  tx: WriteTransaction,
+  context: UserContext,
+): Outcome<LoginRuleResponse> {
+  const { name = "", version = 0 } = rule ?? {};
+  const resource = findResource(tx, loginRuleRecords, name);
+  if (resource === undefined) return notFound(name);
+  if (version !== 0 && version !== resource.meta.version?.index)
+    return refuse("aborted", `login rule ${name} was changed by someone else; try again`);
+  return putRule(rule, tx, context);
+}
+
+/** The rule's keys need no change: they are invalid without it, and their records still prevent replays. */
+export function removeLoginRule(
+  { name }: RemoveLoginRuleRequest,
+  tx: WriteTransaction,
+  { wallNow }: UserContext,
+): Outcome<RemoveLoginRuleResponse> {
+  if (findRecord(tx, loginRuleRecords, name) === undefined) return notFound(name);
+  removeRecord(tx, loginRuleRecords, name);
+  sweepKeys(tx, wallNow);
+  return succeed({});
+}
+
+export function listLoginRules(
+  _: ListLoginRulesRequest,
+  view: ReadView,
+): Outcome<ListLoginRulesResponse> {
+  return succeed({ rules: readRules(view), audience: audienceOf(view) });
+}
+
+/** Sorted by name. */
+export function readRules(view: ReadView): readonly LoginRule[] {
+  return [...listRecords(view, loginRuleRecords)].map(([name, record]) =>
+    describeRule(view, name, record),
+  );
+}
+
+export function audienceOf(view: ReadView): string {
+  return swarmAudience(findCluster(view)?.id ?? "");
+}
+
+function putRule(
+  rule: LoginRule | undefined,
+  tx: WriteTransaction,
+  { ids, wallNow }: UserContext,
+): Outcome<LoginRuleResponse> {
+  if (rule?.grant === undefined)
+    return refuse("invalid-argument", "the request has no rule with a role");
+  const fault = findRuleFault(rule);
+  if (fault !== undefined) return refuse("invalid-argument", fault);
+  const { allowBearerTokens, caCertificates, clientId, issuer, kind } = rule;
+  const name = rule.name.toLowerCase();
+  const claims = JSON.stringify(rule.claims, Object.keys(rule.claims).sort());
+  const conditions = { kind, issuer, clientId, claims, allowBearerTokens };
+  const old = findRecord(tx, loginRuleRecords, name);
+  // The claims of a login are not stored, so its key cannot be checked against new conditions.
+  const keepsKeys = old !== undefined && isEqual(old, { ...old, ...conditions });
+  const record = {
+    ...toGrantFields(rule.grant),
+    ...conditions,
+    scopes: rule.scopes.join(" "),
+    caCertificates,
+    id: keepsKeys ? old.id : ids(),
+    createdAt: old?.createdAt ?? wallNow,
+  };
+  putRecord(tx, loginRuleRecords, name, record);
+  sweepKeys(tx, wallNow);
+  return succeed({ rule: describeRule(tx, name, record), audience: audienceOf(tx) });
+}
+
+function describeRule(view: ReadView, name: string, record: LoginRuleRecord): LoginRule {
+  const { allowBearerTokens, caCertificates, clientId, issuer, kind } = record;
+  return {
+    name,
+    kind,
+    issuer,
+    clientId,
+    scopes: record.scopes.split(" ").filter((scope) => scope !== ""),
+    claims: readClaims(record.claims),
+    caCertificates,
+    allowBearerTokens,
+    grant: readGrant(record),
+    version: findResource(view, loginRuleRecords, name)?.meta.version?.index ?? 0,
+  };
+}
+
+/** A record that was damaged through the resource API has no claims, and therefore matches nothing. */
+function readClaims(json: string): LoginRule["claims"] {
+  try {
+    return Object.fromEntries(
+      Object.entries(JSON.parse(json)).map(([name, value]) => [name, String(value)]),
+    );
+  } catch {
+    return {};
+  }
+}
+
+function notFound(name: string): Refusal {
+  return refuse(
+    "not-found",
+    `login rule ${name.slice(0, 100)} not found; see 'swarmctl login-rule ls'`,
+  );
+}

@@ -1,0 +1,175 @@
+// Exchanges the claims of an ID token for a short-lived key. The shell has verified the token's signature, issuer and times.
+import type { LoginProvider, LoginResponse, LoginRule, UserResponse } from "@swarmkit/proto/types";
+import { bindToKey, loginKinds, loginRuleRecords, type Role, roles } from "@swarmkit/spec/access";
+import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
+import { findRecord } from "../records/records.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
+import { describeOwner, hourMs, registerKey, type UserContext } from "./keys.ts";
+import { audienceOf, readRules } from "./login-rules.ts";
+
+export type Claims = Readonly<Record<string, unknown>>;
+
+export interface TokenLogin {
+  readonly claims: Claims;
+  /** The key of the caller's connection. */
+  readonly keyId: string;
+  /** Empty to choose among all matching rules. */
+  readonly rule: string;
+  /** Returns a SHA-256 digest in hexadecimal. */
+  readonly digest: (text: string) => string;
+}
+
+const lifetimesMs = { person: 12 * hourMs, pipeline: hourMs };
+/** A person logs in as soon as the token is issued, whereas GitLab issues it when the job starts. */
+const tokenAgesMsMax = { person: 600_000, pipeline: hourMs };
+const shownClaimsLengthMax = 1500;
+/** The claims that say nothing about who is logging in. */
+const hiddenClaims = /^(iss|aud|azp|nonce|exp|iat|nbf|jti|sid|auth_time|.+_hash)$/;
+
+/** Anyone who can reach the users' port may see this. */
+export function describeLogins(view: ReadView): LoginResponse {
+  const providers = new Map<string, LoginProvider>();
+  const rules = readRules(view);
+  for (const { clientId, issuer, kind, scopes } of rules) {
+    if (kind !== "people") continue;
+    const known = providers.get(`${issuer} ${clientId}`)?.scopes ?? ["openid", "email", "profile"];
+    const caCertificates = certificatesOf(rules, issuer) ?? "";
+    providers.set(`${issuer} ${clientId}`, {
+      issuer,
+      clientId,
+      scopes: [...new Set([...known, ...scopes])],
+      caCertificates,
+    });
+  }
+  return { providers: [...providers.values()], audience: audienceOf(view), user: undefined };
+}
+
+/** Returns the CA certificates of all rules for an issuer, or undefined if no rule names it. */
+export function certificatesOf(rules: readonly LoginRule[], issuer: string): string | undefined {
+  const own = rules.filter((rule) => rule.issuer === issuer).map((rule) => rule.caCertificates);
+  return own.length === 0 ? undefined : [...new Set(own)].join("\n").trim();
+}
+
+export function logInWithToken(
+  login: TokenLogin,
+  tx: WriteTransaction,
+  { wallNow }: UserContext,
+): Outcome<UserResponse> {
+  const { claims, digest, keyId } = login;
+  const chosen = chooseRule(login, tx);
+  if (!chosen.ok) return chosen;
+  const rule = chosen.value;
+  const who = rule.kind === "people" ? "person" : "pipeline";
+  if (!(wallNow - Number(claims["iat"]) * 1000 <= tokenAgesMsMax[who]))
+    return deny(
+      `the token was issued more than ${tokenAgesMsMax[who] / 60_000} minutes ago; get a new token`,
+    );
+  const registered = registerKey(tx, keyId, {
+    user: nameOf(rule, login),
+    rule: rule.name,
+    holderId: findRecord(tx, loginRuleRecords, rule.name)?.id ?? "",
+    createdAt: wallNow,
+    expiresAt: wallNow + lifetimesMs[who],
+    isRevoked: false,
+    origin: "login",
+    tokenId: textOf(claims["jti"]) && digest(JSON.stringify([rule.issuer, claims["jti"]])),
+  });
+  if (registered.ok) return describeOwner(tx, keyId, wallNow);
+  const isReplay = registered.code === "already-exists";
+  return isReplay
+    ? deny("the token or the key has already been used; log in again with a new key")
+    : registered;
+}
+
+/** The strongest role wins, and among equal roles the first name. Grants are never combined. */
+function chooseRule(login: TokenLogin, view: ReadView): Outcome<LoginRule> {
+  const { claims, keyId } = login;
+  const audience = audienceOf(view);
+  const addressed = readRules(view).filter(
+    (rule) => rule.issuer === claims["iss"] && isAddressed(rule, login, audience),
+  );
+  if (addressed.length === 0) {
+    const binding = bindToKey(audience, keyId);
+    return deny(
+      `the token was not issued for this swarm and key: a person's token needs a rule's client ID as its audience and the nonce ${binding}, ` +
+        `and a pipeline's token needs that value as its audience, or ${audience} and an ID (jti) if its rule allows bearer tokens`,
+    );
+  }
+  const strength = ({ grant }: LoginRule): number => roles.indexOf(grant?.role as Role);
+  const [rule] = addressed
+    .filter((it) => [it.name, ""].includes(login.rule.toLowerCase()) && matches(it, claims))
+    .sort((a, b) => strength(b) - strength(a));
+  if (rule !== undefined) return succeed(rule);
+  const which =
+    login.rule === "" ? "no login rule matches" : "the requested login rule does not match";
+  return deny(
+    `${which} the token; ask an administrator to add one with 'swarmctl login-rule add'. The token's claims: ${showClaims(claims)}`,
+  );
+}
+
+function isAddressed(rule: LoginRule, { claims, keyId }: TokenLogin, audience: string): boolean {
+  const audiences = [claims["aud"]].flat();
+  const binding = bindToKey(audience, keyId);
+  if (rule.kind === "people") {
+    const party = claims["azp"] ?? (audiences.length === 1 ? audiences[0] : undefined);
+    return (
+      audiences.includes(rule.clientId) && party === rule.clientId && claims["nonce"] === binding
+    );
+  }
+  // Another audience could log in here with the token that it was given.
+  if (audiences.length !== 1 || !loginKinds.some((kind) => kind === rule.kind)) return false;
+  const isBearer =
+    rule.allowBearerTokens && audiences[0] === audience && textOf(claims["jti"]) !== "";
+  return isBearer || audiences[0] === binding;
+}
+
+function matches(rule: LoginRule, claims: Claims): boolean {
+  const wanted = Object.entries(rule.claims);
+  const has = ([name, value]: readonly [string, string]): boolean =>
+    (name !== "email" || isEmailVerified(claims)) &&
+    [claims[name]].flat().some((item) => textOf(item) === value);
+  return wanted.length > 0 && wanted.every(has);
+}
+
+/** Some providers send the flag as a string. */
+function isEmailVerified(claims: Claims): boolean {
+  return textOf(claims["email_verified"]) === "true";
+}
+
+/** The subject chooses the readable part, so only the digest after "#" identifies it. */
+function nameOf({ issuer, kind }: LoginRule, { claims, digest }: TokenLogin): string {
+  const first = (...names: readonly string[]): string =>
+    names.map((name) => textOf(claims[name])).find((text) => text !== "") ?? "";
+  const email = isEmailVerified(claims) ? first("email") : "";
+  const [readable, subject] =
+    kind === "people"
+      ? // A user name must not look like a verified address.
+        [email || first("preferred_username", "sub").replaceAll("@", "_"), first("sub")]
+      : kind === "github"
+        ? [`github:${first("repository")}`, first("repository_id")]
+        : kind === "gitlab"
+          ? [`gitlab:${first("project_path")}`, first("project_id")]
+          : [`ci:${first("sub")}`, first("sub")];
+  const safe = readable
+    .toLowerCase()
+    .replaceAll(kind === "people" ? /[^\w.@+-]/g : /[^\w.:/-]/g, "_");
+  return `${safe.slice(0, 80)}#${digest(JSON.stringify([issuer, kind, subject])).slice(0, 12)}`;
+}
+
+function showClaims(claims: Claims): string {
+  const shown = Object.entries(claims).filter(([name]) => !hiddenClaims.test(name));
+  // Some providers add long claims, which must not displace the short ones.
+  const pairs = shown.map(
+    ([name, value]) => `${JSON.stringify(name).slice(1, -1)}=${JSON.stringify(value)}`,
+  );
+  const text = pairs.sort((a, b) => a.length - b.length).join(" ");
+  return text.length > shownClaimsLengthMax ? `${text.slice(0, shownClaimsLengthMax)}...` : text;
+}
+
+function textOf(value: unknown): string {
+  return ["string", "number", "boolean"].includes(typeof value) ? String(value) : "";
+}
+
+function deny(message: string): Refusal {
+  return refuse("permission-denied", message);
+}

@@ -1,0 +1,243 @@
+// The handlers for users that an administrator adds. Names ignore case, and are stored in lowercase.
+import type {
+  AddUserKeyRequest,
+  AddUserRequest,
+  ListUsersRequest,
+  ListUsersResponse,
+  RevokeUserRequest,
+  RevokeUserResponse,
+  UpdateUserRequest,
+  User,
+  UserKey,
+  UserResponse,
+  WhoAmIRequest,
+} from "@swarmkit/proto/types";
+import {
+  findGrantFault,
+  findNameFault,
+  type Grant,
+  type GrantFields,
+  noGrantFields,
+  readGrant,
+  toGrantFields,
+  userRecords,
+} from "@swarmkit/spec/access";
+import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
+import { fromTimestamp, type Millis } from "../lib/time.ts";
+import {
+  changeRecord,
+  findRecord,
+  findResource,
+  listRecords,
+  putRecord,
+  removeRecord,
+} from "../records/records.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
+import {
+  checkManagers,
+  describeKey,
+  describeOwner,
+  findHolder,
+  identityOf,
+  isShortLived,
+  isValid,
+  type Keys,
+  listKeys,
+  registerKey,
+  revokeKey,
+  sweepKeys,
+  type UserContext,
+} from "./keys.ts";
+
+const usersMax = 5000;
+
+export function addUser(
+  request: AddUserRequest,
+  tx: WriteTransaction,
+  context: UserContext,
+): Outcome<UserResponse> {
+  const name = request.name.toLowerCase();
+  const fault = findNameFault(request.name);
+  if (fault !== undefined) return refuse("invalid-argument", fault);
+  const grant = checkGrant(request.grant);
+  if (!grant.ok) return grant;
+  if (findRecord(tx, userRecords, name) !== undefined) {
+    const remedy = `change it with 'swarmctl user update ${name}', or give it another key with 'swarmctl user add-key ${name}'`;
+    return refuse("already-exists", `user ${name} already exists; ${remedy}`);
+  }
+  if (tx.find("resource", { by: "name-prefix", prefix: userRecords.namePrefix }).length >= usersMax)
+    return refuse(
+      "resource-exhausted",
+      `the swarm has ${usersMax} users, which is the limit; revoke some, or use login rules`,
+    );
+  putRecord(tx, userRecords, name, {
+    ...grant.value,
+    id: context.ids(),
+    createdAt: context.wallNow,
+  });
+  return addUserKey(request, tx, context);
+}
+
+export function addUserKey(
+  request: AddUserKeyRequest,
+  tx: WriteTransaction,
+  { wallNow }: UserContext,
+): Outcome<UserResponse> {
+  const name = request.name.toLowerCase();
+  const holder = findRecord(tx, userRecords, name);
+  if (holder === undefined) return notFound(name);
+  if (!/^[0-9a-f]{64}$/.test(request.keyId))
+    return refuse(
+      "invalid-argument",
+      "the key ID must be a SHA-256 digest in lowercase hexadecimal",
+    );
+  const expiresAt = request.expiresAt && Math.floor(fromTimestamp(request.expiresAt));
+  if (expiresAt !== undefined && expiresAt <= wallNow)
+    return refuse(
+      "invalid-argument",
+      "the key's expiry time has already passed; check the clocks of the client and the leader",
+    );
+  const unaware = checkManagers(tx);
+  if (unaware !== undefined) return unaware;
+  const key = {
+    user: name,
+    rule: "",
+    holderId: holder.id,
+    createdAt: wallNow,
+    expiresAt: expiresAt ?? 0,
+    isRevoked: false,
+  };
+  const registered = registerKey(tx, request.keyId, key);
+  return registered.ok
+    ? succeed({ user: describeUser(tx, name, holder, [registered.value]) })
+    : registered;
+}
+
+export function updateUser(
+  request: UpdateUserRequest,
+  tx: WriteTransaction,
+  context: UserContext,
+): Outcome<UserResponse> {
+  const name = request.name.toLowerCase();
+  const resource = findResource(tx, userRecords, name);
+  if (resource === undefined) return notFound(name);
+  const grant = checkGrant(request.grant);
+  if (!grant.ok) return grant;
+  if (request.version !== 0 && request.version !== resource.meta.version?.index)
+    return refuse("aborted", `user ${name} was changed by someone else; try again`);
+  changeRecord(tx, userRecords, name, grant.value);
+  sweepKeys(tx, context.wallNow);
+  return succeed({ user: findUsers(tx, name, context.wallNow)[0] });
+}
+
+export function listUsers(
+  { name }: ListUsersRequest,
+  view: ReadView,
+  { wallNow }: UserContext,
+): Outcome<ListUsersResponse> {
+  return succeed({ users: findUsers(view, name.toLowerCase(), wallNow) });
+}
+
+/** Works while managers are mixed, because taking access away is always safe. */
+export function revokeUser(
+  request: RevokeUserRequest,
+  tx: WriteTransaction,
+  { wallNow }: UserContext,
+): Outcome<RevokeUserResponse> {
+  const valid = sweepKeys(tx, wallNow).filter(([id]) => isValid(tx, id, wallNow));
+  const found = resolveName(tx, valid, request.name.toLowerCase());
+  if (!found.ok) return found;
+  const name = found.value;
+  const keys = valid.filter(
+    ([id, key]) => identityOf(key.user) === identityOf(name) && id.startsWith(request.keyId),
+  );
+  if (request.keyId === "") removeRecord(tx, userRecords, name);
+  else if (keys.length !== 1) {
+    const what = `${keys.length === 0 ? "no" : "more than one"} valid key of ${name} has an ID that starts with that prefix`;
+    return refuse(
+      keys.length === 0 ? "not-found" : "invalid-argument",
+      `${what}; see 'swarmctl user ls --keys'`,
+    );
+  }
+  for (const [id] of keys) revokeKey(tx, id, wallNow);
+  return succeed({
+    name,
+    keyIds: keys.flatMap(([id, { origin }]) => (origin === "unused-link" ? [] : id)),
+    rules: [...new Set(keys.flatMap(([, { rule }]) => rule || []))],
+  });
+}
+
+export function whoAmI(
+  _: WhoAmIRequest,
+  view: ReadView,
+  { principal, wallNow }: UserContext,
+): Outcome<UserResponse> {
+  if (principal.kind === "user") return describeOwner(view, principal.keyId, wallNow);
+  const isReadOnly = principal.kind === "read-only";
+  const grant = readGrant({ ...noGrantFields, role: isReadOnly ? "viewer" : "admin" });
+  return succeed({
+    user: { name: isReadOnly ? "read-only" : "root", grant, rule: "", keys: [], version: 0 },
+  });
+}
+
+export function notFound(name: string): Refusal {
+  const remedy = name.includes("#")
+    ? "the rights of a login come from its rule, see 'swarmctl login-rule ls'"
+    : "see 'swarmctl user ls'";
+  return refuse("not-found", `user ${name.slice(0, 100)} not found; ${remedy}`);
+}
+
+function checkGrant(grant: Grant = readGrant(noGrantFields)): Outcome<GrantFields> {
+  const fault = findGrantFault(grant);
+  return fault === undefined ? succeed(toGrantFields(grant)) : refuse("invalid-argument", fault);
+}
+
+/** An added user's name takes precedence over the readable part of a login's name. */
+function resolveName(view: ReadView, keys: Keys, name: string): Outcome<string> {
+  if (findRecord(view, userRecords, name) !== undefined) return succeed(name);
+  const names = keys.map(([, { user }]) => user);
+  const matching = names.filter(
+    (it) => identityOf(it) === identityOf(name) || it.startsWith(`${name}#`),
+  );
+  const [first, ...others] = new Map(matching.map((it) => [identityOf(it), it])).values();
+  if (first === undefined) return notFound(name);
+  return others.length === 0
+    ? succeed(first)
+    : refuse(
+        "invalid-argument",
+        `${name} is ambiguous; use a full name, such as ${first} or ${others[0]}`,
+      );
+}
+
+/** `only` is a name, or empty for all users. An added key that has expired is listed, so that someone notices. */
+function findUsers(view: ReadView, only: string, wallNow: Millis): readonly User[] {
+  const isWanted = (name: string): boolean => only === "" || name === only;
+  const users = new Map<string, User>();
+  for (const [name, holder] of listRecords(view, userRecords, only))
+    if (isWanted(name)) users.set(`${name} `, describeUser(view, name, holder, []));
+  for (const [id, key] of listKeys(view)) {
+    const holder = isWanted(key.user) ? findHolder(view, key) : undefined;
+    if (holder === undefined || key.isRevoked || key.origin === "unused-link") continue;
+    if (isShortLived(key) && !isValid(view, id, wallNow)) continue;
+    const { rule, user: name } = key;
+    const user = users.get(`${name} ${rule}`) ?? {
+      name,
+      grant: readGrant(holder),
+      rule,
+      keys: [],
+      version: 0,
+    };
+    users.set(`${name} ${rule}`, { ...user, keys: [...user.keys, describeKey(id, key, wallNow)] });
+  }
+  return [...users].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, user]) => user);
+}
+
+function describeUser(
+  view: ReadView,
+  name: string,
+  holder: GrantFields,
+  keys: readonly UserKey[],
+): User {
+  const version = findResource(view, userRecords, name)?.meta.version?.index ?? 0;
+  return { name, grant: readGrant(holder), rule: "", keys, version };
+}

@@ -1,0 +1,88 @@
+// Runs the handlers for users and logins, which need the wall clock, digests and an issuer's keys.
+import { createHash, randomBytes } from "node:crypto";
+import type {
+  CreateLoginLinkRequest,
+  CreateLoginLinkResponse,
+  LoginRequest,
+  LoginResponse,
+} from "@swarmkit/proto/types";
+import type { IdSource } from "../../../core/lib/ids.ts";
+import { type Outcome, refuse } from "../../../core/lib/outcome.ts";
+import type { Millis } from "../../../core/lib/time.ts";
+import type { ReadView, WriteTransaction } from "../../../core/store/types.ts";
+import type { UserContext } from "../../../core/users/keys.ts";
+import { createLink, useLink } from "../../../core/users/links.ts";
+import { describeLogins } from "../../../core/users/login.ts";
+import { unwrap } from "../../base/refusal-error.ts";
+import type { StoreClient } from "../store/store-client.ts";
+import type { Call } from "./call.ts";
+
+export interface UserApiOptions {
+  readonly store: Pick<StoreClient, "readFresh" | "write">;
+  readonly ids: IdSource;
+  readonly wallNow: () => Millis;
+}
+
+type Handler<Request, Store, Response> = (
+  request: Request,
+  store: Store,
+  context: UserContext,
+) => Outcome<Response>;
+
+function digest(text: string): string {
+  return createHash("sha256").update(text).digest("hex");
+}
+
+export class UserApi {
+  readonly #options: UserApiOptions;
+
+  constructor(options: UserApiOptions) {
+    this.#options = options;
+  }
+
+  async read<Request, Response>(
+    run: Handler<Request, ReadView, Response>,
+    request: Request,
+    call: Call,
+  ): Promise<Response> {
+    const view = unwrap(await this.#options.store.readFresh());
+    return unwrap(run(request, view, this.#contextOf(call)));
+  }
+
+  async write<Request, Response>(
+    run: Handler<Request, WriteTransaction, Response>,
+    request: Request,
+    call: Call,
+  ): Promise<Response> {
+    return unwrap(await this.#options.store.write((tx) => run(request, tx, this.#contextOf(call))));
+  }
+
+  async createLink({ name }: CreateLoginLinkRequest, call: Call): Promise<CreateLoginLinkResponse> {
+    const token = randomBytes(32).toString("base64url");
+    return { ...(await this.write(createLink, { name, digest: digest(token) }, call)), token };
+  }
+
+  async login({ idToken, linkToken }: LoginRequest, call: Call): Promise<LoginResponse> {
+    const { principal } = call.caller;
+    if (idToken === "" && linkToken === "")
+      return describeLogins(unwrap(await this.#options.store.readFresh()));
+    const keyId = principal.kind === "guest" || principal.kind === "user" ? principal.keyId : "";
+    if (keyId === "" || (idToken !== "" && linkToken !== ""))
+      return unwrap(
+        refuse(
+          "invalid-argument",
+          "a login needs one token, and a client certificate on the users' port",
+        ),
+      );
+    const { user } = await this.write(useLink, { digest: digest(linkToken), keyId }, call);
+    return { providers: [], audience: "", user };
+  }
+
+  #contextOf({ caller }: Call): UserContext {
+    return {
+      wallNow: this.#options.wallNow(),
+      ids: this.#options.ids,
+      principal: caller.principal,
+    };
+  }
+}
