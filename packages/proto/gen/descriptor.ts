@@ -382,6 +382,25 @@ export const messages: Readonly<Record<string, string>> = {
 2 container_id string`,
   AttachNetworkResponse: `docker.swarmkit.v1.AttachNetworkResponse
 1 attachment_id string`,
+  AuditEntry: `swarmkit.extension.v1.AuditEntry
+1 time_ms double
+2 type string
+3 user string
+4 key_id string
+5 address string
+6 request string
+7 kind string
+8 name string
+9 stack string
+10 result string
+11 fields string repeated
+12 count uint32
+13 manager string`,
+  AuditSource: `swarmkit.extension.v1.AuditSource
+1 manager string
+2 problem string
+3 successes_since_ms double
+4 failures_since_ms double`,
   AwaitDrainedRequest: `swarmkit.extension.v1.AwaitDrainedRequest
 1 task_id string`,
   AwaitDrainedResponse: `swarmkit.extension.v1.AwaitDrainedResponse`,
@@ -1088,6 +1107,18 @@ export const messages: Readonly<Record<string, string>> = {
   Leftover: `swarmkit.extension.v1.Leftover
 1 task_id string
 2 node_id string`,
+  ListAuditRequest: `swarmkit.extension.v1.ListAuditRequest
+1 since_ms double
+2 until_ms double
+3 users string repeated
+4 stacks string repeated
+5 types string repeated
+6 kinds string repeated
+7 is_local bool`,
+  ListAuditResponse: `swarmkit.extension.v1.ListAuditResponse
+1 entries AuditEntry repeated
+2 has_more bool
+3 sources AuditSource repeated`,
   ListBackupsRequest: `swarmkit.extension.v1.ListBackupsRequest
 1 service string`,
   ListBackupsResponse: `swarmkit.extension.v1.ListBackupsResponse

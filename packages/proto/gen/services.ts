@@ -22,6 +22,11 @@ export interface Services {
      */
     readonly RenewExpired: Method<"RenewExpiredRequest", "RenewExpiredResponse", false, false>;
   };
+  /** A client API for administrators. Each manager logs the requests that it handles. */
+  readonly Audit: {
+    /** Returns the newest entries that match all filters, from the logs of all managers. It works without a quorum. */
+    readonly ListAudit: Method<"ListAuditRequest", "ListAuditResponse", false, false>;
+  };
   /** Exports the swarm's state, including keys and secrets. Restricted to managers and the control socket. */
   readonly Backup: {
     /**
@@ -540,6 +545,7 @@ export interface Services {
 export interface Rpcs {
   readonly Apply: Services["Admission"]["Apply"];
   readonly RenewExpired: Services["Admission"]["RenewExpired"];
+  readonly ListAudit: Services["Audit"]["ListAudit"];
   readonly SaveSnapshot: Services["Backup"]["SaveSnapshot"];
   readonly EnableBackups: Services["BackupRepository"]["EnableBackups"];
   readonly DisableBackups: Services["BackupRepository"]["DisableBackups"];
@@ -695,6 +701,20 @@ export const services: Services = {
       authorization: {
         roles: [],
         insecure: true,
+      },
+    },
+  },
+  Audit: {
+    ListAudit: {
+      path: "/swarmkit.extension.v1.Audit/ListAudit",
+      request: "ListAuditRequest",
+      response: "ListAuditResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
       },
     },
   },

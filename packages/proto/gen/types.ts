@@ -546,6 +546,43 @@ export interface AttachNetworkResponse extends Message {
   readonly attachmentId: string;
 }
 
+/** One request, or several equal ones that failed. Its strings may contain control characters. */
+export interface AuditEntry extends Message {
+  /** When the request finished, by the clock of the manager that handled it. */
+  readonly timeMs: number;
+  /** `change`, `refusal`, `login`, `reveal`, `exec`, or `lost` for entries that the manager could not write. */
+  readonly type: string;
+  /** Empty if the key is unknown. */
+  readonly user: string;
+  readonly keyId: string;
+  /** The client's IP address. Empty for a local socket. */
+  readonly address: string;
+  /** The name of an RPC, or the method and route of a Docker API request. */
+  readonly request: string;
+  /** The kind, name and stack of the object, as far as they are known. */
+  readonly kind: string;
+  readonly name: string;
+  readonly stack: string;
+  /** `ok`, an error code such as `permission-denied`, or `unknown-key`, `expired-key` or `revoked-key`. */
+  readonly result: string;
+  /** The names of the fields that an update changed. */
+  readonly fields: readonly string[];
+  /** The number of requests that the entry stands for. */
+  readonly count: number;
+  /** The host name of the manager that handled the request. */
+  readonly manager: string;
+}
+
+/** The state of one manager's log. */
+export interface AuditSource extends Message {
+  readonly manager: string;
+  /** Why the log could not be read. Empty if it was read. */
+  readonly problem: string;
+  /** The times from which the log has all successful requests, and all failed ones. 0 if the log is empty. */
+  readonly successesSinceMs: number;
+  readonly failuresSinceMs: number;
+}
+
 /** Identifies a task that is being stopped. */
 export interface AwaitDrainedRequest extends Message {
   readonly taskId: string;
@@ -2076,6 +2113,28 @@ export interface Leftover extends Message {
   readonly taskId: string;
   /** The node that started the task. */
   readonly nodeId: string;
+}
+
+/** Selects entries. An unset filter matches everything. Times are inclusive, in milliseconds since the Unix epoch. */
+export interface ListAuditRequest extends Message {
+  readonly sinceMs: number;
+  readonly untilMs: number;
+  readonly users: readonly string[];
+  readonly stacks: readonly string[];
+  readonly types: readonly string[];
+  readonly kinds: readonly string[];
+  /** Reads only the log of the manager that receives the request. */
+  readonly isLocal: boolean;
+}
+
+/** A page of entries. It never splits the entries of one millisecond. */
+export interface ListAuditResponse extends Message {
+  /** Oldest first. Entries of the type `lost` match every filter except the times. */
+  readonly entries: readonly AuditEntry[];
+  /** Whether there are older entries. To read them, set `until_ms` to one less than the time of the first entry. */
+  readonly hasMore: boolean;
+  /** One for each manager. */
+  readonly sources: readonly AuditSource[];
 }
 
 /** Selects the backups to list. */
@@ -4505,6 +4564,8 @@ export interface MessageTypes {
   readonly AttachContainerResponse: AttachContainerResponse;
   readonly AttachNetworkRequest: AttachNetworkRequest;
   readonly AttachNetworkResponse: AttachNetworkResponse;
+  readonly AuditEntry: AuditEntry;
+  readonly AuditSource: AuditSource;
   readonly AwaitDrainedRequest: AwaitDrainedRequest;
   readonly AwaitDrainedResponse: AwaitDrainedResponse;
   readonly BackupEntry: BackupEntry;
@@ -4710,6 +4771,8 @@ export interface MessageTypes {
   readonly LeaveSwarmRequest: LeaveSwarmRequest;
   readonly LeaveSwarmResponse: LeaveSwarmResponse;
   readonly Leftover: Leftover;
+  readonly ListAuditRequest: ListAuditRequest;
+  readonly ListAuditResponse: ListAuditResponse;
   readonly ListBackupsRequest: ListBackupsRequest;
   readonly ListBackupsResponse: ListBackupsResponse;
   readonly ListClustersRequest: ListClustersRequest;

@@ -48,6 +48,7 @@ export {
   revisionKey,
   revisionRecords,
   revisionsMax,
+  rootAuthor,
   toRevisionPayload,
   withoutCredentials,
 } from "./revisions.ts";

@@ -13,6 +13,9 @@ export const revisionsMax = 10;
 /** A larger spec is not kept, so that an update still fits in a Raft entry. */
 export const revisionBytesMax: number = 128 * 1024;
 
+/** The author of changes through the control socket or a read-write Docker API socket. */
+export const rootAuthor = "root";
+
 export type RevisionOutcome =
   | "deployed"
   | "in progress"

@@ -1,6 +1,7 @@
 // Creates and wires the components of a manager. manager.ts controls when they start and stop.
 
 import { randomBytes } from "node:crypto";
+import { join } from "node:path";
 import { ManagerCore, type ManagerObserver } from "../../core/manager/manager-core.ts";
 import { findCluster } from "../../core/store/find-cluster.ts";
 import type { ReadView } from "../../core/store/types.ts";
@@ -15,6 +16,7 @@ import { readRoot } from "../tls/root-certificate.ts";
 import { EndpointApi } from "./api/endpoint-api.ts";
 import { EventApi } from "./api/event-api.ts";
 import { WatchApi } from "./api/watch-api.ts";
+import { AuditLog } from "./audit/audit-log.ts";
 import { RootChanges } from "./ca/root-changes.ts";
 import { ClusterFollower } from "./cluster/cluster-follower.ts";
 import { EngineHosts } from "./cluster/engine-hosts.ts";
@@ -58,6 +60,7 @@ export interface ManagerParts {
   readonly roots: RootChanges;
   readonly watches: WatchApi;
   readonly events: EventApi;
+  readonly audit: AuditLog;
   readonly endpoints: EndpointApi;
   readonly gatewayStreams: GatewayStreams;
   readonly listeners: ManagerListeners;
@@ -115,6 +118,7 @@ export function assembleManager(options: ManagerOptions, links: ManagerLinks): M
   return {
     core,
     events,
+    audit: createAuditLog(options, store),
     timer,
     store,
     secrets,
@@ -165,6 +169,12 @@ function createCore(options: ManagerOptions, links: ManagerLinks): ManagerCore {
     isReachable: (raftId) => links.transport()?.isActive(raftId) ?? false,
     observer: links.observer,
   });
+}
+
+function createAuditLog(options: ManagerOptions, store: StoreClient): AuditLog {
+  const { clock, log, paths, security } = options;
+  const directory = join(paths.audit, security.identity.organization);
+  return new AuditLog({ directory, view: () => store.view(), clock, wallNow: Date.now, log });
 }
 
 function createLeaderServices(

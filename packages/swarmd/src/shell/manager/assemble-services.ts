@@ -14,6 +14,7 @@ import { MembershipApi } from "./api/membership-api.ts";
 import { PlanApi } from "./api/plan-api.ts";
 import { UserApi } from "./api/user-api.ts";
 import { type ManagerParts, trustOf } from "./assemble-manager.ts";
+import { listAudit } from "./audit/list-audit.ts";
 import { GatewayApi } from "./gateway/gateway-api.ts";
 import type { ManagerOptions } from "./manager-options.ts";
 import { createServiceFacts } from "./service-facts.ts";
@@ -36,6 +37,14 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
   const control = new ControlApi({ store, roots, secrets, images, context });
   const { backups, ca, dispatcher, drains, exchanges, logs, usage } = leaderServices;
   const apis: Apis = {
+    audit: parts.audit,
+    listAudit: (request) =>
+      listAudit(request, {
+        audit: parts.audit,
+        nodeId: authorization.nodeId,
+        members: () => core.members(),
+        trust: () => trustOf(options),
+      }),
     blobs,
     commitImage: (request) =>
       commitImage(request, { store, blobs, peers: parts.blobs.peers, wallNow }),

@@ -161,6 +161,7 @@ export class Manager {
     await this.#transport?.stop();
     secrets.close();
     listeners.close();
+    await this.#parts.audit.flush();
   }
 
   #createTransport(replica: Replica): Transport {

@@ -17,6 +17,8 @@ export interface StatePaths {
   readonly snapshots: string;
   /** The agent's state. */
   readonly worker: string;
+  /** A manager's audit logs, in one directory for each swarm. They outlive the node's role and membership. */
+  readonly audit: string;
   /** The default directory for scheduled backups. */
   readonly backups: string;
   /** A manager's blobs of pushed images. */
@@ -41,6 +43,7 @@ export function statePaths(root: string): StatePaths {
     wal: join(raft, "wal-v3-encrypted"),
     snapshots: join(raft, "snap-v3-encrypted"),
     worker: join(root, "worker"),
+    audit: join(root, "audit"),
     backups: join(root, "backups"),
     blobs: join(root, "blobs"),
     restic: join(root, "restic"),

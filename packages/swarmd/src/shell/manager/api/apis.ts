@@ -1,4 +1,10 @@
-import type { CommitImageRequest, CommitImageResponse } from "@swarmkit/proto/types";
+import type {
+  CommitImageRequest,
+  CommitImageResponse,
+  ListAuditRequest,
+  ListAuditResponse,
+} from "@swarmkit/proto/types";
+import type { AuditLog } from "../audit/audit-log.ts";
 import type { GatewayApi } from "../gateway/gateway-api.ts";
 import type { GatewayStreams } from "../gateway/gateway-streams.ts";
 import type { RepositoryApi } from "../repository/repository-api.ts";
@@ -25,6 +31,7 @@ import type { WatchApi } from "./watch-api.ts";
 /** The components that the handlers in the RPC table use. */
 export interface Apis {
   readonly admission: AdmissionApi;
+  readonly audit: AuditLog;
   readonly backups: BackupApi;
   readonly blobs: BlobApi;
   readonly ca: CaApi;
@@ -39,6 +46,7 @@ export interface Apis {
   readonly gateway: GatewayApi;
   readonly gatewayStreams: GatewayStreams;
   readonly images: ImageApi;
+  readonly listAudit: (request: ListAuditRequest) => Promise<ListAuditResponse>;
   readonly lists: ListApi;
   readonly logs: LogApi;
   readonly members: MembershipApi;

@@ -15,6 +15,7 @@ import type { ReadView } from "../../../core/store/types.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import { identify, LeaderClient, type Origin } from "../../grpc/forward/leader-client.ts";
 import type { LeaderRoute } from "../../grpc/forward/leader-route.ts";
+import type { AuditLog } from "../audit/audit-log.ts";
 import type { ImageDescription } from "../registry/registry-client.ts";
 import type { Apis } from "./apis.ts";
 import type { EngineCall, EngineCaller, EngineReply } from "./engine-api.ts";
@@ -36,6 +37,11 @@ export class ManagerApi {
   constructor(parts: ManagerApiParts) {
     this.#parts = parts;
     this.#leader = new LeaderClient(parts.leader, parts.authorization);
+  }
+
+  /** For requests that are not RPCs. The RPCs of this class are audited automatically. */
+  get audit(): Pick<AuditLog, "record"> {
+    return this.#parts.apis.audit;
   }
 
   async call<Name extends TableRpc & UnaryRpc>(

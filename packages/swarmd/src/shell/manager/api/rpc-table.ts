@@ -267,6 +267,7 @@ export const rpcTable: RpcTable = {
     watches.watch(request, signal),
   ),
   ListEvents: onAnyManager("read", "event", ({ events }, request) => events.list(request)),
+  ListAudit: onAnyManager("read", "audit", ({ listAudit }, request) => listAudit(request)),
   SubscribeLogs: onLeader("read", "log", ({ logs }, request, { signal }) =>
     logs.subscribe(request, signal),
   ),
