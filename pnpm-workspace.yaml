@@ -8,10 +8,13 @@ publicHoistPattern:
   - "@biomejs/biome"
   - "@grpc/grpc-js"
   - "@types/node"
+  - "@types/oidc-provider"
   - "@types/ws"
   - axe-core
   - esbuild
   - fast-check
+  - jose
+  - oidc-provider
   - playwright-core
   - typescript
   - vitest
@@ -28,6 +31,7 @@ catalog:
   "@types/dockerode": 4.0.2
   "@types/node": 24.19.2
   "@types/node-forge": 1.3.14
+  "@types/oidc-provider": 9.16.1
   "@types/react": 19.3.4
   "@types/react-dom": 19.3.0
   "@types/ws": 8.18.2
@@ -42,8 +46,11 @@ catalog:
   esbuild: 0.28.2
   fast-check: 4.10.2
   ink: 8.0.0
+  jose: 6.3.1
   long: 5.3.2
   node-forge: 1.4.3
+  oidc-provider: 9.16.1
+  openid-client: 6.9.1
   pino: 10.4.0
   playwright-core: 1.66.1
   prom-client: 15.1.3

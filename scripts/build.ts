@@ -54,6 +54,11 @@ const parts = [
     output: "packages/swarmctl/dist/swarmctl-compose.mjs",
   },
   {
+    name: /\/code-flow\.ts$/,
+    entry: "packages/swarmctl/src/client/oidc/code-flow.ts",
+    output: "packages/swarmctl/dist/swarmctl-login.mjs",
+  },
+  {
     name: /\/run-web\.ts$/,
     entry: "packages/swarmctl/src/ui/web/server/run-web.ts",
     output: "packages/swarmctl/dist/swarmctl-web.mjs",

@@ -311,6 +311,10 @@ export const layers: readonly Layer[] = [
     ],
   },
   {
+    path: `${shell}/manager/login`,
+    mayImport: [core, `${shell}/base`, `${shell}/manager`, `${shell}/tls`, spec, "jose", "node:"],
+  },
+  {
     path: `${shell}/manager/services`,
     mayImport: [
       core,
@@ -382,6 +386,7 @@ export const layers: readonly Layer[] = [
   cli("client"),
   cli("local"),
   withPackage(cli("ui/terminal", "ui/top", "local"), "ink", "react"),
+  withPackage(cli("client/oidc"), "openid-client"),
   cli("client/ssh", "client"),
   cli("client/contexts", "local", "client/ssh"),
   cli("cli/command", "client", "local", "client/ssh", "client/contexts"),

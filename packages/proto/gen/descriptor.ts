@@ -1305,6 +1305,8 @@ export const messages: Readonly<Record<string, string>> = {
   LoginRuleResponse: `swarmkit.extension.v1.LoginRuleResponse
 1 rule LoginRule
 2 audience string`,
+  LogoutRequest: `swarmkit.extension.v1.LogoutRequest`,
+  LogoutResponse: `swarmkit.extension.v1.LogoutResponse`,
   ManagerStatus: `docker.swarmkit.v1.ManagerStatus
 1 raft_id uint64 decimal
 2 addr string

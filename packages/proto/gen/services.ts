@@ -522,6 +522,8 @@ export interface Services {
      * many of them from one address return RESOURCE_EXHAUSTED.
      */
     readonly Login: Method<"LoginRequest", "LoginResponse", false, false>;
+    /** Revokes the caller's key, if it came from a login or a link. Every valid key may call it. */
+    readonly Logout: Method<"LogoutRequest", "LogoutResponse", false, false>;
   };
   /** Lets a node report its local volumes. */
   readonly VolumeCopies: {
@@ -672,6 +674,7 @@ export interface Rpcs {
   readonly RemoveLoginRule: Services["Users"]["RemoveLoginRule"];
   readonly CreateLoginLink: Services["Users"]["CreateLoginLink"];
   readonly Login: Services["Users"]["Login"];
+  readonly Logout: Services["Users"]["Logout"];
   readonly ReportCopies: Services["VolumeCopies"]["ReportCopies"];
   readonly Watch: Services["Watch"]["Watch"];
 }
@@ -2289,6 +2292,18 @@ export const services: Services = {
       path: "/swarmkit.extension.v1.Users/Login",
       request: "LoginRequest",
       response: "LoginResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    Logout: {
+      path: "/swarmkit.extension.v1.Users/Logout",
+      request: "LogoutRequest",
+      response: "LogoutResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

@@ -2531,6 +2531,12 @@ export interface LoginRuleResponse extends Message {
   readonly audience: string;
 }
 
+/** Has no parameters. */
+export interface LogoutRequest extends Message {}
+
+/** Has no fields. */
+export interface LogoutResponse extends Message {}
+
 /** The Raft membership status of a manager node. */
 export interface ManagerStatus extends Message {
   /** A 64-bit integer as a decimal string. */
@@ -4825,6 +4831,8 @@ export interface MessageTypes {
   readonly LoginResponse: LoginResponse;
   readonly LoginRule: LoginRule;
   readonly LoginRuleResponse: LoginRuleResponse;
+  readonly LogoutRequest: LogoutRequest;
+  readonly LogoutResponse: LogoutResponse;
   readonly ManagerStatus: ManagerStatus;
   readonly MarkerChange: MarkerChange;
   readonly MaskOutputRequest: MaskOutputRequest;

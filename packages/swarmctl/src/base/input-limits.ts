@@ -12,7 +12,8 @@ export type InputKind =
   | "pem"
   | "recovery-kit"
   | "seccomp"
-  | "secret";
+  | "secret"
+  | "token";
 
 export interface InputLimit {
   readonly bytesMax: number;
@@ -37,6 +38,7 @@ export const inputLimits: Readonly<Record<InputKind, InputLimit>> = {
   "recovery-kit": atMost(mebibyte, "a recovery kit"),
   seccomp: atMost(textBytesMax, "a seccomp profile"),
   secret: storedInSwarm(secretBytesLimit, "a secret"),
+  token: atMost(mebibyte, "an ID token"),
 };
 
 /** A project or an inventory can name thousands of files, and all of them stay in memory. */

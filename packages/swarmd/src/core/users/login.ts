@@ -1,10 +1,31 @@
 // Exchanges the claims of an ID token for a short-lived key. The shell has verified the token's signature, issuer and times.
-import type { LoginProvider, LoginResponse, LoginRule, UserResponse } from "@swarmkit/proto/types";
-import { bindToKey, loginKinds, loginRuleRecords, type Role, roles } from "@swarmkit/spec/access";
+import type {
+  LoginProvider,
+  LoginResponse,
+  LoginRule,
+  LogoutRequest,
+  LogoutResponse,
+  UserResponse,
+} from "@swarmkit/proto/types";
+import {
+  bindToKey,
+  keyRecords,
+  loginKinds,
+  loginRuleRecords,
+  type Role,
+  roles,
+} from "@swarmkit/spec/access";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { findRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { describeOwner, hourMs, registerKey, type UserContext } from "./keys.ts";
+import {
+  describeOwner,
+  hourMs,
+  isShortLived,
+  registerKey,
+  revokeKey,
+  type UserContext,
+} from "./keys.ts";
 import { audienceOf, readRules } from "./login-rules.ts";
 
 export type Claims = Readonly<Record<string, unknown>>;
@@ -79,6 +100,22 @@ export function logInWithToken(
   return isReplay
     ? deny("the token or the key has already been used; log in again with a new key")
     : registered;
+}
+
+export function logOut(
+  _: LogoutRequest,
+  tx: WriteTransaction,
+  { principal, wallNow }: UserContext,
+): Outcome<LogoutResponse> {
+  const keyId = principal.kind === "user" ? principal.keyId : "";
+  const key = findRecord(tx, keyRecords, keyId);
+  if (key === undefined || !isShortLived(key))
+    return refuse(
+      "failed-precondition",
+      "this connection does not come from a login; revoke an added key with 'swarmctl user revoke'",
+    );
+  revokeKey(tx, keyId, wallNow);
+  return succeed({});
 }
 
 /** The strongest role wins, and among equal roles the first name. Grants are never combined. */

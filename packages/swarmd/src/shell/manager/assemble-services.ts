@@ -63,7 +63,7 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
     exchanges,
     logs,
     usage,
-    users: new UserApi({ store, ids, wallNow }),
+    users: new UserApi({ store, ids, clock, wallNow }),
     lists: new ListApi(store, counter),
     members: new MembershipApi({
       control: membership,

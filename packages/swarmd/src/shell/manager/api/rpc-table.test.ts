@@ -34,6 +34,7 @@ test("a manager and the control socket may make every call, and an unknown role 
     "WhoAmI",
     "CreateLoginLink",
     "Login",
+    "Logout",
   ]);
 });
 

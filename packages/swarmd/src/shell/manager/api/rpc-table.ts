@@ -76,6 +76,7 @@ import {
 } from "../../../core/control/volumes.ts";
 import { judgeLeftovers } from "../../../core/dispatcher/leftovers.ts";
 import { removeImage } from "../../../core/images/pushed-images.ts";
+import { logOut } from "../../../core/users/login.ts";
 import {
   addLoginRule,
   listLoginRules,
@@ -261,6 +262,9 @@ export const rpcTable: RpcTable = {
     users.createLink(request, call),
   ),
   Login: onLeader("login", "user", ({ users }, request, call) => users.login(request, call)),
+  Logout: onLeader("identify", "user", ({ users }, request, call) =>
+    users.write(logOut, request, call),
+  ),
 
   // Events, logs, usage and engines.
   Watch: onAnyManager("read", "event", ({ watches }, request, { signal }) =>

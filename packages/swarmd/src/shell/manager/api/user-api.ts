@@ -5,6 +5,7 @@ import type {
   CreateLoginLinkResponse,
   LoginRequest,
   LoginResponse,
+  UserResponse,
 } from "@swarmkit/proto/types";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import { type Outcome, refuse } from "../../../core/lib/outcome.ts";
@@ -12,14 +13,19 @@ import type { Millis } from "../../../core/lib/time.ts";
 import type { ReadView, WriteTransaction } from "../../../core/store/types.ts";
 import type { UserContext } from "../../../core/users/keys.ts";
 import { createLink, useLink } from "../../../core/users/links.ts";
-import { describeLogins } from "../../../core/users/login.ts";
+import { certificatesOf, describeLogins, logInWithToken } from "../../../core/users/login.ts";
+import { LoginLimiter } from "../../../core/users/login-limiter.ts";
+import { readRules } from "../../../core/users/login-rules.ts";
+import type { Clock } from "../../base/clock.ts";
 import { unwrap } from "../../base/refusal-error.ts";
+import type { TokenVerifier } from "../login/token-verifier.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import type { Call } from "./call.ts";
 
 export interface UserApiOptions {
   readonly store: Pick<StoreClient, "readFresh" | "write">;
   readonly ids: IdSource;
+  readonly clock: Pick<Clock, "now">;
   readonly wallNow: () => Millis;
 }
 
@@ -35,6 +41,8 @@ function digest(text: string): string {
 
 export class UserApi {
   readonly #options: UserApiOptions;
+  readonly #limiter = new LoginLimiter();
+  #verifier: Promise<TokenVerifier> | undefined;
 
   constructor(options: UserApiOptions) {
     this.#options = options;
@@ -62,10 +70,25 @@ export class UserApi {
     return { ...(await this.write(createLink, { name, digest: digest(token) }, call)), token };
   }
 
-  async login({ idToken, linkToken }: LoginRequest, call: Call): Promise<LoginResponse> {
+  async login(request: LoginRequest, call: Call): Promise<LoginResponse> {
+    const { address } = call.caller;
+    const { clock, store } = this.#options;
+    if (request.idToken === "" && request.linkToken === "")
+      return describeLogins(unwrap(await store.readFresh()));
+    if (!this.#limiter.begin(address, clock.now()))
+      return unwrap(
+        refuse(
+          "resource-exhausted",
+          "too many logins from this address have failed; try again in a minute",
+        ),
+      );
+    const { user } = await this.#exchange(request, call);
+    this.#limiter.succeed(address);
+    return { providers: [], audience: "", user };
+  }
+
+  async #exchange({ idToken, linkToken, rule }: LoginRequest, call: Call): Promise<UserResponse> {
     const { principal } = call.caller;
-    if (idToken === "" && linkToken === "")
-      return describeLogins(unwrap(await this.#options.store.readFresh()));
     const keyId = principal.kind === "guest" || principal.kind === "user" ? principal.keyId : "";
     if (keyId === "" || (idToken !== "" && linkToken !== ""))
       return unwrap(
@@ -74,8 +97,17 @@ export class UserApi {
           "a login needs one token, and a client certificate on the users' port",
         ),
       );
-    const { user } = await this.write(useLink, { digest: digest(linkToken), keyId }, call);
-    return { providers: [], audience: "", user };
+    if (linkToken !== "")
+      return await this.write(useLink, { digest: digest(linkToken), keyId }, call);
+    const { store, wallNow } = this.#options;
+    const rules = readRules(unwrap(await store.readFresh()));
+    this.#verifier ??= import("../login/token-verifier.ts").then(
+      ({ TokenVerifier }) => new TokenVerifier(wallNow, process.env),
+    );
+    const claims = unwrap(
+      await (await this.#verifier).verify(idToken, (issuer) => certificatesOf(rules, issuer)),
+    );
+    return await this.write(logInWithToken, { claims, keyId, rule, digest }, call);
   }
 
   #contextOf({ caller }: Call): UserContext {

@@ -1,0 +1,143 @@
+// Verifies the signature, issuer and times of ID tokens. The audience and the key binding depend on the rule, so
+// `core/users/login.ts` checks them. This module is loaded at the first login.
+import {
+  createLocalJWKSet,
+  decodeJwt,
+  errors,
+  type JSONWebKeySet,
+  type JWTVerifyGetKey,
+  jwtVerify,
+} from "jose";
+import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
+import type { Millis } from "../../../core/lib/time.ts";
+import type { Claims } from "../../../core/users/login.ts";
+import { messageOf } from "../../base/message-of.ts";
+import type { Environment } from "../gateway/outbound-proxy.ts";
+import { getJson } from "./get-json.ts";
+
+/** Asymmetric only: with HS256, a public key or a client ID could serve as the secret. */
+const algorithms = [
+  "RS256",
+  "RS384",
+  "RS512",
+  "PS256",
+  "PS384",
+  "PS512",
+  "ES256",
+  "ES384",
+  "ES512",
+  "EdDSA",
+  "Ed25519",
+];
+const tokenLengthMax = 32_768;
+const clockToleranceSeconds = 60;
+const issuersMax = 100;
+/** How long a key that the issuer has withdrawn is still trusted. */
+const keysAgeMsMax = 600_000;
+/** Anyone can send a token, so neither an unknown key ID nor a failure may cause a request more often than this. */
+const refetchDelayMs = 10_000;
+
+interface Issuer {
+  /** The keys of the last fetch that succeeded. */
+  known?: { readonly at: Millis; readonly keys: JWTVerifyGetKey };
+  attempt?: { readonly at: Millis; readonly keys: Promise<Outcome<JWTVerifyGetKey>> };
+}
+
+export class TokenVerifier {
+  readonly #wallNow: () => Millis;
+  readonly #environment: Environment;
+  readonly #issuers = new Map<string, Issuer>();
+
+  constructor(wallNow: () => Millis, environment: Environment) {
+    this.#wallNow = wallNow;
+    this.#environment = environment;
+  }
+
+  /** `findCertificates` returns undefined for an issuer that no rule names, which is never contacted. */
+  async verify(
+    token: string,
+    findCertificates: (issuer: string) => string | undefined,
+  ): Promise<Outcome<Claims>> {
+    try {
+      if (token.length > tokenLengthMax)
+        return deny(`it is longer than ${tokenLengthMax} characters`);
+      const { iss: issuer = "" } = decodeJwt(token);
+      const ca = findCertificates(issuer);
+      if (ca === undefined)
+        return deny(`no login rule names its issuer, ${JSON.stringify(issuer).slice(0, 200)}`);
+      const verifyWith = async (ageMsMax: Millis): Promise<Outcome<Claims>> => {
+        const keys = await this.#getKeys(issuer, ca, ageMsMax);
+        if (!keys.ok) return keys;
+        const { payload } = await jwtVerify(token, keys.value, {
+          algorithms,
+          clockTolerance: clockToleranceSeconds,
+          currentDate: new Date(this.#wallNow()),
+          issuer,
+          // Also rejects a token from the future. The rule's kind sets the real limit.
+          maxTokenAge: "1 day",
+          requiredClaims: ["aud", "exp", "sub"],
+        });
+        return succeed(payload);
+      };
+      return await verifyWith(keysAgeMsMax).catch((error: unknown) => {
+        if (error instanceof errors.JWKSNoMatchingKey) return verifyWith(refetchDelayMs);
+        throw error;
+      });
+    } catch (error) {
+      return deny(
+        error instanceof errors.JOSEError
+          ? error.message.slice(0, 200)
+          : "it is not a valid JSON Web Token",
+      );
+    }
+  }
+
+  async #getKeys(url: string, ca: string, ageMsMax: Millis): Promise<Outcome<JWTVerifyGetKey>> {
+    const name = `${url} ${ca}`;
+    const issuer = this.#issuers.get(name) ?? {};
+    this.#issuers.delete(name);
+    if (this.#issuers.size >= issuersMax)
+      this.#issuers.delete(this.#issuers.keys().next().value ?? "");
+    this.#issuers.set(name, issuer);
+    const now = this.#wallNow();
+    if (issuer.known && Math.abs(now - issuer.known.at) < ageMsMax)
+      return succeed(issuer.known.keys);
+    if (issuer.attempt === undefined || Math.abs(now - issuer.attempt.at) >= refetchDelayMs)
+      issuer.attempt = { at: now, keys: this.#fetchKeys(url, ca) };
+    const { at, keys } = issuer.attempt;
+    const fetched = await keys;
+    if (fetched.ok) issuer.known = { at, keys: fetched.value };
+    return fetched;
+  }
+
+  async #fetchKeys(issuer: string, ca: string): Promise<Outcome<JWTVerifyGetKey>> {
+    const get = (url: string): Promise<unknown> => getJson(url, ca, this.#environment);
+    try {
+      const found = await get(`${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`);
+      const configuration: Claims = { ...(found as Claims) };
+      if (configuration["issuer"] !== issuer)
+        throw new Error("its discovery document names another issuer");
+      const keysUrl = String(configuration["jwks_uri"]);
+      if (issuer.startsWith("https:") && !keysUrl.startsWith("https:"))
+        throw new Error("its jwks_uri does not use HTTPS");
+      return succeed(createLocalJWKSet((await get(keysUrl)) as JSONWebKeySet));
+    } catch (error) {
+      // Node.js appends advice about its own flags.
+      const why = messageOf(error).replace(/;.*/s, "");
+      const remedy =
+        "check that the managers can reach it, and set the rule's --issuer-ca if it has a private CA";
+      // Clients would try another manager after "unavailable".
+      return refuse(
+        "failed-precondition",
+        `the leader cannot get the keys of ${issuer}: ${why}; ${remedy}`,
+      );
+    }
+  }
+}
+
+function deny(why: string): Outcome<never> {
+  return refuse(
+    "permission-denied",
+    `the token is not valid: ${why}; get a new token from an issuer that a login rule names`,
+  );
+}
