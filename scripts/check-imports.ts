@@ -130,7 +130,10 @@ export const layers: readonly Layer[] = [
   component("usage", `${core}/engine-exchange`),
   component("volume-copy", `${core}/container`, `${core}/engine-exchange`),
   // Redacts the objects of the Control API and the Docker API.
-  component("access", `${core}/control`, `${core}/docker-api`),
+  {
+    ...component("access", `${core}/control`, `${core}/docker-api`),
+    mayImportTypes: [...wireTypes, "@swarmkit/proto"],
+  },
   component("users", `${core}/access`),
   // The only layer that knows which components run on the leader.
   component(

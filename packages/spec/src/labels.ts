@@ -22,6 +22,8 @@ export const reportedLabels = {
   features: "swarmkit.ts.features",
   feature: "swarmkit.ts.feature.",
   standalone: "swarmkit.ts.standalone",
+  /** Only the process executor reports it. */
+  executor: "swarmkit.ts.executor",
   pressure: "swarmkit.ts.pressure",
   meshCallers: "swarmkit.ts.mesh-callers",
   networks: "swarmkit.ts.networks",

@@ -52,6 +52,7 @@ export {
   hasFeature,
   isPermission,
   type NodeFeature,
+  noProcessesConstraint,
   type Permission,
   parsePermissions,
   permissions,

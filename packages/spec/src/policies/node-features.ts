@@ -31,6 +31,9 @@ export function hasFeature({ description }: Node, feature: NodeFeature): boolean
   return readLabel(description?.engine?.labels, featureLabel(feature)) === "true";
 }
 
+/** The leader adds this to a deployer's services. Docker's nodes lack the label, and therefore match. */
+export const noProcessesConstraint: string = `engine.labels.${reportedLabels.executor}!=process`;
+
 const constraintPrefix = `engine.labels.${reportedLabels.feature}`;
 
 export function featureConstraint(feature: NodeFeature): string {

@@ -7,7 +7,12 @@ import { isPushedImage } from "../images/pushed-names.ts";
 import { hasProjectLabel, type Labels, otherMarkers, serviceMarkers } from "../labels.ts";
 import { defaultPlacement } from "../service-defaults.ts";
 import { containerPolicies } from "./container-policies.ts";
-import { builtInFeatures, featureConstraint, type NodeFeature } from "./node-features.ts";
+import {
+  builtInFeatures,
+  featureConstraint,
+  type NodeFeature,
+  noProcessesConstraint,
+} from "./node-features.ts";
 import { isPolicySet, type Labeled, type Policy, readPolicy, withPolicy } from "./policy.ts";
 
 /** Returns the same object if the task spec is up to date. */
@@ -51,7 +56,9 @@ export function omitDerivedLabels(labels: Labels): Labels {
 export function omitDerivedConstraints({ container, placement }: TaskSpec): readonly string[] {
   const derived =
     container === undefined ? [] : findRequiredFeatures(container).map(featureConstraint);
-  return (placement?.constraints ?? []).filter((constraint) => !derived.includes(constraint));
+  return (placement?.constraints ?? []).filter(
+    (constraint) => !derived.includes(constraint) && constraint !== noProcessesConstraint,
+  );
 }
 
 export function readTaskPolicy<T>(policy: Policy<T>, container: ContainerSpec): T {

@@ -66,11 +66,14 @@ export {
   runRecords,
 } from "./runs.ts";
 export {
+  decodeSnapshot,
+  encodeSnapshot,
   formatImageUses,
   isUndecided,
   keptDeploymentsCount,
   type StackRecord,
   selectKept,
+  snapshotType,
   stackRecords,
 } from "./stack-revisions.ts";
 export { isSameVersion, readSpecPayload, toSettingsPayload } from "./versions.ts";

@@ -1,5 +1,6 @@
 // The records of a stack's history. Clients write them, and the leader reads them to keep their images.
-import type { ServiceSpec } from "@swarmkit/proto/types";
+import { DecodeError, getCodec } from "@swarmkit/proto";
+import type { ServiceSpec, StackSnapshot } from "@swarmkit/proto/types";
 import { resourceKinds } from "../labels.ts";
 import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
 import type { Revision, RevisionOutcome } from "./revisions.ts";
@@ -31,6 +32,23 @@ export const stackRecords: RecordKind<StackRecord> = defineRecordKind<StackRecor
     images: "",
   },
 );
+
+export const snapshotType = "swarmkit.extension.v1.StackSnapshot+gzip";
+
+/** The caller compresses the result. */
+export function encodeSnapshot(snapshot: StackSnapshot): Uint8Array {
+  return getCodec("StackSnapshot").encode(snapshot);
+}
+
+/** Returns undefined if the decompressed data is malformed. */
+export function decodeSnapshot(data: Uint8Array): StackSnapshot | undefined {
+  try {
+    return getCodec("StackSnapshot").decode(data);
+  } catch (error) {
+    if (error instanceof DecodeError) return undefined;
+    throw error;
+  }
+}
 
 export function isUndecided(outcome: RevisionOutcome): boolean {
   return outcome === "in progress" || outcome === "held" || outcome === "paused";

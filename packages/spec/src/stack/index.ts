@@ -8,4 +8,5 @@ export {
 export type { Dependencies, DependencyCondition } from "../policies/dependencies-type.ts";
 export { type AwaitedService, awaitedServicesOf, formatAwaited } from "./awaited-services.ts";
 export { imageLabel, restartsLabel, stackLabel, stackOf } from "./labels.ts";
+export { placeholderId, readPlaceholderName } from "./placeholders.ts";
 export { versionPrefixLengthMax, withoutDigest } from "./version-names.ts";

@@ -2,7 +2,7 @@
 
 import type { DeepPartial, PlannedChange, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isJob, modeOf } from "@swarmkit/spec";
-import { dependenciesOf, restartsLabel } from "@swarmkit/spec/stack";
+import { dependenciesOf, placeholderId, restartsLabel } from "@swarmkit/spec/stack";
 import { CliError } from "../base/errors.ts";
 import type { CommandContext } from "../cli/command/context.ts";
 import { dryRun } from "../client/dry-run.ts";
@@ -13,7 +13,6 @@ import { findOpenedRoutes } from "./check-routes.ts";
 import type { Line } from "./format-plan.ts";
 import { isSameRelease, specsOf } from "./judge-revisions.ts";
 import { competes } from "./list-changes.ts";
-import { placeholderId } from "./plan.ts";
 import { byName, nameOf, ofStack, type Present } from "./present.ts";
 import { sortByDependencies } from "./service-order.ts";
 import type { StackRevision } from "./stack-history.ts";

@@ -1,5 +1,6 @@
 // Plans everything that a deployment will do, before any change is made.
 
+import { placeholderId } from "@swarmkit/spec/stack";
 import {
   type Comparisons,
   type DataKind,
@@ -55,11 +56,6 @@ export function planStack(input: PlanInput): StackPlan {
   const volumes = planVolumes(stack, present, references);
   const removals = findRemovals(input, { networks, data, services });
   return { stack: stack.name, networks, volumes, data, services, removals };
-}
-
-/** Returns a placeholder ID for an object that does not exist yet. */
-export function placeholderId(kind: string, name: string): string {
-  return `planned-${kind}-${name}`;
 }
 
 export function planAllData({

@@ -1,6 +1,7 @@
 // Points the specs of a revision at the objects that the swarm has now.
+
 import type { ServiceSpec } from "@swarmkit/proto/types";
-import { placeholderId } from "./plan.ts";
+import { placeholderId } from "@swarmkit/spec/stack";
 import { byName, nameOf, type Present } from "./present.ts";
 
 /** A deployment is recorded before it creates its networks, secrets and configs, so its specs have placeholders. */

@@ -2,17 +2,19 @@
 // knows where a deployment begins and ends.
 import { isDeepStrictEqual } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { getCodec } from "@swarmkit/proto";
 import { createRecord, listRecordsOf, removeRecord, updateRecord } from "@swarmkit/proto/records";
 import type { Any, Network, Resource, ServiceSpec } from "@swarmkit/proto/types";
 import { wantedNetworks } from "@swarmkit/spec";
 import {
+  decodeSnapshot,
+  encodeSnapshot,
   formatImageUses,
   keptDeploymentsCount,
   revisionKey,
   revisionsMax,
   type StackRecord,
   selectKept,
+  snapshotType,
   stackRecords,
   withoutCredentials,
 } from "@swarmkit/spec/releases";
@@ -23,7 +25,6 @@ import { listDataIds } from "./data-plan.ts";
 const snapshotBytesMax = 256 * 1024;
 const expandedBytesMax = 64 * 1024 * 1024;
 const changesLengthMax = 2000;
-const snapshotType = "swarmkit.extension.v1.StackSnapshot+gzip";
 
 export interface StackRevision extends StackRecord {
   /** Undefined if they were too large to keep. */
@@ -120,16 +121,12 @@ function encode(
     .filter(({ id }) => used.has(id))
     .map(({ id, spec }) => [id, spec.annotations.name]);
   const networkNames = { ...known, ...Object.fromEntries(names) };
-  const value = gzipSync(
-    getCodec("StackSnapshot").encode({ services: specs.map(withoutCredentials), networkNames }),
-  );
+  const value = gzipSync(encodeSnapshot({ services: specs.map(withoutCredentials), networkNames }));
   return value.length > snapshotBytesMax ? undefined : { typeUrl: snapshotType, value };
 }
 
 function decode(payload: Any | undefined): Pick<StackRevision, "specs" | "networkNames"> {
   if (payload?.typeUrl !== snapshotType) return { specs: undefined, networkNames: {} };
-  const { networkNames, services } = getCodec("StackSnapshot").decode(
-    gunzipSync(payload.value, { maxOutputLength: expandedBytesMax }),
-  );
-  return { specs: services, networkNames };
+  const snapshot = decodeSnapshot(gunzipSync(payload.value, { maxOutputLength: expandedBytesMax }));
+  return { specs: snapshot?.services, networkNames: snapshot?.networkNames ?? {} };
 }

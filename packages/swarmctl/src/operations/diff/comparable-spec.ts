@@ -6,6 +6,7 @@ import type { ContainerSpec, Mount, ServiceSpec, TaskSpec } from "@swarmkit/prot
 import { insertDefaults } from "@swarmkit/spec";
 import { routesOf } from "@swarmkit/spec/gateway";
 import { otherMarkers } from "@swarmkit/spec/labels";
+import { noProcessesConstraint } from "@swarmkit/spec/policies";
 import { restartsLabel } from "@swarmkit/spec/stack";
 
 export type Comparable =
@@ -21,6 +22,11 @@ export function toComparable(spec: ServiceSpec): Comparable {
   const tidy: TaskSpec = {
     ...task,
     ...(container === undefined ? {} : { container: tidyContainer(container) }),
+    placement: task.placement && {
+      ...task.placement,
+      // The manager adds this to a deployer's services.
+      constraints: task.placement.constraints.filter((text) => text !== noProcessesConstraint),
+    },
     networks: task.networks
       // The manager attaches a routed service to the gateway's network. A stack's own attachments have aliases.
       .filter(({ aliases }) => aliases.length > 0 || routesOf(spec).length === 0)

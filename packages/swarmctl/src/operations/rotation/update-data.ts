@@ -2,7 +2,7 @@
 // running the command again finishes an interrupted one.
 
 import type { DeepPartial, PlannedChange, SecretSpec, Service } from "@swarmkit/proto/types";
-import { stackOf } from "@swarmkit/spec/stack";
+import { placeholderId, stackOf } from "@swarmkit/spec/stack";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import {
@@ -22,7 +22,6 @@ import { toPrintable } from "../../format/printable.ts";
 import { type DataKind, type DataObject, type DataStep, planData } from "../../stack/data-plan.ts";
 import { formatLines, type Line } from "../../stack/format-plan.ts";
 import { changeData } from "../../stack/list-changes.ts";
-import { placeholderId } from "../../stack/plan.ts";
 import { byName, nameOf } from "../../stack/present.ts";
 import { removeParts } from "../../stack/remove-parts.ts";
 import { findNewest } from "../../stack/series.ts";

@@ -139,7 +139,7 @@ function hideInService(service: Service): Service {
   };
 }
 
-function hideInServiceSpec(spec: ServiceSpec): ServiceSpec {
+export function hideInServiceSpec(spec: ServiceSpec): ServiceSpec {
   return { ...spec, task: hideInTaskSpec(spec.task) };
 }
 
@@ -214,7 +214,7 @@ function hideInVolume(volume: Volume): Volume {
   return { ...volume, spec: { ...volume.spec, driver: driver && withoutOptions(driver) } };
 }
 
-function hideInCluster(cluster: Cluster): Cluster {
+export function hideInCluster(cluster: Cluster): Cluster {
   const joinTokens = { worker: "", manager: "" };
   return { ...cluster, rootCa: { ...cluster.rootCa, joinTokens } };
 }

@@ -11,8 +11,8 @@ export interface Redaction {
   readonly isEmpty: boolean;
   /** Returns the request that an RPC's handler receives. */
   request<Request>(type: MessageName, request: Request): Request;
-  /** Redacts an RPC's response, or one message of its stream. `request` is the client's original request. */
-  response<Response>(type: MessageName, response: Response, request: object): Response;
+  /** Redacts an RPC's response, or one message of its stream, which it drops by returning undefined. `request` is the client's original request. */
+  response<Response>(type: MessageName, response: Response, request: object): Response | undefined;
   /** Apply this before the client's filters. */
   event(event: ClusterEvent): ClusterEvent;
   /** Redacts the filters of an engine's container list. */

@@ -71,6 +71,7 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
       prng,
       trust: () => trustOf(options),
     }),
+    view: () => store.view(),
     watches: parts.watches,
     events: parts.events,
     endpoints,

@@ -4,6 +4,7 @@ import type {
   ListAuditRequest,
   ListAuditResponse,
 } from "@swarmkit/proto/types";
+import type { ReadView } from "../../../core/store/types.ts";
 import type { AuditLog } from "../audit/audit-log.ts";
 import type { GatewayApi } from "../gateway/gateway-api.ts";
 import type { GatewayStreams } from "../gateway/gateway-streams.ts";
@@ -54,5 +55,7 @@ export interface Apis {
   readonly repository: RepositoryApi;
   readonly usage: UsageApi;
   readonly users: UserApi;
+  /** Returns this manager's committed state. */
+  readonly view: () => ReadView;
   readonly watches: WatchApi;
 }

@@ -1,5 +1,5 @@
-// Runs the RPC table for clients that do not use gRPC. It authorizes each call, forwards it to the leader if necessary,
-// and redacts the results. All of that happens on this manager, so it also holds under a leader of an older release.
+// Runs the RPC table for clients that do not use gRPC. It forwards each call to the leader if necessary. The calls of a
+// read-only client are authorized and redacted on this manager, so that this also holds under a leader of an older release.
 import {
   type RpcRequest,
   type RpcResponse,
@@ -9,8 +9,8 @@ import {
 } from "@swarmkit/proto";
 import type { ResolveImageRequest } from "@swarmkit/proto/types";
 import { decide } from "../../../core/access/decide.ts";
-import type { Redaction } from "../../../core/access/redaction.ts";
-import type { AuthorizationContext, Caller } from "../../../core/ca/authorize.ts";
+import { unredacted } from "../../../core/access/redaction.ts";
+import type { AuthorizationContext } from "../../../core/ca/authorize.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import { identify, LeaderClient, type Origin } from "../../grpc/forward/leader-client.ts";
@@ -19,8 +19,9 @@ import type { AuditLog } from "../audit/audit-log.ts";
 import type { ImageDescription } from "../registry/registry-client.ts";
 import type { Apis } from "./apis.ts";
 import type { EngineCall, EngineCaller, EngineReply } from "./engine-api.ts";
-import { runRow, toAction } from "./rpc.ts";
+import { toAction } from "./rpc.ts";
 import { rpcTable, type TableRpc } from "./rpc-table.ts";
+import { bindRpc, toTarget } from "./serve-rpc.ts";
 
 export interface ManagerApiParts {
   readonly apis: Apis;
@@ -70,7 +71,9 @@ export class ManagerApi {
 
   /** Like ResolveImage, but returns more than that RPC's response can hold. */
   async describeImage(request: ResolveImageRequest, origin: Origin): Promise<ImageDescription> {
-    this.#admit("ResolveImage", origin);
+    const { principal } = identify(rpcs.ResolveImage, origin.peer, this.#parts.authorization);
+    const action = toAction("ResolveImage", rpcTable.ResolveImage);
+    unwrap(decide(principal, action, toTarget(request, this.#parts.view)));
     return await this.#parts.apis.images.describe(request, origin.signal);
   }
 
@@ -81,22 +84,22 @@ export class ManagerApi {
 
   /** Computes statistics from this manager's own copy of the store, which is not redacted and may lag behind. */
   measure<T>(compute: (view: ReadView) => T, origin: Origin): T {
-    this.#admit("ListTasks", origin);
+    const { principal } = identify(rpcs.ListTasks, origin.peer, this.#parts.authorization);
+    unwrap(
+      decide(principal, { verb: "read", resource: "cluster", name: "statistics of the swarm" }),
+    );
     return compute(this.#parts.view());
   }
 
-  #admit(
-    name: TableRpc,
-    { peer }: Origin,
-  ): { readonly caller: Caller; readonly redaction: Redaction } {
-    const caller = identify(rpcs[name], peer, this.#parts.authorization);
-    return { caller, redaction: unwrap(decide(caller.principal, toAction(name, rpcTable[name]))) };
-  }
-
-  /** Authorizes a call, and prepares both to forward it and to serve it here. */
+  /** Prepares both to forward a call and to serve it here. */
   #open<Response>(name: TableRpc, original: object, origin: Origin) {
-    const { caller, redaction } = this.#admit(name, origin);
     const method = rpcs[name];
+    const caller = identify(method, origin.peer, this.#parts.authorization);
+    // A user's call is decided by the manager that serves it.
+    const redaction =
+      origin.peer.kind === "key"
+        ? unredacted
+        : unwrap(decide(caller.principal, toAction(name, rpcTable[name])));
     const request = redaction.request(method.request, original);
     const send = (): never => {
       throw new Error(`${name} sends its messages to a node, which requires gRPC`);
@@ -105,8 +108,9 @@ export class ManagerApi {
     return {
       call: { method, request, origin },
       serve: (signal: AbortSignal) =>
-        runRow(rpcTable[name], this.#parts.apis, request, { caller, signal, drained }, send),
-      redact: (response: Response) => redaction.response(method.response, response, original),
+        bindRpc(name)(this.#parts.apis, request, { caller, signal, drained }, send),
+      redact: (response: Response) =>
+        redaction.response(method.response, response, original) as Response,
     };
   }
 }

@@ -30,7 +30,7 @@ test("the verb participate covers what the .proto files allow workers, and the c
 test("a manager and the control socket may make every call, and an unknown role none", () => {
   expect(allowedFor({ kind: "local" })).toEqual(names);
   expect(allowedFor({ kind: "node", nodeId: "manager1", isManager: true })).toEqual(names);
-  expect(allowedFor({ kind: "user", name: "ci", role: "constructor" })).toEqual([
+  expect(allowedFor({ kind: "user", name: "ci", role: "constructor", stacks: [] })).toEqual([
     "WhoAmI",
     "CreateLoginLink",
     "Login",

@@ -1,18 +1,17 @@
 // Binds the RPC table and the Raft services to a gRPC server.
 import type { Server } from "@grpc/grpc-js";
 import { rpcs, services } from "@swarmkit/proto";
-import { decide } from "../../../core/access/decide.ts";
 import type { AuthorizationContext } from "../../../core/ca/authorize.ts";
 import type { Logger } from "../../base/log.ts";
-import { unwrap } from "../../base/refusal-error.ts";
 import type { LeaderRoute } from "../../grpc/forward/leader-route.ts";
 import { sendAll } from "../../grpc/send-all.ts";
 import type { AnyHandler } from "../../grpc/server/bound-call.ts";
 import type { Gate } from "../../grpc/server/call-context.ts";
 import { addMethod } from "../../grpc/server/service.ts";
 import type { Apis } from "../api/apis.ts";
-import { type AnyRow, runRow, toAction } from "../api/rpc.ts";
+import type { AnyRow } from "../api/rpc.ts";
 import { rpcTable, type TableRpc } from "../api/rpc-table.ts";
+import { bindRpc } from "../api/serve-rpc.ts";
 import { addRaftService, type RaftInbox } from "../transport/raft-service.ts";
 import { encodeLongAnswer } from "./encode-long-answer.ts";
 import type { HealthService } from "./health-service.ts";
@@ -77,13 +76,9 @@ export function addRpcs(
 }
 
 function toHandler(name: TableRpc, row: AnyRow, apis: Apis): AnyHandler {
-  const action = toAction(name, row);
+  const serve = bindRpc(name);
   const { response, serverStreaming } = rpcs[name];
-  const run: AnyHandler = (input, call, send) => {
-    // A user's call arrives only from the `ManagerApi` of another manager, which applies the redaction.
-    unwrap(decide(call.caller.principal, action));
-    return runRow(row, apis, input, call, send);
-  };
+  const run: AnyHandler = (input, call, send) => serve(apis, input, call, send);
   if (row.kind === "read") {
     return async (input, call, send) =>
       await encodeLongAnswer(response, (await run(input, call, send)) as object);

@@ -2,6 +2,7 @@ import { mkdirSync, readdirSync } from "node:fs";
 import { cpus, hostname, machine, totalmem } from "node:os";
 import { getCodec } from "@swarmkit/proto";
 import type { Node, PluginDescription, Task } from "@swarmkit/proto/types";
+import { reportedLabels } from "@swarmkit/spec/labels";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import { isFileName } from "../../base/file-name.ts";
 import type { Logger } from "../../base/log.ts";
@@ -68,7 +69,11 @@ export class ProcessExecutor implements Executor {
       hostname: hostname(),
       platform: { architecture: machine(), os: process.platform },
       resources: { nanoCpus: cpus().length * 1e9, memoryBytes: totalmem(), generic: [] },
-      engine: { engineVersion: "process", labels: {}, plugins },
+      engine: {
+        engineVersion: "process",
+        labels: { [reportedLabels.executor]: "process" },
+        plugins,
+      },
     };
   }
 

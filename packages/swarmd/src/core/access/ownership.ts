@@ -1,0 +1,102 @@
+// Says which stack an object or a name belongs to.
+import type { Network, Service, Task } from "@swarmkit/proto/types";
+import { isIngress } from "@swarmkit/spec";
+import { gatewayName } from "@swarmkit/spec/gateway";
+import { readLabel } from "@swarmkit/spec/labels";
+import { deploymentRecords } from "@swarmkit/spec/records";
+import { ownerIdOf } from "@swarmkit/spec/releases";
+import { stackLabel, stackOf } from "@swarmkit/spec/stack";
+import { listRecords } from "../records/records.ts";
+import type { ReadView } from "../store/types.ts";
+import type { Scope } from "./scope.ts";
+
+type Described = Pick<Service["spec"], "annotations">;
+
+const namedTables = ["service", "network", "secret", "config", "volume"] as const;
+
+export function ownsStack({ user }: Scope, stack: string | undefined): stack is string {
+  return stack !== undefined && user.stacks.includes(stack);
+}
+
+/** Whether an object has the label of one of the user's stacks. */
+export function ownsObject(scope: Scope, object: { readonly spec: Described }): boolean {
+  return ownsStack(scope, stackOf(object));
+}
+
+/** The run of a cron job or a hook has no stack label, and belongs to its owner's stack. */
+export function findServiceStack(view: ReadView, spec: Described): string | undefined {
+  const ownerId = ownerIdOf(spec);
+  const labeled = ownerId === undefined ? spec : view.get("service", ownerId)?.spec;
+  return readLabel(labeled?.annotations.labels, stackLabel);
+}
+
+/** A task that outlives its service keeps the stack that the service had when the task was created. */
+export function findTaskStack(view: ReadView, task: Task): string | undefined {
+  const spec = view.get("service", task.serviceId)?.spec;
+  const stack = findServiceStack(view, spec ?? { annotations: task.serviceAnnotations });
+  // Removing a service removes its runs too, and only their containers' label remains.
+  const isOrphanedRun =
+    spec === undefined && ownerIdOf({ annotations: task.serviceAnnotations }) !== undefined;
+  return stack ?? (isOrphanedRun ? readLabel(task.spec.container?.labels, stackLabel) : undefined);
+}
+
+export function ownsService(scope: Scope, { spec }: Service): boolean {
+  return ownsStack(scope, findServiceStack(scope.view, spec));
+}
+
+export function ownsTask(scope: Scope, task: Task): boolean {
+  return ownsStack(scope, findTaskStack(scope.view, task));
+}
+
+/** A removed service is known by its remaining tasks. */
+export function ownsServiceId(scope: Scope, serviceId: string): boolean {
+  const service = scope.view.get("service", serviceId);
+  if (service !== undefined) return ownsService(scope, service);
+  const [task] = serviceId === "" ? [] : scope.view.find("task", { by: "service", serviceId });
+  return task !== undefined && ownsTask(scope, task);
+}
+
+/** For the records and events that outlive their service. */
+export function ownsServiceName(scope: Scope, name: string): boolean {
+  const [service] = scope.view.find("service", { by: "name", name });
+  return service === undefined ? ownsName(scope, name) : ownsService(scope, service);
+}
+
+export function seesNetwork(scope: Scope, network: Network): boolean {
+  return (
+    ownsObject(scope, network) ||
+    isIngress(network) ||
+    network.spec.annotations.name === gatewayName
+  );
+}
+
+/** Whether the name is in the namespace of one of the user's stacks. */
+export function ownsName(scope: Scope, name: string): boolean {
+  return scope.user.stacks.some((stack) => isNameOf(scope.view, stack, name));
+}
+
+export function isNameOf(view: ReadView, stack: string, name: string): boolean {
+  return name.startsWith(`${stack}_`) && findRivalStack(view, stack, name) === undefined;
+}
+
+/**
+ * Returns another stack that has a better claim to a name with this stack's prefix. `shop_eu_db` belongs to `shop_eu`
+ * if that stack exists, and not to `shop`. Names ignore case, so `Shop` is a rival too.
+ */
+export function findRivalStack(view: ReadView, stack: string, name: string): string | undefined {
+  const lowercase = name.toLowerCase();
+  return [...listStacksUnder(view, stack)].find(
+    (other) =>
+      other !== stack &&
+      other.length >= stack.length &&
+      lowercase.startsWith(`${other.toLowerCase()}_`),
+  );
+}
+
+function listStacksUnder(view: ReadView, stack: string): ReadonlySet<string> {
+  const query = { by: "name-prefix", prefix: `${stack}_` } as const;
+  const labeled = namedTables.flatMap((table) =>
+    view.find(table, query).flatMap((object) => stackOf(object) ?? []),
+  );
+  return new Set([...labeled, ...listRecords(view, deploymentRecords, `${stack}_`).keys()]);
+}

@@ -1,0 +1,334 @@
+// What viewers and deployers may read. A viewer sees every stack without its secrets. A deployer sees its own stacks
+// whole, the nodes, and the swarm's settings.
+import type {
+  GetGatewayResponse,
+  GetResourceRequest,
+  GetResourceResponse,
+  GetServiceResponse,
+  ListResourcesResponse,
+  MessageName,
+  Node,
+  Object as StoreObject,
+  SubscribeLogsRequest,
+  SwarmEvent,
+  WatchMessage,
+} from "@swarmkit/proto/types";
+import { hideDigests } from "../docker-api/content-digests.ts";
+import { withoutHealthOutput } from "../model/masking/task-text.ts";
+import type { TableName, Tables } from "../store/types.ts";
+import { hideInCluster, hideSecrets, withoutSecretFilters } from "./hide-secrets.ts";
+import {
+  ownsName,
+  ownsObject,
+  ownsService,
+  ownsServiceId,
+  ownsServiceName,
+  ownsTask,
+  seesNetwork,
+} from "./ownership.ts";
+import { showRecord } from "./record-rules.ts";
+import { hideServiceAuth, hideTaskAuth } from "./registry-auth.ts";
+import type { Problems, RpcRules, Rule, Scope } from "./scope.ts";
+import { describeForeign } from "./service-rules.ts";
+
+type Show<T> = (object: T, scope: Scope) => T | undefined;
+
+const everything = {};
+
+/** How a deployer sees the objects of each table. */
+const shows: { readonly [Table in TableName]: Show<Tables[Table]> } = {
+  cluster: hideInCluster,
+  node: hideAttachments,
+  service: (service, scope) => (ownsService(scope, service) ? hideServiceAuth(service) : undefined),
+  task: (task, scope) => (ownsTask(scope, task) ? hideTaskAuth(task) : undefined),
+  network: shownIf(seesNetwork),
+  secret: shownIf<Tables["secret"]>(ownsObject),
+  config: shownIf<Tables["config"]>(ownsObject),
+  volume: shownIf<Tables["volume"]>(ownsObject),
+  resource: showRecord,
+  extension: () => undefined,
+};
+
+const getRecord: Rule<GetResourceRequest, GetResourceResponse> = {
+  check: ({ resourceId }, scope) => checkVisible("resource", resourceId, scope),
+  show: ({ resource }, scope) => ({ resource: resource && showRecord(resource, scope) }),
+};
+
+const listRecords: Rule<object, ListResourcesResponse> = {
+  show: ({ resources }, scope) => ({ resources: showAll("resource", resources, scope) }),
+};
+
+export const readRules: RpcRules = {
+  GetCluster: { viewer: withoutSecrets("GetCluster"), deployer: withoutSecrets("GetCluster") },
+  ListClusters: {
+    viewer: withoutSecrets("ListClusters"),
+    deployer: withoutSecrets("ListClusters"),
+  },
+  GetNode: {
+    viewer: everything,
+    deployer: { show: ({ node }) => ({ node: node && hideAttachments(node) }) },
+  },
+  ListNodes: {
+    viewer: everything,
+    deployer: { show: ({ nodes }) => ({ nodes: nodes.map(hideAttachments) }) },
+  },
+
+  GetService: {
+    viewer: withoutSecrets("GetService"),
+    deployer: {
+      check: ({ serviceId }, scope) => checkVisible("service", serviceId, scope),
+      show: showService,
+    },
+  },
+  ListServices: {
+    viewer: withoutSecrets("ListServices"),
+    deployer: {
+      show: ({ services }, scope) => ({ services: showAll("service", services, scope) }),
+    },
+  },
+  ListServiceStatuses: {
+    viewer: everything,
+    deployer: { show: ({ statuses }, scope) => ({ statuses: ofOwnServices(statuses, scope) }) },
+  },
+  // A page has only the name, image and mode of each service.
+  ListServicesInPages: {
+    viewer: everything,
+    deployer: {
+      show: ({ counts, ids, services }, scope) => ({
+        services: services.filter(({ id }) => ownsServiceId(scope, id)),
+        counts: ofOwnServices(counts, scope),
+        ids: ids.filter((id) => ownsServiceId(scope, id)),
+      }),
+    },
+  },
+  GetTask: {
+    viewer: withoutSecrets("GetTask"),
+    deployer: {
+      check: ({ taskId }, scope) => checkVisible("task", taskId, scope),
+      show: ({ task }) => ({ task: task && hideTaskAuth(task) }),
+    },
+  },
+  ListTasks: {
+    viewer: withoutSecrets("ListTasks"),
+    deployer: { show: ({ tasks }, scope) => ({ tasks: showAll("task", tasks, scope) }) },
+  },
+  ListTasksInPages: {
+    viewer: {
+      // Masking an error needs the task's spec, which an outline lacks.
+      prepare: (request) =>
+        request.detail === "TASK_ID" ? request : { ...request, detail: "TASK_WHOLE" },
+      show: (page) => ({ ...page, ...hideSecrets("ListTasksResponse", { tasks: page.tasks }, {}) }),
+    },
+    deployer: {
+      show: ({ ids, tasks }, scope) => ({
+        tasks: tasks.filter(({ id }) => ownsTaskId(scope, id)).map(hideTaskAuth),
+        ids: ids.filter((id) => ownsTaskId(scope, id)),
+      }),
+    },
+  },
+  CountTasks: {
+    viewer: everything,
+    deployer: { show: ({ counts }, scope) => ({ counts: ofOwnServices(counts, scope) }) },
+  },
+
+  GetNetwork: {
+    viewer: everything,
+    deployer: {
+      check: ({ name, networkId }, scope) =>
+        checkVisible("network", networkId || findNetworkId(name, scope), scope),
+    },
+  },
+  ListNetworks: {
+    viewer: everything,
+    deployer: {
+      show: ({ networks }, scope) => ({ networks: showAll("network", networks, scope) }),
+    },
+  },
+  GetGateway: { viewer: everything, deployer: { show: showGateway } },
+
+  GetSecret: {
+    viewer: withoutSecrets("GetSecret"),
+    deployer: { check: ({ secretId }, scope) => checkVisible("secret", secretId, scope) },
+  },
+  ListSecrets: {
+    viewer: withoutSecrets("ListSecrets"),
+    deployer: { show: ({ secrets }, scope) => ({ secrets: showAll("secret", secrets, scope) }) },
+  },
+  MaskOutput: { deployer: { check: ({ taskId }, scope) => checkVisible("task", taskId, scope) } },
+  GetConfig: {
+    viewer: withoutSecrets("GetConfig"),
+    deployer: { check: ({ configId }, scope) => checkVisible("config", configId, scope) },
+  },
+  ListConfigs: {
+    viewer: withoutSecrets("ListConfigs"),
+    deployer: { show: ({ configs }, scope) => ({ configs: showAll("config", configs, scope) }) },
+  },
+  GetVolume: {
+    viewer: withoutSecrets("GetVolume"),
+    deployer: { check: ({ volumeId }, scope) => checkVisible("volume", volumeId, scope) },
+  },
+  ListVolumes: {
+    viewer: withoutSecrets("ListVolumes"),
+    deployer: { show: ({ volumes }, scope) => ({ volumes: showAll("volume", volumes, scope) }) },
+  },
+  GetResource: { viewer: getRecord, deployer: getRecord },
+  ListResources: { viewer: listRecords, deployer: listRecords },
+  ListBackups: {
+    viewer: everything,
+    deployer: {
+      show: ({ backups }, scope) => ({
+        backups: backups.filter(({ service }) => ownsServiceName(scope, service)),
+      }),
+    },
+  },
+
+  Watch: {
+    viewer: {
+      prepare: (request) => withoutSecretFilters("WatchRequest", request),
+      show: (message, scope) => showChanges(hideSecrets("WatchMessage", message, {}), scope),
+    },
+    deployer: { show: showChanges },
+  },
+  ListEvents: {
+    viewer: { show: (page) => ({ ...page, events: page.events.map(hideInEvent) }) },
+    deployer: {
+      show: (page, scope) => ({
+        ...page,
+        events: page.events.filter((event) => seesEvent(scope, event)),
+      }),
+    },
+  },
+  SubscribeLogs: {
+    viewer: { show: (message) => hideSecrets("SubscribeLogsMessage", message, {}) },
+    deployer: { check: checkLogSelector },
+  },
+  GetUsage: {
+    viewer: everything,
+    deployer: {
+      show: (usage, scope) => ({
+        ...usage,
+        services: ofOwnServices(usage.services, scope),
+        tasks: ofOwnServices(usage.tasks, scope),
+      }),
+    },
+  },
+};
+
+/** An object that does not exist is left to the handler. */
+export function checkVisible(table: TableName, id: string, scope: Scope): Problems {
+  const object = scope.view.get(table, id);
+  if (object === undefined || showObject({ [table]: object }, scope) !== undefined) return [];
+  return [table === "resource" ? `record ${id} needs the admin role` : describeForeign(table, id)];
+}
+
+export function showService({ service }: GetServiceResponse): GetServiceResponse {
+  return { service: service && hideServiceAuth(service) };
+}
+
+export function findNetworkId(name: string, { view }: Scope): string {
+  return view.find("network", { by: "name", name })[0]?.id ?? "";
+}
+
+/** Whether a deployer may see an event of the history. Only its name says whose a removed object was. */
+export function seesEvent(
+  scope: Scope,
+  { kind, name, objectId, ownerId, serviceId, serviceName }: SwarmEvent,
+): boolean {
+  if (kind === "node") return true;
+  if (kind === "config" || kind === "network" || kind === "secret" || kind === "volume") {
+    const object = scope.view.get(kind, objectId);
+    return object === undefined ? ownsName(scope, name) : ownsObject(scope, object);
+  }
+  const service = scope.view.get("service", ownerId || serviceId);
+  return service === undefined ? ownsName(scope, serviceName) : ownsService(scope, service);
+}
+
+function shownIf<T>(isVisible: (scope: Scope, object: T) => boolean): Show<T> {
+  return (object, scope) => (isVisible(scope, object) ? object : undefined);
+}
+
+/** Applies the rules of the read-only Docker socket. */
+function withoutSecrets<Request extends object, Response>(rpc: string): Rule<Request, Response> {
+  return {
+    prepare: (request) => withoutSecretFilters(`${rpc}Request` as MessageName, request),
+    show: (response, _, request) => hideSecrets(`${rpc}Response` as MessageName, response, request),
+  };
+}
+
+function showAll<Table extends TableName>(
+  table: Table,
+  objects: readonly Tables[Table][],
+  scope: Scope,
+): readonly Tables[Table][] {
+  return objects.flatMap((object) => shows[table](object, scope) ?? []);
+}
+
+function showObject(holder: StoreObject | undefined, scope: Scope): StoreObject | undefined {
+  const [table, object] =
+    Object.entries(holder ?? {}).find(([name, value]) => name in shows && value) ?? [];
+  if (table === undefined) return undefined;
+  if (scope.user.role === "viewer" && table !== "resource") return holder;
+  const shown = shows[table as TableName](object as never, scope);
+  return shown && { [table]: shown };
+}
+
+/** Keeps the first message, which has no events and confirms the watch. */
+function showChanges({ events, version }: WatchMessage, scope: Scope): WatchMessage | undefined {
+  const shown = events
+    .map(({ action, object, oldObject }) => ({
+      action,
+      object: showObject(object, scope),
+      oldObject: showObject(oldObject, scope),
+    }))
+    .filter(({ object }) => object !== undefined);
+  return shown.length === 0 && events.length > 0 ? undefined : { events: shown, version };
+}
+
+/** A node is attached to the networks of all its tasks. */
+function hideAttachments(node: Node): Node {
+  return { ...node, attachment: undefined, attachments: [] };
+}
+
+function hideInEvent(event: SwarmEvent): SwarmEvent {
+  return {
+    ...event,
+    name: hideDigests(event.name),
+    message: hideDigests(withoutHealthOutput(event.message)),
+  };
+}
+
+function showGateway(gateway: GetGatewayResponse, scope: Scope): GetGatewayResponse {
+  const routes = ofOwnServices(gateway.routes, scope);
+  const hosts = new Set(routes.map(({ host }) => host));
+  const certificates = gateway.certificates
+    .filter(({ id }) => routes.some(({ certificateId }) => certificateId === id))
+    .map((certificate) => ({
+      ...certificate,
+      hosts: certificate.hosts.filter((host) => hosts.has(host) || host.startsWith("*.")),
+    }));
+  return { serviceId: gateway.serviceId, routes, certificates };
+}
+
+/** A selector matches the union of its lists. */
+function checkLogSelector({ selector }: SubscribeLogsRequest, scope: Scope): Problems {
+  const { nodeIds = [], serviceIds = [], taskIds = [] } = selector ?? {};
+  return [
+    ...nodeIds.map((id) => `the logs of the whole node ${id} need the viewer or admin role`),
+    ...serviceIds
+      .filter((id) => !ownsServiceId(scope, id))
+      .map((id) => describeForeign("service", id)),
+    ...taskIds.filter((id) => !ownsTaskId(scope, id)).map((id) => describeForeign("task", id)),
+  ];
+}
+
+function ofOwnServices<Row extends { readonly serviceId: string }>(
+  rows: readonly Row[],
+  scope: Scope,
+): readonly Row[] {
+  return rows.filter(({ serviceId }) => ownsServiceId(scope, serviceId));
+}
+
+function ownsTaskId(scope: Scope, id: string): boolean {
+  const task = scope.view.get("task", id);
+  return task !== undefined && ownsTask(scope, task);
+}

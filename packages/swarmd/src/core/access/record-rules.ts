@@ -1,0 +1,160 @@
+// The records that viewers and deployers may see and write. Kinds that extensions register are for administrators.
+import type { Any, Resource } from "@swarmkit/proto/types";
+import { resourceKinds } from "@swarmkit/spec/labels";
+import { copyRecords, deploymentRecords } from "@swarmkit/spec/records";
+import {
+  digestRevision,
+  messageRecords,
+  readRevisionSpec,
+  revisionRecords,
+  stackRecords,
+  toRevisionPayload,
+} from "@swarmkit/spec/releases";
+import type { ReadView } from "../store/types.ts";
+import { describeForeignStack } from "./field-rules.ts";
+import { hideInServiceSpec } from "./hide-secrets.ts";
+import { showImageRecord } from "./image-rules.ts";
+import { ownsName, ownsServiceId, ownsServiceName, ownsStack } from "./ownership.ts";
+import type { Problems, RequestScope, Scope } from "./scope.ts";
+import { checkSnapshot, confineSnapshot } from "./snapshot-rules.ts";
+
+type Show = (resource: Resource, scope: Scope) => Resource | undefined;
+
+interface RecordRule {
+  readonly viewer: Show;
+  readonly deployer: Show;
+}
+
+/** The part of a record that says what it is. */
+type Named = Pick<Resource, "annotations" | "kind">;
+
+const shown: Show = (resource) => resource;
+const hidden: Show = () => undefined;
+/** Payloads hold specs, with their environment variables. */
+const withoutPayload: Show = (resource) => ({ ...resource, payload: undefined });
+
+function shownIf(isOwn: (scope: Scope, key: string, resource: Resource) => boolean): Show {
+  return (resource, scope) => (isOwn(scope, keyOf(resource), resource) ? resource : undefined);
+}
+
+const byServiceId = shownIf((scope, key) => ownsServiceId(scope, firstPart(key)));
+const byServiceName = shownIf(ownsServiceName);
+const bySlot = shownIf((scope, key) => ownsServiceName(scope, key.replace(/\.\d+$/, "")));
+const byStack = shownIf((scope, key) => ownsStack(scope, firstPart(key)));
+
+const forAdmins: RecordRule = { viewer: hidden, deployer: hidden };
+const forViewers: RecordRule = { viewer: shown, deployer: hidden };
+
+/** Does not compile unless every kind has a rule. */
+const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
+  // The digest could confirm a guess of the stack's files.
+  deployment: { viewer: hidden, deployer: byStack },
+  stackRevision: { viewer: withoutPayload, deployer: byStack },
+  revision: { viewer: hideInRevision, deployer: byServiceId },
+  revisionMessage: { viewer: hideInRevision, deployer: byServiceId },
+  hold: { viewer: withoutPayload, deployer: byServiceId },
+  autoscale: { viewer: shown, deployer: byServiceId },
+  cron: { viewer: shown, deployer: byServiceId },
+  rebalance: { viewer: shown, deployer: byServiceId },
+  run: { viewer: shown, deployer: byServiceId },
+  slot: { viewer: shown, deployer: bySlot },
+  move: { viewer: shown, deployer: bySlot },
+  backupStatus: { viewer: shown, deployer: byServiceName },
+  restore: { viewer: shown, deployer: byServiceName },
+  volumeCopy: {
+    viewer: shown,
+    deployer: shownIf((scope, _, resource) => ownsName(scope, copyRecords.read(resource).name)),
+  },
+  image: { viewer: showImageRecord, deployer: showImageRecord },
+  imageTag: { viewer: showImageRecord, deployer: showImageRecord },
+  // A deployer must learn whether the backups that its services ask for can run.
+  backupRepository: { viewer: shown, deployer: shown },
+  acme: forViewers,
+  backup: forViewers,
+  certificate: forViewers,
+  container: forViewers,
+  drain: forViewers,
+  recovery: forViewers,
+  volumeLocation: forViewers,
+  loginRule: forAdmins,
+  user: forAdmins,
+  userKey: forAdmins,
+};
+
+const rulesByKind: ReadonlyMap<string, RecordRule> = new Map(
+  Object.entries(resourceKinds).map(([name, kind]) => [kind, rules[name as keyof typeof rules]]),
+);
+
+/** The kinds that `swarmctl` writes during a deployment. */
+const writable = [deploymentRecords, messageRecords, stackRecords];
+
+export function showRecord(resource: Resource, scope: Scope): Resource | undefined {
+  const rule = rulesByKind.get(resource.kind) ?? forAdmins;
+  return (scope.user.role === "viewer" ? rule.viewer : rule.deployer)(resource, scope);
+}
+
+export function checkWritableKind(kind: string): Problems {
+  return writable.some((known) => known.kind === kind)
+    ? []
+    : [`a record of kind ${kind} needs the admin role`];
+}
+
+/** `old` is the payload that the record has. */
+export function checkRecordWrite(
+  record: Named,
+  payload: Any | undefined,
+  old: Any | undefined,
+  scope: RequestScope,
+): Problems {
+  const kind = writable.find((known) => known.kind === record.kind);
+  const { name } = record.annotations;
+  // Records are found by their names, whatever their kinds.
+  if (kind === undefined || !name.startsWith(kind.namePrefix))
+    return [`record ${name} needs the admin role`];
+  const owner = firstPart(keyOf(record));
+  if (kind === messageRecords)
+    return ownsServiceId(scope, owner) ? [] : [`record ${name} is outside the user's stacks`];
+  if (!ownsStack(scope, owner)) return [describeForeignStack(owner, scope)];
+  return kind === stackRecords ? checkSnapshot(owner, payload, old, scope) : [];
+}
+
+export function prepareRecordPayload(
+  kind: string,
+  payload: Any | undefined,
+  old: Any | undefined,
+  scope: RequestScope,
+): Any | undefined {
+  return kind === stackRecords.kind ? confineSnapshot(payload, old, scope) : payload;
+}
+
+/** One character separates the kind from the key. */
+function keyOf({ annotations, kind }: Named): string {
+  return annotations.name.slice(kind.length + 1);
+}
+
+function firstPart(key: string): string {
+  return key.replace(/\/[^/]*$/, "");
+}
+
+/** Clients match revisions by their digests, which must therefore be those of the specs that the viewer sees. */
+function hideInRevision(resource: Resource, { view }: Scope): Resource {
+  const field = resource.kind === revisionRecords.kind ? "nextDigest" : "digest";
+  const { annotations } = resource;
+  const digest = findHiddenDigest(view, firstPart(keyOf(resource)), annotations.labels[field]);
+  const spec = readRevisionSpec(resource);
+  return {
+    ...resource,
+    annotations: { ...annotations, labels: { ...annotations.labels, [field]: digest } },
+    payload: spec && toRevisionPayload(hideInServiceSpec(spec)),
+  };
+}
+
+function findHiddenDigest(view: ReadView, serviceId: string, digest: string | undefined): string {
+  const stored = view.find("resource", {
+    by: "name-prefix",
+    prefix: `${revisionRecords.namePrefix}${serviceId}/`,
+  });
+  const specs = [view.get("service", serviceId)?.spec, ...stored.map(readRevisionSpec)];
+  const spec = specs.find((candidate) => candidate && digestRevision(candidate) === digest);
+  return spec === undefined ? "" : digestRevision(hideInServiceSpec(spec));
+}

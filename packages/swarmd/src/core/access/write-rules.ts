@@ -1,0 +1,239 @@
+// What a deployer may change. A viewer may change nothing.
+import type {
+  PlanChangesResponse,
+  PlannedChange,
+  ServiceSpec,
+  UpdateServiceRequest,
+} from "@swarmkit/proto/types";
+import { checkPlacement, confine } from "./confinement.ts";
+import { checkConfigAccess, checkNetworkAccess, checkSecretAccess } from "./object-rules.ts";
+import { ownsObject, ownsServiceName } from "./ownership.ts";
+import { checkVisible, findNetworkId, showService } from "./read-rules.ts";
+import { checkRecordWrite, checkWritableKind, prepareRecordPayload } from "./record-rules.ts";
+import { keepAuth } from "./registry-auth.ts";
+import {
+  findRule,
+  type Problems,
+  type RequestScope,
+  type RpcRules,
+  type Rule,
+  type Scope,
+} from "./scope.ts";
+import {
+  checkServiceAccess,
+  checkStoredService,
+  checkTaskAccess,
+  describeForeign,
+} from "./service-rules.ts";
+
+interface ServiceWrite {
+  /** Empty or absent for a new service. */
+  readonly serviceId?: string;
+  readonly spec?: ServiceSpec | undefined;
+  readonly rollback?: UpdateServiceRequest["rollback"];
+}
+
+/** A rollback ignores the request's spec. */
+function checkServiceWrite(
+  { rollback, serviceId = "", spec }: ServiceWrite,
+  scope: Scope,
+): Problems {
+  const stored = scope.view.get("service", serviceId);
+  const isRollback = rollback === "PREVIOUS";
+  const ofStored = stored === undefined ? [] : checkStoredService(stored, scope, isRollback);
+  if (ofStored.length > 0) return ofStored;
+  const next = isRollback ? stored?.previousSpec : spec;
+  if (next === undefined) return [];
+  return [...(isRollback ? [] : checkServiceAccess(next, scope)), ...checkPlacement(next, scope)];
+}
+
+function confineRequest<Request extends ServiceWrite>(request: Request, { view }: Scope): Request {
+  const { serviceId = "", spec } = request;
+  const current = view.get("service", serviceId)?.spec;
+  return { ...request, spec: spec && confine(keepAuth(spec, current), current) };
+}
+
+function checkServices(ids: readonly string[], scope: Scope): Problems {
+  return ids.flatMap((id) => checkServiceWrite({ serviceId: id }, scope));
+}
+
+const writeService = {
+  deployer: { check: checkServiceWrite, prepare: confineRequest, show: showService },
+};
+const steerService = {
+  deployer: {
+    check: ({ serviceId }: { readonly serviceId: string }, scope: Scope) =>
+      checkServices([serviceId], scope),
+    show: showService,
+  },
+};
+
+/** The RPCs that a dry run can contain. */
+const plannable: RpcRules = {
+  CreateService: writeService,
+  UpdateService: writeService,
+  RestoreService: writeService,
+  RemoveService: {
+    deployer: { check: ({ serviceId }, scope) => checkVisible("service", serviceId, scope) },
+  },
+  Rebalance: { deployer: { check: ({ serviceIds }, scope) => checkServices(serviceIds, scope) } },
+  CreateNetwork: { deployer: { check: ({ spec }, scope) => checkNetworkAccess(spec, scope) } },
+  RemoveNetwork: {
+    deployer: {
+      check: ({ name, networkId }, scope) => {
+        const network = scope.view.get("network", networkId || findNetworkId(name, scope));
+        return network === undefined || ownsObject(scope, network)
+          ? []
+          : [describeForeign("network", network.id)];
+      },
+    },
+  },
+  CreateSecret: { deployer: { check: ({ spec }, scope) => checkSecretAccess(spec, scope) } },
+  UpdateSecret: {
+    deployer: {
+      check: ({ secretId, spec }, scope) => [
+        ...checkVisible("secret", secretId, scope),
+        ...checkSecretAccess(spec, scope),
+      ],
+    },
+  },
+  CreateConfig: { deployer: { check: ({ spec }, scope) => checkConfigAccess(spec, scope) } },
+  UpdateConfig: {
+    deployer: {
+      check: ({ configId, spec }, scope) => [
+        ...checkVisible("config", configId, scope),
+        ...checkConfigAccess(spec, scope),
+      ],
+    },
+  },
+};
+
+export const writeRules: RpcRules = {
+  ...plannable,
+  StageService: writeService,
+  PauseUpdate: steerService,
+  ResumeUpdate: steerService,
+  RunJob: steerService,
+  PromoteUpdate: {
+    deployer: {
+      check: ({ otherServiceIds, serviceId }, scope) =>
+        checkServices([serviceId, ...otherServiceIds], scope),
+      show: showService,
+    },
+  },
+  RemoveTask: {
+    deployer: {
+      check: ({ taskId }, scope) => {
+        const task = scope.view.get("task", taskId);
+        return task === undefined ? [] : checkTaskAccess(task, scope);
+      },
+    },
+  },
+  RunBackup: {
+    deployer: {
+      check: ({ serviceId }, scope) =>
+        serviceId === ""
+          ? ["a backup of the swarm needs the admin role"]
+          : checkServices([serviceId], scope),
+    },
+  },
+  RemoveSecret: {
+    deployer: { check: ({ secretId }, scope) => checkVisible("secret", secretId, scope) },
+  },
+  RemoveConfig: {
+    deployer: { check: ({ configId }, scope) => checkVisible("config", configId, scope) },
+  },
+  CheckChanges: { deployer: { check: checkChanges, prepare: prepareChanges } },
+  PlanChanges: { deployer: { check: checkChanges, prepare: prepareChanges, show: showPlan } },
+
+  CreateExtension: {
+    deployer: { check: ({ annotations }) => checkWritableKind(annotations?.name ?? "") },
+  },
+  CreateResource: {
+    deployer: {
+      check: ({ annotations, kind, payload }, scope) =>
+        annotations === undefined
+          ? ["the record has no name"]
+          : checkRecordWrite({ annotations, kind }, payload, undefined, scope),
+      prepare: (request, scope) => ({
+        ...request,
+        payload: prepareRecordPayload(request.kind, request.payload, undefined, scope),
+      }),
+    },
+  },
+  UpdateResource: {
+    deployer: {
+      check: ({ payload, resourceId }, scope) => {
+        const old = scope.view.get("resource", resourceId);
+        return old === undefined ? [] : checkRecordWrite(old, payload, old.payload, scope);
+      },
+      prepare: (request, scope) => {
+        const old = scope.view.get("resource", request.resourceId);
+        return {
+          ...request,
+          payload: prepareRecordPayload(old?.kind ?? "", request.payload, old?.payload, scope),
+        };
+      },
+    },
+  },
+  RemoveResource: {
+    deployer: {
+      check: ({ resourceId }, scope) => {
+        const old = scope.view.get("resource", resourceId);
+        return old === undefined ? [] : checkRecordWrite(old, undefined, undefined, scope);
+      },
+    },
+  },
+};
+
+type Changes = { readonly changes: readonly PlannedChange[] };
+
+type PlannedRequest = readonly [
+  field: string,
+  request: unknown,
+  rule: Rule<unknown, unknown> | undefined,
+];
+
+/** Every field of a change, apart from `createdId`, is named after the RPC whose request it holds. */
+function listRequests({ createdId: _, ...requests }: PlannedChange): readonly PlannedRequest[] {
+  return Object.entries(requests)
+    .filter(([, request]) => request !== undefined)
+    .map(([field, request]) => {
+      const name = field.replace(/^./, (letter) => letter.toUpperCase());
+      return [field, request, findRule(plannable, name, "deployer")];
+    });
+}
+
+/** Reports all problems of a deployment before its first change. */
+function checkChanges({ changes }: Changes, scope: RequestScope): Problems {
+  return changes
+    .flatMap(listRequests)
+    .flatMap(
+      ([field, request, rule]) =>
+        rule?.check?.(request, scope) ?? [`${field} needs the admin role`],
+    );
+}
+
+function prepareChanges<Request extends Changes>(request: Request, scope: RequestScope): Request {
+  const changes = request.changes.map((change) => {
+    const prepared = listRequests(change).map(([field, inner, rule]) => [
+      field,
+      rule?.prepare?.(inner, scope) ?? inner,
+    ]);
+    return { ...change, ...Object.fromEntries(prepared) };
+  });
+  return { ...request, changes };
+}
+
+/** A plan also lists the tasks of other stacks that happen to change. */
+function showPlan(plan: PlanChangesResponse, scope: Scope): PlanChangesResponse {
+  const isOwn = (name: string): boolean => ownsServiceName(scope, name);
+  return {
+    ...plan,
+    tasks: plan.tasks.filter(({ serviceName }) => isOwn(serviceName)),
+    heldServices: plan.heldServices.filter(isOwn),
+    skippedServices: Object.fromEntries(
+      Object.entries(plan.skippedServices).filter(([name]) => isOwn(name)),
+    ),
+  };
+}

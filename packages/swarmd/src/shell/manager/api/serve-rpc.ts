@@ -1,0 +1,104 @@
+// Authorizes a call and runs its handler on this manager. Every call passes through here, whatever its protocol.
+import { gunzipSync, gzipSync } from "node:zlib";
+import { rpcs } from "@swarmkit/proto";
+import type { Action } from "../../../core/access/action.ts";
+import { decide, type Target } from "../../../core/access/decide.ts";
+import type { Gzip } from "../../../core/access/scope.ts";
+import type { RequestContext } from "../../../core/control/context.ts";
+import { type Outcome, succeed } from "../../../core/lib/outcome.ts";
+import type { ReadView } from "../../../core/store/types.ts";
+import { unwrap } from "../../base/refusal-error.ts";
+import type { Apis } from "./apis.ts";
+import type { Call } from "./call.ts";
+import { type AnyRow, runRow, toAction } from "./rpc.ts";
+import { rpcTable, type TableRpc } from "./rpc-table.ts";
+
+/** Returns a response, a promise of one, or a stream. Throws or rejects with a `RefusalError`. */
+export type ServeRpc = (
+  apis: Apis,
+  input: unknown,
+  call: Call,
+  send: (message: unknown) => void,
+) => unknown;
+
+/** A stack's revision is expanded inside a transaction, which must stay short. */
+const expandedBytesMax = 8 * 1024 * 1024;
+
+const gzip: Gzip = {
+  compress: (data) => gzipSync(data),
+  decompress: (data) => {
+    try {
+      return gunzipSync(data, { maxOutputLength: expandedBytesMax });
+    } catch {
+      return undefined;
+    }
+  },
+};
+
+export function toTarget(request: unknown, view: () => ReadView): Target {
+  return { request, view, gzip };
+}
+
+/** The `ManagerApi` that accepts the call of a read-only client redacts it, because the leader may be too old to. */
+export function bindRpc(name: TableRpc): ServeRpc {
+  const row: AnyRow = rpcTable[name];
+  const action = toAction(name, row);
+  const restricted = restrict(name, row, action);
+  return (apis, input, call, send) => {
+    const { principal } = call.caller;
+    const { isEmpty } = unwrap(decide(principal, action));
+    return runRow(
+      principal.kind === "user" && !isEmpty ? restricted : row,
+      apis,
+      input,
+      call,
+      send,
+    );
+  };
+}
+
+/** Returns the row for a user whose rights depend on the request. A write is decided in its own transaction. */
+function restrict(name: TableRpc, row: AnyRow, action: Action): AnyRow {
+  const method = rpcs[name];
+  if (row.kind !== "shell") {
+    const run = (request: never, store: ReadView, context: RequestContext): Outcome<object> => {
+      const decision = decide(
+        context.principal,
+        action,
+        toTarget(request, () => store),
+      );
+      if (!decision.ok) return decision;
+      const result = row.run(
+        decision.value.request(method.request, request),
+        store as never,
+        context,
+      );
+      return result.ok
+        ? succeed(decision.value.response(method.response, result.value, request) ?? {})
+        : result;
+    };
+    return { ...row, run };
+  }
+  return {
+    ...row,
+    handle: (apis, request, call, send) => {
+      const redaction = unwrap(decide(call.caller.principal, action, toTarget(request, apis.view)));
+      const show = (response: unknown): unknown =>
+        redaction.response(method.response, response, request);
+      const result = row.handle(apis, redaction.request(method.request, request), call, send);
+      return method.serverStreaming
+        ? showEach(result as AsyncIterable<unknown>, show)
+        : Promise.resolve(result).then(show);
+    },
+  };
+}
+
+async function* showEach(
+  messages: AsyncIterable<unknown>,
+  show: (message: unknown) => unknown,
+): AsyncGenerator<unknown, void, undefined> {
+  for await (const message of messages) {
+    const shown = show(message);
+    if (shown !== undefined) yield shown;
+  }
+}
