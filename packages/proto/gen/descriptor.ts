@@ -401,6 +401,10 @@ export const messages: Readonly<Record<string, string>> = {
 2 problem string
 3 successes_since_ms double
 4 failures_since_ms double`,
+  AuthorSpan: `swarmkit.extension.v1.AuthorSpan
+1 start uint32
+2 end uint32
+3 author string`,
   AwaitDrainedRequest: `swarmkit.extension.v1.AwaitDrainedRequest
 1 task_id string`,
   AwaitDrainedResponse: `swarmkit.extension.v1.AwaitDrainedResponse`,
@@ -825,6 +829,8 @@ export const messages: Readonly<Record<string, string>> = {
 2 method string
 3 path string
 4 headers string map`,
+  EntryAuthors: `swarmkit.extension.v1.EntryAuthors
+1000 authors AuthorSpan repeated`,
   EventGap: `swarmkit.extension.v1.EventGap
 1 category string
 2 version uint64
@@ -1978,7 +1984,8 @@ export const messages: Readonly<Record<string, string>> = {
 11 node_name string
 12 changes string map
 13 position uint32
-14 owner_id string`,
+14 owner_id string
+15 author string`,
   Task: `docker.swarmkit.v1.Task
 1 id string
 2 meta Meta non-nullable
@@ -2217,6 +2224,8 @@ export const messages: Readonly<Record<string, string>> = {
 6 AccessibilityRequirements TopologyRequirement
 7 capacity_range CapacityRange
 8 availability VolumeSpecVolumeAvailability`,
+  WatchAuthor: `swarmkit.extension.v1.WatchAuthor
+1000 author string`,
   WatchMessage: `docker.swarmkit.v1.WatchMessage
 1 events WatchMessageEvent repeated
 2 version Version`,

@@ -583,6 +583,15 @@ export interface AuditSource extends Message {
   readonly failuresSinceMs: number;
 }
 
+/** Consecutive actions of a Raft entry that one client requested. The swarm's own actions are in no span. */
+export interface AuthorSpan extends Message {
+  readonly start: number;
+  /** Exclusive. */
+  readonly end: number;
+  /** The name of a user, or `root`. */
+  readonly author: string;
+}
+
 /** Identifies a task that is being stopped. */
 export interface AwaitDrainedRequest extends Message {
   readonly taskId: string;
@@ -1488,6 +1497,11 @@ export interface EngineRequestHead extends Message {
   readonly path: string;
   /** Header names are lowercase. */
   readonly headers: Readonly<Record<string, string>>;
+}
+
+/** Extends docker.swarmkit.v1.InternalRaftRequest. Other implementations ignore the field. */
+export interface EntryAuthors extends Message {
+  readonly authors: readonly AuthorSpan[];
 }
 
 /** Events up to this point may be missing, because they were dropped or never recorded. */
@@ -4003,6 +4017,8 @@ export interface SwarmEvent extends Message {
   readonly position: number;
   /** For a run and its tasks, the ID of the cron job or of the service with the pre-deploy hook. */
   readonly ownerId: string;
+  /** The user who made the change, or `root`. Empty for the swarm's own changes, and under Docker or an earlier release. */
+  readonly author: string;
 }
 
 /**
@@ -4493,6 +4509,11 @@ export interface VolumeSpec extends Message {
   readonly availability: VolumeSpecVolumeAvailability;
 }
 
+/** Extends docker.swarmkit.v1.WatchMessage.Event. Other implementations ignore the field. */
+export interface WatchAuthor extends Message {
+  readonly author: string;
+}
+
 /** The changes made by one transaction. */
 export interface WatchMessage extends Message {
   readonly events: readonly WatchMessageEvent[];
@@ -4572,6 +4593,7 @@ export interface MessageTypes {
   readonly AttachNetworkResponse: AttachNetworkResponse;
   readonly AuditEntry: AuditEntry;
   readonly AuditSource: AuditSource;
+  readonly AuthorSpan: AuthorSpan;
   readonly AwaitDrainedRequest: AwaitDrainedRequest;
   readonly AwaitDrainedResponse: AwaitDrainedResponse;
   readonly BackupEntry: BackupEntry;
@@ -4689,6 +4711,7 @@ export interface MessageTypes {
   readonly EngineRequest: EngineRequest;
   readonly EngineRequestEnd: EngineRequestEnd;
   readonly EngineRequestHead: EngineRequestHead;
+  readonly EntryAuthors: EntryAuthors;
   readonly EventGap: EventGap;
   readonly EventSegment: EventSegment;
   readonly ExchangeNotice: ExchangeNotice;
@@ -5059,6 +5082,7 @@ export interface MessageTypes {
   readonly VolumePublishStatus: VolumePublishStatus;
   readonly VolumeSecret: VolumeSecret;
   readonly VolumeSpec: VolumeSpec;
+  readonly WatchAuthor: WatchAuthor;
   readonly WatchMessage: WatchMessage;
   readonly WatchMessageEvent: WatchMessageEvent;
   readonly WatchRequest: WatchRequest;

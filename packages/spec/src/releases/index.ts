@@ -40,6 +40,7 @@ export {
   digestRevision,
   isUpdateHeld,
   messageRecords,
+  noRevision,
   type Revision,
   type RevisionOutcome,
   type RevisionRecord,
@@ -77,3 +78,4 @@ export {
   stackRecords,
 } from "./stack-revisions.ts";
 export { isSameVersion, readSpecPayload, toSettingsPayload } from "./versions.ts";
+export { readAuthor, withAuthor } from "./watch-author.ts";

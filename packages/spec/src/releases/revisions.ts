@@ -6,6 +6,7 @@ import { resourceKinds, serviceMarkers } from "../labels.ts";
 import { canaryWeightPolicy } from "../policies/release-policies.ts";
 import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
 import { findHoldReason, hasCanaries } from "./holds.ts";
+import { ownerIdOf } from "./runs.ts";
 import { readSpecPayload, toSpecPayload } from "./versions.ts";
 
 /** Per service, including the current one. */
@@ -25,34 +26,44 @@ export type RevisionOutcome =
   | "superseded"
   | "rolled back";
 
-/** Keyed by `revisionKey`. The resource's payload is the spec. */
+/**
+ * Keyed by `revisionKey`. The resource's payload is the spec. Until its first update, a service that a user created has
+ * a record under its plain ID, in which only `nextAuthor` is set.
+ */
 export interface RevisionRecord {
   readonly number: number;
   /** 0 if unknown. */
   readonly createdAt: number;
   readonly cause: string;
+  /** Empty if the swarm made the revision itself, or if an earlier release recorded it. */
+  readonly author: string;
   readonly outcome: RevisionOutcome;
   /** The revision never got past its pre-deploy hook or its canaries. */
   readonly isUnreleased: boolean;
   /** The next revision. Its digest shows whether a leader that keeps no history has changed the service since. */
   readonly nextAt: number;
   readonly nextCause: string;
+  readonly nextAuthor: string;
   readonly nextDigest: string;
 }
+
+export const noRevision: RevisionRecord = {
+  number: 0,
+  createdAt: 0,
+  cause: "",
+  author: "",
+  outcome: "deployed",
+  isUnreleased: false,
+  nextAt: 0,
+  nextCause: "",
+  nextAuthor: "",
+  nextDigest: "",
+};
 
 export const revisionRecords: RecordKind<RevisionRecord> = defineRecordKind<RevisionRecord>(
   resourceKinds.revision,
   "Earlier revisions of services",
-  {
-    number: 0,
-    createdAt: 0,
-    cause: "",
-    outcome: "deployed",
-    isUnreleased: false,
-    nextAt: 0,
-    nextCause: "",
-    nextDigest: "",
-  },
+  noRevision,
 );
 
 /** Keyed like the revision that it describes. Clients write it, so that the message is not part of any spec. */
@@ -73,20 +84,32 @@ export function revisionKey(ownerKey: string, number: number): string {
   return `${ownerKey}/${number}`;
 }
 
-export type Revision = Pick<RevisionRecord, "number" | "createdAt" | "cause" | "outcome">;
+export type Revision = Pick<
+  RevisionRecord,
+  "number" | "createdAt" | "cause" | "outcome" | "author"
+>;
 
-/** `last` is the newest stored revision. */
+/** `last` is the newest stored revision, or else the record of the service's creator. */
 export function describeCurrent(service: Service, last: RevisionRecord | undefined): Revision {
   const outcome = findOutcome(service);
   const { meta, spec } = service;
-  if (last === undefined) {
+  if (last === undefined || last.number === 0) {
+    // Only a user's service has a record of its creator, so that a swarm without users writes nothing more.
+    const author = last?.nextAuthor ?? (ownerIdOf(spec) === undefined ? rootAuthor : "");
     const createdAt = (meta.createdAt?.seconds ?? 0) * 1000;
-    return { number: 1, createdAt, cause: "initial", outcome };
+    return { number: 1, createdAt, cause: "initial", outcome, author };
   }
   if (last.nextDigest === digestRevision(spec)) {
-    return { number: last.number + 1, createdAt: last.nextAt, cause: last.nextCause, outcome };
+    const { nextAt: createdAt, nextAuthor: author, nextCause: cause } = last;
+    return { number: last.number + 1, createdAt, cause, outcome, author };
   }
-  return { number: last.number + 2, createdAt: 0, cause: "unrecorded updates", outcome };
+  return {
+    number: last.number + 2,
+    createdAt: 0,
+    cause: "unrecorded updates",
+    outcome,
+    author: "",
+  };
 }
 
 /** Whether a hook, canaries or the user keep the service's newest spec from replacing all tasks. */

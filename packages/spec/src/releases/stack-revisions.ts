@@ -8,7 +8,7 @@ import type { Revision, RevisionOutcome } from "./revisions.ts";
 /** This many successful deployments of a stack keep their images, configs and secrets. */
 export const keptDeploymentsCount = 3;
 
-/** Keyed by `revisionKey`. The resource's payload is a compressed StackSnapshot. */
+/** Keyed by `revisionKey`. The resource's payload is a compressed StackSnapshot. The leader sets the author. */
 export interface StackRecord extends Revision {
   readonly changes: string;
   readonly message: string;
@@ -30,6 +30,7 @@ export const stackRecords: RecordKind<StackRecord> = defineRecordKind<StackRecor
     message: "",
     isUnreleased: false,
     images: "",
+    author: "",
   },
 );
 

@@ -9,6 +9,7 @@ import type {
 } from "@swarmkit/proto/types";
 import { describeObject, type EventCategory } from "@swarmkit/spec/events";
 import { certificateRecords } from "@swarmkit/spec/gateway";
+import { readAuthor } from "@swarmkit/spec/releases";
 import { formatJsonLine } from "./json.ts";
 import type { NamesById } from "./names.ts";
 import { toPrintable } from "./printable.ts";
@@ -36,12 +37,18 @@ export function formatEvent(event: WatchMessageEvent, nodeNames: NamesById): str
   const { name = "", state = "" } = describeObject(event.object ?? {}, nodeNames) ?? {};
   const action = actionName(event);
   const time = formatTimestamp(meta?.updatedAt && { ...meta.updatedAt, nanos: 0 });
-  return formatLine(time, kind, [action, name || id, action === "remove" ? "" : state]);
+  return formatLine(
+    time,
+    kind,
+    [action, name || id, action === "remove" ? "" : state],
+    readAuthor(event),
+  );
 }
 
 export function formatEventJson(event: WatchMessageEvent, version: number | undefined): string {
   const [kind, object] = kindOf(event.object);
-  return formatJsonLine({ version, action: actionName(event), kind, object });
+  const author = readAuthor(event) || undefined;
+  return formatJsonLine({ version, action: actionName(event), kind, object, author });
 }
 
 /** Like `formatEvent`, for an event from the history. */
@@ -49,13 +56,13 @@ export function formatRecordedEvent(event: SwarmEvent, resolvesNames: boolean): 
   const { action, kind, message, name, nodeId, nodeName, timeMs } = event;
   const showsId = !resolvesNames && kind === "task" && nodeName !== "";
   const state = showsId ? message.replace(` on ${nodeName}`, ` on ${nodeId}`) : message;
-  return formatLine(formatSecond(timeMs), kind, [action, name, state]);
+  return formatLine(formatSecond(timeMs), kind, [action, name, state], event.author);
 }
 
 /** Has the fields of `formatEventJson`, but the history keeps only the ID of the object. */
 export function formatRecordedEventJson(event: SwarmEvent): string {
-  const { action, kind, objectId, ownerId, position: _, timeMs, version, ...rest } = event;
-  const summary = ownerId === "" ? rest : { ...rest, ownerId };
+  const { action, author, kind, objectId, ownerId, position: _, timeMs, version, ...rest } = event;
+  const summary = { ...rest, ownerId: ownerId || undefined, author: author || undefined };
   const time = new Date(timeMs).toJSON();
   return formatJsonLine({ version, action, kind, object: { id: objectId }, time, ...summary });
 }
@@ -70,8 +77,9 @@ export function formatGaps(gaps: readonly EventGap[]): string {
   return lines.join("");
 }
 
-function formatLine(time: string, kind: string, cells: readonly string[]): string {
-  return `${toPrintable([time, kind.padEnd(kindWidth), ...cells].join("  ")).trimEnd()}\n`;
+function formatLine(time: string, kind: string, cells: readonly string[], author: string): string {
+  const line = toPrintable([time, kind.padEnd(kindWidth), ...cells].join("  ")).trimEnd();
+  return `${line}${author && `  (by ${toPrintable(author)})`}\n`;
 }
 
 function formatSecond(timeMs: number): string {

@@ -61,11 +61,11 @@ export async function addRevision(
   {
     specs,
     ...revision
-  }: Omit<StackRecord, "number" | "images"> & { readonly specs: readonly ServiceSpec[] },
+  }: Omit<StackRecord, "number" | "images" | "author"> & { readonly specs: readonly ServiceSpec[] },
 ): Promise<void> {
   const number = (history.at(-1)?.number ?? 0) + 1;
   const changes = revision.changes.slice(0, changesLengthMax);
-  const record = { ...revision, number, changes, images: formatImageUses(specs) };
+  const record = { ...revision, number, changes, images: formatImageUses(specs), author: "" };
   await createRecord(
     client,
     stackRecords,

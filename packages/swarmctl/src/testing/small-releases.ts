@@ -85,6 +85,8 @@ const revision = {
   isUnreleased: false,
   nextAt: testNowMs - 36 * hourMs,
   nextCause: "update",
+  author: "root",
+  nextAuthor: "alice",
   nextDigest: digestRevision(aSpec("web", "web:2")),
 } as const;
 

@@ -20,7 +20,7 @@ export async function writeHistory(
 ): Promise<void> {
   await writeList(context, flags, {
     objects: revisions.map(
-      ({ cause, changes, createdAt, isUnreleased, message, missing, number, outcome }) => ({
+      ({ author, cause, changes, createdAt, isUnreleased, message, missing, number, outcome }) => ({
         id: String(number),
         createdAt: createdAt === 0 ? undefined : new Date(createdAt).toISOString(),
         cause,
@@ -29,12 +29,23 @@ export async function writeHistory(
         message,
         isUnreleased,
         missing,
+        author,
       }),
     ),
     makeTable: () => ({
-      columns: ["Revision", "Created", "Cause", "Outcome", "Changes", "Message", "Notes"],
+      columns: ["Revision", "Created", "Cause", "Outcome", "Changes", "Message", "Notes", "Author"],
       rows: revisions.map(
-        ({ cause, changes, createdAt, isUnreleased, message, missing, number, outcome }) => [
+        ({
+          author,
+          cause,
+          changes,
+          createdAt,
+          isUnreleased,
+          message,
+          missing,
+          number,
+          outcome,
+        }) => [
           String(number),
           formatRelative(createdAt, context.nowMs),
           cause,
@@ -47,6 +58,7 @@ export async function writeHistory(
               ? [`cannot be restored: missing ${missing.toSorted().join(", ")}`]
               : []),
           ].join("; "),
+          author,
         ],
       ),
       spares: ["Changes"],

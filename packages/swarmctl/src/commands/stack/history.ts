@@ -28,7 +28,11 @@ export const stackHistory: AnyCommand = defineCommand<FormatFlags>({
         remedy,
       });
     }
-    await writeHistory(context, flags, await withMissing(context.client, history));
+    // Changes that other clients made are recorded by the next deployment, whose user is not their author.
+    const listed = history.map((one) =>
+      one.cause === "other changes" ? { ...one, author: "" } : one,
+    );
+    await writeHistory(context, flags, await withMissing(context.client, listed));
     if (latest === undefined)
       context.tell("Note: the history starts with the stack's next deployment by swarmctl\n");
     else if (

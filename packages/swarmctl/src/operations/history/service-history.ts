@@ -1,6 +1,6 @@
 // Reads a service's revisions, and describes how each differs from the one before it.
 
-import { listRecordsOf } from "@swarmkit/proto/records";
+import { findRecord, listRecordsOf } from "@swarmkit/proto/records";
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import {
   describeCurrent,
@@ -27,17 +27,21 @@ export async function loadServiceHistory(
   service: Service,
 ): Promise<readonly ServiceRevision[]> {
   const stored = await listRecordsOf(client, revisionRecords, service.id);
+  const last = stored.at(-1) ?? (await findRecord(client, revisionRecords, service.id));
   return [
-    ...stored.map(({ record: { cause, createdAt, isUnreleased, number, outcome }, resource }) => ({
-      number,
-      createdAt,
-      cause,
-      outcome,
-      isUnreleased,
-      spec: readRevisionSpec(resource),
-    })),
+    ...stored.map(
+      ({ record: { author, cause, createdAt, isUnreleased, number, outcome }, resource }) => ({
+        number,
+        createdAt,
+        cause,
+        outcome,
+        author,
+        isUnreleased,
+        spec: readRevisionSpec(resource),
+      }),
+    ),
     {
-      ...describeCurrent(service, stored.at(-1)?.record),
+      ...describeCurrent(service, last?.record),
       isUnreleased: isUpdateHeld(service),
       spec: service.spec,
     },

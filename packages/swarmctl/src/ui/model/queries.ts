@@ -9,6 +9,8 @@ export interface RevisionSummary {
   readonly outcome: string;
   readonly changes: string;
   readonly isCurrent: boolean;
+  /** Empty if the swarm made the revision itself. */
+  readonly author: string;
 }
 
 export interface EventSummary {
@@ -19,6 +21,8 @@ export interface EventSummary {
   readonly objectId: string;
   readonly name: string;
   readonly message: string;
+  /** Empty for the swarm's own changes. */
+  readonly author: string;
 }
 
 export interface Explanation {

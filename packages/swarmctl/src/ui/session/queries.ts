@@ -37,9 +37,10 @@ export const queries: Handlers = {
   async history(context, { serviceId }) {
     const history = await loadServiceHistory(context.client, await findService(context, serviceId));
     const rows = history.map((revision, index) => {
-      const { cause, createdAt, number, outcome } = revision;
+      const { author, cause, createdAt, number, outcome } = revision;
       const changes = describeRevision(revision, history[index - 1]);
-      return { number, createdAt, cause, outcome, changes, isCurrent: revision === history.at(-1) };
+      const isCurrent = revision === history.at(-1);
+      return { number, createdAt, cause, outcome, changes, isCurrent, author };
     });
     return { rows: rows.reverse(), notes: [] };
   },
@@ -48,13 +49,14 @@ export const queries: Handlers = {
     const { events, gaps } = await client
       .call("ListEvents", { newest: eventsMax, node, service, includeRuns: true })
       .catch(explainMissing("event history"));
-    const rows = events.map(({ action, kind, message, name, objectId, timeMs }) => ({
+    const rows = events.map(({ action, author, kind, message, name, objectId, timeMs }) => ({
       at: timeMs,
       kind,
       action,
       objectId,
       name,
       message,
+      author,
     }));
     const gapMs = Math.max(0, ...gaps.map(({ timeMs }) => timeMs));
     const hasGap = gapMs > (rows.length < eventsMax ? 0 : (rows[0]?.at ?? 0));

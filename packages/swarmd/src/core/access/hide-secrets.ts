@@ -57,7 +57,8 @@ const rules: { readonly [Type in MessageName]?: Rule<MessageTypes[Type]> } = {
   }),
   WatchMessage: ({ events, version }) => ({
     version,
-    events: events.map(({ action, object, oldObject }) => ({
+    events: events.map(({ action, object, oldObject, ...author }) => ({
+      ...author,
       action,
       object: object && hideInObject(object),
       oldObject: oldObject && hideInObject(oldObject),

@@ -118,6 +118,7 @@ function findField(
 function withoutWrites(view: ReadView): WriteTransaction {
   const ignore = (): WriteResult => ({ ok: true });
   return {
+    author: "",
     get: (table, id) => view.get(table, id),
     find: (table, query) => view.find(table, query),
     count: (table) => view.count(table),

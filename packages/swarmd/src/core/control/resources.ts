@@ -1,5 +1,6 @@
 // Control API handlers for resources, whose kinds are registered by extensions. Their payloads are opaque to the swarm.
 import type {
+  Annotations,
   CreateResourceRequest,
   CreateResourceResponse,
   GetResourceRequest,
@@ -12,6 +13,7 @@ import type {
   UpdateResourceRequest,
   UpdateResourceResponse,
 } from "@swarmkit/proto/types";
+import { resourceKinds } from "@swarmkit/spec/labels";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { emptyMeta } from "../model/empty.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
@@ -25,6 +27,23 @@ const traits: Traits<"resource"> = {
   name: ({ annotations }) => annotations.name,
   labels: ({ annotations }) => annotations.labels,
 };
+
+/** The fields of records that only the leader sets, by kind. */
+const authorLabels: ReadonlyMap<string, readonly string[]> = new Map([
+  [resourceKinds.stackRevision, ["author"]],
+  [resourceKinds.revision, ["author", "nextAuthor"]],
+]);
+
+/** Replaces any author that a client has given. */
+function withAuthors(
+  kind: string,
+  annotations: Annotations,
+  authorFor: (label: string) => string,
+): Annotations {
+  const authors = authorLabels.get(kind)?.map((label) => [label, authorFor(label)]);
+  if (authors === undefined) return annotations;
+  return { ...annotations, labels: { ...annotations.labels, ...Object.fromEntries(authors) } };
+}
 
 export function getResource(
   { resourceId }: GetResourceRequest,
@@ -51,7 +70,13 @@ export function createResource(
     return refuse("invalid-argument", "Resource must have a name");
   }
   if (kind === "") return refuse("invalid-argument", "Resource must belong to an Extension");
-  const resource: Resource = { id: context.ids(), meta: emptyMeta, annotations, kind, payload };
+  const resource: Resource = {
+    id: context.ids(),
+    meta: emptyMeta,
+    annotations: withAuthors(kind, annotations, () => tx.author),
+    kind,
+    payload,
+  };
   const created = tx.create("resource", resource);
   if (!created.ok && created.reason === "kind-unregistered") {
     return refuse("invalid-argument", `Kind ${kind} is not registered`);
@@ -79,7 +104,11 @@ export function updateResource(
   const updated = tx.update("resource", {
     ...resource,
     meta: { ...resource.meta, version: resourceVersion },
-    annotations: annotations ?? resource.annotations,
+    annotations: withAuthors(
+      resource.kind,
+      annotations ?? resource.annotations,
+      (label) => resource.annotations.labels[label] ?? "",
+    ),
     payload: payload ?? resource.payload,
   });
   // This is the only RPC for which SwarmKit returns a specific code for a stale version.

@@ -29,7 +29,7 @@ import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { toTimestamp } from "../lib/time.ts";
 import { emptyMeta } from "../model/empty.ts";
 import { keepGatewaySettings } from "../records/gateway.ts";
-import { recordRevision, removeRevisions } from "../records/revisions.ts";
+import { recordCreator, recordRevision, removeRevisions } from "../records/revisions.ts";
 import { listRuns } from "../records/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { checkServiceLabels } from "./check-policies.ts";
@@ -105,6 +105,7 @@ export function createService(
     const { name } = spec.annotations;
     return refuse("already-exists", `${created.message}: service ${name} already exists`);
   }
+  recordCreator(tx, service.id);
   return toOutcome(created, () => ({ service: tx.get("service", service.id) }));
 }
 

@@ -15,7 +15,7 @@ const expanded: ReadonlySet<string> = new Set([
 ]);
 
 /** Bookkeeping, and what an event's message shows anyway. */
-const omitted: ReadonlySet<string> = new Set([
+const omittedInEvents: ReadonlySet<string> = new Set([
   "meta",
   "previousSpec",
   "previousSpecVersion",
@@ -41,15 +41,25 @@ const titles: Readonly<Record<string, string>> = {
   "status.message": "status message",
 };
 
-export function listChangedFields(old: object, object: object): readonly string[] {
-  return [...new Set(compare(old, object, ""))];
+/** `omitted` holds the paths of the fields to ignore. */
+export function listChangedFields(
+  old: object,
+  object: object,
+  omitted: ReadonlySet<string> = omittedInEvents,
+): readonly string[] {
+  return [...new Set(compare(old, object, "", omitted))];
 }
 
-function compare(old: unknown, object: unknown, prefix: string): readonly string[] {
+function compare(
+  old: unknown,
+  object: unknown,
+  prefix: string,
+  omitted: ReadonlySet<string>,
+): readonly string[] {
   return listDifferences(old, object).flatMap(([key, before, after]) => {
     const path = prefix + key;
     if (omitted.has(path)) return [];
-    if (expanded.has(path) && before && after) return compare(before, after, `${path}.`);
+    if (expanded.has(path) && before && after) return compare(before, after, `${path}.`, omitted);
     const title = titles[path] ?? key.replace(/[A-Z]+/g, " $&").toLowerCase();
     if (key !== "labels") return [title];
     // Policies and the status that a node reports are stored as labels.

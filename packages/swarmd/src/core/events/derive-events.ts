@@ -21,6 +21,7 @@ import { fromTimestamp, type Millis } from "../lib/time.ts";
 import { maskReportedError } from "../model/masking/task-text.ts";
 import { findChanges } from "../model/object-changes.ts";
 import { changedKey } from "../records/records.ts";
+import { findAuthor } from "../store/authors.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
 import { listChangedFields } from "./changed-fields.ts";
 
@@ -43,14 +44,15 @@ export function deriveEvents(
 ): readonly DerivedEvent[] {
   const names = namesIn(view);
   const derived: DerivedEvent[] = [];
-  for (const change of commit.events) {
+  for (const [action, change] of commit.events.entries()) {
     if (change.table === "secret" && change.object.internal) continue;
     const description =
       change.table === "task" ? describeTaskChange(change, names) : describeChange(change, names);
     if (description === undefined) continue;
     const time = change.kind === "remove" ? change.removedAt : change.object.meta.updatedAt;
     const timeMs = time === undefined ? estimateTime(change, fallbackMs) : fromTimestamp(time);
-    const stamp = { version: commit.index, position: derived.length, timeMs };
+    const author = findAuthor(commit.authors, action);
+    const stamp = { version: commit.index, position: derived.length, timeMs, author };
     derived.push({
       category: categoryOf(change),
       event: toEvent(change, description, stamp, names),
@@ -117,7 +119,12 @@ function estimateTime({ object: { meta } }: StoreEvent, fallbackMs: Millis): Mil
 function toEvent(
   change: StoreEvent,
   description: ObjectDescription,
-  { position, timeMs, version }: Pick<SwarmEvent, "position" | "timeMs" | "version">,
+  {
+    author,
+    position,
+    timeMs,
+    version,
+  }: Pick<SwarmEvent, "author" | "position" | "timeMs" | "version">,
   names: EventNames,
 ): SwarmEvent {
   const { kind, name, nodeId = "", serviceId = "", serviceName = "", state } = description;
@@ -137,6 +144,7 @@ function toEvent(
     nodeName: truncate(kind === "node" ? name : (names.get(nodeId) ?? "")),
     changes: changesOf(change),
     ownerId: description.ownerId ?? "",
+    author,
   };
 }
 

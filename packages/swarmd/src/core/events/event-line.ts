@@ -14,7 +14,7 @@ const textFields = [
   "nodeId",
   "nodeName",
 ] as const;
-const fields = [...numberFields, ...textFields, "changes", "ownerId"] as const;
+const fields = [...numberFields, ...textFields, "changes", "ownerId", "author"] as const;
 
 /** Repeats the order of `fields`, because reading properties by a computed name is slow, and every task change comes here. */
 export function toEventLine(event: SwarmEvent): string {
@@ -33,6 +33,7 @@ export function toEventLine(event: SwarmEvent): string {
     event.nodeName,
     event.changes,
     event.ownerId,
+    event.author,
   ]);
 }
 
@@ -41,14 +42,15 @@ export function parseEventLine(line: string): SwarmEvent {
   const values: readonly unknown[] = JSON.parse(line);
   const event: Record<string, unknown> = {};
   for (const [position, field] of fields.entries()) event[field] = values[position];
-  // Earlier releases did not store the owner.
-  const { changes, ownerId = "" } = event;
+  // Earlier releases did not store the owner or the author.
+  const { author = "", changes, ownerId = "" } = event;
   const isValid =
     numberFields.every((field) => Number.isFinite(event[field])) &&
     textFields.every((field) => typeof event[field] === "string") &&
     typeof ownerId === "string" &&
+    typeof author === "string" &&
     changes instanceof Object &&
     Object.values(changes).every((value) => typeof value === "string");
   if (!isValid) throw new Error("a stored event is malformed");
-  return { ...event, ownerId } as unknown as SwarmEvent;
+  return { ...event, ownerId, author } as unknown as SwarmEvent;
 }

@@ -4,22 +4,30 @@ import {
   describeCurrent,
   digestRevision,
   messageRecords,
+  noRevision,
   type RevisionOutcome,
   revisionKey,
   revisionRecords,
   revisionsMax,
+  rootAuthor,
   toRevisionPayload,
 } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
 import type { WriteTransaction } from "../store/types.ts";
 import { findHold } from "./holds.ts";
-import { listRecords, putRecord, removeRecord } from "./records.ts";
+import { findRecord, listRecords, putRecord, removeRecord } from "./records.ts";
 
 export interface Successor {
   readonly spec: ServiceSpec;
   readonly cause: string;
   readonly isRollback: boolean;
   readonly now: Millis;
+}
+
+/** Records the author of a new service's first revision, unless that is root, which a missing record implies. */
+export function recordCreator(tx: WriteTransaction, serviceId: string): void {
+  if (tx.author === "" || tx.author === rootAuthor) return;
+  putRecord(tx, revisionRecords, serviceId, { ...noRevision, nextAuthor: tx.author });
 }
 
 /** Stores the service's current revision, unless the new spec belongs to the same one. */
@@ -29,13 +37,16 @@ export function recordRevision(tx: WriteTransaction, service: Service, next: Suc
   const stored = [...listRecords(tx, revisionRecords, `${service.id}/`)].sort(
     ([, left], [, right]) => right.number - left.number,
   );
-  const current = describeCurrent(service, stored[0]?.[1]);
+  const last = stored[0]?.[1] ?? findRecord(tx, revisionRecords, service.id);
+  if (last?.number === 0) removeRecord(tx, revisionRecords, service.id);
+  const current = describeCurrent(service, last);
   const record = {
     ...current,
     outcome: conclude(current.outcome, next.isRollback),
     isUnreleased: (findHold(tx, service)?.stage ?? "rollout") !== "rollout",
     nextAt: Math.floor(next.now),
     nextCause: next.cause,
+    nextAuthor: tx.author,
     nextDigest,
   };
   const key = revisionKey(service.id, current.number);
@@ -54,6 +65,7 @@ export function recordRevision(tx: WriteTransaction, service: Service, next: Suc
 }
 
 export function removeRevisions(tx: WriteTransaction, serviceId: string): void {
+  removeRecord(tx, revisionRecords, serviceId);
   for (const key of listRecords(tx, revisionRecords, `${serviceId}/`).keys()) {
     removeRecord(tx, revisionRecords, key);
   }

@@ -6,6 +6,7 @@ import type {
   StoreSnapshot,
 } from "@swarmkit/proto/types";
 import type { ConfChange, ConfChangeV2, Entry } from "@swarmkit/raft";
+import type { Authors } from "../store/types.ts";
 
 /** Encodes and decodes the membership data in entries and snapshots. The shell provides the implementation. */
 export interface MembershipCodec {
@@ -30,7 +31,11 @@ export interface MembershipCodec {
 export interface EntryCodec {
   encodeAction(action: StoreAction): Uint8Array;
   /** Builds an entry from actions that are already encoded, so that each is encoded only once. */
-  encodeEntry(requestId: bigint, encodedActions: readonly Uint8Array[]): Uint8Array;
-  decodeEntry(data: Uint8Array): InternalRaftRequest;
+  encodeEntry(
+    requestId: bigint,
+    encodedActions: readonly Uint8Array[],
+    authors?: Authors,
+  ): Uint8Array;
+  decodeEntry(data: Uint8Array): InternalRaftRequest & { readonly authors?: Authors };
   decodeStore(store: Uint8Array): StoreSnapshot;
 }

@@ -139,6 +139,7 @@ export class ReplicatedStore {
     now: Millis,
     change: (transaction: WriteTransaction) => Outcome<T>,
     done: (outcome: Outcome<T>) => void,
+    author = "",
   ): void {
     const log = this.#leadingLog();
     const refusal = this.#findRefusal(log);
@@ -146,7 +147,7 @@ export class ReplicatedStore {
       done(refusal ?? notLeader);
       return;
     }
-    const transacted = this.#transact(log, now, change);
+    const transacted = this.#transact(log, now, change, author);
     if (!transacted.ok) {
       done(refuse("invalid-argument", transacted.message));
       return;
@@ -224,8 +225,8 @@ export class ReplicatedStore {
       this.#fillLog();
       return;
     }
-    const { action } = this.#options.codec.decodeEntry(entry.data);
-    this.#publish(this.#memory.apply({ index: entry.index, actions: action }));
+    const { action, authors } = this.#options.codec.decodeEntry(entry.data);
+    this.#publish(this.#memory.apply({ index: entry.index, actions: action, authors }));
   }
 
   /** Called when the membership change at `index` has been applied. */
@@ -277,9 +278,13 @@ export class ReplicatedStore {
     log: ReplicaLog,
     now: Millis,
     change: (transaction: WriteTransaction) => Outcome<T>,
+    author: string,
   ): Transacted<Outcome<T>> {
-    const shared = this.#open === undefined ? undefined : this.#memory.extend(now, change, isOk);
-    return shared ?? this.#memory.transact({ index: this.#nextIndex(log), now }, change, isOk);
+    const shared =
+      this.#open === undefined ? undefined : this.#memory.extend(now, change, isOk, author);
+    return (
+      shared ?? this.#memory.transact({ index: this.#nextIndex(log), now, author }, change, isOk)
+    );
   }
 
   readonly #closeEntry = (): void => {
@@ -344,8 +349,8 @@ export class ReplicatedStore {
       assert(next.index === log.lastIndex() + 1, "the log and the store have diverged");
       assert(next.proposal !== undefined, "a membership change was queued as a proposal");
       this.#requestId += 1n;
-      const { encodedActions } = next.proposal;
-      const data = this.#options.codec.encodeEntry(this.#requestId, encodedActions);
+      const { authors, encodedActions } = next.proposal;
+      const data = this.#options.codec.encodeEntry(this.#requestId, encodedActions, authors);
       const result = log.propose(data);
       if (!result.ok) {
         if (!isTransient(result.reason)) this.abandon();

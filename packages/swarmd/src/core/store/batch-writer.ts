@@ -1,6 +1,7 @@
 import type { StoreAction } from "@swarmkit/proto/types";
 import type { Millis } from "../lib/time.ts";
 import { toStoreAction } from "./actions.ts";
+import { addAuthor, authorBytes } from "./authors.ts";
 import { Draft } from "./draft.ts";
 import {
   actionFramingBytesMax,
@@ -11,6 +12,7 @@ import {
 } from "./limits.ts";
 import type { Root } from "./root.ts";
 import type {
+  Authors,
   Batch,
   Proposal,
   Query,
@@ -126,10 +128,11 @@ export interface EncodedActions {
 export function encodeEvents(
   events: readonly StoreEvent[],
   encodeAction: EncodeAction,
+  author = "",
 ): EncodedActions {
   const list = events.map(toStoreAction);
   const encoded = list.map(encodeAction);
-  let bytes = 0;
+  let bytes = authorBytes(author);
   for (const action of encoded) bytes += action.length + actionFramingBytesMax;
   return { list, encoded, bytes };
 }
@@ -138,9 +141,10 @@ export function prepare(
   index: number,
   { events, root }: Pick<Draft, "events" | "root">,
   actions: EncodedActions,
+  authors?: Authors,
 ): Prepared {
   const { bytes, encoded, list } = actions;
-  const proposal: Proposal = { index, actions: list, encodedActions: encoded, bytes };
+  const proposal: Proposal = { index, actions: list, encodedActions: encoded, bytes, authors };
   return { proposal, root, events, actions };
 }
 
@@ -151,9 +155,11 @@ export function prepare(
 export function join(first: Prepared, draft: Draft, added: EncodedActions): Prepared | undefined {
   const { actions, events, proposal } = first;
   if (!hasRoom(actions, added)) return undefined;
+  const start = events.length;
   append(actions, added);
   events.push(...draft.events);
-  return prepare(proposal.index, { events, root: draft.root }, actions);
+  const authors = addAuthor(proposal.authors, { start, end: events.length, author: draft.author });
+  return prepare(proposal.index, { events, root: draft.root }, actions, authors);
 }
 
 function hasRoom({ bytes, list }: EncodedActions, added: EncodedActions): boolean {

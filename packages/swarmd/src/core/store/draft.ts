@@ -22,6 +22,7 @@ export interface Stamp {
   /** The Raft index of the transaction's entry. */
   readonly index: number;
   readonly now: Millis;
+  readonly author?: string | undefined;
 }
 
 const refusalTexts: Readonly<Record<WriteRefusal, string>> = {
@@ -71,6 +72,10 @@ export class Draft implements WriteTransaction {
   /** The writes so far, in order. */
   get events(): StoreEvent[] {
     return this.#events;
+  }
+
+  get author(): string {
+    return this.#stamp.author ?? "";
   }
 
   get root(): Root {

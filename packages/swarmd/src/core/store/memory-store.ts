@@ -7,6 +7,7 @@ import type { StoreAction, StoreSnapshot } from "@swarmkit/proto/types";
 import { assert } from "../lib/assert.ts";
 import type { Millis } from "../lib/time.ts";
 import { fromStoreAction } from "./actions.ts";
+import { addAuthor } from "./authors.ts";
 import {
   BatchWriter,
   type DroppedUpdate,
@@ -16,11 +17,12 @@ import {
   type Prepared,
   prepare,
 } from "./batch-writer.ts";
-import { Draft } from "./draft.ts";
+import { Draft, type Stamp } from "./draft.ts";
 import { droppedUpdatesMax, requestIdBytesMax, transactionBytesMax } from "./limits.ts";
 import { createRoot, type Root, RootView } from "./root.ts";
 import { fromSnapshot, toSnapshot } from "./snapshot.ts";
 import type {
+  Authors,
   Batch,
   Commit,
   Proposal,
@@ -92,7 +94,7 @@ export class MemoryStore {
    * result, or if it is too large for one entry (1.5 MiB).
    */
   transact<R>(
-    at: { readonly index: number; readonly now: Millis },
+    at: Stamp,
     change: (transaction: WriteTransaction) => R,
     shouldKeep: (value: R) => boolean = () => true,
   ): Transacted<R> {
@@ -102,9 +104,11 @@ export class MemoryStore {
     if (!shouldKeep(value) || draft.events.length === 0) {
       return { ok: true, value, proposal: undefined };
     }
-    const actions = encodeEvents(draft.events, this.#encodeAction);
+    const { author, events } = draft;
+    const actions = encodeEvents(events, this.#encodeAction, author);
     if (actions.bytes + requestIdBytesMax > transactionBytesMax) return tooLarge;
-    const prepared = prepare(at.index, draft, actions);
+    const authors = addAuthor(undefined, { start: 0, end: events.length, author });
+    const prepared = prepare(at.index, draft, actions, authors);
     this.#inFlight.push(prepared);
     return { ok: true, value, proposal: prepared.proposal };
   }
@@ -117,13 +121,14 @@ export class MemoryStore {
     now: Millis,
     change: (transaction: WriteTransaction) => R,
     shouldKeep: (value: R) => boolean,
+    author = "",
   ): Transacted<R> | undefined {
     const last = this.#inFlight.at(-1);
     assert(last !== undefined, "there is no proposal to extend");
     const { index } = last.proposal;
     // Write to the proposal's own tables, so that an entry copies each tree node once, not once per transaction.
     const base = this.#inFlight.at(-2)?.root ?? this.#committed;
-    const draft = new Draft(base, { index, now }, last.root);
+    const draft = new Draft(base, { index, now, author }, last.root);
     let joined: Prepared | undefined;
     try {
       const value = draft.run(change);
@@ -131,7 +136,7 @@ export class MemoryStore {
         return { ok: true, value, proposal: undefined };
       }
       if (draft.events.some((event) => isWrittenAgain(event, index))) return undefined;
-      joined = join(last, draft, encodeEvents(draft.events, this.#encodeAction));
+      joined = join(last, draft, encodeEvents(draft.events, this.#encodeAction, author));
       return joined && { ok: true, value, proposal: joined.proposal };
     } finally {
       if (joined === undefined) draft.undoTo(0);
@@ -170,11 +175,15 @@ export class MemoryStore {
     assert(first?.proposal === proposal, "a proposal was committed out of order");
     this.#committed = first.root;
     this.#committedIndex = proposal.index;
-    return { index: proposal.index, events: first.events };
+    return { index: proposal.index, events: first.events, authors: proposal.authors };
   }
 
   /** Applies a committed entry from another leader, or one replayed from the log. */
-  apply(entry: { readonly index: number; readonly actions: readonly StoreAction[] }): Commit {
+  apply(entry: {
+    readonly index: number;
+    readonly actions: readonly StoreAction[];
+    readonly authors?: Authors;
+  }): Commit {
     assert(
       this.#inFlight.length === 0,
       "another leader's entry was applied with proposals in flight",
@@ -185,7 +194,7 @@ export class MemoryStore {
     for (const action of entry.actions) draft.apply(fromStoreAction(action));
     this.#committed = draft.root;
     this.#committedIndex = entry.index;
-    return { index: entry.index, events: draft.events };
+    return { index: entry.index, events: draft.events, authors: entry.authors };
   }
 
   /**

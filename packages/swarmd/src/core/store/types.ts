@@ -1,5 +1,6 @@
 // The store's interface. Objects are plain, frozen values, and every change creates a new object.
 import type {
+  AuthorSpan,
   Cluster,
   Config,
   Extension,
@@ -16,6 +17,9 @@ import type {
   Timestamp,
   Volume,
 } from "@swarmkit/proto/types";
+
+/** Undefined if the swarm made all of the changes itself. */
+export type Authors = readonly AuthorSpan[] | undefined;
 
 /** Maps each table to the type of its objects. */
 export interface Tables {
@@ -81,6 +85,8 @@ export type WriteResult =
 
 /** An atomic transaction. Its reads see its own writes. */
 export interface WriteTransaction extends ReadView {
+  /** The client that requested the transaction. Empty for the swarm's own. */
+  readonly author: string;
   /** Sets `meta`: the version and the creation and update times. */
   create<T extends TableName>(table: T, object: Tables[T]): WriteResult;
   /** Fails if `object.meta.version` is not the stored version. Updates `meta`. */
@@ -120,6 +126,8 @@ export interface Commit {
   readonly events: readonly StoreEvent[];
   /** Set if a leader's snapshot replaced many entries. The events are then their net effect. */
   readonly isRestored?: true;
+  /** By the positions of the events. */
+  readonly authors?: Authors;
 }
 
 /** A transaction that has been proposed to Raft. */
@@ -131,6 +139,7 @@ export interface Proposal {
   readonly encodedActions: readonly Uint8Array[];
   /** An upper bound on the size of the actions in the entry, including framing. */
   readonly bytes: number;
+  readonly authors?: Authors;
 }
 
 /**

@@ -1,5 +1,5 @@
-import type { InternalRaftRequest } from "@swarmkit/proto/types";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
+import type { EntryCodec } from "../replica/codec.ts";
 import type { Replica } from "../replica/replica.ts";
 import { fromStoreAction } from "../store/actions.ts";
 import type { Changes } from "./watch-message.ts";
@@ -17,7 +17,7 @@ export interface PastChanges {
 /** Reads the next page of changes after index `after`. */
 export function readPastChanges(
   log: Pick<Replica, "readApplied">,
-  decodeEntry: (data: Uint8Array) => InternalRaftRequest,
+  decodeEntry: EntryCodec["decodeEntry"],
   after: number,
 ): Outcome<PastChanges> {
   const entries = log.readApplied(after, pageBytes);
@@ -31,7 +31,10 @@ export function readPastChanges(
   }
   const changes = entries
     .filter(({ type, data }) => type === "normal" && data.length > 0)
-    .map(({ index, data }) => ({ index, events: decodeEntry(data).action.map(fromStoreAction) }));
+    .map(({ index, data }) => {
+      const { action, authors } = decodeEntry(data);
+      return { index, events: action.map(fromStoreAction), authors };
+    });
   return succeed({ changes, next: entries.at(-1)?.index });
 }
 

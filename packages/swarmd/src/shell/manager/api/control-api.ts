@@ -85,11 +85,13 @@ export class ControlApi {
     request: Request,
     { nodeId, principal }: Caller,
     need?: Need,
+    author = "",
   ): Promise<Outcome<Response>> {
     const { context, store } = this.#options;
     const prepared = need === undefined ? {} : await this.#prepare(need);
-    return await store.write((transaction) =>
-      run(request, transaction, { ...context(), ...prepared, nodeId, principal }),
+    return await store.write(
+      (transaction) => run(request, transaction, { ...context(), ...prepared, nodeId, principal }),
+      author,
     );
   }
 

@@ -76,6 +76,7 @@ import {
 } from "../../../core/control/volumes.ts";
 import { judgeLeftovers } from "../../../core/dispatcher/leftovers.ts";
 import { removeImage } from "../../../core/images/pushed-images.ts";
+import { authorOf } from "../../../core/model/author.ts";
 import { logOut } from "../../../core/users/login.ts";
 import {
   addLoginRule,
@@ -157,17 +158,17 @@ export const rpcTable: RpcTable = {
   RemoveNetwork: inTransaction("delete", "network", removeNetwork),
   AttachContainer: inTransaction("update", "network", attachContainer),
   GetGateway: onLeader("read", "gateway", ({ gateway }) => gateway.get()),
-  ConfigureAcme: onLeader("update", "gateway", ({ gateway }, request) =>
-    gateway.configureAcme(request),
+  ConfigureAcme: onLeader("update", "gateway", ({ gateway }, request, { caller }) =>
+    gateway.configureAcme(request, authorOf(caller.principal)),
   ),
-  AddCertificate: onLeader("create", "gateway", ({ gateway }, request) =>
-    gateway.addCertificate(request),
+  AddCertificate: onLeader("create", "gateway", ({ gateway }, request, { caller }) =>
+    gateway.addCertificate(request, authorOf(caller.principal)),
   ),
-  RenewCertificate: onLeader("update", "gateway", ({ gateway }, request) =>
-    gateway.renewCertificate(request),
+  RenewCertificate: onLeader("update", "gateway", ({ gateway }, request, { caller }) =>
+    gateway.renewCertificate(request, authorOf(caller.principal)),
   ),
-  RemoveCertificate: onLeader("delete", "gateway", ({ gateway }, request) =>
-    gateway.removeCertificate(request),
+  RemoveCertificate: onLeader("delete", "gateway", ({ gateway }, request, { caller }) =>
+    gateway.removeCertificate(request, authorOf(caller.principal)),
   ),
 
   // Secrets, configs, volumes and records.
@@ -214,8 +215,8 @@ export const rpcTable: RpcTable = {
   RemoveImage: inTransaction("delete", "image", (request, tx) => removeImage(tx, request)),
 
   // Backups.
-  EnableBackups: onLeader("update", "backup", ({ repository }, request, { signal }) =>
-    repository.enable(request, signal),
+  EnableBackups: onLeader("update", "backup", ({ repository }, request, { caller, signal }) =>
+    repository.enable(request, signal, authorOf(caller.principal)),
   ),
   DisableBackups: inTransaction("delete", "backup", disableBackups),
   GetRecoveryKit: inView("reveal", "backup", getRecoveryKit),

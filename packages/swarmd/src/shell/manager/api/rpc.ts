@@ -3,6 +3,7 @@ import { type RpcName, type RpcRequest, type RpcResponse, type Rpcs, rpcs } from
 import type { Action, ResourceType, Verb } from "../../../core/access/action.ts";
 import type { Need, RequestContext } from "../../../core/control/context.ts";
 import type { Outcome } from "../../../core/lib/outcome.ts";
+import { authorOf } from "../../../core/model/author.ts";
 import type { ReadView, WriteTransaction } from "../../../core/store/types.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import type { Apis } from "./apis.ts";
@@ -123,8 +124,14 @@ export function runRow(
   switch (row.kind) {
     case "read":
       return apis.control.read(row.run, request, call.caller).then(unwrap);
-    case "write":
-      return apis.control.write(row.run, request, call.caller, row.needs?.(request)).then(unwrap);
+    case "write": {
+      const { caller } = call;
+      // A manager's own agent also uses the control socket.
+      const author = row.verb === "participate" ? "" : authorOf(caller.principal);
+      return apis.control
+        .write(row.run, request, caller, row.needs?.(request), author)
+        .then(unwrap);
+    }
     case "shell":
       return row.handle(apis, request, call, send);
   }

@@ -46,7 +46,7 @@ async function prepare(
     tx.create("service", aService({ spec: aRoutedSpec("shop", `${host}:80`) }));
   });
   const acme = { directoryUrl: ca.directoryUrl, email: "", rootsPem };
-  await new GatewayApi(store, wallNow).configureAcme({ acme });
+  await new GatewayApi(store, wallNow).configureAcme({ acme }, "");
   const warned = Promise.withResolvers<string>();
   const log = { ...silentLogger, warn: warned.resolve };
   const client = new AcmeClient({ store, clock, log, wallNow, environment: {} });

@@ -39,16 +39,19 @@ export class GatewayApi {
     return describeGateway(unwrap(await this.#store.readFresh()), this.#wallNow());
   }
 
-  async configureAcme({ acme }: ConfigureAcmeRequest): Promise<object> {
+  async configureAcme({ acme }: ConfigureAcmeRequest, author: string): Promise<object> {
     if (acme === undefined) throw new RefusalError("invalid-argument", "no settings were given");
     const roots = acme.rootsPem === "" ? [] : unwrap(readCertificates(acme.rootsPem));
     const settings = { ...acme, rootsPem: roots.join("") };
     const key = createPrivateKey();
     const newKey = { keyPem: exportKey(key), thumbprint: thumbprintOf(key) };
-    return unwrap(await this.#store.write((tx) => configureAcme(tx, settings, newKey)));
+    return unwrap(await this.#store.write((tx) => configureAcme(tx, settings, newKey), author));
   }
 
-  async addCertificate(request: AddCertificateRequest): Promise<AddCertificateResponse> {
+  async addCertificate(
+    request: AddCertificateRequest,
+    author: string,
+  ): Promise<AddCertificateResponse> {
     const now = this.#wallNow();
     const { certificate, warnings } = unwrap(readCertificate(request, now));
     if (certificate.notBefore > now + skewMs) {
@@ -59,15 +62,17 @@ export class GatewayApi {
       const added = addCertificate(tx, request.name, certificate);
       if (!added.ok) return added;
       return succeed(describeGateway(tx, now).certificates.find(({ id }) => id === added.value));
-    });
+    }, author);
     return { certificate: unwrap(written), warnings };
   }
 
-  async removeCertificate({ name }: RemoveCertificateRequest): Promise<object> {
-    return unwrap(await this.#store.write((tx) => removeCertificate(tx, name)));
+  async removeCertificate({ name }: RemoveCertificateRequest, author: string): Promise<object> {
+    return unwrap(await this.#store.write((tx) => removeCertificate(tx, name), author));
   }
 
-  async renewCertificate({ host }: RenewCertificateRequest): Promise<object> {
-    return unwrap(await this.#store.write((tx) => renewCertificate(tx, host, this.#wallNow())));
+  async renewCertificate({ host }: RenewCertificateRequest, author: string): Promise<object> {
+    return unwrap(
+      await this.#store.write((tx) => renewCertificate(tx, host, this.#wallNow()), author),
+    );
   }
 }

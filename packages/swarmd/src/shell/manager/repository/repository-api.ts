@@ -43,7 +43,11 @@ export class RepositoryApi {
     this.#log = log;
   }
 
-  async enable({ variables }: EnableBackupsRequest, signal: AbortSignal): Promise<RecoveryKit> {
+  async enable(
+    { variables }: EnableBackupsRequest,
+    signal: AbortSignal,
+    author: string,
+  ): Promise<RecoveryKit> {
     const { store } = this.#services;
     const checked = checkVariables(variables);
     if (!checked.ok)
@@ -56,9 +60,9 @@ export class RepositoryApi {
       const defaults = { RESTIC_PASSWORD: ensurePassword(tx, location, fresh) };
       const kit = { ...defaults, ...variables, SWARM_ID: findCluster(tx)?.id ?? "" };
       return checkManagers(tx) ?? checkNoRestore(tx) ?? succeed(kit);
-    });
+    }, author);
     const { kit, id } = await this.#serve(unwrap(given), signal, (restic) => restic.prepare());
-    unwrap(await store.write((tx) => enableBackups(tx, kit, Date.now(), id)));
+    unwrap(await store.write((tx) => enableBackups(tx, kit, Date.now(), id), author));
     return { variables: kit };
   }
 

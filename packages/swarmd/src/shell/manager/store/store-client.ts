@@ -41,10 +41,13 @@ export class StoreClient {
     return fresh.ok ? succeed(this.#store.fork()) : fresh;
   }
 
-  /** Runs a transaction and resolves when it is committed. A rejected transaction has no effect. */
-  write<T>(change: (transaction: WriteTransaction) => Outcome<T>): Promise<Outcome<T>> {
+  /** Runs a transaction and resolves when it is committed. A rejected transaction has no effect. A write for a client names its `author`. */
+  write<T>(
+    change: (transaction: WriteTransaction) => Outcome<T>,
+    author = "",
+  ): Promise<Outcome<T>> {
     return this.#time(["store_write_tx_latency", "raft_transaction_latency"], (done) =>
-      this.#store.write(this.#clock.now(), change, done),
+      this.#store.write(this.#clock.now(), change, done, author),
     );
   }
 

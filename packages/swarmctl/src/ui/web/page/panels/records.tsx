@@ -23,7 +23,8 @@ export const EventList = memo(function EventList({
         const shown = filterRows(
           rows,
           filter,
-          ({ kind, name, action, message }) => `${kind} ${name} ${action} ${message}`,
+          ({ kind, name, action, message, author }) =>
+            `${kind} ${name} ${action} ${message} ${author}`,
         ).slice(0, limit);
         if (shown.length === 0)
           return <Empty icon="events" title={filter ? "No matching events" : "No recent events"} />;
@@ -47,6 +48,7 @@ const EventEntry = memo(function EventEntry({
   objectId,
   name,
   message,
+  author,
 }: EventSummary) {
   const hasScreen = kind === "service" || kind === "node" || kind === "task";
   return (
@@ -55,6 +57,7 @@ const EventEntry = memo(function EventEntry({
         <p>{hasScreen ? <Reference to={`${kind}s`} id={objectId} fallback={name} /> : name}</p>
         <p className="muted">
           {kind} {action}
+          {author && ` by ${author}`}
         </p>
         <p>{message}</p>
       </div>
@@ -72,12 +75,14 @@ export function History({ serviceId }: { serviceId: string }) {
             <Empty icon="jobs" title="No revisions" />
           ) : (
             <ol className="entries">
-              {rows.map(({ number, createdAt, cause, outcome, changes, isCurrent }) => (
+              {rows.map(({ number, createdAt, cause, outcome, changes, isCurrent, author }) => (
                 <li key={number}>
                   <div>
                     <div className="row">
                       <h3>Revision {number}</h3>
-                      <span>{[cause, outcome].filter(Boolean).join(" · ")}</span>
+                      <span>
+                        {[cause, outcome, author && `by ${author}`].filter(Boolean).join(" · ")}
+                      </span>
                       <Time at={createdAt} />
                     </div>
                     <pre className="muted">{changes}</pre>
