@@ -14,7 +14,7 @@ import {
   usernsPolicy,
   utsPolicy,
 } from "@swarmkit/spec/policies";
-import { allowed, type FieldRule, needsAdmin, problem } from "./field-rules.ts";
+import { allowed, type FieldRule, needsAdmin, type Place, problem } from "./field-rules.ts";
 
 type Entry = readonly [label: string, rule: FieldRule<string>];
 
@@ -73,11 +73,19 @@ const containerEntries: readonly Entry[] = [
 const affinity = byValue(affinityPolicy, (rules, place) =>
   rules
     .filter(({ isEqual, subject }) => !isEqual && subject !== "node")
-    .filter(({ subject, value }) => subject === "image" || !value.startsWith(`${place.stack}_`))
+    .filter(({ subject, value }) => subject === "image" || !namesOwnServices(value, place))
     .flatMap(({ text }) =>
       needsAdmin(place, `anti-affinity (${text}) to anything but services named ${place.stack}_*`),
     ),
 );
+
+/** A name without the stack's prefix also matches a service outside any stack that has exactly that name. */
+function namesOwnServices(pattern: string, { stack, view }: Place): boolean {
+  if (pattern.startsWith(`${stack}_`)) return true;
+  return (
+    /^[a-z\d-]+$/i.test(pattern) && view.find("service", { by: "name", name: pattern }).length === 0
+  );
+}
 
 export const containerLabelRules: ReadonlyMap<string, FieldRule<string>> = new Map([
   ...containerEntries,

@@ -1,0 +1,320 @@
+// Walks every spec field, policy and record kind. Each must be listed here as allowed or refused for a deployer, so that
+// a new one fails until someone has decided.
+import { enumNumbers, getCodec } from "@swarmkit/proto";
+import { otherMarkers, resourceKinds, serviceMarkers, taskMarkers } from "@swarmkit/spec/labels";
+import { servicePolicies } from "@swarmkit/spec/policies";
+import { describe, expect, test } from "vitest";
+import { getLayout } from "../../../../../proto/src/message-layout.ts";
+import { decide } from "../../../core/access/decide.ts";
+import { AccessWorld, aStackService, aUser, inStack } from "../../../testing/access-world.ts";
+import { aService } from "../../../testing/builders.ts";
+import { toAction } from "./rpc.ts";
+import { rpcTable } from "./rpc-table.ts";
+import { toTarget } from "./serve-rpc.ts";
+
+const deployer = aUser({ stacks: ["shop"] });
+/** Every text field is set to this, which is also the ID of objects of another stack. */
+const foreign = "foreign";
+const world = new AccessWorld();
+for (const table of ["network", "secret", "config"]) {
+  const type = table.replace(/^./, (letter) => letter.toUpperCase());
+  world.add(
+    table,
+    getCodec(type).create({ id: foreign, spec: { annotations: inStack("blog", table) } }),
+  );
+}
+world.add(
+  "service",
+  aService({ id: "own", spec: aStackService("shop", "db") }),
+  aService({ id: foreign, spec: aStackService("blog", "db") }),
+);
+
+function findRefusal(rpc, spec) {
+  const request = getCodec(`${rpc}Request`).create({ spec });
+  const decision = decide(
+    deployer,
+    toAction(rpc, rpcTable[rpc]),
+    toTarget(request, () => world.store.view()),
+  );
+  return decision.ok ? undefined : decision.message;
+}
+
+/** Returns each leaf field with a value other than its default. An enum appears once for each value. */
+function* listLeaves(type) {
+  for (const { kind, property, shape, type: inner, form } of getLayout(type).fields) {
+    const wrap = (value) => ({
+      [property]: shape === "map" ? { key: value } : shape === "repeated" ? [value] : value,
+    });
+    if (kind === "message" && getLayout(inner).fields.length > 0) {
+      for (const [path, value] of listLeaves(inner)) yield [`${property}.${path}`, wrap(value)];
+    } else if (kind === "enum") {
+      for (const name of Object.keys(enumNumbers[inner])) yield [`${property}=${name}`, wrap(name)];
+    } else {
+      const scalars = { string: foreign, bool: true, bytes: Uint8Array.of(1) };
+      yield [
+        property,
+        wrap(kind === "message" ? {} : (scalars[inner] ?? (form === "decimal" ? "7" : 7))),
+      ];
+    }
+  }
+}
+
+function merge(base, patch) {
+  if (Array.isArray(patch)) return patch.map((item) => merge(base?.[0], item));
+  if (patch?.constructor !== Object) return patch;
+  const changed = Object.entries(patch).map(([key, value]) => [key, merge(base?.[key], value)]);
+  return { ...base, ...Object.fromEntries(changed) };
+}
+
+function words(text) {
+  return text.trim().split(/\s+/);
+}
+
+/** `a.{b,c}` stands for `a.b` and `a.c`. */
+function paths(text) {
+  const expand = (word) => {
+    const [, head, choices, tail] = /^(.*)\{([^{}]*)\}(.*)$/.exec(word) ?? [];
+    return choices === undefined
+      ? [word]
+      : choices.split(",").flatMap((it) => expand(head + it + tail));
+  };
+  return [...new Set(words(text).flatMap(expand))].sort();
+}
+
+const annotationRules = {
+  allowed: "annotations.labels",
+  refused: "annotations.{name,indices.{key,val}}",
+};
+const specs = {
+  Service: {
+    base: aStackService("shop", "web", { task: { container: { mounts: [{ type: "VOLUME" }] } } }),
+    allowed: `
+      {replicated.replicas,global,globalJob,replicatedJob.{maxConcurrent,totalCompletions}}
+      {update,rollback}.{parallelism,{delay,monitor}.{seconds,nanos},maxFailureRatio,order={STOP_FIRST,START_FIRST}}
+      {update,rollback}.failureAction={PAUSE,CONTINUE,ROLLBACK} {networks,task.networks}.aliases
+      endpoint.{mode={VIP,DNSRR},ports.{name,targetPort,protocol={TCP,UDP,SCTP},publishMode={INGRESS,HOST}}}
+      task.{forceUpdate,restart.{maxAttempts,{delay,window}.{seconds,nanos},condition={NONE,ON_FAILURE,ANY}}}
+      task.placement.{constraints,maxReplicas,platforms.{architecture,os},preferences.spread.spreadDescriptor}
+      task.resources.{{limits,reservations}.{nanoCpus,memoryBytes},{swapBytes,memorySwappiness}.value}
+      task.container.{image,labels,command,args,env,dir,user,groups,tty,hostname,hosts,openStdin,readOnly,stopSignal}
+      task.container.{init.value,pidsLimit,capabilityDrop,oomScoreAdj,pullOptions.registryAuth,ulimits.{name,soft,hard}}
+      task.container.{stopGracePeriod.{seconds,nanos},dnsConfig.{nameservers,search,options},isolation=ISOLATION_DEFAULT}
+      task.container.healthcheck.{test,retries,{interval,timeout,startPeriod,startInterval}.{seconds,nanos}}
+      task.container.{secrets.secretName,configs.configName,{secrets,configs}.file.{name,uid,gid,mode}}
+      task.container.privileges.{noNewPrivileges,{seccomp,apparmor}.mode=DEFAULT}
+      task.container.mounts.{target,readonly,type={VOLUME,TMPFS},consistency={DEFAULT,CONSISTENT,CACHED,DELEGATED}}
+      task.container.mounts.{tmpfsOptions.{sizeBytes,mode,options},volumeOptions.{nocopy,labels,subpath}}
+      task.container.mounts.bindOptions.{nonrecursive,createmountpoint,readonlynonrecursive,readonlyforcerecursive}
+      task.container.mounts.bindOptions.propagation={RPRIVATE,PRIVATE,RSHARED,SHARED,RSLAVE,SLAVE}`,
+    refused: `
+      {networks,task.networks}.{target,addresses,driverAttachmentOpts} endpoint.ports.publishedPort
+      task.{attachment.containerId,generic.{kind,payload.{typeUrl,value}},logDriver.{name,options}}
+      task.resourceReferences.{resourceId,resourceType={TASK,SECRET,CONFIG,VOLUME}}
+      task.resources.{limits,reservations}.generic.{namedResourceSpec,discreteResourceSpec}.{kind,value}
+      task.container.{sysctls,capabilityAdd,isolation=ISOLATION_{PROCESS,HYPERV},secrets.secretId,configs.{configId,runtime}}
+      task.container.privileges.{credentialSpec.{file,registry,config},selinuxContext.{disable,user,role,type,level}}
+      task.container.privileges.{seccomp.{mode={UNCONFINED,CUSTOM},profile},apparmor.mode=DISABLED}
+      task.container.mounts.{source,type={BIND,NPIPE,CLUSTER},volumeOptions.driverConfig.{name,options}}`,
+  },
+  Network: {
+    base: { annotations: inStack("shop", "net") },
+    allowed:
+      "ipv6Enabled internal attachable ipam.configs.{subnet,range,gateway,reserved,family={UNKNOWN,IPV4,IPV6}}",
+    refused: "ingress network {driverConfig,ipam.driver}.{name,options}",
+  },
+  Secret: {
+    base: { annotations: inStack("shop", "key") },
+    allowed: "data templating.{name,options}",
+    refused: "driver.{name,options}",
+  },
+  Config: {
+    base: { annotations: inStack("shop", "file") },
+    allowed: "data templating.{name,options}",
+    refused: "",
+  },
+};
+
+describe.each(Object.entries(specs))("the spec of a %s", (type, { base, ...expected }) => {
+  const rpc = `Create${type}`;
+  const refusals = [...listLeaves(`${type}Spec`)].map(([path, patch]) => [
+    path,
+    findRefusal(rpc, merge(base, patch)),
+  ]);
+
+  test("every field is allowed or refused", () => {
+    const found = Object.groupBy(refusals, ([, refusal]) => (refusal ? "refused" : "allowed"));
+    for (const verdict of ["allowed", "refused"])
+      expect(found[verdict].map(([path]) => path).sort()).toEqual(
+        paths(`${annotationRules[verdict]} ${expected[verdict]}`),
+      );
+  });
+
+  test("a refusal names the field and the missing right", () => {
+    for (const [path, refusal] of refusals.filter(([, message]) => message)) {
+      const [, field] =
+        /: ([\w.[\]]+): .*(?:needs the admin role|can grant it with)/.exec(refusal) ?? [];
+      expect(field, refusal).toBeDefined();
+      // An empty source names no cluster volume.
+      if (!path.endsWith("CLUSTER")) expect(path).toContain(field.replaceAll(/\[\d+\]/g, ""));
+    }
+  });
+});
+
+test("a field of a newer protocol is refused at every depth", () => {
+  const $unknown = [Uint8Array.of(0xf8, 0x06, 0x01)];
+  const { base } = specs.Service;
+  const { container } = base.task;
+  const withContainer = (more) => ({
+    ...base,
+    task: { ...base.task, container: { ...container, ...more } },
+  });
+  for (const spec of [
+    { ...base, $unknown },
+    withContainer({ $unknown }),
+    withContainer({ healthcheck: { test: [], $unknown } }),
+  ]) {
+    const decision = decide(
+      deployer,
+      toAction("CreateService", rpcTable.CreateService),
+      toTarget({ spec }, () => world.store.view()),
+    );
+    expect(decision.message).toContain("a field that this manager does not know");
+  }
+});
+
+describe("labels", () => {
+  const harmless = words(`
+    auto-rebalance autoscale backup backup-command backup-keep backup-method cron cron-history cron-overlap cron-tasks
+    cron-timeout cron-window cron-zone depends-on loopback-ports max-unavailable network-mode pin pre-deploy
+    pre-deploy-timeout pull replace-after restart-max-delay restore-command sticky sticky-volumes strategy update-canary
+    update-canary-weight update-promote-after zone-max`);
+  const namespace = { allowed: ["default"], refused: ["host", "HOST"] };
+  const byValue = {
+    affinity: {
+      allowed: ["service!=shop_*", "service!=db", "service==blog_db", "node.hostname!=one"],
+      refused: ["service!=*", "service!=~blog_db", "service!=/./", "image!=nginx"],
+    },
+    devices: { allowed: [""], refused: ["/dev/sda", "nvidia.com/gpu=all"] },
+    privileged: { allowed: ["false"], refused: ["true", "TRUE"] },
+    routes: { allowed: [""], refused: ["example.com:80", "example.com redirect=example.org"] },
+    cgroupns: { ...namespace, allowed: ["private"] },
+    ipc: { ...namespace, allowed: ["none"] },
+    pid: namespace,
+    userns: namespace,
+    uts: namespace,
+  };
+  const onService = (labels) =>
+    findRefusal("CreateService", aStackService("shop", "web", { annotations: { labels } }));
+  const onContainer = (labels) =>
+    findRefusal("CreateService", aStackService("shop", "web", { task: { container: { labels } } }));
+
+  test("every policy is listed", () => {
+    expect([...harmless, ...Object.keys(byValue)].sort()).toEqual(
+      servicePolicies.map(({ name }) => name).sort(),
+    );
+  });
+
+  test.each(servicePolicies)("$name", ({ label, name }) => {
+    const { allowed, refused } = byValue[name] ?? { allowed: ["1"], refused: [] };
+    for (const text of allowed) expect(onService({ [label]: text })).toBeUndefined();
+    for (const text of refused) {
+      expect(onService({ [label]: text })).toContain(`annotations.labels[${label}]`);
+      expect(onContainer({ [label]: text })).toContain(`task.container.labels[${label}]`);
+    }
+  });
+
+  test("the swarm's own markers are refused, apart from two", () => {
+    const markers = [serviceMarkers, taskMarkers, otherMarkers].flatMap(Object.values);
+    expect(markers.filter((label) => !onService({ [label]: "1" }))).toEqual([
+      serviceMarkers.restartDependents,
+    ]);
+    expect(markers.filter((label) => !onContainer({ [label]: "1" }))).toEqual([
+      otherMarkers.signatures,
+    ]);
+  });
+});
+
+describe("records", () => {
+  // By kind: the key of a record of the deployer's stack and of another, then who may read and write the first.
+  const ofId = ["own", foreign];
+  const numbered = ["own/1", `${foreign}/1`];
+  const ofName = ["shop_db", "blog_db"];
+  const ofSlot = ["shop_db.1", "blog_db.1"];
+  const kinds = {
+    deployment: [["shop", "blog"], "deployer writes"],
+    stackRevision: [["shop/1", "blog/1"], "viewer deployer writes"],
+    revisionMessage: [numbered, "viewer deployer writes"],
+    revision: [numbered, "viewer deployer"],
+    run: [numbered, "viewer deployer"],
+    hold: [ofId, "viewer deployer"],
+    cron: [ofId, "viewer deployer"],
+    autoscale: [ofId, "viewer deployer"],
+    rebalance: [ofId, "viewer deployer"],
+    slot: [ofSlot, "viewer deployer"],
+    move: [ofSlot, "viewer deployer"],
+    backupStatus: [ofName, "viewer deployer"],
+    restore: [ofName, "viewer deployer"],
+    volumeCopy: [ofName, "viewer deployer"],
+    backupRepository: [["current"], "viewer deployer"],
+    ...Object.fromEntries(
+      words("acme backup certificate container drain recovery volumeLocation").map((kind) => [
+        kind,
+        [ofName, "viewer"],
+      ]),
+    ),
+    // image-rules.test.ts covers the owners of images.
+    image: [["blog"], "viewer"],
+    imageTag: [["blog"], "viewer"],
+    ...Object.fromEntries(words("loginRule user userKey").map((kind) => [kind, [["ci"], ""]])),
+  };
+
+  test("every kind is listed", () => {
+    expect(Object.keys(kinds).sort()).toEqual(Object.keys(resourceKinds).sort());
+  });
+
+  test.each(Object.entries(kinds))("%s", async (name, [keys, rights]) => {
+    const kind = resourceKinds[name];
+    await world.asRoot("CreateExtension", { annotations: { name: kind } });
+    for (const [index, key] of keys.entries()) {
+      const labels = { name: key, stack: "blog", stacks: "blog" };
+      const record = {
+        kind,
+        annotations: { name: `${kind}${name === "deployment" ? "." : "/"}${key}`, labels },
+      };
+      const succeeds = (user, rpc, request) =>
+        world.as(user, rpc, request).then(
+          () => true,
+          (error) => (error.code === "permission-denied" ? false : Promise.reject(error)),
+        );
+      const creates = await succeeds(deployer, "CreateResource", record);
+      if (!creates) await world.asRoot("CreateResource", record);
+      const [{ id: resourceId, meta }] = world.store
+        .view()
+        .find("resource", { by: "name", name: record.annotations.name });
+      const has = (right) => words(rights).includes(right) && (right === "viewer" || index === 0);
+      for (const [role, user] of Object.entries({ deployer, viewer: aUser({ role: "viewer" }) })) {
+        const { resources } = await world.as(user, "ListResources", {});
+        const reads = [
+          resources.some(({ id }) => id === resourceId),
+          await succeeds(user, "GetResource", { resourceId }),
+        ];
+        expect(reads, `${role} reads ${key}`).toEqual([has(role), has(role)]);
+      }
+      const updates = await succeeds(deployer, "UpdateResource", {
+        resourceId,
+        resourceVersion: meta.version,
+      });
+      const removes = await succeeds(deployer, "RemoveResource", { resourceId });
+      expect([creates, updates, removes], `writes ${key}`).toEqual(Array(3).fill(has("writes")));
+    }
+  });
+
+  test("a kind that may be written does not lend its rights to the name of another", async () => {
+    const annotations = { name: `${resourceKinds.user}/shop`, labels: { role: "admin" } };
+    const forged = world.as(deployer, "CreateResource", {
+      kind: resourceKinds.deployment,
+      annotations,
+    });
+    await expect(forged).rejects.toThrow("needs the admin role");
+  });
+});
