@@ -107,7 +107,7 @@ export const layers: readonly Layer[] = [
   },
   component("agent"),
   component("allocator"),
-  component("audit", `${core}/events`),
+  component("audit", `${core}/access`, `${core}/events`),
   component("autoscale"),
   component("ca"),
   component("control", `${core}/container`),

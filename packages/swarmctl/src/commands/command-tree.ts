@@ -260,6 +260,7 @@ export const nouns: readonly Noun[] = [
 
 /** Top-level commands, which belong to no group. */
 export const topLevelVerbs: readonly Verb[] = [
+  verb("audit", async () => (await import("./audit.ts")).auditCommand),
   verb("completion", async () => (await import("./completion.ts")).completionCommand),
   verb("doctor", async () => (await import("./doctor.ts")).doctorCommand),
   verb("down", async () => (await import("./down.ts")).downCommand),

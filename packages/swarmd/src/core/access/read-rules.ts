@@ -275,7 +275,8 @@ function showObject(holder: StoreObject | undefined, scope: Scope): StoreObject 
 /** Keeps the first message, which has no events and confirms the watch. */
 function showChanges({ events, version }: WatchMessage, scope: Scope): WatchMessage | undefined {
   const shown = events
-    .map(({ action, object, oldObject }) => ({
+    .map(({ action, object, oldObject, ...author }) => ({
+      ...author,
       action,
       object: showObject(object, scope),
       oldObject: showObject(oldObject, scope),

@@ -31,18 +31,20 @@ export interface AuditedRequest extends AuditedObject {
   readonly request: string;
   /** An error code. By default, `permission-denied` for a refusal and `ok` otherwise. */
   readonly result?: string | undefined;
+  /** Replaces the client's name after a login. */
+  readonly user?: string | undefined;
 }
 
 export function toAuditEntry(
   { address, principal }: AuditedClient,
-  { fields = [], kind = "", name = "", request, result, stack = "", type }: AuditedRequest,
+  { fields = [], kind = "", name = "", request, result, stack = "", type, user }: AuditedRequest,
   timeMs: Millis,
 ): AuditEntry {
   const refused = principal.kind === "guest" ? describeKey(principal) : "permission-denied";
   return {
     timeMs,
     type,
-    user: truncate(nameOf(principal)),
+    user: truncate(user ?? nameOf(principal)),
     keyId: "keyId" in principal ? principal.keyId : "",
     address: withoutPort(address),
     request: truncate(request),

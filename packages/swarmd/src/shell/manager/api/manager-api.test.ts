@@ -18,6 +18,7 @@ import {
   testOrganization,
 } from "../../grpc/testing/test-managers.ts";
 import { addRpcs } from "../services/add-services.ts";
+import { idleAudit } from "../testing/idle-audit.ts";
 import type { Apis } from "./apis.ts";
 import { ManagerApi } from "./manager-api.ts";
 
@@ -46,6 +47,7 @@ class Parts {
       },
     },
     logs: { subscribe: () => this.output() },
+    audit: idleAudit,
   } as unknown as Apis;
 }
 

@@ -8,6 +8,7 @@ import type { RequestContext } from "../../../core/control/context.ts";
 import { type Outcome, succeed } from "../../../core/lib/outcome.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { unwrap } from "../../base/refusal-error.ts";
+import { withAudit } from "../audit/audit-rpc.ts";
 import type { Apis } from "./apis.ts";
 import type { Call } from "./call.ts";
 import { type AnyRow, runRow, toAction } from "./rpc.ts";
@@ -44,7 +45,7 @@ export function bindRpc(name: TableRpc): ServeRpc {
   const row: AnyRow = rpcTable[name];
   const action = toAction(name, row);
   const restricted = restrict(name, row, action);
-  return (apis, input, call, send) => {
+  const serve: ServeRpc = (apis, input, call, send) => {
     const { principal } = call.caller;
     const { isEmpty } = unwrap(decide(principal, action));
     return runRow(
@@ -55,6 +56,7 @@ export function bindRpc(name: TableRpc): ServeRpc {
       send,
     );
   };
+  return withAudit(action, serve);
 }
 
 /** Returns the row for a user whose rights depend on the request. A write is decided in its own transaction. */

@@ -3,6 +3,7 @@ import type { ReadView } from "../../../core/store/types.ts";
 import type { Apis } from "../api/apis.ts";
 import { ManagerApi } from "../api/manager-api.ts";
 import { addRpcs } from "../services/add-services.ts";
+import { idleAudit } from "./idle-audit.ts";
 
 /** Serves the RPC table with only some of its components. A call that needs another one fails. */
 export function addApis(
@@ -10,7 +11,7 @@ export function addApis(
   apis: Partial<Apis>,
   options: Parameters<typeof addRpcs>[2],
 ): void {
-  addRpcs(server, apis as Apis, options);
+  addRpcs(server, { audit: idleAudit, ...apis } as Apis, options);
 }
 
 export type FakeApis = { readonly [Name in keyof Apis]?: Partial<Apis[Name]> };
@@ -24,5 +25,10 @@ export function managerWith(apis: FakeApis, view: () => ReadView): ManagerApi {
     changed: async () => undefined,
   } as const;
   const authorization = { organization: "cluster1", nodeId: "node1", isBlacklisted: () => false };
-  return new ManagerApi({ apis: apis as Apis, view, leader, authorization });
+  return new ManagerApi({
+    apis: { audit: idleAudit, ...apis } as Apis,
+    view,
+    leader,
+    authorization,
+  });
 }

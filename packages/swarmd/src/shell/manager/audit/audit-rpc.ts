@@ -1,0 +1,95 @@
+// Records the outcome of an RPC in the audit log.
+import type { LoginRequest, LoginResponse } from "@swarmkit/proto/types";
+import type { Action } from "../../../core/access/action.ts";
+import {
+  describeRequest,
+  findAuditType,
+  isBookkeeping,
+  type NamingFields,
+} from "../../../core/audit/describe-request.ts";
+import { RefusalError } from "../../base/refusal-error.ts";
+import type { Apis } from "../api/apis.ts";
+import type { Call } from "../api/call.ts";
+
+/** Returns a response, a promise of one, or a stream. */
+type Serve<Send> = (apis: Apis, input: unknown, call: Call, send: Send) => unknown;
+
+type Finish = (result: string, response?: unknown) => void;
+
+/** Returns a function that serves the RPC in the same way, and audits it. */
+export function withAudit<Send>(action: Action, serve: Serve<Send>): Serve<Send> {
+  const isListed = findAuditType(action) !== undefined;
+  return (apis, input, call, send) => {
+    const { kind } = call.caller.principal;
+    const mayBeAudited = isListed || (kind !== "local" && kind !== "node");
+    // The request that adds the first user enables the log, and is its first entry.
+    if (!mayBeAudited || !(apis.audit.isEnabled || action.resource === "user"))
+      return serve(apis, input, call, send);
+    const finish = begin(apis, action, input as NamingFields, call);
+    try {
+      const result = serve(apis, input, call, send);
+      if (result instanceof Promise) {
+        result.then(
+          (response) => finish("ok", response),
+          (error) => finish(codeOf(error)),
+        );
+      } else if (isStream(result)) return isListed ? finishAfter(result, finish) : result;
+      else finish("ok", result);
+      return result;
+    } catch (error) {
+      finish(codeOf(error));
+      throw error;
+    }
+  };
+}
+
+function begin({ audit }: Apis, action: Action, request: NamingFields, { caller }: Call): Finish {
+  const before = audit.view();
+  return (result, response) => {
+    const listedAs = findAuditType(action);
+    const type = result === "permission-denied" && listedAs !== "login" ? "refusal" : listedAs;
+    // Another manager gets the request again, and records it.
+    if (type === undefined || result === "not-leader") return;
+    if (type === "login") {
+      const { idToken, linkToken } = request as LoginRequest;
+      const user = (response as LoginResponse | undefined)?.user?.name;
+      if (idToken || linkToken)
+        audit.record(caller, {
+          type,
+          request: action.name,
+          result,
+          user,
+          kind: idToken ? "id-token" : "link",
+        });
+    } else if (type === "refusal" || !isBookkeeping(action, request, before)) {
+      const after = result === "ok" ? audit.view() : undefined;
+      const { fields, kind, name, stack } = describeRequest(action, request, before, after);
+      audit.record(caller, { type, request: action.name, result, kind, name, stack, fields });
+    }
+  };
+}
+
+async function* finishAfter(
+  messages: AsyncIterable<unknown>,
+  finish: Finish,
+): AsyncGenerator<unknown, void, undefined> {
+  // A client that stops reading has still received a part.
+  let result = "ok";
+  try {
+    yield* messages;
+  } catch (error) {
+    result = codeOf(error);
+    throw error;
+  } finally {
+    finish(result);
+  }
+}
+
+function isStream(result: unknown): result is AsyncIterable<unknown> {
+  return typeof result === "object" && result !== null && Symbol.asyncIterator in result;
+}
+
+/** An error's message may quote a value, so the log has only its code. */
+function codeOf(error: unknown): string {
+  return error instanceof RefusalError ? error.code : "internal";
+}
