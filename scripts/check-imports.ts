@@ -131,7 +131,7 @@ export const layers: readonly Layer[] = [
   component("volume-copy", `${core}/container`, `${core}/engine-exchange`),
   // Redacts the objects of the Control API and the Docker API.
   {
-    ...component("access", `${core}/control`, `${core}/docker-api`),
+    ...component("access", `${core}/control`, `${core}/docker-api`, `${core}/images`),
     mayImportTypes: [...wireTypes, "@swarmkit/proto"],
   },
   component("users", `${core}/access`),

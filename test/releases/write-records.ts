@@ -103,8 +103,17 @@ async function writeImage({ control, stateDirectory }: RunningRelease): Promise<
     name,
     blobs,
     pushedAt: Date.now(),
+    stacks: "shop",
+    isShared: false,
+    isPrivate: false,
   });
-  await createRecord(client, tagRecords, tagKey(name), { name, digest: manifest.digest });
+  const tag = { name, digest: manifest.digest, stack: "", builtFor: "shop", pushedAt: Date.now() };
+  await createRecord(client, tagRecords, tagKey(name), tag);
+  await createRecord(client, tagRecords, tagKey(name, "shop"), {
+    ...tag,
+    stack: "shop",
+    builtFor: "",
+  });
 }
 
 /**

@@ -535,9 +535,14 @@ export const messages: Readonly<Record<string, string>> = {
 8 encryption_config EncryptionConfig non-nullable`,
   CommitImageRequest: `swarmkit.extension.v1.CommitImageRequest
 1 name string
-2 manifest BlobReference`,
+2 manifest BlobReference
+3 stack string
+4 is_shared bool
+5 is_build bool
+6 proofs string map`,
   CommitImageResponse: `swarmkit.extension.v1.CommitImageResponse
-1 image string`,
+1 image string
+2 needs_proofs bool`,
   Config: `docker.swarmkit.v1.Config
 1 id string
 2 meta Meta non-nullable
@@ -1668,7 +1673,8 @@ export const messages: Readonly<Record<string, string>> = {
   RemoveExtensionResponse: `docker.swarmkit.v1.RemoveExtensionResponse`,
   RemoveImageRequest: `swarmkit.extension.v1.RemoveImageRequest
 1 name string
-2 digest string`,
+2 digest string
+3 stack string`,
   RemoveImageResponse: `swarmkit.extension.v1.RemoveImageResponse`,
   RemoveLoginRuleRequest: `swarmkit.extension.v1.RemoveLoginRuleRequest
 1 name string`,
@@ -1731,7 +1737,8 @@ export const messages: Readonly<Record<string, string>> = {
 1 addr string`,
   ResolveImageRequest: `swarmkit.extension.v1.ResolveImageRequest
 1 image string
-2 registry_auth string`,
+2 registry_auth string
+3 stack string`,
   ResolveImageResponse: `swarmkit.extension.v1.ResolveImageResponse
 1 image string
 2 platforms Platform repeated`,

@@ -867,12 +867,25 @@ export interface CommitImageRequest extends Message {
   readonly name: string;
   /** An OCI image manifest for one platform. */
   readonly manifest?: BlobReference | undefined;
+  /** The stack that gets the name and may run the image. A deployer that has several stacks must set it. */
+  readonly stack: string;
+  /** Without a stack, lets the deployers of all stacks use the image. Ignored for a deployer. */
+  readonly isShared: boolean;
+  /** With a stack, also gives the image the name for administrators in the whole swarm. Ignored for a deployer. */
+  readonly isBuild: boolean;
+  /**
+   * Shows that a deployer has the image's blobs and not just their digests. For each digest, the SHA-256 of
+   * "swarmkit blob proof\n" followed by the blob, in hexadecimal.
+   */
+  readonly proofs: Readonly<Record<string, string>>;
 }
 
-/** Confirms that the image is stored. */
+/** Confirms that the image is stored, unless it asks for proofs. */
 export interface CommitImageResponse extends Message {
   /** The reference with its digest, for ContainerSpec. */
   readonly image: string;
+  /** Nothing was stored, and the client must repeat the request with `proofs`. Only set for a deployer. */
+  readonly needsProofs: boolean;
 }
 
 /** A stored config. */
@@ -3310,10 +3323,12 @@ export interface RemoveExtensionRequest extends Message {
 /** An empty response. */
 export interface RemoveExtensionResponse extends Message {}
 
-/** Exactly one of the fields is set. */
+/** Either the name or the digest is set. */
 export interface RemoveImageRequest extends Message {
   readonly name: string;
   readonly digest: string;
+  /** Removes the image only from this stack. Required for a name that several stacks have. */
+  readonly stack: string;
 }
 
 /** Confirms the removal. */
@@ -3476,6 +3491,8 @@ export interface ResolveImageRequest extends Message {
   readonly image: string;
   /** Optional registry credentials, as in PullOptions. Sensitive. */
   readonly registryAuth: string;
+  /** The stack of the service that will run the image. A name that was pushed for a stack resolves only with this. */
+  readonly stack: string;
 }
 
 /** The resolved image. */

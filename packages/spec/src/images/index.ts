@@ -13,6 +13,7 @@ export {
   metadataBytesMax,
   parseManifest,
   parsePlatform,
+  proofPrefix,
 } from "./manifest.ts";
 export { findUnrunnable, formatPlatform, toPlacementPlatform } from "./platforms.ts";
 export {
@@ -26,6 +27,7 @@ export {
   formatBlobs,
   type ImageRecord,
   imageRecords,
+  listOwners,
   parseBlobs,
   type TagRecord,
   tagKey,

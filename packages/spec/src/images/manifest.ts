@@ -22,6 +22,8 @@ export const manifestMediaType = "application/vnd.oci.image.manifest.v1+json";
 export const blobsMax = 256;
 /** The largest manifest or image configuration. Both are read into memory. */
 export const metadataBytesMax: number = 4 * 1024 * 1024;
+/** The hash of this text followed by a blob cannot be derived from the blob's digest. */
+export const proofPrefix = "swarmkit blob proof\n";
 
 const configMediaType = "application/vnd.oci.image.config.v1+json";
 const layerMediaTypes: Readonly<Record<LayerCompression, string>> = {

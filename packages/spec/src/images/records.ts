@@ -12,28 +12,56 @@ export interface ImageRecord {
   /** All blobs, the manifest first. See `formatBlobs`. */
   readonly blobs: string;
   readonly pushedAt: number;
+  /** The stacks for which the image was pushed, separated by commas. See `listOwners`. */
+  readonly stacks: string;
+  /** Whether an administrator has shared the image with all stacks. */
+  readonly isShared: boolean;
+  /** Whether the image has had names only in stacks. */
+  readonly isPrivate: boolean;
 }
 
 export const imageRecords: RecordKind<ImageRecord> = defineRecordKind<ImageRecord>(
   resourceKinds.image,
   "Pushed images",
-  { name: "", os: "", architecture: "", blobs: "", pushedAt: 0 },
+  {
+    name: "",
+    os: "",
+    architecture: "",
+    blobs: "",
+    pushedAt: 0,
+    stacks: "",
+    isShared: false,
+    isPrivate: false,
+  },
 );
 
+/** Keyed by `tagKey`. */
 export interface TagRecord {
   readonly name: string;
   readonly digest: string;
+  /** The only stack in which the name resolves. Empty for a swarm-wide name. */
+  readonly stack: string;
+  /** For a swarm-wide name, the stack whose deployment built the image, if any. */
+  readonly builtFor: string;
+  /** Makes every push change the record, whose version orders the pushes of a name. */
+  readonly pushedAt: number;
 }
 
 export const tagRecords: RecordKind<TagRecord> = defineRecordKind<TagRecord>(
   resourceKinds.imageTag,
   "The names of pushed images",
-  { name: "", digest: "" },
+  { name: "", digest: "", stack: "", builtFor: "", pushedAt: 0 },
 );
 
-/** Tags are case-sensitive, and resource names are not. */
-export function tagKey(name: string): string {
-  return name.replace(/[A-Z]/g, (letter) => `^${letter.toLowerCase()}`);
+/** No image name starts with `@`, so earlier releases keep a stack's image but never resolve its name. */
+export function tagKey(name: string, stack = ""): string {
+  const key = stack === "" ? name : `@${stack}@${name}`;
+  // Tags are case-sensitive, and resource names are not.
+  return key.replace(/[A-Z]/g, (letter) => `^${letter.toLowerCase()}`);
+}
+
+export function listOwners({ stacks }: ImageRecord): readonly string[] {
+  return stacks === "" ? [] : stacks.split(",");
 }
 
 export function formatBlobs(blobs: readonly Blob[]): string {

@@ -1,6 +1,7 @@
 import type { RpcRequest, RpcResponse, UnaryRpc } from "@swarmkit/proto";
 import type {
   CommitImageRequest,
+  CommitImageResponse,
   DeepPartial,
   LeaveSwarmRequest,
   LeaveSwarmResponse,
@@ -63,7 +64,7 @@ export interface ControlClient {
   /** Uploads a blob as a Zstandard stream. Throws like `call`, and has no timeout. */
   pushBlob(head: PushBlobHead, data: AsyncIterable<Uint8Array>): Promise<void>;
   /** Throws like `call`. It has no timeout, because the managers may still be copying blobs. */
-  commitImage(request: CommitImageRequest): Promise<void>;
+  commitImage(request: DeepPartial<CommitImageRequest>): Promise<CommitImageResponse | undefined>;
   /**
    * Makes the connected node leave its swarm, whether it is a manager or a worker. Throws like `call`. It has its own
    * timeout, because tasks can be slow to stop.

@@ -78,8 +78,9 @@ export function createGrpcClient(options: ClientOptions): ControlClient {
       const limits = ofPieces(engineCall.input !== undefined || engineCall.isTransfer, cancel);
       return await readEngineReply(stream(services.Engines.CallEngine, first, limits, more));
     },
-    pushBlob: (head, data) =>
-      finish(stream(services.Blobs.PushBlob, { head }, ofPieces(true), toDataMessages(data))),
+    pushBlob: async (head, data) => {
+      await finish(stream(services.Blobs.PushBlob, { head }, ofPieces(true), toDataMessages(data)));
+    },
     commitImage: (request) =>
       finish(stream(services.PushedImages.CommitImage, request, ofPieces(true))),
     leaveSwarm: (request, limitMs) => leaveSwarm(options, request, limitMs),
@@ -134,6 +135,9 @@ async function* toDataMessages(
   for await (const data of chunks) yield { data };
 }
 
-async function finish(responses: AsyncIterable<unknown>): Promise<void> {
-  for await (const _ of responses);
+/** Returns the last response. */
+async function finish<T>(responses: AsyncIterable<T>): Promise<T | undefined> {
+  let last: T | undefined;
+  for await (const response of responses) last = response;
+  return last;
 }

@@ -14,6 +14,10 @@ export interface ListedImage {
   readonly pushedAt: string;
   /** The services that run the image or would roll back to it. */
   readonly services: readonly string[];
+  /** The stack that has this name, or the stacks that have the image without a name. */
+  readonly stacks: readonly string[];
+  /** Whether the deployers of all stacks may use the image. */
+  readonly isShared: boolean;
 }
 
 /** Shortens the digest as `image ls` does, for messages that must distinguish two versions of one tag. */
@@ -57,7 +61,11 @@ export function toImageTable(
       formatBytes(image.bytes),
       formatRelative(Math.min(Date.parse(image.pushedAt), nowMs), nowMs),
       image.services.join(", "),
-      image.isMissing ? "missing" : "",
+      [
+        ...image.stacks.map((stack) => `stack ${stack}`),
+        ...(image.isShared ? ["shared"] : []),
+        ...(image.isMissing ? ["missing"] : []),
+      ].join(", "),
     ]),
     spares: ["Platform"],
     extra: "Notes",

@@ -63,7 +63,13 @@ test("--no-resolve-image contradicts --resolve-image always", async () => {
 describe("without registry lookups", () => {
   const deploy = "stack deploy --dry-run --resolve-image never -c compose.yaml shop";
   const digest = `sha256:${"2".repeat(64)}`;
-  const annotations = tagRecords.write("db:1", { name: "db:1", digest });
+  const annotations = tagRecords.write("db:1", {
+    name: "db:1",
+    digest,
+    stack: "",
+    builtFor: "",
+    pushedAt: 0,
+  });
 
   test.each([
     ["a new image that was pushed", deploy, "db:0", "", true],

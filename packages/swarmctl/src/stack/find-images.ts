@@ -5,7 +5,7 @@ import { defaultPlacement, parseImageName } from "@swarmkit/spec";
 import type { StackService } from "@swarmkit/spec/compose";
 import { isPushedImage } from "@swarmkit/spec/images";
 import { pullPolicy } from "@swarmkit/spec/policies";
-import { imageLabel } from "@swarmkit/spec/stack";
+import { imageLabel, stackLabel } from "@swarmkit/spec/stack";
 import { CliError, usageError } from "../base/errors.ts";
 import type { CommandContext } from "../cli/command/context.ts";
 import { toMs } from "../format/time.ts";
@@ -108,6 +108,7 @@ async function findImage(
     context,
     {
       ...image,
+      stack: spec.annotations?.labels?.[stackLabel],
       noResolveImage: !isLookedUp,
       isLocal,
       withRegistryAuth,

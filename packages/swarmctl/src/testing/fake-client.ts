@@ -169,7 +169,8 @@ function fakeImageCalls(handlers: Handlers): Pick<ControlClient, "commitImage" |
       const bytes = zstdDecompressSync(await buffer(data));
       handlers.pushBlob?.(head, bytes);
     },
-    commitImage: async (request) => handlers.commitImage?.(request),
+    commitImage: async (request) =>
+      void handlers.commitImage?.(getCodec("CommitImageRequest").create(request)),
   };
 }
 

@@ -22,12 +22,21 @@ const image = {
   architecture: "amd64",
   blobs: `${digest}=52000000`,
   pushedAt: testNowMs - 7_200_000,
+  stacks: "",
+  isShared: false,
+  isPrivate: false,
 };
 const resources = [
   { kind: imageRecords.kind, annotations: imageRecords.write(digest, image) },
   {
     kind: tagRecords.kind,
-    annotations: tagRecords.write(image.name, { name: image.name, digest }),
+    annotations: tagRecords.write(image.name, {
+      name: image.name,
+      digest,
+      stack: "",
+      builtFor: "",
+      pushedAt: 0,
+    }),
   },
 ];
 

@@ -1,8 +1,11 @@
 // Settings for a service's image, its digest and registry credentials.
 
+import { getCodec } from "@swarmkit/proto";
+import { stackOf } from "@swarmkit/spec/stack";
 import { detail } from "../../format/details.ts";
 import { findImageChange } from "../../operations/service/find-image-change.ts";
 import { textFlag, toggle } from "../flags/flag-records.ts";
+import { labels } from "./service.ts";
 import { type Setting, spell } from "./setting.ts";
 
 export const image: Setting = {
@@ -17,7 +20,11 @@ export const image: Setting = {
   findChange: async (context, values, before) => {
     const keys = ["image", "noResolveImage", "withRegistryAuth"];
     if (keys.every((key) => values[key] === undefined)) return undefined;
-    const change = await findImageChange(context, values, before?.task.container);
+    // The same command can put the service in a stack. The labels' own setting has printed its notes already.
+    const relabel = await labels.findChange(context, { ...values, quiet: true }, before);
+    const spec = before ?? getCodec("ServiceSpec").create({});
+    const stack = stackOf({ spec: relabel?.(spec) ?? spec });
+    const change = await findImageChange(context, { ...values, stack }, before?.task.container);
     context.tell(change.warning);
     return change.apply;
   },

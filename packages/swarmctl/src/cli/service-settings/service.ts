@@ -84,7 +84,7 @@ const force: Setting = valueSetting({
   write: (spec, isForced: boolean) => (isForced ? forceUpdate(spec) : spec),
 });
 
-const labels: Setting = mapSetting({
+export const labels: Setting = mapSetting({
   name: "label",
   noun: "service labels",
   field: "annotations.labels",

@@ -1,5 +1,6 @@
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { confirmRemoval, type YesFlag, yesFlag } from "../../cli/flags/yes-flag.ts";
+import { ignoring } from "../../client/rpc-error.ts";
 import { shortenDigest } from "../../format/images.ts";
 import { listImages, noteKeptImages } from "../../operations/images/list-images.ts";
 
@@ -10,7 +11,15 @@ export const imagePrune: AnyCommand = defineCommand<YesFlag & { readonly dryRun:
     ...yesFlag,
   },
   async run(context, { flags }) {
-    const unused = (await listImages(context)).filter(({ services }) => services.length === 0);
+    const [images, caller] = await Promise.all([
+      listImages(context),
+      context.client.call("WhoAmI", {}).catch(ignoring("UNIMPLEMENTED")),
+    ]);
+    // A deployer also sees the shared images, which only an administrator can remove.
+    const isDeployer = caller?.user?.grant?.role === "deployer";
+    const unused = images.filter(
+      ({ services, stacks }) => services.length === 0 && (!isDeployer || stacks.length > 0),
+    );
     for (const { id, name } of unused) context.write(`${name}  ${shortenDigest(id)}\n`);
     if (unused.length === 0) context.tell("There are no unused images\n");
     if (unused.length === 0 || flags.dryRun === true) return;

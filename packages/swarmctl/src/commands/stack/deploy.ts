@@ -48,7 +48,8 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
       if (flags.detach === true) warnOfUnorderedUpdates(context, plan);
       if (isPlan) return await showStackTasks(context, flags, prepared);
       if (flags.yes !== true) await askFirst(context, plan);
-      for (const image of images) await pushImage(context, image, flags.quiet === true);
+      const target = { stack: plan.stack, isBuild: true };
+      for (const image of images) await pushImage(context, image, target, flags.quiet === true);
       const options = { isDetached: flags.detach === true, isQuiet: flags.quiet === true };
       const { history, present } = prepared.input;
       const change = {

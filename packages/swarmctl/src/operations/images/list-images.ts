@@ -3,9 +3,12 @@
 import { listRecords } from "@swarmkit/proto/records";
 import {
   findUsers,
+  type ImageRecord,
   imageRecords,
+  listOwners,
   parseBlobs,
   type StackRecords,
+  type TagRecord,
   tagRecords,
 } from "@swarmkit/spec/images";
 import { stackRecords } from "@swarmkit/spec/releases";
@@ -26,18 +29,37 @@ export async function listImages({ client }: CommandContext): Promise<readonly L
   return images
     .toSorted((left, right) => right.record.pushedAt - left.record.pushedAt)
     .flatMap(({ key: digest, record }) => {
-      const names = tagsByDigest.get(digest)?.map((tag) => tag.record.name) ?? [
-        record.name.replace(/[^:]*$/, "<none>"),
-      ];
-      return names.sort().map((name) => ({
+      const named = tagsByDigest.get(digest)?.map((tag) => tag.record) ?? [];
+      return listNames(record, named).map(({ name, stacks }) => ({
         id: digest,
         name,
         platform: `${record.os}/${record.architecture}`,
         bytes: parseBlobs(record).reduce((total, { size }) => total + size, 0),
         pushedAt: new Date(record.pushedAt).toISOString(),
         services: users.get(digest) ?? [],
+        stacks,
+        isShared: record.isShared,
       }));
     });
+}
+
+function listNames(
+  image: ImageRecord,
+  tags: readonly TagRecord[],
+): readonly Pick<ListedImage, "name" | "stacks">[] {
+  const names = tags
+    // An administrator's build has the same name in its stack and in the whole swarm.
+    .filter(
+      (tag) =>
+        !tags.some(
+          ({ name, stack }) => name === tag.name && stack !== "" && stack === tag.builtFor,
+        ),
+    )
+    .map(({ name, stack }) => ({ name, stacks: stack === "" ? [] : [stack] }))
+    .sort((left, right) => (left.name < right.name ? -1 : 1));
+  const stacks = listOwners(image).filter((owner) => !tags.some(({ stack }) => stack === owner));
+  if (names.length > 0 && stacks.length === 0) return names;
+  return [...names, { name: image.name.replace(/[^:]*$/, "<none>"), stacks }];
 }
 
 /** After a removal, names the images that the managers have kept without a name for a task that has not stopped. */

@@ -1,12 +1,14 @@
 // Sends an image from the local engine to the swarm. Only the blobs that the manager lacks travel.
+import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
 import { createZstdCompress } from "node:zlib";
 import { countBulkData } from "@swarmkit/proto/bulk-data";
-import type { Node } from "@swarmkit/proto/types";
+import type { CommitImageRequest, Node } from "@swarmkit/proto/types";
 import {
   type Blob,
   blobsOf,
   findUnrunnable,
+  proofPrefix,
   toPushedName,
   toPushedReference,
 } from "@swarmkit/spec/images";
@@ -26,6 +28,9 @@ export interface LocalImage {
   readonly reference: string;
   readonly saved: SavedImage;
 }
+
+/** Who gets the image and its name. */
+export type PushTarget = Partial<Pick<CommitImageRequest, "isBuild" | "isShared" | "stack">>;
 
 /** How long a push keeps trying without progress, for example while the manager restarts. */
 const troubleMsMax = 60_000;
@@ -84,9 +89,10 @@ export async function toLocalImage(
 export async function pushImage(
   context: CommandContext,
   image: LocalImage,
+  target: PushTarget,
   isQuiet: boolean,
 ): Promise<void> {
-  const push = new Push(context, image, isQuiet);
+  const push = new Push(context, image, target, isQuiet);
   try {
     await push.run();
   } catch (error) {
@@ -98,6 +104,7 @@ export async function pushImage(
 class Push {
   readonly #context: CommandContext;
   readonly #image: LocalImage;
+  readonly #target: PushTarget;
   readonly #progress: ProgressOutput;
   readonly #sentDigests = new Set<string>();
   #wireBytes = 0;
@@ -105,9 +112,10 @@ class Push {
   #storedBytes: number | undefined;
   #drawnAt = Number.NEGATIVE_INFINITY;
 
-  constructor(context: CommandContext, image: LocalImage, isQuiet: boolean) {
+  constructor(context: CommandContext, image: LocalImage, target: PushTarget, isQuiet: boolean) {
     this.#context = context;
     this.#image = image;
+    this.#target = target;
     this.#progress = new ProgressOutput(context, isQuiet);
   }
 
@@ -159,7 +167,18 @@ class Push {
       await client.pushBlob({ blob, offset: receivedBytes }, this.#compress(blob, receivedBytes));
     }
     if (this.#sentDigests.size > 0) this.#progress.show([{ text: `${name}: storing the image` }]);
-    await client.commitImage({ name, manifest: saved.manifestBlob });
+    const request = { ...this.#target, name, manifest: saved.manifestBlob };
+    if ((await client.commitImage(request))?.needsProofs !== true) return;
+    const proofs: Record<string, string> = {};
+    for (const { digest } of blobs) {
+      const hash = createHash("sha256").update(proofPrefix);
+      for await (const chunk of saved.read(digest, 0)) {
+        hash.update(chunk);
+        countBulkData(chunk);
+      }
+      proofs[digest] = hash.digest("hex");
+    }
+    await client.commitImage({ ...request, proofs });
   }
 
   async *#compress(blob: Blob, offset: number): AsyncGenerator<Uint8Array, void, undefined> {

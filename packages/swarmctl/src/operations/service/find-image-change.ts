@@ -12,6 +12,8 @@ import { changeContainer, changeTask } from "./change-spec.ts";
 /** The image-related flags. */
 interface ImageValues {
   readonly image?: string;
+  /** The service's stack, whose own images take part in the lookup. */
+  readonly stack?: string | undefined;
   readonly noResolveImage?: boolean;
   /** With `noResolveImage`, use the nodes' image even if the swarm has one of that name. */
   readonly isLocal?: boolean;
@@ -45,7 +47,8 @@ export async function findImageChange(
       ? await findLogin(context, given ?? present?.image ?? "")
       : noLogin;
   const isFromRegistry = flags.isKnownRepository === true || wasResolvedThere(given ?? "", present);
-  const known = { present, auth: login.auth, mustExist: isFromRegistry && !flags.mayBeMissing };
+  const mustExist = isFromRegistry && !flags.mayBeMissing;
+  const known = { present, auth: login.auth, mustExist, stack: flags.stack ?? "" };
   const version =
     given === undefined || !(await needsLookup(context, given, flags))
       ? { image: given, platforms: isKept(given, present) ? undefined : [] }
@@ -75,7 +78,9 @@ async function needsLookup(
   if (name === undefined || image.includes("@") || flags.isLocal === true) return false;
   if (isPushedImage(image)) return true;
   try {
-    return (await findRecord(context.client, tagRecords, tagKey(name))) !== undefined;
+    for (const key of new Set([tagKey(name), tagKey(name, flags.stack)]))
+      if ((await findRecord(context.client, tagRecords, key)) !== undefined) return true;
+    return false;
   } catch (error) {
     // Managers that cannot store images do not know the method, or the kind of record.
     const statuses = ["UNIMPLEMENTED", "INVALID_ARGUMENT"];
@@ -118,18 +123,19 @@ interface Known {
   readonly present: ContainerSpec | undefined;
   readonly auth: string | undefined;
   readonly mustExist: boolean;
+  readonly stack: string;
 }
 
 async function findVersion(
   { client }: CommandContext,
   image: string,
-  { auth, mustExist, present }: Known,
+  { auth, mustExist, present, stack }: Known,
 ): Promise<Version> {
   // The manager reports an invalid image name when it validates the spec.
   if (parseImageName(image) === undefined) return { image, platforms: [] };
   const registryAuth = auth ?? findStoredAuth(image, present);
   try {
-    return await client.call("ResolveImage", { image, registryAuth });
+    return await client.call("ResolveImage", { image, registryAuth, stack });
   } catch (error) {
     const why = explain(error, auth !== undefined);
     // Keep the existing digest. Dropping it could leave nodes on different versions, and no newer one is known.

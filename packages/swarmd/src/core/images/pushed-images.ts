@@ -1,5 +1,5 @@
-// Records, finds and removes the images that users have pushed to the swarm.
-import type { Platform, RemoveImageRequest } from "@swarmkit/proto/types";
+// Records and finds the images that users have pushed to the swarm.
+import type { Platform } from "@swarmkit/proto/types";
 import { isTerminal, parseImageName } from "@swarmkit/spec";
 import {
   type Blob,
@@ -9,7 +9,7 @@ import {
   type ImageRecord,
   imageRecords,
   isPushedImage,
-  listImageUses,
+  listOwners,
   parseBlobs,
   tagKey,
   tagRecords,
@@ -18,13 +18,19 @@ import {
 import { stackRecords } from "@swarmkit/spec/releases";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
-import { findRecord, listRecords, putRecord, removeRecord } from "../records/records.ts";
+import { findRecord, listRecords, putRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
+import { type ImageScope, listTagged, mayStackUse, swarmScope } from "./image-owners.ts";
+import { findRunningDigests } from "./remove-image.ts";
+
+export { removeImage } from "./remove-image.ts";
 
 /** An image that has lost its name to a later push may still be about to be deployed. */
 export const untaggedKeptMs: Millis = 60 * 60_000;
 /** Bounds the size of the store. */
 export const imagesMax = 2000;
+/** Applies to the images of a deployer's stacks together, and to their names, so that others can still push. */
+export const deployerImagesMax = 500;
 
 export interface PushedImage {
   readonly name: string;
@@ -34,78 +40,123 @@ export interface PushedImage {
   readonly blobs: readonly Blob[];
 }
 
+/** Who gets an image and its name. */
+export interface ImageTarget extends ImageScope {
+  /** See `CommitImageRequest` for both. */
+  readonly isShared?: boolean;
+  readonly isBuild?: boolean;
+}
+
 export function recordImage(
   transaction: WriteTransaction,
   image: PushedImage,
   now: Millis,
+  target: ImageTarget = swarmScope,
 ): Outcome<undefined> {
   const { blobs, digest, name, platform } = image;
-  const images = listRecords(transaction, imageRecords);
-  if (!images.has(digest) && images.size >= imagesMax) {
+  const { granted, stack } = target;
+  const allowed = checkTarget(target);
+  if (!allowed.ok) return allowed;
+  const problem = findExceededLimit(transaction, image, target);
+  if (problem !== undefined)
     return refuse(
       "failed-precondition",
-      `the swarm has ${imagesMax} images, which is the limit; run 'swarmctl image prune'`,
+      `${problem}, which is the limit; run 'swarmctl image prune'`,
     );
-  }
+  const isSwarmWide = granted === undefined && (stack === "" || target.isBuild === true);
+  const old = findRecord(transaction, imageRecords, digest);
+  const owners = new Set(old && listOwners(old));
+  if (stack !== "") owners.add(stack);
   const { architecture, os } = platform;
   putRecord(transaction, imageRecords, digest, {
-    name,
+    name: old === undefined || granted === undefined ? name : old.name,
     os,
     architecture,
     blobs: formatBlobs(blobs),
     pushedAt: now,
+    stacks: [...owners].join(),
+    isShared: old?.isShared === true || (stack === "" && target.isShared === true),
+    isPrivate: !isSwarmWide && old?.isPrivate !== false,
   });
-  putRecord(transaction, tagRecords, tagKey(name), { name, digest });
+  const tag = { name, digest, stack: "", builtFor: "", pushedAt: now };
+  if (isSwarmWide) putRecord(transaction, tagRecords, tagKey(name), { ...tag, builtFor: stack });
+  if (stack !== "") putRecord(transaction, tagRecords, tagKey(name, stack), { ...tag, stack });
   return succeed(undefined);
 }
 
-/** A pushed image takes precedence over one of the same name in a registry, unless the reference names another digest. */
-export function findPushedImage(view: ReadView, reference: string): PushedImage | undefined {
-  const tagged = toPushedName(reference);
-  const digest =
-    parseImageName(reference)?.digest ??
-    (tagged && findRecord(view, tagRecords, tagKey(tagged))?.digest);
-  const record = digest ? findRecord(view, imageRecords, digest) : undefined;
-  if (!digest || record === undefined) return undefined;
-  const { architecture, os } = record;
-  return {
-    name: tagged ?? record.name,
-    digest,
-    platform: { architecture, os },
-    blobs: parseBlobs(record),
-  };
+export function checkTarget({ granted, stack }: ImageScope): Outcome<undefined> {
+  if (stack === "" && granted !== undefined) {
+    const remedy = `use --stack with one of ${granted.join(", ")}`;
+    return refuse("invalid-argument", `a deployer's image must belong to a stack; ${remedy}`);
+  }
+  if (/^[\w.-]{0,255}$/.test(stack)) return succeed(undefined);
+  return refuse("invalid-argument", "a stack's name can have only letters, digits, ., - and _");
 }
 
-export function removeImage(
-  transaction: WriteTransaction,
-  request: RemoveImageRequest,
-): Outcome<object> {
-  const name = request.name === "" ? undefined : (toPushedName(request.name) ?? request.name);
-  const digest =
-    name === undefined ? request.digest : findRecord(transaction, tagRecords, tagKey(name))?.digest;
-  if (digest === undefined || findRecord(transaction, imageRecords, digest) === undefined) {
-    return refuse("not-found", `image ${name ?? digest} not found`);
-  }
-  const tags = [...listRecords(transaction, tagRecords)].filter(([, tag]) => tag.digest === digest);
-  const removed = tags.filter(([, tag]) => name === undefined || tag.name === name);
-  // Without the name, the next deployment would look for the image in a public registry.
-  const isLast = removed.length === tags.length;
-  const services = transaction.find("service", { by: "all" });
-  const uses = listImageUses(services, listRecords(transaction, stackRecords)).filter(
-    ({ image }) => findPushedDigest(image) === digest && (isLast || toPushedName(image) === name),
+function findExceededLimit(
+  view: ReadView,
+  { digest, name }: PushedImage,
+  { granted, stack }: ImageScope,
+): string | undefined {
+  const images = listRecords(view, imageRecords);
+  if (!images.has(digest) && images.size >= imagesMax) return `the swarm has ${imagesMax} images`;
+  if (granted === undefined) return undefined;
+  const otherImages = [...images].filter(
+    ([key, record]) => key !== digest && listOwners(record).some((one) => granted.includes(one)),
   );
-  if (uses.length > 0) {
-    const users = [...new Set(uses.map(({ service }) => service))].sort();
-    const state = findUsers(services).has(digest) ? "in use by" : "kept for a stack rollback of";
-    return refuse(
-      "failed-precondition",
-      `image ${name ?? digest} is ${state} the following services: ${users.join(", ")}`,
-    );
+  if (otherImages.length >= deployerImagesMax)
+    return `your stacks have ${deployerImagesMax} images`;
+  const otherNames = [...listRecords(view, tagRecords, "@")].filter(
+    ([key, tag]) => key !== tagKey(name, stack) && granted.includes(tag.stack),
+  );
+  if (otherNames.length < deployerImagesMax) return undefined;
+  return `your stacks have ${deployerImagesMax} image names`;
+}
+
+/** A pushed image takes precedence over one of the same name in a registry, unless the reference names another digest. */
+export function findPushedImage(
+  view: ReadView,
+  reference: string,
+  scope: ImageScope = swarmScope,
+): PushedImage | undefined {
+  const tagged = toPushedName(reference);
+  const pinned = parseImageName(reference)?.digest;
+  const digests = pinned ? [pinned] : tagged ? listTagged(view, tagged, scope) : [];
+  for (const digest of digests) {
+    const record = findRecord(view, imageRecords, digest);
+    if (record === undefined) continue;
+    // A registry can have the same manifest, so an administrator gets a stack's image elsewhere only by its full name.
+    const isOpen = scope.granted === undefined && (!record.isPrivate || isPushedImage(reference));
+    if (!isOpen && !mayStackUse(view, scope.stack, digest, record)) continue;
+    const { architecture, os } = record;
+    const platform = { architecture, os };
+    return { name: tagged ?? record.name, digest, platform, blobs: parseBlobs(record) };
   }
-  for (const [key] of removed) removeRecord(transaction, tagRecords, key);
-  const isGone = isLast && !findRunningDigests(transaction).has(digest);
-  if (isGone) removeRecord(transaction, imageRecords, digest);
-  return succeed({});
+  return undefined;
+}
+
+/** Docker's clients look an image up without naming a stack, so a name is found only if the stack makes no difference. */
+export function findUnambiguousImage(
+  view: ReadView,
+  reference: string,
+  { granted }: ImageScope,
+): PushedImage | undefined {
+  const name = toPushedName(reference);
+  const tags = [...listRecords(view, tagRecords, "@").values()].filter((tag) => tag.name === name);
+  const stacks = granted ?? ["", ...tags.map(({ stack }) => stack)];
+  // A deployer's service is refused if it gets the image of another stack, and an administrator's is not.
+  const found = stacks
+    .map((stack) => findPushedImage(view, reference, { stack, granted }))
+    .filter((image) => image !== undefined || granted === undefined);
+  return new Set(found.map((image) => image?.digest)).size === 1 ? found[0] : undefined;
+}
+
+/** Returns the digests of the blobs that a stack has already, in its own images and the shared ones. */
+export function listStackBlobs(view: ReadView, stack: string): ReadonlySet<string> {
+  const images = [...listRecords(view, imageRecords).values()].filter(
+    (record) => record.isShared || listOwners(record).includes(stack),
+  );
+  return new Set(images.flatMap(parseBlobs).map(({ digest }) => digest));
 }
 
 /** Returns the images without a name or a user, and how many more may become garbage without a change to the store. */
@@ -147,13 +198,4 @@ export function mayWorkerRead(
       ({ spec, status }) =>
         !isTerminal(status.state) && findPushedDigest(spec.container?.image ?? "") === imageDigest,
     );
-}
-
-/** After several paused updates, a task can be older than its service's previous spec. */
-function findRunningDigests(view: ReadView): ReadonlySet<string | undefined> {
-  const images = view
-    .find("task", { by: "all" })
-    .filter(({ status }) => !isTerminal(status.state))
-    .map(({ spec }) => spec.container?.image ?? "");
-  return new Set(images.filter(isPushedImage).map(findPushedDigest));
 }

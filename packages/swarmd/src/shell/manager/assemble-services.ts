@@ -46,8 +46,8 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
         trust: () => trustOf(options),
       }),
     blobs,
-    commitImage: (request) =>
-      commitImage(request, { store, blobs, peers: parts.blobs.peers, wallNow }),
+    commitImage: (request, call) =>
+      commitImage(request, call, { store, blobs, peers: parts.blobs.peers, wallNow }),
     admission: new AdmissionApi({ store, log, context, wallNow }),
     backups,
     repository: leaderServices.repository,

@@ -14,7 +14,11 @@ export function distributionRoutes(node: DockerApiNode): readonly Route[] {
         const registryAuth = typeof header === "string" ? header : "";
         const image = call.parameters["name"] ?? "";
         try {
-          const found = await openSwarm(node, call).describeImage({ image, registryAuth });
+          const found = await openSwarm(node, call).describeImage({
+            image,
+            registryAuth,
+            stack: "",
+          });
           const { digest, mediaType, platforms, size } = found;
           const descriptor = { entries: { mediaType, digest, size } };
           const shown = platforms.map(({ architecture, os }) => ({

@@ -1,8 +1,16 @@
-// Completes a service spec as Docker Engine does: resolves network IDs and registry credentials and, for old clients,
-// the image digest.
+// Completes a service spec as Docker Engine does: resolves network IDs and registry credentials and, for old clients
+// and pushed images, the image digest.
 import { isDeepStrictEqual } from "node:util";
-import type { Network, NetworkAttachmentConfig, Service, ServiceSpec } from "@swarmkit/proto/types";
+import type {
+  Network,
+  NetworkAttachmentConfig,
+  ResolveImageRequest,
+  Service,
+  ServiceSpec,
+} from "@swarmkit/proto/types";
 import { parseImageName } from "@swarmkit/spec";
+import { isPushedImage } from "@swarmkit/spec/images";
+import { stackOf } from "@swarmkit/spec/stack";
 import { messageOf } from "../../base/message-of.ts";
 import { ApiProblem } from "../http/api-problem.ts";
 import type { ApiCall } from "../http/route.ts";
@@ -29,7 +37,10 @@ export async function completeService(
     return { spec: { ...spec, task: { ...task, networks } }, warnings: [] };
   }
   const registryAuth = chooseCredentials(facts);
-  const { image, warnings } = await resolveImage(task.container.image, registryAuth, facts);
+  const { image, warnings } = await resolveImage(
+    { image: task.container.image, registryAuth, stack: stackOf({ spec }) ?? "" },
+    facts,
+  );
   const pullOptions = registryAuth === "" ? undefined : { registryAuth };
   const container = { ...task.container, image, pullOptions };
   return { spec: { ...spec, task: { ...task, container, networks } }, warnings };
@@ -69,21 +80,24 @@ async function findNetwork(word: string, swarm: SwarmClient): Promise<Network> {
 }
 
 async function resolveImage(
-  image: string,
-  registryAuth: string,
+  request: ResolveImageRequest,
   { call, stored, swarm }: Facts,
 ): Promise<{ readonly image: string; readonly warnings: readonly string[] }> {
+  const { image } = request;
+  // A client's own lookup names no stack, so it fails for a name that depends on the stack.
+  const needsDigest = isPushedImage(image) && !image.includes("@");
   // Docker's client rewrites the name in every update, and the manager would take the new spelling for a new version.
   const known = stored?.spec.task.container?.image;
   if (
     known !== undefined &&
+    !needsDigest &&
     isDeepStrictEqual(parseImageName(known) ?? known, parseImageName(image) ?? image)
   )
     return { image: known, warnings: [] };
-  if (call.version >= resolvingSince) return { image, warnings: [] };
+  if (call.version >= resolvingSince && !needsDigest) return { image, warnings: [] };
   try {
     return {
-      image: (await swarm.call("ResolveImage", { image, registryAuth })).image,
+      image: (await swarm.call("ResolveImage", request)).image,
       warnings: [],
     };
   } catch (error) {

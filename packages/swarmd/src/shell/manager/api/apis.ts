@@ -13,6 +13,7 @@ import type { AdmissionApi } from "./admission-api.ts";
 import type { BackupApi } from "./backup-api.ts";
 import type { BlobApi } from "./blob-api.ts";
 import type { CaApi } from "./ca-api.ts";
+import type { Call } from "./call.ts";
 import type { ControlApi } from "./control-api.ts";
 import type { DispatcherApi } from "./dispatcher-api.ts";
 import type { DrainApi } from "./drain-api.ts";
@@ -36,7 +37,7 @@ export interface Apis {
   readonly backups: BackupApi;
   readonly blobs: BlobApi;
   readonly ca: CaApi;
-  readonly commitImage: (request: CommitImageRequest) => Promise<CommitImageResponse>;
+  readonly commitImage: (request: CommitImageRequest, call: Call) => Promise<CommitImageResponse>;
   readonly control: ControlApi;
   readonly dispatcher: DispatcherApi;
   readonly drains: DrainApi;

@@ -1,4 +1,5 @@
 // Uploads, replicates and downloads the blobs of pushed images on this manager.
+import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { createZstdDecompress } from "node:zlib";
@@ -12,7 +13,7 @@ import type {
   PushBlobRequest,
   ReplicateBlobsRequest,
 } from "@swarmkit/proto/types";
-import { type Blob, blobsMax, imageRecords, parseBlobs } from "@swarmkit/spec/images";
+import { type Blob, blobsMax, imageRecords, parseBlobs, proofPrefix } from "@swarmkit/spec/images";
 import type { Caller } from "../../../core/ca/authorize.ts";
 import { listBlobs, mayWorkerRead } from "../../../core/images/pushed-images.ts";
 import { listRecords } from "../../../core/records/records.ts";
@@ -129,6 +130,22 @@ export class BlobApi {
     if (receivedBytes !== blob.size)
       throw new RefusalError("invalid-argument", `blob ${blob.digest} has another size`);
     return await text(this.#options.files.read(blob.digest, 0));
+  }
+
+  /** Returns what a client that has the blob sends in `CommitImageRequest.proofs`. */
+  async prove(blob: Blob, signal: AbortSignal): Promise<string> {
+    await this.replicate({ blobs: [blob] });
+    const hash = createHash("sha256").update(proofPrefix);
+    const end = this.#beginTransfer();
+    try {
+      for await (const chunk of this.#options.files.read(blob.digest, 0)) {
+        signal.throwIfAborted();
+        hash.update(chunk);
+      }
+    } finally {
+      end();
+    }
+    return hash.digest("hex");
   }
 
   #beginTransfer(): () => void {

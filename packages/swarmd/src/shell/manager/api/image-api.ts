@@ -14,8 +14,14 @@ import {
   findUnverifiable,
   refuseImage,
 } from "../../../core/control/image-signatures.ts";
-import { findPushedImage } from "../../../core/images/pushed-images.ts";
+import { toImageScope } from "../../../core/images/image-owners.ts";
+import {
+  findPushedImage,
+  findUnambiguousImage,
+  type PushedImage,
+} from "../../../core/images/pushed-images.ts";
 import { type Outcome, succeed } from "../../../core/lib/outcome.ts";
+import type { Principal } from "../../../core/model/principal.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import {
@@ -31,35 +37,52 @@ const enginesThatPullNothing: ReadonlySet<string | undefined> = new Set(["proces
 export class ImageApi {
   readonly #view: () => ReadView;
   readonly #registries: RegistryClient;
+  /** For deployers, which must not get this host's client certificates. */
+  readonly #anonymousRegistries: RegistryClient;
 
   /** `engineSocket` is the socket of this host's Docker Engine, whose registry settings apply. */
   constructor(view: () => ReadView, engineSocket?: string) {
     this.#view = view;
-    this.#registries = new RegistryClient({ directory: "/etc/docker", socketPath: engineSocket });
+    const engine = { directory: "/etc/docker", socketPath: engineSocket };
+    this.#registries = new RegistryClient(engine);
+    this.#anonymousRegistries = new RegistryClient({ ...engine, isAnonymous: true });
   }
 
   /** Throws a `RefusalError` that names the registry. */
-  async resolve(request: ResolveImageRequest, signal: AbortSignal): Promise<ResolveImageResponse> {
+  async resolve(
+    request: ResolveImageRequest,
+    principal: Principal,
+    signal: AbortSignal,
+  ): Promise<ResolveImageResponse> {
     const { image } = request;
-    const pushed = findPushedImage(this.#view(), image);
+    const scope = toImageScope(principal, request.stack);
+    const pushed = findPushedImage(this.#view(), image, scope);
     if (pushed !== undefined) {
       return {
         image: toPushedReference(pushed.name, pushed.digest),
         platforms: [toPlacementPlatform(pushed.platform)],
       };
     }
-    if (!isPushedImage(image) && !this.#isPulled()) return { image, platforms: [] };
-    const { digest, platforms } = await this.describe(request, signal);
+    if (isPushedImage(image)) throw notPushed();
+    if (!this.#isPulled()) return { image, platforms: [] };
+    const { digest, platforms } = await this.describe(request, principal, signal);
     const name = parseImageName(image);
     const pinned = name === undefined ? image : formatImageName({ ...name, digest });
     return { image: pinned, platforms: platforms.map(toPlacementPlatform) };
   }
 
   /** Queries the registry. Throws a `RefusalError` that names it. */
-  async describe(request: ResolveImageRequest, signal: AbortSignal): Promise<ImageDescription> {
-    if (isPushedImage(request.image)) return this.#describePushed(request.image);
+  async describe(
+    request: ResolveImageRequest,
+    principal: Principal,
+    signal: AbortSignal,
+  ): Promise<ImageDescription> {
+    const scope = toImageScope(principal, request.stack);
+    if (isPushedImage(request.image))
+      return describePushed(findUnambiguousImage(this.#view(), request.image, scope));
+    const registries = scope.granted === undefined ? this.#registries : this.#anonymousRegistries;
     return await this.#ask(request, (name, credentials) =>
-      this.#registries.describe(name, { credentials, signal }),
+      registries.describe(name, { credentials, signal }),
     );
   }
 
@@ -92,7 +115,7 @@ export class ImageApi {
   }
 
   async #ask<T>(
-    request: ResolveImageRequest,
+    request: Omit<ResolveImageRequest, "stack">,
     ask: (name: ImageName, credentials: RegistryCredentials | undefined) => Promise<T>,
   ): Promise<T> {
     const name = parseImageName(request.image);
@@ -111,19 +134,6 @@ export class ImageApi {
     }
   }
 
-  #describePushed(reference: string): ImageDescription {
-    const pushed = findPushedImage(this.#view(), reference);
-    if (pushed === undefined)
-      throw new RefusalError("not-found", "no such image has been pushed to the swarm");
-    const { blobs, digest, platform } = pushed;
-    return {
-      digest,
-      mediaType: manifestMediaType,
-      size: blobs[0]?.size ?? 0,
-      platforms: [platform],
-    };
-  }
-
   /** If no node uses Docker Engine, images are only names and no registry is contacted. */
   #isPulled(): boolean {
     const nodes = this.#view().find("node", { by: "all" });
@@ -133,4 +143,14 @@ export class ImageApi {
       engines.every(({ engineVersion }) => enginesThatPullNothing.has(engineVersion))
     );
   }
+}
+
+function describePushed(pushed: PushedImage | undefined): ImageDescription {
+  if (pushed === undefined) throw notPushed();
+  const { blobs, digest, platform } = pushed;
+  return { digest, mediaType: manifestMediaType, size: blobs[0]?.size ?? 0, platforms: [platform] };
+}
+
+function notPushed(): RefusalError {
+  return new RefusalError("not-found", "no such image has been pushed to the swarm");
 }

@@ -74,7 +74,7 @@ export class ManagerApi {
     const { principal } = identify(rpcs.ResolveImage, origin.peer, this.#parts.authorization);
     const action = toAction("ResolveImage", rpcTable.ResolveImage);
     unwrap(decide(principal, action, toTarget(request, this.#parts.view)));
-    return await this.#parts.apis.images.describe(request, origin.signal);
+    return await this.#parts.apis.images.describe(request, principal, origin.signal);
   }
 
   /** Proxies a request to a node's Docker Engine; see `EngineApi`. */

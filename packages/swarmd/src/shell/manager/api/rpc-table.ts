@@ -203,16 +203,18 @@ export const rpcTable: RpcTable = {
   RemoveResource: inTransaction("delete", "record", removeResource),
 
   // Images.
-  ResolveImage: onAnyManager("reveal", "registry", ({ images }, request, { signal }) =>
-    images.resolve(request, signal),
+  ResolveImage: onAnyManager("reveal", "registry", ({ images }, request, { caller, signal }) =>
+    images.resolve(request, caller.principal, signal),
   ),
   FindBlobs: onAnyManager("read", "image", ({ blobs }, request) => blobs.find(request)),
   FindMissingImages: onAnyManager("read", "image", ({ blobs }) => blobs.findMissingImages()),
   PushBlob: onAnyManager("create", "image", ({ blobs }, requests) => blobs.push(requests)),
-  CommitImage: onLeader("create", "image", async function* ({ commitImage }, request) {
-    yield await commitImage(request);
+  CommitImage: onLeader("create", "image", async function* ({ commitImage }, request, call) {
+    yield await commitImage(request, call);
   }),
-  RemoveImage: inTransaction("delete", "image", (request, tx) => removeImage(tx, request)),
+  RemoveImage: inTransaction("delete", "image", (request, tx, { principal }) =>
+    removeImage(tx, request, principal),
+  ),
 
   // Backups.
   EnableBackups: onLeader("update", "backup", ({ repository }, request, { caller, signal }) =>

@@ -12,6 +12,8 @@ const engineInfoBytesMax = 1024 * 1024;
 const loopbackBlocks: readonly string[] = ["127.0.0.0/8", "::1/128"];
 
 export interface EngineSettings {
+  /** Whether to leave out the engine's client certificates. */
+  readonly isAnonymous?: boolean;
   /** The directory that contains `daemon.json` and `certs.d`. */
   readonly directory: string;
   /** Undefined on a node that does not use Docker Engine. */

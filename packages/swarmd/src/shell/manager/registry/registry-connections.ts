@@ -63,7 +63,10 @@ export class RegistryConnections {
   async #connect(registry: string): Promise<RegistryConnection> {
     const [entries, secureContext] = await Promise.all([
       readInsecureRegistries(this.#engine),
-      this.#contexts.contextFor(join(this.#engine.directory, "certs.d", registry)),
+      this.#contexts.contextFor(
+        join(this.#engine.directory, "certs.d", registry),
+        this.#engine.isAnonymous,
+      ),
     ]);
     // As in the engine, no setting makes Docker Hub insecure.
     const isDefault = registry === defaultRegistry;

@@ -23,8 +23,9 @@ export class TlsContexts {
    * `directory` is the registry's directory in `certs.d`, and may be missing. Throws a `RefusalError` for an invalid
    * key pair.
    */
-  async contextFor(directory: string): Promise<SecureContext> {
-    const [common, files] = await Promise.all([listSystemRoots(), readFiles(directory)]);
+  async contextFor(directory: string, isAnonymous = false): Promise<SecureContext> {
+    const [common, found] = await Promise.all([listSystemRoots(), readFiles(directory)]);
+    const files = isAnonymous ? { ...found, client: undefined } : found;
     const key = JSON.stringify(files);
     const known = this.#contexts.get(key);
     if (known !== undefined) return known;
