@@ -14,6 +14,7 @@ export interface Layer {
 const core = "packages/swarmd/src/core";
 const shell = "packages/swarmd/src/shell";
 const swarmctl = "packages/swarmctl/src";
+const remoteAccess = ["client/ssh", "client/failover", "client/contexts"];
 const spec = "@swarmkit/spec";
 const wireTypes = ["@swarmkit/proto/types"];
 
@@ -183,7 +184,7 @@ export const layers: readonly Layer[] = [
   },
   {
     path: `${shell}/tls`,
-    mayImport: [`${core}/lib`, `${core}/model`, `${shell}/base`, "node-forge", "node:"],
+    mayImport: [`${core}/lib`, `${core}/model`, `${shell}/base`, spec, "node-forge", "node:"],
   },
   {
     path: `${shell}/grpc`,
@@ -320,6 +321,8 @@ export const layers: readonly Layer[] = [
   {
     path: `${shell}/manager/services`,
     mayImport: [
+      spec,
+      `${shell}/tls`,
       core,
       `${shell}/base`,
       `${shell}/grpc`,
@@ -391,7 +394,8 @@ export const layers: readonly Layer[] = [
   withPackage(cli("ui/terminal", "ui/top", "local"), "ink", "react"),
   withPackage(cli("client/oidc"), "openid-client"),
   cli("client/ssh", "client"),
-  cli("client/contexts", "local", "client/ssh"),
+  cli("client/failover", "client", "client/ssh"),
+  cli("client/contexts", "client", "local", "client/ssh", "client/failover"),
   cli("cli/command", "client", "local", "client/ssh", "client/contexts"),
   cli("operations/history", "operations/diff", "client", "cli/command"),
   cli("operations", "operations/diff", "client", "cli/command", "operations/history"),
@@ -409,8 +413,7 @@ export const layers: readonly Layer[] = [
   feature(
     "commands",
     "local",
-    "client/ssh",
-    "client/contexts",
+    ...remoteAccess,
     "cli/flags",
     "cli/print",
     "operations/gateway",

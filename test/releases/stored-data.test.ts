@@ -35,6 +35,7 @@ const unreleasedKinds: readonly string[] = [
   "swarmkit.ts.backup-status",
   "swarmkit.ts.recovery",
   "swarmkit.ts.restore",
+  "swarmkit.ts.retired-root",
   "swarmkit.ts.revision-message",
   "swarmkit.ts.volume-copy",
 ];

@@ -1172,6 +1172,13 @@ export const messages: Readonly<Record<string, string>> = {
   ListLoginRulesResponse: `swarmkit.extension.v1.ListLoginRulesResponse
 1 rules LoginRule repeated
 2 audience string`,
+  ListManagersRequest: `swarmkit.extension.v1.ListManagersRequest`,
+  ListManagersResponse: `swarmkit.extension.v1.ListManagersResponse
+1 cluster_id string
+2 node_id string
+3 has_leader bool
+4 root_certificate string
+5 managers ManagerAddresses repeated`,
   ListNetworksRequest: `docker.swarmkit.v1.ListNetworksRequest
 1 filters ListNetworksRequestFilters`,
   ListNetworksRequestFilters: `docker.swarmkit.v1.ListNetworksRequest.Filters
@@ -1203,6 +1210,9 @@ export const messages: Readonly<Record<string, string>> = {
 5 kind string`,
   ListResourcesResponse: `docker.swarmkit.v1.ListResourcesResponse
 1 resources Resource repeated`,
+  ListRootCertificatesRequest: `swarmkit.extension.v1.ListRootCertificatesRequest`,
+  ListRootCertificatesResponse: `swarmkit.extension.v1.ListRootCertificatesResponse
+1 certificates string repeated`,
   ListSecretsRequest: `docker.swarmkit.v1.ListSecretsRequest
 1 filters ListSecretsRequestFilters`,
   ListSecretsRequestFilters: `docker.swarmkit.v1.ListSecretsRequest.Filters
@@ -1318,6 +1328,11 @@ export const messages: Readonly<Record<string, string>> = {
 2 audience string`,
   LogoutRequest: `swarmkit.extension.v1.LogoutRequest`,
   LogoutResponse: `swarmkit.extension.v1.LogoutResponse`,
+  ManagerAddresses: `swarmkit.extension.v1.ManagerAddresses
+1 node_id string
+2 hostname string
+3 address string
+4 users_address string`,
   ManagerStatus: `docker.swarmkit.v1.ManagerStatus
 1 raft_id uint64 decimal
 2 addr string

@@ -215,6 +215,16 @@ export interface Services {
      */
     readonly RemoveVolume: Method<"RemoveVolumeRequest", "RemoveVolumeResponse", false, false>;
   };
+  /** A client API. Each manager answers from its own state, without waiting for a leader. */
+  readonly Discovery: {
+    /** Returns the managers and the current root CA. Every valid key may call it. */
+    readonly ListManagers: Method<"ListManagersRequest", "ListManagersResponse", false, false>;
+    /**
+     * Returns public certificates, so it needs no key. A client that knows only the hash of a root CA finds the
+     * certificate here, and must then verify the server with it.
+     */
+    readonly ListRootCertificates: Method<"ListRootCertificatesRequest", "ListRootCertificatesResponse", false, false>;
+  };
   /** Connects agents to the leader. Every RPC except Session requires a session ID. */
   readonly Dispatcher: {
     /**
@@ -609,6 +619,8 @@ export interface Rpcs {
   readonly UpdateVolume: Services["Control"]["UpdateVolume"];
   readonly ListVolumes: Services["Control"]["ListVolumes"];
   readonly RemoveVolume: Services["Control"]["RemoveVolume"];
+  readonly ListManagers: Services["Discovery"]["ListManagers"];
+  readonly ListRootCertificates: Services["Discovery"]["ListRootCertificates"];
   readonly Session: Services["Dispatcher"]["Session"];
   readonly Heartbeat: Services["Dispatcher"]["Heartbeat"];
   readonly UpdateTaskStatus: Services["Dispatcher"]["UpdateTaskStatus"];
@@ -1458,6 +1470,32 @@ export const services: Services = {
       path: "/docker.swarmkit.v1.Control/RemoveVolume",
       request: "RemoveVolumeRequest",
       response: "RemoveVolumeResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+  },
+  Discovery: {
+    ListManagers: {
+      path: "/swarmkit.extension.v1.Discovery/ListManagers",
+      request: "ListManagersRequest",
+      response: "ListManagersResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    ListRootCertificates: {
+      path: "/swarmkit.extension.v1.Discovery/ListRootCertificates",
+      request: "ListRootCertificatesRequest",
+      response: "ListRootCertificatesResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

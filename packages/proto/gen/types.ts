@@ -2256,6 +2256,21 @@ export interface ListLoginRulesResponse extends Message {
   readonly audience: string;
 }
 
+/** Has no parameters. */
+export interface ListManagersRequest extends Message {}
+
+/** The swarm as the responding manager knows it. */
+export interface ListManagersResponse extends Message {
+  readonly clusterId: string;
+  /** The manager that responds. */
+  readonly nodeId: string;
+  /** False during an election, and while the manager is cut off from the majority. */
+  readonly hasLeader: boolean;
+  /** In PEM format. */
+  readonly rootCertificate: string;
+  readonly managers: readonly ManagerAddresses[];
+}
+
 /** Requests a list of networks, optionally filtered. */
 export interface ListNetworksRequest extends Message {
   readonly filters?: ListNetworksRequestFilters | undefined;
@@ -2318,6 +2333,15 @@ export interface ListResourcesRequestFilters extends Message {
 /** Returns the matching resources. */
 export interface ListResourcesResponse extends Message {
   readonly resources: readonly Resource[];
+}
+
+/** Has no parameters. */
+export interface ListRootCertificatesRequest extends Message {}
+
+/** The roots under which the server can be verified. */
+export interface ListRootCertificatesResponse extends Message {
+  /** In PEM format: the current root CA, and then the retired ones, newest first. */
+  readonly certificates: readonly string[];
 }
 
 /** Requests a list of secrets, optionally filtered. */
@@ -2563,6 +2587,16 @@ export interface LogoutRequest extends Message {}
 
 /** Has no fields. */
 export interface LogoutResponse extends Message {}
+
+/** A member of the Raft group. */
+export interface ManagerAddresses extends Message {
+  readonly nodeId: string;
+  readonly hostname: string;
+  /** The HOST:PORT at which other nodes reach the manager. */
+  readonly address: string;
+  /** The HOST:PORT of the users' listener. Empty if the listener is off. */
+  readonly usersAddress: string;
+}
 
 /** The Raft membership status of a manager node. */
 export interface ManagerStatus extends Message {
@@ -4831,6 +4865,8 @@ export interface MessageTypes {
   readonly ListEventsResponse: ListEventsResponse;
   readonly ListLoginRulesRequest: ListLoginRulesRequest;
   readonly ListLoginRulesResponse: ListLoginRulesResponse;
+  readonly ListManagersRequest: ListManagersRequest;
+  readonly ListManagersResponse: ListManagersResponse;
   readonly ListNetworksRequest: ListNetworksRequest;
   readonly ListNetworksRequestFilters: ListNetworksRequestFilters;
   readonly ListNetworksResponse: ListNetworksResponse;
@@ -4840,6 +4876,8 @@ export interface MessageTypes {
   readonly ListResourcesRequest: ListResourcesRequest;
   readonly ListResourcesRequestFilters: ListResourcesRequestFilters;
   readonly ListResourcesResponse: ListResourcesResponse;
+  readonly ListRootCertificatesRequest: ListRootCertificatesRequest;
+  readonly ListRootCertificatesResponse: ListRootCertificatesResponse;
   readonly ListSecretsRequest: ListSecretsRequest;
   readonly ListSecretsRequestFilters: ListSecretsRequestFilters;
   readonly ListSecretsResponse: ListSecretsResponse;
@@ -4873,6 +4911,7 @@ export interface MessageTypes {
   readonly LoginRuleResponse: LoginRuleResponse;
   readonly LogoutRequest: LogoutRequest;
   readonly LogoutResponse: LogoutResponse;
+  readonly ManagerAddresses: ManagerAddresses;
   readonly ManagerStatus: ManagerStatus;
   readonly MarkerChange: MarkerChange;
   readonly MaskOutputRequest: MaskOutputRequest;

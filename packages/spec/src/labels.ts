@@ -35,6 +35,7 @@ export const reportedLabels = {
   path: "swarmkit.ts.path.",
   pathNetwork: "swarmkit.ts.path-network.",
   takenPort: "swarmkit.ts.taken-port.",
+  listenUsers: "swarmkit.ts.listen-users",
 } as const;
 
 /** Service labels that swarmctl, the Docker API and the leader write for their own use. */
@@ -102,6 +103,7 @@ export const resourceKinds = {
   revision: "swarmkit.ts.revision",
   revisionMessage: "swarmkit.ts.revision-message",
   stackRevision: "swarmkit.ts.stack-revision",
+  retiredRoot: "swarmkit.ts.retired-root",
   user: "swarmkit.ts.user",
   userKey: "swarmkit.ts.user-key",
   loginRule: "swarmkit.ts.login-rule",

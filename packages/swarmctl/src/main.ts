@@ -7,10 +7,11 @@ import type { ByteOutput } from "./base/byte-output.ts";
 import { CliError } from "./base/errors.ts";
 import type { ShowTop, Terminal, World } from "./cli/command/world.ts";
 import { ContextStore, findSettingsDir } from "./client/contexts/context-store.ts";
+import { readHost } from "./client/contexts/find-place.ts";
 import { startEarly } from "./client/contexts/start-early.ts";
 import type { ControlClient } from "./client/control-client.ts";
 import type { ConnectOptions } from "./client/ssh/connect-options.ts";
-import type { ManagerPlace } from "./client/ssh/manager-place.ts";
+import type { KnownSwarm, ManagerPlace } from "./client/ssh/manager-place.ts";
 import { openTunnel, type Tunnel } from "./client/ssh/open-tunnel.ts";
 import type { InputReader } from "./local/input-reader.ts";
 
@@ -137,13 +138,33 @@ async function confirm(question: string): Promise<boolean> {
 
 async function connect({ place, ...options }: ConnectOptions): Promise<ControlClient> {
   hasConnected = true;
-  const { socketPath, ssh } = place;
+  const { context, swarm } = place;
+  if (swarm === undefined) return await connectToOne(place, {}, options);
+  const { createFailoverClient } = await import("./client/failover/failover-client.ts");
+  return createFailoverClient(swarm, {
+    ...options,
+    open: async (url, known, limits) =>
+      await connectToOne(readHost(context ?? "", url), known, limits),
+    remember: (known) => context !== undefined && contexts.remember(context, known),
+    tell: options.mayAsk ? world.writeError : undefined,
+  });
+}
+
+async function connectToOne(
+  { address, socketPath, ssh }: ManagerPlace,
+  { ca = "", key }: Partial<KnownSwarm>,
+  options: Omit<ConnectOptions, "place">,
+): Promise<ControlClient> {
+  if (address !== undefined) {
+    const { connectOverTls } = await import("./client/tls/connect-over-tls.ts");
+    return connectOverTls({ address, ca, key }, options);
+  }
   if (ssh === undefined) {
     const { createGrpcClient } = await import("./client/grpc-client.ts");
     return createGrpcClient({ ...options, socketPath });
   }
   const { connectOverSsh } = await import("./client/ssh/connect-over-ssh.ts");
-  const tunnel = takeEarlyTunnel(place) ?? openTunnel({ socketPath, ssh }, options);
+  const tunnel = takeEarlyTunnel({ socketPath, ssh }) ?? openTunnel({ socketPath, ssh }, options);
   return await connectOverSsh(tunnel, options);
 }
 

@@ -27,3 +27,4 @@ export {
   type UserRecord,
   userRecords,
 } from "./records.ts";
+export { type RetiredRoot, retiredRootRecords, usersServerRole } from "./server-trust.ts";

@@ -133,6 +133,7 @@ const definitions: readonly Definition[] = [
   { name: "data-path-addr", kind: "value", rule: dataPathAddress },
   { name: "listen-control-api", kind: "value", rule: controlSocket },
   { name: "control-socket-group", kind: "value" },
+  { name: "listen-users", kind: "value", rule: listenAddress },
   { name: "listen-metrics", kind: "value", rule: listenAddress },
   { name: "listen-debug", kind: "value", rule: listenAddress },
   { name: "force-new-cluster", kind: "switch" },

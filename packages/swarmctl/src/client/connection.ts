@@ -21,6 +21,8 @@ export interface ConnectOptions {
   readonly signal: AbortSignal;
   /** Whether the socket is forwarded over SSH. */
   readonly isThroughSsh?: boolean;
+  /** Opens a TLS connection in place of the socket. `socketPath` is then its address. */
+  readonly dial?: () => Promise<Socket>;
   /** For a forwarded socket, turns a connection error into a more specific one. */
   readonly explain?: (error: CliError) => Promise<CliError>;
 }
@@ -36,7 +38,16 @@ export async function openConnection(options: ConnectOptions): Promise<Http2Conn
 }
 
 async function openHere(options: ConnectOptions): Promise<Http2Connection> {
-  const { socketPath } = options;
+  const { dial, socketPath } = options;
+  if (dial !== undefined) {
+    const connection = await tryOpen(await dial(), options);
+    if (connection !== undefined) return connection;
+    throw new CliError("unavailable", {
+      what: `cannot communicate with ${socketPath}`,
+      why: "the connection closed immediately",
+      remedy: "check that the port is that of --listen-users, and that swarmd is not shutting down",
+    });
+  }
   const plain = await tryOpen(await openSocket(socketPath), options);
   if (plain !== undefined) return plain;
   const secured = await tryOpen(await secure(await openSocket(socketPath)), options);

@@ -75,8 +75,11 @@ export interface ControlClient {
   ): Promise<LeaveSwarmResponse>;
   /** Returns the status of the connected node, manager or worker. Undefined if the node does not respond. */
   findStatus(): Promise<NodeStatus | undefined>;
-  /** Returns the manager's node ID, if it reports one. */
-  findNodeId(): Promise<string | undefined>;
+  /**
+   * Returns the node ID of the manager in use, if it reports one. With `named`, that is the manager that the user named,
+   * even if a context has moved to another.
+   */
+  findNodeId(which?: "named"): Promise<string | undefined>;
   /** Closes the connection, if it is open. */
   close(): void;
 }

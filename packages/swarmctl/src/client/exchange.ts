@@ -102,7 +102,8 @@ function checkStatus(trailers: Headers): void {
   const status = trailers.get("grpc-status");
   if (status === "0") return;
   if (status === undefined) throw connectionLost(undefined);
-  throw new RpcError(toGrpcStatus(Number(status)), decodeDetails(trailers.get("grpc-message")));
+  const details = decodeDetails(trailers.get("grpc-message"));
+  throw new RpcError(toGrpcStatus(Number(status)), details, trailers.has("swarmkit-not-executed"));
 }
 
 /** gRPC percent-encodes the UTF-8 bytes of anything that is not printable ASCII. */

@@ -1,4 +1,4 @@
-// A minimal gRPC client for the control API over a Unix socket. A full gRPC library would take longer to load than most
+// A minimal gRPC client for the control API over a Unix socket or TLS. A full gRPC library would take longer to load than most
 // commands take to run.
 import { type Codec, getCodec, type Method, rpcs, services } from "@swarmkit/proto";
 import type { DeepPartial, MessageName, MessageTypes } from "@swarmkit/proto/types";
@@ -90,6 +90,13 @@ export function createGrpcClient(options: ClientOptions): ControlClient {
   };
 }
 
+const connectionErrors = new WeakSet<Error>();
+
+/** Whether a call failed before there was a connection to send it on. */
+export function wasNotSent(error: unknown): boolean {
+  return error instanceof Error && connectionErrors.has(error);
+}
+
 function shareConnection(options: ClientOptions): {
   readonly open: () => Promise<Http2Connection>;
   readonly close: () => void;
@@ -108,6 +115,7 @@ function shareConnection(options: ClientOptions): {
       },
       (error: unknown) => {
         forget();
+        if (error instanceof Error) connectionErrors.add(error);
         throw error;
       },
     );

@@ -5,10 +5,13 @@ import { CliError, type ErrorKind } from "../base/errors.ts";
 export class RpcError extends Error {
   override readonly name = "RpcError";
   readonly status: GrpcStatus;
+  /** The manager reports that the request had no effect, because it found no leader. */
+  readonly isUnexecuted: boolean;
 
   /** `details` is the manager's error message. */
-  constructor(status: GrpcStatus, details: string) {
+  constructor(status: GrpcStatus, details: string, isUnexecuted = false) {
     super(details);
+    this.isUnexecuted = isUnexecuted;
     this.status = status;
   }
 }

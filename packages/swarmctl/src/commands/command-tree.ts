@@ -80,6 +80,7 @@ export const nouns: readonly Noun[] = [
     summary: "Manage contexts (named connections to managers)",
     verbs: [
       verb("create", async () => (await import("./context/create.ts")).contextCreate),
+      verb("export", async () => (await import("./context/export.ts")).contextExport),
       verb("inspect", async () => (await import("./context/inspect.ts")).contextInspect),
       verb("ls", async () => (await import("./context/ls.ts")).contextLs, "list"),
       verb("remove", async () => (await import("./context/remove.ts")).contextRemove, "rm"),

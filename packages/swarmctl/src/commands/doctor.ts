@@ -21,7 +21,14 @@ export const doctorCommand: AnyCommand = defineCommand<DoctorFlags>({
     },
   },
   async run(context, { flags }) {
-    const { ssh } = context.findPlace();
+    const { address, ssh } = context.findPlace();
+    if (address !== undefined) {
+      throw usageError(
+        `cannot check ${address} from here`,
+        "doctor checks only the host that it runs on",
+        "run it on that host, or 'swarmctl --context default doctor' for this host",
+      );
+    }
     if (ssh !== undefined) {
       const line = formatShellLine(["ssh", ...sshArguments(ssh), "swarmctl", "doctor"]);
       throw usageError(

@@ -45,7 +45,7 @@ export function findNode({ client }: CommandContext, wanted: string): Promise<No
  * ID.
  */
 async function findOwnNode(client: CommandContext["client"]): Promise<Node> {
-  const nodeId = await client.findNodeId();
+  const nodeId = await client.findNodeId("named");
   const { nodes } = await client.call("ListNodes", {});
   const managers = nodes.filter(({ managerStatus }) => managerStatus !== undefined);
   const isOwn = ({ id }: Node): boolean => id === nodeId;

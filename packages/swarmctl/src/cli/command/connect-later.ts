@@ -48,7 +48,7 @@ export function connectLater(
     leaveSwarm: async (request, timeoutMs) =>
       await (await connect()).leaveSwarm(request, timeoutMs),
     findStatus: async () => await (await connect()).findStatus(),
-    findNodeId: async () => await (await connect()).findNodeId(),
+    findNodeId: async (which) => await (await connect()).findNodeId(which),
     close: () => {
       // A connection error was already reported by the call that triggered it.
       client?.then((connected) => connected.close()).catch(() => undefined);

@@ -1,14 +1,22 @@
 // Stores the user's contexts. Each has its own file, so concurrent commands cannot overwrite each other's changes, and
 // one more file names the current context. Every command reads them, so reads are synchronous and load little code.
-import { mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { CliError, usageError } from "../../base/errors.ts";
 import { describeFileTrouble } from "../../base/file-trouble.ts";
+import type { KnownSwarm } from "../ssh/manager-place.ts";
 
-export interface StoredContext {
-  /** In the syntax of `--host`. */
-  readonly host: string;
+/** May hold a private key, so it must never be printed. */
+export interface StoredContext extends KnownSwarm {
   readonly description: string;
 }
 
@@ -69,8 +77,31 @@ export class ContextStore {
     }
   }
 
+  /** Creates the context if it does not exist. */
   async replace(name: string, context: StoredContext): Promise<void> {
+    if (name === defaultContext) return await this.create(name, context);
+    mkdirSync(this.#dir, { recursive: true, mode: 0o700 });
     await write(this.#find(name), format(context), { replaces: true });
+  }
+
+  /**
+   * Saves what a command has learned about the swarm, unless the context has been changed or removed since. It is
+   * synchronous, because the command may exit at any moment.
+   */
+  remember(name: string, known: KnownSwarm): void {
+    const path = this.#find(name);
+    const temporary = join(this.#dir, `.${name}.${process.pid}.tmp`);
+    try {
+      const { description, fallbackHosts, host, key } = this.read(name);
+      const isSame = host === known.host && `${fallbackHosts}` === `${known.fallbackHosts}`;
+      if (!isSame || key !== known.key) return;
+      const options = { mode: 0o600, flag: "wx", flush: true };
+      writeFileSync(temporary, format({ ...known, description }), options);
+      renameSync(temporary, path);
+    } catch {
+      // In a read-only directory, each command learns the managers again.
+      if (existsSync(temporary)) rmSync(temporary);
+    }
   }
 
   /** Sets the current context. Throws CliError if it is unusable. */
@@ -139,10 +170,26 @@ function parse(path: string, text: string): StoredContext {
   } catch {
     throw unreadable(path, "it is not valid JSON");
   }
-  const { host, description = "" } = Object(value) as Partial<Record<string, unknown>>;
-  if (typeof host === "string" && typeof description === "string") return { host, description };
-  throw unreadable(path, '"host" is missing or not a string');
+  const fields: Partial<Record<string, unknown>> = { description: "", ...Object(value) };
+  if (!isText(fields["host"])) throw unreadable(path, '"host" is missing or not a string');
+  const invalid = Object.entries(optionalFields).find(
+    ([field, isValid]) => fields[field] !== undefined && !isValid(fields[field]),
+  );
+  if (invalid !== undefined) throw unreadable(path, `"${invalid[0]}" is invalid`);
+  return fields as unknown as StoredContext;
 }
+
+const isText = (value: unknown): boolean => typeof value === "string";
+const isList = (value: unknown): boolean => Array.isArray(value) && value.every(isText);
+const optionalFields = {
+  description: isText,
+  fallbackHosts: isList,
+  managers: isList,
+  preferred: isText,
+  clusterId: isText,
+  ca: isText,
+  key: isText,
+};
 
 function unreadable(path: string, why: string): CliError {
   const remedy = "fix the file, or remove the context and create it again";

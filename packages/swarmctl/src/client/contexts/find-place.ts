@@ -2,7 +2,8 @@
 import type { Parsed } from "@swarmkit/spec/parse";
 import { CliError, usageError } from "../../base/errors.ts";
 import { defaultSocketPath, parseSocketPath } from "../../cli/parse/socket-path.ts";
-import { type ManagerPlace, parseManagerPlace } from "../ssh/manager-place.ts";
+import { type ManagerPlace, parseManagerPlace, toKnownSwarm } from "../ssh/manager-place.ts";
+import { parseCredential } from "../tls/credential.ts";
 import { type ContextStore, defaultContext } from "./context-store.ts";
 
 /** The flags that select a manager. */
@@ -24,21 +25,50 @@ export const defaultPlace: ManagerPlace = { socketPath: defaultSocketPath };
 export function findPlace(flags: PlaceFlags, { environment, contexts }: PlaceWorld): ManagerPlace {
   const { socket, host, context } = flags;
   refuseSeveral({ "--socket": socket, "--host": host, "--context": context });
-  if (host !== undefined) return host;
+  const { SWARM_CREDENTIAL, SWARM_SOCKET, SWARM_HOST, SWARM_CONTEXT } = environment;
+  if (host !== undefined) return host.address ? withCredential(SWARM_CREDENTIAL, host) : host;
   if (socket !== undefined) return { socketPath: socket };
   if (context !== undefined) return placeOf(context, contexts);
-  const { SWARM_SOCKET, SWARM_HOST, SWARM_CONTEXT } = environment;
   refuseSeveral({ $SWARM_SOCKET: SWARM_SOCKET || undefined, $SWARM_HOST: SWARM_HOST || undefined });
-  if (SWARM_HOST) return readVariable("SWARM_HOST", SWARM_HOST, parseManagerPlace);
+  const named = SWARM_HOST ? readVariable("SWARM_HOST", SWARM_HOST, parseManagerPlace) : undefined;
+  if (named?.address !== undefined) return withCredential(SWARM_CREDENTIAL, named);
+  // Ignoring the credential would give a pipeline more rights than it was meant to have.
+  const $SWARM_CREDENTIAL = SWARM_CREDENTIAL || undefined;
+  refuseSeveral({
+    $SWARM_CREDENTIAL,
+    $SWARM_SOCKET: SWARM_SOCKET || undefined,
+    $SWARM_HOST: named,
+  });
+  if (named !== undefined) return named;
+  if (SWARM_CREDENTIAL) return withCredential(SWARM_CREDENTIAL, undefined);
   if (SWARM_SOCKET) {
     return { socketPath: readVariable("SWARM_SOCKET", SWARM_SOCKET, parseSocketPath) };
   }
   return placeOf(SWARM_CONTEXT || contexts.findCurrent(), contexts);
 }
 
+/** `named` replaces the credential's addresses. */
+function withCredential(text: string | undefined, named: ManagerPlace | undefined): ManagerPlace {
+  if (!text) {
+    const remedy = "set $SWARM_CREDENTIAL, or run 'swarmctl login'";
+    throw usageError(`cannot use ${named?.socketPath}`, "a tcp:// address needs a key", remedy);
+  }
+  const parsed = parseCredential(text);
+  if (!parsed.ok) throw usageError("invalid value in $SWARM_CREDENTIAL", parsed.why, parsed.remedy);
+  const addresses = named?.address === undefined ? parsed.value.addresses : [named.address];
+  const swarm = toKnownSwarm({ ...parsed.value, addresses });
+  return { ...readVariable("SWARM_CREDENTIAL", swarm.host, parseManagerPlace), swarm };
+}
+
 function placeOf(name: string, contexts: ContextStore): ManagerPlace {
   if (name === defaultContext) return defaultPlace;
-  const { host } = contexts.read(name);
+  const swarm = contexts.read(name);
+  const place = readHost(name, swarm.host);
+  return (place.ssh ?? place.address) === undefined ? place : { ...place, swarm, context: name };
+}
+
+/** Parses one of a context's addresses. */
+export function readHost(name: string, host: string): ManagerPlace {
   const parsed = parseManagerPlace(host);
   if (parsed.ok) return parsed.value;
   const what = `context ${name} has an invalid host "${host}"`;

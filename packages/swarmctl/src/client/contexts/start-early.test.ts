@@ -12,7 +12,7 @@ test.each([
   ["-s /x.sock node ls", { socket: "/x.sock" }],
   // What stands behind may say something else.
   ["--host ssh://m node ls --context shop", undefined],
-  ["--host tcp://m node ls", undefined],
+  ["--host http://m node ls", undefined],
   // These ask no manager.
   ["--host ssh://m", undefined],
   ["--host ssh://m node ls --help", undefined],

@@ -1,10 +1,11 @@
 // Connecting with ssh takes longer than the rest of a short command. If the first arguments show that ssh is needed, it
 // is started before the command's modules are loaded. This is only a guess: the command line is parsed properly later.
 
+import { listHosts } from "../failover/known-swarm.ts";
 import { parseManagerPlace } from "../ssh/manager-place.ts";
 import { openTunnel, type Tunnel } from "../ssh/open-tunnel.ts";
 import type { ContextStore } from "./context-store.ts";
-import { findPlace, type PlaceFlags } from "./find-place.ts";
+import { findPlace, type PlaceFlags, readHost } from "./find-place.ts";
 
 /** Global flags that select the manager, or that take a value. */
 const placeFlags: Readonly<Record<string, keyof PlaceFlags | "timeout">> = {
@@ -29,8 +30,10 @@ export function startEarly(
   try {
     const flags = guessFlags(words);
     if (flags === undefined) return undefined;
-    const { ssh, ...rest } = findPlace(flags, { environment, contexts });
-    return ssh === undefined ? undefined : openTunnel({ ...rest, ssh }, { mayAsk: true });
+    const place = findPlace(flags, { environment, contexts });
+    const [first] = place.swarm === undefined ? [] : listHosts(place.swarm);
+    const { socketPath, ssh } = first === undefined ? place : readHost("", first);
+    return ssh === undefined ? undefined : openTunnel({ socketPath, ssh }, { mayAsk: true });
   } catch {
     // The full command-line parser reports the error later.
     return undefined;

@@ -48,7 +48,7 @@ async function untilOpen(tunnel: Tunnel, signal: AbortSignal): Promise<void> {
   if (!isOpen) throw suggestAnother(explainSshEnd(tunnel.readLog(), tunnel.place.ssh));
 }
 
-/** A context does not fail over, although the swarm usually has other managers. */
+/** Only a context knows the swarm's other managers, and only once it has been used. */
 function suggestAnother(error: CliError): CliError {
   const { background, kind, parts } = error;
   if (kind !== "unavailable") return error;

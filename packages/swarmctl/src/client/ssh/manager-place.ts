@@ -1,16 +1,46 @@
 import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 import { defaultSocketPath, parseSocketPath } from "../../cli/parse/socket-path.ts";
+import type { Credential } from "../tls/credential.ts";
+import { parseTcpUrl } from "../tls/tcp-url.ts";
 import { parseSshUrl, type SshTarget } from "./target.ts";
 
-/** The location of a manager's control socket. */
+/** How to reach a swarm from another host. Addresses are in the syntax of `--host`. */
+export interface KnownSwarm {
+  /** The address that the user gave, which may be the only one that works from here. */
+  readonly host: string;
+  /** Further addresses that the user gave. */
+  readonly fallbackHosts?: readonly string[];
+  /** The addresses that the swarm reported. */
+  readonly managers?: readonly string[];
+  /** The address that worked last. */
+  readonly preferred?: string;
+  readonly clusterId?: string;
+  /** For `tcp://`: the root CA certificate and the user's private key, in PEM format. */
+  readonly ca?: string;
+  readonly key?: string;
+}
+
+export function toKnownSwarm({ addresses, ca, key }: Credential): KnownSwarm {
+  const [host = "", ...fallbackHosts] = addresses.map((address) => `tcp://${address}`);
+  return { host, fallbackHosts, ca, key };
+}
+
+/** The location of a manager's control socket or users' listener. */
 export interface ManagerPlace {
-  /** The socket's path on the manager's host. */
+  /** The socket's path on the manager's host. For a users' listener, its URL. */
   readonly socketPath: string;
   /** The ssh target of that host, or undefined for the local host. */
   readonly ssh?: SshTarget;
+  /** The `HOST:PORT` of a users' listener. */
+  readonly address?: string;
+  /** Set if other managers may stand in for this one. */
+  readonly swarm?: KnownSwarm;
+  /** The context that stores `swarm`. */
+  readonly context?: string;
 }
 
-const remedy = "use ssh://[USER@]HOST[:PORT][/PATH/OF/SOCKET], or unix:///PATH for a local socket";
+const remedy =
+  "use ssh://[USER@]HOST[:PORT][/PATH/OF/SOCKET], tcp://HOST[:PORT], or unix:///PATH for a local socket";
 
 /** Parses an address such as `ssh://me@manager` or `unix:///var/run/swarmd.sock`. */
 export function parseManagerPlace(text: string): Parsed<ManagerPlace> {
@@ -18,8 +48,14 @@ export function parseManagerPlace(text: string): Parsed<ManagerPlace> {
     const path = parseSocketPath(text);
     return path.ok ? accept({ socketPath: path.value }) : path;
   }
+  if (/^tcp:/i.test(text)) {
+    const parsed = parseTcpUrl(text);
+    return parsed.ok
+      ? accept({ socketPath: `tcp://${parsed.value}`, address: parsed.value })
+      : parsed;
+  }
   if (!/^ssh:\/\//i.test(text)) {
-    return refuse("it does not start with ssh:// or unix://", remedy);
+    return refuse("it does not start with ssh://, tcp:// or unix://", remedy);
   }
   const parsed = parseSshUrl(text);
   if (!parsed.ok) return refuse(parsed.why, remedy);

@@ -1,28 +1,76 @@
 import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
-import type { FlagRecords } from "../../cli/command/define-command.ts";
-import { value } from "../../cli/flags/flag-records.ts";
+import { usageError } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import type { FlagRecords, FlagValues } from "../../cli/command/define-command.ts";
+import { textFlag, value } from "../../cli/flags/flag-records.ts";
 import { noComma } from "../../cli/parse/commas.ts";
 import { parseText } from "../../cli/parse/text.ts";
-import type { StoredContext } from "../../client/contexts/context-store.ts";
-import { parseManagerPlace } from "../../client/ssh/manager-place.ts";
+import {
+  type KnownSwarm,
+  parseManagerPlace,
+  toKnownSwarm,
+} from "../../client/ssh/manager-place.ts";
+import { parseCredential } from "../../client/tls/credential.ts";
 
-export const contextFlags: FlagRecords<StoredContext> = {
-  // A list, so that a second manager is rejected instead of replacing the first.
+export interface ContextFlags {
+  readonly host: readonly string[];
+  readonly credentialFile: string;
+  readonly description: string;
+}
+
+export const contextFlags: FlagRecords<ContextFlags> = {
   host: {
     kind: "list",
     placeholder: "url",
-    summary: "address of the manager, for example ssh://me@manager",
+    summary: "address of a manager, such as ssh://me@manager; repeat it to add fallbacks",
     commas: noComma,
-    parse: parseOneHost,
+    parse: parseHosts,
   },
+  credentialFile: textFlag(
+    "file",
+    "file with a credential from 'user add', or - for standard input",
+  ),
   description: value("text", "description of the context", parseText),
 };
 
-/** Validates the address and returns it exactly as typed. */
-function parseOneHost([text = "", ...others]: readonly string[]): Parsed<string> {
-  if (others.some((other) => other !== text)) {
-    return refuse("a context has only one manager", "create one context for each manager");
+/** Returns how to reach the swarm that the flags name, without anything that `old` had learned about its managers. */
+export async function readSwarmFlags(
+  { readInput }: CommandContext,
+  { credentialFile, host: hosts = [] }: FlagValues<ContextFlags>,
+  old?: KnownSwarm,
+): Promise<KnownSwarm | undefined> {
+  const [host, ...fallbackHosts] = hosts;
+  const named =
+    host === undefined ? undefined : { host, ...(hosts.length > 1 && { fallbackHosts }) };
+  const isTls = /^tcp:/i.test(host ?? "tcp:");
+  if (credentialFile === undefined) {
+    if (named === undefined || !isTls) return named;
+    if (old?.key !== undefined && old.ca !== undefined)
+      return { ...named, ca: old.ca, key: old.key };
+    const remedy = "add --credential-file, or run 'swarmctl login'";
+    throw usageError(`cannot use ${host}`, "a tcp:// address needs a key", remedy);
   }
-  const place = parseManagerPlace(text);
-  return place.ok ? accept(text) : place;
+  if (!isTls)
+    throw usageError(`cannot use ${host}`, "a credential needs a tcp:// address", "omit --host");
+  if (credentialFile.includes("SWMCRED-")) {
+    const why = "it takes the name of a file, because other users can see a command line";
+    throw usageError("invalid --credential-file", why, "use - and standard input");
+  }
+  const parsed = parseCredential(Buffer.from(await readInput(credentialFile, "pem")).toString());
+  if (!parsed.ok) throw usageError("invalid credential", parsed.why, parsed.remedy);
+  const { ca, key } = parsed.value;
+  return named === undefined ? toKnownSwarm(parsed.value) : { ...named, ca, key };
+}
+
+/** Validates the addresses and returns them exactly as typed. */
+function parseHosts(texts: readonly string[]): Parsed<readonly string[]> {
+  const hosts = [...new Set(texts)];
+  for (const host of hosts) {
+    const place = parseManagerPlace(host);
+    if (!place.ok) return place;
+  }
+  const isRemote = (scheme: RegExp): boolean => hosts.every((host) => scheme.test(host));
+  return hosts.length < 2 || isRemote(/^ssh:/i) || isRemote(/^tcp:/i)
+    ? accept(hosts)
+    : refuse("several managers must all use ssh:// or all use tcp://", "create a context for each");
 }

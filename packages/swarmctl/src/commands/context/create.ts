@@ -1,13 +1,18 @@
+import { usageError } from "../../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
-import type { StoredContext } from "../../client/contexts/context-store.ts";
-import { contextFlags } from "./context-flags.ts";
+import { type ContextFlags, contextFlags, readSwarmFlags } from "./context-flags.ts";
 
-export const contextCreate: AnyCommand = defineCommand<StoredContext>({
-  summary: "Create a context for connecting to a manager",
+export const contextCreate: AnyCommand = defineCommand<ContextFlags>({
+  summary: "Create a context for connecting to a swarm",
   argument: { name: "name" },
-  flags: { ...contextFlags, host: { ...contextFlags.host, isRequired: true } },
-  async run({ contexts, write }, { names: [name], flags: { host = "", description = "" } }) {
-    await contexts.create(name, { host, description });
-    write(`${name}\n`);
+  flags: contextFlags,
+  async run(context, { names: [name], flags }) {
+    const swarm = await readSwarmFlags(context, flags);
+    if (swarm === undefined) {
+      const remedy = "add --host or --credential-file";
+      throw usageError(`cannot create context ${name}`, "no manager was specified", remedy);
+    }
+    await context.contexts.create(name, { ...swarm, description: flags.description ?? "" });
+    context.write(`${name}\n`);
   },
 });

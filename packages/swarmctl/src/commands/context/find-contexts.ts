@@ -3,16 +3,23 @@
 import type { CommandContext } from "../../cli/command/context.ts";
 import { defaultSocketPath } from "../../cli/parse/socket-path.ts";
 import { defaultContext, type StoredContext } from "../../client/contexts/context-store.ts";
+import { listHosts } from "../../client/failover/known-swarm.ts";
 
-export interface NamedContext extends StoredContext {
+/** The parts of a context that may be shown. */
+export interface NamedContext extends Pick<StoredContext, "host" | "description"> {
   readonly name: string;
   readonly current: boolean;
+  /** Every address in the order in which it is tried, if there are several. */
+  readonly managers?: readonly string[];
 }
 
 /** Throws CliError if the context does not exist or its file is corrupt. */
 export function findContext(world: CommandContext, name: string): NamedContext {
   const stored = name === defaultContext ? here : world.contexts.read(name);
-  return { name, current: name === findCurrent(world), ...stored };
+  const { description, host } = stored;
+  const managers = listHosts(stored);
+  const current = name === findCurrent(world);
+  return { name, current, host, description, ...(managers.length > 1 && { managers }) };
 }
 
 /** As in Docker, the environment variable takes precedence over the saved context. */

@@ -22,10 +22,11 @@ function group(fields: Readonly<Record<string, TemplateValue>>): TemplateValue {
   return { fields, form: { always: "all" } };
 }
 
-function formatContext({ name, host, description, current }: NamedContext): string {
+function formatContext({ name, host, description, current, managers }: NamedContext): string {
   return formatDetails([
     ...detail(0, "Name", name),
     ...detail(0, "Host", host),
+    ...(managers ? detail(0, "Managers", managers.join(", ")) : []),
     ...detail(0, "Description", description),
     ...detail(0, "In use", current ? "yes" : "no"),
   ]);

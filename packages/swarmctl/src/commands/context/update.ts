@@ -1,23 +1,23 @@
 import { usageError } from "../../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
-import { defaultContext, type StoredContext } from "../../client/contexts/context-store.ts";
-import { contextFlags } from "./context-flags.ts";
+import { defaultContext } from "../../client/contexts/context-store.ts";
+import { type ContextFlags, contextFlags, readSwarmFlags } from "./context-flags.ts";
 
-export const contextUpdate: AnyCommand = defineCommand<StoredContext>({
-  summary: "Change the manager or the description of a context",
+export const contextUpdate: AnyCommand = defineCommand<ContextFlags>({
+  summary: "Change the managers, the credential or the description of a context",
   argument: { name: "context", completes: "context" },
   flags: contextFlags,
-  async run({ contexts, write }, { names: [name], flags: { host, description } }) {
+  async run(context, { names: [name], flags }) {
     const what = `cannot update context ${name}`;
     if (name === defaultContext) throw usageError(what, "it is built in", "create another context");
-    if (host === undefined && description === undefined) {
-      throw usageError(what, "no change was specified", "add --host or --description");
+    if ((flags.host ?? flags.credentialFile ?? flags.description) === undefined) {
+      const remedy = "add --host, --credential-file or --description";
+      throw usageError(what, "no change was specified", remedy);
     }
-    const stored = contexts.read(name);
-    await contexts.replace(name, {
-      host: host ?? stored.host,
-      description: description ?? stored.description,
-    });
-    write(`${name}\n`);
+    const stored = context.contexts.read(name);
+    const swarm = (await readSwarmFlags(context, flags, stored)) ?? stored;
+    const description = flags.description ?? stored.description;
+    await context.contexts.replace(name, { ...swarm, description });
+    context.write(`${name}\n`);
   },
 });

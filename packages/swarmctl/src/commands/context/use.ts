@@ -1,7 +1,7 @@
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 
 /** Environment variables that override the current context. */
-const variables = ["SWARM_HOST", "SWARM_SOCKET", "SWARM_CONTEXT"];
+const variables = ["SWARM_HOST", "SWARM_SOCKET", "SWARM_CREDENTIAL", "SWARM_CONTEXT"];
 
 export const contextUse: AnyCommand = defineCommand<object>({
   summary: "Set the current context",

@@ -79,6 +79,7 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   loginRule: forAdmins,
   user: forAdmins,
   userKey: forAdmins,
+  retiredRoot: forAdmins,
 };
 
 const rulesByKind: ReadonlyMap<string, RecordRule> = new Map(

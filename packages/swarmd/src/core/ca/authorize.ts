@@ -71,6 +71,8 @@ export interface AuthorizationContext {
   isBlacklisted(nodeId: string): boolean;
   /** Omitted where there is no store, and therefore no users. */
   readonly authenticate?: (keyId: string) => UserPrincipal | GuestPrincipal;
+  /** Returns why no user can be served at present. */
+  readonly findUsersRefusal?: () => string | undefined;
   /**
    * Whether a node has been demoted to worker. Its manager certificate remains valid for TLS after the demotion.
    * Omitted where only the certificate should be trusted, because the local state may be older than the caller's.
@@ -168,6 +170,8 @@ function authorizeKey(
   address: string,
   context: AuthorizationContext,
 ): Outcome<Caller> {
+  const message = context.findUsersRefusal?.();
+  if (message !== undefined) return { ok: false, code: "failed-precondition", message };
   const principal = context.authenticate?.(keyId);
   return principal === undefined
     ? denied("this server has no users")

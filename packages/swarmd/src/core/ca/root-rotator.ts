@@ -4,7 +4,8 @@
 // because it would otherwise no longer trust the swarm.
 //
 // Reads Cluster.rootCa, Node.description.tlsInfo and Node.certificate. Changes Node.certificate.status from ISSUED or
-// FAILED to ROTATE, and writes Cluster.rootCa and the external CAs' certificates when the rotation completes.
+// FAILED to ROTATE, and writes Cluster.rootCa, the external CAs' certificates and a record of the retired root when
+// the rotation completes.
 import type { Cluster, Node, RootCA } from "@swarmkit/proto/types";
 import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
@@ -21,6 +22,7 @@ import { findCluster } from "../store/find-cluster.ts";
 import type { Batch, Commit, ReadView, WriteTransaction } from "../store/types.ts";
 import { isAwaitingSignature } from "./certificates.ts";
 import { formatJoinToken, joinSecretBytes } from "./join-token.ts";
+import { retireRoot } from "./retired-roots.ts";
 
 /** The number of nodes told to renew per batch, and the interval between batches, as in SwarmKit. */
 export const renewalsPerRound = 30;
@@ -120,6 +122,7 @@ export class RootRotator implements Component {
         rootCa: this.#toNextRoot(cluster, facts),
       });
       assert(result.ok, "updating a cluster that was just read must succeed");
+      retireRoot(transaction, cluster.rootCa);
     });
   }
 

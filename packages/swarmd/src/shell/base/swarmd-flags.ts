@@ -54,6 +54,8 @@ export interface SwarmdFlags {
   readonly listenDockerApi?: readonly DockerApiAddress[];
   /** Names of authorization plugins. */
   readonly dockerApiAuthorization?: readonly string[];
+  /** TLS address for users, on managers; undefined if disabled. */
+  readonly listenUsers?: HostPort | undefined;
   /** HTTP address for metrics; undefined if disabled. */
   readonly listenMetrics: HostPort | undefined;
   /** HTTP address for profiles; undefined if disabled. */

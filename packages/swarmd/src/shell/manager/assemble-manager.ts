@@ -13,6 +13,7 @@ import { LeaderConnections } from "../grpc/forward/leader-route.ts";
 import { findCertificateExpiry } from "../identity/node-identity.ts";
 import { SecretProvider } from "../plugins/secret-provider.ts";
 import { readRoot } from "../tls/root-certificate.ts";
+import { DiscoveryApi } from "./api/discovery-api.ts";
 import { EndpointApi } from "./api/endpoint-api.ts";
 import { EventApi } from "./api/event-api.ts";
 import { WatchApi } from "./api/watch-api.ts";
@@ -61,6 +62,7 @@ export interface ManagerParts {
   readonly watches: WatchApi;
   readonly events: EventApi;
   readonly audit: AuditLog;
+  readonly discovery: DiscoveryApi;
   readonly endpoints: EndpointApi;
   readonly gatewayStreams: GatewayStreams;
   readonly listeners: ManagerListeners;
@@ -127,6 +129,12 @@ export function assembleManager(options: ManagerOptions, links: ManagerLinks): M
     watches: new WatchApi({
       newestIndex: () => core.replica.appliedIndex,
       readPast: (after) => readPastChanges(core.replica, replicaCodec.decodeEntry, after),
+    }),
+    discovery: new DiscoveryApi({
+      nodeId: security.identity.nodeId,
+      view: replica.view,
+      members: () => core.members(),
+      ownListener: () => listeners.users?.address,
     }),
     endpoints: new EndpointApi(replica),
     gatewayStreams: new GatewayStreams({ ...replica, wallNow: Date.now }),

@@ -58,6 +58,7 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
     gatewayStreams: parts.gatewayStreams,
     images,
     ca,
+    discovery: parts.discovery,
     dispatcher,
     drains,
     exchanges,

@@ -1,3 +1,5 @@
+import type { TLSSocket } from "node:tls";
+import type { Peer } from "../../core/ca/authorize.ts";
 import type { IdSource } from "../../core/lib/ids.ts";
 import type { Prng } from "../../core/lib/prng.ts";
 import type { ClusterInit } from "../../core/model/new-cluster.ts";
@@ -33,6 +35,11 @@ export interface ManagerOptions {
   readonly log: Logger;
   /** The plugins that create cluster volumes while this manager is the leader. */
   readonly storagePlugins: StoragePlugins;
+  /**
+   * Takes over a connection of the users' listener that is not gRPC. The listener still closes it when the key loses
+   * or changes its rights. Without this function, such connections are closed.
+   */
+  readonly serveDockerApi?: (socket: TLSSocket, peer: Extract<Peer, { kind: "key" }>) => void;
   /** Called on an unrecoverable error. The process must exit. */
   fatal(error: Error): void;
   /** Called when this manager has been removed from the Raft group. */

@@ -73,6 +73,8 @@ export class Manager {
     const { host, port } = flags.listenRemoteApi;
     this.#address = chooseOwnAddress(flags, await listeners.bind(host, port));
     signal.throwIfAborted();
+    await listeners.bindUsers(this.#options, () => this.#parts.store.view());
+    signal.throwIfAborted();
     // Other managers list this one as reachable as soon as it answers them, so the socket must exist by then.
     await listeners.bindLocal();
     signal.throwIfAborted();
@@ -100,6 +102,7 @@ export class Manager {
     await this.#parts.blobs.keeper.start();
     signal.throwIfAborted();
     listeners.serveLocally();
+    listeners.users?.serve(services, this.#address);
     const shown = { remote: this.#address, control: flags.listenControlApi };
     log.info("this manager is serving requests", shown);
     return "serving";
@@ -227,11 +230,13 @@ export class Manager {
 
   #showLeader(): void {
     this.#parts.leaderTracker.update();
+    this.#parts.listeners.users?.leaderChanged();
     this.#parts.membership.correctAddress(this.#address);
   }
 
   #handleCommit(commit: Commit): void {
     this.#parts.cluster.look(findCluster(this.#parts.store.view()));
+    this.#parts.listeners.users?.handle(commit);
     this.#parts.events.handle(commit);
     this.#parts.watches.handle(commit);
     this.#parts.endpoints.handle(commit);

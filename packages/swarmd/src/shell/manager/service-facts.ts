@@ -1,5 +1,6 @@
 // The state of the manager and its swarm that the API reads on each request.
 import { randomBytes } from "node:crypto";
+import { readLabel, reportedLabels } from "@swarmkit/spec/labels";
 import { authenticate } from "../../core/access/authenticate.ts";
 import type { AuthorizationContext } from "../../core/ca/authorize.ts";
 import type { ControlContext } from "../../core/control/context.ts";
@@ -40,6 +41,7 @@ export function createServiceFacts(sources: Sources): ServiceFacts {
       isBlacklisted: (id) =>
         Object.hasOwn(findCluster(store.view())?.blacklistedCertificates ?? {}, id),
       authenticate: (keyId) => authenticate(store.view(), keyId, Date.now()),
+      findUsersRefusal: () => findUsersRefusal(sources),
       isDemoted: (id) => {
         const node = store.view().get("node", id);
         return node?.role === "WORKER" && node.spec.desiredRole === "WORKER";
@@ -51,6 +53,20 @@ export function createServiceFacts(sources: Sources): ServiceFacts {
     },
     takeState: () => takeState(sources),
   };
+}
+
+/** Such a leader refuses forwarded requests by itself, but without a useful message, and it sees no others. */
+function findUsersRefusal({ core, store }: Sources): string | undefined {
+  if (core.isLeading) return undefined;
+  const leaderId = core.members().find(({ isLeader }) => isLeader)?.nodeId;
+  const leader = leaderId === undefined ? undefined : store.view().get("node", leaderId);
+  if (leader?.description === undefined) return undefined;
+  const features = readLabel(leader.description.engine?.labels, reportedLabels.features) ?? "";
+  if (features.split(",").includes("users")) return undefined;
+  return (
+    `users cannot connect, because the leader ${leader.description.hostname} runs Docker or an earlier swarmd and cannot enforce roles; ` +
+    "an administrator must upgrade or demote that manager, through the control socket or SSH"
+  );
 }
 
 async function takeState({ core, store }: Sources): Promise<Outcome<FreshState>> {

@@ -7,6 +7,7 @@ import { isCdiName, leaderFeatures } from "@swarmkit/spec/policies";
 import { withSwarmdVersion } from "@swarmkit/spec/swarmd-version";
 import { standaloneLabel } from "../../core/model/engine-support.ts";
 import { usageFeature } from "../../core/usage/usage.ts";
+import { formatHostPort } from "../base/address.ts";
 import { readHostSubnets } from "../base/host-subnets.ts";
 import type { SwarmdFlags } from "../base/swarmd-flags.ts";
 import { version } from "../base/version.ts";
@@ -52,6 +53,7 @@ export async function describeNode(
     [standaloneLabel]: "true",
     [reportedLabels.features]: [...leaderFeatures, usageFeature, isolationFeature].join(","),
     ...(pressure && { [reportedLabels.pressure]: pressure }),
+    ...(flags.listenUsers && { [reportedLabels.listenUsers]: formatHostPort(flags.listenUsers) }),
   };
   const { genericResources: given } = flags;
   return {

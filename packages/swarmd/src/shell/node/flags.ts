@@ -55,6 +55,7 @@ interface RawFlags extends RawDockerApiFlags, RawTaskPolicyFlags {
   readonly advertiseRemoteApi: string;
   readonly dataPathAddr: string;
   readonly listenControlApi: string;
+  readonly listenUsers: string;
   readonly listenMetrics: string;
   readonly listenDebug: string;
   readonly heartbeatTick: string;
@@ -202,6 +203,11 @@ function defineListenFlags(command: Command): void {
     )
     .option("--control-socket-group <group>", "group that may use the control socket", "")
     .option(
+      "--listen-users <address>",
+      "host:port on which a manager serves users over TLS, such as 0.0.0.0:4243",
+      "",
+    )
+    .option(
       "--listen-metrics <address>",
       "host:port on which to serve Prometheus metrics at /metrics",
       "",
@@ -295,6 +301,7 @@ function check(command: Command, environment: Environment): SwarmdFlags {
         : findGroupId("--control-socket-group", raw.controlSocketGroup),
     listenDockerApi: readDockerApiFlags(raw),
     dockerApiAuthorization: raw.dockerApiAuthorization,
+    listenUsers: checkListen("--listen-users", raw.listenUsers, ""),
     listenMetrics: checkListen("--listen-metrics", raw.listenMetrics, ""),
     listenDebug: checkListen("--listen-debug", raw.listenDebug, "127.0.0.1"),
     heartbeatTicks,

@@ -8,6 +8,7 @@ import {
   sign,
   verify,
 } from "node:crypto";
+import { parseAddress } from "@swarmkit/spec";
 import {
   extensionId,
   extensionsOf,
@@ -175,11 +176,21 @@ export function isStrongKey({
 
 /** Issues a node certificate in PEM format. */
 export function issueLeaf(options: LeafOptions): string {
+  const { nodeId, role } = options.subject;
+  const names = [role, nodeId, ...(role === "swarm-manager" ? [rootCommonName] : [])];
+  return issue(options, names, [oids.serverAuthentication, oids.clientAuthentication]);
+}
+
+/** Issues a certificate for DNS names and IP addresses that a client cannot use. */
+export function issueServerLeaf(options: LeafOptions, names: readonly string[]): string {
+  return issue(options, names, [oids.serverAuthentication]);
+}
+
+function issue(options: LeafOptions, names: readonly string[], usages: readonly string[]): string {
   const { authority, publicKey, subject, nowMs, validityMs } = options;
   const { nodeId, role, organization } = subject;
   const { name: issuer, keyIdentifier: issuerKey } = readIssuer(authority.certificatePem);
   const spki = encodePublicKey(publicKey);
-  const names = [role, nodeId, ...(role === "swarm-manager" ? [rootCommonName] : [])];
   const certificate = signCertificate(authority.key, {
     serial: serialNumber(),
     issuer,
@@ -194,13 +205,7 @@ export function issueLeaf(options: LeafOptions): string {
     extensions: [
       // digitalSignature and keyEncipherment.
       extension(oids.keyUsage, bitString(Uint8Array.of(0xa0), 5), true),
-      extension(
-        oids.extendedKeyUsage,
-        sequence(
-          objectIdentifier(oids.serverAuthentication),
-          objectIdentifier(oids.clientAuthentication),
-        ),
-      ),
+      extension(oids.extendedKeyUsage, sequence(...usages.map(objectIdentifier))),
       extension(oids.basicConstraints, sequence(), true),
       extension(oids.subjectKeyIdentifier, octetString(keyIdentifier(spki))),
       extension(oids.authorityKeyIdentifier, sequence(contextTag(0, issuerKey))),
@@ -305,7 +310,12 @@ function serialNumber(): Uint8Array {
   return bytes;
 }
 
-function alternativeNames(dnsNames: readonly string[]): Asn1 {
-  const names = dnsNames.map((name) => contextTag(2, Buffer.from(name, "ascii")));
+function alternativeNames(hosts: readonly string[]): Asn1 {
+  const names = hosts.map((host) => {
+    const address = parseAddress(host);
+    if (address === undefined) return contextTag(2, Buffer.from(host, "ascii"));
+    const bytes = Buffer.from(address.toString(16).padStart(32, "0"), "hex");
+    return contextTag(7, host.includes(":") ? bytes : bytes.subarray(12));
+  });
   return extension(oids.subjectAlternativeName, sequence(...names));
 }

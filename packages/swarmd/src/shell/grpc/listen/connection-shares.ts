@@ -16,11 +16,14 @@ export class ConnectionShares {
     const share = this.#shares.get(owner) ?? new Set();
     this.#shares.set(owner, share.add(socket));
     this.#count += 1;
-    socket.once("close", () => {
-      this.#count -= 1;
-      share.delete(socket);
-      if (share.size === 0) this.#shares.delete(owner);
-    });
+    socket.once("close", () => this.remove(owner, socket));
+  }
+
+  remove(owner: string, socket: Socket): void {
+    const share = this.#shares.get(owner);
+    if (share?.delete(socket) !== true) return;
+    this.#count -= 1;
+    if (share.size === 0) this.#shares.delete(owner);
   }
 
   /** Closes the owner's oldest connection if it has more than `max`. */

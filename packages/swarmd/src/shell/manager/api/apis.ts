@@ -15,6 +15,7 @@ import type { BlobApi } from "./blob-api.ts";
 import type { CaApi } from "./ca-api.ts";
 import type { Call } from "./call.ts";
 import type { ControlApi } from "./control-api.ts";
+import type { DiscoveryApi } from "./discovery-api.ts";
 import type { DispatcherApi } from "./dispatcher-api.ts";
 import type { DrainApi } from "./drain-api.ts";
 import type { EndpointApi } from "./endpoint-api.ts";
@@ -39,6 +40,7 @@ export interface Apis {
   readonly ca: CaApi;
   readonly commitImage: (request: CommitImageRequest, call: Call) => Promise<CommitImageResponse>;
   readonly control: ControlApi;
+  readonly discovery: DiscoveryApi;
   readonly dispatcher: DispatcherApi;
   readonly drains: DrainApi;
   readonly endpoints: EndpointApi;

@@ -31,6 +31,8 @@ test("a manager and the control socket may make every call, and an unknown role 
   expect(allowedFor({ kind: "local" })).toEqual(names);
   expect(allowedFor({ kind: "node", nodeId: "manager1", isManager: true })).toEqual(names);
   expect(allowedFor({ kind: "user", name: "ci", role: "constructor", stacks: [] })).toEqual([
+    "ListManagers",
+    "ListRootCertificates",
     "WhoAmI",
     "CreateLoginLink",
     "Login",

@@ -114,6 +114,10 @@ export const rpcTable: RpcTable = {
   })),
   GetUnlockKey: onLeader("reveal", "unlock-key", ({ ca }) => ca.getUnlockKey().then(unwrap)),
   SaveSnapshot: onLeader("reveal", "cluster", ({ backups }) => backups.save()),
+  ListManagers: onAnyManager("identify", "node", ({ discovery }) => discovery.listManagers()),
+  ListRootCertificates: onAnyManager("login", "cluster", ({ discovery }) =>
+    discovery.listRootCertificates(),
+  ),
   GetNode: inView("read", "node", getNode),
   ListNodes: inView("read", "node", listNodes),
   UpdateNode: inTransaction("update", "node", updateNode),

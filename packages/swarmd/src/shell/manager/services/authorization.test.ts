@@ -46,7 +46,7 @@ const rules: readonly Rule[] = [...wireRules, ...ownRules];
 
 /** Every manager answers these itself; all others are passed on to the leader. */
 const answeredByEach =
-  /\.(Audit|Blobs|Endpoints|Engines|Events|GatewayNodes|Health|Images|Raft|RaftLink|Watch)\//;
+  /\.(Audit|Blobs|Discovery|Endpoints|Engines|Events|GatewayNodes|Health|Images|Raft|RaftLink|Watch)\//;
 
 /** No field of any message has the wire type 7. */
 const malformed = Buffer.from([0x0f]);
@@ -171,7 +171,9 @@ const callers: readonly Caller[] = [
     speaksFor: () => someNode("manager9", "swarm-manager"),
     mayCall: (rule) => (/\.(Health|Raft|RaftLink)\//.test(rule.path) ? asManager : nothing)(rule),
     mayCallThere: notTwice((rule) =>
-      (/\.(Audit|Blobs|Endpoints|Engines|Events|GatewayNodes|Images|Watch)\//.test(rule.path)
+      (/\.(Audit|Blobs|Discovery|Endpoints|Engines|Events|GatewayNodes|Images|Watch)\//.test(
+        rule.path,
+      )
         ? nothing
         : asManager)(rule),
     ),

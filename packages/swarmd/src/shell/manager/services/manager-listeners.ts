@@ -1,8 +1,9 @@
-// A manager's listeners: the TCP port for other nodes, with stricter limits for unauthenticated peers, and the control
-// socket for local users.
+// A manager's listeners: the TCP port for other nodes, with stricter limits for unauthenticated peers, the control socket
+// for local users, and optionally the TLS port for remote users.
 import type { Server } from "@grpc/grpc-js";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Millis } from "../../../core/lib/time.ts";
+import type { ReadView } from "../../../core/store/types.ts";
 import type { Logger } from "../../base/log.ts";
 import type { Meter } from "../../base/metrics/meter.ts";
 import { LocalListener } from "../../grpc/listen/local-listener.ts";
@@ -13,8 +14,10 @@ import {
   unauthenticatedLimits,
 } from "../../grpc/server/create-server.ts";
 import type { NodeIdentity } from "../../identity/node-identity.ts";
+import type { ManagerOptions } from "../manager-options.ts";
 import { addServices, type ManagerServices } from "./add-services.ts";
 import { HealthService } from "./health-service.ts";
+import { UsersListener } from "./users-listener.ts";
 
 /** Long enough for a command to finish its writes. A command that follows logs or events would never finish. */
 const drainMsMax: Millis = 1000;
@@ -32,6 +35,7 @@ export class ManagerListeners {
   readonly #grpc: Readonly<Record<"remote" | "unauthenticated" | "local", Server>>;
   readonly #remote: RemoteListener;
   readonly #local: LocalListener;
+  #users: UsersListener | undefined;
 
   constructor(options: ManagerListenersOptions) {
     const { identity, controlSocket: path, controlSocketGroup: group, log, meter } = options;
@@ -53,6 +57,18 @@ export class ManagerListeners {
   /** Creates the control socket. Clients wait until `serveLocally` is called. */
   async bindLocal(): Promise<void> {
     await this.#local.listen();
+  }
+
+  /** Undefined without `--listen-users`. */
+  get users(): UsersListener | undefined {
+    return this.#users;
+  }
+
+  async bindUsers(options: ManagerOptions, view: () => ReadView): Promise<void> {
+    const { listenUsers } = options.flags;
+    if (listenUsers === undefined) return;
+    this.#users = new UsersListener(options, view);
+    await this.#users.bind(listenUsers);
   }
 
   /** Starts serving other nodes. `address` is this manager's advertised address. */
@@ -90,7 +106,7 @@ export class ManagerListeners {
   }
 
   get loads(): readonly Load[] {
-    return [...this.#remote.loads, this.#local.load];
+    return [...this.#remote.loads, this.#local.load, ...(this.#users?.loads ?? [])];
   }
 
   /** Closes the connections of the selected nodes. */
@@ -98,9 +114,9 @@ export class ManagerListeners {
     this.#remote.disconnect(isMeant);
   }
 
-  /** Stops accepting connections on the control socket, and lets connected commands finish. */
+  /** Stops accepting connections from local and remote users, and lets connected commands finish. */
   async drainLocal(): Promise<void> {
-    await this.#local.drain(drainMsMax);
+    await Promise.all([this.#local.drain(drainMsMax), this.#users?.drain()]);
   }
 
   /** Call after transferring leadership, so that no further requests are forwarded to this manager. */
@@ -108,13 +124,14 @@ export class ManagerListeners {
     await this.#remote.drainForwarded(drainMsMax);
   }
 
-  /** Closes the control socket. */
+  /** Closes the control socket and the users' port. */
   closeLocal(): void {
     this.#local.close();
+    this.#users?.close();
   }
 
   close(): void {
-    this.#local.close();
+    this.closeLocal();
     this.#remote.close();
     for (const server of Object.values(this.#grpc)) server.forceShutdown();
   }

@@ -1,0 +1,178 @@
+// Keeps a link to a manager that responds and has a leader, and moves to another manager when that changes.
+import { CliError } from "../../base/errors.ts";
+import type { ControlClient } from "../control-client.ts";
+import type { ConnectOptions } from "../ssh/connect-options.ts";
+import type { KnownSwarm } from "../ssh/manager-place.ts";
+import { describeTrouble } from "../trouble.ts";
+import { learn, listHosts } from "./known-swarm.ts";
+import { type Health, ManagerLink } from "./manager-link.ts";
+import { type Candidate, raceStaggered } from "./staggered-race.ts";
+
+export interface FailoverOptions extends Omit<ConnectOptions, "place" | "onLost"> {
+  /** Creates a client for one URL. */
+  open(
+    url: string,
+    known: KnownSwarm,
+    options: Omit<ConnectOptions, "place">,
+  ): Promise<ControlClient>;
+  /** Called when the managers, the one in use or the root CA may have changed. */
+  readonly remember?: ((known: KnownSwarm) => void) | undefined;
+  /** Prints a note if the first call has to use another manager than the last command did. */
+  readonly tell?: ((text: string) => void) | undefined;
+}
+
+/** A TLS handshake takes two round trips, and an SSH login about ten. */
+const tlsHeadStartMs = 1000;
+const sshHeadStartMs = 2000;
+/** Leaving a manager interrupts the streams on it, so it gets longer. */
+const ownHeadStartMs = 4000;
+/** The interval of the checks that notice a silent manager, and the longer one while no manager is fit. */
+const checkMs = 2000;
+const troubleCheckMs = 10_000;
+
+export class ManagerPicker {
+  readonly #options: FailoverOptions;
+  readonly #links = new Set<ManagerLink>();
+  #known: KnownSwarm;
+  #current: ManagerLink | undefined;
+  #picking: Promise<Health> | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #isClosed = false;
+
+  constructor(known: KnownSwarm, options: FailoverOptions) {
+    this.#known = known;
+    this.#options = options;
+  }
+
+  get hasAlternatives(): boolean {
+    return listHosts(this.#known).length > 1;
+  }
+
+  /** Returns the link for the next call. */
+  async link(): Promise<ManagerLink> {
+    if (this.#current?.isLost === false) return this.#current;
+    if (this.hasAlternatives) return (await this.pick(this.#options.mayAsk)).link;
+    // With nothing to choose from, the call need not wait for the check.
+    if (this.#current !== undefined) this.#drop(this.#current);
+    const link = this.#open(this.#known.host, this.#options.mayAsk);
+    this.#current = link;
+    link.check(undefined).then(
+      (health) => this.#adopt(health),
+      () => undefined,
+    );
+    await link.client;
+    return link;
+  }
+
+  /** Runs `use` on the host that the user named, whether or not it is a manager. */
+  async onNamedHost<T>(use: (client: ControlClient) => Promise<T>): Promise<T> {
+    const { host } = this.#known;
+    const current = this.#current;
+    if (current?.url === host && !current.isLost) return await use(await current.client);
+    const link = this.#open(host, this.#options.mayAsk);
+    return await link.client.then(use).finally(() => this.#drop(link));
+  }
+
+  /** Checks the current manager, and finds another if it is not fit. Throws if none responds. */
+  pick(mayAsk: boolean): Promise<Health> {
+    this.#picking ??= this.#race(mayAsk).finally(() => {
+      this.#picking = undefined;
+    });
+    return this.#picking;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    for (const link of this.#links) if (link !== this.#current) link.abandon();
+    this.#current?.close();
+  }
+
+  async #race(mayAsk: boolean): Promise<Health> {
+    const old = this.#current;
+    const own = old?.isLost === false ? old : undefined;
+    const clusterId = this.hasAlternatives ? this.#known.clusterId : undefined;
+    const hosts = listHosts(this.#known);
+    const isTls = this.#known.ca !== undefined;
+    const opened: ManagerLink[] = [];
+    // A second TLS connection to the same address helps if a load balancer or NAT has dropped the first.
+    const urls = [...hosts.filter((url) => url !== own?.url), ...(own && isTls ? [own.url] : [])];
+    const candidates: Candidate<Health>[] = urls.map((url) => ({
+      headStartMs: isTls ? tlsHeadStartMs : sshHeadStartMs,
+      run: (isAlone) => {
+        // Two prompts at once would mix on the terminal.
+        const link = this.#open(url, mayAsk && isAlone);
+        opened.push(link);
+        return link.check(clusterId);
+      },
+    }));
+    let isOwnAlive = false;
+    const checkOwn = async (link: ManagerLink): Promise<Health> => {
+      const health = await link.check(clusterId);
+      isOwnAlive = true;
+      return health;
+    };
+    if (own) candidates.unshift({ headStartMs: ownHeadStartMs, run: () => checkOwn(own) });
+    try {
+      const health = await raceStaggered(candidates, ({ isGood }) => isGood);
+      const { link } = health;
+      if (old === undefined && link.url !== hosts[0])
+        this.#options.tell?.(`Note: ${hosts[0]} is not available; using ${link.url}\n`);
+      this.#current = link;
+      this.#adopt(health);
+      // A manager that responds will say whether its writes were executed.
+      if (old !== undefined && old !== link)
+        void Promise.allSettled(isOwnAlive ? old.writes : []).then(() => this.#drop(old));
+      return health;
+    } catch (error) {
+      if (old !== undefined) this.#checkLater(troubleCheckMs);
+      throw error instanceof AggregateError ? toOneError(error.errors, hosts.length) : error;
+    } finally {
+      for (const link of opened.filter((other) => other !== this.#current)) {
+        link.abandon();
+        this.#links.delete(link);
+      }
+    }
+  }
+
+  #adopt({ answer, isGood, link }: Health): void {
+    // An earlier release cannot be checked cheaply, and a refusal would only be repeated.
+    if (answer === undefined || link !== this.#current) return;
+    this.#checkLater(isGood ? checkMs : troubleCheckMs);
+    // A manager without a leader may have missed changes.
+    if (!isGood) return;
+    const known = learn(this.#known, link.url, answer);
+    if (JSON.stringify(known) !== JSON.stringify(this.#known)) this.#options.remember?.(known);
+    this.#known = known;
+  }
+
+  #checkLater(delayMs: number): void {
+    clearTimeout(this.#timer);
+    if (this.#isClosed) return;
+    // The next call reports a failure.
+    this.#timer = setTimeout(() => this.pick(false).catch(() => undefined), delayMs).unref();
+  }
+
+  #open(url: string, mayAsk: boolean): ManagerLink {
+    const { open, timeoutMs } = this.#options;
+    const signal = this.#isClosed ? AbortSignal.abort() : this.#options.signal;
+    const options = { timeoutMs, signal, mayAsk };
+    const link = new ManagerLink(url, (all) => open(url, this.#known, all), options);
+    this.#links.add(link);
+    return link;
+  }
+
+  #drop(link: ManagerLink): void {
+    link.close();
+    this.#links.delete(link);
+  }
+}
+
+/** Reports the first failure in full, and the others briefly. */
+function toOneError(errors: readonly unknown[], hostCount: number): unknown {
+  const [first] = errors;
+  if (!(first instanceof CliError) || first.kind === "interrupted" || hostCount < 2) return first;
+  const others = [...new Set(errors.slice(1).map(describeTrouble))].slice(0, 4).join("; ");
+  const why = `${first.parts.why} (no other manager is available either: ${others})`;
+  return new CliError(first.kind, { ...first.parts, why }, { cause: first });
+}
