@@ -103,7 +103,7 @@ export function checkInStack<Spec extends { readonly annotations: Annotations }>
   if (spec === undefined) return [`the request has no ${title}`];
   const stack = readLabel(spec.annotations.labels, stackLabel);
   const problems = ownsStack(scope, stack)
-    ? rule(spec, { user: scope.user, view: scope.view, stack, path: "" })
+    ? rule(spec, { ...scope, stack, path: "" })
     : [`annotations.labels[${stackLabel}]: ${describeForeignStack(stack, scope)}`];
   return problems.map((text) => `${title} ${spec.annotations.name}: ${text}`);
 }

@@ -69,6 +69,12 @@ test.each([foreign, built, unowned])("a stack runs %s under none of its names", 
   expect(images.filter(isAllowed)).toEqual([]);
 });
 
+test("only a plan may name an image that has not been pushed yet", () => {
+  const image = toPushedReference("new:1", digestOf("9"));
+  const scope = { ...toScope("deployer", "blog"), isDryRun: true };
+  expect([checkImageUse(image, "blog", scope), isAllowed(image)]).toEqual([[], false]);
+});
+
 function show(scope: Scope) {
   const all = store.view().find("resource", { by: "all" });
   return all.flatMap((resource) => showImageRecord(resource, scope) ?? []);

@@ -37,7 +37,7 @@ export const imageRules: RpcRules = {
 };
 
 /** Returns the reasons why a service of the stack may not run the image. A missing image looks like a foreign one. */
-export function checkImageUse(image: string, stack: string, { view }: Scope): Problems {
+export function checkImageUse(image: string, stack: string, { isDryRun, view }: Scope): Problems {
   // An engine runs any image in its cache whose ID starts with such a name.
   if (/^(?:sha256:)?[0-9a-f]+$/.test(image))
     return [`${image} can be an image ID, which needs the admin role; use a name with a tag`];
@@ -49,7 +49,8 @@ export function checkImageUse(image: string, stack: string, { view }: Scope): Pr
   const refusal = `${image} is not an image of stack ${stack} or a shared one; see 'swarmctl image ls'`;
   if (isPushedImage(image)) {
     if (digest === "") return [`${image} needs its digest; see 'swarmctl image ls'`];
-    return isAllowed ? [] : [refusal];
+    // A deployment checks its plan before it pushes its builds.
+    return isAllowed || isDryRun === true ? [] : [refusal];
   }
   // Engines shorten docker.io/swarm.localhost/NAME to the name under which they cache a pushed image.
   if (/(?:^|\/)swarm\.localhost[.:/]/i.test(image) || name.repository === "library/moby-dangling")

@@ -10,6 +10,8 @@ import type { ReadView } from "../store/types.ts";
 export interface Scope {
   readonly user: UserPrincipal;
   readonly view: ReadView;
+  /** Whether the request is a part of a plan, which changes nothing. */
+  readonly isDryRun?: boolean;
 }
 
 /** The core has no compression of its own, and stack revisions are compressed. */

@@ -210,7 +210,7 @@ function checkChanges({ changes }: Changes, scope: RequestScope): Problems {
     .flatMap(listRequests)
     .flatMap(
       ([field, request, rule]) =>
-        rule?.check?.(request, scope) ?? [`${field} needs the admin role`],
+        rule?.check?.(request, { ...scope, isDryRun: true }) ?? [`${field} needs the admin role`],
     );
 }
 
