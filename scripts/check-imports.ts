@@ -14,7 +14,7 @@ export interface Layer {
 const core = "packages/swarmd/src/core";
 const shell = "packages/swarmd/src/shell";
 const swarmctl = "packages/swarmctl/src";
-const remoteAccess = ["client/ssh", "client/failover", "client/contexts"];
+const remoteAccess = ["client/oidc", "client/ssh", "client/failover", "client/contexts"];
 const spec = "@swarmkit/spec";
 const wireTypes = ["@swarmkit/proto/types"];
 
@@ -125,7 +125,7 @@ export const layers: readonly Layer[] = [
   component("node"),
   component("orchestrator"),
   component("images"),
-  component("backup", `${core}/control`, `${core}/images`),
+  component("backup", `${core}/control`, `${core}/images`, `${core}/users`),
   component("role-manager"),
   component("scheduler"),
   component("usage", `${core}/engine-exchange`),

@@ -34,6 +34,7 @@ import { findCluster } from "../store/find-cluster.ts";
 import { createRoot } from "../store/root.ts";
 import { fromSnapshot, toSnapshot } from "../store/snapshot.ts";
 import type { WriteTransaction } from "../store/types.ts";
+import { describeRestoredAccess } from "../users/restore.ts";
 import { listOtherMounts, obstacle } from "./backup-plan.ts";
 import { findStatus } from "./backup-status.ts";
 import { putKit } from "./repository.ts";
@@ -78,7 +79,11 @@ export function prepareRecovery(snapshot: StoreSnapshot, context: RecoveryContex
         error: "",
       });
     putKit(tx, kit, Math.floor(now));
-    const notes = [...disableAutolock(tx), ...awaitData(tx, context)].join("\n");
+    const notes = [
+      ...disableAutolock(tx),
+      ...describeRestoredAccess(tx, now),
+      ...awaitData(tx, context),
+    ].join("\n");
     const source = { backupId: backup.id, savedAt: backup.timeMs };
     putRecord(tx, recoveryRecords, currentKey, { ...newRecovery, ...source, formerNodes, notes });
   });

@@ -14,6 +14,7 @@ import type { Cluster } from "@swarmkit/proto/types";
 import { suspendRepositoryJobs } from "../../../core/backup/recovery.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import { unlockKeyOf } from "../../../core/model/unlock-key.ts";
+import { revokeLogins } from "../../../core/users/restore.ts";
 import { toDiskError } from "../../base/disk-error.ts";
 import { SwarmdError } from "../../base/errors.ts";
 import type { Logger } from "../../base/log.ts";
@@ -177,9 +178,10 @@ async function writeLog(
 ): Promise<void> {
   const { address, nowMs, paths, segmentBytes = segmentBytesDefault } = options;
   const { index, term } = backup.header;
-  const changed = isRecovery
-    ? undefined
-    : suspendRepositoryJobs(backup.store, { index: index + 1, now: nowMs });
+  const stamp = { index: index + 1, now: nowMs };
+  const suspended = isRecovery ? undefined : suspendRepositoryJobs(backup.store, stamp);
+  const access = revokeLogins(suspended ?? backup.store, stamp);
+  const changed = access?.snapshot ?? suspended;
   await createRestoredLog({
     files: systemWalFiles,
     directories: { wal: paths.wal, snapshots: paths.snapshots },
@@ -190,6 +192,11 @@ async function writeLog(
     term,
     store: changed ? getCodec("StoreSnapshot").encode(changed) : backup.storeBytes,
   });
+  if (access === undefined) return;
+  options.log.warn(
+    "these keys and login rules were restored, even if they were revoked after the backup; review them with 'swarmctl user ls --keys' and 'swarmctl login-rule ls'",
+    { keys: access.keys.join(), rules: access.rules.join() },
+  );
 }
 
 function findCluster(backup: Backup, file: string): Cluster {
