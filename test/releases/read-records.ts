@@ -3,6 +3,7 @@
 
 import { getCodec, type Resource } from "../../packages/proto/src/index.ts";
 import { listRecords } from "../../packages/proto/src/records.ts";
+import * as access from "../../packages/spec/src/access/index.ts";
 import { autoscaleRecords } from "../../packages/spec/src/autoscale/index.ts";
 import * as backups from "../../packages/spec/src/backups/index.ts";
 import * as gateway from "../../packages/spec/src/gateway/index.ts";
@@ -59,6 +60,7 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     hold: await read(releases.holdRecords),
     image: await read(imageRecords, (record) => ({ blobs: parseBlobs(record) })),
     imageTag: await read(tagRecords),
+    loginRule: await read(access.loginRuleRecords),
     move: await read(stateful.moveRecords),
     rebalance: await read(rebalanceRecords),
     recovery: await read(backups.recoveryRecords),
@@ -73,6 +75,8 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     run: await read(releases.runRecords),
     slot: await read(stateful.slotRecords),
     stackRevision: (await loadStackHistory(client, "shop")).map(({ resource, ...rest }) => rest),
+    user: await read(access.userRecords),
+    userKey: await read(access.keyRecords),
     volumeCopy: await read(copyRecords),
     volumeLocation: await Promise.all(
       (await volumes.findDataNodes(engines, "Data")).map(async ({ id }) => ({

@@ -45,6 +45,23 @@ export async function writeRecords(release: RunningRelease): Promise<void> {
   await writeImage(release);
   await writeDirectly(release);
   await writeBackupRecords(release);
+  await writeUsers(release);
+}
+
+/** `swarmctl user add` needs the users' listener. Nobody has the key, and the leader never contacts the issuer. */
+async function writeUsers({ control }: RunningRelease): Promise<void> {
+  const rights = {
+    exec: true,
+    routes: ["*.example.test"],
+    ports: ["8000-8010"],
+    workersOnly: true,
+  };
+  const grant = { role: "deployer", stacks: ["shop", "blog"], ...rights };
+  await ask(control, services.Users.AddUser, { name: "ci", grant, keyId: "a".repeat(64) });
+  await ask(control, services.Users.CreateLoginLink, { name: "ci" });
+  const client = { issuer: "https://127.0.0.1:1", clientId: "swarm", scopes: ["groups"] };
+  const rule = { name: "ops", kind: "people", claims: { groups: "ops" }, grant, ...client };
+  await ask(control, services.Users.AddLoginRule, { rule });
 }
 
 async function runCommands({ directory, swarmctl }: RunningRelease): Promise<void> {

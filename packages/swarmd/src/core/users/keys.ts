@@ -1,5 +1,5 @@
 // Registers, revokes and sweeps the records of keys. No timer is involved: every write of this component sweeps.
-import type { User, UserKey } from "@swarmkit/proto/types";
+import type { Resource, User, UserKey } from "@swarmkit/proto/types";
 import {
   type GrantHolder,
   type KeyRecord,
@@ -15,13 +15,7 @@ import type { IdSource } from "../lib/ids.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import type { Principal } from "../model/principal.ts";
-import {
-  changeRecord,
-  findRecord,
-  listRecords,
-  putRecord,
-  removeRecord,
-} from "../records/records.ts";
+import { changeRecord, findRecord, putRecord, removeRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 
 export interface UserContext {
@@ -43,6 +37,9 @@ const recordsMax = 30_000;
 const shortLivedRetentionMs = 2 * hourMs;
 /** Until then, a client is told that its key has expired or been revoked, rather than that it is unknown. */
 const addedRetentionMs = 30 * 24 * hourMs;
+
+/** Every write lists all keys, and parsing thousands of records each time would delay the leader's heartbeats. */
+const parsed = new WeakMap<Resource, Keys[number]>();
 
 export function isShortLived({ origin = "added" }: KeyRecord): boolean {
   return origin !== "added";
@@ -77,9 +74,11 @@ export function checkManagers(view: ReadView): Refusal | undefined {
 
 /** Removes some records that are no longer needed, and returns the others, oldest first. */
 export function sweepKeys(tx: WriteTransaction, wallNow: Millis): Keys {
+  const users = tx.find("resource", { by: "name-prefix", prefix: userRecords.namePrefix });
+  const userIds = new Set(users.map(({ annotations }) => annotations.labels["id"]));
   const isObsolete = (key: KeyRecord): boolean =>
     key.expiresAt === 0
-      ? findHolder(tx, key) === undefined
+      ? !userIds.has(key.holderId)
       : key.expiresAt + (isShortLived(key) ? shortLivedRetentionMs : addedRetentionMs) <= wallNow;
   const keys = listKeys(tx);
   const swept = new Set(keys.filter(([, key]) => isObsolete(key)).slice(0, sweptKeysMax));
@@ -88,7 +87,16 @@ export function sweepKeys(tx: WriteTransaction, wallNow: Millis): Keys {
 }
 
 export function listKeys(view: ReadView): Keys {
-  return [...listRecords(view, keyRecords)].sort(([, a], [, b]) => a.createdAt - b.createdAt);
+  const { namePrefix: prefix } = keyRecords;
+  const entries = view.find("resource", { by: "name-prefix", prefix }).map((resource) => {
+    const entry = parsed.get(resource) ?? [
+      resource.annotations.name.slice(prefix.length),
+      keyRecords.read(resource),
+    ];
+    parsed.set(resource, entry);
+    return entry;
+  });
+  return entries.sort(([, a], [, b]) => a.createdAt - b.createdAt);
 }
 
 /** At the limit of valid keys, the user's oldest short-lived key is revoked to make room. */
@@ -111,7 +119,7 @@ export function registerKey(tx: WriteTransaction, keyId: string, key: KeyRecord)
       `${what} current and recent keys, which is the limit; try again later`,
     );
   }
-  const valid = own.filter(([id]) => isValid(tx, id, wallNow));
+  const valid = own.filter(([id, { isRevoked }]) => !isRevoked && isValid(tx, id, wallNow));
   if (valid.length >= validKeysPerUserMax) {
     const [oldest] = valid.find(([, other]) => isShortLived(other)) ?? [];
     const remedy = `revoke one with 'swarmctl user revoke ${user} --key ID'`;

@@ -77,6 +77,8 @@ export function logInWithToken(
   { wallNow }: UserContext,
 ): Outcome<UserResponse> {
   const { claims, digest, keyId } = login;
+  if (textOf(claims["sub"]) === "")
+    return deny("the token has no subject; check the issuer's settings");
   const chosen = chooseRule(login, tx);
   if (!chosen.ok) return chosen;
   const rule = chosen.value;

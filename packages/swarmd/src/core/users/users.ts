@@ -144,12 +144,15 @@ export function revokeUser(
   tx: WriteTransaction,
   { wallNow }: UserContext,
 ): Outcome<RevokeUserResponse> {
-  const valid = sweepKeys(tx, wallNow).filter(([id]) => isValid(tx, id, wallNow));
-  const found = resolveName(tx, valid, request.name.toLowerCase());
+  const all = sweepKeys(tx, wallNow);
+  const found = resolveName(tx, all, request.name.toLowerCase(), wallNow);
   if (!found.ok) return found;
   const name = found.value;
-  const keys = valid.filter(
-    ([id, key]) => identityOf(key.user) === identityOf(name) && id.startsWith(request.keyId),
+  const keys = all.filter(
+    ([id, key]) =>
+      identityOf(key.user) === identityOf(name) &&
+      id.startsWith(request.keyId) &&
+      isValid(tx, id, wallNow),
   );
   if (request.keyId === "") removeRecord(tx, userRecords, name);
   else if (keys.length !== 1) {
@@ -193,11 +196,12 @@ function checkGrant(grant: Grant = readGrant(noGrantFields)): Outcome<GrantField
 }
 
 /** An added user's name takes precedence over the readable part of a login's name. */
-function resolveName(view: ReadView, keys: Keys, name: string): Outcome<string> {
+function resolveName(view: ReadView, keys: Keys, name: string, wallNow: Millis): Outcome<string> {
   if (findRecord(view, userRecords, name) !== undefined) return succeed(name);
-  const names = keys.map(([, { user }]) => user);
-  const matching = names.filter(
-    (it) => identityOf(it) === identityOf(name) || it.startsWith(`${name}#`),
+  const isNamed = (user: string): boolean =>
+    identityOf(user) === identityOf(name) || user.startsWith(`${name}#`);
+  const matching = keys.flatMap(([id, { user }]) =>
+    isNamed(user) && isValid(view, id, wallNow) ? user : [],
   );
   const [first, ...others] = new Map(matching.map((it) => [identityOf(it), it])).values();
   if (first === undefined) return notFound(name);
