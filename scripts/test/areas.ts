@@ -114,6 +114,13 @@ export const areas: Readonly<Record<string, Area>> = {
     spec("autoscale events"),
     swarmctl("ui"),
   ),
+  logins: area(
+    "users-login",
+    core("users"),
+    shell("manager/login"),
+    spec("access"),
+    swarmctl("client/oidc commands/login commands/login-rule commands/user"),
+  ),
   client: area(
     "exit-codes input-limits shell-completion swarmctl-*",
     swarmctl("cli/command cli/completion cli/program client"),

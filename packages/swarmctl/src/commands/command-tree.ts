@@ -139,6 +139,17 @@ export const nouns: readonly Noun[] = [
     ],
   },
   {
+    name: "login-rule",
+    aliases: [],
+    summary: "Manage who may log in with single sign-on or from CI",
+    verbs: [
+      verb("add", async () => (await import("./login-rule/add.ts")).loginRuleAdd),
+      verb("ls", async () => (await import("./login-rule/ls.ts")).loginRuleLs, "list"),
+      verb("remove", async () => (await import("./login-rule/remove.ts")).loginRuleRemove, "rm"),
+      verb("update", async () => (await import("./login-rule/update.ts")).loginRuleUpdate),
+    ],
+  },
+  {
     name: "network",
     aliases: [],
     summary: "Manage networks",
@@ -243,6 +254,18 @@ export const nouns: readonly Noun[] = [
     ],
   },
   {
+    name: "user",
+    aliases: [],
+    summary: "Manage users and their keys",
+    verbs: [
+      verb("add", async () => (await import("./user/add.ts")).userAdd),
+      verb("add-key", async () => (await import("./user/add-key.ts")).userAddKey),
+      verb("ls", async () => (await import("./user/ls.ts")).userLs, "list"),
+      verb("revoke", async () => (await import("./user/revoke.ts")).userRevoke, "rm"),
+      verb("update", async () => (await import("./user/update.ts")).userUpdate),
+    ],
+  },
+  {
     name: "volume",
     aliases: [],
     summary: "Manage volumes",
@@ -266,10 +289,12 @@ export const topLevelVerbs: readonly Verb[] = [
   verb("doctor", async () => (await import("./doctor.ts")).doctorCommand),
   verb("down", async () => (await import("./down.ts")).downCommand),
   verb("events", async () => (await import("./events.ts")).eventsCommand),
+  verb("login", async () => (await import("./login/login.ts")).loginCommand),
   verb("top", async () => (await import("./top.ts")).topCommand),
   verb("up", async () => (await import("./up.ts")).upCommand),
   verb("version", async () => (await import("./version.ts")).versionCommand),
   verb("web", async () => (await import("./web.ts")).webCommand),
+  verb("whoami", async () => (await import("./whoami.ts")).whoamiCommand),
 ];
 
 /** Whether `word` is the name or an alias of the noun or verb. */

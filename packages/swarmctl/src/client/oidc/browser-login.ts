@@ -1,0 +1,61 @@
+// Runs the code flow in the user's browser, with a redirect to the loopback interface (RFC 8252).
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import type { LoginProvider } from "@swarmkit/proto/types";
+
+export interface BrowserLoginOptions {
+  readonly provider: LoginProvider;
+  readonly nonce: string;
+  /** 0 for any free port. */
+  readonly port: number;
+  readonly signal: AbortSignal;
+  /** Called with the provider's login page. */
+  readonly onUrl: (url: string) => void;
+}
+
+/** Returns the ID token. */
+export async function logInWithBrowser({
+  nonce,
+  onUrl,
+  port,
+  provider,
+  signal,
+}: BrowserLoginOptions): Promise<string> {
+  const { beginCodeFlow } = await import("./code-flow.ts");
+  const server = createServer().listen(port, "127.0.0.1");
+  try {
+    await once(server, "listening");
+    const redirectUri = `http://127.0.0.1:${(server.address() as AddressInfo).port}/callback`;
+    const flow = await beginCodeFlow({ provider, redirectUri, nonce });
+    server.on("request", (request, response) => {
+      const url = URL.parse(request.url ?? "", redirectUri);
+      const headers = { "content-type": "text/plain", connection: "close" };
+      // Any program or web page on this host can send a request, which must not end the login.
+      if (url?.searchParams.get("state") !== flow.state) response.writeHead(404, headers).end();
+      else {
+        response.once("close", () => server.emit("redirect", url.search));
+        response
+          .writeHead(200, headers)
+          .end("You can close this tab. swarmctl shows the result.\n");
+      }
+    });
+    onUrl(flow.url);
+    const [query] = await once(server, "redirect", { signal });
+    return await flow.finish(query);
+  } finally {
+    server.close().closeAllConnections();
+  }
+}
+
+/** Ignores failures, because the user can open the printed URL. */
+export function openBrowser(
+  url: string,
+  environment: Readonly<Record<string, string | undefined>>,
+): void {
+  const program = environment["BROWSER"] || (process.platform === "darwin" ? "open" : "xdg-open");
+  spawn(program, [url], { stdio: "ignore", detached: true })
+    .on("error", () => {})
+    .unref();
+}

@@ -1,0 +1,66 @@
+// The flags that say which tokens a login rule matches.
+import type { LoginRule } from "@swarmkit/proto/types";
+import { refuse } from "@swarmkit/spec/parse";
+import { usageError } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import type { FlagRecords, ListFlag } from "../../cli/command/define-command.ts";
+import { list, textFlag, toggle, value } from "../../cli/flags/flag-records.ts";
+import { noComma } from "../../cli/parse/commas.ts";
+import { parseKeyValues } from "../../cli/parse/key-values.ts";
+import { parseNames, parseText } from "../../cli/parse/text.ts";
+import { readPem } from "../../operations/gateway/read-pem.ts";
+
+export interface IssuerFlags {
+  readonly issuer: string;
+  readonly clientId: string;
+  readonly scope: readonly string[];
+  readonly issuerCa: string;
+  readonly allowBearerTokens: boolean;
+}
+
+export const issuerFlags: FlagRecords<IssuerFlags> = {
+  issuer: textFlag(
+    "url",
+    "issuer of the ID tokens (default for github and gitlab: the hosted service)",
+  ),
+  clientId: textFlag("id", "for people: ID of a public client at the provider"),
+  scope: list(
+    "scope",
+    "for people: scope to request besides openid, email and profile",
+    parseNames,
+  ),
+  issuerCa: value(
+    "file",
+    "CA certificates for the issuer's HTTPS server (default: the system's)",
+    parseText,
+  ),
+  allowBearerTokens: toggle("for CI: accept tokens that are not bound to a key, once each"),
+};
+
+/** Values such as LDAP group names contain commas. */
+export function claimFlag(summary: string): ListFlag<LoginRule["claims"]> {
+  const parse: ListFlag<LoginRule["claims"]>["parse"] = (items) => {
+    const claims = parseKeyValues(items);
+    return !claims.ok || Object.keys(claims.value).length === items.length
+      ? claims
+      : refuse("a rule has one value for each claim", "add a rule for each value");
+  };
+  return { ...list("name=value", summary, parse), commas: noComma };
+}
+
+/** An empty path removes the certificates. */
+export async function readIssuerCa(
+  context: CommandContext,
+  path: string | undefined,
+): Promise<string | undefined> {
+  if (!path) return path;
+  const text = await readPem(context, path);
+  // Only certificates are sent, because the rule's CA is public and the file may also contain a key.
+  const certificates = text.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g);
+  if (certificates !== null) return `${certificates.join("\n")}\n`;
+  throw usageError(
+    `cannot use ${path}`,
+    "it contains no PEM certificate",
+    "use the certificate of the issuer's CA",
+  );
+}

@@ -1,0 +1,22 @@
+import { findNameFault } from "@swarmkit/spec/access";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import {
+  type GrantFlags,
+  grantFlags,
+  readGrantFlags,
+  throwFault,
+} from "../../cli/flags/grant-flags.ts";
+import { issueKey, type KeyFlags, keyFlags } from "./new-key.ts";
+
+export const userAdd: AnyCommand = defineCommand<GrantFlags & KeyFlags>({
+  summary: "Add a user and print its credential",
+  argument: { name: "name" },
+  flags: { ...grantFlags, ...keyFlags },
+  async run(context, { flags, names: [name] }) {
+    throwFault("user add failed", findNameFault(name));
+    const grant = readGrantFlags(flags);
+    await issueKey(context, "user add", flags, (key) =>
+      context.client.call("AddUser", { ...key, name, grant }),
+    );
+  },
+});

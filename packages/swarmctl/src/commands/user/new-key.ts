@@ -1,0 +1,90 @@
+// Creates a user's key on this host. The swarm gets only its ID.
+import type { Timestamp, UserResponse } from "@swarmkit/proto/types";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
+import { CliError } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import type { FlagRecords, FlagValues } from "../../cli/command/define-command.ts";
+import { each, list, value } from "../../cli/flags/flag-records.ts";
+import { parseSince } from "../../cli/parse/since.ts";
+import { formatCredential } from "../../client/tls/credential.ts";
+import { parseTcpUrl } from "../../client/tls/tcp-url.ts";
+import { createUserKey, findKeyId } from "../../client/tls/user-key.ts";
+import { formatExpiry } from "../../format/users.ts";
+import { withOwnRemedy } from "./own-remedy.ts";
+
+export interface KeyFlags {
+  /** In seconds. */
+  readonly expires: number;
+  readonly address: readonly string[];
+}
+
+export const keyFlags: FlagRecords<KeyFlags> = {
+  expires: value(
+    "duration",
+    "lifetime of the key, such as 12h or 90d (default: no expiry)",
+    parseLifetime,
+  ),
+  address: list(
+    "host[:port]",
+    "address to put in the credential (default: the managers' addresses)",
+    each(parseUsersAddress),
+  ),
+};
+
+export function parseUsersAddress(text: string): Parsed<string> {
+  const parsed = parseTcpUrl(text.includes("://") ? text : `tcp://${text}`);
+  return parsed.ok ? parsed : refuse(parsed.why, "use HOST[:PORT]");
+}
+
+/** Prints the credential, and nothing else, on stdout. */
+export async function issueKey(
+  context: CommandContext,
+  command: string,
+  flags: FlagValues<KeyFlags>,
+  register: (key: {
+    readonly keyId: string;
+    readonly expiresAt: Timestamp | undefined;
+  }) => Promise<UserResponse>,
+): Promise<void> {
+  const { managers, rootCertificate: ca } = await context.client
+    .call("ListManagers", {})
+    .catch(withOwnRemedy(command));
+  const listening = managers.flatMap(({ usersAddress }) => usersAddress || []);
+  if (listening.length === 0) {
+    const remedy = "start swarmd on the managers with --listen-users 0.0.0.0:4243, and try again";
+    throw new CliError("failed", {
+      what: `${command} failed`,
+      why: "no manager accepts connections from users",
+      remedy,
+    });
+  }
+  // The address that works from here may be the only one that works from outside.
+  const addresses = flags.address?.length
+    ? flags.address
+    : [...new Set([context.findPlace().address ?? [], listening].flat())];
+  const key = createUserKey();
+  const expiresAt =
+    flags.expires === undefined
+      ? undefined
+      : { seconds: Math.ceil(context.now() / 1000) + flags.expires, nanos: 0 };
+  const { user } = await register({ keyId: findKeyId(key), expiresAt }).catch(
+    withOwnRemedy(command),
+  );
+  context.write(`${formatCredential({ key, addresses, ca })}\n`);
+  const expiry =
+    user?.keys[0] && expiresAt
+      ? `expires ${formatExpiry(user.keys[0], context.now())}`
+      : "does not expire";
+  context.tell(
+    `This credential of ${user?.name} is a secret, is shown only once, and ${expiry}.\n` +
+      "Set it as $SWARM_CREDENTIAL, or save it with 'swarmctl context create NAME --credential-file FILE'.\n",
+  );
+}
+
+function parseLifetime(text: string): Parsed<number> {
+  const parsed = parseSince(text);
+  const seconds = parsed.ok && parsed.value.kind === "ago" ? parsed.value.duration.seconds : 0;
+  return seconds > 0
+    ? accept(seconds)
+    : refuse("it is not a duration of at least a second", "use a value such as 12h or 90d");
+}
