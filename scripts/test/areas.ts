@@ -109,8 +109,8 @@ export const areas: Readonly<Record<string, Area>> = {
   ),
   monitoring: area(
     "event-history monitoring usage view-session web-page *metrics",
-    core("autoscale events usage watch"),
-    shell("base/debug base/metrics manager/usage worker/usage"),
+    core("audit autoscale events usage watch"),
+    shell("base/debug base/metrics manager/audit manager/usage worker/usage"),
     spec("autoscale events"),
     swarmctl("ui"),
   ),

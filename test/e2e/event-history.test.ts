@@ -38,6 +38,7 @@ test("the history survives compaction, a leader change and a crash of all manage
   await local.mustCtlOn(leader, "service", "rm", "missed-0");
   const { stdout: history } = await read(leader);
   expect(history.match(/"action":"create"/g)).toHaveLength(122);
+  expect(history.match(/"action":"(?:create|remove)".*"author":"root"/g)).toHaveLength(124);
 
   await world.restart(lagging);
   await expectHistory(lagging, history);

@@ -3,16 +3,16 @@
 // private network and mount namespaces.
 import { readdirSync } from "node:fs";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import {
-  getCodec,
-  type InternalRaftRequest,
-  type StoreAction,
-} from "../../packages/proto/src/index.ts";
+import { getCodec, type StoreAction } from "../../packages/proto/src/index.ts";
 import { parseUnlockKey } from "../../packages/swarmd/src/core/model/unlock-key.ts";
 import type { AppliedEntry } from "../../packages/swarmd/src/core/replica/replica-host.ts";
 import { KeyStore } from "../../packages/swarmd/src/shell/identity/keys/key-store.ts";
 import { statePaths } from "../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";
 import { openKeyStore } from "../../packages/swarmd/src/shell/identity/testing/open-key-store.ts";
+import {
+  encodeAction,
+  encodeRaftEntry,
+} from "../../packages/swarmd/src/shell/manager/raft/raft-entry.ts";
 import {
   openLeader,
   RecordingHost,
@@ -150,9 +150,9 @@ class StoreHost extends RecordingHost {
     const copy = structuredClone(found) as Record<string, unknown> & AnyObject;
     const spec = { ...copy.spec, annotations: { ...copy.spec?.annotations, name: copyName } };
     const config = { ...copy, id: "0123456789abcdefghijklmno", spec };
-    const codec = getCodec("InternalRaftRequest");
     const action = { action: "STORE_ACTION_CREATE", config } as unknown as StoreAction;
-    return codec.encode({ id: "7", action: [action] } as InternalRaftRequest);
+    // Go SwarmKit must skip the author.
+    return encodeRaftEntry(7n, [encodeAction(action)], [{ start: 0, end: 1, author: "alice" }]);
   }
 
   private table(name: string): Record<string, AnyObject> {

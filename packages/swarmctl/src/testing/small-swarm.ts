@@ -7,6 +7,7 @@ import { featureLabel } from "@swarmkit/spec/policies";
 import { aNode, aService, aTask, secondsAgo, statefulEngine, testNowMs } from "./builders.ts";
 import type { FakeEngineReply, Handlers } from "./fake-client.ts";
 import { fakeCluster } from "./fake-cluster.ts";
+import { smallAudit } from "./small-audit.ts";
 
 const [manager1, worker1, waiting] = [
   "n9w4ro86mok154pgz60n2acew",
@@ -181,6 +182,7 @@ const engineStats = {
 };
 
 export const smallSwarm: Handlers = {
+  ListAudit: () => smallAudit,
   status: { state: "manager", managers: [], nodeId: manager1, isRegistered: true },
   ...fakeCluster({
     nodes,
