@@ -108,7 +108,6 @@ export const layers: readonly Layer[] = [
   },
   component("agent"),
   component("allocator"),
-  component("audit", `${core}/access`, `${core}/events`),
   component("autoscale"),
   component("ca"),
   component("control", `${core}/container`),
@@ -136,6 +135,7 @@ export const layers: readonly Layer[] = [
     mayImportTypes: [...wireTypes, "@swarmkit/proto"],
   },
   component("users", `${core}/access`),
+  component("audit", `${core}/access`, `${core}/events`),
   // The only layer that knows which components run on the leader.
   component(
     "leader",

@@ -1,5 +1,8 @@
 // What a user or a login rule may do. docs/reference/security.md describes the roles.
 
+/** The author of changes through the control socket or a read-write Docker API socket. */
+export const rootAuthor = "root";
+
 export const roles = ["viewer", "deployer", "admin"] as const;
 
 export type Role = (typeof roles)[number];

@@ -7,6 +7,7 @@ export {
   type Role,
   readGrant,
   roles,
+  rootAuthor,
   toGrantFields,
 } from "./grant.ts";
 export {

@@ -49,7 +49,6 @@ export {
   revisionKey,
   revisionRecords,
   revisionsMax,
-  rootAuthor,
   toRevisionPayload,
   withoutCredentials,
 } from "./revisions.ts";

@@ -2,6 +2,7 @@
 // never updated has none. The current revision is the service itself.
 
 import type { Any, Resource, Service, ServiceSpec } from "@swarmkit/proto/types";
+import { rootAuthor } from "../access/grant.ts";
 import { resourceKinds, serviceMarkers } from "../labels.ts";
 import { canaryWeightPolicy } from "../policies/release-policies.ts";
 import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
@@ -13,9 +14,6 @@ import { readSpecPayload, toSpecPayload } from "./versions.ts";
 export const revisionsMax = 10;
 /** A larger spec is not kept, so that an update still fits in a Raft entry. */
 export const revisionBytesMax: number = 128 * 1024;
-
-/** The author of changes through the control socket or a read-write Docker API socket. */
-export const rootAuthor = "root";
 
 export type RevisionOutcome =
   | "deployed"

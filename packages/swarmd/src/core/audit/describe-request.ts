@@ -17,6 +17,7 @@ export interface NamingFields extends Partial<Readonly<Record<`${TableName}Id`, 
   readonly annotations?: Annotations;
   readonly kind?: string;
   readonly name?: string;
+  readonly stack?: string;
   readonly host?: string;
   readonly rule?: string | { readonly name: string };
 }
@@ -45,6 +46,7 @@ const typesByRpc: ReadonlyMap<string, AuditType> = new Map([
   // CommitImage stands for the upload.
   ["PushBlob", undefined],
   ["CreateLoginLink", "change"],
+  ["ListRootCertificates", undefined],
   ["Logout", "change"],
 ]);
 
@@ -110,7 +112,7 @@ export function describeRequest(
     if (id) return describeStored(table, id, before, after);
   }
   const annotations = request.spec?.annotations ?? request.annotations;
-  const stack = annotations?.labels[stackLabel];
+  const stack = annotations?.labels[stackLabel] ?? request.stack;
   return { kind: action.resource, name: annotations?.name ?? name ?? host, stack };
 }
 

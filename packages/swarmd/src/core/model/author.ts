@@ -1,4 +1,4 @@
-import { rootAuthor } from "@swarmkit/spec/releases";
+import { rootAuthor } from "@swarmkit/spec/access";
 import type { Principal } from "./principal.ts";
 
 /**

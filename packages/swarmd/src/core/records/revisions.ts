@@ -1,5 +1,6 @@
 // Writes a service's history, in the transaction that replaces its spec.
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import { rootAuthor } from "@swarmkit/spec/access";
 import {
   describeCurrent,
   digestRevision,
@@ -9,7 +10,6 @@ import {
   revisionKey,
   revisionRecords,
   revisionsMax,
-  rootAuthor,
   toRevisionPayload,
 } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";

@@ -12,6 +12,7 @@ import {
 } from "@swarmkit/spec/images";
 import { toImageScope } from "../../../core/images/image-owners.ts";
 import { checkTarget, listStackBlobs, recordImage } from "../../../core/images/pushed-images.ts";
+import { authorOf } from "../../../core/model/author.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import type { BlobPeers } from "../images/blob-peers.ts";
 import type { StoreClient } from "../store/store-client.ts";
@@ -71,8 +72,10 @@ export async function commitImage(
   // The connection of a revoked user is closed, possibly during the replication.
   if (isDeployer) signal.throwIfAborted();
   unwrap(
-    await store.write((transaction) =>
-      recordImage(transaction, { name, digest, platform, blobs }, wallNow(), target),
+    await store.write(
+      (transaction) =>
+        recordImage(transaction, { name, digest, platform, blobs }, wallNow(), target),
+      authorOf(caller.principal),
     ),
   );
   return { image: toPushedReference(name, digest), needsProofs: false };

@@ -85,6 +85,7 @@ test("every RPC that changes or reveals something is recorded, unless it is list
     Login: "not a login without a token",
     WhoAmI: "a read",
     ListManagers: "a read",
+    ListRootCertificates: "a read",
   };
   await addUser("ann");
   const names = allRpcs.filter((name) => {
@@ -102,7 +103,7 @@ test("every RPC that changes or reveals something is recorded, unless it is list
 
 test("every refusal of an unknown key is recorded", async () => {
   await addUser("ann");
-  const names = allRpcs.filter((name) => name !== "Login");
+  const names = allRpcs.filter((name) => rpcTable[name].verb !== "login");
   await callAll("nobody", names);
   const entries = await list({ types: ["refusal"] });
   expect(entries.map(({ request }) => request).sort()).toEqual(names.toSorted());

@@ -1,5 +1,5 @@
 // Records the outcome of an RPC in the audit log.
-import type { LoginRequest, LoginResponse } from "@swarmkit/proto/types";
+import type { CommitImageResponse, LoginRequest, LoginResponse } from "@swarmkit/proto/types";
 import type { Action } from "../../../core/access/action.ts";
 import {
   describeRequest,
@@ -50,6 +50,8 @@ function begin({ audit }: Apis, action: Action, request: NamingFields, { caller 
     const type = result === "permission-denied" && listedAs !== "login" ? "refusal" : listedAs;
     // Another manager gets the request again, and records it.
     if (type === undefined || result === "not-leader") return;
+    // The client repeats this request with the proofs, and only that changes anything.
+    if ((response as Partial<CommitImageResponse> | undefined)?.needsProofs === true) return;
     if (type === "login") {
       const { idToken, linkToken } = request as LoginRequest;
       const user = (response as LoginResponse | undefined)?.user?.name;
@@ -75,13 +77,14 @@ async function* finishAfter(
 ): AsyncGenerator<unknown, void, undefined> {
   // A client that stops reading has still received a part.
   let result = "ok";
+  let last: unknown;
   try {
-    yield* messages;
+    for await (last of messages) yield last;
   } catch (error) {
     result = codeOf(error);
     throw error;
   } finally {
-    finish(result);
+    finish(result, last);
   }
 }
 
