@@ -34,6 +34,7 @@ import { measureScaleUsage } from "./bench/scale-usage.ts";
 import { measureScheduling } from "./bench/scheduling.ts";
 import { measureTopKeys } from "./bench/top-keys.ts";
 import { measureUsageSampling } from "./bench/usage-sampling.ts";
+import { measureUsers } from "./bench/users.ts";
 import { measureVolumeMove } from "./bench/volume-move.ts";
 import { measureWebPage } from "./bench/web-page.ts";
 import { type World, withWorld } from "./bench/world.ts";
@@ -91,6 +92,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   "event-history": measureEventHistory,
   scheduling: measureScheduling,
   "top-keys": measureTopKeys,
+  users: measureUsers,
   "volume-move": paired(measureVolumeMove),
   "web-page": measureWebPage,
 };

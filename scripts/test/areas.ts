@@ -115,8 +115,8 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("ui"),
   ),
   logins: area(
-    "users-login",
-    core("users"),
+    "user-roles users-login",
+    core("access users"),
     shell("manager/login"),
     spec("access"),
     swarmctl("client/oidc commands/login commands/login-rule commands/user"),

@@ -6,7 +6,7 @@ import {
   type RpcResponse,
   rpcs,
 } from "@swarmkit/proto";
-import type { DeepPartial, ServiceSpec } from "@swarmkit/proto/types";
+import type { Annotations, DeepPartial, ServiceSpec } from "@swarmkit/proto/types";
 import type { Grant } from "@swarmkit/spec/access";
 import { stackLabel } from "@swarmkit/spec/stack";
 import type { Caller } from "../core/ca/authorize.ts";
@@ -37,7 +37,7 @@ export function inStack(
   stack: string,
   name: string,
   labels: Readonly<Record<string, string>> = {},
-) {
+): Pick<Annotations, "name" | "labels"> {
   return { name: `${stack}_${name}`, labels: { [stackLabel]: stack, ...labels } };
 }
 

@@ -79,24 +79,21 @@ export function isNameOf(view: ReadView, stack: string, name: string): boolean {
   return name.startsWith(`${stack}_`) && findRivalStack(view, stack, name) === undefined;
 }
 
-/**
- * Returns another stack that has a better claim to a name with this stack's prefix. `shop_eu_db` belongs to `shop_eu`
- * if that stack exists, and not to `shop`. Names ignore case, so `Shop` is a rival too.
- */
+/** `shop_eu_db` has the prefix of the stack `shop`, but belongs to `shop_eu` if that stack exists. Returns such a stack. */
 export function findRivalStack(view: ReadView, stack: string, name: string): string | undefined {
-  const lowercase = name.toLowerCase();
-  return [...listStacksUnder(view, stack)].find(
-    (other) =>
-      other !== stack &&
-      other.length >= stack.length &&
-      lowercase.startsWith(`${other.toLowerCase()}_`),
-  );
+  return [...name.matchAll(/_/g)]
+    .filter(({ index }) => index > stack.length)
+    .flatMap(({ index }) => listSpellings(view, name.slice(0, index)))[0];
 }
 
-function listStacksUnder(view: ReadView, stack: string): ReadonlySet<string> {
+/** Returns the existing stacks that have this name, in any case. */
+export function listSpellings(view: ReadView, stack: string): readonly string[] {
   const query = { by: "name-prefix", prefix: `${stack}_` } as const;
   const labeled = namedTables.flatMap((table) =>
     view.find(table, query).flatMap((object) => stackOf(object) ?? []),
   );
-  return new Set([...labeled, ...listRecords(view, deploymentRecords, `${stack}_`).keys()]);
+  const deployed = listRecords(view, deploymentRecords, stack).keys();
+  return [...new Set([...labeled, ...deployed])].filter(
+    (other) => other.toLowerCase() === stack.toLowerCase(),
+  );
 }

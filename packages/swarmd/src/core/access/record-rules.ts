@@ -14,7 +14,7 @@ import type { ReadView } from "../store/types.ts";
 import { describeForeignStack } from "./field-rules.ts";
 import { hideInServiceSpec } from "./hide-secrets.ts";
 import { showImageRecord } from "./image-rules.ts";
-import { ownsName, ownsServiceId, ownsServiceName, ownsStack } from "./ownership.ts";
+import { listSpellings, ownsName, ownsServiceId, ownsServiceName, ownsStack } from "./ownership.ts";
 import type { Problems, RequestScope, Scope } from "./scope.ts";
 import { checkSnapshot, confineSnapshot } from "./snapshot-rules.ts";
 
@@ -116,6 +116,12 @@ export function checkRecordWrite(
   if (kind === messageRecords)
     return ownsServiceId(scope, owner) ? [] : [`record ${name} is outside the user's stacks`];
   if (!ownsStack(scope, owner)) return [describeForeignStack(owner, scope)];
+  // The names of records ignore case, so the two stacks would share one history.
+  const twin = listSpellings(scope.view, owner).find((other) => other !== owner);
+  if (twin !== undefined)
+    return [
+      `stack ${owner} differs only in case from stack ${twin}, so deploying it needs the admin role`,
+    ];
   return kind === stackRecords ? checkSnapshot(owner, payload, old, scope) : [];
 }
 

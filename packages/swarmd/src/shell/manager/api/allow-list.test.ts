@@ -265,7 +265,9 @@ describe("records", () => {
     // image-rules.test.ts covers the owners of images.
     image: [["blog"], "viewer"],
     imageTag: [["blog"], "viewer"],
-    ...Object.fromEntries(words("loginRule user userKey").map((kind) => [kind, [["ci"], ""]])),
+    ...Object.fromEntries(
+      words("loginRule retiredRoot user userKey").map((kind) => [kind, [["ci"], ""]]),
+    ),
   };
 
   test("every kind is listed", () => {

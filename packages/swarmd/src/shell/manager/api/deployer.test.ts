@@ -103,6 +103,11 @@ describe("a service that needs the admin role", () => {
       );
     });
 
+    test("cannot be planted through a stack name in another case", async () => {
+      await createAsRoot(aStackService("Shop", "web"));
+      await expect(record([])).rejects.toThrow("differs only in case from stack Shop");
+    });
+
     test("can be recorded as it is, while the deployer's services are confined", async () => {
       const { spec } = await createAsRoot(aStackService("shop", "agent", hostMount));
       const { resource } = await record([spec, aStackService("shop", "web")]);
