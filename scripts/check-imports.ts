@@ -132,7 +132,7 @@ export const layers: readonly Layer[] = [
   // Redacts the objects of the Control API and the Docker API.
   {
     ...component("access", `${core}/control`, `${core}/docker-api`, `${core}/images`),
-    mayImportTypes: [...wireTypes, "@swarmkit/proto"],
+    mayImportTypes: [...wireTypes, "@swarmkit/proto", `${core}/engine-exchange`],
   },
   component("users", `${core}/access`),
   component("audit", `${core}/access`, `${core}/events`),

@@ -122,7 +122,14 @@ async function startEngineManager(nodeId: string, log: Logger): Promise<WorldMan
   const manager = await startManager({
     nodeId,
     add: (server, options) => {
-      engines ??= new EngineApi({ exchanges, leader: options.leader, authorization, log });
+      engines ??= new EngineApi({
+        exchanges,
+        leader: options.leader,
+        authorization,
+        audit: { record: () => undefined },
+        view: () => client.view(),
+        log,
+      });
       addApis(server, { engines, exchanges }, { ...options, log });
     },
   });

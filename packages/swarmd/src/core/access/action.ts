@@ -51,4 +51,6 @@ export interface Action {
   readonly name: string;
   /** The message that an RPC returns. Undefined for an HTTP request, whose handler applies the redaction. */
   readonly response?: MessageName;
+  /** The method and path pattern of a Docker API route, such as `GET /services/{id}`. */
+  readonly route?: string;
 }

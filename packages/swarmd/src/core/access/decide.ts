@@ -5,6 +5,7 @@ import type { ReadView } from "../store/types.ts";
 import type { Action } from "./action.ts";
 import { canHideSecrets } from "./hide-secrets.ts";
 import { type Redaction, unredacted, withoutSecrets } from "./redaction.ts";
+import { decideRoute } from "./route-actions.ts";
 import { rpcRules } from "./rpc-rules.ts";
 import { deny, findRule, type Gzip, type Rule } from "./scope.ts";
 
@@ -32,6 +33,7 @@ export function decide(principal: Principal, action: Action, target?: Target): O
   if (principal.kind === "guest") return verb === "login" ? unrestricted : forbid(principal.reason);
   if (verb === "participate") return forbid(`${name}: only nodes may make this request`);
   if (principal.kind === "read-only") return decideForReadOnly(action);
+  if (action.route !== undefined) return decideRoute(principal, action.route);
   if (principal.role === "admin" || verb === "identify" || verb === "login") return unrestricted;
   return decideForUser(principal, action, target);
 }

@@ -57,11 +57,7 @@ export interface ContainerCounts {
   readonly stopped: number;
 }
 
-export function countTaskContainers(
-  view: ReadView,
-  skippedNodeIds: ReadonlySet<string>,
-): ContainerCounts {
-  const tasks = view.find("task", { by: "all" }).filter((it) => !skippedNodeIds.has(it.nodeId));
+export function countTaskContainers(tasks: readonly Task[]): ContainerCounts {
   const created = tasks.filter(({ status }) => status.container !== undefined);
   const running = created.filter(({ status }) => status.state === "RUNNING").length;
   return { running, stopped: created.length - running };

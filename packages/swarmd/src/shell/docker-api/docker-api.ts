@@ -1,4 +1,4 @@
-import type { Server } from "node:net";
+import type { Server, Socket } from "node:net";
 import type { ClusterEvent } from "../../core/docker-api/events.ts";
 import type { Load } from "../../core/lib/load.ts";
 import { formatHostPort } from "../base/address.ts";
@@ -9,6 +9,7 @@ import type { DockerApiAddress } from "../base/swarmd-flags.ts";
 import { createSocketDirectory, listenOnSocket } from "../base/unix-socket.ts";
 import { containerRoutes } from "./containers/container-routes.ts";
 import { EngineEvents } from "./containers/engine-events.ts";
+import { admitUser, type KeyPeer } from "./http/admit-user.ts";
 import { ApiServer } from "./http/api-server.ts";
 import type { AuthorizationPlugins } from "./http/authorization.ts";
 import type { Route } from "./http/route.ts";
@@ -39,7 +40,9 @@ export class DockerApi {
   readonly #options: DockerApiOptions;
   readonly #servers: ApiServer[] = [];
   readonly #feed: EventFeed;
+  readonly #routes: readonly Route[];
   readonly #closing = new AbortController();
+  #userServer: ApiServer | undefined;
 
   constructor(options: DockerApiOptions) {
     this.#options = options;
@@ -47,6 +50,7 @@ export class DockerApi {
     const publish = (event: ClusterEvent): void => this.#feed.publish(event);
     const engines = new EngineEvents({ ...options, manager, publish });
     this.#feed = new EventFeed({ ...options, manager, listenToEngines: () => engines.listen() });
+    this.#routes = listRoutes(options.node, this.#feed);
   }
 
   /** Connection usage, summed over all listeners. */
@@ -58,8 +62,8 @@ export class DockerApi {
 
   /** Starts the listeners. Rejects with a `SwarmdError`. */
   async open(): Promise<void> {
-    const { addresses, authorization, log, node, ready } = this.#options;
-    const routes = listRoutes(node, this.#feed);
+    const { addresses, authorization, log, ready } = this.#options;
+    const routes = this.#routes;
     void this.#feed.follow(this.#closing.signal);
     for (const address of addresses) {
       const tls = address.kind === "tcp" ? address.tls : undefined;
@@ -78,14 +82,32 @@ export class DockerApi {
     }
   }
 
+  /** Serves a connection of the users' port, whose listener limits the connections. Call `open` first. */
+  accept(socket: Socket, peer: KeyPeer): void {
+    const { authorization, log, node, ready } = this.#options;
+    this.#userServer ??= new ApiServer({
+      routes: this.#routes,
+      authorization,
+      ready,
+      log,
+      isReadOnly: false,
+      isForUsers: true,
+    });
+    this.#userServer.accept(socket, {
+      address: peer.address,
+      admit: (action) => admitUser(node.manager(), peer, action),
+    });
+  }
+
   close(): void {
     this.#closing.abort();
+    this.#userServer?.close();
     for (const server of this.#servers) server.close();
     this.#options.authorization?.close();
   }
 }
 
-function listRoutes(node: DockerApiNode, feed: EventFeed): readonly Route[] {
+export function listRoutes(node: DockerApiNode, feed: EventFeed): readonly Route[] {
   return [
     ...swarmRoutes(node),
     ...nodeRoutes(node),

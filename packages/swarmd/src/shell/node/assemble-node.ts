@@ -22,6 +22,7 @@ import {
 } from "../identity/state-dir/raft-state.ts";
 import type { StatePaths } from "../identity/state-dir/state-paths.ts";
 import type { Manager } from "../manager/manager.ts";
+import type { ManagerOptions } from "../manager/manager-options.ts";
 import type { StoragePlugins } from "../plugins/csi/storage-plugins.ts";
 import type { Executor } from "../worker/executor/port.ts";
 import { createPluginFinder, createStoragePlugins } from "./create-plugin-finder.ts";
@@ -49,6 +50,7 @@ export interface AssemblyOptions {
   readonly fatal: (error: Error) => void;
   /** Stops all tasks once the node is no longer a swarm member. */
   readonly endTasks: () => Promise<void>;
+  readonly serveDockerApi: NonNullable<ManagerOptions["serveDockerApi"]>;
   /** Called with each manager that the supervisor creates. */
   readonly managerCreated: (manager: Manager) => void;
 }
@@ -149,6 +151,7 @@ function createSupervisor(
         meter,
         log,
         fatal,
+        serveDockerApi: options.serveDockerApi,
         removed: () => end("removed"),
         copied: () => end("copied"),
         renewCertificate: () => renewer.force(),

@@ -17,14 +17,12 @@ export interface DockerApiParts extends Pick<DockerApiNode, "manager" | "leave">
   readonly ready: Promise<void>;
 }
 
-/** Returns undefined unless a flag enables the API. */
 export async function createDockerApi(
   flags: SwarmdFlags,
   { engineSocket, leave, manager, ready, route, security }: DockerApiParts,
   log: Logger,
-): Promise<DockerApi | undefined> {
+): Promise<DockerApi> {
   const { listenDockerApi: addresses = [], dockerApiAuthorization: plugins = [] } = flags;
-  if (addresses.length === 0) return undefined;
   const { DockerApi } = await import("../docker-api/docker-api.ts");
   const { AuthorizationPlugins } = await import("../docker-api/http/authorization.ts");
   const status = (): NodeFacts => {

@@ -2,6 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
+import type { Socket } from "node:net";
 import { getCodec } from "@swarmkit/proto";
 import type { LeaveSwarmRequest, LeaveSwarmResponse, Task } from "@swarmkit/proto/types";
 import { formatId, idEntropyBytes } from "../../core/lib/ids.ts";
@@ -15,6 +16,7 @@ import type { Logger } from "../base/log.ts";
 import type { SwarmdFlags } from "../base/swarmd-flags.ts";
 import { createSocketDirectory, isRuntimePath } from "../base/unix-socket.ts";
 import type { DockerApi } from "../docker-api/docker-api.ts";
+import type { KeyPeer } from "../docker-api/http/admit-user.ts";
 import { SwarmGossip } from "../gossip/swarm-gossip.ts";
 import { readCertificateFacts } from "../identity/node-identity.ts";
 import { SecurityConfig } from "../identity/security-config.ts";
@@ -63,6 +65,7 @@ export class SwarmNode {
   readonly #ready = Promise.withResolvers<void>();
   #nodeSocket: NodeSocket | undefined;
   #dockerApi: DockerApi | undefined;
+  #dockerApiOpened: Promise<void> | undefined;
   #manager: Manager | undefined;
   #stateDir: StateDir | undefined;
   #executor: Executor | undefined;
@@ -148,6 +151,29 @@ export class SwarmNode {
 
   /** Runs before the agent starts, because a task that mounts the socket is rejected if the file does not exist. */
   async #serveDockerApi(parts: NodeParts): Promise<void> {
+    const { listenDockerApi: addresses = [] } = this.#options.flags;
+    if (addresses.length === 0) return;
+    this.#dockerApiOpened = this.#openDockerApi(parts);
+    await this.#dockerApiOpened;
+    for (const address of addresses) {
+      if (address.kind === "unix") parts.executor.socketCreated?.(address.path);
+    }
+  }
+
+  /** Unless a socket needs the Docker API, it is loaded for the first connection. */
+  async #serveUser(socket: Socket, peer: KeyPeer): Promise<void> {
+    try {
+      await this.#ready.promise;
+      this.#dockerApiOpened ??= this.#parts && this.#openDockerApi(this.#parts);
+      await this.#dockerApiOpened;
+    } catch (error) {
+      this.#options.log.warn("cannot serve the Docker API to a user", { error: String(error) });
+    }
+    if (this.#dockerApi === undefined || socket.destroyed) socket.destroy();
+    else this.#dockerApi.accept(socket, peer);
+  }
+
+  async #openDockerApi(parts: NodeParts): Promise<void> {
     const { flags, log } = this.#options;
     const { executor, route, security, supervisor } = parts;
     const leave = (request: LeaveSwarmRequest): Promise<Outcome<LeaveSwarmResponse>> =>
@@ -157,10 +183,7 @@ export class SwarmNode {
     const ready = this.#ready.promise;
     const access = { security, route, manager, leave, ready, engineSocket: executor.engineSocket };
     this.#dockerApi = await createDockerApi(flags, access, log);
-    await this.#dockerApi?.open();
-    for (const address of flags.listenDockerApi ?? []) {
-      if (address.kind === "unix") executor.socketCreated?.(address.path);
-    }
+    await this.#dockerApi.open();
   }
 
   async #leave(request: LeaveSwarmRequest, parts: NodeParts): Promise<Outcome<LeaveSwarmResponse>> {
@@ -201,7 +224,7 @@ export class SwarmNode {
       const { nodeId, organization: swarmId, role } = security.identity;
       const facts = this.#executor?.networks?.facts;
       const networks = facts === undefined ? {} : { networks: facts };
-      const loads = this.#dockerApi === undefined ? [] : [this.#dockerApi.load];
+      const loads = this.#dockerApi?.load.max ? [this.#dockerApi.load] : [];
       return {
         nodeId,
         swarmId,
@@ -289,6 +312,7 @@ export class SwarmNode {
       ids,
       fatal,
       endTasks: () => this.#endTasks(),
+      serveDockerApi: (socket, peer) => void this.#serveUser(socket, peer),
       managerCreated: (manager) => {
         this.#manager = manager;
       },

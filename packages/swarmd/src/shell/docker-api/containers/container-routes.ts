@@ -1,7 +1,7 @@
 // Container routes that present the containers of all nodes as if they ran on one engine.
 import { type Answer, answerPlainJson } from "../http/answer.ts";
 import { ApiProblem } from "../http/api-problem.ts";
-import type { ApiCall, Route } from "../http/route.ts";
+import { type ApiCall, isDeployer, type Route } from "../http/route.ts";
 import type { DockerApiNode } from "../swarm/context.ts";
 import type { EventFeed } from "../swarm/event-feed.ts";
 import { eventRoutes } from "../swarm/events.ts";
@@ -47,7 +47,7 @@ export function containerRoutes(node: DockerApiNode, feed: EventFeed): readonly 
     ...systemRoutes(node, (call) => countContainers(open(call))),
     loginRoute(node),
     ...refusalRoutes(),
-    ...eventRoutes(feed, (call, span) => findPastEvents(open(call), span)),
+    ...eventRoutes(node, feed, (call, span) => findPastEvents(open(call), span)),
   ];
   return routes.map((route) => withWorkerAnswer(node, route));
 }
@@ -73,9 +73,10 @@ function execRoutes(open: (call: ApiCall) => Engines, memory: EngineMemory): rea
   }));
 }
 
-/** Finds the node of an exec instance that was created through another manager. */
+/** Finds the node of an exec instance that was created through another manager, which a deployer cannot use. */
 async function findExec(engines: Engines, id: string): Promise<string> {
-  const { answers } = await engines.askAll(`/exec/${encodeURIComponent(id)}/json`);
+  const path = `/exec/${encodeURIComponent(id)}/json`;
+  const { answers } = isDeployer(engines.call) ? { answers: [] } : await engines.askAll(path);
   const [found] = answers;
   if (found === undefined) throw new ApiProblem(404, `No such exec instance: ${id}`);
   return found.node.id;

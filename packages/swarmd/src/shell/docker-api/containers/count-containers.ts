@@ -1,6 +1,7 @@
 // The container and image counts of `docker info`.
 import { countTaskContainers } from "../../../core/docker-api/store-usage.ts";
 import type { Millis } from "../../../core/lib/time.ts";
+import { isDeployer } from "../http/route.ts";
 import type { SystemCounts } from "../swarm/system.ts";
 import type { Engines } from "./engines.ts";
 import { type ListedImage, sum } from "./images.ts";
@@ -16,15 +17,22 @@ type EngineCounts = Pick<
 >;
 
 export async function countContainers(engines: Engines): Promise<SystemCounts> {
-  const isSmall = (await engines.nodes()).length <= askedNodesMax;
+  const isConfined = isDeployer(engines.call);
+  const isAsked = !isConfined && (await engines.nodes()).length <= askedNodesMax;
   const signal = AbortSignal.any([engines.call.signal, AbortSignal.timeout(countMsMax)]);
   const brief = engines.with({ signal });
   const [infos, images] = await Promise.all([
-    isSmall ? brief.askAll<EngineCounts>("/info") : { answers: [] },
-    isSmall ? brief.askAll<readonly ListedImage[]>("/images/json") : { answers: [] },
+    isAsked ? brief.askAll<EngineCounts>("/info") : { answers: [] },
+    isAsked ? brief.askAll<readonly ListedImage[]>("/images/json") : { answers: [] },
   ]);
   const askedIds = new Set(infos.answers.map(({ node }) => node.id));
-  const tasks = engines.swarm.measure((view) => countTaskContainers(view, askedIds));
+  const tasks = isConfined
+    ? countTaskContainers((await engines.swarm.call("ListTasks")).tasks)
+    : engines.swarm.measure((view) =>
+        countTaskContainers(
+          view.find("task", { by: "all" }).filter((it) => !askedIds.has(it.nodeId)),
+        ),
+      );
   const total = (key: keyof EngineCounts): number =>
     sum(infos.answers.map(({ value }) => value[key]));
   const counts = {

@@ -1,7 +1,9 @@
 // Finds a container on any node by `NAME`, `NODE/NAME`, ID, ID prefix or task name.
 import type { Service, Task } from "@swarmkit/proto/types";
+import { taskName } from "@swarmkit/spec";
 import { hostOf } from "../../../core/model/engine-support.ts";
 import { ApiProblem } from "../http/api-problem.ts";
+import { isDeployer } from "../http/route.ts";
 import { findObject } from "../swarm/find-object.ts";
 import type { Engines } from "./engines.ts";
 import type { ContainerPlace, InspectedContainer } from "./inspected-container.ts";
@@ -20,6 +22,7 @@ const wholeId = /^[0-9a-f]{64}$/;
 export async function locateContainer(engines: Engines, word: string): Promise<LocatedContainer> {
   const [, host, name = word] = /^\/?(?:([^/]+)\/)?(.+)$/s.exec(word) ?? [];
   const named = host === undefined ? undefined : await findObject(engines.swarm, "node", host);
+  if (isDeployer(engines.call)) return await findOwnContainer(engines, name, named?.id);
   const record = await findRecord(engines, name);
   if (record !== undefined && (named === undefined || named.id === record.nodeId)) {
     return { node: await engines.node(record.nodeId), name, record };
@@ -32,6 +35,28 @@ export async function locateContainer(engines: Engines, word: string): Promise<L
   return (
     place ?? (named === undefined ? await askEverywhere(engines, name) : { node: named, name })
   );
+}
+
+/** Searches only the tasks that the client can list, so that other containers neither match nor make a prefix ambiguous. */
+async function findOwnContainer(
+  engines: Engines,
+  word: string,
+  nodeId: string | undefined,
+): Promise<ContainerPlace> {
+  const filters = { nodeIds: nodeId === undefined ? [] : [nodeId] };
+  const { tasks } = await engines.swarm.call("ListTasks", { filters });
+  const storedId = ({ status }: Task): string => status.container?.containerId ?? "";
+  const matches = tasks.filter((it) => taskName(it) === word || storedId(it).startsWith(word));
+  if (matches.length === 0 && /^[0-9a-f]+$/.test(word)) {
+    for (const task of tasks)
+      if ((await containerIdOf(engines, task).catch(() => "")).startsWith(word)) matches.push(task);
+  }
+  const [task, ...others] = matches;
+  if (task === undefined || task.nodeId === "")
+    throw new ApiProblem(404, `No such container: ${word}`);
+  if (others.length > 0)
+    throw new ApiProblem(400, `multiple IDs found with provided prefix: ${word}`);
+  return { node: await engines.node(task.nodeId), name: storedId(task) || taskName(task) };
 }
 
 /** Like `locateContainer`, but returns the current container of a run. */

@@ -6,6 +6,7 @@ import { type Filters, matchesPart, readFilters } from "../../../core/docker-api
 import { hasEngine, hostOf } from "../../../core/model/engine-support.ts";
 import { take } from "../http/api-problem.ts";
 import { isAsked } from "../http/read-request.ts";
+import { isDeployer } from "../http/route.ts";
 import { noneNetwork } from "../swarm/built-in-networks.ts";
 import type { Engines, NodeAnswer } from "./engines.ts";
 import { findContainer } from "./find-container.ts";
@@ -52,7 +53,7 @@ async function listOnEngines(
   filters: Filters,
 ): Promise<readonly NodeAnswer<ListedContainer>[]> {
   const { call } = engines;
-  const query = new URLSearchParams(call.query);
+  const query = new URLSearchParams(isDeployer(call) ? toDeployerQuery(engines) : call.query);
   query.set("filters", JSON.stringify(await toEngineFilters(engines, filters)));
   const path = `/containers/json?${query}`;
   const { answers, problems } = await engines.askAll<readonly ListedContainer[]>(
@@ -67,6 +68,12 @@ async function listOnEngines(
       listed = await filterByOrder(engines, listed, key, word);
   }
   return listed;
+}
+
+/** An engine would count other stacks' containers toward a limit, which also implies `all`. */
+function toDeployerQuery({ call }: Engines): Readonly<Record<string, string>> {
+  const isAll = isAsked(call, "all") || Number(call.query.get("limit")) > 0;
+  return { all: String(isAll), size: String(isAsked(call, "size")) };
 }
 
 async function toEngineFilters({ call, swarm }: Engines, filters: Filters): Promise<object> {

@@ -15,7 +15,7 @@ import { hostOf, knowsStandalone } from "../../../core/model/engine-support.ts";
 import { type Answer, answerEmpty } from "../http/answer.ts";
 import { ApiProblem, take } from "../http/api-problem.ts";
 import { readJsonText } from "../http/read-request.ts";
-import type { ApiCall, Route } from "../http/route.ts";
+import { type ApiCall, isDeployer, type Route } from "../http/route.ts";
 import { findNetwork } from "../swarm/built-in-networks.ts";
 import type { Engines } from "./engines.ts";
 import { locateContainer } from "./find-container.ts";
@@ -147,6 +147,8 @@ async function checkNode(
 
 /** As in Docker, only running containers prevent the removal of a network. Stopped ones keep their addresses if it stays. */
 export async function freeNetwork(engines: Engines, network: Network): Promise<void> {
+  // Standalone containers belong to administrators.
+  if (isDeployer(engines.call)) return;
   const names = [network.id, network.spec.annotations.name];
   for (const run of await listRuns(engines.swarm)) {
     const isMember = run.service.spec.task.networks.some(({ target }) => names.includes(target));

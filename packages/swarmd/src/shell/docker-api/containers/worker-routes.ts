@@ -33,13 +33,19 @@ const unparsed: ReadonlySet<string> = new Set([
   "/images/json",
 ]);
 
-/** The node's role is checked for each request, because it can change. */
+/**
+ * The node's role is checked for each request, because it can change. A user's request never goes straight to the engine,
+ * because only a manager can check it.
+ */
 export function withWorkerAnswer(node: DockerApiNode, route: Route): Route {
   const isServed = served.some((pattern) => pattern.test(`${route.method} ${route.path}`));
   if (!isServed || node.engine === undefined) return route;
   return {
     ...route,
-    answer: (call) => (node.status().isManager ? route.answer(call) : passOn(node, route, call)),
+    answer: (call) =>
+      node.status().isManager || call.principal.kind === "user"
+        ? route.answer(call)
+        : passOn(node, route, call),
   };
 }
 

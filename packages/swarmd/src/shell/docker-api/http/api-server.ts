@@ -10,12 +10,17 @@ import { createServer as createTlsServer } from "node:https";
 import type { Socket } from "node:net";
 import { pipeline } from "node:stream/promises";
 import type { SecureContextOptions } from "node:tls";
+import type { Action } from "../../../core/access/action.ts";
 import { decide } from "../../../core/access/decide.ts";
 import { findRouteAction } from "../../../core/access/route-actions.ts";
 import { newestVersion, readVersion, splitVersion } from "../../../core/docker-api/versions.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import { localPrincipal, readOnlyPrincipal } from "../../../core/model/principal.ts";
+import {
+  localPrincipal,
+  readOnlyPrincipal,
+  type UserPrincipal,
+} from "../../../core/model/principal.ts";
 import type { Logger } from "../../base/log.ts";
 import { version as softwareVersion } from "../../base/version.ts";
 import type { Answer } from "./answer.ts";
@@ -42,7 +47,7 @@ const usualLimits: ApiServerLimits = {
 };
 /** The same limit as Docker Engine. dockerode repeats a service's whole spec in the query string. */
 const headerBytesMax = 1024 * 1024;
-/** Read-only clients send no specs, and are trusted less. */
+/** Read-only clients send no specs, and anyone can connect to the users' port. */
 const readerHeaderBytesMax = 64 * 1024;
 const idleMsMax: Millis = 60_000;
 
@@ -52,6 +57,8 @@ export interface ApiServerOptions {
   readonly tls?: SecureContextOptions | undefined;
   /** Lets every client only read, without secrets. */
   readonly isReadOnly: boolean;
+  /** The server does not listen, and serves only the connections that are passed to `accept`. */
+  readonly isForUsers?: true;
   /** Plugins that must approve each request. */
   readonly authorization?: AuthorizationPlugins | undefined;
   /** Requests wait for this, so that a manager that is still starting does not answer like a worker. */
@@ -65,12 +72,19 @@ interface Received extends Pick<ApiCall, "request" | "signal" | "upgrade"> {
   readonly response: ServerResponse;
 }
 
+export interface UserConnection {
+  readonly address: string;
+  /** Authenticates a request and applies the route's rule, or throws. `action` is undefined if no route matches. */
+  admit(action: Action | undefined): UserPrincipal;
+}
+
 export class ApiServer {
   /** The underlying server; the caller calls `listen` on it. */
   readonly server: Server;
   readonly #router: Router;
   readonly #options: ApiServerOptions;
   readonly #limits: ApiServerLimits;
+  readonly #users = new WeakMap<Socket, UserConnection>();
   #connectionCount = 0;
 
   constructor(options: ApiServerOptions) {
@@ -80,7 +94,8 @@ export class ApiServer {
     const listener: RequestListener = (request, response) => void this.#handle(request, response);
     const { connectionsMax, headersMsMax } = this.#limits;
     const checkMs = Math.min(1000, headersMsMax);
-    const maxHeaderSize = options.isReadOnly ? readerHeaderBytesMax : headerBytesMax;
+    const maxHeaderSize =
+      options.isReadOnly || options.isForUsers ? readerHeaderBytesMax : headerBytesMax;
     const limits = { maxHeaderSize, connectionsCheckingInterval: checkMs };
     this.server =
       options.tls === undefined
@@ -103,6 +118,16 @@ export class ApiServer {
         this.#connectionCount -= 1;
       });
     });
+    // Node enforces the header timeout, and tracks connections for `close`, only after this event.
+    if (options.isForUsers) this.server.emit("listening");
+  }
+
+  /** Serves a connection of the users' port. */
+  accept(socket: Socket, connection: UserConnection): void {
+    this.#users.set(socket, connection);
+    // The output of an exec continues after its input has ended.
+    socket.allowHalfOpen = true;
+    this.server.emit("connection", socket);
   }
 
   get load(): Load {
@@ -168,7 +193,11 @@ export class ApiServer {
     const url = URL.parse(request.url ?? "", "http://localhost");
     const { version: asked, path } = splitVersion(url?.pathname ?? "");
     const found = this.#router.find(request.method ?? "", path);
-    if (url === null || found === undefined) throw new ApiProblem(404, "page not found");
+    const action =
+      found && findRouteAction(found.route.method, found.route.path, url?.pathname ?? "");
+    const principal = this.#identify(request, response, action);
+    if (url === null || found === undefined || action === undefined)
+      throw new ApiProblem(404, "page not found");
     const { parameters, route } = found;
     if (caller.upgrade !== undefined && route.isUpgradable !== true) {
       throw new ApiProblem(
@@ -176,7 +205,7 @@ export class ApiServer {
         `${route.method} ${route.path} does not support a connection upgrade`,
       );
     }
-    const judged = await this.#judge(request, caller, route);
+    const judged = await this.#judge(request, { ...caller, principal }, route);
     const platform = process.platform === "win32" ? "windows" : "linux";
     response.setHeader("Api-Version", `1.${newestVersion}`);
     response.setHeader("Ostype", platform);
@@ -184,16 +213,28 @@ export class ApiServer {
     const version = take(readVersion(asked));
     checkAge(found, version);
     response.setHeader("Docker-Experimental", "false");
-    const principal = this.#options.isReadOnly ? readOnlyPrincipal : localPrincipal;
-    const redaction = take(
-      decide(principal, findRouteAction(route.method, route.path, url.pathname)),
-    );
+    const redaction = take(decide(principal, action));
     const { body: bodyLimits } = this.#limits;
-    const received = { request, bodyLimits, ...caller, ...judged.body };
+    const address = this.#users.get(request.socket)?.address;
+    const received = { request, bodyLimits, address, ...caller, ...judged.body };
     const query = url.searchParams;
     return await judged.see(
       await route.answer({ version, parameters, query, principal, redaction, ...received }),
     );
+  }
+
+  #identify(
+    { socket }: IncomingMessage,
+    response: ServerResponse,
+    action: Action | undefined,
+  ): ApiCall["principal"] {
+    const { isForUsers, isReadOnly } = this.#options;
+    if (!isForUsers) return isReadOnly ? readOnlyPrincipal : localPrincipal;
+    // Without this header, the Docker CLI assumes the oldest version, and reports that instead of the refusal.
+    response.setHeader("Api-Version", `1.${newestVersion}`);
+    const connection = this.#users.get(socket);
+    if (connection === undefined) throw new Error("the connection has no user");
+    return connection.admit(action);
   }
 
   /**
@@ -202,7 +243,7 @@ export class ApiServer {
    */
   async #judge(
     request: IncomingMessage,
-    { upgrade }: Pick<ApiCall, "upgrade">,
+    { principal, upgrade }: Pick<ApiCall, "principal" | "upgrade">,
     { hasCredentials }: Route,
   ): Promise<{
     readonly body: Pick<ApiCall, "text">;
@@ -213,7 +254,8 @@ export class ApiServer {
     const { body: bodyLimits } = this.#limits;
     const isText = upgrade === undefined && !hasCredentials && isJson(request);
     const body = isText ? { text: await readJsonText({ request, bodyLimits }) } : {};
-    const question = await authorization.checkRequest(request, body.text);
+    const user = principal.kind === "user" ? principal.name : undefined;
+    const question = await authorization.checkRequest(request, body.text, user);
     const see = async (answer: Answer): Promise<Answer> => {
       const whole = await collect(answer);
       await authorization.checkAnswer(question, hasCredentials ? { status: whole.status } : whole);

@@ -41,9 +41,19 @@ export class AuthorizationPlugins {
     this.#finder = finder;
   }
 
-  /** Throws an `ApiProblem` if a plugin denies the request or is unreachable. `text` is the body, if it is JSON. */
-  async checkRequest(request: IncomingMessage, text: string | undefined): Promise<Question> {
-    const question = describe(request, text);
+  /**
+   * Throws an `ApiProblem` if a plugin denies the request or is unreachable. `text` is the body, if it is JSON, and
+   * `user` is the name of a client on the users' port.
+   */
+  async checkRequest(
+    request: IncomingMessage,
+    text: string | undefined,
+    user?: string,
+  ): Promise<Question> {
+    // A user's certificate is self-signed, so nothing in it can be trusted.
+    const caller =
+      user === undefined ? describeCaller(request.socket) : { User: user, UserAuthNMethod: "TLS" };
+    const question = { ...caller, ...describe(request, text) };
     for (const name of this.#names) await this.#ask(name, "AuthZReq", question);
     return question;
   }
@@ -101,15 +111,11 @@ export class AuthorizationPlugins {
   }
 }
 
-function describe(
-  { headers, method, socket, url }: IncomingMessage,
-  text: string | undefined,
-): Question {
+function describe({ headers, method, url }: IncomingMessage, text: string | undefined): Question {
   const shown = Object.entries(headers).flatMap(([name, value]) =>
     value === undefined || hiddenHeaders.has(name) ? [] : [[name, [value].flat().join(", ")]],
   );
   return {
-    ...describeCaller(socket),
     RequestMethod: method,
     RequestUri: url,
     RequestHeaders: Object.fromEntries(shown),

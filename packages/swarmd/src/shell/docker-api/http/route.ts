@@ -1,7 +1,11 @@
 import type { IncomingMessage } from "node:http";
 import type { Redaction } from "../../../core/access/redaction.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import type { LocalPrincipal, ReadOnlyPrincipal } from "../../../core/model/principal.ts";
+import type {
+  LocalPrincipal,
+  ReadOnlyPrincipal,
+  UserPrincipal,
+} from "../../../core/model/principal.ts";
 import type { Answer } from "./answer.ts";
 
 export interface BodyLimits {
@@ -20,7 +24,9 @@ export interface ApiCall {
   readonly request: IncomingMessage;
   /** Undefined selects the default limits. */
   readonly bodyLimits?: BodyLimits | undefined;
-  readonly principal: LocalPrincipal | ReadOnlyPrincipal;
+  readonly principal: LocalPrincipal | ReadOnlyPrincipal | UserPrincipal;
+  /** The source address of a user's connection. */
+  readonly address?: string | undefined;
   /** Apply this to what an engine returns. The manager's responses are already redacted. */
   readonly redaction: Redaction;
   /** The body, if it was already read for the authorization plugins. */
@@ -32,6 +38,11 @@ export interface ApiCall {
   };
   /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
+}
+
+/** A deployer sees only its own stacks, so what belongs to a whole engine must be left out. */
+export function isDeployer({ principal }: Pick<ApiCall, "principal">): boolean {
+  return principal.kind === "user" && principal.role === "deployer";
 }
 
 export interface Route {

@@ -1,6 +1,8 @@
 // Broadcasts swarm events to subscribers, after replaying past ones for requests with `since`.
 
 import type { WatchMessage } from "@swarmkit/proto/types";
+import { stackOf } from "@swarmkit/spec/stack";
+import { findServiceStack } from "../../../core/access/ownership.ts";
 import type { Redaction } from "../../../core/access/redaction.ts";
 import {
   type ClusterEvent,
@@ -48,6 +50,10 @@ export interface WantedPast extends EventSpan {
 export interface EventSelection {
   readonly filters: Filters;
   readonly redaction: Redaction;
+  /** Set for a deployer, who gets only the swarm events of nodes and of these stacks. */
+  readonly confined?:
+    | { readonly stacks: readonly string[]; readonly swarm: SwarmClient }
+    | undefined;
 }
 
 interface QueuedEvent {
@@ -98,7 +104,7 @@ export class EventFeed {
     const entries = eventKinds.map((kind) => ({ kind, action: anyAction }));
     try {
       const changes = swarm.stream("Watch", { entries, includeOldObject: true });
-      for await (const message of changes) this.#publishAll(message);
+      for await (const message of changes) this.#publishAll(message, swarm);
     } catch (error) {
       this.#options.log.debug("swarm events may have been missed", { reason: messageOf(error) });
     }
@@ -111,7 +117,7 @@ export class EventFeed {
     signal: AbortSignal,
   ): AsyncGenerator<string, void, undefined> {
     const pastUntil = past === undefined ? -Infinity : Math.min(past.until, Date.now());
-    const { filters } = selection;
+    const { confined, filters } = selection;
     const reader: Reader = {
       ...selection,
       waiting: [],
@@ -119,7 +125,7 @@ export class EventFeed {
       pastVersion: 0,
       wake: () => undefined,
     };
-    const isEngineWanted = mayWantEngines(filters);
+    const isEngineWanted = confined === undefined && mayWantEngines(filters);
     this.#readers.add(reader);
     const leave = isEngineWanted ? this.#options.listenToEngines() : undefined;
     try {
@@ -148,9 +154,12 @@ export class EventFeed {
     }
   }
 
-  publish(event: ClusterEvent, version: number = Infinity): void {
+  /** `stack` is that of the changed swarm object. */
+  publish(event: ClusterEvent, version: number = Infinity, stack?: string): void {
     const line = writeEvent(event);
     for (const reader of this.#readers) {
+      const isOwn = reader.confined?.stacks.some((it) => it === stack) ?? true;
+      if (!isOwn && event.type !== "node") continue;
       const shown = reader.redaction.event(event);
       this.#tell(reader, shown, { line: shown === event ? line : writeEvent(shown), version });
     }
@@ -163,7 +172,9 @@ export class EventFeed {
   ): Promise<readonly ClusterEvent[]> {
     const manager = this.#options.manager();
     if (manager === undefined) return [];
-    const swarm = new SwarmClient(manager, { principal: localPrincipal, signal });
+    // The manager filters the history for a deployer.
+    const swarm =
+      reader.confined?.swarm ?? new SwarmClient(manager, { principal: localPrincipal, signal });
     const { events, version } = await readPastEvents(swarm, span, (event) => {
       const shown = reader.redaction.event(event);
       return isWanted(shown, reader.filters) ? shown : undefined;
@@ -187,11 +198,17 @@ export class EventFeed {
     }
   }
 
-  #publishAll({ events, version }: WatchMessage): void {
+  #publishAll({ events, version }: WatchMessage, swarm: SwarmClient): void {
+    if (this.#readers.size === 0) return;
     const now = toTimestamp(Date.now());
     for (const change of events) {
       const event = toClusterEvent(change, now);
-      if (event !== undefined) this.publish(event, version?.index);
+      const { config, network, secret, service } = change.object ?? {};
+      const object = config ?? network ?? secret;
+      const stack = service
+        ? swarm.measure((view) => findServiceStack(view, service.spec))
+        : object && stackOf(object);
+      if (event !== undefined) this.publish(event, version?.index, stack);
     }
   }
 

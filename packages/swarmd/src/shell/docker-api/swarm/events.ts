@@ -2,7 +2,8 @@ import type { ClusterEvent } from "../../../core/docker-api/events.ts";
 import { readFilters } from "../../../core/docker-api/filters.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { ApiProblem, take } from "../http/api-problem.ts";
-import type { ApiCall, Route } from "../http/route.ts";
+import { type ApiCall, isDeployer, type Route } from "../http/route.ts";
+import { type DockerApiNode, openSwarm } from "./context.ts";
 import type { EventFeed, EventSpan } from "./event-feed.ts";
 
 /** The longest delay that timers support. A client that listens longer must reconnect. */
@@ -14,6 +15,7 @@ const jsonSequence = "application/json-seq";
 const formats: ReadonlySet<string> = new Set(["application/x-ndjson", jsonSequence]);
 
 export function eventRoutes(
+  node: DockerApiNode,
   feed: EventFeed,
   askEngines: (call: ApiCall, span: EventSpan) => Promise<readonly ClusterEvent[]>,
 ): readonly Route[] {
@@ -42,7 +44,12 @@ export function eventRoutes(
           : undefined;
         const signal =
           until === undefined ? call.signal : AbortSignal.any([call.signal, endAt(until)]);
-        const lines = feed.read({ filters, redaction: call.redaction }, past, signal);
+        const { principal, redaction } = call;
+        const confined =
+          principal.kind === "user" && isDeployer(call)
+            ? { stacks: principal.stacks, swarm: openSwarm(node, call) }
+            : undefined;
+        const lines = feed.read({ filters, redaction, confined }, past, signal);
         const contentType = chooseContentType(call);
         const body = contentType === jsonSequence ? toSequence(lines) : lines;
         return { status: 200, contentType, body };

@@ -4,7 +4,7 @@ import type { Millis } from "../../../core/lib/time.ts";
 import type { EngineCall, EngineReply } from "../../manager/api/engine-api.ts";
 import { ApiProblem } from "../http/api-problem.ts";
 import { readText } from "../http/proxy.ts";
-import type { ApiCall } from "../http/route.ts";
+import { type ApiCall, isDeployer } from "../http/route.ts";
 import type { DockerApiNode } from "./context.ts";
 
 /** Timeout for details that a response can do without. */
@@ -26,12 +26,13 @@ export async function callEngine(
   return await engine({ ...call, path: `/v1.${Math.min(version, newest)}${call.path}` }, signal);
 }
 
-/** Sends a GET. Returns undefined if there is no engine, or if it fails or is slow. */
+/** Sends a GET. Returns undefined if there is no engine, or if it fails or is slow, and for a deployer. */
 export async function askLocalEngine<T>(
   node: DockerApiNode,
   call: ApiCall,
   path: string,
 ): Promise<T | undefined> {
+  if (isDeployer(call)) return undefined;
   const signal = AbortSignal.any([call.signal, AbortSignal.timeout(detailsMsMax)]);
   try {
     const reply = await callEngine(node, { ...call, signal }, { method: "GET", path, headers: {} });

@@ -23,7 +23,7 @@ import {
 } from "../http/answer.ts";
 import { ApiProblem, take } from "../http/api-problem.ts";
 import { readStrictFlag } from "../http/read-request.ts";
-import type { ApiCall, Route } from "../http/route.ts";
+import { type ApiCall, isDeployer, type Route } from "../http/route.ts";
 import { describeBuiltIn, findNetwork, noneNetwork } from "./built-in-networks.ts";
 import { type DockerApiNode, openSwarm } from "./context.ts";
 import { readPruneRule } from "./prune-rule.ts";
@@ -145,7 +145,8 @@ async function inspect(
   const { fields, ...layout } = toDockerNetwork(found);
   const entries = await members.describe(call, found);
   const containers = Object.keys(entries).length > 0 && { Containers: { entries } };
-  const status = call.version >= statusSince && { Status: describeSubnets(swarm, found) };
+  const status = call.version >= statusSince &&
+    !isDeployer(call) && { Status: describeSubnets(swarm, found) };
   const users = isVerbose && (await describeUsers(swarm, found));
   return answerJson({ ...layout, fields: { ...fields, ...containers, ...users, ...status } });
 }

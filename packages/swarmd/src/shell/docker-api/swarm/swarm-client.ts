@@ -26,9 +26,14 @@ export class SwarmClient {
   readonly #api: ManagerApi;
   readonly #origin: Omit<Origin, "deadlineMs">;
 
-  constructor(api: ManagerApi, { principal, signal }: Pick<ApiCall, "principal" | "signal">) {
+  constructor(api: ManagerApi, call: Pick<ApiCall, "address" | "principal" | "signal">) {
+    const { address = "docker-api", principal, signal } = call;
     this.#api = api;
-    this.#origin = { peer: { ...principal, address: "docker-api" }, signal };
+    const peer: Origin["peer"] =
+      principal.kind === "user"
+        ? { kind: "key", keyId: principal.keyId, address }
+        : { ...principal, address };
+    this.#origin = { peer, signal };
   }
 
   async call<Name extends TableRpc & UnaryRpc>(

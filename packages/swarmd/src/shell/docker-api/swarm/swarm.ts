@@ -76,6 +76,10 @@ async function leaveSwarm(node: DockerApiNode, call: ApiCall): Promise<Answer> {
       "You are attempting to leave the swarm on a node that is participating as a manager.";
     throw new ApiProblem(503, `${what} ${await describeLoss(openSwarm(node, call))}`);
   }
+  // The manager and its log stop before the node has left.
+  const { address = "docker-api", principal } = call;
+  const request = { type: "change", request: "POST /swarm/leave", kind: "node" } as const;
+  node.manager()?.audit.record({ principal, address }, { ...request, name: node.status().nodeId });
   unwrap(await node.leave({ force }));
   return answerEmpty();
 }

@@ -1,8 +1,11 @@
 // Test fixture: the Docker API on temporary sockets, backed by an in-memory store, with an HTTP client.
+import { once } from "node:events";
 import { type IncomingHttpHeaders, request } from "node:http";
+import { createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { getCodec } from "@swarmkit/proto";
-import type { SubscribeLogsMessage, WatchMessage } from "@swarmkit/proto/types";
+import type { AuditEntry, SubscribeLogsMessage, WatchMessage } from "@swarmkit/proto/types";
+import { toAuditEntry } from "../../../core/audit/audit-entry.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
 import { aCluster, aNode } from "../../../testing/builders.ts";
 import { ControlCaller } from "../../../testing/control-caller.ts";
@@ -10,6 +13,7 @@ import { systemClock } from "../../base/clock.ts";
 import { silentLogger } from "../../base/log.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import type { EngineApi } from "../../manager/api/engine-api.ts";
+import type { AuditLog } from "../../manager/audit/audit-log.ts";
 import { makeTempDir } from "../../manager/raft/testing/temp-dir.ts";
 import type { ImageDescription } from "../../manager/registry/registry-client.ts";
 import { managerWith } from "../../manager/testing/add-apis.ts";
@@ -76,9 +80,16 @@ export class DockerApiWorld {
     throw new RefusalError("unavailable", "no engine here");
   };
   isManager = true;
+  readonly audited: AuditEntry[] = [];
+  readonly audit: Pick<AuditLog, "isEnabled" | "record" | "view"> = {
+    isEnabled: true,
+    view: () => this.control.store.view(),
+    record: (client, request) => void this.audited.push(toAuditEntry(client, request, 0)),
+  };
   readonly #dir = makeTempDir();
   readonly #events = new EventSource();
   readonly #api: DockerApi;
+  readonly #userSockets: Server[] = [];
 
   constructor({ authorization, engine }: WorldOptions = {}) {
     const managerStatus = { leader: true, reachability: "REACHABLE", addr: "h:1" } as const;
@@ -127,7 +138,18 @@ export class DockerApiWorld {
     await this.#api.open();
   }
 
+  /** Returns the path of a socket whose connections are served like those that present this key on the users' port. */
+  async listenAs(keyId: string): Promise<string> {
+    const path = join(this.#dir.path, `user-${this.#userSockets.length}`);
+    const peer = { kind: "key", keyId, address: "192.0.2.7:1234" } as const;
+    const server = createServer((socket) => this.#api.accept(socket, peer)).listen(path);
+    this.#userSockets.push(server);
+    await once(server, "listening");
+    return path;
+  }
+
   close(): void {
+    for (const server of this.#userSockets) server.close();
     this.#api.close();
     this.#events.close();
     this.#dir.remove();
@@ -152,9 +174,10 @@ export class DockerApiWorld {
   readonly #manager = managerWith(
     {
       control: {
-        read: async (run, request) => run(request, this.control.store.view(), this.control.context),
-        write: async (run, request) =>
-          this.control.write((tx) => run(request, tx, this.control.context)),
+        read: async (run, request, { principal }) =>
+          run(request, this.control.store.view(), { ...this.control.context, principal }),
+        write: async (run, request, { principal }) =>
+          this.control.write((tx) => run(request, tx, { ...this.control.context, principal })),
       },
       ca: {
         getUnlockKey: async () => succeed({ unlockKey: new Uint8Array(), version: { index: 0 } }),
@@ -168,6 +191,7 @@ export class DockerApiWorld {
       logs: {
         subscribe: () => iterate(this.output()),
       },
+      audit: this.audit,
       ...this.#events.apis,
     },
     () => this.control.store.view(),

@@ -1,27 +1,27 @@
 // Proxies requests to the Docker Engine of any node, through any manager and independent of the client's protocol.
-// Requests that make changes are logged.
+// Requests that make changes are logged and audited.
 
 import { services } from "@swarmkit/proto";
-import type {
-  EngineAnswer,
-  EngineAnswerHead,
-  EngineRequest,
-  EngineRequestHead,
-} from "@swarmkit/proto/types";
+import type { EngineAnswer, EngineAnswerHead, EngineRequest } from "@swarmkit/proto/types";
 import { decide } from "../../../core/access/decide.ts";
+import { describeEngineRequest, findAuditType } from "../../../core/access/engine-audit.ts";
+import type { AuditedRequest } from "../../../core/audit/audit-entry.ts";
 import type { AuthorizationContext, Caller } from "../../../core/ca/authorize.ts";
 import { headCharactersMax, pieceBytesMax } from "../../../core/engine-exchange/engine-limits.ts";
 import { readEngineRequest } from "../../../core/engine-exchange/engine-request.ts";
 import type { Principal } from "../../../core/model/principal.ts";
+import type { ReadView } from "../../../core/store/types.ts";
 import { Interruption } from "../../base/interruption.ts";
 import type { Logger } from "../../base/log.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import { splitBytes } from "../../base/split-bytes.ts";
 import { identify, LeaderClient, type Origin } from "../../grpc/forward/leader-client.ts";
 import type { LeaderRoute } from "../../grpc/forward/leader-route.ts";
+import type { AuditLog } from "../audit/audit-log.ts";
 import type { Call } from "./call.ts";
 import type { ExchangeApi } from "./exchange-api.ts";
 import { takeFirst } from "./junction.ts";
+import { type AdmittedExchange, type UserExchange, UserExchanges } from "./user-exchanges.ts";
 
 /** The client of a proxied request. Aborting the signal cancels the request. */
 export interface EngineCaller extends Origin {
@@ -65,16 +65,20 @@ export interface EngineApiOptions {
   readonly exchanges: Pick<ExchangeApi, "request">;
   readonly leader: LeaderRoute;
   readonly authorization: AuthorizationContext;
+  readonly audit: Pick<AuditLog, "record">;
+  readonly view: () => ReadView;
   readonly log: Logger;
 }
 
 export class EngineApi {
   readonly #options: EngineApiOptions;
   readonly #leader: LeaderClient;
+  readonly #users: UserExchanges;
 
   constructor(options: EngineApiOptions) {
     this.#options = options;
     this.#leader = new LeaderClient(options.leader, options.authorization);
+    this.#users = new UserExchanges(options.view);
   }
 
   /**
@@ -84,7 +88,7 @@ export class EngineApi {
    * requests. The reply is not redacted, so the caller must apply the principal's `Redaction` to what it passes on.
    */
   async exchange(nodeId: string, call: EngineCall, caller: EngineCaller): Promise<EngineReply> {
-    return await callNode(nodeId, call, (requests) => this.#relay(requests, caller));
+    return await callNode(nodeId, call, (requests) => this.#relay(requests, caller, true));
   }
 
   /** Serves the CallEngine RPC. */
@@ -92,21 +96,22 @@ export class EngineApi {
     requests: AsyncIterable<EngineRequest>,
     { caller, signal }: Call,
   ): AsyncIterable<EngineAnswer> {
-    const socket = caller.principal.kind === "local" ? "control socket" : "port for nodes";
     const peer = toPeer(caller, this.#options.authorization.organization);
-    return this.#relay(requests, { peer, socket, signal, deadlineMs: Infinity });
+    const port = peer.kind === "key" ? "port for users" : "port for nodes";
+    const socket = peer.kind === "local" ? "control socket" : port;
+    return this.#relay(requests, { peer, socket, signal, deadlineMs: Infinity }, false);
   }
 
   async *#relay(
     requests: AsyncIterable<EngineRequest>,
     caller: EngineCaller,
+    isFromRoute: boolean,
   ): AsyncGenerator<EngineAnswer, void, undefined> {
-    const { authorization, exchanges } = this.#options;
+    const { exchanges } = this.#options;
     const method = services.EngineRelay.RequestExchange;
-    const { principal } = identify(method, caller.peer, authorization);
     const rest = requests[Symbol.asyncIterator]();
     const first = await takeFirst(rest);
-    this.#admit(first.head, principal, caller);
+    const admitted = await this.#admit({ head: first.head, rest, isFromRoute }, caller);
     // Only managers may call RequestExchange, so this manager makes the call for the user whom it has just admitted.
     const { address, kind } = caller.peer;
     const origin: Origin =
@@ -114,10 +119,11 @@ export class EngineApi {
         ? { ...caller, peer: { kind: "local", address } }
         : caller;
     try {
-      yield* this.#leader.converse<EngineRequest, EngineAnswer>(
-        { method, requests: prepend<EngineRequest>(first, rest), origin },
+      const answers = this.#leader.converse<EngineRequest, EngineAnswer>(
+        { method, requests: admitted.requests ?? prepend<EngineRequest>(first, rest), origin },
         (messages, signal) => exchanges.request(messages, signal),
       );
+      yield* admitted.show?.(answers) ?? answers;
     } catch (error) {
       if (!(error instanceof RefusalError) || error.code !== "unimplemented") throw error;
       const message =
@@ -127,27 +133,58 @@ export class EngineApi {
   }
 
   /**
-   * Rejects requests that no node allows or that the principal may not make, and logs who makes a change. The content is never logged, because it may
-   * contain secrets.
+   * Rejects requests that no node allows or that the principal may not make, and records who makes a change. The content
+   * is never recorded, because it may contain secrets.
    */
-  #admit(
-    { nodeId, method, path, headers }: EngineRequestHead,
-    principal: Principal,
+  async #admit(
+    request: Pick<UserExchange, "head" | "isFromRoute" | "rest">,
     { peer, socket }: EngineCaller,
-  ): void {
-    const { isChange, name, target } = unwrap(readEngineRequest(method, path));
-    const isRead = !isChange && (method === "GET" || method === "HEAD");
-    unwrap(decide(principal, { verb: isRead ? "read" : "exec", resource: "engine", name }));
+  ): Promise<AdmittedExchange> {
+    const { audit, authorization, log, view } = this.#options;
+    const { headers, method, nodeId, path } = request.head;
+    const { principal } = identify(services.EngineRelay.RequestExchange, peer, authorization);
     const length = [path, ...Object.entries(headers).flat()].join("").length;
     if (length > headCharactersMax) {
       const message = `the path and headers are ${length} characters long: the limit is ${headCharactersMax}`;
       throw new RefusalError("invalid-argument", message);
     }
-    if (!isChange) return;
-    const user = peer.kind === "node" ? `node ${peer.certificate.nodeId}` : peer.kind;
-    const fields = { socket, user, address: peer.address, request: name, target, nodeId };
-    this.#options.log.info("proxying a user request to a node's engine", fields);
+    const client = { principal, address: peer.address };
+    const read = readEngineRequest(method, path);
+    const describe = (): Omit<AuditedRequest, "type"> =>
+      read.ok ? describeEngineRequest(view(), nodeId, read.value) : { request: "CallEngine" };
+    try {
+      const action = unwrap(read);
+      const { isChange, name, target } = action;
+      const isRead = !isChange && (method === "GET" || method === "HEAD");
+      if (principal.kind !== "user")
+        unwrap(decide(principal, { verb: isRead ? "read" : "exec", resource: "engine", name }));
+      const admitted =
+        principal.kind === "user"
+          ? await this.#users.admit({ ...request, action, user: principal })
+          : {};
+      const type = findAuditType(action);
+      if (type !== undefined) audit.record(client, { type, ...describe() });
+      const fields = {
+        socket,
+        user: nameOf(peer, principal),
+        address: peer.address,
+        request: name,
+        target,
+        nodeId,
+      };
+      if (isChange) log.info("proxying a user request to a node's engine", fields);
+      return admitted;
+    } catch (error) {
+      if (error instanceof RefusalError && error.code === "permission-denied")
+        audit.record(client, { type: "refusal", ...describe() });
+      throw error;
+    }
   }
+}
+
+function nameOf(peer: Origin["peer"], principal: Principal): string {
+  if (principal.kind === "user") return principal.name;
+  return peer.kind === "node" ? `node ${peer.certificate.nodeId}` : peer.kind;
 }
 
 /** Rebuilds the peer from the authorized client. */

@@ -11,6 +11,7 @@ import type { ResolveImageRequest } from "@swarmkit/proto/types";
 import { decide } from "../../../core/access/decide.ts";
 import { unredacted } from "../../../core/access/redaction.ts";
 import type { AuthorizationContext } from "../../../core/ca/authorize.ts";
+import type { Principal } from "../../../core/model/principal.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import { identify, LeaderClient, type Origin } from "../../grpc/forward/leader-client.ts";
@@ -43,6 +44,11 @@ export class ManagerApi {
   /** For requests that are not RPCs. The RPCs of this class are audited automatically. */
   get audit(): Pick<AuditLog, "record"> {
     return this.#parts.apis.audit;
+  }
+
+  /** Returns the principal that the client has at this moment. */
+  identify(peer: Origin["peer"]): Principal {
+    return identify(rpcs.CallEngine, peer, this.#parts.authorization).principal;
   }
 
   async call<Name extends TableRpc & UnaryRpc>(

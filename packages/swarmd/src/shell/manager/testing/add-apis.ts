@@ -1,5 +1,8 @@
 import type { Server } from "@grpc/grpc-js";
+import { authenticate } from "../../../core/access/authenticate.ts";
+import type { AuthorizationContext } from "../../../core/ca/authorize.ts";
 import type { ReadView } from "../../../core/store/types.ts";
+import type { LeaderRoute } from "../../grpc/forward/leader-route.ts";
 import type { Apis } from "../api/apis.ts";
 import { ManagerApi } from "../api/manager-api.ts";
 import { addRpcs } from "../services/add-services.ts";
@@ -16,19 +19,29 @@ export function addApis(
 
 export type FakeApis = { readonly [Name in keyof Apis]?: Partial<Apis[Name]> };
 
+export const aLeadingRoute: LeaderRoute = {
+  leader: { kind: "self" },
+  leaderlessSinceMs: undefined,
+  now: Date.now,
+  changed: async () => undefined,
+};
+
+/** Knows the users in the store. */
+export function anAuthorization(view: () => ReadView): AuthorizationContext {
+  return {
+    organization: "cluster1",
+    nodeId: "node1",
+    isBlacklisted: () => false,
+    authenticate: (keyId) => authenticate(view(), keyId, Date.now()),
+  };
+}
+
 /** Returns the API of a leader that has only the given components and methods. */
 export function managerWith(apis: FakeApis, view: () => ReadView): ManagerApi {
-  const leader = {
-    leader: { kind: "self" },
-    leaderlessSinceMs: undefined,
-    now: Date.now,
-    changed: async () => undefined,
-  } as const;
-  const authorization = { organization: "cluster1", nodeId: "node1", isBlacklisted: () => false };
   return new ManagerApi({
-    apis: { audit: idleAudit, ...apis } as Apis,
+    apis: { audit: idleAudit, view, ...apis } as Apis,
     view,
-    leader,
-    authorization,
+    leader: aLeadingRoute,
+    authorization: anAuthorization(view),
   });
 }

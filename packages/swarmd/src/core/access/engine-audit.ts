@@ -1,0 +1,34 @@
+// What the audit log says about a request to a node's engine.
+import { taskName } from "@swarmkit/spec";
+import type { EngineAction } from "../engine-exchange/engine-request.ts";
+import type { ReadView } from "../store/types.ts";
+import { findContainerTask } from "./engine-rules.ts";
+import { findTaskStack } from "./ownership.ts";
+
+const sessions: ReadonlySet<string> = new Set([
+  ...["POST containers/exec", "POST containers/attach"],
+  ...["GET containers/archive", "PUT containers/archive", "GET containers/export"],
+]);
+
+/** Returns undefined for a request that is not recorded. An exec is recorded once, when it is created. */
+export function findAuditType({ isChange, name }: EngineAction): "exec" | "change" | undefined {
+  if (sessions.has(name)) return "exec";
+  return isChange && name !== "POST exec/start" ? "change" : undefined;
+}
+
+/** Names the task if the request is for its container, and otherwise the object as `NODE/NAME`. */
+export function describeEngineRequest(
+  view: ReadView,
+  nodeId: string,
+  { name: request, target }: EngineAction,
+): Readonly<Record<"kind" | "name" | "request" | "stack", string>> {
+  const task = request.includes(" containers")
+    ? findContainerTask(view, nodeId, target)
+    : undefined;
+  if (task !== undefined) {
+    const stack = findTaskStack(view, task) ?? "";
+    return { request, kind: "task", name: taskName(task), stack };
+  }
+  const host = view.get("node", nodeId)?.description?.hostname || nodeId;
+  return { request, kind: "engine", name: target === "" ? host : `${host}/${target}`, stack: "" };
+}
