@@ -122,7 +122,7 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("client/oidc commands/login commands/login-rule commands/user"),
   ),
   client: area(
-    "exit-codes input-limits shell-completion swarmctl-*",
+    "exit-codes input-limits shell-completion swarmctl-* users-listener*",
     swarmctl("cli/command cli/completion cli/program client"),
   ),
   installation: area(

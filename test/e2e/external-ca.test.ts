@@ -3,8 +3,9 @@ import { createPublicKey } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { connectOverTls } from "../../packages/swarmctl/src/client/tls/connect-over-tls.ts";
 import { createPrivateKey, issueLeaf } from "../../packages/swarmd/src/shell/tls/x509.ts";
-import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
+import { freePort, LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
 import { makeTestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 import { CfsslSigner } from "../lib/servers/cfssl-signer.ts";
 
@@ -20,8 +21,11 @@ test("nodes wait for an external CA to sign, and a rotation returns to the built
   });
   const manager = await swarm.addManager();
   putCertificates(manager.stateDirectory, signer);
-  manager.start(externalCa);
+  const address = `127.0.0.1:${await freePort()}`;
+  manager.start([...externalCa, "--listen-users", address]);
   await swarm.waitUntilServing();
+  // Without the root key, the users' listener presents the node's certificate.
+  await expectTrusted(address, signer);
 
   // Nobody is there to sign: the request waits.
   const worker = await swarm.startWorker("worker-1");
@@ -42,7 +46,15 @@ test("nodes wait for an external CA to sign, and a rotation returns to the built
   await signer.stop();
   await (await swarm.startWorker("worker-2")).waitUntilReady();
   expect(await swarm.list("node", "ls")).toHaveLength(3);
+  await expectTrusted(address, signer);
 });
+
+async function expectTrusted(address: string, { root }: CfsslSigner): Promise<void> {
+  const limits = { timeoutMs: 30_000, signal: new AbortController().signal };
+  const client = connectOverTls({ address, ca: root.certificatePem }, limits);
+  const { certificates } = await client.call("ListRootCertificates", {}).finally(client.close);
+  expect(certificates).toContain(root.certificatePem);
+}
 
 /** What the authority's operator gives to the first manager. */
 function putCertificates(stateDirectory: string, { root }: CfsslSigner): void {

@@ -23,6 +23,8 @@ export interface ConnectOptions {
   readonly isThroughSsh?: boolean;
   /** Opens a TLS connection in place of the socket. `socketPath` is then its address. */
   readonly dial?: () => Promise<Socket>;
+  /** Called whenever the server sends something. */
+  readonly onData?: (() => void) | undefined;
   /** For a forwarded socket, turns a connection error into a more specific one. */
   readonly explain?: (error: CliError) => Promise<CliError>;
 }
@@ -61,9 +63,10 @@ async function openHere(options: ConnectOptions): Promise<Http2Connection> {
 /** Returns the connection once the server has sent its settings, or undefined if it closed first. */
 async function tryOpen(
   socket: Socket,
-  { timeoutMs, signal, isThroughSsh = false }: ConnectOptions,
+  { timeoutMs, signal, isThroughSsh = false, onData }: ConnectOptions,
 ): Promise<Http2Connection | undefined> {
   const connection = new Http2Connection(socket);
+  if (onData !== undefined) socket.on("data", onData);
   if (isThroughSsh) keepAwake(connection);
   let failure: CliError | undefined;
   const stop = (error: CliError): void => {

@@ -5,6 +5,9 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { aNode } from "../../testing/builders.ts";
 import { fakeCluster } from "../../testing/fake-cluster.ts";
 import { type Run, runSwarmctl, transcribe } from "../../testing/run-swarmctl.ts";
+import { formatCredential } from "../tls/credential.ts";
+import { createUserKey } from "../tls/user-key.ts";
+import { ContextStore } from "./context-store.ts";
 
 const handlers = fakeCluster({ nodes: [aNode("a")] });
 
@@ -105,6 +108,45 @@ test("a corrupt context is rejected, kept and listed, and does not hide the othe
   expect(stdout).toContain("ssh://sound");
   expect((await ctl("context rm -f shop")).exitCode).toBe(0);
   expect((await ctl("node ls")).exitCode).toBe(0);
+});
+
+const key = createUserKey();
+const SWARM_CREDENTIAL = formatCredential({ key, ca: "root", addresses: ["a:1", "b:2"] });
+
+test.each([
+  ["node ls", {}, "a:1"],
+  ["node ls", { SWARM_CONTEXT: "other" }, "a:1"],
+  ["node ls", { SWARM_HOST: "tcp://named" }, "named:4243"],
+  ["-H tcp://flag:5 node ls", {}, "flag:5"],
+  ["node ls", { SWARM_HOST: "ssh://root" }, undefined],
+  ["node ls", { SWARM_SOCKET: "/a.sock" }, undefined],
+  ["node ls", { SWARM_CREDENTIAL: SWARM_CREDENTIAL.slice(0, -9) }, undefined],
+])("%s with a credential, case %#", async (line, environment, address) => {
+  const { exitCode, place, stderr } = await ctl(line, { SWARM_CREDENTIAL, ...environment });
+  expect([exitCode, place?.address]).toEqual([address === undefined ? 2 : 0, address]);
+  expect(stderr).not.toContain(SWARM_CREDENTIAL.slice(10, 30));
+});
+
+test("a context with a credential is exported for Docker", async () => {
+  const files = new Map<string, Uint8Array>([["-", Buffer.from(SWARM_CREDENTIAL)]]);
+  const options = { settingsDir, files };
+  await runSwarmctl("context create shop --credential-file -", options);
+  await runSwarmctl("context update shop --host tcp://name", options);
+  await runSwarmctl("context update shop --credential-file -", options);
+  const { stdout } = await runSwarmctl(`context export shop --docker ${settingsDir}`, options);
+  expect(stdout).toContain("export DOCKER_HOST=tcp://name:4243\n");
+  expect(Buffer.from(files.get(join(settingsDir, "key.pem")) ?? []).toString()).toBe(key);
+});
+
+test("what a command has learned does not undo a change or a removal of its context", async () => {
+  const contexts = new ContextStore(settingsDir);
+  const learned = { host: "ssh://old", managers: ["ssh://other"] };
+  await ctl("context create shop --host ssh://new");
+  contexts.remember("shop", learned);
+  contexts.remember("gone", learned);
+  expect(contexts.list().map((name) => contexts.read(name))).toEqual([
+    { host: "ssh://new", description: "" },
+  ]);
 });
 
 test("context names are completed", async () => {

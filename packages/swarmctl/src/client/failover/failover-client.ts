@@ -63,8 +63,15 @@ export function createFailoverClient(known: KnownSwarm, options: FailoverOptions
     findStatus: () => picker.onNamedHost((host) => host.findStatus()),
     findNodeId: (which) =>
       which === "named"
-        ? picker.onNamedHost((host) => host.findNodeId())
+        ? picker.onNamedHost(findRespondingNodeId)
         : request(true, (client) => client.findNodeId()),
     close: () => picker.close(),
   };
+}
+
+/** Throws if the host is not a manager that responds, because the caller would otherwise guess which node is meant. */
+async function findRespondingNodeId(host: ControlClient): Promise<string | undefined> {
+  const nodeId = await host.findNodeId();
+  if (nodeId === undefined) await host.call("ListClusters", {});
+  return nodeId;
 }

@@ -23,15 +23,20 @@ export class ManagerLink {
   readonly writes: Set<Promise<unknown>> = new Set();
   /** True if the client cannot reconnect, because ssh has failed or exited. */
   isLost = false;
+  /** Increases whenever the manager sends something. */
+  receivedCount = 0;
   readonly #opening = new AbortController();
 
   constructor(url: string, open: OpenClient, options: Omit<ConnectOptions, "place" | "onLost">) {
     const onLost = (): void => {
       this.isLost = true;
     };
+    const onData = (): void => {
+      this.receivedCount += 1;
+    };
     const signal = AbortSignal.any([options.signal, this.#opening.signal]);
     this.url = url;
-    this.client = open({ ...options, signal, onLost });
+    this.client = open({ ...options, signal, onLost, onData });
     this.client.catch(onLost);
   }
 

@@ -1,5 +1,6 @@
 // Keeps a link to a manager that responds and has a leader, and moves to another manager when that changes.
 import { CliError } from "../../base/errors.ts";
+import { interrupted } from "../call-errors.ts";
 import type { ControlClient } from "../control-client.ts";
 import type { ConnectOptions } from "../ssh/connect-options.ts";
 import type { KnownSwarm } from "../ssh/manager-place.ts";
@@ -89,6 +90,7 @@ export class ManagerPicker {
   }
 
   async #race(mayAsk: boolean): Promise<Health> {
+    if (this.#isClosed) throw interrupted();
     const old = this.#current;
     const own = old?.isLost === false ? old : undefined;
     const clusterId = this.hasAlternatives ? this.#known.clusterId : undefined;
@@ -149,8 +151,14 @@ export class ManagerPicker {
   #checkLater(delayMs: number): void {
     clearTimeout(this.#timer);
     if (this.#isClosed) return;
-    // The next call reports a failure.
-    this.#timer = setTimeout(() => this.pick(false).catch(() => undefined), delayMs).unref();
+    const receivedCount = this.#current?.receivedCount;
+    const check = (): void => {
+      // Behind a transfer on a slow network, the answer would be so late that the manager would seem dead.
+      if (this.#current?.receivedCount !== receivedCount) this.#checkLater(checkMs);
+      // The next call reports a failure.
+      else this.pick(false).catch(() => undefined);
+    };
+    this.#timer = setTimeout(check, delayMs).unref();
   }
 
   #open(url: string, mayAsk: boolean): ManagerLink {

@@ -11,4 +11,6 @@ export interface ConnectOptions {
   readonly mayAsk: boolean;
   /** Called when the transport is lost and a new client is needed. */
   readonly onLost: () => void;
+  /** Called whenever the manager sends something. */
+  readonly onData?: () => void;
 }

@@ -24,6 +24,8 @@ export interface TlsOptions {
   readonly timeoutMs: number;
   /** Cancels all calls. */
   readonly signal: AbortSignal;
+  /** Called whenever the manager sends something. */
+  readonly onData?: () => void;
 }
 
 const connectTimeoutMsMax = 10_000;
@@ -80,7 +82,7 @@ function verify(address: string, chain: readonly X509Certificate[], ca: string):
 
 function createClient(
   target: Omit<TlsTarget, "ca">,
-  { signal, timeoutMs }: TlsOptions,
+  { onData, signal, timeoutMs }: TlsOptions,
   check: (chain: readonly X509Certificate[]) => void,
 ): ControlClient {
   const { address } = target;
@@ -100,7 +102,7 @@ function createClient(
       clearTimeout(timer);
     }
   };
-  const client = createGrpcClient({ socketPath: address, timeoutMs, signal, dial });
+  const client = createGrpcClient({ socketPath: address, timeoutMs, signal, dial, onData });
   return {
     ...client,
     findStatus: () => Promise.resolve(undefined),

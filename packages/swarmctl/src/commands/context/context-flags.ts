@@ -59,7 +59,10 @@ export async function readSwarmFlags(
   const parsed = parseCredential(Buffer.from(await readInput(credentialFile, "pem")).toString());
   if (!parsed.ok) throw usageError("invalid credential", parsed.why, parsed.remedy);
   const { ca, key } = parsed.value;
-  return named === undefined ? toKnownSwarm(parsed.value) : { ...named, ca, key };
+  if (named !== undefined) return { ...named, ca, key };
+  // With a new key for the same swarm, the address that the user gave may still be the only one that works.
+  const kept = old?.ca === ca ? [old.host.slice("tcp://".length)] : [];
+  return toKnownSwarm({ ca, key, addresses: [...new Set([...kept, ...parsed.value.addresses])] });
 }
 
 /** Validates the addresses and returns them exactly as typed. */
