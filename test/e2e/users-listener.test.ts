@@ -29,7 +29,10 @@ test("revocation and expiry end a stream on a follower, and leave other users' s
   await bobEvents?.untilPrinted("first");
 
   await swarm.local.api.use((client) => client.call("RevokeUser", { name: "ann" }));
-  expect(await annEvents?.ended).toEqual({ status: 4, stderr: expect.stringContaining("revoked") });
+  expect(await annEvents?.ended).toEqual({
+    status: 4,
+    stderr: expect.stringMatching(/revoked; run [^;]+\n$/),
+  });
   expect(await swarm.ctl(ann, "node ls")).toMatchObject({ status: 4, stdout: "" });
 
   const { addresses, ...brief } = await swarm.addAdmin("brief", follower, Date.now() + 4000);

@@ -108,7 +108,10 @@ export function describeRpcError(error: RpcError, command: string): CliError {
   // Strip a trailing period, because the reason appears in the middle of the line.
   const why = error.message.replace(/\.$/, "") || "the manager gave no reason";
   // An error about a policy ends with its own remedy.
-  const own = /^(?<why>.*--\S+ \(label \S+\).*): (?<remedy>.+)$/.exec(why)?.groups;
+  const ofPolicy = /^(?<why>.*--\S+ \(label \S+\).*): (?<remedy>.+)$/.exec(why);
+  // So does the refusal of a user.
+  const ofUser = /^(?<why>.+); (?<remedy>[^;]*\ban administrator\b[^;]*)$/.exec(why);
+  const own = (ofUser ?? ofPolicy)?.groups;
   return new CliError(
     kind,
     { what: `${command} failed`, why, remedy, ...own },

@@ -2,7 +2,7 @@
 // the store says whose key that is. HTTP/2 is gRPC, and every other connection belongs to the Docker API.
 import { createHash } from "node:crypto";
 import type { AddressInfo, Socket } from "node:net";
-import { TLSSocket } from "node:tls";
+import { type SecureContext, TLSSocket } from "node:tls";
 import type { Server } from "@grpc/grpc-js";
 import { rpcs } from "@swarmkit/proto";
 import { keyRecords, loginRuleRecords, userRecords } from "@swarmkit/spec/access";
@@ -126,13 +126,13 @@ export class UsersListener {
   }
 
   #secure(plain: Socket): void {
-    const certificates = this.#certificates;
-    if (certificates === undefined) return void plain.destroy();
+    const secureContext = this.#findContext(hostOfPeer(`${plain.localAddress}:`));
+    if (secureContext === undefined) return void plain.destroy();
     plain.setNoDelay().setKeepAlive(true, keepAliveMs);
     const socket = new TLSSocket(plain, {
       isServer: true,
-      secureContext: certificates.contextFor(hostOfPeer(`${plain.localAddress}:`)),
-      SNICallback: (name, done) => done(null, certificates.contextFor(name)),
+      secureContext,
+      SNICallback: (name, done) => done(null, this.#findContext(name)),
       requestCert: true,
       rejectUnauthorized: false,
       // The server's order wins, and HTTP clients such as curl offer both.
@@ -142,6 +142,16 @@ export class UsersListener {
     for (const event of ["error", "_tlsError"]) socket.on(event, () => socket.destroy());
     socket.once("secure", () => this.#dispatch(socket));
     if (!this.#connections.add(socket, handshakeTimeoutMs)) socket.destroy();
+  }
+
+  /** The certificates come from the store. A damaged one must not let any client terminate the manager. */
+  #findContext(name: string): SecureContext | undefined {
+    try {
+      return this.#certificates?.contextFor(name);
+    } catch (error) {
+      this.#options.log.error("cannot issue a certificate for users", { reason: String(error) });
+      return undefined;
+    }
   }
 
   #dispatch(socket: TLSSocket): void {
