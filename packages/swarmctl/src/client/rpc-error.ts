@@ -59,6 +59,7 @@ const noTrust: Meaning = {
   kind: "auth",
   remedy: "use the control socket of a manager in this swarm",
 };
+const noRight: Meaning = { kind: "auth", remedy: "run 'swarmctl whoami' to see what you may do" };
 const outOfSequence: Meaning = {
   kind: "conflict",
   remedy: "another client changed the object; inspect it, then run the command again",
@@ -139,6 +140,8 @@ function getMeaning(error: RpcError, command: string): Meaning {
   const { status, message } = error;
   if (isOutOfSequence(error)) return outOfSequence;
   if (message.includes("swarm does not have a leader")) return noLeader;
+  // A user cannot reach the control socket.
+  if (message.startsWith("permission denied for ")) return noRight;
   const isFixed = /^(?:secret|config|network) create$/.test(command);
   return status === "ALREADY_EXISTS" && isFixed ? takenForGood : meanings[status];
 }

@@ -1,7 +1,7 @@
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { confirmRemoval, type YesFlag, yesFlag } from "../../cli/flags/yes-flag.ts";
-import { ignoring } from "../../client/rpc-error.ts";
 import { shortenDigest } from "../../format/images.ts";
+import { findDeployerStacks } from "../../operations/find-deployer-stacks.ts";
 import { listImages, noteKeptImages } from "../../operations/images/list-images.ts";
 
 export const imagePrune: AnyCommand = defineCommand<YesFlag & { readonly dryRun: boolean }>({
@@ -11,14 +11,14 @@ export const imagePrune: AnyCommand = defineCommand<YesFlag & { readonly dryRun:
     ...yesFlag,
   },
   async run(context, { flags }) {
-    const [images, caller] = await Promise.all([
+    const [images, granted] = await Promise.all([
       listImages(context),
-      context.client.call("WhoAmI", {}).catch(ignoring("UNIMPLEMENTED")),
+      findDeployerStacks(context.client),
     ]);
     // A deployer also sees the shared images, which only an administrator can remove.
-    const isDeployer = caller?.user?.grant?.role === "deployer";
     const unused = images.filter(
-      ({ services, stacks }) => services.length === 0 && (!isDeployer || stacks.length > 0),
+      ({ services, stacks }) =>
+        services.length === 0 && (granted === undefined || stacks.length > 0),
     );
     for (const { id, name } of unused) context.write(`${name}  ${shortenDigest(id)}\n`);
     if (unused.length === 0) context.tell("There are no unused images\n");
