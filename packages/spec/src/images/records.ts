@@ -69,7 +69,7 @@ export function formatBlobs(blobs: readonly Blob[]): string {
 }
 
 /** Any client can write a record, and a digest becomes a file name, so invalid entries are dropped. */
-export function parseBlobs({ blobs }: ImageRecord): readonly Blob[] {
+export function parseBlobs({ blobs }: Pick<ImageRecord, "blobs">): readonly Blob[] {
   return blobs.split(",").flatMap((entry) => {
     const [digest, size = ""] = entry.split("=");
     return isDigest(digest) && /^\d{1,15}$/.test(size) ? [{ digest, size: Number(size) }] : [];

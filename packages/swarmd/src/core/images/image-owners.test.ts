@@ -238,9 +238,9 @@ test("an administrator removes a build with its name", () => {
   ]).toEqual([0, 0]);
 });
 
-test.each([
-  ["images", (number: number) => ["app:v", digestOf(number)] as const],
-  ["image names", (number: number) => [`app:${number}`, digestOf(0)] as const],
+test.each<[string, (number: number) => [string, string]]>([
+  ["images", (number: number) => ["app:v", digestOf(number)]],
+  ["image names", (number: number) => [`app:${number}`, digestOf(0)]],
 ])("a deployer's stacks have a limit on their %s that leaves room for others", (noun, imageOf) => {
   const [swarm, granted] = [new Swarm(), ["shop", "Shop"]];
   for (let number = 0; number < deployerImagesMax; number++)

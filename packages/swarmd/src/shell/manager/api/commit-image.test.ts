@@ -68,7 +68,7 @@ async function startManager() {
       keyId: "",
       expiresAt: Infinity,
     } as const;
-    const caller = { nodeId: "", role: "swarm-user", address: "", principal } as const;
+    const caller = { nodeId: "", role: undefined, address: "", principal } as const;
     const request = getCodec("CommitImageRequest").create({
       name: "app:1",
       manifest: toBlob(manifest),

@@ -25,7 +25,7 @@ async function serve(architectures: readonly string[], wantsPassword = false): P
 
 test("of an image's architectures, only arm is left unconstrained for the scheduler", async () => {
   const host = await serve(["amd64", "386", "mips64le", "unknown", "arm"]);
-  const request = { image: `${host}/app:1`, registryAuth: "" };
+  const request = { image: `${host}/app:1`, registryAuth: "", stack: "" };
   const { platforms } = await new ImageApi(() => noNodes).resolve(request, signal);
   expect(platforms.map(({ architecture }) => architecture)).toEqual([
     "amd64",
@@ -39,7 +39,10 @@ test("a registry gets no credentials that were given for another", async () => {
   const host = await serve(["amd64"], true);
   const resolve = (serveraddress: string): Promise<unknown> => {
     const registryAuth = btoa(JSON.stringify({ username: "u", password: "p", serveraddress }));
-    return new ImageApi(() => noNodes).resolve({ image: `${host}/app:1`, registryAuth }, signal);
+    return new ImageApi(() => noNodes).resolve(
+      { image: `${host}/app:1`, registryAuth, stack: "" },
+      signal,
+    );
   };
   await expect(resolve(host)).resolves.toBeDefined();
   await expect(resolve("r.example")).rejects.toMatchObject({ code: "failed-precondition" });

@@ -21,7 +21,7 @@ import {
   type PushedImage,
 } from "../../../core/images/pushed-images.ts";
 import { type Outcome, succeed } from "../../../core/lib/outcome.ts";
-import type { Principal } from "../../../core/model/principal.ts";
+import { localPrincipal, type Principal } from "../../../core/model/principal.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import {
@@ -51,8 +51,8 @@ export class ImageApi {
   /** Throws a `RefusalError` that names the registry. */
   async resolve(
     request: ResolveImageRequest,
-    principal: Principal,
     signal: AbortSignal,
+    principal: Principal = localPrincipal,
   ): Promise<ResolveImageResponse> {
     const { image } = request;
     const scope = toImageScope(principal, request.stack);
@@ -65,7 +65,7 @@ export class ImageApi {
     }
     if (isPushedImage(image)) throw notPushed();
     if (!this.#isPulled()) return { image, platforms: [] };
-    const { digest, platforms } = await this.describe(request, principal, signal);
+    const { digest, platforms } = await this.describe(request, signal, principal);
     const name = parseImageName(image);
     const pinned = name === undefined ? image : formatImageName({ ...name, digest });
     return { image: pinned, platforms: platforms.map(toPlacementPlatform) };
@@ -74,8 +74,8 @@ export class ImageApi {
   /** Queries the registry. Throws a `RefusalError` that names it. */
   async describe(
     request: ResolveImageRequest,
-    principal: Principal,
     signal: AbortSignal,
+    principal: Principal = localPrincipal,
   ): Promise<ImageDescription> {
     const scope = toImageScope(principal, request.stack);
     if (isPushedImage(request.image))

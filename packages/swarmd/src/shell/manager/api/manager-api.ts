@@ -80,7 +80,7 @@ export class ManagerApi {
     const { principal } = identify(rpcs.ResolveImage, origin.peer, this.#parts.authorization);
     const action = toAction("ResolveImage", rpcTable.ResolveImage);
     unwrap(decide(principal, action, toTarget(request, this.#parts.view)));
-    return await this.#parts.apis.images.describe(request, principal, origin.signal);
+    return await this.#parts.apis.images.describe(request, origin.signal, principal);
   }
 
   /** Proxies a request to a node's Docker Engine; see `EngineApi`. */

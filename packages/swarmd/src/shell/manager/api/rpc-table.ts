@@ -208,7 +208,7 @@ export const rpcTable: RpcTable = {
 
   // Images.
   ResolveImage: onAnyManager("reveal", "registry", ({ images }, request, { caller, signal }) =>
-    images.resolve(request, caller.principal, signal),
+    images.resolve(request, signal, caller.principal),
   ),
   FindBlobs: onAnyManager("read", "image", ({ blobs }, request) => blobs.find(request)),
   FindMissingImages: onAnyManager("read", "image", ({ blobs }) => blobs.findMissingImages()),

@@ -180,6 +180,12 @@ describe("certs.d", () => {
     await expect(lookUp(host)).rejects.toThrow("does not match its key");
     writeCertificates(host, { "client.key": key });
     expect(await lookUp(host)).toMatchObject(found);
+    client = new RegistryClient({
+      directory: settings.path,
+      socketPath: undefined,
+      isAnonymous: true,
+    });
+    await expect(lookUp(host)).rejects.toThrow("certificate required");
   });
 
   test("needs a TLS context only for each distinct set of files", async () => {
