@@ -6,7 +6,7 @@ import { cpSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
 import { formatShellLine } from "../../../packages/spec/src/parse/index.ts";
-import { runOrThrow } from "../../../scripts/lib/base/run.ts";
+import { type RunResult, run, runOrThrow } from "../../../scripts/lib/base/run.ts";
 import { ContainerHosts, type HostsOptions } from "../../../scripts/lib/hosts/container-hosts.ts";
 import { startUpstream } from "../../../scripts/lib/hosts/dns-upstream.ts";
 import { GoEngine } from "../../../scripts/lib/hosts/go-engine.ts";
@@ -122,6 +122,18 @@ export class ShopLab {
       timeoutMs: 2 * deployTimeoutMs,
     });
     return stdout;
+  }
+
+  /** Runs swarmctl on the machine outside the swarm, where only `variables` can lead it to a manager. */
+  async runAsUser(words: readonly string[], variables: NodeJS.ProcessEnv): Promise<RunResult> {
+    const command = toSwarmctlCommand(["--timeout", `${deployTimeoutMs}ms`, ...words]);
+    const [launcher = "", ...flags] = await this.hosts.launcherOutside();
+    const own = { XDG_CONFIG_HOME: join(this.hosts.local.directory, "user"), ...variables };
+    return await run(launcher, [...flags, process.execPath, ...command.words], {
+      cwd: this.directory,
+      environment: { ...command.environment, ...this.#variables, ...own },
+      timeoutMs: 2 * deployTimeoutMs,
+    });
   }
 
   /** Deploys the example with these additional Compose files, and waits until its tasks run. Later steps use the same files. */
