@@ -124,7 +124,6 @@ export const layers: readonly Layer[] = [
   component("node"),
   component("orchestrator"),
   component("images"),
-  component("backup", `${core}/control`, `${core}/images`, `${core}/users`),
   component("role-manager"),
   component("scheduler"),
   component("usage", `${core}/engine-exchange`),
@@ -135,6 +134,7 @@ export const layers: readonly Layer[] = [
     mayImportTypes: [...wireTypes, "@swarmkit/proto", `${core}/engine-exchange`],
   },
   component("users", `${core}/access`),
+  component("backup", `${core}/control`, `${core}/images`, `${core}/users`),
   component("audit", `${core}/access`, `${core}/events`),
   // The only layer that knows which components run on the leader.
   component(

@@ -96,7 +96,7 @@ function findPipelineFault(rule: LoginRule): string | undefined {
     if (!hasId("project_id") || !(hasRef || has("environment")))
       return "a rule for GitLab needs --claim project_id=NUMBER, and --claim ref_path=refs/heads/BRANCH or --claim environment=NAME";
     if (!allowBearerTokens)
-      return "GitLab issues a job's token before the job has a key, so whoever presents the token first logs in; accept that with --allow-bearer-tokens";
+      return "GitLab issues a job's token before the job has a key, so the first client that presents the token logs in; accept that with --allow-bearer-tokens";
   }
   return undefined;
 }

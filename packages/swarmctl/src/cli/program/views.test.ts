@@ -7,6 +7,7 @@ import { type RunOptions, runSwarmctl } from "../../testing/run-swarmctl.ts";
 import { smallBackups } from "../../testing/small-backups.ts";
 import { smallCanaries, smallReleases } from "../../testing/small-releases.ts";
 import { smallSwarm } from "../../testing/small-swarm.ts";
+import { smallTeam } from "../../testing/small-team.ts";
 
 function onTerminal(columns: number): RunOptions {
   const terminal = { columns, rows: 24 };
@@ -31,6 +32,7 @@ const views: readonly (readonly [string, string, RunOptions])[] = [
 
 function chooseHandlers(words) {
   if (words.startsWith("backup ")) return smallBackups();
+  if (/^(?:user |login-rule |whoami)/.test(words)) return smallTeam;
   if (words === "stack promote") return smallCanaries;
   return releaseCommands.test(words) ? smallReleases : smallSwarm;
 }
@@ -49,7 +51,8 @@ test.each(await listCommands())(
         ...options,
       });
       const errors = run.stderr.replace(/^(?=.)/gm, "stderr: ").replaceAll("\u001b", "<ESC>");
-      const text = `$ swarmctl ${line}${flags}\n${run.stdout}${errors}`;
+      const output = run.stdout.replace(/^(SWMCRED-1-)[\w-]+$/m, "$1<RANDOM>");
+      const text = `$ swarmctl ${line}${flags}\n${output}${errors}`;
       texts.push(seen.includes(text) ? `${title}: the same\n` : `${title}\n${text}`);
       seen.push(text);
     }
