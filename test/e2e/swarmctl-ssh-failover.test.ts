@@ -52,16 +52,32 @@ test.runIf(isPossible)("a context and its stream leave a dead and a frozen manag
   expect(await write("after-freeze")).toContain(`${preferred} is not available`);
 });
 
-test.runIf(isPossible)("a context refuses a host that now belongs to another swarm", async () => {
-  const swarm = await start();
-  await swarm.local.stopAll();
-  const flags = ["--listen-control-api", swarm.local.manager.controlSocket];
-  const other = swarm.local.addNode("other", [...flags, "--listen-remote-api", "127.0.0.1:0"]);
-  other.start();
-  await other.waitUntilReady();
-  const refused = await swarm.ctl("shop", "secret create misplaced -", "value");
-  expect(refused).toMatchObject({ status: 1, stderr: expect.stringContaining("another swarm") });
-  const [, command = ""] = /'swarmctl (context update .*)'/.exec(refused.stderr) ?? [];
-  await swarm.ctl("", command.replace("CONTEXT", "shop"));
-  expect(await swarm.ctl("shop", "secret ls -q")).toMatchObject({ status: 0, stdout: "" });
-});
+test.runIf(isPossible)(
+  "a context follows its host into another swarm only once its own swarm is gone",
+  async () => {
+    const swarm = await start();
+    const [first, ...rest] = swarm.local.managers as [LocalNode, LocalNode, LocalNode];
+    await swarm.ctl("shop", "secret create old -", "value");
+    await first.stop("SIGKILL");
+    await swarm.local.waitForLeader(rest[0]);
+    const flags = [
+      "--listen-control-api",
+      first.controlSocket,
+      "--listen-remote-api",
+      "127.0.0.1:0",
+    ];
+    const other = swarm.local.addNode("other", flags);
+    other.start();
+    await other.waitUntilReady();
+    expect(await swarm.ctl("shop", "secret inspect old")).toMatchObject({ status: 0 });
+
+    for (const manager of rest) await manager.stop("SIGKILL");
+    const note = expect.stringContaining("now belongs to another swarm");
+    expect(await swarm.ctl("shop", "secret ls -q")).toMatchObject({
+      status: 0,
+      stdout: "",
+      stderr: note,
+    });
+    expect(await swarm.ctl("shop", "secret ls -q")).toMatchObject({ status: 0, stderr: "" });
+  },
+);

@@ -16,6 +16,8 @@ export interface Health {
   readonly refusal?: RpcError;
 }
 
+export class OtherSwarmError extends CliError {}
+
 export class ManagerLink {
   readonly url: string;
   readonly client: Promise<ControlClient>;
@@ -72,7 +74,7 @@ export class ManagerLink {
 
   #verify(wanted: string | undefined, found: string | undefined): void {
     if (wanted === undefined || found === wanted) return;
-    throw new CliError("failed", {
+    throw new OtherSwarmError("failed", {
       what: `cannot use the manager at ${this.url}`,
       why: "it belongs to another swarm than the one that this context was used with",
       remedy: `to use that swarm, run 'swarmctl context update CONTEXT --host ${this.url}'`,

@@ -6,7 +6,7 @@ import type { ConnectOptions } from "../ssh/connect-options.ts";
 import type { KnownSwarm } from "../ssh/manager-place.ts";
 import { describeTrouble } from "../trouble.ts";
 import { learn, listHosts } from "./known-swarm.ts";
-import { type Health, ManagerLink } from "./manager-link.ts";
+import { type Health, ManagerLink, OtherSwarmError } from "./manager-link.ts";
 import { type Candidate, raceStaggered } from "./staggered-race.ts";
 
 export interface FailoverOptions extends Omit<ConnectOptions, "place" | "onLost"> {
@@ -128,6 +128,8 @@ export class ManagerPicker {
       return health;
     } catch (error) {
       if (old !== undefined) this.#checkLater(troubleCheckMs);
+      else if (isReplaced(error, urls.indexOf(this.#known.host)))
+        return await this.#startOver(mayAsk);
       throw error instanceof AggregateError ? toOneError(error.errors, hosts.length) : error;
     } finally {
       for (const link of opened.filter((other) => other !== this.#current)) {
@@ -135,6 +137,16 @@ export class ManagerPicker {
         this.#links.delete(link);
       }
     }
+  }
+
+  /** No manager of the known swarm is left, so the context means the swarm that its host has now, as after `down` and `up`. */
+  async #startOver(mayAsk: boolean): Promise<Health> {
+    const { clusterId: _id, managers: _managers, preferred: _preferred, ...given } = this.#known;
+    this.#known = given;
+    this.#options.tell?.(
+      `Note: ${given.host} now belongs to another swarm, which this context uses from now on\n`,
+    );
+    return await this.#race(mayAsk);
   }
 
   #adopt({ answer, isGood, link }: Health): void {
@@ -174,6 +186,10 @@ export class ManagerPicker {
     link.close();
     this.#links.delete(link);
   }
+}
+
+function isReplaced(error: unknown, hostIndex: number): boolean {
+  return error instanceof AggregateError && error.errors[hostIndex] instanceof OtherSwarmError;
 }
 
 /** Reports the first failure in full, and the others briefly. */

@@ -1,4 +1,4 @@
-// Decides which parts of secrets and environment variables are worth masking. docs/reference/security.md states the rules.
+// Decides which parts of secrets and environment variables are worth masking. docs/reference/sensitive-data.md states the rules.
 import { fromBytes, fromText } from "../../lib/byte-text.ts";
 import { decodePercents } from "./text-views.ts";
 
