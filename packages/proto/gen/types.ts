@@ -555,7 +555,7 @@ export interface AuditEntry extends Message {
   /** Empty if the key is unknown. */
   readonly user: string;
   readonly keyId: string;
-  /** The client's IP address. Empty for a local socket. */
+  /** The client's IP address. For a control socket, the address of its manager. */
   readonly address: string;
   /** The name of an RPC, or the method and route of a Docker API request. */
   readonly request: string;

@@ -1,11 +1,9 @@
 // Formats the audit log, and says how complete it is.
 import type { AuditEntry, AuditSource } from "@swarmkit/proto/types";
+import { compareText } from "@swarmkit/spec";
 import { toPrintable } from "./printable.ts";
-import type { Table } from "./table.ts";
+import { shortenId, type Table } from "./table.ts";
 import { formatTimestamp } from "./time.ts";
-
-/** As in `swarmctl user ls`. */
-const shortKeyLength = 12;
 
 export function toAuditTable(entries: readonly AuditEntry[], showsWholeKeys: boolean): Table {
   return {
@@ -36,7 +34,7 @@ export function toAuditTable(entries: readonly AuditEntry[], showsWholeKeys: boo
       entry.fields.join(", "),
       String(entry.count),
       entry.address,
-      showsWholeKeys ? entry.keyId : entry.keyId.slice(0, shortKeyLength),
+      showsWholeKeys ? entry.keyId : shortenId(entry.keyId),
       entry.manager,
     ]),
     spares: ["Manager", "Key", "Kind", "Stack", "Type", "Count", "Address", "Fields"],
@@ -50,6 +48,7 @@ export function formatCoverage(
 ): string {
   const notes = sources
     .filter(({ problem }) => problem === "")
+    .sort((left, right) => compareText(left.manager, right.manager))
     .map(({ failuresSinceMs, manager, successesSinceMs }) => {
       if (successesSinceMs === 0) return `Note: the log of ${manager} is empty`;
       const [since, failuresSince] = [successesSinceMs, failuresSinceMs].map(formatSecond);

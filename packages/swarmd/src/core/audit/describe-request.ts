@@ -1,6 +1,7 @@
 // Decides which RPCs the audit log lists, and names the object that a request is about.
 
 import type { Annotations } from "@swarmkit/proto/types";
+import { taskName } from "@swarmkit/spec";
 import { loginRuleRecords, userRecords } from "@swarmkit/spec/access";
 import { labelPrefix, resourceKinds } from "@swarmkit/spec/labels";
 import { stackLabel } from "@swarmkit/spec/stack";
@@ -127,11 +128,8 @@ function describeStored(
   if (object === undefined) return { kind, name: id };
   const changed = after?.get(table, id);
   const fields = compare(toSettings(object), changed && toSettings(changed));
-  if ("serviceAnnotations" in object) {
-    const { labels, name } = object.serviceAnnotations;
-    const instance = object.slot || object.nodeId;
-    return { kind, name: `${name}.${instance}.${id}`, stack: labels[stackLabel] };
-  }
+  if ("serviceAnnotations" in object)
+    return { kind, name: taskName(object), stack: object.serviceAnnotations.labels[stackLabel] };
   const { labels, name } = "spec" in object ? object.spec.annotations : object.annotations;
   const hostname = table === "node" ? before.get(table, id)?.description?.hostname : "";
   return { kind, name: name || hostname || id, stack: labels[stackLabel], fields };
