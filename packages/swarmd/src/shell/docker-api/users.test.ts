@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { toTimestamp } from "../../core/lib/time.ts";
 import { removeRecord } from "../../core/records/records.ts";
 import { listRoutes } from "./docker-api.ts";
-import { ask, type HttpAnswer, type Question } from "./testing/docker-api-world.ts";
+import { ask, type HttpAnswer, type Question, testDigest } from "./testing/docker-api-world.ts";
 import { containerIds, foreign, hidden, TwoStacks } from "./testing/two-stacks.ts";
 
 /** Who may use a route besides an administrator: V is a viewer, D any deployer, and X a deployer with the exec grant. */
@@ -206,6 +206,13 @@ describe.each(expectations)("$route", ({ route, who }) => {
     expect(world.received).toEqual([]);
   });
 
+  test("is refused under a leader that cannot enforce roles", async () => {
+    world.usersRefusal = "the leader is too old";
+    const { status, text } = await (await connect("admin"))(toQuestion(route, own));
+    expect(status).toBe(400);
+    if (!isHead) expect(text).toContain(world.usersRefusal);
+  });
+
   test("neither shows nor changes another stack", async () => {
     const askAsDeployer = await connect("exec");
     const store = saveStore();
@@ -247,6 +254,12 @@ test("a deployer learns nothing from the engine of the manager", async () => {
     expect((await askAsAdmin({ path })).text).toContain("bank-host");
     expect((await askAsDeployer({ path })).text).not.toMatch(foreign);
   }
+});
+
+test("a deployer can look up an image, as Docker's clients do before a deployment", async () => {
+  world.describeImage = async () => ({ digest: testDigest, mediaType: "", size: 1, platforms: [] });
+  const { text } = await (await connect("deployer"))({ path: "/distribution/nginx:1/json" });
+  expect(text).toContain(testDigest);
 });
 
 test("a key is checked for each request of a connection", async () => {

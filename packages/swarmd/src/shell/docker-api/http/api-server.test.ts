@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { Agent, request } from "node:http";
 import { connect, type Socket } from "node:net";
 import { join } from "node:path";
+import { duplexPair } from "node:stream";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { silentLogger } from "../../base/log.ts";
 import { makeTempDir } from "../../manager/raft/testing/temp-dir.ts";
@@ -300,4 +301,16 @@ test("a read-only socket rejects write requests", async () => {
   expect((await ask(path, { path: "/_ping" })).status).toBe(200);
   expect(done).toEqual([]);
   reading.close();
+});
+
+test("a user's connection that sends no complete request is closed", async () => {
+  const limits = { headersMsMax: 50 };
+  const options = { routes: [], isReadOnly: false, isForUsers: true, limits } as const;
+  const forUsers = new ApiServer({ ...options, log: silentLogger });
+  const [client, accepted] = duplexPair();
+  const admit = (): never => expect.unreachable();
+  forUsers.accept(accepted as Socket, { address: "192.0.2.7:1", admit });
+  client.write("GET /info HTTP/1.1\r\n");
+  expect(String(await once(client, "data"))).toContain("408 Request Timeout");
+  forUsers.close();
 });

@@ -1,10 +1,11 @@
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { succeed } from "../../../core/lib/outcome.ts";
 import { makeTempDir } from "../../manager/raft/testing/temp-dir.ts";
 import { toSocketAddress } from "../../plugins/plugin-address.ts";
 import { MockPlugin } from "../../plugins/testing/mock-plugin.ts";
-import { DockerApiWorld } from "../testing/docker-api-world.ts";
+import { ask, DockerApiWorld } from "../testing/docker-api-world.ts";
+import { TwoStacks } from "../testing/two-stacks.ts";
 import { AuthorizationPlugins } from "./authorization.ts";
 import { toBody } from "./proxy.ts";
 
@@ -97,4 +98,15 @@ describe("a request is denied when a plugin", () => {
     verdicts["/AuthZPlugin.AuthZRes"] = { Allow: false, Msg: "too much" };
     expect(await world.ask({ path: "/nodes" })).toMatchObject({ status: 403 });
   });
+});
+
+test("a plugin gets the name of a user and can deny the request, but never sees an invalid key", async () => {
+  const find = async (name: string) => succeed({ name, address: toSocketAddress(socketPath) });
+  const swarm = new TwoStacks({ authorization: new AuthorizationPlugins(["judge"], { find }) });
+  onTestFinished(() => swarm.close());
+  verdicts["/AuthZPlugin.AuthZReq"] = { Allow: false, Msg: "not today" };
+  await ask(await swarm.listenAs("revoked"), { path: "/services" });
+  const { text } = await ask(await swarm.listenAs("admin"), { path: "/services" });
+  expect(text).toContain("denied by plugin judge: not today");
+  expect(plugin.calls).toMatchObject([{ request: { User: "admin", UserAuthNMethod: "TLS" } }]);
 });

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { getCodec } from "@swarmkit/proto";
 import type { AuditEntry, SubscribeLogsMessage, WatchMessage } from "@swarmkit/proto/types";
 import { toAuditEntry } from "../../../core/audit/audit-entry.ts";
+import type { AuthorizationContext } from "../../../core/ca/authorize.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
 import { aCluster, aNode } from "../../../testing/builders.ts";
 import { ControlCaller } from "../../../testing/control-caller.ts";
@@ -16,7 +17,7 @@ import type { EngineApi } from "../../manager/api/engine-api.ts";
 import type { AuditLog } from "../../manager/audit/audit-log.ts";
 import { makeTempDir } from "../../manager/raft/testing/temp-dir.ts";
 import type { ImageDescription } from "../../manager/registry/registry-client.ts";
-import { managerWith } from "../../manager/testing/add-apis.ts";
+import { anAuthorization, managerWith } from "../../manager/testing/add-apis.ts";
 import { DockerApi } from "../docker-api.ts";
 import type { AuthorizationPlugins } from "../http/authorization.ts";
 import type { DockerApiNode } from "../swarm/context.ts";
@@ -80,6 +81,12 @@ export class DockerApiWorld {
     throw new RefusalError("unavailable", "no engine here");
   };
   isManager = true;
+  /** Set it to act as a manager whose leader cannot enforce roles. */
+  usersRefusal: string | undefined;
+  readonly authorization: AuthorizationContext = {
+    ...anAuthorization(() => this.control.store.view()),
+    findUsersRefusal: () => this.usersRefusal,
+  };
   readonly audited: AuditEntry[] = [];
   readonly audit: Pick<AuditLog, "isEnabled" | "record" | "view"> = {
     isEnabled: true,
@@ -195,6 +202,7 @@ export class DockerApiWorld {
       ...this.#events.apis,
     },
     () => this.control.store.view(),
+    this.authorization,
   );
 }
 

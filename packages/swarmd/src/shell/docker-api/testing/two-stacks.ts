@@ -2,12 +2,13 @@
 import { getCodec } from "@swarmkit/proto";
 import type { EngineAnswer, EngineRequest, EngineRequestHead } from "@swarmkit/proto/types";
 import { keyRecords, noGrantFields, userRecords } from "@swarmkit/spec/access";
+import { reportedLabels } from "@swarmkit/spec/labels";
 import { stackLabel } from "@swarmkit/spec/stack";
 import { putRecord } from "../../../core/records/records.ts";
 import { aNode, aService, aTask } from "../../../testing/builders.ts";
 import { silentLogger } from "../../base/log.ts";
 import { EngineApi, type EngineCall } from "../../manager/api/engine-api.ts";
-import { aLeadingRoute, anAuthorization } from "../../manager/testing/add-apis.ts";
+import { aLeadingRoute } from "../../manager/testing/add-apis.ts";
 import { toBody } from "../http/proxy.ts";
 import { DockerApiWorld, type WorldOptions } from "./docker-api-world.ts";
 
@@ -51,13 +52,13 @@ export class TwoStacks extends DockerApiWorld {
     this.engines = new EngineApi({
       exchanges: { request: (requests) => this.#serve(requests) },
       leader: aLeadingRoute,
-      authorization: anAuthorization(view),
+      authorization: this.authorization,
       audit: this.audit,
       view,
       log: silentLogger,
     });
     this.exchange = (...request) => this.engines.exchange(...request);
-    const engineFacts = { engineVersion: "28.0.0", labels: { "swarmkit.ts.version": "1.0.0" } };
+    const engineFacts = { engineVersion: "28.0.0", labels: { [reportedLabels.version]: "1.0.0" } };
     this.control.add("node", aNode({ id: "worker1", description: { engine: engineFacts } }));
     this.#addUsers();
     this.#addStack("shop");

@@ -85,6 +85,11 @@ test.each([
   expect(allowed.sort()).toEqual([...expected].sort());
 });
 
+test("no request is proxied under a leader that cannot enforce roles", async () => {
+  world.usersRefusal = "the leader is too old";
+  expect(await call("admin", "GET /version")).toBe("refused: the leader is too old");
+});
+
 test("a container's ID counts only on the node of its task", async () => {
   expect(await call("exec", `GET /containers/${shop}/json`, "", "node1")).toMatch(/^refused/);
 });

@@ -37,11 +37,15 @@ export function anAuthorization(view: () => ReadView): AuthorizationContext {
 }
 
 /** Returns the API of a leader that has only the given components and methods. */
-export function managerWith(apis: FakeApis, view: () => ReadView): ManagerApi {
+export function managerWith(
+  apis: FakeApis,
+  view: () => ReadView,
+  authorization: AuthorizationContext = anAuthorization(view),
+): ManagerApi {
   return new ManagerApi({
     apis: { audit: idleAudit, view, ...apis } as Apis,
     view,
     leader: aLeadingRoute,
-    authorization: anAuthorization(view),
+    authorization,
   });
 }
