@@ -45,6 +45,7 @@ export const gateTests: readonly string[] = [
   "test/e2e/restore.test.ts",
   "test/e2e/signed-images.test.ts",
   "test/e2e/stack-deploy.test.ts",
+  "test/e2e/user-roles.test.ts",
   "test/e2e/volumes.test.ts",
   "test/e2e/web-page.test.ts",
   "test/integration/container-fields.test.ts",

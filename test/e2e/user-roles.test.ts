@@ -24,7 +24,7 @@ const forViewers = [
     CountTasks FindMissingImages GetCluster GetConfig GetGateway GetNetwork GetNode GetResource GetSecret GetService
     GetTask GetUsage GetVolume ListBackups ListClusters ListConfigs ListEvents ListNetworks ListNodes ListResources
     ListSecrets ListServiceStatuses ListServices ListServicesInPages ListTasks ListTasksInPages ListVolumes
-    SubscribeLogs Watch`),
+    SubscribeLogs Watch CallEngine`),
 ];
 const forDeployers = [
   ...forViewers,
@@ -38,7 +38,7 @@ const forAdmins = [
   ...forDeployers,
   ...words(`
     AddCertificate AddLoginRule AddUser AddUserKey AttachContainer CancelRestore ConfigureAcme CreateVolume
-    CallEngine DisableBackups EnableBackups GetExtension GetRecoveryKit GetUnlockKey ListAudit ListLoginRules ListUsers
+    DisableBackups EnableBackups GetExtension GetRecoveryKit GetUnlockKey ListAudit ListLoginRules ListUsers
     RemoveCertificate RemoveExtension RemoveLoginRule RemoveNode RemoveVolume RenewCertificate RestoreBackup
     ResumeRecovery RevokeUser SaveSnapshot UpdateCluster UpdateLoginRule UpdateNode UpdateUser UpdateVolume`),
 ];
