@@ -4,6 +4,7 @@ import type { CommandContext } from "../../cli/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { parseChoice } from "../../cli/parse/choice.ts";
 import { formatJoinToken, joinTokenOf, type TokenRole } from "../../format/join-token.ts";
+import { checkNotHidden } from "../../operations/caller-rights.ts";
 import { findCluster } from "../../operations/find-object.ts";
 import { changeCluster } from "./change-cluster.ts";
 
@@ -28,6 +29,8 @@ export const clusterJoinToken: AnyCommand = defineCommand<Flags>({
     const seen = await findCluster(context);
     const rotation = { [rotationOf[role.value]]: true };
     const cluster = flags.rotate === true ? await changeCluster(context, seen, { rotation }) : seen;
+    if (joinTokenOf(cluster, role.value) === "")
+      await checkNotHidden(context.client, "the join token", ["viewer", "deployer"]);
     if (flags.quiet === true) context.write(`${joinTokenOf(cluster, role.value)}\n`);
     else await writeJoinToken(context, cluster, role.value);
   },

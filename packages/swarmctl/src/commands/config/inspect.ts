@@ -1,13 +1,20 @@
 import type { AnyCommand } from "../../cli/command/define-command.ts";
 import { defineInspect } from "../../cli/print/inspect-output.ts";
 import { formatConfig } from "../../format/secrets-and-configs.ts";
+import { checkNotHidden } from "../../operations/caller-rights.ts";
 import { findConfig } from "../../operations/find-object.ts";
 
 export const configInspect: AnyCommand = defineInspect({
   kind: "config",
   summary: "Show details of configs, including their data",
   hasPretty: true,
-  find: findConfig,
+  find: async (context, name) => {
+    const config = await findConfig(context, name);
+    // A config is never empty.
+    if (config.spec.data.length === 0)
+      await checkNotHidden(context.client, "the config's data", ["viewer"]);
+    return config;
+  },
   makeText: formatConfig,
   toDocker: ({ toDockerConfig }, config) => toDockerConfig(config),
 });

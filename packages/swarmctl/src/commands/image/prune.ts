@@ -1,7 +1,7 @@
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { confirmRemoval, type YesFlag, yesFlag } from "../../cli/flags/yes-flag.ts";
 import { shortenDigest } from "../../format/images.ts";
-import { findDeployerStacks } from "../../operations/find-deployer-stacks.ts";
+import { findDeployerStacks } from "../../operations/caller-rights.ts";
 import { listImages, noteKeptImages } from "../../operations/images/list-images.ts";
 
 export const imagePrune: AnyCommand = defineCommand<YesFlag & { readonly dryRun: boolean }>({

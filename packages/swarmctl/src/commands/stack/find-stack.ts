@@ -2,6 +2,7 @@
 import type { Service } from "@swarmkit/proto/types";
 import { stackLabel, stackOf } from "@swarmkit/spec/stack";
 import type { CommandContext } from "../../cli/command/context.ts";
+import { checkStackVisible } from "../../operations/caller-rights.ts";
 
 export async function findStackServices(
   { client }: CommandContext,
@@ -10,5 +11,7 @@ export async function findStackServices(
   const { services } = await client.call("ListServices", {
     filters: { labels: { [stackLabel]: stack } },
   });
-  return services.filter((service) => stackOf(service) === stack);
+  const found = services.filter((service) => stackOf(service) === stack);
+  if (found.length === 0) await checkStackVisible(client, stack, "show");
+  return found;
 }

@@ -3,6 +3,7 @@ import { CliError } from "../../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { type FormatFlags, formatFlags } from "../../cli/print/output-flags.ts";
 import { writeHistory } from "../../cli/print/write-history.ts";
+import { checkStackVisible } from "../../operations/caller-rights.ts";
 import { withMissing } from "../../operations/history/obstacles.ts";
 import { isSameRelease, judgeHistory, specsOf } from "../../stack/judge-revisions.ts";
 import { loadPresent } from "../../stack/present.ts";
@@ -21,6 +22,7 @@ export const stackHistory: AnyCommand = defineCommand<FormatFlags>({
     const history = judgeHistory(stored, present, stack);
     const latest = history.at(-1);
     if (latest === undefined && specs.length === 0) {
+      await checkStackVisible(context.client, stack, "show");
       const remedy = "run 'swarmctl stack ls' to list stacks";
       throw new CliError("not-found", {
         what: `stack ${stack} not found`,

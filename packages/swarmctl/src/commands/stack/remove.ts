@@ -1,4 +1,3 @@
-import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import {
   type AnyCommand,
@@ -6,7 +5,7 @@ import {
   type FlagRecords,
 } from "../../cli/command/define-command.ts";
 import { confirmRemoval, type YesFlag, yesFlag } from "../../cli/flags/yes-flag.ts";
-import { findDeployerStacks } from "../../operations/find-deployer-stacks.ts";
+import { checkStackVisible } from "../../operations/caller-rights.ts";
 import { removeDeploymentRecord } from "../../stack/deployment-record.ts";
 import type { Removal, RemovedKind } from "../../stack/find-removals.ts";
 import { type Described, loadPresent, nameOf, ofStack } from "../../stack/present.ts";
@@ -45,15 +44,7 @@ async function findParts(
 ): Promise<readonly Removal[]> {
   const present = await loadPresent(context);
   const unseen = stacks.filter((stack) => ofStack(present.services, stack).length === 0);
-  const granted = unseen.length === 0 ? undefined : await findDeployerStacks(context.client);
-  const foreign = unseen.find((stack) => granted?.includes(stack) === false);
-  if (foreign !== undefined) {
-    throw new CliError("auth", {
-      what: `cannot remove stack ${foreign}`,
-      why: `you are a deployer only of ${granted?.join(", ")}`,
-      remedy: "check the name, or ask an administrator",
-    });
-  }
+  for (const stack of unseen) await checkStackVisible(context.client, stack, "remove");
   return stacks.flatMap((stack) => {
     const find = (kind: RemovedKind, objects: readonly Found[]): readonly Removal[] =>
       ofStack(objects, stack).map((object) => ({ kind, id: object.id, name: nameOf(object) }));

@@ -1,0 +1,47 @@
+// Managers leave out what a role may not see. Before a command reports an empty result, it asks whether that is why.
+import type { UserGrant } from "@swarmkit/proto/types";
+import { CliError } from "../base/errors.ts";
+import type { ControlClient } from "../client/control-client.ts";
+import { ignoring } from "../client/rpc-error.ts";
+
+/** Returns undefined unless the caller is a deployer, to which the objects of other stacks seem not to exist. */
+export async function findDeployerStacks(
+  client: ControlClient,
+): Promise<readonly string[] | undefined> {
+  const grant = await findGrant(client);
+  return grant?.role === "deployer" ? grant.stacks : undefined;
+}
+
+/** Throws CliError if the stack is hidden from the caller. `verb` completes "cannot ... stack". */
+export async function checkStackVisible(
+  client: ControlClient,
+  stack: string,
+  verb: string,
+): Promise<void> {
+  const granted = await findDeployerStacks(client);
+  if (granted === undefined || granted.includes(stack)) return;
+  throw new CliError("auth", {
+    what: `cannot ${verb} stack ${stack}`,
+    why: `you are a deployer only of ${granted.join(", ")}`,
+    remedy: "check the name, or ask an administrator",
+  });
+}
+
+/** Throws CliError if the caller has one of the roles, from which `what` is hidden. */
+export async function checkNotHidden(
+  client: ControlClient,
+  what: string,
+  roles: readonly string[],
+): Promise<void> {
+  const role = (await findGrant(client))?.role ?? "";
+  if (roles.includes(role))
+    throw new CliError("auth", {
+      what: `cannot show ${what}`,
+      why: `the ${role} role may not read it`,
+      remedy: "ask an administrator",
+    });
+}
+
+async function findGrant(client: ControlClient): Promise<UserGrant | undefined> {
+  return (await client.call("WhoAmI", {}).catch(ignoring("UNIMPLEMENTED")))?.user?.grant;
+}
