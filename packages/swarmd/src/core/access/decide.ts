@@ -72,7 +72,7 @@ function applyRule(
     request: <Request>(_: unknown, given: Request) =>
       prepare ? (prepare(given, scope) as Request) : given,
     response: <Response>(_: unknown, given: Response) =>
-      show ? (show(given, { user, view: view() }, request) as Response | undefined) : given,
+      show ? (show(given, { user, view: view(), gzip }, request) as Response | undefined) : given,
   });
 }
 

@@ -28,10 +28,10 @@ import {
 } from "./ownership.ts";
 import { showRecord } from "./record-rules.ts";
 import { hideServiceAuth, hideTaskAuth } from "./registry-auth.ts";
-import type { Problems, RpcRules, Rule, Scope } from "./scope.ts";
+import type { Problems, RequestScope, RpcRules, Rule, Scope } from "./scope.ts";
 import { describeForeign } from "./service-rules.ts";
 
-type Show<T> = (object: T, scope: Scope) => T | undefined;
+type Show<T> = (object: T, scope: RequestScope) => T | undefined;
 
 const everything = {};
 
@@ -215,7 +215,7 @@ export const readRules: RpcRules = {
 };
 
 /** An object that does not exist is left to the handler. */
-export function checkVisible(table: TableName, id: string, scope: Scope): Problems {
+export function checkVisible(table: TableName, id: string, scope: RequestScope): Problems {
   const object = scope.view.get(table, id);
   if (object === undefined || showObject({ [table]: object }, scope) !== undefined) return [];
   return [table === "resource" ? `record ${id} needs the admin role` : describeForeign(table, id)];
@@ -258,12 +258,12 @@ function withoutSecrets<Request extends object, Response>(rpc: string): Rule<Req
 function showAll<Table extends TableName>(
   table: Table,
   objects: readonly Tables[Table][],
-  scope: Scope,
+  scope: RequestScope,
 ): readonly Tables[Table][] {
   return objects.flatMap((object) => shows[table](object, scope) ?? []);
 }
 
-function showObject(holder: StoreObject | undefined, scope: Scope): StoreObject | undefined {
+function showObject(holder: StoreObject | undefined, scope: RequestScope): StoreObject | undefined {
   const [table, object] =
     Object.entries(holder ?? {}).find(([name, value]) => name in shows && value) ?? [];
   if (table === undefined) return undefined;
@@ -273,7 +273,10 @@ function showObject(holder: StoreObject | undefined, scope: Scope): StoreObject 
 }
 
 /** Keeps the first message, which has no events and confirms the watch. */
-function showChanges({ events, version }: WatchMessage, scope: Scope): WatchMessage | undefined {
+function showChanges(
+  { events, version }: WatchMessage,
+  scope: RequestScope,
+): WatchMessage | undefined {
   const shown = events
     .map(({ action, object, oldObject, ...author }) => ({
       ...author,

@@ -16,9 +16,9 @@ import { hideInServiceSpec } from "./hide-secrets.ts";
 import { showImageRecord } from "./image-rules.ts";
 import { listSpellings, ownsName, ownsServiceId, ownsServiceName, ownsStack } from "./ownership.ts";
 import type { Problems, RequestScope, Scope } from "./scope.ts";
-import { checkSnapshot, confineSnapshot } from "./snapshot-rules.ts";
+import { checkSnapshot, confineSnapshot, hideInSnapshot } from "./snapshot-rules.ts";
 
-type Show = (resource: Resource, scope: Scope) => Resource | undefined;
+type Show = (resource: Resource, scope: RequestScope) => Resource | undefined;
 
 interface RecordRule {
   readonly viewer: Show;
@@ -49,7 +49,13 @@ const forViewers: RecordRule = { viewer: shown, deployer: hidden };
 const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   // The digest could confirm a guess of the stack's files.
   deployment: { viewer: hidden, deployer: byStack },
-  stackRevision: { viewer: withoutPayload, deployer: byStack },
+  stackRevision: {
+    viewer: (resource, scope) => ({
+      ...resource,
+      payload: hideInSnapshot(resource.payload, scope),
+    }),
+    deployer: byStack,
+  },
   revision: { viewer: hideInRevision, deployer: byServiceId },
   revisionMessage: { viewer: hideInRevision, deployer: byServiceId },
   hold: { viewer: withoutPayload, deployer: byServiceId },
@@ -89,7 +95,7 @@ const rulesByKind: ReadonlyMap<string, RecordRule> = new Map(
 /** The kinds that `swarmctl` writes during a deployment. */
 const writable = [deploymentRecords, messageRecords, stackRecords];
 
-export function showRecord(resource: Resource, scope: Scope): Resource | undefined {
+export function showRecord(resource: Resource, scope: RequestScope): Resource | undefined {
   const rule = rulesByKind.get(resource.kind) ?? forAdmins;
   return (scope.user.role === "viewer" ? rule.viewer : rule.deployer)(resource, scope);
 }

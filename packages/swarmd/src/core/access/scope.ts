@@ -32,7 +32,11 @@ export interface Rule<Request, Response> {
   /** Returns the request that the handler receives. */
   readonly prepare?: (request: Request, scope: RequestScope) => Request;
   /** Removes what the user may not see. Returning undefined drops a message of a stream. */
-  readonly show?: (response: Response, scope: Scope, request: Request) => Response | undefined;
+  readonly show?: (
+    response: Response,
+    scope: RequestScope,
+    request: Request,
+  ) => Response | undefined;
 }
 
 /** An RPC without a row, or a role without a rule in that row, is refused. Administrators need no rule. */

@@ -10,6 +10,7 @@ import {
 import { placeholderId, stackOf } from "@swarmkit/spec/stack";
 import { isEqual } from "../lib/equal.ts";
 import { confine } from "./confinement.ts";
+import { hideInServiceSpec } from "./hide-secrets.ts";
 import type { Problems, RequestScope } from "./scope.ts";
 import { checkServiceAccess, networkRule } from "./service-rules.ts";
 
@@ -58,10 +59,15 @@ export function confineSnapshot(
   const services = snapshot.services.map((spec) =>
     isKnown(spec, before, scope) ? spec : confine(spec),
   );
-  return {
-    typeUrl: snapshotType,
-    value: scope.gzip.compress(encodeSnapshot({ ...snapshot, services })),
-  };
+  return writeSnapshot({ ...snapshot, services }, scope);
+}
+
+export function hideInSnapshot(payload: Any | undefined, scope: RequestScope): Any | undefined {
+  const snapshot = readSnapshot(payload, scope);
+  return (
+    snapshot &&
+    writeSnapshot({ ...snapshot, services: snapshot.services.map(hideInServiceSpec) }, scope)
+  );
 }
 
 /** A revision also records the services that an administrator has deployed. */
@@ -79,4 +85,8 @@ function isKnown(
 function readSnapshot(payload: Any | undefined, { gzip }: RequestScope): StackSnapshot | undefined {
   const data = payload?.typeUrl === snapshotType ? gzip.decompress(payload.value) : undefined;
   return data && decodeSnapshot(data);
+}
+
+function writeSnapshot(snapshot: StackSnapshot, { gzip }: RequestScope): Any {
+  return { typeUrl: snapshotType, value: gzip.compress(encodeSnapshot(snapshot)) };
 }

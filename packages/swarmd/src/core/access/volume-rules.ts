@@ -101,21 +101,27 @@ function canMatch({ isTemplated, prefix }: NamePattern, name: string): boolean {
 
 /** A volume that was created with driver options keeps them for every later mount of its name. */
 function hasOtherClaim({ spec }: Service, pattern: NamePattern, { stack, view }: Place): boolean {
-  return (spec.task.container?.mounts ?? []).some(({ source, type, volumeOptions }) => {
+  return (spec.task.container?.mounts ?? []).some((mount) => {
+    const { source, type } = mount;
     const other = toPattern(source, spec.annotations.name);
     const isSameName = canMatch(pattern, other.prefix) || canMatch(other, pattern.prefix);
     if (type !== "VOLUME" || !other.prefix.startsWith(`${stack}_`) || !isSameName) return false;
-    const { name = "", options = {} } = volumeOptions?.driverConfig ?? {};
-    const isPlain = ["", "local"].includes(name) && Object.keys(options).length === 0;
-    return !isPlain || findServiceStack(view, spec) !== stack;
+    return hasDriverSettings(mount) || findServiceStack(view, spec) !== stack;
   });
+}
+
+export function hasDriverSettings({ volumeOptions }: Mount): boolean {
+  const { name = "", options = {} } = volumeOptions?.driverConfig ?? {};
+  return !["", "local"].includes(name) || Object.keys(options).length > 0;
 }
 
 /** Data outlives its service. The index knows the slot that last wrote to each copy. */
 function hasForeignData(pattern: NamePattern, place: Place): boolean {
   const keyPrefix = escapeKey(pattern.prefix);
-  const ofContainers = [...listRecords(place.view, locationRecords, keyPrefix).keys()];
-  if (ofContainers.some((key) => canMatch({ ...pattern, prefix: keyPrefix }, key))) return true;
+  const ofContainers = [...listRecords(place.view, locationRecords, keyPrefix)].filter(([key]) =>
+    canMatch({ ...pattern, prefix: keyPrefix }, key),
+  );
+  if (ofContainers.some(([, { project }]) => project !== place.stack)) return true;
   return [...listRecords(place.view, copyRecords, keyPrefix).values()]
     .filter(({ name, presence }) => canMatch(pattern, name) && presence !== "missing")
     .some(

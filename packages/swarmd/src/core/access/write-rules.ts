@@ -2,6 +2,7 @@
 import type {
   PlanChangesResponse,
   PlannedChange,
+  RemoveServiceRequest,
   ServiceSpec,
   UpdateServiceRequest,
 } from "@swarmkit/proto/types";
@@ -25,6 +26,7 @@ import {
   checkTaskAccess,
   describeForeign,
 } from "./service-rules.ts";
+import { hasDriverSettings } from "./volume-rules.ts";
 
 interface ServiceWrite {
   /** Empty or absent for a new service. */
@@ -53,6 +55,16 @@ function confineRequest<Request extends ServiceWrite>(request: Request, { view }
   return { ...request, spec: spec && confine(keepAuth(spec, current), current) };
 }
 
+/** The service is all that tells the managers about its volume's options, and Docker's nodes make no check of their own. */
+function checkRemoval({ serviceId }: RemoveServiceRequest, scope: RequestScope): Problems {
+  const hidden = checkVisible("service", serviceId, scope);
+  const spec = scope.view.get("service", serviceId)?.spec;
+  if (hidden.length > 0 || !spec?.task.container?.mounts.some(hasDriverSettings)) return hidden;
+  return [
+    `service ${spec.annotations.name} mounts a volume with a driver or driver options, so removing it needs the admin role`,
+  ];
+}
+
 function checkServices(ids: readonly string[], scope: Scope): Problems {
   return ids.flatMap((id) => checkServiceWrite({ serviceId: id }, scope));
 }
@@ -73,9 +85,7 @@ const plannable: RpcRules = {
   CreateService: writeService,
   UpdateService: writeService,
   RestoreService: writeService,
-  RemoveService: {
-    deployer: { check: ({ serviceId }, scope) => checkVisible("service", serviceId, scope) },
-  },
+  RemoveService: { deployer: { check: checkRemoval } },
   Rebalance: { deployer: { check: ({ serviceIds }, scope) => checkServices(serviceIds, scope) } },
   CreateNetwork: { deployer: { check: ({ spec }, scope) => checkNetworkAccess(spec, scope) } },
   RemoveNetwork: {

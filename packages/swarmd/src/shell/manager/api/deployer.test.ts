@@ -61,6 +61,16 @@ describe("a service that needs the admin role", () => {
     expect(stored(service)).toBeUndefined();
   });
 
+  test("cannot be removed if that would free the name of a volume with driver options", async () => {
+    const driverConfig = { options: { o: "bind", device: "/" } };
+    const { id } = await createAsRoot(
+      aStackService("shop", "web", mounting("shop_host", { driverConfig })),
+    );
+    await expect(world.as(ci, "RemoveService", { serviceId: id })).rejects.toThrow(
+      "removing it needs the admin role",
+    );
+  });
+
   test("cannot be brought back by a rollback", async () => {
     const service = await createAsRoot(aStackService("shop", "web", hostMount));
     const clean = aStackService("shop", "web");
@@ -74,49 +84,50 @@ describe("a service that needs the admin role", () => {
       "the previous version of service shop_web: task.container.mounts[0].type",
     );
   });
+});
 
-  describe("in the stack's history", () => {
-    const record = (services, networkNames = {}) =>
-      world.as(ci, "CreateResource", {
-        kind: stackRecords.kind,
-        annotations: { name: `${stackRecords.namePrefix}shop/1` },
-        payload: {
-          typeUrl: snapshotType,
-          value: gzipSync(encodeSnapshot({ services, networkNames })),
-        },
-      });
-    beforeEach(() => world.as(ci, "CreateExtension", { annotations: { name: stackRecords.kind } }));
-
-    test("cannot be planted for an administrator's rollback", async () => {
-      await world.asRoot("CreateNetwork", { spec: { annotations: inStack("blog", "net") } });
-      const attached = (target) =>
-        aStackService("shop", "web", { task: { networks: [{ target }] } });
-      await expect(record([aStackService("shop", "web", hostMount)])).rejects.toThrow(
-        "a bind mount",
-      );
-      await expect(record([aStackService("blog", "web")])).rejects.toThrow("is not in stack shop");
-      await expect(record([attached("planned-network-blog_net")])).rejects.toThrow(
-        "a network outside",
-      );
-      await expect(record([attached("gone")], { gone: "blog_net" })).rejects.toThrow(
-        "a network outside",
-      );
+describe("a spec in the stack's history", () => {
+  const record = (services, networkNames = {}) =>
+    world.as(ci, "CreateResource", {
+      kind: stackRecords.kind,
+      annotations: { name: `${stackRecords.namePrefix}shop/1` },
+      payload: {
+        typeUrl: snapshotType,
+        value: gzipSync(encodeSnapshot({ services, networkNames })),
+      },
     });
+  beforeEach(() => world.as(ci, "CreateExtension", { annotations: { name: stackRecords.kind } }));
 
-    test("cannot be planted through a stack name in another case", async () => {
-      await createAsRoot(aStackService("Shop", "web"));
-      await expect(record([])).rejects.toThrow("differs only in case from stack Shop");
-    });
+  test("cannot be planted for an administrator's rollback", async () => {
+    await world.asRoot("CreateNetwork", { spec: { annotations: inStack("blog", "net") } });
+    const attached = (target) => aStackService("shop", "web", { task: { networks: [{ target }] } });
+    await expect(record([aStackService("shop", "web", hostMount)])).rejects.toThrow("a bind mount");
+    await expect(record([aStackService("blog", "web")])).rejects.toThrow("is not in stack shop");
+    await expect(record([attached("planned-network-blog_net")])).rejects.toThrow(
+      "a network outside",
+    );
+    await expect(record([attached("gone")], { gone: "blog_net" })).rejects.toThrow(
+      "a network outside",
+    );
+  });
 
-    test("can be recorded as it is, while the deployer's services are confined", async () => {
-      const { spec } = await createAsRoot(aStackService("shop", "agent", hostMount));
-      const { resource } = await record([spec, aStackService("shop", "web")]);
-      const { services } = decodeSnapshot(gunzipSync(resource.payload.value));
-      expect(services.map(({ task }) => task.placement?.constraints.length)).toEqual([
-        undefined,
-        1,
-      ]);
-    });
+  test("cannot be planted through a stack name in another case", async () => {
+    await createAsRoot(aStackService("Shop", "web"));
+    await expect(record([])).rejects.toThrow("differs only in case from stack Shop");
+  });
+
+  test("is shown to a viewer without its environment", async () => {
+    await record([aStackService("shop", "web", { task: { container: { env: ["KEY=hush"] } } })]);
+    const { resources } = await world.as(aUser({ role: "viewer" }), "ListResources", {});
+    const { services } = decodeSnapshot(gunzipSync(resources[0].payload.value));
+    expect(services).toMatchObject([{ task: { container: { image: "nginx", env: [] } } }]);
+  });
+
+  test("can be recorded as it is, while the deployer's services are confined", async () => {
+    const { spec } = await createAsRoot(aStackService("shop", "agent", hostMount));
+    const { resource } = await record([spec, aStackService("shop", "web")]);
+    const { services } = decodeSnapshot(gunzipSync(resource.payload.value));
+    expect(services.map(({ task }) => task.placement?.constraints.length)).toEqual([undefined, 1]);
   });
 });
 

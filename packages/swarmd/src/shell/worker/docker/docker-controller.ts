@@ -10,6 +10,7 @@ import { findUnsigned } from "./check-signature.ts";
 import { type CreationOptions, createContainer } from "./create-container.ts";
 import type { EngineEvents } from "./engine-events.ts";
 import { type FileRules, readFileRules } from "./file-rules.ts";
+import { findForeignVolume } from "./foreign-volumes.ts";
 import { type GatewayProxy, prepareProxy } from "./gateway-proxy.ts";
 import { findForbidden } from "./host-access.ts";
 import {
@@ -64,7 +65,9 @@ export class DockerController implements Controller {
     const { hasOverlays } = this.#options.networks;
     const hasSubpaths = usesSubpath(this.#task) && (await engine.hasApi(subpathApi));
     const unsupported =
-      findUnsupported(this.#task, { hasOverlays, hasSubpaths }) ?? this.#findForbidden();
+      findUnsupported(this.#task, { hasOverlays, hasSubpaths }) ??
+      this.#findForbidden() ??
+      (await findForeignVolume(engine, this.#task, signal));
     if (unsupported !== undefined) throw new ExecutorError("rejected", unsupported);
     for (const volume of driverVolumes(this.#task.spec.container?.mounts ?? [])) {
       const conflict = await ensureVolume(engine, volume, signal);
