@@ -5,12 +5,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { packTar, type TarEntry, withDirs } from "../packages/swarmctl/src/local/tar.ts";
 import { builtFiles } from "./build.ts";
 import { describeError, say } from "./lib/base/run.ts";
-import { packTar, type TarEntry } from "./lib/base/tar.ts";
 import { callEngine, findEngine } from "./lib/engine/engine-api.ts";
 import { findBaseContent } from "./lib/images/base-content.ts";
-import { importPrograms, withDirs } from "./lib/images/program-image.ts";
+import { importPrograms } from "./lib/images/program-image.ts";
 import { readProgress } from "./lib/images/test-image.ts";
 
 export interface BuildImageOptions {

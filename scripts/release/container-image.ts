@@ -2,8 +2,8 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
+import { packTar, type TarEntry } from "../../packages/swarmctl/src/local/tar.ts";
 import { builtFiles } from "../build.ts";
-import { packTar, type TarEntry } from "../lib/base/tar.ts";
 import { findBaseContent } from "../lib/images/base-content.ts";
 import { collectPrograms, searchPath } from "../lib/images/program-image.ts";
 import { compress } from "./compress.ts";

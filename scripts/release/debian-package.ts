@@ -5,7 +5,7 @@ import {
   findSwarmdFunction,
   packagedProgram,
 } from "../../packages/swarmctl/src/hosts/facts/installation-script.ts";
-import { packTar, type TarEntry } from "../lib/base/tar.ts";
+import { packTar, type TarEntry } from "../../packages/swarmctl/src/local/tar.ts";
 import { compress } from "./compress.ts";
 import { type Architecture, findDirs, type TreeFile } from "./install-tree.ts";
 

@@ -1,5 +1,5 @@
 // Builds npm tarballs, which can be installed without being published to a registry.
-import { packTar, type TarEntry } from "../lib/base/tar.ts";
+import { packTar, type TarEntry } from "../../packages/swarmctl/src/local/tar.ts";
 import { compress } from "./compress.ts";
 import {
   type Architecture,

@@ -11,9 +11,9 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { packTar, type TarEntry } from "../../packages/swarmctl/src/local/tar.ts";
 import { run, runOrThrow } from "../../scripts/lib/base/run.ts";
 import { skip } from "../../scripts/lib/base/skip.ts";
-import { packTar, type TarEntry } from "../../scripts/lib/base/tar.ts";
 import { isOnPath } from "../../scripts/lib/debian/debian-packages.ts";
 import { SwarmApi } from "../../scripts/lib/swarm/swarm-api.ts";
 import { flagsIn, makeTestDir, type TestDir } from "../../scripts/lib/swarm/swarmd-run.ts";

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { get } from "node:http";
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import type { DeepPartial, TaskSpec } from "../../packages/proto/gen/types.ts";
-import { packTar } from "../../scripts/lib/base/tar.ts";
+import { packTar } from "../../packages/swarmctl/src/local/tar.ts";
 import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
 import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
 import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";

@@ -2,8 +2,8 @@
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { TarEntry } from "../../../packages/swarmctl/src/local/tar.ts";
 import { findProgram } from "../base/search-path.ts";
-import type { TarEntry } from "../base/tar.ts";
 import type { ImageContent } from "./program-image.ts";
 
 /** The tools that swarmd uses for overlay networks. Tools that are not installed on the host are omitted. */

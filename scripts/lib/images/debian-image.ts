@@ -2,10 +2,10 @@
 // libraries. Nothing is installed on this machine, and maintainer scripts do not run.
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { type TarEntry, withDirs } from "../../../packages/swarmctl/src/local/tar.ts";
 import { runOrThrow, say } from "../base/run.ts";
-import type { TarEntry } from "../base/tar.ts";
 import { findKept, unpackPackages } from "../debian/debian-packages.ts";
-import { searchPath, withDirs } from "./program-image.ts";
+import { searchPath } from "./program-image.ts";
 import type { ImportOptions } from "./test-image.ts";
 
 export interface DebianImage {

@@ -1,8 +1,7 @@
 // Builds images from programs installed on the host, together with their shared libraries.
 import { readFileSync, realpathSync } from "node:fs";
-import { dirname } from "node:path";
+import { type TarEntry, withDirs } from "../../../packages/swarmctl/src/local/tar.ts";
 import { runOrThrow } from "../base/run.ts";
-import type { TarEntry } from "../base/tar.ts";
 import { importImage } from "./test-image.ts";
 
 export interface ImageContent {
@@ -45,17 +44,6 @@ export async function collectPrograms(image: ImageContent): Promise<readonly Tar
     { type: "link", path: "var/run", target: "/run" },
     ...(image.entries ?? []),
   ]);
-}
-
-/** Prepends entries for all parent directories, because the engine gives implicit directories unexpected modes. */
-export function withDirs(entries: readonly TarEntry[]): TarEntry[] {
-  const dirs = new Set<string>();
-  for (const { path } of entries) {
-    for (let dir = dirname(path); dir !== "."; dir = dirname(dir)) dirs.add(dir);
-  }
-  const known = new Set(entries.map(({ path }) => path));
-  const added = [...dirs].filter((path) => !known.has(path)).sort();
-  return [...added.map((path): TarEntry => ({ type: "directory", path })), ...entries];
 }
 
 /** Lists a program's shared libraries and dynamic loader, as reported by ldd. */

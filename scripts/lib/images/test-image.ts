@@ -2,8 +2,8 @@
 // test image contains Debian's static busybox and a few files.
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { packTar, type TarEntry } from "../../../packages/swarmctl/src/local/tar.ts";
 import { run } from "../base/run.ts";
-import { packTar, type TarEntry } from "../base/tar.ts";
 import { callEngine, requestEngine } from "../engine/engine-api.ts";
 
 export interface ImportOptions {

@@ -1,8 +1,8 @@
 // Images for the WordPress stack, built from Debian packages installed on this machine.
 import { existsSync, globSync, mkdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, join, relative } from "node:path";
+import type { TarEntry } from "../../../packages/swarmctl/src/local/tar.ts";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
-import type { TarEntry } from "../../../scripts/lib/base/tar.ts";
 import { unpackPackages } from "../../../scripts/lib/debian/debian-packages.ts";
 import { importPrograms, type ProgramImage } from "../../../scripts/lib/images/program-image.ts";
 

@@ -1,8 +1,8 @@
 // Builds the DNS clients for the name resolution test and parses their output.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { TarEntry } from "../../../packages/swarmctl/src/local/tar.ts";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
-import type { TarEntry } from "../../../scripts/lib/base/tar.ts";
 import { makeTestDir } from "../../../scripts/lib/swarm/swarmd-run.ts";
 
 /** The clients that read resolv.conf, apply search domains and retry. */

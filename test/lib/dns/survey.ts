@@ -2,8 +2,8 @@
 import type { ChildProcess } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { TarEntry } from "../../../packages/swarmctl/src/local/tar.ts";
 import { describeError, waitUntil } from "../../../scripts/lib/base/run.ts";
-import type { TarEntry } from "../../../scripts/lib/base/tar.ts";
 import { ContainerHosts } from "../../../scripts/lib/hosts/container-hosts.ts";
 import { startUpstream } from "../../../scripts/lib/hosts/dns-upstream.ts";
 import { importImage, listTestImageFiles } from "../../../scripts/lib/images/test-image.ts";

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { gzipSync } from "node:zlib";
-import { packTar } from "../../../scripts/lib/base/tar.ts";
+import { packTar } from "../../../packages/swarmctl/src/local/tar.ts";
 
 const manifestType = "application/vnd.docker.distribution.manifest.v2+json";
 const configType = "application/vnd.docker.container.image.v1+json";

@@ -1,4 +1,5 @@
 // Creates ustar archives in memory, for images, packages and downloads.
+import { dirname } from "node:path";
 
 /** A file, directory or symlink, owned by root. The path has no leading slash. */
 export type TarEntry =
@@ -20,6 +21,17 @@ export function packTar(entries: readonly TarEntry[], timeSeconds = 0): Uint8Arr
     );
   });
   return [...chunks, new Uint8Array(2 * blockBytes)];
+}
+
+/** Prepends entries for all parent directories, because the engine gives implicit directories unexpected modes. */
+export function withDirs(entries: readonly TarEntry[]): TarEntry[] {
+  const dirs = new Set<string>();
+  for (const { path } of entries) {
+    for (let dir = dirname(path); dir !== "."; dir = dirname(dir)) dirs.add(dir);
+  }
+  const known = new Set(entries.map(({ path }) => path));
+  const added = [...dirs].filter((path) => !known.has(path)).sort();
+  return [...added.map((path): TarEntry => ({ type: "directory", path })), ...entries];
 }
 
 function tarHeader(entry: TarEntry, sizeBytes: number, timeSeconds: number): Uint8Array {
