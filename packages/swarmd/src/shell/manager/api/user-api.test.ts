@@ -388,7 +388,7 @@ test("failures are limited by source IP, and successes are not", async () => {
   expect(await attempt(1, true)).toBe("ok");
 });
 
-test("the store has only the digest of a link's token", async () => {
+test("the store has only the digest of a link's token, and wrong links do not block it", async () => {
   const key = newKey();
   await logIn(key, await issuer.sign(person(key)));
   const { token } = await api.createLink(
@@ -397,6 +397,10 @@ test("the store has only the digest of a link's token", async () => {
   );
   expect(JSON.stringify(control.store.view().find("resource", { by: "all" }))).not.toContain(token);
   const caller = { ...localCaller, principal: principalOf(newKey()) };
+  for (let count = 0; count < 40; count += 1) {
+    const wrong = api.login({ idToken: "", linkToken: "x", rule: "" }, { ...root, caller });
+    await expect(wrong).rejects.toMatchObject({ code: "permission-denied" });
+  }
   expect(
     (await api.login({ idToken: "", linkToken: token, rule: "" }, { ...root, caller })).user?.rule,
   ).toBe("staff");

@@ -75,7 +75,10 @@ export class UserApi {
     const { clock, store } = this.#options;
     if (request.idToken === "" && request.linkToken === "")
       return describeLogins(unwrap(await store.readFresh()));
-    if (!this.#limiter.begin(address, clock.now()))
+    // A link cannot be guessed and is cheap to check. If it counted, any visitor of the web UI could block all of its
+    // logins, which share one address.
+    const isLimited = request.idToken !== "";
+    if (isLimited && !this.#limiter.begin(address, clock.now()))
       return unwrap(
         refuse(
           "resource-exhausted",
@@ -83,7 +86,7 @@ export class UserApi {
         ),
       );
     const { user } = await this.#exchange(request, call);
-    this.#limiter.succeed(address);
+    if (isLimited) this.#limiter.succeed(address);
     return { providers: [], audience: "", user };
   }
 
