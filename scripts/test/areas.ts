@@ -108,11 +108,11 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("commands/stack operations/diff operations/history stack operations/rotation"),
   ),
   monitoring: area(
-    "event-history monitoring usage view-session web-page *metrics",
+    "event-history monitoring usage view-session web-* gateway-web *metrics",
     core("audit autoscale events usage watch"),
     shell("base/debug base/metrics manager/audit manager/usage worker/usage"),
     spec("autoscale events"),
-    swarmctl("ui"),
+    swarmctl("commands/web ui"),
   ),
   logins: area(
     "user-roles users-login",

@@ -635,7 +635,8 @@ export const messages: Readonly<Record<string, string>> = {
   CreateLoginLinkResponse: `swarmkit.extension.v1.CreateLoginLinkResponse
 1 token string
 2 name string
-3 expires_at Timestamp`,
+3 expires_at Timestamp
+4 web_origin string`,
   CreateNetworkRequest: `docker.swarmkit.v1.CreateNetworkRequest
 1 spec NetworkSpec`,
   CreateNetworkResponse: `docker.swarmkit.v1.CreateNetworkResponse

@@ -1057,6 +1057,8 @@ export interface CreateLoginLinkResponse extends Message {
   readonly name: string;
   /** When the link expires. */
   readonly expiresAt?: Timestamp | undefined;
+  /** The address of the team's web UI, whose service not every role may read. Empty if it is disabled. */
+  readonly webOrigin: string;
 }
 
 /** Specifies the network to create. */

@@ -36,12 +36,8 @@ const world: World = {
   columns: process.stdout.columns ?? 80,
   terminal: findTerminal(),
   showTop: findScreen(),
-  serveWeb: async (options) => {
-    const { runWeb } = await import("./ui/web/server/run-web.ts").catch(
-      missingPart("web UI", "swarmctl-web.mjs"),
-    );
-    await runWeb(options, interruption.signal);
-  },
+  serveWeb: async (options) => await (await loadWeb()).runWeb(options, interruption.signal),
+  serveTeam: async (options) => await (await loadWeb()).runTeam(options, interruption.signal),
   now: () => Date.now(),
   random: () => Math.random(),
   pause: async (delayMs, signal) => {
@@ -65,6 +61,8 @@ const world: World = {
   },
   describeCommit: async (dir) => (await import("./local/git-commit.ts")).describeCommit(dir),
   openLocalEngine: async () => (await import("./local/local-engine.ts")).localEngine,
+  buildOwnImage: async () =>
+    (await import("./local/own-image.ts")).buildOwnImage(process.argv[1] ?? ""),
   openLocalFiles: async () => (await import("./local/local-files.ts")).localFiles,
   openKeyboard: async () => {
     const { openKeyboard } = await import("./cli/program/keyboard.ts");
@@ -94,6 +92,10 @@ const world: World = {
   },
   connect,
 };
+
+function loadWeb(): Promise<typeof import("./ui/web/server/run-web.ts")> {
+  return import("./ui/web/server/run-web.ts").catch(missingPart("web UI", "swarmctl-web.mjs"));
+}
 
 async function openInputReader(): Promise<InputReader> {
   const { InputReader } = await import("./local/input-reader.ts");

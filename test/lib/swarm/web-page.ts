@@ -4,7 +4,7 @@ import { once } from "node:events";
 import axe from "axe-core";
 import type { Browser, Page } from "playwright-core";
 import { waitUntil } from "../../../scripts/lib/base/run.ts";
-import { type LocalNode, toNodeCommand } from "../../../scripts/lib/swarm/local-swarm.ts";
+import { LocalNode, toSwarmctlCommand } from "../../../scripts/lib/swarm/local-swarm.ts";
 
 const timeoutMs = 90_000;
 
@@ -15,9 +15,14 @@ export interface WebCommand {
   stop(): Promise<void>;
 }
 
-export async function startWeb(node: LocalNode, ...flags: readonly string[]): Promise<WebCommand> {
-  const { words, environment } = toNodeCommand(node, ["web", ...flags]);
-  const child = spawn(process.execPath, words, { env: environment });
+/** `target` is a manager, or the environment variables that lead to one. */
+export async function startWeb(
+  target: LocalNode | NodeJS.ProcessEnv,
+  ...flags: readonly string[]
+): Promise<WebCommand> {
+  const { words, environment } = toSwarmctlCommand(["web", ...flags]);
+  const own = target instanceof LocalNode ? { SWARM_SOCKET: target.controlSocket } : target;
+  const child = spawn(process.execPath, words, { env: { ...environment, ...own } });
   const exited = once(child, "exit");
   let output = "";
   for (const stream of [child.stdout, child.stderr]) {
@@ -46,7 +51,7 @@ export async function openPage(
   browser: Browser,
   url: string,
 ): Promise<{ page: Page; errors: string[] }> {
-  const page = await browser.newPage({ reducedMotion: "reduce" });
+  const page = await browser.newPage({ reducedMotion: "reduce", ignoreHTTPSErrors: true });
   page.setDefaultTimeout(timeoutMs);
   const errors: string[] = [];
   page.on("pageerror", (error) => errors.push(String(error.stack)));

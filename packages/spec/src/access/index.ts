@@ -29,3 +29,4 @@ export {
   userRecords,
 } from "./records.ts";
 export { type RetiredRoot, retiredRootRecords, usersServerRole } from "./server-trust.ts";
+export { findWebOrigin, webName, webVariables } from "./web-service.ts";

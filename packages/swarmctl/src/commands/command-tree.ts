@@ -280,9 +280,20 @@ export const nouns: readonly Noun[] = [
       verb("update", async () => (await import("./volume/update.ts")).volumeUpdate),
     ],
   },
+  {
+    name: "web",
+    aliases: [],
+    summary: "Run a web UI for the team, with logins",
+    verbs: [
+      verb("disable", async () => (await import("./web/disable.ts")).webDisable),
+      verb("enable", async () => (await import("./web/enable.ts")).webEnable),
+      verb("link", async () => (await import("./web/link.ts")).webLink),
+      verb("serve", async () => (await import("./web/serve.ts")).webServe),
+    ],
+  },
 ];
 
-/** Top-level commands, which belong to no group. */
+/** Top-level commands. If a group has the same name, the command runs unless one of the group's verbs follows. */
 export const topLevelVerbs: readonly Verb[] = [
   verb("audit", async () => (await import("./audit.ts")).auditCommand),
   verb("completion", async () => (await import("./completion.ts")).completionCommand),
@@ -300,6 +311,13 @@ export const topLevelVerbs: readonly Verb[] = [
 /** Whether `word` is the name or an alias of the noun or verb. */
 export function isCalled(entry: Noun | Verb, word: string | undefined): boolean {
   return word !== undefined && (entry.name === word || entry.aliases.includes(word));
+}
+
+/** Returns the group that has the same name as a top-level command, if there is one. */
+export function findNamesake(command: Verb): Noun | undefined {
+  return topLevelVerbs.includes(command)
+    ? nouns.find(({ name }) => name === command.name)
+    : undefined;
 }
 
 function verb(name: string, load: () => Promise<AnyCommand>, ...aliases: readonly string[]): Verb {

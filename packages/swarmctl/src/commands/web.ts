@@ -1,5 +1,6 @@
 import { CliError } from "../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../cli/command/define-command.ts";
+import type { UiOptions } from "../cli/command/world.ts";
 import { parseNumberWithin } from "../cli/parse/whole-number.ts";
 import { readOnlyFlag, withSession } from "./with-session.ts";
 
@@ -26,22 +27,31 @@ export const webCommand: AnyCommand = defineCommand<Flags>({
     readOnly: readOnlyFlag,
   },
   async run(context, { flags: { port = 0, readOnly = false } }) {
-    const onListening = (url: string): void => {
+    const announce = (url: string, { user }: UiOptions): void => {
       context.write(`${url}\n`);
-      const access = readOnly ? "read access to" : "full control of";
+      const control = user === undefined ? "full control of" : `the rights of ${user.name} in`;
+      const access = readOnly ? "read access to" : control;
       context.tell(
         `Open this URL in a browser. Keep it private: it gives ${access} the swarm.\nPress Ctrl-C to stop.\n`,
       );
     };
     await withSession(context, readOnly, (options) =>
-      context.serveWeb({ ...options, port, onListening }).catch((error: NodeJS.ErrnoException) => {
-        if (error.syscall !== "listen") throw error;
-        throw new CliError("failed", {
-          what: `cannot listen on 127.0.0.1:${port}`,
-          why: listenErrors[error.code ?? ""] ?? error.message,
-          remedy: "choose another --port, or omit it to use a free one",
-        });
-      }),
+      context
+        .serveWeb({ ...options, port, onListening: (url) => announce(url, options) })
+        .catch(
+          explainListen(`127.0.0.1:${port}`, "choose another --port, or omit it to use a free one"),
+        ),
     );
   },
 });
+
+export function explainListen(
+  address: string,
+  remedy: string,
+): (error: NodeJS.ErrnoException) => never {
+  return (error) => {
+    if (error.syscall !== "listen") throw error;
+    const why = listenErrors[error.code ?? ""] ?? error.message;
+    throw new CliError("failed", { what: `cannot listen on ${address}`, why, remedy });
+  };
+}

@@ -11,12 +11,20 @@ export async function withSession<Result>(
   isReadOnly: boolean,
   show: (options: UiOptions) => Promise<Result>,
 ): Promise<Result> {
-  const { ssh, socketPath } = context.findPlace();
+  const { address, ssh, socketPath } = context.findPlace();
   // Help and completion load every top-level command, and do not need the session.
   const { openSession } = await import("../ui/session/live-session.ts");
-  const session = await openSession(context);
+  const { identify } = await import("../ui/session/identify.ts");
+  // Only the users' listener has users.
+  const user = address === undefined ? undefined : await identify(context.client);
+  const session = await openSession(context, user);
   try {
-    return await show({ session, isReadOnly, target: ssh ? describeTarget(ssh) : socketPath });
+    return await show({
+      session,
+      isReadOnly,
+      user,
+      target: ssh ? describeTarget(ssh) : socketPath,
+    });
   } finally {
     await session.close();
   }

@@ -36,7 +36,7 @@ interface ImageFiles {
   readonly layers: readonly string[];
 }
 
-const chunkBytes = 256 * 1024;
+export const chunkBytes: number = 256 * 1024;
 
 /** Omits the platforms that the engine knows but has not pulled. */
 export async function readSavedImage(
@@ -107,7 +107,7 @@ async function readPlatform(
   if (platform === undefined || platform.os === "unknown" || paths.length !== diffIds.length)
     throw new Error("the configuration does not match");
   const layers = await Promise.all(paths.map((path, index) => describeLayer(path, diffIds[index])));
-  const manifest = { config: describe(configBytes), layers };
+  const manifest = { config: describeBlob(configBytes), layers };
   const manifestBytes = Buffer.from(formatManifest(manifest));
   async function* read(
     digest: string,
@@ -120,7 +120,7 @@ async function readPlatform(
   }
   return {
     manifest,
-    manifestBlob: describe(manifestBytes),
+    manifestBlob: describeBlob(manifestBytes),
     platform,
     variant: /^v[\d.]{1,8}$/.test(variant) ? variant : "",
     read,
@@ -142,7 +142,7 @@ async function describeLayer(path: string, diffId: string | undefined): Promise<
   }
 }
 
-function describe(bytes: Uint8Array): Blob {
+export function describeBlob(bytes: Uint8Array): Blob {
   return {
     digest: `sha256:${createHash("sha256").update(bytes).digest("hex")}`,
     size: bytes.length,

@@ -110,7 +110,7 @@ function choosePlatform(
   return chosen;
 }
 
-function withImage(spec: ServiceSpec, { reference, saved }: LocalImage): ServiceSpec {
+export function withImage(spec: ServiceSpec, { reference, saved }: LocalImage): ServiceSpec {
   const { container, placement = defaultPlacement } = spec.task;
   const platforms = [toPlacementPlatform(saved.platform)];
   return {

@@ -90,4 +90,6 @@ export const commandArguments: Readonly<Record<string, string>> = {
   "volume inspect": "data",
   "volume remove": "data",
   "volume update": "data --availability drain",
+  "web enable": "--route ops.example.com",
+  "web link": "--user ci",
 };

@@ -67,6 +67,8 @@ export async function runSwarmctl(line: string, options: RunOptions = {}): Promi
     terminal: options.terminal,
     showTop: options.showTop,
     serveWeb,
+    serveTeam: async ({ onListening, origin }) => onListening(origin),
+    buildOwnImage: () => Promise.reject(new Error("the tests have no built program")),
     now: () => nowMs,
     random: () => 0.5,
     // The fake clock advances when the program is idle.

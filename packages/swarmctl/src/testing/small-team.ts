@@ -50,6 +50,12 @@ const audience = "swarmkit:nhj0s0crsybju26fxdjo18x7f";
 
 export const smallTeam: Handlers = {
   ListManagers: () => ({ rootCertificate: "PEM", managers: [{ usersAddress: "10.0.0.1:4243" }] }),
+  CreateLoginLink: () => ({
+    token: "TOKEN",
+    name: "ci",
+    expiresAt: inHours(1 / 6),
+    webOrigin: "https://ops.example.com",
+  }),
   AddUser: () => ({ user: ci }),
   AddUserKey: () => ({ user: ci }),
   UpdateUser: () => ({ user: ci }),

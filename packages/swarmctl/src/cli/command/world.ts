@@ -8,6 +8,9 @@ import type { FoundFile } from "../../local/input-reader.ts";
 import type { LocalEngine } from "../../local/local-engine.ts";
 import type { LocalFiles } from "../../local/local-files.ts";
 import type { CreateFile } from "../../local/new-file.ts";
+import type { SavedImage } from "../../local/saved-image.ts";
+import type { LoginService } from "../../ui/model/logins.ts";
+import type { Access } from "../../ui/model/rights.ts";
 import type { ViewSession } from "../../ui/model/session.ts";
 import type { HostAccess } from "./host-access.ts";
 
@@ -32,11 +35,10 @@ export interface Keyboard {
   close(): void;
 }
 
-export interface UiOptions {
+export interface UiOptions extends Access {
   readonly session: ViewSession;
   /** The manager's SSH destination or local socket. */
   readonly target: string;
-  readonly isReadOnly: boolean;
 }
 
 /** Shows the terminal UI until the user quits. If the session fails for good, it resolves with the cause. */
@@ -46,6 +48,17 @@ export type ShowTop = (options: UiOptions) => Promise<string | undefined>;
 export type ServeWeb = (
   options: UiOptions & { readonly port: number; readonly onListening: (url: string) => void },
 ) => Promise<void>;
+
+/** Serves the team's web UI, and otherwise works like `ServeWeb`. */
+export type ServeTeam = (options: {
+  readonly logins: LoginService;
+  readonly origin: string;
+  readonly now: () => number;
+  /** Undefined for all addresses. */
+  readonly host: string | undefined;
+  readonly port: number;
+  readonly onListening: (url: string) => void;
+}) => Promise<void>;
 
 /** Whether a manager's address responds, and the time on its clock. */
 export type ManagerProbe =
@@ -71,6 +84,7 @@ export interface World {
   /** Undefined if stdin or stdout is not a terminal. */
   readonly showTop: ShowTop | undefined;
   readonly serveWeb: ServeWeb;
+  readonly serveTeam: ServeTeam;
   /** Returns the current time, in Unix milliseconds. */
   now(): number;
   /** Returns a random number in [0, 1), for generated names. */
@@ -90,6 +104,8 @@ export interface World {
   findFile(path: string, kind: InputKind): Promise<FoundFile>;
   openLocalFiles(): Promise<LocalFiles>;
   openLocalEngine(): Promise<LocalEngine>;
+  /** Assembles an image that runs this program. Throws CliError. */
+  buildOwnImage(): Promise<SavedImage>;
   /** Describes the Git commit that a directory is checked out at. Empty if there is no Git or no repository. */
   describeCommit(dir: string): Promise<string>;
   /** Takes over standard input. The caller must close it. */

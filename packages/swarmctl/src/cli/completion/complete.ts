@@ -4,6 +4,7 @@
 import { type ContextStore, defaultContext } from "../../client/contexts/context-store.ts";
 import type { PlaceFlags } from "../../client/contexts/find-place.ts";
 import {
+  findNamesake,
   isCalled,
   type Noun,
   nouns,
@@ -55,6 +56,8 @@ function toLine(word: string, description: string): string {
 interface State {
   readonly noun?: Noun;
   readonly command?: AnyCommand;
+  /** The group whose verbs may follow the command. */
+  readonly namesake?: Noun | undefined;
   /** Number of arguments after the command. */
   readonly argumentCount: number;
   /** The flag whose value comes next. */
@@ -78,10 +81,12 @@ async function step(state: State, word: string): Promise<State> {
     if (flag === undefined || flag.kind === "switch") return settled;
     return value === undefined ? { ...settled, pending: flag } : withValue(settled, flag, value);
   }
-  if (state.command !== undefined) return { ...settled, argumentCount: state.argumentCount + 1 };
-  const verbs: readonly Verb[] = state.noun?.verbs ?? topLevelVerbs;
+  if (state.command !== undefined && state.namesake === undefined)
+    return { ...settled, argumentCount: state.argumentCount + 1 };
+  const verbs: readonly Verb[] = (state.namesake ?? state.noun)?.verbs ?? topLevelVerbs;
   const verb = verbs.find((entry) => isCalled(entry, word));
-  if (verb !== undefined) return { ...settled, command: await verb.load() };
+  if (verb !== undefined)
+    return { ...settled, command: await verb.load(), namesake: findNamesake(verb) };
   const within = state.noun === undefined ? nouns : (state.noun.nouns ?? []);
   const noun = within.find((entry) => isCalled(entry, word));
   if (noun === undefined) throw new Error(`unknown command ${word}`);
@@ -111,7 +116,8 @@ async function findCandidates(
     const values = await ofFlag(state, flag, value, world);
     return values.map((candidate) => ({ ...candidate, word: `${name}=${candidate.word}` }));
   }
-  const { command, noun } = state;
+  const { command, namesake, noun } = state;
+  if (namesake !== undefined) return await describeVerbs(namesake.verbs);
   if (command !== undefined) {
     const { argument, moreArguments = [] } = command;
     const all = [...(argument === undefined ? [] : [argument]), ...moreArguments];
@@ -120,7 +126,9 @@ async function findCandidates(
     return next === undefined ? [] : ofValue(state, next, current, world);
   }
   const [within, verbs] = noun === undefined ? [nouns, topLevelVerbs] : [noun.nouns, noun.verbs];
-  const described = (within ?? []).map(({ name, summary }) => ({
+  const namesakes = verbs.map(findNamesake);
+  const groups = (within ?? []).filter((group) => !namesakes.includes(group));
+  const described = groups.map(({ name, summary }) => ({
     word: name,
     description: summary,
   }));

@@ -4,6 +4,7 @@
 import { Command, Option } from "commander";
 import { versionText } from "../../base/version.ts";
 import {
+  findNamesake,
   isCalled,
   type Noun,
   nouns,
@@ -145,7 +146,11 @@ async function addCommands(
   { nouns = [], verbs }: Pick<Noun, "nouns" | "verbs">,
   [word, ...rest]: readonly string[],
 ): Promise<Leaves> {
-  const children = nouns.map((noun) => ({
+  const namesakes = verbs.map(findNamesake);
+  const isMeant = (noun: Noun): boolean =>
+    !namesakes.includes(noun) ||
+    (isCalled(noun, word) && noun.verbs.some((verb) => isCalled(verb, rest[0])));
+  const children = nouns.filter(isMeant).map((noun) => ({
     noun,
     command: parent.command(noun.name).description(noun.summary).aliases(noun.aliases),
   }));
@@ -162,9 +167,16 @@ async function addCommands(
   // If no verb is named, the result is help or an error, and both need all verbs.
   for (const verb of called.length > 0 ? called : verbs) {
     const command = await verb.load();
-    leaves.push([addVerb(parent, verb, command), command]);
+    const leaf = addVerb(parent, verb, command);
+    const namesake = findNamesake(verb);
+    if (namesake !== undefined) leaf.addHelpText("after", describeNamesake(namesake));
+    leaves.push([leaf, command]);
   }
   return leaves;
+}
+
+function describeNamesake({ name, summary, verbs }: Noun): string {
+  return `\n${summary}:\n  swarmctl ${name} ${verbs.map((verb) => verb.name).join("|")}`;
 }
 
 function addVerb(parent: Command, { name, aliases }: Verb, record: AnyCommand): Command {

@@ -1,5 +1,6 @@
 // The view session of a real swarm. All subscribers share one watch and one store.
 import type { CommandContext } from "../../cli/command/context.ts";
+import type { UserSummary } from "../model/rights.ts";
 import type { ViewSession } from "../model/session.ts";
 import { ViewStore } from "../model/store.ts";
 import type { ViewUpdate } from "../model/summaries.ts";
@@ -18,7 +19,10 @@ export interface LiveSession extends ViewSession {
 }
 
 /** Throws like a command if the swarm cannot be loaded. Later failures appear in the connection state. */
-export async function openSession(command: CommandContext): Promise<LiveSession> {
+export async function openSession(
+  command: CommandContext,
+  user?: UserSummary,
+): Promise<LiveSession> {
   const over = new AbortController();
   const context = withCancel(command, over.signal);
   const { now, pause, signal } = context;
@@ -42,7 +46,7 @@ export async function openSession(command: CommandContext): Promise<LiveSession>
       return () => void listeners.delete(listener);
     },
     query: (name, request) =>
-      attempt(`the ${name} request`, () => queries[name](current(), request)),
+      attempt(`the ${name} request`, () => queries[name](current(), request, user)),
     plan: (action) => attempt(action.kind, () => planAction(current(), action)),
     apply: (action, basis) => attempt(action.kind, () => applyAction(current(), action, basis)),
     followLogs: (request, listener) => streamLogs(context, store, request, listener),

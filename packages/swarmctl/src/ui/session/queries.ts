@@ -8,7 +8,7 @@ import type { CommandContext } from "../../cli/command/context.ts";
 import { isUnknownCall } from "../../client/rpc-error.ts";
 import { describeTrouble } from "../../client/trouble.ts";
 import { describeProblems, stateOf } from "../../format/gateway.ts";
-import { describeLastUse } from "../../format/local-volumes.ts";
+import { describeLastUse, type LocalVolume, toLocalVolumes } from "../../format/local-volumes.ts";
 import { formatRelative, toMs } from "../../format/time.ts";
 import { describeState } from "../../format/volumes.ts";
 import { findService, findTask } from "../../operations/find-object.ts";
@@ -16,7 +16,9 @@ import { describeRevision, loadServiceHistory } from "../../operations/history/s
 import { loadJobs } from "../../operations/job/load-jobs.ts";
 import { loadLocalVolumes } from "../../operations/node/local-volumes.ts";
 import { loadExplanation, loadFacts } from "../../operations/task/explain.ts";
+import { loadVolumeIndex } from "../../operations/volume/volume-index.ts";
 import type { QueryName, QueryRequest, QueryResult, VolumeSummary } from "../model/queries.ts";
+import type { UserSummary } from "../model/rights.ts";
 import { nameTask } from "../model/task-row.ts";
 import { describeObject } from "./describe.ts";
 import { withNotes } from "./scope.ts";
@@ -27,6 +29,7 @@ type Handlers = {
   readonly [Name in QueryName]: (
     context: CommandContext,
     request: QueryRequest<Name>,
+    user: UserSummary | undefined,
   ) => Promise<QueryResult<Name>>;
 };
 
@@ -90,11 +93,14 @@ export const queries: Handlers = {
     return { rows: all, notes: [...skips.values()] };
   },
 
-  routes: listRoutes,
-  volumes: listVolumes,
+  routes: (context, _, user) => listRoutes(context, user?.role === "deployer"),
+  volumes: (context, _, user) => listVolumes(context, user?.role === "deployer"),
 };
 
-async function listRoutes({ client, nowMs }: CommandContext): Promise<QueryResult<"routes">> {
+async function listRoutes(
+  { client, nowMs }: CommandContext,
+  isDeployer: boolean,
+): Promise<QueryResult<"routes">> {
   const gateway = await client.call("GetGateway", {}).catch(explainMissing("routes"));
   const certificates = new Map(gateway.certificates.map((one) => [one.id, one]));
   const notes = [...describeProblems(gateway.certificates, nowMs)];
@@ -116,15 +122,21 @@ async function listRoutes({ client, nowMs }: CommandContext): Promise<QueryResul
       expiresAt: toMs(certificate?.notAfter),
     };
   });
-  return { rows, notes: [...(await explainUnserved(client, gateway.serviceId)), ...notes] };
+  return {
+    rows,
+    notes: [...(await explainUnserved(client, gateway.serviceId, isDeployer)), ...notes],
+  };
 }
 
 async function explainUnserved(
   client: CommandContext["client"],
   gatewayId: string,
+  isDeployer: boolean,
 ): Promise<readonly string[]> {
   if (gatewayId === "")
     return ["the gateway is disabled: run 'swarmctl gateway enable' to serve routes"];
+  // A deployer does not see the gateway's tasks.
+  if (isDeployer) return [];
   const { tasks } = await client.call("ListTasks", {
     filters: { serviceIds: [gatewayId], desiredStates: ["RUNNING"] },
   });
@@ -133,7 +145,10 @@ async function explainUnserved(
 }
 
 /** Either kind of volume is still listed if the other cannot be. */
-async function listVolumes(context: CommandContext): Promise<QueryResult<"volumes">> {
+async function listVolumes(
+  context: CommandContext,
+  isDeployer: boolean,
+): Promise<QueryResult<"volumes">> {
   const notes: string[] = [];
   const omit =
     (scope: VolumeSummary["scope"]) =>
@@ -146,7 +161,9 @@ async function listVolumes(context: CommandContext): Promise<QueryResult<"volume
     };
   const [cluster, local] = await Promise.all([
     context.client.call("ListVolumes", {}).then(({ volumes }) => volumes, omit("cluster")),
-    loadLocalVolumes(withNotes(context, notes)).catch(omit("local")),
+    (isDeployer ? listIndexedVolumes : loadLocalVolumes)(withNotes(context, notes)).catch(
+      omit("local"),
+    ),
   ]);
   const rows: VolumeSummary[] = cluster.map((volume) => ({
     id: volume.id,
@@ -162,7 +179,7 @@ async function listVolumes(context: CommandContext): Promise<QueryResult<"volume
   }));
   for (const volume of local) {
     const { bytes, name, nodeId, state, users } = volume;
-    const status = users.length > 0 ? "in use" : "free";
+    const status = isDeployer ? "" : users.length > 0 ? "in use" : "free";
     rows.push({
       id: `${nodeId}/${name}`,
       name,
@@ -177,6 +194,16 @@ async function listVolumes(context: CommandContext): Promise<QueryResult<"volume
     });
   }
   return { rows, notes };
+}
+
+/** A deployer may not ask the engines, which know the sizes and the users, but sees its part of the managers' index. */
+async function listIndexedVolumes({ client }: CommandContext): Promise<readonly LocalVolume[]> {
+  const { index } = await loadVolumeIndex(client);
+  return index.all
+    .filter(({ presence }) => presence === "reported" || presence === "assumed")
+    .flatMap(({ hostname: node, name, nodeId }) =>
+      toLocalVolumes({ node, nodeId }, [{ Name: name, Labels: null }], [], index),
+    );
 }
 
 function explainMissing(feature: string): (error: unknown) => never {

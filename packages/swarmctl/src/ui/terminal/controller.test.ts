@@ -8,6 +8,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { aNode, aService, aTask, secondsAgo, testNowMs } from "../../testing/builders.ts";
 import { FakeSession } from "../../testing/fake-session.ts";
 import { logLinesMax } from "../model/log-limits.ts";
+import type { UserSummary } from "../model/rights.ts";
 import type { LogLine } from "../model/session.ts";
 import { plainText } from "../top/text.ts";
 import { Controller } from "./controller.ts";
@@ -108,11 +109,17 @@ function aSession(): FakeSession {
   return session;
 }
 
-function start({ session = aSession(), columns = 80, rows = 12, isReadOnly = false } = {}) {
+function start({
+  session = aSession(),
+  columns = 80,
+  rows = 12,
+  isReadOnly = false,
+  user = undefined as UserSummary | undefined,
+} = {}) {
   const events = new EventEmitter();
   let text = "";
   const controller = new Controller(
-    { session, isReadOnly, target: "me@manager", now: () => testNowMs },
+    { session, isReadOnly, user, target: "me@manager", now: () => testNowMs },
     {
       size: () => ({ columns, rows }),
       show: (lines) => {
@@ -247,6 +254,18 @@ test.each(["3 s", "3 r", "4 s", "5 r"])(
     expect(press("k")).not.toMatch(/scale|restart|shell|drain/);
   },
 );
+
+test.each([
+  ["viewer", false, []],
+  ["deployer", false, ["3 s", "3 r"]],
+  ["deployer", true, ["3 s", "3 r", "4 s"]],
+  ["admin", false, ["3 s", "3 r", "4 s", "5 r"]],
+  ["a future role", true, []],
+])("%s with exec=%s is offered %j", (role, exec, offered) => {
+  const user = { name: "ann", role, exec, stacks: [] };
+  const isOffered = (keys: string) => !start({ user }).press(keys).includes("Not available to ann");
+  expect(["3 s", "3 r", "4 s", "5 r"].filter(isOffered)).toEqual(offered);
+});
 
 function labeled(name: string, labels: Record<string, string>, ageSeconds = 0) {
   const spec = { ...aService(name).spec, annotations: { name, labels } };

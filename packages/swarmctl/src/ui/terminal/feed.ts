@@ -15,7 +15,7 @@ const scrollPauseMs = 150;
 /** Keeps ages current in an idle swarm. */
 const tickMs = 1000;
 
-export interface FeedOptions extends Pick<TopData, "target" | "isReadOnly"> {
+export interface FeedOptions extends Pick<TopData, "target" | "isReadOnly" | "user"> {
   readonly session: ViewSession;
   readonly now: () => number;
 }
@@ -30,12 +30,13 @@ export class Feed {
 
   /** `isAwaited` marks the first data of a page, which the user is waiting for. */
   constructor(options: FeedOptions, onChange: (isAwaited: boolean) => void) {
-    const { session, target, isReadOnly, now } = options;
+    const { session, target, isReadOnly, user, now } = options;
     this.#options = options;
     this.#onChange = onChange;
     this.#data = {
       target,
       isReadOnly,
+      user,
       nowMs: now(),
       mirror: new ViewMirror(),
       totals: noUsage,

@@ -1,4 +1,5 @@
 // The keys that depend on the page and the selected object. Key handling and the hints both read this list.
+import { type Right, rightFor } from "../model/rights.ts";
 import type { Action } from "../model/session.ts";
 import type {
   NodeActionKind,
@@ -27,8 +28,8 @@ import { span } from "./text.ts";
 export interface Binding {
   readonly key: string;
   readonly label: string;
-  /** Refused in read-only mode. */
-  readonly isChange?: boolean;
+  /** Set for a change, which read-only mode and some roles do not allow. */
+  readonly needs?: Right;
   readonly run: (state: TopState) => Step;
 }
 
@@ -80,7 +81,7 @@ function planBindings({ action, plan }: Page & { readonly kind: "plan" }): reado
     state: { ...closePage(state).state, notice: span(`${plan.value.title}…`, "accent") },
     effect: { kind: "apply", action, basis: plan.value.basis },
   });
-  return [{ key: "y", label: "apply this plan", isChange: true, run }, cancel];
+  return [{ key: "y", label: "apply this plan", needs: rightFor(action), run }, cancel];
 }
 
 function objectBindings(target: Target, { mirror }: TopData): readonly Binding[] {
@@ -115,7 +116,7 @@ function serviceBindings({ id, name, mode, actions, counts }: ServiceSummary): r
   const prompt = { kind: "scale", text: "", target, replicas: counts.desired } as const;
   const scale: Binding = {
     ...actionKeys.scale,
-    isChange: true,
+    needs: "services",
     run: (state) => ({ state: { ...state, prompt } }),
   };
   return [
@@ -143,7 +144,7 @@ function taskBindings({ id, name, state: taskState }: TaskSummary): readonly Bin
   const shell: Binding = {
     key: "s",
     label: "shell",
-    isChange: true,
+    needs: "shell",
     run: (state) => ({ state, effect: { kind: "shell", task } }),
   };
   return [
@@ -166,5 +167,9 @@ function changing(key: string, label: string, page: Page): Binding {
 }
 
 function planning(action: Action): Binding {
-  return { ...actionKeys[action.kind], isChange: true, run: (state) => openPlan(state, action) };
+  return {
+    ...actionKeys[action.kind],
+    needs: rightFor(action),
+    run: (state) => openPlan(state, action),
+  };
 }

@@ -3,6 +3,7 @@
 import type { GetUsageResponse, NodeUsage } from "@swarmkit/proto/types";
 import type { ViewMirror } from "../model/mirror.ts";
 import type { QueryName, QueryResult } from "../model/queries.ts";
+import type { Access } from "../model/rights.ts";
 import type { Failure, LogLine, Outcome } from "../model/session.ts";
 import { indexUsage, type Usage } from "../model/usage.ts";
 
@@ -17,9 +18,8 @@ export interface UsageIndex {
 export type Answers = { readonly [Name in QueryName]?: Outcome<QueryResult<Name>> };
 
 /** Replaced whenever a part of it changes, so that its identity can key a cache. */
-export interface TopData {
+export interface TopData extends Access {
   readonly target: string;
-  readonly isReadOnly: boolean;
   readonly nowMs: number;
   readonly mirror: ViewMirror;
   /** The latest figures of all nodes and services. */

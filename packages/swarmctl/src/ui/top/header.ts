@@ -7,7 +7,9 @@ import { type Page, rootView, type TopState, viewNames } from "./state.ts";
 import { formatShare, shareTone } from "./tables/columns.ts";
 import { type Line, lineWidth, span, widthOf } from "./text.ts";
 
-export function statusLine({ mirror, totals, target, isReadOnly }: TopData, width: number): Line {
+export function statusLine(data: TopData, width: number): Line {
+  const { mirror, totals, isReadOnly, user } = data;
+  const target = user ? `${user.name} (${user.role}) at ${data.target}` : data.target;
   const { state, message } = mirror.connection;
   if (state === "connecting") return [span(" Connecting…", "dim")];
   if (state !== "live") return [span(` Out of date, reconnecting: ${message}`, "bad")];

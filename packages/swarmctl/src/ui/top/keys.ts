@@ -1,4 +1,5 @@
 // What a key does. A key is one character, or a name such as `enter` or `ctrl-r`.
+import { hasRight } from "../model/rights.ts";
 import { bindingsOf } from "./bindings.ts";
 import type { Body } from "./body.ts";
 import type { TopData } from "./data.ts";
@@ -46,8 +47,10 @@ export function pressKey(before: TopState, key: string, body: Body, data: TopDat
   const distance = rowMoves[key] ?? (pageMoves[key] ?? 0) * body.pageSize;
   if (distance !== 0) return changePage(state, body.move(distance));
   const binding = bindingsOf(body, data).find((each) => each.key === key);
-  if (binding?.isChange && data.isReadOnly)
-    return warn(state, `Not available with --read-only: ${binding.label}`);
+  if (binding?.needs && !hasRight(data, binding.needs)) {
+    const cause = data.isReadOnly ? "with --read-only" : `to ${data.user?.name}`;
+    return warn(state, `Not available ${cause}: ${binding.label}`);
+  }
   if (binding !== undefined) return binding.run(state);
   // A plan is modal, and no filter may hide its warnings.
   if (page.kind === "plan" && key !== "escape" && key !== "q") return { state };

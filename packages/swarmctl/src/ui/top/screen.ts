@@ -1,4 +1,6 @@
 // Composes the whole screen. No line is wider than the terminal, and none has a control character.
+
+import { hasRight } from "../model/rights.ts";
 import type { ConsoleSize } from "../model/session.ts";
 import { bindingsOf } from "./bindings.ts";
 import type { Body } from "./body.ts";
@@ -55,7 +57,7 @@ function hintsOf(
   data: TopData,
 ): Readonly<Record<string, string>> {
   if (prompt !== undefined) return { accept: "enter", cancel: "esc" };
-  const allowed = bindingsOf(body, data).filter(({ isChange }) => !(isChange && data.isReadOnly));
+  const allowed = bindingsOf(body, data).filter(({ needs }) => !needs || hasRight(data, needs));
   const own = Object.fromEntries(allowed.map(({ label, key }) => [label, key]));
   if (page.kind === "plan") return own;
   return {

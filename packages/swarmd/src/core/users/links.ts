@@ -1,6 +1,6 @@
 // Single-use login links. A link is stored like a key, so it expires, is revoked and is swept like one.
 import type { CreateLoginLinkResponse, UserResponse } from "@swarmkit/proto/types";
-import { keyRecords, userRecords } from "@swarmkit/spec/access";
+import { findWebOrigin, keyRecords, userRecords, webName } from "@swarmkit/spec/access";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { findRecord, removeRecord } from "../records/records.ts";
@@ -51,7 +51,10 @@ export function createLink(
     parentKeyId,
   };
   const registered = registerKey(tx, `link-${request.digest}`, link);
-  return registered.ok ? succeed({ name: user, expiresAt: toTimestamp(expiresAt) }) : registered;
+  if (!registered.ok) return registered;
+  const [web] = tx.find("service", { by: "name", name: webName });
+  const webOrigin = (web && findWebOrigin(web.spec)) ?? "";
+  return succeed({ name: user, expiresAt: toTimestamp(expiresAt), webOrigin });
 }
 
 export function useLink(

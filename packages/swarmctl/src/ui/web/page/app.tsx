@@ -1,9 +1,10 @@
 // Chooses the screen from the state of the connection and the location.
-import { type ReactNode, useEffect } from "react";
+import { useEffect } from "react";
 import { ErrorBoundary } from "./components/error-boundary.tsx";
-import { Loading, Notice } from "./components/states.tsx";
+import { Loading, Notice, Standalone } from "./components/states.tsx";
 import { capitalize } from "./components/status.tsx";
 import { useLive, useMirror } from "./data/live.ts";
+import { isTeamServer, logOut } from "./data/login.ts";
 import { type Location, useLocation } from "./location.ts";
 import { ActionScope } from "./panels/actions.tsx";
 import { Events, Jobs, Routes, Volumes } from "./screens/listings.tsx";
@@ -42,6 +43,11 @@ export function App() {
     return (
       <Standalone title="SwarmKit">
         <Loading>{message || "Connecting to the swarm…"}</Loading>
+        {isTeamServer && message && (
+          <button type="button" className="button" onClick={logOut}>
+            Log out
+          </button>
+        )}
       </Standalone>
     );
   return (
@@ -61,16 +67,6 @@ export function App() {
         </ActionScope>
       </main>
     </div>
-  );
-}
-
-function Standalone({ title, children }: { title: string; children: ReactNode }) {
-  return (
-    <main className="standalone">
-      <img src="/icon.svg" alt="" width={48} height={48} />
-      <h1>{title}</h1>
-      {children}
-    </main>
   );
 }
 

@@ -1,8 +1,15 @@
 // The entry point of the page.
+import type { ReactNode } from "react";
 import { createRoot } from "react-dom/client";
+import { linkPrefix } from "../../model/logins.ts";
+import type { ChannelOptions } from "../protocol/channel.ts";
 import { connectPage } from "../protocol/client.ts";
+import { callbackPath } from "../protocol/login.ts";
+import { socketPath } from "../protocol/messages.ts";
 import { App } from "./app.tsx";
 import { LiveContext, startLive } from "./data/live.ts";
+import { callLogin, isTeamServer, reloadIfLoggedOut } from "./data/login.ts";
+import { Login, returnKey } from "./screens/login.tsx";
 import { startTheme } from "./theme.ts";
 
 const keyPrefix = "#key=";
@@ -17,14 +24,35 @@ function takeKey(): string {
   return localStorage.getItem(storageKey) ?? "";
 }
 
-const live = startLive(connectPage({ url: `ws://${location.host}/socket`, key: takeKey() }));
+function startApp(options: Omit<ChannelOptions, "url">): ReactNode {
+  const url = location.origin.replace("http", "ws") + socketPath;
+  return (
+    <LiveContext value={startLive(connectPage({ ...options, url }))}>
+      <App />
+    </LiveContext>
+  );
+}
+
+/** Completes a login at the provider, if the browser comes from there. The session's cookie takes the place of the key. */
+async function startTeamPage(): Promise<ReactNode> {
+  const { hash, pathname, search } = location;
+  const token = hash.startsWith(linkPrefix) ? hash.slice(linkPrefix.length) : "";
+  const isCallback = pathname === callbackPath;
+  if (token) history.replaceState(null, "", "/");
+  if (isCallback) history.replaceState(null, "", `/${sessionStorage.getItem(returnKey) ?? ""}`);
+  const finished = isCallback ? await callLogin("finish", search) : undefined;
+  const status = await callLogin("status");
+  if (status.ok && status.value.isLoggedIn && !token)
+    return startApp({ key: "", onClose: () => void reloadIfLoggedOut() });
+  const failure = finished?.ok === false ? finished.failure : undefined;
+  return <Login reason={status.ok ? status.value.reason : ""} failure={failure} token={token} />;
+}
+
 // Pasting a new link into this tab changes only the fragment, which does not load the page again.
 addEventListener("hashchange", () => {
-  if (location.hash.startsWith(keyPrefix)) location.reload();
+  if (location.hash.startsWith(isTeamServer ? linkPrefix : keyPrefix)) location.reload();
 });
 startTheme();
-createRoot(document.getElementById("root") as HTMLElement).render(
-  <LiveContext value={live}>
-    <App />
-  </LiveContext>,
-);
+const root = createRoot(document.getElementById("root") as HTMLElement);
+if (isTeamServer) void startTeamPage().then((page) => root.render(page));
+else root.render(startApp({ key: takeKey() }));

@@ -1,10 +1,12 @@
 // The main navigation and its keyboard shortcuts.
 import { useEffect, useState } from "react";
+import { describeRole } from "../../model/rights.ts";
 import { Dialog } from "./components/dialog.tsx";
 import { Icon, type IconName } from "./components/icon.tsx";
 import { Facts } from "./components/layout.tsx";
 import { Badge, capitalize } from "./components/status.tsx";
-import { useIsReadOnly, useLive, useMirror } from "./data/live.ts";
+import { useLive, useMirror } from "./data/live.ts";
+import { isTeamServer, logOut } from "./data/login.ts";
 import { href } from "./location.ts";
 import { toggleTheme } from "./theme.ts";
 
@@ -23,7 +25,7 @@ export function Sidebar({ current }: { current: string }) {
   const { session } = useLive();
   const isLive = useMirror(({ connection }) => connection.state === "live");
   const problems = useMirror((mirror) => mirror.problems.rows.size);
-  const liveLabel = useIsReadOnly() ? "read-only" : "live";
+  const liveLabel = session.info?.isReadOnly ? "read-only" : "live";
   const [isHelpOpen, setHelpOpen] = useState(false);
   useEffect(() => listenForShortcuts(() => setHelpOpen(true)), []);
   return (
@@ -54,6 +56,7 @@ export function Sidebar({ current }: { current: string }) {
           </a>
         ))}
       </nav>
+      <Account />
       <div className="sidebar-foot">
         <div role="status">
           <Badge tone={isLive ? "ok" : "warning"} label={isLive ? liveLabel : "disconnected"} />
@@ -63,6 +66,25 @@ export function Sidebar({ current }: { current: string }) {
       </div>
       {isHelpOpen && <Help onClose={() => setHelpOpen(false)} />}
     </header>
+  );
+}
+
+function Account() {
+  const { session } = useLive();
+  const user = useMirror(() => session.info?.user);
+  if (user === undefined) return null;
+  return (
+    <section className="brand account" aria-label="Account">
+      <div>
+        <p title={user.name}>
+          <b>{user.name}</b>
+        </p>
+        <p className="muted" title={describeRole(user)}>
+          {describeRole(user)}
+        </p>
+      </div>
+      {isTeamServer && <IconButton icon="logout" label="Log out" onClick={logOut} />}
+    </section>
   );
 }
 

@@ -20,6 +20,8 @@ export interface ChannelOptions {
   readonly key: string;
   /** Outside a browser, the caller has to set the Origin header. */
   readonly createSocket?: (url: string) => WebSocket;
+  /** Called when a connection is lost or refused, before the next attempt. */
+  readonly onClose?: () => void;
 }
 
 export interface Receiver {
@@ -91,14 +93,15 @@ export class Channel {
     const socket = createSocket?.(url) ?? new WebSocket(url);
     socket.onopen = () => socket.send(JSON.stringify({ type: "hello", key } satisfies PageMessage));
     socket.onmessage = ({ data }) => void this.#receive(JSON.parse(data));
-    socket.onclose = ({ code }) => {
+    socket.onclose = ({ code, reason }) => {
       if (code === closeCodes.wrongKey) return this.#lose(refused);
       const delayMs = backOffDelayMs(retryDelays, this.#failures);
       this.#retry = setTimeout(() => {
         this.#socket = this.#connect();
       }, delayMs);
       this.#failures += 1;
-      this.#lose(lost);
+      this.#lose(code === closeCodes.tryAgain ? { ...lost, message: reason } : lost);
+      this.#options.onClose?.();
     };
     return socket;
   }

@@ -5,6 +5,7 @@
 // with any number of `data` messages and one `end`. The page acknowledges each `data`, because a browser's WebSocket
 // has no backpressure of its own.
 import type { QueryName, QueryRequest } from "../../model/queries.ts";
+import type { Access } from "../../model/rights.ts";
 import type {
   Action,
   ConsoleRequest,
@@ -19,7 +20,7 @@ export const messageBytesMax: number = 64 * 1024;
 /** Calls in progress on one connection. */
 export const callsMax = 64;
 
-export const closeCodes = { invalidMessage: 1008, wrongKey: 4401 } as const;
+export const closeCodes = { invalidMessage: 1008, tryAgain: 1013, wrongKey: 4401 } as const;
 
 export type Call =
   | { readonly method: "subscribe" }
@@ -40,8 +41,7 @@ export type PageMessage =
   | { readonly type: "input"; readonly id: number; readonly base64: string }
   | { readonly type: "resize"; readonly id: number; readonly size: ConsoleSize };
 
-export interface ServerInfo {
-  readonly isReadOnly: boolean;
+export interface ServerInfo extends Access {
   /** The manager that the command is connected to. */
   readonly target: string;
 }

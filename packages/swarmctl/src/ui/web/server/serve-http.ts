@@ -24,29 +24,33 @@ const securityHeaders = {
   "x-content-type-options": "nosniff",
 };
 
+export function reply(
+  response: ServerResponse,
+  status: number,
+  body: string,
+  type = "text/plain; charset=utf-8",
+): void {
+  response.writeHead(status, { ...securityHeaders, "content-type": type }).end(body);
+}
+
 /** Checks Host, and Origin if there is one. A page on another port of this machine is another origin. */
 export function isSameOrigin({ headers: { host = "", origin } }: IncomingMessage): boolean {
   return loopbackHost.test(host) && (origin === undefined || origin === `http://${host}`);
 }
 
-export function serveHttp(
+export function serveAsset(
   request: IncomingMessage,
   response: ServerResponse,
   assets: PageAssets,
 ): void {
-  const reply = (status: number, body: string, type = "text/plain; charset=utf-8"): void => {
-    response.writeHead(status, { ...securityHeaders, "content-type": type }).end(body);
-  };
   const [path = ""] = (request.url ?? "").split("?");
   const asset = Object.hasOwn(assets, path) ? assets[path] : undefined;
-  if (!isSameOrigin(request)) {
-    reply(403, "Unexpected Host or Origin. Open the URL that 'swarmctl web' printed.\n");
-  } else if (request.method !== "GET" && request.method !== "HEAD") {
+  if (request.method !== "GET" && request.method !== "HEAD") {
     response.setHeader("allow", "GET, HEAD");
-    reply(405, "Method not allowed.\n");
+    reply(response, 405, "Method not allowed.\n");
   } else if (asset === undefined) {
-    reply(404, "Not found.\n");
+    reply(response, 404, "Not found.\n");
   } else {
-    reply(200, asset.body, asset.contentType);
+    reply(response, 200, asset.body, asset.contentType);
   }
 }

@@ -1,24 +1,18 @@
 // The server of `swarmctl web`. Whoever has its key controls the swarm, and every local user and every website in the
 // user's browser can reach its port.
 import { randomBytes } from "node:crypto";
-import { once } from "node:events";
-import { createServer, STATUS_CODES } from "node:http";
-import type { AddressInfo } from "node:net";
-import type { Duplex } from "node:stream";
-import { WebSocketServer } from "ws";
 import type { ViewSession } from "../../model/session.ts";
-import { messageBytesMax, type ServerInfo, socketPath } from "../protocol/messages.ts";
+import type { ServerInfo } from "../protocol/messages.ts";
+import { listen } from "./listen.ts";
 import type { PageAssets } from "./page-assets.ts";
-import { isSameOrigin, serveHttp } from "./serve-http.ts";
+import { isSameOrigin, reply, serveAsset } from "./serve-http.ts";
 import { serveSocket } from "./serve-socket.ts";
 
-const address = "127.0.0.1";
+const host = "127.0.0.1";
 const keyBytes = 24;
 /** One for each browser tab. */
 export const socketsMax = 32;
-const connectionsMax = 128;
-/** Does not apply to WebSockets. */
-const idleTimeoutMs = 30_000;
+const wrongOrigin = "Unexpected Host or Origin. Open the URL that 'swarmctl web' printed.\n";
 
 export interface WebOptions extends ServerInfo {
   readonly session: ViewSession;
@@ -37,40 +31,20 @@ export interface WebServer {
 export async function startWebServer(
   options: WebOptions & { readonly assets: PageAssets },
 ): Promise<WebServer> {
-  const { session, assets, isReadOnly, target } = options;
+  const { session, assets, isReadOnly, target, user } = options;
   const key = randomBytes(keyBytes).toString("hex");
-  // Browsers send no pings, and pongs would bypass the limit on buffered output.
-  const sockets = new WebSocketServer({
-    noServer: true,
-    maxPayload: messageBytesMax,
-    autoPong: false,
+  const { port, close } = await listen({
+    host,
+    port: options.port,
+    socketsMax,
+    onRequest: (request, response) =>
+      isSameOrigin(request)
+        ? serveAsset(request, response, assets)
+        : reply(response, 403, wrongOrigin),
+    admit: (request) =>
+      isSameOrigin(request) && request.headers.origin !== undefined
+        ? (socket) => serveSocket(socket, session, { isReadOnly, target, user }, key)
+        : 403,
   });
-  const server = createServer((request, response) => serveHttp(request, response, assets));
-  server.maxConnections = connectionsMax;
-  server.timeout = idleTimeoutMs;
-  server.on("upgrade", (request, stream, head) => {
-    if (!isSameOrigin(request) || request.headers.origin === undefined) return refuse(stream, 403);
-    if (request.url !== socketPath) return refuse(stream, 404);
-    if (sockets.clients.size >= socketsMax) return refuse(stream, 503);
-    sockets.handleUpgrade(request, stream, head, (socket) =>
-      serveSocket(socket, session, { isReadOnly, target }, key),
-    );
-  });
-  await once(server.listen(options.port, address), "listening");
-  const { port } = server.address() as AddressInfo;
-  return {
-    url: `http://${address}:${port}/#key=${key}`,
-    close: async () => {
-      const closed = [server, sockets].map((each) => new Promise((resolve) => each.close(resolve)));
-      server.closeAllConnections();
-      for (const socket of sockets.clients) socket.terminate();
-      await Promise.all(closed);
-    },
-  };
-}
-
-function refuse(stream: Duplex, status: number): void {
-  const destroy = (): void => void stream.destroy();
-  stream.on("error", destroy);
-  stream.end(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\n\r\n`, destroy);
+  return { url: `http://${host}:${port}/#key=${key}`, close };
 }

@@ -17,6 +17,7 @@ const paths = {
   search: "M4 11a7 7 0 1 0 14 0 7 7 0 1 0-14 0m12 5 5 5",
   console: "m4 6 6 6-6 6m9 0h7",
   theme: "M20 14A8.5 8.5 0 1 1 10 4a7 7 0 0 0 10 10",
+  logout: "M10 4H4v16h6m5-13 5 5-5 5M9 12h11",
   keyboard: "M2 6h20v13H2zM6 10h1m4.5 0h1m4.5 0h1M8 15h8",
 } as const;
 

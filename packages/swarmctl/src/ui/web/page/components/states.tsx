@@ -41,3 +41,13 @@ export function Notice({ tone, children }: { tone: Tone; children: ReactNode }) 
     </div>
   );
 }
+
+export function Standalone({ title, children }: { title: string; children: ReactNode }) {
+  return (
+    <main className="standalone">
+      <img src="/icon.svg" alt="" width={48} height={48} />
+      <h1>{title}</h1>
+      {children}
+    </main>
+  );
+}

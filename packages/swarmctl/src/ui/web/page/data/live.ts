@@ -1,6 +1,7 @@
 // Connects React to the view model's live tables. A component renders again only when what it selected changes.
 import { createContext, use, useMemo, useRef, useSyncExternalStore } from "react";
 import { ViewMirror } from "../../../model/mirror.ts";
+import { hasRight, type Right } from "../../../model/rights.ts";
 import type { TableName, TaskSummary, ViewRows } from "../../../model/summaries.ts";
 import type { PageSession } from "../../protocol/client.ts";
 import { byName, bySlot, type Compare, reorder } from "./order.ts";
@@ -46,9 +47,9 @@ export function useMirror<Value>(select: (mirror: ViewMirror) => Value): Value {
   return useSyncExternalStore(subscribe, () => select(mirror));
 }
 
-export function useIsReadOnly(): boolean {
+export function useRight(right: Right): boolean {
   const { session } = useLive();
-  return useMirror(() => session.info?.isReadOnly ?? true);
+  return useMirror(() => session.info !== undefined && hasRight(session.info, right));
 }
 
 /** Finds a row by ID, or by name so that links can be written by hand. */

@@ -1,7 +1,8 @@
 // Every change starts with a button here, and goes through the dialog that shows its plan.
 import { createContext, type ReactNode, use, useEffect, useState } from "react";
+import { rightFor } from "../../../model/rights.ts";
 import type { Action } from "../../../model/session.ts";
-import { useIsReadOnly, useMirror } from "../data/live.ts";
+import { useMirror, useRight } from "../data/live.ts";
 import { actionLabels, PlanDialog } from "./plan-dialog.tsx";
 
 const toastMs = 8000;
@@ -37,7 +38,7 @@ export function ActionButton({
 }) {
   const start = use(StartAction);
   const isLive = useMirror(({ connection }) => connection.state === "live");
-  if (useIsReadOnly()) return null;
+  if (!useRight(rightFor(action))) return null;
   return (
     <button type="button" className="button" disabled={!isLive} onClick={() => start(action)}>
       {label}

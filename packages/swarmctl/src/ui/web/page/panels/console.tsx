@@ -5,7 +5,7 @@ import type { TaskSummary } from "../../../model/summaries.ts";
 import { FailureNotice } from "../components/answer.tsx";
 import { Card } from "../components/layout.tsx";
 import { Empty, Loading, Notice } from "../components/states.tsx";
-import { useIsReadOnly } from "../data/live.ts";
+import { useLive, useRight } from "../data/live.ts";
 
 const Terminal = lazy(async () => ({ default: (await import("./terminal.tsx")).Terminal }));
 
@@ -20,10 +20,13 @@ export function Console({ tasks }: { tasks: readonly TaskSummary[] }) {
   const [opened, setOpened] = useState<{ task: TaskSummary; attempt: number }>();
   const [end, setEnd] = useState<Outcome<{ readonly exitCode: number }>>();
   const button = useRef<HTMLButtonElement>(null);
-  if (useIsReadOnly())
+  const refusal = useLive().session.info?.isReadOnly
+    ? "The console is disabled in read-only mode"
+    : "Your role does not allow a shell";
+  if (!useRight("shell"))
     return (
       <Card title="Console">
-        <Empty icon="console" title="The console is disabled in read-only mode" />
+        <Empty icon="console" title={refusal} />
       </Card>
     );
   const task = running.find(({ id }) => id === chosenId) ?? running[0];

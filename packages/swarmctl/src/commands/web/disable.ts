@@ -1,0 +1,13 @@
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { findWebService } from "./web-service.ts";
+
+export const webDisable: AnyCommand = defineCommand<object>({
+  summary: "Stop the team's web UI, which logs everybody out",
+  flags: {},
+  async run(context) {
+    const service = await findWebService(context);
+    if (service !== undefined)
+      await context.client.call("RemoveService", { serviceId: service.id });
+    context.write("The web UI is disabled.\n");
+  },
+});

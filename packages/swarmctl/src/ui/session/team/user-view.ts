@@ -1,0 +1,56 @@
+// The view model of one login, on a connection of its own.
+import { isDeepStrictEqual } from "node:util";
+import type { CommandContext } from "../../../cli/command/context.ts";
+import type { ControlClient } from "../../../client/control-client.ts";
+import { toCliError } from "../../../client/report-error.ts";
+import { hasStatus } from "../../../client/rpc-error.ts";
+import type { OpenedView } from "../../model/logins.ts";
+import type { UserSummary } from "../../model/rights.ts";
+import { identify } from "../identify.ts";
+import { openSession } from "../live-session.ts";
+
+/** A change of the user's role or stacks produces no event that the user may see. */
+const rightsCheckMs = 5000;
+
+export async function openUserView(
+  command: CommandContext,
+  connect: () => ControlClient,
+): Promise<OpenedView> {
+  const client = connect();
+  const over = new AbortController();
+  const context = { ...command, client, connectAgain: connect, signal: over.signal };
+  let user: UserSummary | undefined;
+  try {
+    user = await identify(client);
+    const session = await openSession(context, user);
+    const failed = new Promise<void>((resolve) =>
+      session.subscribe(({ connection }) => {
+        if (connection.state === "failed") resolve();
+      }),
+    );
+    const close = async (): Promise<void> => {
+      await session.close();
+      over.abort();
+      client.close();
+    };
+    const outdated = Promise.race([failed, awaitOtherRights(context, user)]);
+    return { ok: true, value: { session, user, outdated, close } };
+  } catch (error) {
+    over.abort();
+    client.close();
+    const failure = toCliError(error, "loading the swarm").parts;
+    // The rest of the manager's message advises users of the command line.
+    const why = failure.why.replace(/; run 'swarmctl login'.*/, "");
+    const isKeyRefused = user === undefined && hasStatus(error, "PERMISSION_DENIED");
+    return { ok: false, failure: { ...failure, why }, isKeyRefused };
+  }
+}
+
+/** Also resolves once the view is closed. Errors are left to the view's own connection state. */
+async function awaitOtherRights(
+  { client, pause, signal }: CommandContext,
+  user: UserSummary,
+): Promise<void> {
+  do await pause(rightsCheckMs, signal);
+  while (!signal.aborted && isDeepStrictEqual(await identify(client).catch(() => user), user));
+}

@@ -1,0 +1,108 @@
+// `swarmctl web enable` on a host with a real engine and Traefik, and no registry. The tests run in order.
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { hasCondaProgramsFor } from "../../scripts/lib/debian/conda-programs.ts";
+import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { GatewayLab } from "../lib/apps/gateway-lab.ts";
+
+const what = "the team's web UI behind the gateway";
+const isPossible =
+  hasGoEngine("gateway-web.test.ts") &&
+  hasNetworkLabFor(what) &&
+  hasProgramsFor(what, ["openssl", "pebble"]) &&
+  hasCondaProgramsFor(what, ["traefik"]);
+
+const origin = "https://ops.example.com";
+const enable = "web enable --route ops.example.com";
+const blocking = ["INPUT", "-p", "tcp", "--dport", "4243", "-j", "REJECT"];
+let lab: GatewayLab;
+
+const ctl = (line: string) => lab.hosts.local.mustCtl(...line.split(" "));
+const findContainers = () => lab.hosts.engine("one").findContainers("^swarmkit-web\\.");
+
+async function refusalOf(line: string): Promise<string> {
+  const { status, stderr } = await lab.hosts.local.ctl(...line.split(" "));
+  expect(status).not.toBe(0);
+  return stderr;
+}
+
+function post(step: string, body = ""): Promise<string> {
+  const jar = lab.pebble.path("cookies");
+  const flags = ["-b", jar, "-c", jar, "-H", `Origin: ${origin}`, "--data-raw", body];
+  return lab.pebble.curl(lab.addresses[0] ?? "", `${origin}/login/${step}`, "root.pem", ...flags);
+}
+
+if (isPossible) {
+  beforeAll(async () => {
+    lab = await GatewayLab.start({}, ["one"]);
+  });
+  afterAll(() => lab?.destroy());
+}
+
+describe.runIf(isPossible)("web enable", () => {
+  test("checks the gateway, the users' listener and the host before it changes anything", async () => {
+    const { local } = lab.hosts;
+    expect(await refusalOf(enable)).toContain("the gateway is disabled");
+    await ctl(`gateway enable --email ops@example.com ${lab.pebble.gatewayFlags.join(" ")}`);
+    expect(await refusalOf(enable)).toContain("no manager listens for users");
+    await local.manager.stop();
+    local.manager.start(["--listen-users", "0.0.0.0:4243"]);
+    await local.manager.waitUntilReady();
+    await ctl(
+      "service create -d --name app --replicas 0 --no-resolve-image --image app:1 --route app.example.com/a:80",
+    );
+    expect(await refusalOf("web enable --route app.example.com")).toContain(
+      "service app has the route app.example.com/a",
+    );
+    await ctl("service rm app");
+    expect(await ctl("image ls -q")).toBe("");
+  });
+
+  test("runs this swarmctl without privileges, and a link logs in through the gateway", async () => {
+    expect(await ctl(enable)).toBe(`${origin}\n`);
+    const format = "{{.Config.User}} {{.HostConfig.ReadonlyRootfs}} {{len .Mounts}}";
+    const engine = lab.hosts.engine("one");
+    expect(await engine.docker("inspect", "-f", format, ...(await findContainers()))).toMatch(
+      /^65534:65534 true 0$/m,
+    );
+    await ctl("user add ann --role viewer");
+    const [address, token] = (await ctl("web link --user ann")).trim().split("/#login=");
+    expect(address).toBe(origin);
+    await lab.hosts.until("the certificate", () => post("status"), /"isLoggedIn":false/);
+    await post("redeem", token);
+    expect(await post("status")).toContain('"isLoggedIn":true');
+  });
+
+  test("keeps the task and its sessions if nothing has changed", async () => {
+    const before = await findContainers();
+    expect(await ctl("web enable")).toBe(`${origin}\n`);
+    expect(await findContainers()).toEqual(before);
+    expect(await post("status")).toContain('"isLoggedIn":true');
+  });
+
+  test("fails if the service cannot reach a manager, and keeps the previous version", async () => {
+    await lab.hosts.runOn("one", "iptables", "-I", ...blocking);
+    expect(await refusalOf("web enable")).toContain("cannot reach swarmd");
+    const refusal = await refusalOf("web enable --route new.example.com");
+    expect(refusal).toMatch(/cannot reach swarmd[\s\S]*was rolled back/);
+    await lab.hosts.runOn("one", "iptables", "-D", ...blocking);
+    await lab.hosts.until("the route", () => post("status"), /"isLoggedIn":true/);
+  });
+
+  test("keeps an image that was named, and is undone by web disable", async () => {
+    const [container = ""] = await findContainers();
+    await lab.hosts.engine("one").docker("commit", container, "swarmkit:own");
+    await ctl("web enable --image swarmkit:own --no-resolve-image");
+    await ctl("web enable");
+    expect(await ctl("service inspect swarmkit-web")).toContain("swarmkit:own");
+    await ctl("web disable");
+    await ctl("web disable");
+    expect(await refusalOf("web link --user ann")).toContain("the web UI is disabled");
+    await lab.hosts.until(
+      "the task to stop",
+      () => lab.hosts.countContainers("swarmkit-web"),
+      /^0$/,
+    );
+  });
+});
