@@ -40,13 +40,15 @@ export function createFailoverClient(known: KnownSwarm, options: FailoverOptions
     await recover(error, true);
     throw error;
   };
-  async function* stream<T>(use: (client: ControlClient) => AsyncIterable<T>): AsyncGenerator<T> {
-    const client = await (await picker.link()).client;
+  async function* explain<T>(messages: AsyncIterable<T>): AsyncGenerator<T> {
     try {
-      yield* use(client);
+      yield* messages;
     } catch (error) {
       await rethrow(error);
     }
+  }
+  async function* stream<T>(use: (client: ControlClient) => AsyncIterable<T>): AsyncGenerator<T> {
+    yield* explain(use(await (await picker.link()).client));
   }
   return {
     call: (name, parts) => request(readNames.test(name), (client) => client.call(name, parts)),
@@ -55,7 +57,10 @@ export function createFailoverClient(known: KnownSwarm, options: FailoverOptions
     saveSnapshot: () => stream((client) => client.saveSnapshot()),
     subscribeLogs: (parts, cancel) => stream((client) => client.subscribeLogs(parts, cancel)),
     watch: (parts, cancel) => stream((client) => client.watch(parts, cancel)),
-    callEngine: (call, cancel) => once((client) => client.callEngine(call, cancel)),
+    callEngine: async (call, cancel) => {
+      const reply = await once((client) => client.callEngine(call, cancel));
+      return { ...reply, body: explain(reply.body) };
+    },
     pushBlob: (head, data) => once((client) => client.pushBlob(head, data)),
     commitImage: (parts) => request(false, (client) => client.commitImage(parts)),
     // These concern one host, and another manager must never stand in for it.

@@ -1,9 +1,10 @@
 // Published ports and routes belong to the whole swarm. A stack keeps those that it has, and needs a grant for others.
 import type { PortConfig, ServiceSpec } from "@swarmkit/proto/types";
+import { webName } from "@swarmkit/spec/access";
 import { isIsolated, type Route, routeKey, routesOf, routesPolicy } from "@swarmkit/spec/gateway";
 import { findGateway } from "../records/gateway.ts";
 import { inForce } from "../records/in-force.ts";
-import { type FieldRule, type Place, problem } from "./field-rules.ts";
+import { type FieldRule, needsAdmin, type Place, problem } from "./field-rules.ts";
 import { findServiceStack } from "./ownership.ts";
 import { adviseGrant, type Problems } from "./scope.ts";
 
@@ -31,6 +32,13 @@ export function checkRouteClaims(spec: ServiceSpec, place: Place): Problems {
   const { others, own } = listSpecs(place);
   const held = new Set(own.flatMap(routesOf).map(routeKey));
   const foreign = others.flatMap(routesOf);
+  // Browsers send the web UI's cookies to every path of its host.
+  const webHosts = others
+    .filter(({ annotations }) => annotations.name === webName)
+    .flatMap(routesOf);
+  const onWebHost = routes.find(({ host }) => webHosts.some((web) => web.host === host));
+  if (onWebHost !== undefined)
+    return needsAdmin(at, `a route on the host of the web UI (${onWebHost.host})`);
   return routes
     .filter((route) => !held.has(routeKey(route)))
     .filter((route) => !place.user.routes.some((grant) => covers(grant, route, foreign)))

@@ -1,6 +1,6 @@
 // Decides which RPCs the audit log lists, and names the object that a request is about.
 
-import type { Annotations } from "@swarmkit/proto/types";
+import type { Annotations, PlannedChange } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import { loginRuleRecords, userRecords } from "@swarmkit/spec/access";
 import { labelPrefix, resourceKinds } from "@swarmkit/spec/labels";
@@ -20,6 +20,8 @@ export interface NamingFields extends Partial<Readonly<Record<`${TableName}Id`, 
   readonly name?: string;
   readonly stack?: string;
   readonly host?: string;
+  readonly digest?: string;
+  readonly changes?: readonly PlannedChange[];
   readonly rule?: string | { readonly name: string };
 }
 
@@ -93,7 +95,11 @@ export function describeRequest(
   before: ReadView,
   after: ReadView | undefined,
 ): AuditedObject {
-  const { host, name, rule, serviceIds } = request;
+  const { changes, digest, host, name, rule, serviceIds } = request;
+  // A refused deployment ends with its dry run, whose changes are all in one stack.
+  const planned = Object.values(changes?.[0] ?? {}).find((value) => typeof value === "object");
+  if (planned)
+    return { kind: "stack", stack: describeRequest(action, planned, before, undefined).stack };
   if (action.resource === "user") {
     const isRule = action.name.endsWith("LoginRule");
     const key = (typeof rule === "object" ? rule.name : name) ?? "";
@@ -114,7 +120,7 @@ export function describeRequest(
   }
   const annotations = request.spec?.annotations ?? request.annotations;
   const stack = annotations?.labels[stackLabel] ?? request.stack;
-  return { kind: action.resource, name: annotations?.name ?? name ?? host, stack };
+  return { kind: action.resource, name: annotations?.name ?? (name || host || digest), stack };
 }
 
 function describeStored(

@@ -236,6 +236,16 @@ describe("ports and routes", () => {
     else await expect(created).rejects.toThrow(`--route-add ${route}`);
   });
 
+  test("no grant opens the host of the web UI", async () => {
+    enableGateway("isolated");
+    const { labels } = routing("ops.example.com:80").annotations;
+    world.add("service", aService({ spec: { annotations: { name: "swarmkit-web", labels } } }));
+    const spec = aStackService("shop", "web", routing("ops.example.com/shop:80"));
+    await expect(create({ ...ci, routes: ["ops.example.com/shop"] }, spec)).rejects.toThrow(
+      "the host of the web UI",
+    );
+  });
+
   test("the gateway's network is refused while it connects the stacks", async () => {
     enableGateway("true");
     for (const init of [

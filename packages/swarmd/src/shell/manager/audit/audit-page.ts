@@ -58,7 +58,15 @@ export class AuditPage {
     const allows = (wanted: readonly string[], value: string): boolean =>
       wanted.length === 0 || wanted.includes(value);
     const isWanted =
-      allows(users, user) && allows(stacks, stack) && allows(types, type) && allows(kinds, kind);
+      (users.length === 0 || users.some((name) => isNameOf(user, name))) &&
+      allows(stacks, stack) &&
+      allows(types, type) &&
+      allows(kinds, kind);
     return this.#isInRange(timeMs) && (isWanted || type === "lost");
   }
+}
+
+/** Names ignore case, and the name of a login may be given without the digest after its "#". */
+function isNameOf(user: string, name: string): boolean {
+  return [user, user.replace(/#.*/, "")].includes(name.toLowerCase());
 }

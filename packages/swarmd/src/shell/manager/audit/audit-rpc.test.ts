@@ -274,3 +274,10 @@ test("events, watches and revisions name their authors, which a client cannot fo
     { record: { author: "ci", message: "changed" } },
   ]);
 });
+
+test("a deployment that is refused in its dry run is listed with its stack", async () => {
+  await addUser("ci", "deployer", ["shop"]);
+  const changes = [{ createdId: "new", createService: { spec: aStackService("blog", "web") } }];
+  await expect(as("ci").call("CheckChanges", { changes })).rejects.toThrow("permission denied");
+  expect(await list({ users: ["CI"] })).toMatchObject([{ type: "refusal", stack: "blog" }]);
+});
