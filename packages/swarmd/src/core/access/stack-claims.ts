@@ -1,9 +1,10 @@
 // Published ports and routes belong to the whole swarm. A stack keeps those that it has, and needs a grant for others.
 import type { PortConfig, ServiceSpec } from "@swarmkit/proto/types";
-import { webName } from "@swarmkit/spec/access";
+import { loginRuleRecords, readGrant, userRecords, webName } from "@swarmkit/spec/access";
 import { isIsolated, type Route, routeKey, routesOf, routesPolicy } from "@swarmkit/spec/gateway";
 import { findGateway } from "../records/gateway.ts";
 import { inForce } from "../records/in-force.ts";
+import { listRecords } from "../records/records.ts";
 import { type FieldRule, needsAdmin, type Place, problem } from "./field-rules.ts";
 import { findServiceStack } from "./ownership.ts";
 import { adviseGrant, type Problems } from "./scope.ts";
@@ -41,24 +42,57 @@ export function checkRouteClaims(spec: ServiceSpec, place: Place): Problems {
     return needsAdmin(at, `a route on the host of the web UI (${onWebHost.host})`);
   return routes
     .filter((route) => !held.has(routeKey(route)))
-    .filter((route) => !place.user.routes.some((grant) => covers(grant, route, foreign)))
-    .map(routeKey)
-    .flatMap((key) =>
-      problem(at, `route ${key} is not granted, and ${adviseGrant(place, `--route-add ${key}`)}`),
+    .flatMap((route) => checkClaim(route, foreign, at));
+}
+
+function checkClaim(route: Route, foreign: readonly Route[], place: Place): Problems {
+  const key = routeKey(route);
+  const path = key.toLowerCase();
+  const rivals = foreign
+    .filter(({ host }) => host === route.host)
+    .map((rival) => routeKey(rival).toLowerCase());
+  const grants = place.user.routes.filter((grant) =>
+    isWildcard(grant) ? route.host.endsWith(grant.slice(1)) : isBelow(path, grant),
+  );
+  const advice = adviseGrant(place, `--route-add ${key}`);
+  if (rivals.includes(path))
+    return problem(
+      place,
+      `route ${key} belongs to another stack; ask an administrator to check 'swarmctl route ls'`,
+    );
+  if (grants.length === 0) return problem(place, `route ${key} is not granted, and ${advice}`);
+  // A longer path takes requests away from a shorter one, so the grant must be more specific than the rival's route.
+  const isFree = (grant: string): boolean =>
+    isWildcard(grant)
+      ? rivals.length === 0 && !isReserved(route.host, place)
+      : !rivals.some((rival) => isBelow(path, rival) && isBelow(rival, grant));
+  return grants.some(isFree)
+    ? []
+    : problem(
+        place,
+        `route ${key} is on another stack's host, so it needs a grant of its own, and ${advice}`,
+      );
+}
+
+/** Whether a grant for other stacks names the host. Those stacks may not be deployed at present. */
+function isReserved(host: string, { stack, view }: Place): boolean {
+  return [
+    ...listRecords(view, userRecords).values(),
+    ...listRecords(view, loginRuleRecords).values(),
+  ]
+    .map(readGrant)
+    .some(
+      ({ routes, stacks }) =>
+        !stacks.includes(stack) && routes.some((grant) => isBelow(grant, host)),
     );
 }
 
-/** A longer path takes requests away from a shorter one, so only a grant that names it may add a path below another stack's route. */
-function covers(grant: string, route: Route, foreign: readonly Route[]): boolean {
-  const rivals = foreign.filter(({ host }) => host === route.host);
-  if (grant.startsWith("*.")) return route.host.endsWith(grant.slice(1)) && rivals.length === 0;
-  const key = routeKey(route).toLowerCase();
-  const isBelow = (path: string, parent: string): boolean => `${path}/`.startsWith(`${parent}/`);
-  const isTaken = (rival: Route): boolean => {
-    const rivalKey = routeKey(rival).toLowerCase();
-    return isBelow(key, rivalKey) && isBelow(rivalKey, grant);
-  };
-  return isBelow(key, grant) && !rivals.some(isTaken);
+function isWildcard(grant: string): boolean {
+  return grant.startsWith("*.");
+}
+
+function isBelow(path: string, parent: string): boolean {
+  return `${path}/`.startsWith(`${parent}/`);
 }
 
 function isInRange(port: number, range: string): boolean {

@@ -2,6 +2,7 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import { getCodec } from "@swarmkit/proto";
 import { meetsConstraints } from "@swarmkit/spec";
+import { userRecords } from "@swarmkit/spec/access";
 import { gatewayName } from "@swarmkit/spec/gateway";
 import { copyRecords, locationRecords } from "@swarmkit/spec/records";
 import {
@@ -194,15 +195,16 @@ describe("volumes", () => {
   });
 });
 
+const enableGateway = (marker) => {
+  const annotations = { name: gatewayName, labels: { "swarmkit.ts.gateway": marker } };
+  world.add("service", aService({ id: "gateway", spec: { annotations } }));
+  world.add("network", getCodec("Network").create({ id: "shared", spec: { annotations } }));
+};
+
 describe("ports and routes", () => {
   const publishing = (publishedPort) => ({
     endpoint: { ports: [{ targetPort: 80, publishedPort, publishMode: "HOST" }] },
   });
-  const enableGateway = (marker) => {
-    const annotations = { name: gatewayName, labels: { "swarmkit.ts.gateway": marker } };
-    world.add("service", aService({ id: "gateway", spec: { annotations } }));
-    world.add("network", getCodec("Network").create({ id: "shared", spec: { annotations } }));
-  };
 
   test("a port needs a grant, unless the stack has it already", async () => {
     await expect(create(ci, aStackService("shop", "web", publishing(22)))).rejects.toThrow(
@@ -234,6 +236,19 @@ describe("ports and routes", () => {
     );
     if (isAllowed) await expect(created).resolves.toBeDefined();
     else await expect(created).rejects.toThrow(`--route-add ${route}`);
+  });
+});
+
+describe("hosts that others depend on", () => {
+  test("a wildcard does not cover a host that is granted to a stack that is not deployed", async () => {
+    enableGateway("isolated");
+    world.change((tx) =>
+      putRecord(tx, userRecords, "other", { stacks: "blog", routes: "blog.example.com" }),
+    );
+    const spec = aStackService("shop", "web", routing("blog.example.com/login:80"));
+    await expect(create({ ...ci, routes: ["*.example.com"] }, spec)).rejects.toThrow(
+      "another stack's host",
+    );
   });
 
   test("no grant opens the host of the web UI", async () => {
