@@ -143,7 +143,9 @@ test("an old credential and an old CA hash outlast two CA rotations", async () =
   const [, , tokenHash] = (await swarm.local.joinToken("worker")).split("-");
   expect((await fetchRoot(address, tokenHash, limits)).ca).toBe(root);
   expect((await fetchRoot(address, hashRoot(credential.ca), limits)).ca).toBe(credential.ca);
-  await expect(fetchRoot(address, hashRoot("other"), limits)).rejects.toThrow("cannot trust");
+  await expect(fetchRoot(address, hashRoot("other"), limits)).rejects.toThrow(
+    /cannot trust.*restored from a backup/s,
+  );
 
   // OpenSSL verifies the name as well, as curl does.
   const port = Number(address.split(":")[1]);

@@ -17,6 +17,7 @@ test("a list that is incomplete says so, and fails if a manager's log is missing
     "audit",
     "audit --tail 1 --format {{.User}}:{{.Result}}",
     "audit --type changes",
+    "audit --kind secrets",
     "audit --since 1h --until 2h",
   ];
   await expect(await transcribe(lines, { handlers: { ListAudit } })).toMatchFileSnapshot(

@@ -22,6 +22,10 @@ interface Flags extends FormatFlags {
 }
 
 const types = ["change", "refusal", "login", "reveal", "exec"];
+const kinds = (
+  "audit backup cluster config container engine event gateway id-token image link log login-rule network node " +
+  "record registry secret service stack task unlock-key usage user volume"
+).split(" ");
 
 export const auditCommand: AnyCommand = defineCommand<Flags>({
   summary: "List the changes, refusals, logins and exec sessions of users",
@@ -45,7 +49,7 @@ export const auditCommand: AnyCommand = defineCommand<Flags>({
     kind: list(
       "kind",
       "show only requests for these kinds of objects, such as service, secret or user",
-      each(parseName),
+      each(parseChoice(Object.fromEntries(kinds.map((kind) => [kind, kind])))),
     ),
     tail: countFlag("show only this many of the newest entries (default all)"),
     ...formatFlags,

@@ -22,6 +22,8 @@ import type { Finding } from "./finding.ts";
 export interface ResilienceFacts extends BackupFacts, LocalDataFacts {
   readonly backup?: BackupRecord | undefined;
   readonly certificates?: readonly CertificateStatus[];
+  /** Why a change of leader could lock out the users. */
+  readonly lockout?: string | undefined;
 }
 
 /** Node labels that name a failure domain by convention. */
@@ -36,6 +38,7 @@ export function checkResilience(facts: ResilienceFacts, nowMs: number): readonly
     ...checkZones(facts),
     ...checkPolicies(facts),
     ...checkNewerPolicies(facts),
+    ...checkRoles(facts),
     ...checkSignatures(facts),
     ...checkPressure(facts),
   ];
@@ -145,6 +148,14 @@ function checkNewerPolicies({ nodes, services }: ResilienceFacts): readonly Find
       },
     ];
   });
+}
+
+function checkRoles({ lockout: why }: ResilienceFacts): readonly Finding[] {
+  const [what, remedy] = [
+    "users cannot work under every leader",
+    "upgrade or demote these managers",
+  ];
+  return why === undefined ? [] : [{ subject: "managers", weight: "limits", what, why, remedy }];
 }
 
 function checkSignatures({ cluster, nodes }: ResilienceFacts): readonly Finding[] {

@@ -11,6 +11,7 @@ import type { NodeStatus } from "../client/node-status.ts";
 import { RpcError } from "../client/rpc-error.ts";
 import { factMark, ownFactsScript } from "../hosts/facts/facts-script.ts";
 import { type HostFacts, readHostFacts } from "../hosts/facts/host-facts.ts";
+import { describeLockout } from "../operations/node/check-roles.ts";
 import { loadVolumeIndex } from "../operations/volume/volume-index.ts";
 import { checkHost } from "./check-host.ts";
 import { checkNode, type SwarmSnapshot } from "./check-node.ts";
@@ -137,5 +138,6 @@ async function readSwarm(client: DiagnosisContext["client"]): Promise<SwarmSnaps
     backups: readBackupRecords(resources),
     certificates,
     volumes: index,
+    lockout: await describeLockout(client, nodes),
   };
 }

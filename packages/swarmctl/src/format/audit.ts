@@ -53,8 +53,8 @@ export function formatCoverage(
       if (successesSinceMs === 0) return `Note: the log of ${manager} is empty`;
       const [since, failuresSince] = [successesSinceMs, failuresSinceMs].map(formatSecond);
       const failures =
-        since === failuresSince ? "" : `, and for failed requests at ${failuresSince}`;
-      return `Note: the log of ${manager} starts at ${since}${failures}`;
+        since === failuresSince ? "" : `, and for failed requests from ${failuresSince}`;
+      return `Note: the oldest entry of ${manager} is from ${since}${failures}`;
     });
   const warnings = [...Map.groupBy(lost, ({ manager }) => manager)].map(([manager, entries]) => {
     const count = entries.reduce((sum, entry) => sum + entry.count, 0);

@@ -1,6 +1,8 @@
 // Managers leave out what a role may not see. Before a command reports an empty result, it asks whether that is why.
+
 import type { UserGrant } from "@swarmkit/proto/types";
 import { CliError } from "../base/errors.ts";
+import type { CommandContext } from "../cli/command/context.ts";
 import type { ControlClient } from "../client/control-client.ts";
 import { ignoring } from "../client/rpc-error.ts";
 
@@ -20,8 +22,12 @@ export async function checkStackVisible(
 ): Promise<void> {
   const granted = await findDeployerStacks(client);
   if (granted === undefined || granted.includes(stack)) return;
-  throw new CliError("auth", {
-    what: `cannot ${verb} stack ${stack}`,
+  throw outsideStacks(`cannot ${verb} stack ${stack}`, granted);
+}
+
+export function outsideStacks(what: string, granted: readonly string[]): CliError {
+  return new CliError("auth", {
+    what,
     why: `you are a deployer only of ${granted.join(", ")}`,
     remedy: "check the name, or ask an administrator",
   });
@@ -40,6 +46,19 @@ export async function checkNotHidden(
       why: `the ${role} role may not read it`,
       remedy: "ask an administrator",
     });
+}
+
+/** Makes no request unless the client uses a users' port. */
+export async function hasUserRole(
+  { client, findPlace }: CommandContext,
+  role: string,
+): Promise<boolean> {
+  return findPlace().address !== undefined && (await findGrant(client))?.role === role;
+}
+
+export async function noteHiddenEnvironment(context: CommandContext): Promise<void> {
+  if (await hasUserRole(context, "viewer"))
+    context.tell("Note: environment variables are hidden from the viewer role\n");
 }
 
 async function findGrant(client: ControlClient): Promise<UserGrant | undefined> {

@@ -37,6 +37,14 @@ describe("an external object", () => {
     return told((problems) => checkPlan(plan, stack, present, problems));
   };
 
+  test("with a foreign name is not for a deployer to create", () => {
+    const plan = planStack(aPlanInput(stack, aPresent()));
+    expect(told((problems) => checkPlan(plan, stack, aPresent(), problems, true))).toEqual([
+      expect.stringContaining("does not exist in your stacks; define the network in this stack"),
+      expect.stringContaining("does not exist in your stacks; define the secret in this stack"),
+    ]);
+  });
+
   test("must exist", () => {
     expect(check(aPresent())).toEqual([
       "error in line 7: networks.front cannot be used: network front does not exist in the swarm; " +

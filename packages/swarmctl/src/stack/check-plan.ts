@@ -6,7 +6,7 @@ import { isUpdatePaused, meetsConstraints } from "@swarmkit/spec";
 import type { BindSource, Problems, Stack, StackService } from "@swarmkit/spec/compose";
 import { isPushedImage } from "@swarmkit/spec/images";
 import { findHoldReason } from "@swarmkit/spec/releases";
-import { imageLabel, stackOf } from "@swarmkit/spec/stack";
+import { imageLabel, stackLabel, stackOf } from "@swarmkit/spec/stack";
 import type { CommandContext } from "../cli/command/context.ts";
 import { nodeName } from "../format/names.ts";
 import type { NetworkStep } from "./network-plan.ts";
@@ -21,15 +21,26 @@ export function checkPlan(
   { name: stack, secrets, configs }: Stack,
   present: Present,
   problems: Noting,
+  isDeployer = false,
 ): void {
+  const missing = (path: string, kind: string, name: string, file = "") => {
+    const label = isDeployer ? `--label ${stackLabel}=${stack} ` : "";
+    return {
+      what: `${path} cannot be used`,
+      why: `${kind} ${name} does not exist in ${isDeployer ? "your stacks" : "the swarm"}`,
+      remedy:
+        isDeployer && !name.startsWith(`${stack}_`)
+          ? `define the ${kind} in this stack, or ask an administrator to deploy it`
+          : `create it: swarmctl ${kind} create ${label}${name}${file}`,
+    };
+  };
   warnOfPausedUpdates(services, problems);
   checkDroppedBuilds(services, problems);
   for (const step of networks) {
     if (step.kind === "conflict") refuseNetwork(step, stack, problems);
     if (step.kind !== "missing") continue;
     const { key, name, place } = step.wanted;
-    const remedy = `create it: swarmctl network create ${name}`;
-    problems.refuse(place, missing(`networks.${key}`, "network", name, remedy));
+    problems.refuse(place, missing(`networks.${key}`, "network", name));
   }
   for (const [kind, all, objects] of [
     ["secret", secrets, present.secrets],
@@ -38,8 +49,7 @@ export function checkPlan(
     const names = new Set<string>(objects.map(nameOf));
     for (const { key, name, spec, place } of all) {
       if (spec !== undefined || names.has(name)) continue;
-      const remedy = `create it: swarmctl ${kind} create ${name} FILE`;
-      problems.refuse(place, missing(`${kind}s.${key}`, kind, name, remedy));
+      problems.refuse(place, missing(`${kind}s.${key}`, kind, name, " FILE"));
     }
     for (const step of data) {
       if (step.wanted.kind !== kind) continue;
@@ -130,14 +140,6 @@ function checkDroppedBuilds(services: StackPlan["services"], problems: Noting): 
         remedy: `${remedy}, or use --lenient if the nodes can pull it`,
       });
   }
-}
-
-function missing(path: string, kind: string, name: string, remedy: string) {
-  return {
-    what: `${path} cannot be used`,
-    why: `${kind} ${name} does not exist in the swarm`,
-    remedy,
-  };
 }
 
 /** Rejects two services that publish the same port. The second would stay pending forever. */

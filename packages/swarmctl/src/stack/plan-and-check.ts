@@ -1,7 +1,9 @@
 // Builds a plan that can be applied in full, or reports every reason why it cannot.
+
 import type { Problems } from "@swarmkit/spec/compose";
 import { CliError } from "../base/errors.ts";
 import type { CommandContext } from "../cli/command/context.ts";
+import { hasUserRole } from "../operations/caller-rights.ts";
 import { checkHolds } from "./check-holds.ts";
 import { checkOwners } from "./check-owners.ts";
 import { checkPlacement } from "./check-placement.ts";
@@ -82,7 +84,7 @@ async function findProblems(
   checkOwners(plan, stack, present, problems);
   // Stop at the first group of checks with errors. Later groups would report the same problems again.
   if (problems.count("error") > 0) return;
-  checkPlan(plan, stack, present, problems);
+  checkPlan(plan, stack, present, problems, await hasUserRole(context, "deployer"));
   checkHolds(plan.services, changes.services, problems);
   checkRouteMoves(plan.services, present, problems);
   checkVolumes(plan, stack, present, problems);

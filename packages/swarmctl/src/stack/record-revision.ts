@@ -69,6 +69,18 @@ export async function withRevision(
   await tolerate(context, recordAfter(context, change, changes, undefined));
 }
 
+/** Once a service has changed again, nothing else shows that the held revision has succeeded. */
+export async function recordPromotion(context: CommandContext, stack: string): Promise<void> {
+  const { client } = context;
+  const record = async (): Promise<void> => {
+    const present = await loadPresent(context, stack);
+    const latest = judgeHistory(await loadStackHistory(client, stack), present, stack).at(-1);
+    if (latest?.outcome === "deployed")
+      await saveRevision({ client, stack, networks: present.networks }, latest);
+  };
+  await tolerate(context, record());
+}
+
 /** Records the change before it starts. What an interrupted deployment leaves behind would otherwise pass for a good state. */
 async function recordBefore(
   context: CommandContext,

@@ -56,6 +56,7 @@ export const smallTeam: Handlers = {
     expiresAt: inHours(1 / 6),
     webOrigin: "https://ops.example.com",
   }),
+  ListServices: () => ({}),
   AddUser: () => ({ user: ci }),
   AddUserKey: () => ({ user: ci }),
   UpdateUser: () => ({ user: ci }),

@@ -1,9 +1,11 @@
 // Output flags and printing for `inspect` commands and reports.
+
 import type * as DockerObjects from "@swarmkit/spec/docker";
 import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 import type { OutputFormat, TemplateValue } from "@swarmkit/spec/template";
 import { CliError, usageError } from "../../base/errors.ts";
 import { formatJson } from "../../format/json.ts";
+import { noteHiddenEnvironment } from "../../operations/caller-rights.ts";
 import type { CommandContext } from "../command/context.ts";
 import type {
   AnyCommand,
@@ -127,6 +129,8 @@ async function inspectAll<T extends object, Values>(
     }
   }
   if (errors.length > 0) throw joinErrors(errors);
+  if (inspection.kind === "service" || inspection.kind === "task")
+    await noteHiddenEnvironment(context);
 }
 
 type Printer<T> = (object: T, name: string) => string | Promise<string>;

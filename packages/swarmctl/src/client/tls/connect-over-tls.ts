@@ -132,7 +132,7 @@ function startHandshake({ address, key }: Omit<TlsTarget, "ca">): TLSSocket {
 
 function untrusted(address: string, why: string): CliError {
   const remedy =
-    "check the address; if the swarm was created again, ask an administrator for a new credential or CA hash";
+    "check the address; if the swarm was created again or restored from a backup, ask an administrator for a new credential ('swarmctl context update NAME --credential-file FILE') or CA hash ('swarmctl login')";
   return new CliError("auth", { what: `cannot trust the server at ${address}`, why, remedy });
 }
 

@@ -2,6 +2,7 @@ import { type AnyCommand, defineCommand } from "../../cli/command/define-command
 import { type FilterKeys, filterObjects, prefixKey } from "../../cli/filters/filter-key.ts";
 import { type ListFlags, listFlags, writeList } from "../../cli/print/output-flags.ts";
 import { type ListedBackup, toBackupTable, toListedBackup } from "../../format/backup-tables.ts";
+import { findDeployerStacks, outsideStacks } from "../../operations/caller-rights.ts";
 
 const keys: FilterKeys<ListedBackup> = { service: prefixKey(({ service }) => service) };
 
@@ -11,6 +12,10 @@ export const backupLs: AnyCommand = defineCommand<ListFlags>({
   flags: listFlags(keys),
   async run(context, { more: [service = ""], flags }) {
     const { backups } = await context.client.call("ListBackups", { service });
+    const granted =
+      service && backups.length === 0 ? await findDeployerStacks(context.client) : undefined;
+    if (granted?.every((stack) => !service.startsWith(`${stack}_`)))
+      throw outsideStacks(`cannot list the backups of ${service}`, granted);
     const objects = filterObjects(keys, flags.filter, backups.map(toListedBackup));
     const makeTable = () => toBackupTable(objects, context.nowMs);
     await writeList(context, flags, { objects, makeTable });

@@ -40,6 +40,7 @@ export const backupRun: AnyCommand = defineCommand<Flags>({
     context.write(`${(await awaitBackup(context, key, ticket)).backupId}\n`);
     if (service === undefined) return;
     const swarm = await findRecord(client, statusRecords, swarmKey);
-    await awaitBackup(context, swarmKey, swarm?.record.requested ?? 0);
+    // A deployer cannot see the swarm's backups.
+    if (swarm !== undefined) await awaitBackup(context, swarmKey, swarm.record.requested);
   },
 });

@@ -17,6 +17,7 @@ import {
 } from "../../cli/print/output-flags.ts";
 import { toListedStatus, toStatusTable } from "../../format/backup-tables.ts";
 import { toPrintable } from "../../format/printable.ts";
+import { hasUserRole } from "../../operations/caller-rights.ts";
 
 export const backupStatus: AnyCommand = defineCommand<FormatFlags>({
   summary: "Show each service's latest backup, and the services that have none",
@@ -35,7 +36,8 @@ export const backupStatus: AnyCommand = defineCommand<FormatFlags>({
         return isKnown || (localVolumesOf(spec.task).length > 0 && ownerIdOf(spec) === undefined);
       })
       .map(({ spec }) => spec.annotations.name);
-    const objects = [...(repository ? [swarmKey] : []), ...names.sort()].map((name) =>
+    const showsSwarm = repository && !(await hasUserRole(context, "deployer"));
+    const objects = [...(showsSwarm ? [swarmKey] : []), ...names.sort()].map((name) =>
       toListedStatus(
         name,
         statuses.find(({ key }) => key === name)?.record,

@@ -6,6 +6,7 @@ import {
   toCertificateTable,
 } from "../../format/gateway.ts";
 import { formatTable } from "../../format/table.ts";
+import { checkNotHidden } from "../../operations/caller-rights.ts";
 import { warnOfDownProxies } from "../../operations/down-proxies.ts";
 import { hasIpv6 } from "../../operations/gateway/ipv6-network.ts";
 import { describeIsolation } from "../../operations/gateway/isolation.ts";
@@ -19,6 +20,7 @@ export const gatewayStatus: AnyCommand = defineCommand<object>({
     const { acme, certificates, routes, serviceId } = await client.call("GetGateway", {});
     await warnOfDownProxies({ client, tell }, serviceId === "" && routes.length > 0);
     if (serviceId === "") return write("Gateway: disabled\n");
+    await checkNotHidden(client, "the gateway's status", ["deployer"]);
     const { service } = await client.call("GetService", { serviceId });
     const filters = { serviceIds: [serviceId], desiredStates: ["RUNNING" as const] };
     const { tasks } = await client.call("ListTasks", { filters });

@@ -10,6 +10,7 @@ import {
 } from "../../cli/flags/grant-flags.ts";
 import { hashRoot } from "../../client/tls/connect-over-tls.ts";
 import { withOwnRemedy } from "../user/own-remedy.ts";
+import { warnOfForeignRoutes } from "../user/warn-of-routes.ts";
 import { claimFlag, type IssuerFlags, issuerFlags, readIssuerCa } from "./rule-flags.ts";
 
 interface AddFlags extends GrantFlags, IssuerFlags {
@@ -62,6 +63,7 @@ export const loginRuleAdd: AnyCommand = defineCommand<AddFlags>({
     const { managers, rootCertificate } = await context.client
       .call("ListManagers", {})
       .catch(explain);
+    await warnOfForeignRoutes(context, grant);
     const added = await context.client.call("AddLoginRule", { rule }).catch(explain);
     context.write(`${added.rule?.name}\n`);
     const address = managers.find(({ usersAddress }) => usersAddress !== "")?.usersAddress;

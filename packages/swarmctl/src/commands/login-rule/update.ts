@@ -13,6 +13,7 @@ import {
 } from "../../cli/flags/grant-flags.ts";
 import { parseNames } from "../../cli/parse/text.ts";
 import { withOwnRemedy } from "../user/own-remedy.ts";
+import { warnOfForeignRoutes } from "../user/warn-of-routes.ts";
 import { claimFlag, type IssuerFlags, issuerFlags, readIssuerCa } from "./rule-flags.ts";
 
 interface UpdateFlags extends GrantUpdateFlags, IssuerFlags {
@@ -58,6 +59,7 @@ export const loginRuleUpdate: AnyCommand = defineCommand<UpdateFlags>({
     };
     throwFault("invalid login rule", findRuleFault(rule));
     await context.client.call("UpdateLoginRule", { rule }).catch(explain);
+    await warnOfForeignRoutes(context, rule.grant);
     context.write(`${old.name}\n`);
   },
 });

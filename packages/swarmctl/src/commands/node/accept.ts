@@ -2,6 +2,7 @@ import { type AnyCommand, defineCommand } from "../../cli/command/define-command
 import { isPending } from "../../format/membership.ts";
 import { findNode } from "../../operations/find-object.ts";
 import { changeNode, noChange } from "../../operations/node/change-node.ts";
+import { warnOfLockout } from "../../operations/node/check-roles.ts";
 
 interface Flags {
   readonly manager: boolean;
@@ -21,6 +22,7 @@ export const nodeAccept: AnyCommand = defineCommand<Flags>({
     for (const wanted of names) {
       const node = await findNode(context, wanted);
       if (!isPending(node)) throw noChange(`node ${wanted} is already a member`);
+      if (desiredRole === "MANAGER") await warnOfLockout(context, node);
       await changeNode(context, node, { membership: "ACCEPTED", desiredRole });
       context.write(`${wanted}\n`);
     }

@@ -1,6 +1,7 @@
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { type FormatFlags, formatFlags } from "../../cli/print/output-flags.ts";
 import { writeHistory } from "../../cli/print/write-history.ts";
+import { noteHiddenEnvironment } from "../../operations/caller-rights.ts";
 import { findService } from "../../operations/find-object.ts";
 import { withMissing } from "../../operations/history/obstacles.ts";
 import {
@@ -27,5 +28,6 @@ export const serviceHistory: AnyCommand = defineCommand<FormatFlags>({
       changes: describeRevision(revision, history[index - 1]),
     }));
     await writeHistory(context, flags, await withMissing(client, listed));
+    await noteHiddenEnvironment(context);
   },
 });

@@ -1,4 +1,5 @@
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { checkStackVisible } from "../../operations/caller-rights.ts";
 import { formatPlan } from "../../stack/format-plan.ts";
 import { type PlanFlags, planFlags, withPreparedStack } from "../../stack/prepare.ts";
 
@@ -7,6 +8,8 @@ export const stackDiff: AnyCommand = defineCommand<PlanFlags>({
   moreArguments: [{ name: "stack" }],
   flags: planFlags,
   async run(context, { more: [name], flags }) {
+    if (name && context.findPlace().address)
+      await checkStackVisible(context.client, name, "compare");
     await withPreparedStack(context, { flags, name }, async ({ plan }) =>
       context.write(formatPlan(plan)),
     );

@@ -6,6 +6,7 @@ import { type AnyCommand, defineCommand } from "../../cli/command/define-command
 import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
 import { isMixed, judgeHistory } from "../../stack/judge-revisions.ts";
 import { loadPresent, nameOf } from "../../stack/present.ts";
+import { recordPromotion } from "../../stack/record-revision.ts";
 import { loadStackHistory } from "../../stack/stack-history.ts";
 import { StackWait } from "../../stack/stack-wait.ts";
 import { findStackServices } from "./find-stack.ts";
@@ -42,7 +43,9 @@ export const stackPromote: AnyCommand = defineCommand<Flags>({
       if (flags.quiet !== true) context.write(`Promoting service ${nameOf(service)}\n`);
       wait.addWritten(service);
     }
-    if (flags.detach !== true) await wait.until(new Set(held.map(nameOf)), () => false);
+    if (flags.detach === true) return;
+    await wait.until(new Set(held.map(nameOf)), () => false);
+    await recordPromotion(context, stack);
   },
 });
 

@@ -6,6 +6,7 @@ import { type AnyCommand, defineCommand } from "../../cli/command/define-command
 import { type WaitFlags, waitFlags } from "../../cli/flags/wait-flags.ts";
 import { confirmRemoval, type YesFlag, yesFlag } from "../../cli/flags/yes-flag.ts";
 import { warnOfBackups } from "../../operations/backup/warn-of-backups.ts";
+import { checkStackVisible } from "../../operations/caller-rights.ts";
 import { changeNewest } from "../../operations/change-newest.ts";
 import { warnIfRouted } from "../../operations/down-proxies.ts";
 import { findService } from "../../operations/find-object.ts";
@@ -57,6 +58,7 @@ export const stackRollback: AnyCommand = defineCommand<Flags>({
       loadStackHistory(context.client, stack),
       loadPresent(context, stack),
     ]);
+    if (history.length === 0) await checkStackVisible(context.client, stack, "roll back");
     const judged = judgeHistory(history, present, stack);
     const to = flags.to ?? findUnfinishedTarget(history);
     const revision =

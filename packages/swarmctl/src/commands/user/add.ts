@@ -7,6 +7,7 @@ import {
   throwFault,
 } from "../../cli/flags/grant-flags.ts";
 import { issueKey, type KeyFlags, keyFlags } from "./new-key.ts";
+import { warnOfForeignRoutes } from "./warn-of-routes.ts";
 
 export const userAdd: AnyCommand = defineCommand<GrantFlags & KeyFlags>({
   summary: "Add a user and print its credential",
@@ -15,6 +16,7 @@ export const userAdd: AnyCommand = defineCommand<GrantFlags & KeyFlags>({
   async run(context, { flags, names: [name] }) {
     throwFault("user add failed", findNameFault(name));
     const grant = readGrantFlags(flags);
+    await warnOfForeignRoutes(context, grant);
     await issueKey(context, "user add", flags, (key) =>
       context.client.call("AddUser", { ...key, name, grant }),
     );

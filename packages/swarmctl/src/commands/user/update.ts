@@ -7,6 +7,7 @@ import {
   grantUpdateFlags,
 } from "../../cli/flags/grant-flags.ts";
 import { withOwnRemedy } from "./own-remedy.ts";
+import { warnOfForeignRoutes } from "./warn-of-routes.ts";
 
 export const userUpdate: AnyCommand = defineCommand<GrantUpdateFlags>({
   summary: "Change what a user may do",
@@ -28,6 +29,7 @@ export const userUpdate: AnyCommand = defineCommand<GrantUpdateFlags>({
     await context.client
       .call("UpdateUser", { name: user.name, grant, version: user.version })
       .catch(explain);
+    await warnOfForeignRoutes(context, grant);
     context.write(`${user.name}\n`);
   },
 });

@@ -1,5 +1,7 @@
 // What the audit log says about a request to a node's engine.
+
 import { taskName } from "@swarmkit/spec";
+import { listVolumeMounts } from "@swarmkit/spec/local-data";
 import type { EngineAction } from "../engine-exchange/engine-request.ts";
 import type { ReadView } from "../store/types.ts";
 import { findContainerTask } from "./engine-rules.ts";
@@ -11,7 +13,11 @@ const sessions: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns undefined for a request that is not recorded. An exec is recorded once, when it is created. */
-export function findAuditType({ isChange, name }: EngineAction): "exec" | "change" | undefined {
+export function findAuditType({
+  isChange,
+  name,
+}: EngineAction): "exec" | "change" | "reveal" | undefined {
+  if (name === "volumes/export") return "reveal";
   if (sessions.has(name)) return "exec";
   return isChange && name !== "POST exec/start" ? "change" : undefined;
 }
@@ -30,5 +36,9 @@ export function describeEngineRequest(
     return { request, kind: "task", name: taskName(task), stack };
   }
   const host = view.get("node", nodeId)?.description?.hostname || nodeId;
-  return { request, kind: "engine", name: target === "" ? host : `${host}/${target}`, stack: "" };
+  const mounter = (
+    request.includes("volumes") ? view.find("task", { by: "node", nodeId }) : []
+  ).find((one) => listVolumeMounts(one).some(({ name }) => name === target));
+  const stack = (mounter && findTaskStack(view, mounter)) ?? "";
+  return { request, kind: "engine", name: target === "" ? host : `${host}/${target}`, stack };
 }

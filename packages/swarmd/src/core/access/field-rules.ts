@@ -112,7 +112,7 @@ export function describeForeignStack(stack: string | undefined, scope: Scope): s
   if (stack !== undefined)
     return `the user may not deploy stack ${stack}, and ${adviseGrant(scope, `--stack-add ${stack}`)}`;
   const label = `--label ${stackLabel}=${scope.user.stacks[0]}`;
-  return `an object outside a stack needs the admin role, so use 'stack deploy' or add ${label}`;
+  return `an object outside a stack needs the admin role, so use 'stack deploy' or add ${label} and start the name with ${scope.user.stacks[0]}_`;
 }
 
 /** A message that is present counts as set, and so does an entry of a map, whatever its value. */

@@ -115,6 +115,8 @@ export function decideRoute(user: UserPrincipal, route: string): Outcome<Redacti
   if (rule === undefined) return deny(user, [`no role allows ${name}`]);
   const { exec, role } = user;
   if (role === "admin") return succeed(unredacted);
+  // Without the tokens, `docker swarm join-token` would print an unusable command and succeed. `/info` has the rest.
+  if (route === "GET /swarm") return deny(user, [`${name} needs the admin role`]);
   if (role === "viewer" && rule.viewer) return succeed(withoutSecrets);
   if (role === "deployer" && (rule.deployer === true || (rule.deployer && exec)))
     return succeed(unredacted);

@@ -3,6 +3,7 @@
 import type { Annotations, PlannedChange } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import { loginRuleRecords, userRecords } from "@swarmkit/spec/access";
+import { imageRecords, listOwners } from "@swarmkit/spec/images";
 import { labelPrefix, resourceKinds } from "@swarmkit/spec/labels";
 import { stackLabel } from "@swarmkit/spec/stack";
 import type { Action } from "../access/action.ts";
@@ -119,7 +120,11 @@ export function describeRequest(
     if (id) return describeStored(table, id, before, after);
   }
   const annotations = request.spec?.annotations ?? request.annotations;
-  const stack = annotations?.labels[stackLabel] ?? request.stack;
+  const image = digest ? findRecord(before, imageRecords, digest) : undefined;
+  const owners = image ? listOwners(image) : [];
+  const stack =
+    annotations?.labels[stackLabel] ??
+    (request.stack || (owners.length === 1 ? owners[0] : undefined));
   return { kind: action.resource, name: annotations?.name ?? (name || host || digest), stack };
 }
 

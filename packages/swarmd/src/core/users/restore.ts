@@ -17,6 +17,9 @@ export interface RestoredAccess {
   readonly rules: readonly string[];
 }
 
+export const restoredRootNote: string =
+  "the root CA is the one in the backup; if it was rotated since, users need a new credential or CA hash, and if it was stolen, run 'swarmctl cluster ca --rotate' first";
+
 /** Returns undefined if the swarm has neither keys nor rules. `stamp.now` is the wall clock. */
 export function revokeLogins(
   snapshot: StoreSnapshot,
@@ -46,6 +49,7 @@ export function describeRestoredAccess(view: ReadView, wallNow: Millis): readonl
   return [
     ...note("users' keys", keys, "user ls --keys"),
     ...note("login rules", rules, "login-rule ls"),
+    ...(keys.length + rules.length > 0 ? [restoredRootNote] : []),
   ];
 }
 

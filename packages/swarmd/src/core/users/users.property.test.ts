@@ -16,7 +16,7 @@ import type { UserContext } from "./keys.ts";
 import { createLink, useLink } from "./links.ts";
 import { logInWithToken, logOut } from "./login.ts";
 import { addLoginRule, removeLoginRule, updateLoginRule } from "./login-rules.ts";
-import { revokeLogins } from "./restore.ts";
+import { describeRestoredAccess, revokeLogins } from "./restore.ts";
 import { addUser, addUserKey, listUsers, revokeUser, updateUser } from "./users.ts";
 
 const [minute, hour] = [60_000, 3_600_000];
@@ -261,6 +261,8 @@ test("exactly the keys that the model expects are valid, with its roles", () => 
         added.map(({ id, owner }) => `${owner}:${id.slice(0, 12)}`).sort(),
       );
       expect(restored?.rules ?? []).toEqual([...model.rules.keys()].sort());
+      const notes = describeRestoredAccess(world.control.store.view(), world.now);
+      expect(notes.join().includes("root CA")).toBe(added.length + model.rules.size > 0);
       const kept =
         restored?.snapshot.resources
           .filter(({ kind }) => kind === keyRecords.kind)

@@ -22,7 +22,7 @@ VD GET /events
 V- GET /system/df
 -D POST /auth
 -D GET /distribution/{name...}/json
-VD GET /swarm
+-- GET /swarm
 -- GET /swarm/unlockkey
 -- POST /swarm/update
 -- POST /swarm/init
@@ -321,4 +321,15 @@ test("a deployer gets the live and past events of nodes and of its stacks", asyn
     expect(text.match(/"name":"shop_/g)).toHaveLength(8);
   }
   expect(world.received).toEqual([]);
+});
+
+test("a deployer's request for another stack's container is audited, and answered as for a missing one", async () => {
+  const askAsDeployer = await connect("exec");
+  for (const word of [containerIds.bank, "missing"]) {
+    const { status, text } = await askAsDeployer(toQuestion("POST /containers/{id...}/exec", word));
+    expect([status, JSON.parse(text).message]).toEqual([404, `No such container: ${word}`]);
+  }
+  expect(world.audited).toMatchObject([
+    { type: "refusal", user: "exec", kind: "task", stack: "bank" },
+  ]);
 });

@@ -1,8 +1,9 @@
 // Access to the Docker engines of the swarm's nodes for the duration of one request.
 
-import type { Node } from "@swarmkit/proto/types";
-import { compareText } from "@swarmkit/spec";
+import type { Node, Task } from "@swarmkit/proto/types";
+import { compareText, taskName } from "@swarmkit/spec";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
+import { findTaskStack } from "../../../core/access/ownership.ts";
 import { newestVersion } from "../../../core/docker-api/versions.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { hasEngine, hostOf } from "../../../core/model/engine-support.ts";
@@ -46,6 +47,21 @@ export class Engines {
   /** The node that serves the request. */
   get localNodeId(): string {
     return this.#local.status().nodeId;
+  }
+
+  /** Records an attempt to reach a task that is hidden from the client, which is only told that there is none. */
+  auditHidden(matches: (task: Task) => boolean): void {
+    const audit = this.#local.manager()?.audit;
+    if (audit === undefined) return;
+    const view = audit.view();
+    const [task] = view.find("task", { by: "all" }).filter(matches);
+    if (task === undefined) return;
+    const { address = "", principal, request } = this.call;
+    const object = { kind: "task", name: taskName(task), stack: findTaskStack(view, task) };
+    audit.record(
+      { principal, address },
+      { type: "refusal", request: `${request.method} containers`, ...object },
+    );
   }
 
   /** Returns access for a modified request. */

@@ -46,12 +46,15 @@ async function findOwnContainer(
   const filters = { nodeIds: nodeId === undefined ? [] : [nodeId] };
   const { tasks } = await engines.swarm.call("ListTasks", { filters });
   const storedId = ({ status }: Task): string => status.container?.containerId ?? "";
-  const matches = tasks.filter((it) => taskName(it) === word || storedId(it).startsWith(word));
+  const isNamed = (it: Task): boolean => taskName(it) === word || storedId(it).startsWith(word);
+  const matches = tasks.filter(isNamed);
   if (matches.length === 0 && /^[0-9a-f]+$/.test(word)) {
     for (const task of tasks)
       if ((await containerIdOf(engines, task).catch(() => "")).startsWith(word)) matches.push(task);
   }
   const [task, ...others] = matches;
+  if (task === undefined)
+    engines.auditHidden((it) => isNamed(it) && (nodeId ?? it.nodeId) === it.nodeId);
   if (task === undefined || task.nodeId === "")
     throw new ApiProblem(404, `No such container: ${word}`);
   if (others.length > 0)

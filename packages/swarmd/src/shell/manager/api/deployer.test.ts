@@ -345,3 +345,8 @@ test("a viewer sees a service's history without its environment", async () => {
     cause: "update",
   });
 });
+
+test("a service outside a stack is told both the label and the prefix", async () => {
+  const spec = { ...aStackService("shop", "web"), annotations: { name: "web" } };
+  await expect(create(ci, spec)).rejects.toThrow("namespace=shop and start the name with shop_");
+});

@@ -42,7 +42,7 @@ export class ManagerApi {
   }
 
   /** For requests that are not RPCs. The RPCs of this class are audited automatically. */
-  get audit(): Pick<AuditLog, "record"> {
+  get audit(): Pick<AuditLog, "record" | "view"> {
     return this.#parts.apis.audit;
   }
 

@@ -14,7 +14,7 @@ import type { Cluster } from "@swarmkit/proto/types";
 import { suspendRepositoryJobs } from "../../../core/backup/recovery.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import { unlockKeyOf } from "../../../core/model/unlock-key.ts";
-import { revokeLogins } from "../../../core/users/restore.ts";
+import { restoredRootNote, revokeLogins } from "../../../core/users/restore.ts";
 import { toDiskError } from "../../base/disk-error.ts";
 import { SwarmdError } from "../../base/errors.ts";
 import type { Logger } from "../../base/log.ts";
@@ -197,6 +197,7 @@ async function writeLog(
     "these keys and login rules were restored, even if they were revoked after the backup; review them with 'swarmctl user ls --keys' and 'swarmctl login-rule ls'",
     { keys: access.keys.join(), rules: access.rules.join() },
   );
+  options.log.warn(restoredRootNote);
 }
 
 function findCluster(backup: Backup, file: string): Cluster {
