@@ -186,6 +186,15 @@ test("a login needs a verified swarm and a matching rule, and keeps other contex
   expect(await logInAt("carol", `login ${addresses[0]} --name sso`, as("bob"))).toMatch(/^0: /);
 });
 
+test("a renewal keeps the rule that the user chose over a stronger one", async () => {
+  const people = `--issuer ${provider.issuer} --client-id ${provider.clientId}`;
+  await root(`login-rule add look ${people} --claim groups=ops --role viewer`);
+  expect(await logInAt("modest", `${logIn} --rule look`, as("alice"))).toMatch(/^0: /);
+  expect(await logInAt("modest", "login", as("alice"))).toMatch(/^0: /);
+  expect(await whoami("modest")).toMatchObject({ rule: "look" });
+  await root("login-rule rm look");
+});
+
 test.runIf(hasProgramsFor("swarmctl login", ["chromium"]))(
   "a person logs in with a browser",
   async () => {

@@ -18,6 +18,8 @@ import type { KnownSwarm } from "../ssh/manager-place.ts";
 /** May hold a private key, so it must never be printed. */
 export interface StoredContext extends KnownSwarm {
   readonly description: string;
+  /** The `--rule` of the last login. A renewal without it could get a stronger role. */
+  readonly loginRule?: string;
 }
 
 /** The built-in context for this host's manager. It has no file, and applies when no other is selected. */
@@ -92,11 +94,15 @@ export class ContextStore {
     const path = this.#find(name);
     const temporary = join(this.#dir, `.${name}.${process.pid}.tmp`);
     try {
-      const { description, fallbackHosts, host, key } = this.read(name);
+      const { description, fallbackHosts, host, key, loginRule } = this.read(name);
       const isSame = host === known.host && `${fallbackHosts}` === `${known.fallbackHosts}`;
       if (!isSame || key !== known.key) return;
       const options = { mode: 0o600, flag: "wx", flush: true };
-      writeFileSync(temporary, format({ ...known, description }), options);
+      writeFileSync(
+        temporary,
+        format({ ...known, description, ...(loginRule && { loginRule }) }),
+        options,
+      );
       renameSync(temporary, path);
     } catch {
       // In a read-only directory, each command learns the managers again.
@@ -189,6 +195,7 @@ const optionalFields = {
   clusterId: isText,
   ca: isText,
   key: isText,
+  loginRule: isText,
 };
 
 function unreadable(path: string, why: string): CliError {

@@ -179,6 +179,6 @@ function noChanges({ spec }: Cluster): CliError {
   return new CliError("failed", {
     what: "no changes detected",
     why: `cluster ${spec.annotations.name} already has these settings`,
-    remedy: "run 'swarmctl cluster inspect' to see the current settings",
+    remedy: "run 'swarmctl cluster inspect default' to see the current settings",
   });
 }

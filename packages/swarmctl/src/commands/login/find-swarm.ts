@@ -102,7 +102,7 @@ async function confirmRoot(
   options: TlsOptions,
 ): Promise<string> {
   const { ca, hash } = await fetchRoot(address, undefined, options);
-  const source = "'swarmctl cluster inspect' shows an administrator the hash";
+  const source = "'swarmctl cluster inspect default' shows an administrator the hash";
   if (confirm !== undefined) {
     tell(
       `The swarm at ${address} is new to this computer. Its root CA has the hash\n\n  ${hash}\n\n${source}.\n`,

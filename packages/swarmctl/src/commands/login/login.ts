@@ -62,13 +62,14 @@ export const loginCommand: AnyCommand = defineCommand<
         );
     }
     const key = createUserKey();
+    const rule = flags.rule ?? (host === undefined ? old?.loginRule : undefined) ?? "";
     const idToken = await getToken(context, flags, providers, bindToKey(audience, findKeyId(key)));
     const [{ user }, managers] = await callOnce(
       { address, ca, key },
       options,
       async (client) =>
         [
-          await client.call("Login", { idToken, rule: flags.rule ?? "" }),
+          await client.call("Login", { idToken, rule }),
           // A follower may not have the key yet. The next command then learns the managers.
           await client.call("ListManagers", {}).catch(() => undefined),
         ] as const,
@@ -79,6 +80,7 @@ export const loginCommand: AnyCommand = defineCommand<
     await context.contexts.replace(name, {
       ...(managers ? learn(known, `tcp://${address}`, managers) : known),
       description,
+      loginRule: rule,
     });
     await contextUse.run({ ...context, write: () => {} }, { names: [name], more: [], flags: {} });
     if (user !== undefined) context.write(formatUser(user, context.now()));

@@ -1,5 +1,11 @@
 // Finds the user who holds a key. It runs for every request, so a revocation takes effect with its commit.
-import { keyRecords, loginRuleRecords, readGrant, userRecords } from "@swarmkit/spec/access";
+import {
+  type KeyRecord,
+  keyRecords,
+  loginRuleRecords,
+  readGrant,
+  userRecords,
+} from "@swarmkit/spec/access";
 import type { Millis } from "../lib/time.ts";
 import type { GuestPrincipal, UserPrincipal } from "../model/principal.ts";
 import { findRecord } from "../records/records.ts";
@@ -32,20 +38,19 @@ export function authenticate(
   const expiresAt = key.expiresAt === 0 ? Infinity : key.expiresAt;
   if (expiresAt <= wallNow) return asGuest(`the key of ${name} has expired`);
   const { parentKeyId = "" } = key;
-  if (parentKeyId !== "" && !isParentValid(view, parentKeyId, key.createdAt, wallNow))
-    return asGuest(`the key that created the link for ${name} has been revoked`);
+  if (parentKeyId !== "" && !isParentValid(view, parentKeyId, key, wallNow))
+    return asGuest(
+      `the key that created the link for ${name} has been revoked or has lost its rights`,
+    );
   return { kind: "user", name, keyId, expiresAt, ...readGrant(holder) };
 }
 
 /** A parent that is newer than its child was revoked and then registered again, possibly for another user. */
-function isParentValid(
-  view: ReadView,
-  keyId: string,
-  childCreatedAt: Millis,
-  wallNow: Millis,
-): boolean {
+function isParentValid(view: ReadView, keyId: string, child: KeyRecord, wallNow: Millis): boolean {
   const parent = findRecord(view, keyRecords, keyId);
-  if (parent === undefined || parent.parentKeyId !== "" || parent.createdAt > childCreatedAt)
+  if (parent === undefined || parent.parentKeyId !== "" || parent.createdAt > child.createdAt)
     return false;
-  return authenticate(view, keyId, wallNow).kind === "user";
+  const creator = authenticate(view, keyId, wallNow);
+  // A demoted administrator must not keep another user's rights through a link.
+  return creator.kind === "user" && (creator.name === child.user || creator.role === "admin");
 }

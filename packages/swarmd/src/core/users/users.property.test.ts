@@ -109,7 +109,9 @@ class Model {
   readonly keys: Key[] = [];
 
   isLive(key: Key): boolean {
-    const isParentLive = key.parent === undefined || this.isLive(key.parent);
+    const { owner, parent } = key;
+    const mayLend = parent?.owner === owner || parent?.holder.role === "admin";
+    const isParentLive = parent === undefined || (this.isLive(parent) && mayLend);
     return !key.isGone && !key.holder.isGone && this.world.now < key.until && isParentLive;
   }
 
@@ -339,4 +341,16 @@ test("a manager without the feature prevents new access, but not a revocation", 
       message: expect.stringContaining("users: old"),
     });
   expect(world.run(revokeUser, { name: "a", keyId: "" }).ok).toBe(true);
+});
+
+test("a link for another user ends when its creator is no longer an administrator", () => {
+  const world = new World();
+  const [creator, other, child] = [world.newKey(), world.newKey(), world.newKey()];
+  world.run(addUser, { name: "creator", grant: grantOf("admin"), keyId: creator });
+  world.run(addUser, { name: "other", grant: grantOf("admin"), keyId: other });
+  world.run(createLink, { name: "other", digest: "d" }, world.principalOf(creator));
+  world.run(useLink, { digest: "d", keyId: child });
+  expect(world.principalOf(child).kind).toBe("user");
+  world.run(updateUser, { name: "creator", grant: grantOf("viewer"), version: 0 });
+  expect(world.principalOf(child).kind).toBe("guest");
 });
