@@ -88,7 +88,7 @@ const meanings: Readonly<Record<GrpcStatus, Meaning>> = {
     kind: "conflict",
     remedy: "choose another name, or update the existing object",
   },
-  PERMISSION_DENIED: noTrust,
+  PERMISSION_DENIED: noRight,
   RESOURCE_EXHAUSTED: { kind: "failed", remedy: "make a smaller request, or try again later" },
   FAILED_PRECONDITION: { kind: "failed", remedy: "resolve this first, then try again" },
   ABORTED: outOfSequence,
@@ -140,8 +140,8 @@ function getMeaning(error: RpcError, command: string): Meaning {
   const { status, message } = error;
   if (isOutOfSequence(error)) return outOfSequence;
   if (message.includes("swarm does not have a leader")) return noLeader;
-  // A user cannot reach the control socket.
-  if (message.startsWith("permission denied for ")) return noRight;
+  // A user must not be sent to the control socket.
+  if (status === "PERMISSION_DENIED" && message.includes("unauthorized peer role")) return noTrust;
   const isFixed = /^(?:secret|config|network) create$/.test(command);
   return status === "ALREADY_EXISTS" && isFixed ? takenForGood : meanings[status];
 }

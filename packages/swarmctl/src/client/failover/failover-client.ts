@@ -38,7 +38,15 @@ export function createFailoverClient(known: KnownSwarm, options: FailoverOptions
   };
   const rethrow = async (error: unknown): Promise<never> => {
     await recover(error, true);
-    throw error;
+    if (known.key === undefined || !(error instanceof CliError)) throw error;
+    // A manager responds, and it accepts the key.
+    const why = "the manager closed it, as it does when it stops or when your rights change";
+    const remedy = "check whether any change took effect, then try again";
+    throw new CliError(
+      error.kind,
+      { what: "lost the connection to swarmd", why, remedy },
+      { cause: error },
+    );
   };
   async function* explain<T>(messages: AsyncIterable<T>): AsyncGenerator<T> {
     try {

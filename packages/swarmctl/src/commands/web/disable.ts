@@ -1,5 +1,4 @@
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
-import { checkNotHidden } from "../../operations/caller-rights.ts";
 import { findWebService } from "./web-service.ts";
 
 export const webDisable: AnyCommand = defineCommand<object>({
@@ -7,9 +6,8 @@ export const webDisable: AnyCommand = defineCommand<object>({
   flags: {},
   async run(context) {
     const service = await findWebService(context);
-    if (service === undefined)
-      await checkNotHidden(context.client, "the web UI's service", ["deployer"]);
-    else await context.client.call("RemoveService", { serviceId: service.id });
+    if (service !== undefined)
+      await context.client.call("RemoveService", { serviceId: service.id });
     context.write("The web UI is disabled.\n");
   },
 });

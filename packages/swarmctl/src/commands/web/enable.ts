@@ -45,6 +45,11 @@ export const webEnable: AnyCommand = defineCommand<Flags>({
     const route = flags.route ?? (old && routesOf(old.spec)[0]);
     if (route === undefined)
       throw usageError(what, "it has no host name", "add --route, such as --route ops.example.com");
+    const allowed = old && routesOf(old.spec)[0]?.allow;
+    if (allowed && !route.allow)
+      context.tell(
+        `Warning: the new route lacks allow=${allowed.join(" allow=")}, so any client can reach the login screen\n`,
+      );
     const gateway = await client.call("GetGateway", {});
     checkRoute(gateway, route, old);
     const settings = await findSettings(context, route, gateway.serviceId);

@@ -13,7 +13,7 @@ export const webLink: AnyCommand = defineCommand<{ readonly user: string }>({
     if (webOrigin === "") {
       throw new CliError("not-found", {
         what: "cannot create a login link",
-        why: "the web UI is disabled",
+        why: "the web UI or the gateway is disabled, or the web UI has no replicas",
         remedy: "an administrator can run 'swarmctl web enable --route HOST'",
       });
     }

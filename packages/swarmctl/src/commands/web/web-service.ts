@@ -5,6 +5,7 @@ import { findWebOrigin, webName, webVariables } from "@swarmkit/spec/access";
 import { formatRoute, gatewayUserId, type Route, routesPolicy } from "@swarmkit/spec/gateway";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
+import { checkNotHidden } from "../../operations/caller-rights.ts";
 import { findNamedService } from "../../operations/find-object.ts";
 
 export const webPort = 8080;
@@ -14,6 +15,7 @@ export type WebSettings = Readonly<Record<keyof typeof webVariables, string>>;
 
 /** Throws CliError if another service has the name. */
 export async function findWebService(context: CommandContext): Promise<Service | undefined> {
+  await checkNotHidden(context.client, "the web UI's settings", ["viewer", "deployer"]);
   const service = await findNamedService(context, webName);
   if (service === undefined || findWebOrigin(service.spec) !== undefined) return service;
   throw new CliError("conflict", {

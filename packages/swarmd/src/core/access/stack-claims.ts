@@ -5,7 +5,7 @@ import { isIsolated, type Route, routeKey, routesOf, routesPolicy } from "@swarm
 import { findGateway } from "../records/gateway.ts";
 import { inForce } from "../records/in-force.ts";
 import { listRecords } from "../records/records.ts";
-import { type FieldRule, needsAdmin, type Place, problem } from "./field-rules.ts";
+import { type FieldRule, type Place, problem } from "./field-rules.ts";
 import { findServiceStack } from "./ownership.ts";
 import { adviseGrant, type Problems } from "./scope.ts";
 
@@ -33,13 +33,13 @@ export function checkRouteClaims(spec: ServiceSpec, place: Place): Problems {
   const { others, own } = listSpecs(place);
   const held = new Set(own.flatMap(routesOf).map(routeKey));
   const foreign = others.flatMap(routesOf);
-  // Browsers send the web UI's cookies to every path of its host.
+  // The handler refuses such a route to every role, so advice to grant it would mislead.
   const webHosts = others
     .filter(({ annotations }) => annotations.name === webName)
     .flatMap(routesOf);
   const onWebHost = routes.find(({ host }) => webHosts.some((web) => web.host === host));
   if (onWebHost !== undefined)
-    return needsAdmin(at, `a route on the host of the web UI (${onWebHost.host})`);
+    return problem(at, `no grant covers ${onWebHost.host}, the host of the web UI`);
   return routes
     .filter((route) => !held.has(routeKey(route)))
     .flatMap((route) => checkClaim(route, foreign, at));

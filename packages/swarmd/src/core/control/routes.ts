@@ -1,5 +1,6 @@
 // Validates a service's routes, and attaches the service to the gateway's network.
 import type { ServiceSpec } from "@swarmkit/proto/types";
+import { findWebOrigin, webName } from "@swarmkit/spec/access";
 import {
   formatRoute,
   listRouteOptions,
@@ -64,8 +65,22 @@ export function checkRoutes(
     const what = `route ${routeKey(conflict)} belongs to service ${conflict.service.spec.annotations.name}`;
     return refuse("invalid-argument", `${what}: remove it there first, or use another path`);
   }
+  const shared = routes.find(
+    (route) => !present.has(routeKey(route)) && isOnWebHost(view, route, serviceId),
+  );
+  if (shared !== undefined) {
+    const why = "it would receive the session cookies of the web UI, which has that host";
+    return refuse("invalid-argument", `route ${routeKey(shared)}: ${why}; use another host name`);
+  }
   if (listRoutes(view).length - present.size + routes.length <= routesMax) return undefined;
   return refuse("resource-exhausted", `a swarm can have at most ${routesMax} routes`);
+}
+
+function isOnWebHost(view: ReadView, { host }: Route, serviceId: string): boolean {
+  const [web] = view.find("service", { by: "name", name: webName });
+  const isOther =
+    web !== undefined && web.id !== serviceId && findWebOrigin(web.spec) !== undefined;
+  return isOther && routesOf(web.spec).some((route) => route.host === host);
 }
 
 function checkOptions(

@@ -3,10 +3,10 @@ import type { CreateLoginLinkResponse, UserResponse } from "@swarmkit/proto/type
 import { findWebOrigin, keyRecords, userRecords, webName } from "@swarmkit/spec/access";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
+import { findGateway } from "../records/gateway.ts";
 import { findRecord, removeRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { describeOwner, hourMs, isValid, registerKey, type UserContext } from "./keys.ts";
-import { notFound } from "./users.ts";
 
 const linkLifetimeMs = 600_000;
 const keyLifetimeMs = 12 * hourMs;
@@ -37,7 +37,11 @@ export function createLink(
   if (!isOwn && principal.kind === "user" && principal.role !== "admin")
     return refuse("permission-denied", "only an admin may create a link for another user");
   const holderId = isOwn ? parent.holderId : findRecord(tx, userRecords, user)?.id;
-  if (holderId === undefined) return notFound(user);
+  if (holderId === undefined)
+    return refuse(
+      "not-found",
+      `user ${user.slice(0, 100)} not found among the added users; a person with single sign-on logs in at the provider`,
+    );
   const expiresAt = limitExpiry(tx, parentKeyId, wallNow + linkLifetimeMs);
   const rule = isOwn ? parent.rule : "";
   const link = {
@@ -53,7 +57,8 @@ export function createLink(
   const registered = registerKey(tx, `link-${request.digest}`, link);
   if (!registered.ok) return registered;
   const [web] = tx.find("service", { by: "name", name: webName });
-  const webOrigin = (web && findWebOrigin(web.spec)) ?? "";
+  const isServed = web?.spec.replicated?.replicas !== 0 && findGateway(tx) !== undefined;
+  const webOrigin = (isServed ? web && findWebOrigin(web.spec) : undefined) ?? "";
   return succeed({ name: user, expiresAt: toTimestamp(expiresAt), webOrigin });
 }
 

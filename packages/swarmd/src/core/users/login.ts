@@ -129,9 +129,10 @@ function chooseRule(login: TokenLogin, view: ReadView): Outcome<LoginRule> {
   );
   if (addressed.length === 0) {
     const binding = bindToKey(audience, keyId);
+    const given = JSON.stringify(claims["aud"] ?? "").slice(0, 200);
     return deny(
-      `the token was not issued for this swarm and key: a person's token needs a rule's client ID as its audience and the nonce ${binding}, ` +
-        `and a pipeline's token needs that value as its audience, or ${audience} and an ID (jti) if its rule allows bearer tokens`,
+      `the token was not issued for this swarm and key (its audience is ${given}); request a pipeline's token with the audience ${binding}, ` +
+        `or with ${audience} and an ID (jti) if its rule allows bearer tokens, and a person's token with a rule's client ID and the first value as its nonce`,
     );
   }
   const strength = ({ grant }: LoginRule): number => roles.indexOf(grant?.role as Role);

@@ -31,7 +31,7 @@ export interface Receiver {
   readonly onLost?: (connection: Connection) => void;
 }
 
-const lost: Connection = { state: "reconnecting", message: "'swarmctl web' is not responding" };
+const lost: Connection = { state: "reconnecting", message: "the web server is not responding" };
 const refused: Connection = {
   state: "failed",
   message: "the key is missing or no longer valid; open the URL that 'swarmctl web' printed",

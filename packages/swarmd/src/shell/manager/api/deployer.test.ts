@@ -251,14 +251,23 @@ describe("hosts that others depend on", () => {
     );
   });
 
-  test("no grant opens the host of the web UI", async () => {
+  test("neither a grant nor root opens the host of the web UI", async () => {
     enableGateway("isolated");
     const { labels } = routing("ops.example.com:80").annotations;
-    world.add("service", aService({ spec: { annotations: { name: "swarmkit-web", labels } } }));
+    world.add(
+      "service",
+      aService({
+        spec: {
+          annotations: { name: "swarmkit-web", labels },
+          task: { container: { env: ["SWARM_WEB_ORIGIN=https://ops.example.com"] } },
+        },
+      }),
+    );
     const spec = aStackService("shop", "web", routing("ops.example.com/shop:80"));
     await expect(create({ ...ci, routes: ["ops.example.com/shop"] }, spec)).rejects.toThrow(
       "the host of the web UI",
     );
+    await expect(createAsRoot(spec)).rejects.toThrow("session cookies of the web UI");
   });
 
   test("the gateway's network is refused while it connects the stacks", async () => {
