@@ -72,7 +72,9 @@ async function compare(
 ): Promise<readonly Figure[]> {
   const sides = writers.map((writer) => ({ writer, blocks: [] as number[] }));
   for (let block = -warmUpBlocks; block < rounds * blocksPerRound; block += 1) {
-    for (const { blocks, writer } of block % 2 === 0 ? sides : sides.toReversed()) {
+    // The order rotates, because a block is slowed by what the one before it leaves to do.
+    const first = (block + warmUpBlocks) % sides.length;
+    for (const { blocks, writer } of [...sides.slice(first), ...sides.slice(0, first)]) {
       const elapsedMs = await timeBlock(writer);
       if (block >= 0) blocks.push(elapsedMs);
     }
