@@ -242,3 +242,34 @@ test("no RPC shows a deployer another stack or lets it change one, and none show
   );
   expect(await readBlog(local)).toEqual(before);
 });
+
+test("a deployer's stack rm removes nothing if a service needs the admin role", async () => {
+  const swarm = await UserSwarm.start(1);
+  const mounts = [
+    {
+      type: "VOLUME",
+      source: "shop_nfs",
+      target: "/data",
+      volumeOptions: { driverConfig: { options: { type: "nfs" } } },
+    },
+  ];
+  for (const [name, container] of Object.entries({
+    a: { image: "none" },
+    b: { image: "none", mounts },
+  })) {
+    const spec = {
+      annotations: inStack("shop", name),
+      task: { container },
+      replicated: { replicas: 0 },
+    };
+    await swarm.local.api.use((client) => client.call("CreateService", { spec }));
+  }
+  const admin = await swarm.addAdmin("admin", swarm.local.manager);
+  const key = await addUser(swarm, "ci", { role: "deployer", stacks: ["shop"] });
+  const refusal = expect.stringContaining("removing it needs the admin role");
+  expect(await swarm.ctl({ ...admin, key }, "stack rm shop")).toMatchObject({
+    status: 4,
+    stderr: refusal,
+  });
+  expect((await swarm.local.api.read()).services).toHaveLength(2);
+});

@@ -53,7 +53,8 @@ export async function removeParts(
   const runs = waits && ids.size > 0 ? await listRecords(context.client, runRecords) : [];
   const runIds = runs.flatMap(({ record }) => (ids.has(record.ownerId) ? [record.serviceId] : []));
   for (const service of services) await remove(service);
-  if (waits) await awaitGone(context, [...ids, ...runIds]);
+  // The tasks of a service that could not be removed would never stop.
+  if (waits && failures.length === 0) await awaitGone(context, [...ids, ...runIds]);
   for (const other of removals.filter(({ kind }) => kind !== "service")) await remove(other);
   if (failures.length === 0) return;
   throw new CliError("failed", {

@@ -27,6 +27,7 @@ export const stackRemove: AnyCommand = defineCommand<Flags>({
   flags: flagRecords,
   async run(context, { names, flags }) {
     const removals = await findParts(context, names);
+    await checkRights(context, removals);
     if (removals.length > 0 && flags.yes !== true) await confirmRemoval(context, names);
     for (const name of names) {
       await removeDeploymentRecord(context, name);
@@ -35,6 +36,18 @@ export const stackRemove: AnyCommand = defineCommand<Flags>({
     await removeParts(context, removals, { isQuiet: false, waits: flags.detach !== true });
   },
 });
+
+/** A user who may not remove every service must not lose the stack's history or its other services. */
+async function checkRights(
+  { client, findPlace }: CommandContext,
+  removals: readonly Removal[],
+): Promise<void> {
+  if (findPlace().address === undefined) return;
+  const services = removals.filter(({ kind }) => kind === "service");
+  await client.call("CheckChanges", {
+    changes: services.map(({ id }) => ({ removeService: { serviceId: id } })),
+  });
+}
 
 type Found = Described & { readonly id: string };
 

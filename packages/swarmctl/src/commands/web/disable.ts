@@ -2,7 +2,7 @@ import { type AnyCommand, defineCommand } from "../../cli/command/define-command
 import { findWebService } from "./web-service.ts";
 
 export const webDisable: AnyCommand = defineCommand<object>({
-  summary: "Stop the team's web UI, which logs everybody out",
+  summary: "Stop the team's web UI, and end its sessions",
   flags: {},
   async run(context) {
     const service = await findWebService(context);

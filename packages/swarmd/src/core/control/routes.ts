@@ -65,22 +65,31 @@ export function checkRoutes(
     const what = `route ${routeKey(conflict)} belongs to service ${conflict.service.spec.annotations.name}`;
     return refuse("invalid-argument", `${what}: remove it there first, or use another path`);
   }
-  const shared = routes.find(
-    (route) => !present.has(routeKey(route)) && isOnWebHost(view, route, serviceId),
-  );
+  const shared = findSharedWebHost(view, serviceId, spec, present);
   if (shared !== undefined) {
-    const why = "it would receive the session cookies of the web UI, which has that host";
+    const why =
+      "another service on the web UI's host would receive the session cookies of the web UI";
     return refuse("invalid-argument", `route ${routeKey(shared)}: ${why}; use another host name`);
   }
   if (listRoutes(view).length - present.size + routes.length <= routesMax) return undefined;
   return refuse("resource-exhausted", `a swarm can have at most ${routesMax} routes`);
 }
 
-function isOnWebHost(view: ReadView, { host }: Route, serviceId: string): boolean {
-  const [web] = view.find("service", { by: "name", name: webName });
-  const isOther =
-    web !== undefined && web.id !== serviceId && findWebOrigin(web.spec) !== undefined;
-  return isOther && routesOf(web.spec).some((route) => route.host === host);
+/** Returns a new route of the service that would put it and another service on one host, if either is the web UI. */
+function findSharedWebHost(
+  view: ReadView,
+  serviceId: string,
+  spec: ServiceSpec,
+  present: ReadonlySet<string>,
+): Route | undefined {
+  const isWeb = (one: ServiceSpec): boolean =>
+    one.annotations.name === webName && findWebOrigin(one) !== undefined;
+  const hosts = listRoutes(view)
+    .filter(({ service }) => service.id !== serviceId && (isWeb(spec) || isWeb(service.spec)))
+    .map(({ host }) => host);
+  return routesOf(spec).find(
+    (route) => !present.has(routeKey(route)) && hosts.includes(route.host),
+  );
 }
 
 function checkOptions(

@@ -270,6 +270,18 @@ describe("hosts that others depend on", () => {
     await expect(createAsRoot(spec)).rejects.toThrow("session cookies of the web UI");
   });
 
+  test("the web UI cannot move to a host that another service has", async () => {
+    enableGateway("isolated");
+    await createAsRoot(aStackService("shop", "web", routing("ops.example.com/shop:80")));
+    const task = {
+      container: { image: "swarmkit", env: ["SWARM_WEB_ORIGIN=https://ops.example.com"] },
+    };
+    const annotations = { name: "swarmkit-web", ...routing("ops.example.com:80").annotations };
+    await expect(createAsRoot({ annotations, task, replicated: { replicas: 1 } })).rejects.toThrow(
+      "session cookies of the web UI",
+    );
+  });
+
   test("the gateway's network is refused while it connects the stacks", async () => {
     enableGateway("true");
     for (const init of [
