@@ -207,6 +207,8 @@ describe.runIf(isPossible)("a team", () => {
 
   test("a revocation clears the page, and names the reason", async () => {
     await ctl("user revoke bob@example.com");
+    // The banner of a lost connection gives the reason too, before the login screen replaces the page.
+    await bob.button(/^Log in with 127/).waitFor();
     await bob.see(/The key of bob@example\.com\S* has been revoked/);
     expect(await bob.page.content()).not.toContain("shop_web");
     expect(await findAxeViolations(bob.page)).toEqual([]);

@@ -56,6 +56,7 @@ export const smallTeam: Handlers = {
     expiresAt: inHours(1 / 6),
     webOrigin: "https://ops.example.com",
   }),
+  GetGateway: () => ({ serviceId: "gateway" }),
   ListServices: () => ({}),
   AddUser: () => ({ user: ci }),
   AddUserKey: () => ({ user: ci }),

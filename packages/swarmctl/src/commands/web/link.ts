@@ -1,3 +1,4 @@
+import { webName } from "@swarmkit/spec/access";
 import { CliError } from "../../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { textFlag } from "../../cli/flags/flag-records.ts";
@@ -13,12 +14,20 @@ export const webLink: AnyCommand = defineCommand<{ readonly user: string }>({
     if (webOrigin === "") {
       throw new CliError("not-found", {
         what: "cannot create a login link",
-        why: "the web UI or the gateway is disabled, or the web UI has no replicas",
+        why: "the web UI is disabled",
         remedy: "an administrator can run 'swarmctl web enable --route HOST'",
       });
     }
     context.write(`${webOrigin}/${linkPrefix}${token}\n`);
     const expiry = formatRelative(toMs(expiresAt), context.now());
     context.tell(`The link logs in once, as ${name}, and expires ${expiry}. Keep it private.\n`);
+    const { routes, serviceId } = await context.client.call("GetGateway", {});
+    const isDown = routes.some(
+      (route) => route.serviceName === webName && route.healthyBackends === 0,
+    );
+    if (serviceId === "" || isDown)
+      context.tell(
+        `Warning: the link does not work while ${serviceId ? "the web UI has no healthy task" : "the gateway is disabled"}\n`,
+      );
   },
 });

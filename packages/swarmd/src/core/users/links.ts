@@ -3,7 +3,6 @@ import type { CreateLoginLinkResponse, UserResponse } from "@swarmkit/proto/type
 import { findWebOrigin, keyRecords, userRecords, webName } from "@swarmkit/spec/access";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
-import { findGateway } from "../records/gateway.ts";
 import { findRecord, removeRecord } from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { describeOwner, hourMs, isValid, registerKey, type UserContext } from "./keys.ts";
@@ -57,8 +56,7 @@ export function createLink(
   const registered = registerKey(tx, `link-${request.digest}`, link);
   if (!registered.ok) return registered;
   const [web] = tx.find("service", { by: "name", name: webName });
-  const isServed = web?.spec.replicated?.replicas !== 0 && findGateway(tx) !== undefined;
-  const webOrigin = (isServed ? web && findWebOrigin(web.spec) : undefined) ?? "";
+  const webOrigin = (web && findWebOrigin(web.spec)) ?? "";
   return succeed({ name: user, expiresAt: toTimestamp(expiresAt), webOrigin });
 }
 
