@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeAll, describe, expect, test } from "vitest";
-import { supportsOverlays } from "../../packages/swarmctl/src/format/explain-networks.ts";
+import { supportsOverlays } from "../../packages/spec/src/problems/index.ts";
 import { ask } from "../../packages/swarmd/src/shell/docker-api/testing/docker-api-world.ts";
 import { hasCondaProgramsFor } from "../../scripts/lib/debian/conda-programs.ts";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";

@@ -2,8 +2,8 @@
 // for each node is recomputed independently from the store's objects.
 import type { Network, Node, Task } from "../../../packages/proto/gen/types.ts";
 import { compareTaskStates, isTerminal } from "../../../packages/spec/src/index.ts";
+import { explainTask } from "../../../packages/spec/src/problems/index.ts";
 import { awaitedServicesOf } from "../../../packages/spec/src/stack/index.ts";
-import { explainTask } from "../../../packages/swarmctl/src/format/explain-task.ts";
 import type { ReadView } from "../../../packages/swarmd/src/core/store/types.ts";
 import { numbersOf } from "../../../packages/swarmd/src/testing/network-numbers.ts";
 import {

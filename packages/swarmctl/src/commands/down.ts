@@ -1,12 +1,12 @@
 import { isWanted } from "@swarmkit/spec";
 import { localVolumesOf, nameVolumes } from "@swarmkit/spec/local-data";
+import { placeName } from "@swarmkit/spec/problems";
 import { CliError, usageError } from "../base/errors.ts";
 import type { CommandContext } from "../cli/command/context.ts";
 import { type AnyCommand, defineCommand, type FlagValues } from "../cli/command/define-command.ts";
 import { type YesFlag, yesFlag } from "../cli/flags/yes-flag.ts";
 import { toPrintable } from "../format/printable.ts";
 import { formatTable } from "../format/table.ts";
-import { placeName } from "../format/task-event.ts";
 import { type DownPlan, describeDown, findObstacle, planDown } from "../hosts/down/plan-down.ts";
 import type { DownManager } from "../hosts/execute/down-manager.ts";
 import { DownRun } from "../hosts/execute/down-run.ts";

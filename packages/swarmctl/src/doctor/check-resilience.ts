@@ -12,7 +12,7 @@ import {
   signatureKeysPolicy,
   storesImages,
 } from "@swarmkit/spec/policies";
-import { describeProblems } from "../format/gateway.ts";
+import { describeProblems, explainMissedSnapshot } from "@swarmkit/spec/problems";
 import { nameSome, nodeName, serviceName } from "../format/names.ts";
 import { formatSpan } from "../format/time.ts";
 import { type BackupFacts, checkRepository } from "./check-backups.ts";
@@ -68,13 +68,7 @@ function checkBackups(
   const what =
     savedAt === 0 ? "no scheduled backup has been saved" : `the latest backup was saved ${age} ago`;
   if (error !== "" || nowMs - savedAt > 2 * intervalMs) {
-    const why =
-      error === ""
-        ? "the leader has not saved one on schedule"
-        : `the last attempt failed: ${error}`;
-    const remedy =
-      "check swarmd's log on the leader, and the directory set by 'swarmctl cluster update --backup-dir'";
-    return [{ subject: "managers", weight: "limits", what, why, remedy }];
+    return [{ subject: "managers", weight: "limits", what, ...explainMissedSnapshot(error) }];
   }
   if (backups?.isEnabled === true) return [];
   const node = nodes.find(({ id }) => id === nodeId);

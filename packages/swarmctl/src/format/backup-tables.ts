@@ -85,10 +85,6 @@ export function toStatusTable(statuses: readonly ListedStatus[], nowMs: number):
   };
 }
 
-export function describeBackupTime(timeMs: number, nowMs: number): string {
-  return `of ${formatTime(timeMs)} (${formatAge(timeMs, nowMs)})`;
-}
-
 export function describeRestore(
   name: string,
   { phase, loadedBytes, error }: RestoreRecord,

@@ -2,8 +2,7 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { describeLoop, type Failures, findFailures } from "./explain-failure.ts";
-import { placeOf } from "./predecessor.ts";
+import { describeLoop, type Failures, findFailures, placeOf } from "@swarmkit/spec/problems";
 import { newestFirst } from "./time.ts";
 
 interface Loop extends Failures {

@@ -8,8 +8,8 @@ import {
   readOnlyVolumesOf,
 } from "@swarmkit/spec/local-data";
 import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
+import { placeName } from "@swarmkit/spec/problems";
 import { nodeName } from "./names.ts";
-import { placeName } from "./task-event.ts";
 
 /** Whether a drain still has to wait for the task. */
 export function isOccupying({ serviceId, status }: Task): boolean {

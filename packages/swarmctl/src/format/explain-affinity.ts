@@ -9,7 +9,7 @@ import {
   isMatched,
 } from "@swarmkit/spec/placement";
 import { readPolicy } from "@swarmkit/spec/policies";
-import type { Reason } from "./explain-placement.ts";
+import type { Reason } from "@swarmkit/spec/problems";
 import { nodeName } from "./names.ts";
 
 export interface AffinityFacts {

@@ -14,7 +14,7 @@ import {
   pathFaultsOf,
   tunnelPort,
 } from "@swarmkit/spec/overlay";
-import type { Reason } from "./explain-placement.ts";
+import type { Reason } from "@swarmkit/spec/problems";
 import { nameSome, nodeName } from "./names.ts";
 
 /** The minimum MTU of IPv6, also used by common VPNs. */

@@ -1,8 +1,9 @@
 // Formats the gateway's routes and certificates.
-import type { CertificateStatus, RouteStatus, Timestamp } from "@swarmkit/proto/types";
+
+import type { CertificateStatus, RouteStatus } from "@swarmkit/proto/types";
 import { routeKey } from "@swarmkit/spec/gateway";
+import { formatMoment } from "@swarmkit/spec/problems";
 import type { Table } from "./table.ts";
-import { formatRelative } from "./time.ts";
 
 export interface ListedRoute extends RouteStatus {
   /** The host and the path. */
@@ -46,22 +47,6 @@ export function toCertificateTable(all: readonly CertificateStatus[], nowMs: num
   };
 }
 
-/** Explains each certificate that needs the user's attention. */
-export function describeProblems(
-  certificates: readonly CertificateStatus[],
-  nowMs: number,
-): readonly string[] {
-  return certificates.flatMap(
-    ({ inUse, name, nextAttempt, notAfter, problem, state, uploaded }) => {
-      if (problem !== "" && nextAttempt !== undefined) return `${name}: ${problem}`;
-      if (!inUse || !uploaded || state === "VALID") return [];
-      const verb = state === "EXPIRED" ? "expired" : "expires";
-      const remedy = `replace it with swarmctl certificate add ${name}`;
-      return `${name}: the uploaded certificate ${verb} ${formatMoment(notAfter, nowMs)}: ${remedy}`;
-    },
-  );
-}
-
 /** Lists the pages on which the CA explains its renewal windows. One incident can affect every certificate. */
 export function describeExplanations(
   certificates: readonly CertificateStatus[],
@@ -75,8 +60,4 @@ export function describeExplanations(
 
 export function stateOf({ problem, state }: CertificateStatus): string {
   return state === "PENDING" && problem !== "" ? "failed" : state.toLowerCase();
-}
-
-function formatMoment(moment: Timestamp | undefined, nowMs: number): string {
-  return formatRelative((moment?.seconds ?? 0) * 1000, nowMs);
 }

@@ -3,13 +3,16 @@
 import type { Network, Node, Service, Task } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
 import { networkHindranceOf, networkProblemsOf } from "@swarmkit/spec/overlay";
+import type { Reason } from "@swarmkit/spec/problems";
+import {
+  explainFull,
+  explainOverlaps,
+  findTakenPorts,
+  supportsOverlays,
+} from "@swarmkit/spec/problems";
 import { formatDetails, reasonDetails } from "./details.ts";
-import { supportsOverlays } from "./explain-networks.ts";
 import { explainPaths } from "./explain-paths.ts";
-import type { Reason } from "./explain-placement.ts";
-import { explainFull, explainOverlaps } from "./explain-subnets.ts";
 import { nameSome, nodeName } from "./names.ts";
-import { findTakenPorts } from "./taken-ports.ts";
 
 export interface NetworkHealth {
   /** Nodes that support overlay networks. */

@@ -1,6 +1,6 @@
 import type { IPAMConfig, Network } from "@swarmkit/proto/types";
+import type { AddressCount } from "@swarmkit/spec/problems";
 import { type Detail, detail, formatDetails, heading, mapDetails } from "./details.ts";
-import type { AddressCount } from "./network-members.ts";
 import type { Table } from "./table.ts";
 
 /** The driver is empty until a manager has allocated the network. */

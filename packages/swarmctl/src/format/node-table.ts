@@ -1,8 +1,8 @@
 import type { Node } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
 import { pressuresOf } from "@swarmkit/spec/local-data";
+import { isPending, membershipOf } from "@swarmkit/spec/problems";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
-import { isPending, membershipOf } from "./membership.ts";
 import { nodeName } from "./names.ts";
 import type { Table } from "./table.ts";
 

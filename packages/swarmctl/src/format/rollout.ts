@@ -3,11 +3,11 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
 import { readPolicy, showPolicy } from "@swarmkit/spec/policies";
+import { placeName, placeOf, type TasksByPlace } from "@swarmkit/spec/problems";
 import { findHoldReason, findHookObstacle, promoteAfterPolicy } from "@swarmkit/spec/releases";
 import type { NamesById } from "./names.ts";
-import { placeOf, type TasksByPlace } from "./predecessor.ts";
 import { toPrintable } from "./printable.ts";
-import { describeTaskProblem, placeName } from "./task-event.ts";
+import { describeTaskProblem } from "./task-event.ts";
 
 export interface Counts {
   readonly ready: number;

@@ -7,8 +7,8 @@ import {
   slotOfService,
   type VolumeMount,
 } from "@swarmkit/spec/local-data";
+import { isPending } from "@swarmkit/spec/problems";
 import { ownerIdOf } from "@swarmkit/spec/releases";
-import { isPending } from "./membership.ts";
 
 export interface SharedVolume {
   readonly other: ServiceSpec;

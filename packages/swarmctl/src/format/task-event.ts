@@ -3,9 +3,9 @@ import { readRestoreHold } from "@swarmkit/spec/backups";
 import { describeLeftData } from "@swarmkit/spec/events";
 import { isAwaitingData } from "@swarmkit/spec/local-data";
 import { hasDiagnosis, parseReasons } from "@swarmkit/spec/placement";
+import { findPredecessor, placeName, wasAlive } from "@swarmkit/spec/problems";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
 import type { NamesById } from "./names.ts";
-import { findPredecessor, wasAlive } from "./predecessor.ts";
 import { toPrintable } from "./printable.ts";
 
 /** A task event to report to the user. */
@@ -15,11 +15,6 @@ export interface TaskEvent {
   readonly isProblem: boolean;
   /** The task may wait indefinitely. */
   readonly isWaiting?: boolean;
-}
-
-/** Returns a task's display name: `web.2`, or `web` for a global service. */
-export function placeName({ serviceAnnotations, slot }: Task, isByNode: boolean): string {
-  return isByNode ? serviceAnnotations.name : `${serviceAnnotations.name}.${slot}`;
 }
 
 export interface TaskEventFacts {

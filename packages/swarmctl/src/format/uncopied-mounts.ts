@@ -8,8 +8,8 @@ import {
   readOnlyVolumesOf,
   type VolumeIndex,
 } from "@swarmkit/spec/local-data";
+import { placeName } from "@swarmkit/spec/problems";
 import { nameSome } from "./names.ts";
-import { placeName } from "./task-event.ts";
 
 /** Returns the volumes of a task that have one current copy, which a move takes along even if the task only reads it. */
 export function listSharedSources(task: Task, index: VolumeIndex): readonly string[] {

@@ -2,7 +2,7 @@
 import type { ClusterSpec, Node, ServiceSpec } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import { hasStickyVolumes, localVolumesOf } from "@swarmkit/spec/local-data";
-import { isPending } from "./membership.ts";
+import { isPending } from "@swarmkit/spec/problems";
 
 export function hasUnboundVolumes(spec: ServiceSpec, cluster?: ClusterSpec): boolean {
   const hasVolumes = spec.replicated !== undefined && localVolumesOf(spec.task).length > 0;

@@ -11,11 +11,11 @@ import type {
   Volume,
 } from "@swarmkit/proto/types";
 import { suggest } from "@swarmkit/spec/parse";
+import { servingTask } from "@swarmkit/spec/problems";
 import { CliError } from "../base/errors.ts";
 import type { CommandContext } from "../cli/command/context.ts";
 import type { ObjectKind } from "../cli/command/define-command.ts";
 import { ignoring } from "../client/rpc-error.ts";
-import { servingTask } from "../format/slot-task.ts";
 
 /** The lookups for one kind of object. */
 interface Source<T> {

@@ -3,7 +3,7 @@
 
 import { isGlobal, isWanted, meetsConstraints } from "@swarmkit/spec";
 import type { Problems } from "@swarmkit/spec/compose";
-import { adviseOnFeatures, meetsOwnConstraints } from "../format/explain-features.ts";
+import { adviseOnFeatures, meetsOwnConstraints } from "@swarmkit/spec/problems";
 import type { StackPlan } from "./plan.ts";
 import type { Present } from "./present.ts";
 

@@ -1,5 +1,5 @@
 import type { PortConfig } from "@swarmkit/proto/types";
-import { supportsOverlays } from "../../format/explain-networks.ts";
+import { supportsOverlays } from "@swarmkit/spec/problems";
 import type { CommandContext } from "../command/context.ts";
 import type { WantedPort } from "../parse/publish.ts";
 

@@ -10,10 +10,11 @@ import {
   restoreRecords,
 } from "@swarmkit/spec/backups";
 import { nameSome } from "@swarmkit/spec/parse";
+import { describeBackupTime } from "@swarmkit/spec/problems";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
-import { describeBackupTime, describeRestore, formatNotes } from "../../format/backup-tables.ts";
+import { describeRestore, formatNotes } from "../../format/backup-tables.ts";
 import { serviceName } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { poll } from "../../operations/poll.ts";

@@ -1,6 +1,7 @@
 import { findRecord } from "@swarmkit/proto/records";
 import type { BackupEntry } from "@swarmkit/proto/types";
 import { isRestoreActive, type RestoreRecord, restoreRecords } from "@swarmkit/spec/backups";
+import { describeBackupTime } from "@swarmkit/spec/problems";
 import { CliError, usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import {
@@ -12,7 +13,7 @@ import {
 import { noComma } from "../../cli/parse/commas.ts";
 import { parseSince, type Since, toTimestamp } from "../../cli/parse/since.ts";
 import { parseName, parseNames } from "../../cli/parse/text.ts";
-import { describeBackupTime, describeRestore, formatNotes } from "../../format/backup-tables.ts";
+import { describeRestore, formatNotes } from "../../format/backup-tables.ts";
 import { serviceName } from "../../format/names.ts";
 import { toMs } from "../../format/time.ts";
 import { describeRunningJob } from "../../operations/backup/await-backup.ts";

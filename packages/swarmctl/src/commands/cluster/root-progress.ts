@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import type { Cluster, Node } from "@swarmkit/proto/types";
+import { isPending } from "@swarmkit/spec/problems";
 import type { RootProgress } from "../../format/cluster.ts";
-import { isPending } from "../../format/membership.ts";
 
 /** Returns the progress of a root CA rotation, or undefined if none is in progress. */
 export function measureRootProgress(

@@ -1,10 +1,7 @@
 import { gatewayPortsOf } from "@swarmkit/spec/gateway";
+import { describeProblems } from "@swarmkit/spec/problems";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
-import {
-  describeExplanations,
-  describeProblems,
-  toCertificateTable,
-} from "../../format/gateway.ts";
+import { describeExplanations, toCertificateTable } from "../../format/gateway.ts";
 import { formatTable } from "../../format/table.ts";
 import { checkNotHidden } from "../../operations/caller-rights.ts";
 import { warnOfDownProxies } from "../../operations/down-proxies.ts";

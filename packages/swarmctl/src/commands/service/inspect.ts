@@ -1,5 +1,6 @@
 import type { Service } from "@swarmkit/proto/types";
 import { countTasks, insertDefaults } from "@swarmkit/spec";
+import { findPortProblems } from "@swarmkit/spec/problems";
 import type { CommandContext } from "../../cli/command/context.ts";
 import type { AnyCommand } from "../../cli/command/define-command.ts";
 import { formatTasksBelow } from "../../cli/print/format-tasks-below.ts";
@@ -7,7 +8,6 @@ import { defineInspect } from "../../cli/print/inspect-output.ts";
 import { allTasksFlag } from "../../cli/print/output-flags.ts";
 import { formatService } from "../../cli/service-settings/format-service.ts";
 import { formatDetails, reasonDetails } from "../../format/details.ts";
-import { findPortProblems } from "../../format/taken-ports.ts";
 import { findService } from "../../operations/find-object.ts";
 import { toNodeNames } from "../../operations/load-names.ts";
 import { withNetworkNames } from "../../operations/service/network-names.ts";

@@ -1,7 +1,7 @@
 // Advice never starts with the step that loses data, and a slot's name means the task that fills it.
 import type { DeepPartial, Mount, Node, Service, Task } from "@swarmkit/proto/types";
+import type { TaskExplanation } from "@swarmkit/spec/problems";
 import { expect, test } from "vitest";
-import type { TaskExplanation } from "../../format/explain-task.ts";
 import { aNode, aService, aTask, secondsAgo } from "../../testing/builders.ts";
 import { fakeCluster, type Objects } from "../../testing/fake-cluster.ts";
 import { runSwarmctl } from "../../testing/run-swarmctl.ts";

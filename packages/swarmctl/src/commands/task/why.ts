@@ -1,13 +1,11 @@
 import type { Node, Service } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
+import { adviseOnPause, chooseTask, latestTask, placeName } from "@swarmkit/spec/problems";
 import { findHoldReason, isCronJob } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { type ReportFlags, reportFlags, writeReport } from "../../cli/print/inspect-output.ts";
-import { chooseTask, formatExplanation } from "../../format/explain-task.ts";
-import { adviseOnPause } from "../../format/explain-update.ts";
-import { latestTask } from "../../format/slot-task.ts";
-import { placeName } from "../../format/task-event.ts";
+import { formatExplanation } from "../../format/task-explanation.ts";
 import { findNamedService, findTask } from "../../operations/find-object.ts";
 import { loadExplanation, loadFacts } from "../../operations/task/explain.ts";
 

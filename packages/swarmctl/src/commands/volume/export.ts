@@ -1,12 +1,12 @@
 import type { Node } from "@swarmkit/proto/types";
 import { listVolumeMounts } from "@swarmkit/spec/local-data";
+import { placeName } from "@swarmkit/spec/problems";
 import { usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { parseName } from "../../cli/parse/text.ts";
 import { nameSome } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
-import { placeName } from "../../format/task-event.ts";
 import { warnOfOmittedVolumes } from "../../operations/task/check-image-volumes.ts";
 import { callVolume, findVolumeNode, nodeFlag, noteOtherCopy } from "./local-volume.ts";
 

@@ -2,6 +2,7 @@ import type { GetGatewayResponse, Service, ServiceSpec } from "@swarmkit/proto/t
 import { webName } from "@swarmkit/spec/access";
 import { gatewayPortsOf, parseRoute, type Route, routesOf } from "@swarmkit/spec/gateway";
 import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
+import { describeProblems } from "@swarmkit/spec/problems";
 import { CliError, usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import {
@@ -13,7 +14,6 @@ import { toggle, value } from "../../cli/flags/flag-records.ts";
 import { waitFlags } from "../../cli/flags/wait-flags.ts";
 import { findChange } from "../../cli/service-settings/table.ts";
 import { ignoring } from "../../client/rpc-error.ts";
-import { describeProblems } from "../../format/gateway.ts";
 import { imageRemedy } from "../../local/own-image.ts";
 import { warnOfDownProxies } from "../../operations/down-proxies.ts";
 import { pushImage, toLocalImage } from "../../operations/images/push-image.ts";

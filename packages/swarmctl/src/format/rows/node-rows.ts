@@ -1,6 +1,6 @@
 import type { Node } from "@swarmkit/proto/types";
+import { membershipOf } from "@swarmkit/spec/problems";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
-import { membershipOf } from "../membership.ts";
 import { type RowOf, type Rows, toWord } from "./row.ts";
 
 /** Docker's field names, plus `Membership` and `Version`. */

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { Node } from "@swarmkit/proto/types";
-import { isPending } from "../../format/membership.ts";
+import { isPending } from "@swarmkit/spec/problems";
 
 /** The fingerprint that a pending node prints in its own log. Undefined for a member. */
 export function fingerprintOf(node: Node): string | undefined {

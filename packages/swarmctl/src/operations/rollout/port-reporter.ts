@@ -1,7 +1,7 @@
 // Reports conflicts on a service's published ports while a command waits for the service.
 import type { Node, Service } from "@swarmkit/proto/types";
+import { describeTakenPort, findPortProblems } from "@swarmkit/spec/problems";
 import type { ObjectTable } from "../../base/object-table.ts";
-import { describeTakenPort, findPortProblems } from "../../format/taken-ports.ts";
 
 export class PortReporter {
   /** The last line reported for each port. */

@@ -2,10 +2,10 @@
 // supplies the time.
 import type { Task } from "@swarmkit/proto/types";
 import { isCurrent, isGlobal, isWanted } from "@swarmkit/spec";
+import { placeName, placeOf, type TasksByPlace } from "@swarmkit/spec/problems";
 import type { NamesById } from "../../format/names.ts";
-import { placeOf, type TasksByPlace } from "../../format/predecessor.ts";
 import { toPrintable } from "../../format/printable.ts";
-import { describeTaskEvent, placeName, type TaskEvent } from "../../format/task-event.ts";
+import { describeTaskEvent, type TaskEvent } from "../../format/task-event.ts";
 import { countInstances, type Instances } from "./count-instances.ts";
 import { explain, judge, type Verdict } from "./judge.ts";
 import type { ServiceView } from "./service-view.ts";

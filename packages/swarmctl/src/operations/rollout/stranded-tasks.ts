@@ -2,9 +2,9 @@
 import type { Node, Service, Task, TaskSpec } from "@swarmkit/proto/types";
 import { isCurrent, isGlobal, meetsConstraints } from "@swarmkit/spec";
 import { isAwaitingLostNode, replaceAfterMs } from "@swarmkit/spec/local-data";
+import { placeName } from "@swarmkit/spec/problems";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { nameSome, nodeName } from "../../format/names.ts";
-import { placeName } from "../../format/task-event.ts";
 import type { Verdict } from "./judge.ts";
 import type { ServiceView } from "./service-view.ts";
 

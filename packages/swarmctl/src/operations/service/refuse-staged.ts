@@ -1,7 +1,7 @@
 import type { Service } from "@swarmkit/proto/types";
+import { adviseOnPause } from "@swarmkit/spec/problems";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
-import { adviseOnPause } from "../../format/explain-update.ts";
 
 /** Throws if the command would release one service of a stack whose deployment has not passed its hooks. */
 export function refuseStaged(service: Service, verb: string): void {

@@ -2,10 +2,14 @@ import { findRecord } from "@swarmkit/proto/records";
 import type { Service, Task } from "@swarmkit/proto/types";
 import { statusRecords } from "@swarmkit/spec/backups";
 import { moveMarkerOf, moveRecords, slotKey } from "@swarmkit/spec/local-data";
+import {
+  explainTask,
+  hasLostData,
+  placeOf,
+  type TaskExplanation,
+  type TaskFacts,
+} from "@swarmkit/spec/problems";
 import type { CommandContext } from "../../cli/command/context.ts";
-import { hasLostData } from "../../format/explain-data.ts";
-import { explainTask, type TaskExplanation, type TaskFacts } from "../../format/explain-task.ts";
-import { placeOf } from "../../format/predecessor.ts";
 import { loadBrokenRules } from "../service/load-broken-rules.ts";
 
 type ServiceFacts = Omit<TaskFacts, "siblings">;

@@ -1,11 +1,10 @@
 import type { Node, Task } from "@swarmkit/proto/types";
 import { advertisedAddressOf } from "@swarmkit/spec/overlay";
+import { isActive, isPending } from "@swarmkit/spec/problems";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
-import { isPending } from "../../format/membership.ts";
 import { nodeName } from "../../format/names.ts";
 import { managerStatus } from "../../format/node-table.ts";
 import type { NodeActionKind, NodeSummary, Resources } from "./summaries.ts";
-import { isActive } from "./task-row.ts";
 
 export interface NodeLoad {
   readonly nanoCpus?: number;

@@ -1,19 +1,14 @@
 import type { Service, ServiceSpec, UpdateStatusUpdateState } from "@swarmkit/proto/types";
-import { isGlobal, isJob, isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
+import { isGlobal, isJob } from "@swarmkit/spec";
 import { autoscaleOf } from "@swarmkit/spec/autoscale";
+import type { SlotCounts } from "@swarmkit/spec/problems";
+import { findHealth, toCounts } from "@swarmkit/spec/problems";
 import { findHoldReason, isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
 import { formatRelease } from "../../format/images.ts";
 import { toMs } from "../../format/time.ts";
 import { toResources } from "./node-row.ts";
-import type { SlotCounts } from "./slot-state.ts";
-import type {
-  Health,
-  RolloutSummary,
-  ServiceActionKind,
-  ServiceCounts,
-  ServiceSummary,
-} from "./summaries.ts";
+import type { RolloutSummary, ServiceActionKind, ServiceSummary } from "./summaries.ts";
 
 const rolloutStates: Readonly<
   Record<UpdateStatusUpdateState, RolloutSummary["state"] | undefined>
@@ -67,37 +62,6 @@ function toMode(spec: ServiceSpec): ServiceSummary["mode"] {
   if (isCronJob(spec)) return "cron";
   const mode = isGlobal(spec) ? "global" : "replicated";
   return isJob(spec) ? `${mode}-job` : mode;
-}
-
-function toCounts({ replicated, replicatedJob }: ServiceSpec, slots: SlotCounts): ServiceCounts {
-  const { completed = 0, dead = 0, desired = 0, failing = 0, running = 0, starting = 0 } = slots;
-  // Dead slots stay in the history after a service has been scaled down.
-  const vacant = Math.max(0, (replicated?.replicas ?? Infinity) - running - starting);
-  return {
-    running,
-    desired: replicated?.replicas ?? replicatedJob?.maxConcurrent ?? desired,
-    starting,
-    failing: failing + Math.min(dead, vacant),
-    completed,
-  };
-}
-
-function findHealth(
-  service: Service,
-  counts: ServiceCounts,
-  { outdated = 0, ready = 0, unstable = 0 }: SlotCounts,
-): Health {
-  const { spec } = service;
-  const { completed, desired, failing, running, starting } = counts;
-  if (isCronJob(spec)) return "scheduled";
-  if (failing + unstable > 0) return ready + unstable + outdated > 0 ? "degraded" : "failing";
-  if (isUpdatePaused(service)) return "paused";
-  if (isUpdateUnderWay(service)) return "updating";
-  if (isJob(spec) && running > 0) return "healthy";
-  if (starting > 0 || running + completed < (spec.replicatedJob?.totalCompletions ?? desired))
-    return "starting";
-  if (running > 0) return "healthy";
-  return completed > 0 ? "completed" : "stopped";
 }
 
 function toRollout(

@@ -1,6 +1,6 @@
-import { compareText } from "@swarmkit/spec";
+import type { SlotCounts, SlotField, SlotState } from "@swarmkit/spec/problems";
+import { compareTrouble } from "@swarmkit/spec/problems";
 import { Groups } from "./groups.ts";
-import type { SlotCounts, SlotField, SlotState } from "./slot-state.ts";
 import { Totals } from "./totals.ts";
 
 /** Keeps each service's counts and its worst slot up to date as single slots change. */
@@ -31,7 +31,7 @@ export class SlotIndex {
     let worst = this.#worst.get(serviceId);
     if (worst !== undefined) return worst;
     for (const state of this.#troubled.get(serviceId).values()) {
-      if (worst === undefined || compare(state, worst) < 0) worst = state;
+      if (worst === undefined || compareTrouble(state, worst) < 0) worst = state;
     }
     if (worst !== undefined) this.#worst.set(serviceId, worst);
     return worst;
@@ -56,12 +56,7 @@ export class SlotIndex {
     if (state.rank < 0) return serviceId;
     this.#troubled.set(serviceId, key, state);
     if (state.task.status.state === "RUNNING") this.#recovering.add(key);
-    if (worst !== undefined && compare(state, worst) <= 0) this.#worst.set(serviceId, state);
+    if (worst !== undefined && compareTrouble(state, worst) <= 0) this.#worst.set(serviceId, state);
     return serviceId;
   }
-}
-
-function compare(left: SlotState, right: SlotState): number {
-  const byNode = left.task.slot === 0 ? compareText(left.task.nodeId, right.task.nodeId) : 0;
-  return left.rank - right.rank || left.task.slot - right.task.slot || byNode;
 }

@@ -3,13 +3,18 @@
 import type { Node, Resource, Service, Task, WatchMessage } from "@swarmkit/proto/types";
 import { compareSlots } from "@swarmkit/spec";
 import { type BackupRecords, findBackupProblems } from "@swarmkit/spec/backups";
-import { findNodeProblem } from "./node-problem.ts";
+import {
+  findNodeProblem,
+  findServiceProblem,
+  nameTask,
+  type SlotState,
+  toBackupProblem,
+  toSlotState,
+} from "@swarmkit/spec/problems";
 import { toNodeRow } from "./node-row.ts";
 import { drain, RowTable } from "./row-table.ts";
-import { findServiceProblem } from "./service-problem.ts";
 import { toServiceRow } from "./service-row.ts";
 import { SlotIndex } from "./slot-index.ts";
-import { type SlotState, toSlotState } from "./slot-state.ts";
 import {
   type Connection,
   type Health,
@@ -22,7 +27,7 @@ import {
   type ViewUpdate,
 } from "./summaries.ts";
 import { SwarmObjects } from "./swarm-objects.ts";
-import { nameTask, toTaskRow } from "./task-row.ts";
+import { toTaskRow } from "./task-row.ts";
 import { Totals } from "./totals.ts";
 
 /** Explanations also depend on the time and on other nodes. They catch up at this interval. */
@@ -187,22 +192,11 @@ export class ViewStore {
     const { problems } = this.#tables;
     const stale = new Set(this.#backupProblemIds);
     this.#checkedBackups = this.#objects.backups;
-    this.#backupProblemIds = findBackupProblems(this.#checkedBackups, nowMs).map((problem) => {
-      const { code, name, remedy, serviceId, what, why } = problem;
-      const id = `${code}/${name}`;
-      stale.delete(id);
-      problems.put(id, {
-        id,
-        kind: "backup",
-        serviceId,
-        name,
-        severity: code === "restore-failed" ? "error" : "warning",
-        title: what.replace(/^the /, "The "),
-        reasons: [{ why, remedy }],
-        taskId: "",
-        changedAt: 0,
-      });
-      return id;
+    this.#backupProblemIds = findBackupProblems(this.#checkedBackups, nowMs).map((found) => {
+      const problem = toBackupProblem(found);
+      stale.delete(problem.id);
+      problems.put(problem.id, problem);
+      return problem.id;
     });
     for (const id of stale) problems.put(id, undefined);
   }

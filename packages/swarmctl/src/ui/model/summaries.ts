@@ -1,6 +1,11 @@
 // The rows that the user interfaces show. They survive JSON, and hold no secrets or environment values.
 // Times are Unix milliseconds, or 0 if there is none. Strings may hold users' text, which a renderer must escape.
+
 import type { TaskState } from "@swarmkit/proto/types";
+import type { Health, Problem, ServiceCounts, TaskPhase } from "@swarmkit/spec/problems";
+
+export { healthOrder } from "@swarmkit/spec/problems";
+export type { Health, Problem, ServiceCounts, TaskPhase };
 
 export interface Reason {
   readonly why: string;
@@ -13,39 +18,6 @@ export interface Resources {
   readonly memoryBytes: number;
 }
 
-/** Worst first. `stopped` means that no task is desired, and `scheduled` marks a cron job. */
-export const healthOrder = [
-  "failing",
-  "degraded",
-  "paused",
-  "updating",
-  "starting",
-  "healthy",
-  "completed",
-  "scheduled",
-  "stopped",
-] as const;
-
-export type Health = (typeof healthOrder)[number];
-
-/** What is wrong with a service or a node, in the words of `task why`. Each has at most one problem, apart from those of backups. */
-export interface Problem {
-  /** The ID of the service or node, or the code and name of a backup problem. */
-  readonly id: string;
-  readonly kind: "service" | "node" | "backup";
-  /** The service of a backup problem. Empty for the swarm's own. */
-  readonly serviceId?: string;
-  readonly name: string;
-  readonly severity: "error" | "warning";
-  /** A sentence, such as "Task web.2 is waiting for a node". */
-  readonly title: string;
-  readonly reasons: readonly Reason[];
-  /** The task that is explained, or empty. */
-  readonly taskId: string;
-  /** The last change of the task, update or node, or 0. */
-  readonly changedAt: number;
-}
-
 export interface StackSummary {
   /** Equal to the name. */
   readonly id: string;
@@ -55,18 +27,6 @@ export interface StackSummary {
   readonly services: number;
   readonly running: number;
   readonly desired: number;
-}
-
-export interface ServiceCounts {
-  /** As in `service ls`. */
-  readonly running: number;
-  readonly desired: number;
-  /** Slots whose task is on its way to running. */
-  readonly starting: number;
-  /** Slots whose task has failed, keeps crashing or cannot be placed. */
-  readonly failing: number;
-  /** Completed slots of a job's current run. */
-  readonly completed: number;
 }
 
 export interface RolloutSummary {
@@ -122,17 +82,6 @@ export interface ServiceSummary {
   readonly actions: readonly ServiceActionKind[];
   readonly updatedAt: number;
 }
-
-/** A coarse task state, for choosing a color. A `failing` task is starting or running in a failing slot. */
-export type TaskPhase =
-  | "pending"
-  | "starting"
-  | "running"
-  | "failing"
-  | "stopping"
-  | "completed"
-  | "failed"
-  | "stopped";
 
 export interface TaskSummary {
   readonly id: string;

@@ -13,7 +13,7 @@ import { isEqual, isGlobal } from "@swarmkit/spec";
 import { type AutoscaleRecord, autoscaleRecords } from "@swarmkit/spec/autoscale";
 import { type BackupRecords, backupRecordKinds, readBackupRecords } from "@swarmkit/spec/backups";
 import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
-import { networkProblemOf, portLimitProblem, takenPortsOf } from "@swarmkit/spec/overlay";
+import { hasPortProblem } from "@swarmkit/spec/problems";
 import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
 import { sortNodes } from "../../format/node-table.ts";
 import { newestFirst } from "../../format/time.ts";
@@ -185,9 +185,4 @@ function store<T extends { readonly id: string; readonly meta: Meta }>(
 /** The parts of a service that the state of its slots depends on. */
 function templateOf({ jobStatus, spec, specVersion }: Service): readonly unknown[] {
   return [spec.task, spec.endpoint, specVersion, jobStatus];
-}
-
-function hasPortProblem({ description }: Node): boolean {
-  const engine = description?.engine;
-  return takenPortsOf(engine).size > 0 || networkProblemOf(engine, portLimitProblem) !== undefined;
 }

@@ -1,10 +1,10 @@
 import type { Node, Service, Task } from "@swarmkit/proto/types";
-import { isTaskDirty, isTerminal, isWanted } from "@swarmkit/spec";
+import { isTaskDirty } from "@swarmkit/spec";
+import { isActive, nameTask, phaseOf } from "@swarmkit/spec/problems";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { formatRelease } from "../../format/images.ts";
-import { nodeName } from "../../format/names.ts";
 import { toMs } from "../../format/time.ts";
-import type { TaskPhase, TaskSummary } from "./summaries.ts";
+import type { TaskSummary } from "./summaries.ts";
 
 interface Facts {
   readonly service: Service | undefined;
@@ -34,23 +34,4 @@ export function toTaskRow(task: Task, { service, node, isFailing }: Facts): Task
     error: status.err,
     changedAt: Math.floor(toMs(status.timestamp)),
   };
-}
-
-/** A task without a slot is named after its node. */
-export function nameTask({ serviceAnnotations, slot }: Task, node: Node | undefined): string {
-  return `${serviceAnnotations.name}.${slot === 0 && node !== undefined ? nodeName(node) : slot}`;
-}
-
-export function isActive(task: Task): boolean {
-  return isWanted(task) && !isTerminal(task.status.state);
-}
-
-export function phaseOf(task: Task): TaskPhase {
-  const { state } = task.status;
-  if (state === "FAILED" || state === "REJECTED") return "failed";
-  if (state === "COMPLETE") return "completed";
-  if (isTerminal(state)) return "stopped";
-  if (!isWanted(task)) return "stopping";
-  if (state === "RUNNING") return "running";
-  return state === "NEW" || state === "PENDING" ? "pending" : "starting";
 }

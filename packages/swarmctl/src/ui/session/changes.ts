@@ -2,6 +2,7 @@
 import type { Node, PlanChangesResponse, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isUpdatePaused } from "@swarmkit/spec";
 import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
+import { isActive } from "@swarmkit/spec/problems";
 import { canaryPolicy, findHoldReason, isCronJob } from "@swarmkit/spec/releases";
 import { usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
@@ -22,7 +23,6 @@ import { isChange, resize } from "../../operations/service/scale.ts";
 import { loadTaskPlan, toUpdate } from "../../operations/task-plan.ts";
 import type { Action } from "../model/session.ts";
 import type { NodeActionKind } from "../model/summaries.ts";
-import { isActive } from "../model/task-row.ts";
 
 const canaryHold = "the update pauses until its canaries are promoted";
 

@@ -3,11 +3,12 @@
 import { findRecord } from "@swarmkit/proto/records";
 import { autoscaleRecords, describeLastScaling } from "@swarmkit/spec/autoscale";
 import { routeKey } from "@swarmkit/spec/gateway";
+import { describeProblems, nameTask } from "@swarmkit/spec/problems";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { isUnknownCall } from "../../client/rpc-error.ts";
 import { describeTrouble } from "../../client/trouble.ts";
-import { describeProblems, stateOf } from "../../format/gateway.ts";
+import { stateOf } from "../../format/gateway.ts";
 import { describeLastUse, type LocalVolume, toLocalVolumes } from "../../format/local-volumes.ts";
 import { formatRelative, toMs } from "../../format/time.ts";
 import { describeState } from "../../format/volumes.ts";
@@ -19,7 +20,6 @@ import { loadExplanation, loadFacts } from "../../operations/task/explain.ts";
 import { loadVolumeIndex } from "../../operations/volume/volume-index.ts";
 import type { QueryName, QueryRequest, QueryResult, VolumeSummary } from "../model/queries.ts";
 import type { UserSummary } from "../model/rights.ts";
-import { nameTask } from "../model/task-row.ts";
 import { describeObject } from "./describe.ts";
 import { withNotes } from "./scope.ts";
 

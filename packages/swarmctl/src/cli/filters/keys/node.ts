@@ -1,5 +1,5 @@
 import type { ListNodesRequestFilters, Node } from "@swarmkit/proto/types";
-import { membershipOf } from "../../../format/membership.ts";
+import { membershipOf } from "@swarmkit/spec/problems";
 import { nodeName } from "../../../format/names.ts";
 import type { Filters } from "../../parse/filters.ts";
 import { type FilterKeys, labelKey, prefixKey, toLabels } from "../filter-key.ts";

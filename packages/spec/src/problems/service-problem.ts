@@ -1,24 +1,37 @@
 import type { Node, Service } from "@swarmkit/proto/types";
-import { isUpdatePaused } from "@swarmkit/spec";
-import { type AutoscaleRecord, isAutoscaleProblem } from "@swarmkit/spec/autoscale";
-import { isGateway } from "@swarmkit/spec/gateway";
-import { dataLeftOn } from "@swarmkit/spec/local-data";
-import { findHoldReason } from "@swarmkit/spec/releases";
-import { findFailures } from "../../format/explain-failure.ts";
-import { explainNowhere } from "../../format/explain-nowhere.ts";
-import { explainState } from "../../format/explain-task.ts";
-import { explainUpdate } from "../../format/explain-update.ts";
-import { findPortProblems } from "../../format/taken-ports.ts";
-import { toMs } from "../../format/time.ts";
+import { type AutoscaleRecord, autoscaleOf, isAutoscaleProblem } from "../autoscale/index.ts";
+import type { BackupRecords } from "../backups/index.ts";
+import { isGateway } from "../gateway/index.ts";
+import { isGlobal, isJob, isUpdatePaused } from "../index.ts";
+import { dataLeftOn } from "../local-data/index.ts";
+import { findHoldReason, isCronJob, ownerIdOf } from "../releases/index.ts";
+import { toMs } from "../text/time.ts";
+import { findFailures } from "./explain-failure.ts";
+import { explainNowhere } from "./explain-nowhere.ts";
+import type { Reason } from "./explain-placement.ts";
+import { explainState } from "./explain-task.ts";
+import { explainUpdate } from "./explain-update.ts";
+import type { Problem } from "./problem.ts";
+import type { Health, ServiceCounts } from "./service-health.ts";
 import type { SlotState } from "./slot-state.ts";
-import type { Problem, Reason, ServiceSummary } from "./summaries.ts";
-import type { SwarmObjects } from "./swarm-objects.ts";
-import { isActive, nameTask } from "./task-row.ts";
+import { findPortProblems } from "./taken-ports.ts";
+import { isActive, nameTask } from "./task-phase.ts";
+
+/** What the explanation of a service needs to know about the rest of the swarm. */
+export interface Surroundings {
+  readonly nodes: ReadonlyMap<string, Node>;
+  readonly sortedNodes: readonly Node[];
+  readonly nodesWithPortProblems: readonly Node[];
+  readonly backups: Pick<BackupRecords, "statuses">;
+  /** By service ID. */
+  readonly autoscaling: ReadonlyMap<string, AutoscaleRecord>;
+  findLatestRunId(serviceId: string): string;
+}
 
 interface Facts {
-  readonly row: ServiceSummary;
+  readonly row: { readonly health: Health; readonly counts: ServiceCounts };
   readonly worst: SlotState | undefined;
-  readonly objects: SwarmObjects;
+  readonly objects: Surroundings;
   readonly nowMs: number;
 }
 
@@ -26,7 +39,10 @@ export function findServiceProblem(
   service: Service,
   { nowMs, objects, row, worst }: Facts,
 ): Problem | undefined {
-  const { health, id, name, ownerId, updatedAt } = row;
+  const { id, meta, spec } = service;
+  const { name } = spec.annotations;
+  const { health } = row;
+  const ownerId = ownerIdOf(spec) ?? "";
   if (ownerId !== "" && objects.findLatestRunId(ownerId) !== id) return undefined;
   if (worst !== undefined && (health === "failing" || health === "degraded")) {
     const { siblings, task } = worst;
@@ -50,7 +66,7 @@ export function findServiceProblem(
       changedAt: toMs(task.status.timestamp),
     };
   }
-  const isIdle = row.mode === "global" && row.counts.desired === 0;
+  const isIdle = isGlobal(spec) && !isJob(spec) && !isCronJob(spec) && row.counts.desired === 0;
   const nowhere = isIdle ? explainNowhere(service.spec, [...objects.nodes.values()]) : undefined;
   const isOutage = nowhere !== undefined && isGateway(service.spec.annotations);
   // A running hook releases its update by itself.
@@ -69,7 +85,7 @@ export function findServiceProblem(
     ],
     [
       `Service ${name} cannot scale with its load`,
-      explainAutoscaling(name, row.autoscale && objects.autoscaling.get(id)),
+      explainAutoscaling(name, autoscaleOf(spec) && objects.autoscaling.get(id)),
     ],
   ];
   const [title] = findings.find(([, found]) => found.length > 0) ?? [];
@@ -83,7 +99,7 @@ export function findServiceProblem(
     title,
     reasons,
     taskId: "",
-    changedAt: updatedAt,
+    changedAt: toMs(meta.updatedAt),
   };
 }
 
@@ -102,7 +118,7 @@ function summarizeCrashes(
 }
 
 /** Only the explanation of a failed placement needs every node. */
-function findRelevantNodes({ task }: SlotState, objects: SwarmObjects): readonly Node[] {
+function findRelevantNodes({ task }: SlotState, objects: Surroundings): readonly Node[] {
   if (task.status.state === "PENDING") return objects.sortedNodes;
   const own = [task.nodeId, dataLeftOn(task) ?? ""].flatMap((id) => objects.nodes.get(id) ?? []);
   return [...new Set([...objects.nodesWithPortProblems, ...own])];

@@ -2,8 +2,8 @@
 // older one.
 
 import type { Task } from "@swarmkit/proto/types";
-import { isCurrent } from "@swarmkit/spec";
-import { newestFirst } from "./time.ts";
+import { isCurrent } from "../index.ts";
+import { newestFirst } from "../text/time.ts";
 
 /** Returns the slot's newest current task, or its last task if none is current. */
 export function latestTask(tasks: readonly Task[]): Task | undefined {

@@ -1,9 +1,9 @@
 // Explains why a task or its predecessors in the slot failed, and suggests a fix.
 
 import type { Task } from "@swarmkit/proto/types";
-import { backOffOf } from "@swarmkit/spec/releases";
+import { backOffOf } from "../releases/index.ts";
+import { formatPast, formatRelative, formatSpan, toMs } from "../text/time.ts";
 import type { Reason } from "./explain-placement.ts";
-import { formatPast, formatRelative, formatSpan, toMs } from "./time.ts";
 
 /** A task that has run this long has recovered from earlier failures, unless those spanned a longer time. */
 const recoveredMs = 10 * 60_000;

@@ -1,9 +1,9 @@
 // Detects a pending task that is blocked by the task it replaces, which still holds a resource that it needs.
 
 import type { PortConfig, Task } from "@swarmkit/proto/types";
-import { isTerminal, isWanted, publishedPortKey } from "@swarmkit/spec";
-import type { ReasonCode, WaitReason } from "@swarmkit/spec/placement";
-import { toMs } from "./time.ts";
+import { isTerminal, isWanted, publishedPortKey } from "../index.ts";
+import type { ReasonCode, WaitReason } from "../placement/index.ts";
+import { toMs } from "../text/time.ts";
 
 /** A limited resource that a task needs on its node. */
 interface Claim {

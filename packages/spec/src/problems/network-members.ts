@@ -7,6 +7,7 @@ import type {
   Service,
   Task,
 } from "@swarmkit/proto/types";
+import { ipv6SubnetOf, toIpv6 } from "../addresses/index.ts";
 import {
   compareText,
   isGlobal,
@@ -14,11 +15,9 @@ import {
   parseIpv4,
   parseSubnet,
   usableRange,
-} from "@swarmkit/spec";
-import { ipv6SubnetOf, toIpv6 } from "@swarmkit/spec/addresses";
-import { nodeName, serviceName } from "./names.ts";
-import type { Table } from "./table.ts";
-import { placeName } from "./task-event.ts";
+} from "../index.ts";
+import { nodeName, serviceName } from "../text/names.ts";
+import { placeName } from "./task-phase.ts";
 
 export interface NetworkMember {
   readonly kind: "service" | "task" | "node";
@@ -67,17 +66,6 @@ export function findNetworkUse(network: Network, swarm: SwarmObjects): NetworkUs
     return { ...place, version6Address: hasBoth ? toIpv6(place.address, subnet) : "" };
   });
   return { addresses: countAddresses(network, members), members };
-}
-
-export function toMemberTable({ members }: NetworkUse): Table {
-  const rows = members.map(({ kind, name, address, version6Address, node, state }) => [
-    kind,
-    name,
-    version6Address ? `${address}, ${version6Address}` : address,
-    node,
-    state,
-  ]);
-  return { columns: ["Kind", "Name", "Address", "Node", "State"], rows };
 }
 
 function listServices(networkId: string, { services }: SwarmObjects): Place[] {

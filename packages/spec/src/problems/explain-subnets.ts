@@ -9,11 +9,11 @@ import {
   isTerminal,
   isWanted,
   parseSubnet,
-} from "@swarmkit/spec";
-import { hostSubnetsOf } from "@swarmkit/spec/overlay";
-import { adviseOnFullNetwork, fullNetworksIn } from "@swarmkit/spec/placement";
+} from "../index.ts";
+import { hostSubnetsOf } from "../overlay/index.ts";
+import { adviseOnFullNetwork, fullNetworksIn } from "../placement/index.ts";
+import { nameSome, nodeName } from "../text/names.ts";
 import type { Reason } from "./explain-placement.ts";
-import { nameSome, nodeName } from "./names.ts";
 import { findNetworkUse, type SwarmObjects } from "./network-members.ts";
 
 export function explainOverlaps(network: Network, nodes: readonly Node[]): readonly Reason[] {

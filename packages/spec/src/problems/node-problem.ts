@@ -1,12 +1,13 @@
 import type { Node } from "@swarmkit/proto/types";
-import { pressuresOf } from "@swarmkit/spec/local-data";
-import { networkProblemsOf } from "@swarmkit/spec/overlay";
-import { formatShellLine } from "@swarmkit/spec/parse";
-import { explainNode } from "../../format/explain-task.ts";
-import { isPending } from "../../format/membership.ts";
-import { nodeName } from "../../format/names.ts";
-import { toMs } from "../../format/time.ts";
-import type { Problem, Reason } from "./summaries.ts";
+import { pressuresOf } from "../local-data/index.ts";
+import { networkProblemsOf } from "../overlay/index.ts";
+import { formatShellLine } from "../parse/index.ts";
+import { nodeName } from "../text/names.ts";
+import { toMs } from "../text/time.ts";
+import type { Reason } from "./explain-placement.ts";
+import { explainNode } from "./explain-task.ts";
+import { isPending } from "./membership.ts";
+import type { Problem } from "./problem.ts";
 
 export function findNodeProblem(node: Node): Problem | undefined {
   const { id, managerStatus, meta, spec, status } = node;

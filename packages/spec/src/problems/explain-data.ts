@@ -1,8 +1,9 @@
 // Explains the tasks that wait for the node with their data, or that run without that data.
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
-import type { BackupStatus } from "@swarmkit/spec/backups";
-import { describeLeftData } from "@swarmkit/spec/events";
+import type { BackupStatus } from "../backups/index.ts";
+import { formatTime } from "../docker/time.ts";
+import { describeLeftData } from "../events/index.ts";
 import {
   dataLeftOn,
   hasStickyVolumes,
@@ -16,11 +17,11 @@ import {
   movingObstacle,
   replaceAfterMs,
   splitDataDoubt,
-} from "@swarmkit/spec/local-data";
-import { describeBackupTime } from "./backup-tables.ts";
+} from "../local-data/index.ts";
+import { nodeName } from "../text/names.ts";
+import { formatRelative } from "../text/time.ts";
 import type { Reason } from "./explain-placement.ts";
-import { nodeName } from "./names.ts";
-import { placeName } from "./task-event.ts";
+import { placeName } from "./task-phase.ts";
 
 export function explainAwaitedNode(task: Task): Reason {
   const { err } = task.status;
@@ -136,4 +137,10 @@ function adviseOnMove(task: Task, isDataLost: boolean): string {
   return isDataLost
     ? `run '${move} --no-copy' to start it elsewhere without its data`
     : `run '${move}' to move it with its data`;
+}
+
+export function describeBackupTime(timeMs: number, nowMs: number): string {
+  const time =
+    timeMs === 0 ? "" : formatTime({ seconds: Math.floor(timeMs / 1000), nanos: 0 }, "T", "Z");
+  return `of ${time} (${formatRelative(Math.min(timeMs, nowMs), nowMs)})`;
 }

@@ -1,6 +1,6 @@
 // Explains a task that is waiting for its service's dependencies.
 import type { Task } from "@swarmkit/proto/types";
-import { type AwaitedService, awaitedServicesOf, dependenciesLabel } from "@swarmkit/spec/stack";
+import { type AwaitedService, awaitedServicesOf, dependenciesLabel } from "../stack/index.ts";
 import type { Reason } from "./explain-placement.ts";
 
 const aims: Readonly<Record<AwaitedService["condition"], string>> = {

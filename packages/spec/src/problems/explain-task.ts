@@ -1,18 +1,14 @@
 // Explains why a task is not running and what to do, based on the status of the task, its node and its service.
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
-import { engineShutdownMessage, isTerminal, isWanted } from "@swarmkit/spec";
-import { type BackupStatus, readRestoreHold } from "@swarmkit/spec/backups";
-import {
-  isAwaitingNode,
-  isHeld,
-  type MoveRecord,
-  readAwaitedVolume,
-} from "@swarmkit/spec/local-data";
-import { formatShellLine } from "@swarmkit/spec/parse";
-import { fullNetworksIn } from "@swarmkit/spec/placement";
-import { awaitedServicesOf } from "@swarmkit/spec/stack";
-import { formatDetails, reasonDetails } from "./details.ts";
+import { type BackupStatus, readRestoreHold } from "../backups/index.ts";
+import { engineShutdownMessage, isTerminal, isWanted } from "../index.ts";
+import { isAwaitingNode, isHeld, type MoveRecord, readAwaitedVolume } from "../local-data/index.ts";
+import { formatShellLine } from "../parse/index.ts";
+import { fullNetworksIn } from "../placement/index.ts";
+import { awaitedServicesOf } from "../stack/index.ts";
+import { nodeName } from "../text/names.ts";
+import { formatAgo, toMs } from "../text/time.ts";
 import { explainAwaited } from "./explain-awaited.ts";
 import {
   explainAwaitedNode,
@@ -28,12 +24,9 @@ import { explainPlacement, type Reason } from "./explain-placement.ts";
 import { explainUnattached } from "./explain-subnets.ts";
 import { explainUpdate } from "./explain-update.ts";
 import { findLocalData, warnOfMove } from "./local-data.ts";
-import { nodeName } from "./names.ts";
 import { placeOf } from "./predecessor.ts";
-import { toPrintable } from "./printable.ts";
 import { latestTask } from "./slot-task.ts";
 import { findPortProblems } from "./taken-ports.ts";
-import { formatAgo, toMs } from "./time.ts";
 
 export interface TaskFacts {
   /** Undefined if the service was removed. */
@@ -146,16 +139,6 @@ function rankTrouble(task: Task, facts: TaskFacts): number {
   if (!isWanted(task)) return 0;
   const hasReasons = explainTask(task, facts).reasons.length > 0;
   return (state === "RUNNING" ? 1 : 2) + (hasReasons ? 1 : 0);
-}
-
-/** Formats an explanation as text. */
-export function formatExplanation(
-  name: string,
-  { summary, reasons }: TaskExplanation,
-  widthMax: number,
-): string {
-  const lines = reasonDetails("Why", reasons);
-  return `${toPrintable(`Task ${name} ${summary}`)}\n${formatDetails(lines, widthMax)}`;
 }
 
 function offerBackup(task: Task, { backup, nodes, nowMs, service }: TaskFacts): readonly Reason[] {

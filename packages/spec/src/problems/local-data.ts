@@ -1,9 +1,9 @@
 // Detects node-local task data, so that advice to move a task can warn that the data stays behind.
 
 import type { Node, Task } from "@swarmkit/proto/types";
-import { isLocalVolume, isWritableBind } from "@swarmkit/spec/local-data";
-import { nameSome, nodeName } from "./names.ts";
-import { newestFirst } from "./time.ts";
+import { isLocalVolume, isWritableBind } from "../local-data/index.ts";
+import { nameSome, nodeName } from "../text/names.ts";
+import { newestFirst } from "../text/time.ts";
 
 export interface LocalData {
   /** For example `volume db_data`. */

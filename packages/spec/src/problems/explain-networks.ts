@@ -1,8 +1,8 @@
 // Explains why tasks cannot attach to their networks.
 import type { Node } from "@swarmkit/proto/types";
-import { overlayDriver } from "@swarmkit/spec";
-import { networkHindranceOf } from "@swarmkit/spec/overlay";
-import { nameSome, nodeName } from "./names.ts";
+import { overlayDriver } from "../index.ts";
+import { networkHindranceOf } from "../overlay/index.ts";
+import { nameSome, nodeName } from "../text/names.ts";
 
 /** Lists the nodes that do not support overlay networks, with the reason that each reports. */
 export function describeMissingOverlays(nodes: readonly Node[]): string {

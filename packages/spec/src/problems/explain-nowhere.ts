@@ -1,5 +1,5 @@
 import type { Node, ServiceSpec } from "@swarmkit/proto/types";
-import { meetsConstraints } from "@swarmkit/spec";
+import { meetsConstraints } from "../index.ts";
 import type { Reason } from "./explain-placement.ts";
 
 /** Explains why a global service has no eligible node. Returns undefined if it has one. */

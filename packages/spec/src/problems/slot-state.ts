@@ -1,6 +1,7 @@
 // The state of one slot, or of one node's tasks of a global service. It depends on no other slot.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import {
+  compareText,
   isGlobal,
   isJob,
   isOfThisRun,
@@ -8,12 +9,12 @@ import {
   isWanted,
   meetsConstraints,
   restartDelay,
-} from "@swarmkit/spec";
-import { awaitedServicesOf } from "@swarmkit/spec/stack";
-import { findFailures } from "../../format/explain-failure.ts";
-import { latestTask } from "../../format/slot-task.ts";
-import { toMs } from "../../format/time.ts";
-import { isActive, phaseOf } from "./task-row.ts";
+} from "../index.ts";
+import { awaitedServicesOf } from "../stack/index.ts";
+import { toMs } from "../text/time.ts";
+import { findFailures } from "./explain-failure.ts";
+import { latestTask } from "./slot-task.ts";
+import { isActive, phaseOf } from "./task-phase.ts";
 
 /** After repeated crashes, a task counts as failing until it has run this long. */
 const settledMs = 60_000;
@@ -96,4 +97,10 @@ function isNeeded({ spec }: Service, node: Node | undefined): boolean {
 
 function isUp(node: Node | undefined): node is Node {
   return node !== undefined && node.status.state !== "DOWN";
+}
+
+/** Orders troubled slots, worst first. */
+export function compareTrouble(left: SlotState, right: SlotState): number {
+  const byNode = left.task.slot === 0 ? compareText(left.task.nodeId, right.task.nodeId) : 0;
+  return left.rank - right.rank || left.task.slot - right.task.slot || byNode;
 }

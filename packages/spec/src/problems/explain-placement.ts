@@ -1,8 +1,8 @@
 // Explains the scheduler's reasons for not placing a task, with a remedy for each.
 
 import type { Node, PortConfig, Task } from "@swarmkit/proto/types";
-import { meetsConstraints } from "@swarmkit/spec";
-import { formatShellLine } from "@swarmkit/spec/parse";
+import { meetsConstraints } from "../index.ts";
+import { formatShellLine } from "../parse/index.ts";
 import {
   adviseOnReason,
   hasDiagnosis,
@@ -10,13 +10,13 @@ import {
   type ReasonCode,
   suggestsNode,
   type WaitReason,
-} from "@swarmkit/spec/placement";
+} from "../placement/index.ts";
+import { nameSome, nodeName } from "../text/names.ts";
+import { formatBytes, formatCpus, formatGenericResource } from "../text/quantity.ts";
 import { adviseOnFeatures, meetsOwnConstraints } from "./explain-features.ts";
 import { describeMissingOverlays } from "./explain-networks.ts";
 import { findLocalData, type LocalData, warnOfMove } from "./local-data.ts";
-import { nameSome, nodeName } from "./names.ts";
 import { findPredecessor, hostPorts, type Predecessor } from "./predecessor.ts";
-import { formatBytes, formatCpus, formatGenericResource } from "./quantity.ts";
 
 /** A reason why a task is not running, and its remedy. */
 export interface Reason {

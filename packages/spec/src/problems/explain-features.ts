@@ -1,8 +1,8 @@
 // Explains the constraints that stand for node features, which the user has not written.
 import type { Node, TaskSpec } from "@swarmkit/proto/types";
-import { meetsConstraints } from "@swarmkit/spec";
-import { featureOfConstraint, isPermission } from "@swarmkit/spec/policies";
-import { nameSome, nodeName } from "./names.ts";
+import { meetsConstraints } from "../index.ts";
+import { featureOfConstraint, isPermission } from "../policies/index.ts";
+import { nameSome, nodeName } from "../text/names.ts";
 
 export function meetsOwnConstraints(spec: TaskSpec, node: Node): boolean {
   return meets(spec, node, (constraint) => featureOfConstraint(constraint) === undefined);

@@ -1,9 +1,9 @@
 // Reports published ports that do not reach their service on some nodes, because another process uses them.
 import type { Node, Service } from "@swarmkit/proto/types";
-import { networkProblemOf, portLimitProblem, takenPortsOf } from "@swarmkit/spec/overlay";
+import { networkProblemOf, portLimitProblem, takenPortsOf } from "../overlay/index.ts";
+import { nameSome, nodeName } from "../text/names.ts";
+import { toPrintable } from "../text/printable.ts";
 import { formatPort, type Reason } from "./explain-placement.ts";
-import { nameSome, nodeName } from "./names.ts";
-import { toPrintable } from "./printable.ts";
 
 /** Returns a reason for each conflicting port of a service, keyed like `22/tcp`. */
 export function findTakenPorts(
@@ -62,4 +62,9 @@ function findOwners(port: string, nodes: readonly Node[]): string {
       return `in use by ${program} on ${nameSome(same.map(({ node }) => nodeName(node)))}`;
     })
     .join("; ");
+}
+
+export function hasPortProblem({ description }: Node): boolean {
+  const engine = description?.engine;
+  return takenPortsOf(engine).size > 0 || networkProblemOf(engine, portLimitProblem) !== undefined;
 }

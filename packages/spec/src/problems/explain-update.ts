@@ -1,12 +1,12 @@
 // Explains a service update that was paused or rolled back.
 
 import type { Service, Task } from "@swarmkit/proto/types";
-import { adviseOnReason, parseReasons } from "@swarmkit/spec/placement";
-import { findHoldReason, findHookObstacle } from "@swarmkit/spec/releases";
-import { stackOf } from "@swarmkit/spec/stack";
+import { adviseOnReason, parseReasons } from "../placement/index.ts";
+import { findHoldReason, findHookObstacle } from "../releases/index.ts";
+import { stackOf } from "../stack/index.ts";
+import { formatPast, toMs } from "../text/time.ts";
 import { adviseAfter, describeEnd } from "./explain-failure.ts";
 import type { Reason } from "./explain-placement.ts";
-import { formatPast, toMs } from "./time.ts";
 
 /** A rollback starts right after the failure that triggers it. Older failures belong to earlier updates. */
 const failureLeadMsMax = 60_000;

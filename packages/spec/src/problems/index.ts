@@ -1,0 +1,40 @@
+// Explains what is wrong with tasks, services, nodes and certificates, and what to do. The CLI, the UIs and
+// notifications share these words.
+export { describeProblems, formatMoment } from "./explain-certificates.ts";
+export { describeBackupTime, hasLostData } from "./explain-data.ts";
+export { describeLoop, type Failures, findFailures } from "./explain-failure.ts";
+export { adviseOnFeatures, meetsOwnConstraints } from "./explain-features.ts";
+export { supportsOverlays } from "./explain-networks.ts";
+export { explainNowhere } from "./explain-nowhere.ts";
+export type { Reason } from "./explain-placement.ts";
+export { explainFull, explainOverlaps } from "./explain-subnets.ts";
+export { chooseTask, explainTask, type TaskExplanation, type TaskFacts } from "./explain-task.ts";
+export { adviseOnPause } from "./explain-update.ts";
+export { isPending, membershipOf } from "./membership.ts";
+export { type AddressCount, findNetworkUse, type NetworkUse } from "./network-members.ts";
+export { findNodeProblem } from "./node-problem.ts";
+export { findPredecessor, placeOf, type TasksByPlace, wasAlive } from "./predecessor.ts";
+export { explainMissedSnapshot, type Problem, toBackupProblem } from "./problem.ts";
+export {
+  findHealth,
+  type Health,
+  healthOrder,
+  type ServiceCounts,
+  toCounts,
+} from "./service-health.ts";
+export { findServiceProblem, type Surroundings } from "./service-problem.ts";
+export {
+  compareTrouble,
+  type SlotCounts,
+  type SlotField,
+  type SlotState,
+  toSlotState,
+} from "./slot-state.ts";
+export { latestTask, servingTask } from "./slot-task.ts";
+export {
+  describeTakenPort,
+  findPortProblems,
+  findTakenPorts,
+  hasPortProblem,
+} from "./taken-ports.ts";
+export { isActive, nameTask, phaseOf, placeName, type TaskPhase } from "./task-phase.ts";

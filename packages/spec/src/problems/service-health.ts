@@ -1,0 +1,65 @@
+import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import { isJob, isUpdatePaused, isUpdateUnderWay } from "../index.ts";
+import { isCronJob } from "../releases/index.ts";
+import type { SlotCounts } from "./slot-state.ts";
+
+/** Worst first. `stopped` means that no task is desired, and `scheduled` marks a cron job. */
+export const healthOrder = [
+  "failing",
+  "degraded",
+  "paused",
+  "updating",
+  "starting",
+  "healthy",
+  "completed",
+  "scheduled",
+  "stopped",
+] as const;
+
+export type Health = (typeof healthOrder)[number];
+
+export interface ServiceCounts {
+  /** As in `service ls`. */
+  readonly running: number;
+  readonly desired: number;
+  /** Slots whose task is on its way to running. */
+  readonly starting: number;
+  /** Slots whose task has failed, keeps crashing or cannot be placed. */
+  readonly failing: number;
+  /** Completed slots of a job's current run. */
+  readonly completed: number;
+}
+
+export function toCounts(
+  { replicated, replicatedJob }: ServiceSpec,
+  slots: SlotCounts,
+): ServiceCounts {
+  const { completed = 0, dead = 0, desired = 0, failing = 0, running = 0, starting = 0 } = slots;
+  // Dead slots stay in the history after a service has been scaled down.
+  const vacant = Math.max(0, (replicated?.replicas ?? Infinity) - running - starting);
+  return {
+    running,
+    desired: replicated?.replicas ?? replicatedJob?.maxConcurrent ?? desired,
+    starting,
+    failing: failing + Math.min(dead, vacant),
+    completed,
+  };
+}
+
+export function findHealth(
+  service: Service,
+  counts: ServiceCounts,
+  { outdated = 0, ready = 0, unstable = 0 }: SlotCounts,
+): Health {
+  const { spec } = service;
+  const { completed, desired, failing, running, starting } = counts;
+  if (isCronJob(spec)) return "scheduled";
+  if (failing + unstable > 0) return ready + unstable + outdated > 0 ? "degraded" : "failing";
+  if (isUpdatePaused(service)) return "paused";
+  if (isUpdateUnderWay(service)) return "updating";
+  if (isJob(spec) && running > 0) return "healthy";
+  if (starting > 0 || running + completed < (spec.replicatedJob?.totalCompletions ?? desired))
+    return "starting";
+  if (running > 0) return "healthy";
+  return completed > 0 ? "completed" : "stopped";
+}
