@@ -24,6 +24,7 @@ import type { Place } from "./bench/managers.ts";
 import { measureMassJoin } from "./bench/mass-join.ts";
 import { measureNetworks } from "./bench/networks.ts";
 import { measureNodeLs } from "./bench/node-ls.ts";
+import { measurePortForward } from "./bench/port-forward.ts";
 import { measureReplicatedWrites } from "./bench/replicated-writes.ts";
 import { type Figure, formatTable } from "./bench/report.ts";
 import { measureRestart } from "./bench/restart.ts";
@@ -83,6 +84,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   lists: measureLists,
   "mass-join": measureMassJoin,
   networks: measureNetworks,
+  "port-forward": measurePortForward,
   "replicated-writes": paired(measureReplicatedWrites),
   restart: measureRestart,
   scale: paired(measureScale),

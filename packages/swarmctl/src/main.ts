@@ -38,6 +38,8 @@ const world: World = {
   showTop: findScreen(),
   serveWeb: async (options) => await (await loadWeb()).runWeb(options, interruption.signal),
   serveTeam: async (options) => await (await loadWeb()).runTeam(options, interruption.signal),
+  listenTcp: async (address, serve) =>
+    await (await import("./local/tcp-listener.ts")).listenTcp(address, serve),
   now: () => Date.now(),
   random: () => Math.random(),
   pause: async (delayMs, signal) => {

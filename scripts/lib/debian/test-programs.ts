@@ -40,6 +40,7 @@ const packageOfProgram = {
   php: "php-cli php-mysql",
   prometheus: "prometheus",
   promtool: "prometheus",
+  psql: "postgresql-client",
   "redis-server": "redis-server",
   restic: "restic",
   rsync: "rsync",

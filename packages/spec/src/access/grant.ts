@@ -12,7 +12,7 @@ export interface Grant {
   /** A newer release may have stored a role that is unknown here. Such a role has no rights. */
   readonly role: string;
   readonly stacks: readonly string[];
-  /** Whether the user may run commands in the stacks' containers, and copy files to and from them. */
+  /** Whether the user may run commands in the stacks' containers, copy files to and from them, and forward their ports. */
   readonly exec: boolean;
   /** The routes that the stacks may claim: `HOST`, `HOST/PATH` or `*.DOMAIN`, in lowercase. */
   readonly routes: readonly string[];

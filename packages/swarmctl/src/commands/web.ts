@@ -12,6 +12,7 @@ interface Flags {
 const listenErrors: Readonly<Record<string, string>> = {
   EADDRINUSE: "the port is already in use",
   EACCES: "permission denied",
+  EADDRNOTAVAIL: "this host does not have that address",
 };
 
 export const webCommand: AnyCommand = defineCommand<Flags>({

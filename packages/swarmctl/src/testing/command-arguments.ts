@@ -57,6 +57,7 @@ export const commandArguments: Readonly<Record<string, string>> = {
   "node reject": "sjztx",
   "node remove": "worker-1",
   "node update": "worker-1 --label disk=ssd",
+  "port-forward": "web 8080:80 0:443",
   "secret create": "new",
   "secret inspect": "key",
   "secret remove": "key",

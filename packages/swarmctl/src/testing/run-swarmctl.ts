@@ -53,6 +53,16 @@ export interface RunOptions {
 const serveWeb: ServeWeb = async ({ onListening }) =>
   onListening("http://127.0.0.1:40000/#key=KEY");
 
+/** The user presses Ctrl-C as soon as the command listens. */
+function interruptWhenListening(): Pick<World, "listenTcp" | "signal"> {
+  const interruption = new AbortController();
+  const listenTcp: World["listenTcp"] = async ({ port }) => {
+    interruption.abort();
+    return { port: port || 49_152, close: () => undefined };
+  };
+  return { listenTcp, signal: interruption.signal };
+}
+
 /** Runs a command line. Arguments are split on whitespace, except inside single quotes. */
 export async function runSwarmctl(line: string, options: RunOptions = {}): Promise<Run> {
   let [stdout, stderr] = ["", ""];
@@ -62,7 +72,7 @@ export async function runSwarmctl(line: string, options: RunOptions = {}): Promi
   let nowMs = testNowMs;
   const exitCode = await runProgram(splitWords(line), {
     environment: options.environment ?? {},
-    signal: new AbortController().signal,
+    ...interruptWhenListening(),
     columns: options.columns ?? 100,
     terminal: options.terminal,
     showTop: options.showTop,

@@ -131,6 +131,7 @@ function engineAnswers(path: string): FakeEngineReply {
   if (path.endsWith("/exec")) return { status: 201, body: { Id: "e1" } };
   if (path === "/exec/e1/start") return { status: 101, body: frame("uid=0(root)\n") };
   if (path === "/exec/e1/json") return { body: { ExitCode: 0 } };
+  if (path.startsWith("/forward/")) return { status: 204 };
   if (path.includes("/stats")) return { body: engineStats };
   return { status: 404, body: { message: "page not found" } };
 }

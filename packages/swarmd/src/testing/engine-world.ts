@@ -128,6 +128,7 @@ async function startEngineManager(nodeId: string, log: Logger): Promise<WorldMan
         authorization,
         audit: { record: () => undefined },
         view: () => client.view(),
+        clock: systemClock,
         log,
       });
       addApis(server, { engines, exchanges }, { ...options, log });

@@ -9,6 +9,7 @@ import type { LocalEngine } from "../../local/local-engine.ts";
 import type { LocalFiles } from "../../local/local-files.ts";
 import type { CreateFile } from "../../local/new-file.ts";
 import type { SavedImage } from "../../local/saved-image.ts";
+import type { listenTcp } from "../../local/tcp-listener.ts";
 import type { LoginService } from "../../ui/model/logins.ts";
 import type { Access } from "../../ui/model/rights.ts";
 import type { ViewSession } from "../../ui/model/session.ts";
@@ -85,6 +86,7 @@ export interface World {
   readonly showTop: ShowTop | undefined;
   readonly serveWeb: ServeWeb;
   readonly serveTeam: ServeTeam;
+  readonly listenTcp: typeof listenTcp;
   /** Returns the current time, in Unix milliseconds. */
   now(): number;
   /** Returns a random number in [0, 1), for generated names. */

@@ -50,6 +50,7 @@ const firstWords: readonly string[] = [
   "down",
   "events",
   "login",
+  "port-forward",
   "top",
   "up",
   "version",

@@ -26,7 +26,7 @@ const names = (placeholder: string, summary: string): ListFlag<Names> =>
 export const grantFlags: FlagRecords<GrantFlags> = {
   role: { ...role, isRequired: true },
   stack: names("stack", "stack that a deployer may deploy"),
-  exec: toggle("let a deployer run commands in its stacks' containers"),
+  exec: toggle("let a deployer use exec, cp and port-forward in its stacks"),
   route: names("route", "route that a deployer may claim: HOST, HOST/PATH or *.DOMAIN"),
   port: names("port", "port that a deployer may publish: PORT or FIRST-LAST"),
   workersOnly: toggle("keep a deployer's tasks off the managers"),
@@ -36,7 +36,7 @@ export const grantUpdateFlags: FlagRecords<GrantUpdateFlags> = {
   role,
   stackAdd: names("stack", "allow a stack"),
   stackRm: names("stack", "remove a stack from the allowed ones"),
-  exec: toggle("allow running commands in the stacks' containers (--exec=false removes it)"),
+  exec: toggle("allow exec, cp and port-forward in the stacks (--exec=false removes it)"),
   routeAdd: names("route", "allow a route: HOST, HOST/PATH or *.DOMAIN"),
   routeRm: names("route", "remove a route from the allowed ones"),
   portAdd: names("port", "allow a published port: PORT or FIRST-LAST"),

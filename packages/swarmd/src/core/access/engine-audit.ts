@@ -8,7 +8,7 @@ import { findContainerTask } from "./engine-rules.ts";
 import { findTaskStack } from "./ownership.ts";
 
 const sessions: ReadonlySet<string> = new Set([
-  ...["POST containers/exec", "POST containers/attach"],
+  ...["POST containers/exec", "POST containers/attach", "POST containers/forward"],
   ...["GET containers/archive", "PUT containers/archive", "GET containers/export"],
 ]);
 
@@ -26,11 +26,10 @@ export function findAuditType({
 export function describeEngineRequest(
   view: ReadView,
   nodeId: string,
-  { name: request, target }: EngineAction,
+  { forwardedPort, name, target }: EngineAction,
 ): Readonly<Record<"kind" | "name" | "request" | "stack", string>> {
-  const task = request.includes(" containers")
-    ? findContainerTask(view, nodeId, target)
-    : undefined;
+  const request = forwardedPort === undefined ? name : `port-forward ${forwardedPort}`;
+  const task = name.includes(" containers") ? findContainerTask(view, nodeId, target) : undefined;
   if (task !== undefined) {
     const stack = findTaskStack(view, task) ?? "";
     return { request, kind: "task", name: taskName(task), stack };
@@ -38,7 +37,7 @@ export function describeEngineRequest(
   const host = view.get("node", nodeId)?.description?.hostname || nodeId;
   const mounter = (
     request.includes("volumes") ? view.find("task", { by: "node", nodeId }) : []
-  ).find((one) => listVolumeMounts(one).some(({ name }) => name === target));
+  ).find((one) => listVolumeMounts(one).some((mount) => mount.name === target));
   const stack = (mounter && findTaskStack(view, mounter)) ?? "";
   return { request, kind: "engine", name: target === "" ? host : `${host}/${target}`, stack };
 }

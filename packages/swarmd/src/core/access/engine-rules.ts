@@ -14,7 +14,7 @@ import { adviseGrant, deny, type RpcRules, type Scope } from "./scope.ts";
 import { checkTaskAccess, describeForeign } from "./service-rules.ts";
 
 export interface EngineQuestion
-  extends Pick<EngineAction, "isChange" | "name" | "path" | "target"> {
+  extends Pick<EngineAction, "forwardedPort" | "isChange" | "name" | "path" | "target"> {
   readonly nodeId: string;
   /** True if a Docker API route makes the request, and redacts what it passes on. */
   readonly isFromRoute: boolean;
@@ -32,7 +32,7 @@ export interface EnginePermit {
 
 const containerReads = ["json", "logs", "stats", "changes"].map((it) => `GET containers/${it}`);
 const containerSessions = [
-  ...["attach", "exec", "resize"].map((it) => `POST containers/${it}`),
+  ...["attach", "exec", "forward", "resize"].map((it) => `POST containers/${it}`),
   ...["GET", "HEAD", "PUT"].map((method) => `${method} containers/archive`),
 ];
 const execSessions = ["POST exec/start", "POST exec/resize", "GET exec/json"];
@@ -83,8 +83,17 @@ function decideForDeployer(question: EngineQuestion, scope: Scope): Outcome<Engi
     return deny(user, [describeForeign("container", container)]);
   const problems = right === "with exec" ? checkTaskAccess(task, scope) : [];
   if (problems.length > 0) return deny(user, problems);
+  // This holds even for a network that an administrator has given to the stack.
+  if (question.forwardedPort !== undefined && isOnHostNetwork(task))
+    return deny(user, [`task ${task.id}: a port on the host's network needs the admin role`]);
   if (name !== "POST containers/exec") return asItIs;
   return succeed({ rebuild: (body) => rebuildExec(body, scope) });
+}
+
+function isOnHostNetwork({ networks }: Task): boolean {
+  return networks.some(({ network }) =>
+    [network?.spec.annotations.name, network?.spec.driverConfig?.name].includes("host"),
+  );
 }
 
 /** Whether a deployer may make the request for a container of its own. */
@@ -98,7 +107,11 @@ function denyRequest(question: EngineQuestion, scope: Scope): Refusal {
   const deployer = findDeployerRight(question);
   const right = describeRight(user, { viewer: false, deployer });
   const advice = user.role === "deployer" && deployer ? [adviseGrant(scope, "--exec")] : [];
-  return deny(user, [`the engine request ${question.name} needs ${right}`, ...advice]);
+  const what =
+    question.forwardedPort !== undefined
+      ? "port forwarding"
+      : `the engine request ${question.name}`;
+  return deny(user, [`${what} needs ${right}`, ...advice]);
 }
 
 /** Accepts only a container's full ID or name. An engine might resolve a prefix to a different container. */

@@ -25,7 +25,7 @@ export interface AuditedObject {
 }
 
 export interface AuditedRequest extends AuditedObject {
-  /** `exec` is for commands and copies in containers. */
+  /** `exec` is for commands, copies and forwarded connections in containers. */
   readonly type: "change" | "refusal" | "login" | "reveal" | "exec";
   /** The name of an RPC, or a method and a route without its query, such as `POST /services/{id}/update`. */
   readonly request: string;

@@ -3,6 +3,9 @@
 /** Maximum number of concurrent proxied requests to one node's engine. */
 export const exchangesPerNodeMax = 100;
 
+/** Maximum number of forwarded connections to one node's tasks, in addition to those requests. */
+export const forwardsPerNodeMax = 200;
+
 /** Maximum size of a body chunk sent as one message, in bytes. */
 export const pieceBytesMax: number = 32 * 1024;
 

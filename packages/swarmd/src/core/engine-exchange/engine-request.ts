@@ -1,6 +1,7 @@
 // The allowlist of Docker API requests that can be proxied to a node's engine. Nodes reject all other requests, and
 // managers use the same table to decide what to log about a request.
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
+import { readForwardRequest } from "./forward-request.ts";
 import { readVolumeRequest, type VolumeOperation } from "./volume-request.ts";
 
 /** An allowed request. */
@@ -15,6 +16,8 @@ export interface EngineAction {
   readonly isChange: boolean;
   /** Set if swarmd serves the request itself. */
   readonly volumeOperation?: VolumeOperation;
+  /** Set for a forwarded connection, which swarmd also serves itself. */
+  readonly forwardedPort?: number;
 }
 
 type Method = "GET" | "HEAD" | "POST" | "PUT" | "DELETE";
@@ -110,6 +113,17 @@ export function readEngineRequest(method: string, pathAndQuery: string): Outcome
   const parts = toParts(path);
   if (parts === undefined || /[^\x21-\x7e]/.test(pathAndQuery)) {
     return refuse("invalid-argument", `${JSON.stringify(path)} is not a valid Docker API path`);
+  }
+  const forward = readForwardRequest(method, pathAndQuery);
+  if (forward !== undefined) {
+    const { container: target, port: forwardedPort } = forward;
+    return succeed({
+      path,
+      name: "POST containers/forward",
+      target,
+      isChange: true,
+      forwardedPort,
+    });
   }
   const ofVolume = readVolumeRequest(method, `/${parts.join("/")}`);
   if (ofVolume !== undefined) {

@@ -6,9 +6,9 @@ import { createIdSource } from "../lib/ids.ts";
 import { createPrng } from "../lib/prng.ts";
 import { standaloneLabel } from "../model/engine-support.ts";
 import type { ExchangeEffects } from "./effects.ts";
-import { exchangesPerNodeMax } from "./engine-limits.ts";
+import { exchangesPerNodeMax, forwardsPerNodeMax } from "./engine-limits.ts";
 import { ExchangeBroker } from "./exchange-broker.ts";
-import { connectMsMax, exchangesMax, openMsMax } from "./limits.ts";
+import { connectMsMax, exchangesMax, forwardsMax, openMsMax } from "./limits.ts";
 
 let broker: ExchangeBroker;
 let harness: ComponentHarness;
@@ -168,6 +168,20 @@ describe("a proxied request is rejected", () => {
   ])("with %s: %#", (nodeId, node, reason) => {
     if (node !== undefined) harness.create("node", node);
     expect(() => open(nodeId)).toThrow(reason);
+  });
+
+  test("beyond the limits of forwarded connections, which leave other requests their own", () => {
+    const forward = (nodeId: string) => broker.open(nodeId, harness.view, "forward");
+    harness.create("node", aSwarmdNode("n3"));
+    for (let count = 0; count < exchangesPerNodeMax; count += 1) open();
+    const countAdmitted = (nodeId: string): number =>
+      Array.from({ length: forwardsMax }, () => forward(nodeId)).filter(({ ok }) => ok).length;
+    const rest = forwardsMax - 2 * forwardsPerNodeMax;
+    const admitted = ["n1", "n2", "n3"].map(countAdmitted);
+    expect(admitted).toEqual([forwardsPerNodeMax, forwardsPerNodeMax, rest]);
+    expect(forward("n3")).toMatchObject({ code: "resource-exhausted" });
+    for (let count = 0; count < exchangesPerNodeMax; count += 1) open("n2");
+    expect(broker.load.used).toBe(2 * exchangesPerNodeMax);
   });
 
   test("beyond the per-node and swarm-wide limits", () => {

@@ -11,8 +11,8 @@ import type { Millis } from "../lib/time.ts";
 import { isNodeLoss } from "../store/node-loss.ts";
 import type { Commit, ReadView } from "../store/types.ts";
 import type { ExchangeEffect, ExchangeEffects, ListenerId } from "./effects.ts";
-import { exchangesPerNodeMax } from "./engine-limits.ts";
-import { connectMsMax, exchangesMax, openMsMax } from "./limits.ts";
+import { exchangesPerNodeMax, forwardsPerNodeMax } from "./engine-limits.ts";
+import { connectMsMax, exchangesMax, forwardsMax, openMsMax } from "./limits.ts";
 import {
   checkEngineAvailable,
   didNotOpen,
@@ -23,6 +23,7 @@ import {
   nodeLost,
   nodeUnknown,
   tooManyExchanges,
+  tooManyForwards,
   tooManyOfNode,
   wentAway,
 } from "./refusals.ts";
@@ -44,6 +45,7 @@ interface Exchange {
   readonly nodeId: string;
   /** Used in error messages. */
   readonly nodeName: string;
+  readonly isForward: boolean;
   state: "waiting" | "notified" | "open";
 }
 
@@ -61,24 +63,29 @@ export class ExchangeBroker {
   }
 
   get load(): Load {
-    return { name: "engine-exchanges", used: this.#exchanges.size, max: exchangesMax };
+    return { name: "engine-exchanges", used: this.#listBudget(false).length, max: exchangesMax };
   }
 
-  /** Admits a client's request for an exchange with a node's engine or its usage sampler. */
+  get forwardLoad(): Load {
+    return { name: "forwarded-connections", used: this.#listBudget(true).length, max: forwardsMax };
+  }
+
+  /** Admits a client's request for an exchange with a node's engine, its usage sampler or a port of its tasks. */
   open(
     nodeId: string,
     view: ReadView,
-    target: "engine" | "usage" = "engine",
+    target: "engine" | "usage" | "forward" = "engine",
   ): Outcome<OpenedExchange> {
     const node = view.get("node", nodeId);
     if (node === undefined) return nodeUnknown(nodeId);
-    const unavailable = target === "engine" ? checkEngineAvailable(node) : undefined;
+    const unavailable = target === "usage" ? undefined : checkEngineAvailable(node);
     if (unavailable !== undefined) return unavailable;
-    if (this.#exchanges.size >= exchangesMax) return tooManyExchanges;
     const nodeName = nameOf(node);
-    if (this.#exchangesOf(nodeId).length >= exchangesPerNodeMax) return tooManyOfNode(nodeName);
+    const isForward = target === "forward";
+    const full = this.#checkBudget({ nodeId, nodeName, isForward });
+    if (full !== undefined) return full;
     const id = this.#ids();
-    this.#exchanges.set(id, { nodeId, nodeName, state: "waiting" });
+    this.#exchanges.set(id, { nodeId, nodeName, isForward, state: "waiting" });
     return succeed({ id, nodeLost: wentAway(nodeName) });
   }
 
@@ -148,6 +155,23 @@ export class ExchangeBroker {
 
   nextDeadline(): Millis | undefined {
     return this.#deadlines.next();
+  }
+
+  #checkBudget({ isForward, nodeId, nodeName }: Omit<Exchange, "state">): Refusal | undefined {
+    const all = this.#listBudget(isForward);
+    const ofNode = all.filter((exchange) => exchange.nodeId === nodeId).length;
+    if (isForward) {
+      if (all.length >= forwardsMax) return tooManyForwards("the swarm", forwardsMax);
+      return ofNode >= forwardsPerNodeMax
+        ? tooManyForwards(nodeName, forwardsPerNodeMax)
+        : undefined;
+    }
+    if (all.length >= exchangesMax) return tooManyExchanges;
+    return ofNode >= exchangesPerNodeMax ? tooManyOfNode(nodeName) : undefined;
+  }
+
+  #listBudget(isForward: boolean): readonly Exchange[] {
+    return [...this.#exchanges.values()].filter((exchange) => exchange.isForward === isForward);
   }
 
   #exchangesOf(nodeId: string): readonly (readonly [string, Exchange])[] {

@@ -32,6 +32,11 @@ export function tooManyOfNode(node: string): Refusal {
   return refuse("resource-exhausted", `${message}: try again when some have finished`);
 }
 
+export function tooManyForwards(holder: string, max: number): Refusal {
+  const message = `${holder} has reached its limit of ${max} forwarded connections`;
+  return refuse("resource-exhausted", message);
+}
+
 export function nodeUnknown(nodeId: string): Refusal {
   return refuse("not-found", `node ${nodeId} not found`);
 }

@@ -59,6 +59,7 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
       authorization,
       audit: parts.audit,
       view: () => store.view(),
+      clock,
       log,
     }),
     gateway: new GatewayApi(store, wallNow),

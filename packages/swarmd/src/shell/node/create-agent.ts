@@ -10,6 +10,7 @@ import { fetchBlob } from "../grpc/client/fetch-blob.ts";
 import { NodePlugins } from "../plugins/csi/node-plugins.ts";
 import { Agent } from "../worker/agent/agent.ts";
 import { readOnlyTarget } from "../worker/agent/exchange-target.ts";
+import { forwardTarget } from "../worker/agent/forward-target.ts";
 import { Journal } from "../worker/agent/journal.ts";
 import { PressureGauge } from "../worker/agent/pressure-gauge.ts";
 import type { UsageSampler } from "../worker/usage/usage-sampler.ts";
@@ -65,7 +66,10 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
       const { identity } = security;
       return condition.hear(describeNode(executor, { identity, flags, storage, gauge }));
     },
-    exchangeTargets: [readOnlyTarget(usagePathPrefix, (query) => options.usage.serve(query))],
+    exchangeTargets: [
+      readOnlyTarget(usagePathPrefix, (query) => options.usage.serve(query)),
+      ...(executor.connectToTask ? [forwardTarget(executor.connectToTask)] : []),
+    ],
     callForVolume: (request) => storage.perform(request),
     log,
     observer: {

@@ -92,6 +92,7 @@ test("every bounded resource exports its usage", async () => {
     "task-statuses",
     "log-subscriptions",
     "engine-exchanges",
+    "forwarded-connections",
     "usage-history-requests",
     "certificate-waiters",
   ]);

@@ -6,6 +6,7 @@ import { reportedLabels } from "@swarmkit/spec/labels";
 import { stackLabel } from "@swarmkit/spec/stack";
 import { putRecord } from "../../../core/records/records.ts";
 import { aNode, aService, aTask } from "../../../testing/builders.ts";
+import { systemClock } from "../../base/clock.ts";
 import { silentLogger } from "../../base/log.ts";
 import { EngineApi, type EngineCall } from "../../manager/api/engine-api.ts";
 import { aLeadingRoute } from "../../manager/testing/add-apis.ts";
@@ -55,6 +56,7 @@ export class TwoStacks extends DockerApiWorld {
       authorization: this.authorization,
       audit: this.audit,
       view,
+      clock: systemClock,
       log: silentLogger,
     });
     this.exchange = (...request) => this.engines.exchange(...request);

@@ -11,6 +11,7 @@ import { headCharactersMax, pieceBytesMax } from "../../../core/engine-exchange/
 import { readEngineRequest } from "../../../core/engine-exchange/engine-request.ts";
 import type { Principal } from "../../../core/model/principal.ts";
 import type { ReadView } from "../../../core/store/types.ts";
+import type { Clock } from "../../base/clock.ts";
 import { Interruption } from "../../base/interruption.ts";
 import type { Logger } from "../../base/log.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
@@ -21,6 +22,7 @@ import type { AuditLog } from "../audit/audit-log.ts";
 import type { Call } from "./call.ts";
 import type { ExchangeApi } from "./exchange-api.ts";
 import { takeFirst } from "./junction.ts";
+import { RecentForwards } from "./recent-forwards.ts";
 import { type AdmittedExchange, type UserExchange, UserExchanges } from "./user-exchanges.ts";
 
 /** The client of a proxied request. Aborting the signal cancels the request. */
@@ -67,6 +69,7 @@ export interface EngineApiOptions {
   readonly authorization: AuthorizationContext;
   readonly audit: Pick<AuditLog, "record">;
   readonly view: () => ReadView;
+  readonly clock: Clock;
   readonly log: Logger;
 }
 
@@ -74,6 +77,7 @@ export class EngineApi {
   readonly #options: EngineApiOptions;
   readonly #leader: LeaderClient;
   readonly #users: UserExchanges;
+  readonly #forwards = new RecentForwards();
 
   constructor(options: EngineApiOptions) {
     this.#options = options;
@@ -140,7 +144,7 @@ export class EngineApi {
     request: Pick<UserExchange, "head" | "isFromRoute" | "rest">,
     { peer, socket }: EngineCaller,
   ): Promise<AdmittedExchange> {
-    const { audit, authorization, log, view } = this.#options;
+    const { audit, authorization, clock, log, view } = this.#options;
     const { headers, method, nodeId, path } = request.head;
     const { principal } = identify(services.EngineRelay.RequestExchange, peer, authorization);
     const length = [path, ...Object.entries(headers).flat()].join("").length;
@@ -162,6 +166,11 @@ export class EngineApi {
         principal.kind === "user"
           ? await this.#users.admit({ ...request, action, user: principal })
           : {};
+      if (action.forwardedPort !== undefined) {
+        // A client's source port changes whenever it reconnects.
+        const key = JSON.stringify([socket, principal, peer.address.replace(/:\d+$/, ""), path]);
+        if (!this.#forwards.isDue(key, clock.now())) return admitted;
+      }
       const type = findAuditType(action);
       if (type !== undefined) audit.record(client, { type, ...describe() });
       const fields = {
@@ -171,6 +180,7 @@ export class EngineApi {
         request: name,
         target,
         nodeId,
+        ...(action.forwardedPort && { port: action.forwardedPort }),
       };
       if (isChange) log.info("proxying a user request to a node's engine", fields);
       return admitted;

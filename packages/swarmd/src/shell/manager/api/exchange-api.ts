@@ -3,6 +3,7 @@
 import type { EngineAnswer, EngineRequest, ExchangeNotice } from "@swarmkit/proto/types";
 import type { ExchangeEffects, ListenerId } from "../../../core/engine-exchange/effects.ts";
 import { ExchangeBroker } from "../../../core/engine-exchange/exchange-broker.ts";
+import { isForwardPath } from "../../../core/engine-exchange/forward-request.ts";
 import { exchangeUnknown, leaderLost, notLeading } from "../../../core/engine-exchange/refusals.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Load } from "../../../core/lib/load.ts";
@@ -44,7 +45,7 @@ export class ExchangeApi {
   }
 
   get loads(): readonly Load[] {
-    return this.#broker === undefined ? [] : [this.#broker.load];
+    return this.#broker === undefined ? [] : [this.#broker.load, this.#broker.forwardLoad];
   }
 
   /** Called when this manager becomes the leader. */
@@ -77,7 +78,8 @@ export class ExchangeApi {
     const rest = requests[Symbol.asyncIterator]();
     const first = await takeFirst(rest);
     const { nodeId, path } = first.head;
-    const target = path.startsWith(usagePathPrefix) ? "usage" : "engine";
+    const other = isForwardPath(path) ? "forward" : "engine";
+    const target = path.startsWith(usagePathPrefix) ? "usage" : other;
     const broker = this.#leading();
     const { id, nodeLost } = unwrap(broker.open(nodeId, this.#options.store.view(), target));
     const junction = new Junction({ first, requests: rest, nodeLost });

@@ -2,8 +2,13 @@
 // as its local volumes. Failures here never close the dispatcher session.
 
 import type { EngineRefusal, EngineRequest, EngineRequestHead } from "@swarmkit/proto/types";
-import { exchangesPerNodeMax, pieceBytesMax } from "../../../core/engine-exchange/engine-limits.ts";
+import {
+  exchangesPerNodeMax,
+  forwardsPerNodeMax,
+  pieceBytesMax,
+} from "../../../core/engine-exchange/engine-limits.ts";
 import { readEngineRequest } from "../../../core/engine-exchange/engine-request.ts";
+import { isForwardPath } from "../../../core/engine-exchange/forward-request.ts";
 import { abortReason } from "../../base/abort-reason.ts";
 import type { Clock } from "../../base/clock.ts";
 import { followStream } from "../../base/follow-stream.ts";
@@ -26,6 +31,9 @@ export class EngineExchanges {
   readonly #options: EngineExchangesOptions;
   /** The abort controllers of the requests in progress. */
   readonly #exchanges = new Map<string, AbortController>();
+  /** The requests whose head has arrived, by budget. */
+  readonly #requests = new Set<string>();
+  readonly #forwards = new Set<string>();
   #abort = new AbortController();
   #prepared: Promise<unknown> | undefined;
 
@@ -80,21 +88,25 @@ export class EngineExchanges {
     try {
       line = await connection.open(signal);
       await line.send({ exchangeId });
-      const isBusy = this.#exchanges.size > exchangesPerNodeMax;
-      await answer(line, { ...this.#options, signal, isBusy });
+      const admit = ({ path }: EngineRequestHead): boolean =>
+        isForwardPath(path)
+          ? this.#forwards.add(exchangeId).size <= forwardsPerNodeMax
+          : this.#requests.add(exchangeId).size <= exchangesPerNodeMax;
+      await answer(line, { ...this.#options, signal, admit });
     } catch (error) {
       // The client or the manager has disconnected.
       log.debug("a proxied Docker Engine request was interrupted", { error: String(error) });
     } finally {
       line?.cancel();
-      this.#exchanges.delete(exchangeId);
+      for (const all of [this.#exchanges, this.#requests, this.#forwards]) all.delete(exchangeId);
     }
   }
 }
 
 interface Place extends EngineExchangesOptions {
   readonly signal: AbortSignal;
-  readonly isBusy: boolean;
+  /** Counts the request against its budget, and returns whether it fits. */
+  readonly admit: (head: EngineRequestHead) => boolean;
 }
 
 /** Serves one request. Resolves when its stream closes. */
@@ -120,9 +132,9 @@ async function answer(line: ExchangeLine, place: Place): Promise<void> {
 
 function connect(
   head: EngineRequestHead,
-  { socketPath, targets = [], signal, isBusy }: Place,
+  { socketPath, targets = [], signal, admit }: Place,
 ): TargetConnection | EngineRefusal {
-  if (isBusy)
+  if (!admit(head))
     return {
       reason: "NODE_BUSY",
       message: "too many concurrent requests to this node's Docker Engine",
@@ -137,6 +149,8 @@ function connect(
   if (!action.ok) return { reason: "NOT_LET_THROUGH", message: action.message };
   if (action.value.volumeOperation !== undefined)
     return { reason: "NOT_LET_THROUGH", message: "this node has no volumes" };
+  if (action.value.forwardedPort !== undefined)
+    return { reason: "NOT_LET_THROUGH", message: "this node does not forward ports" };
   return new EngineConnection(socketPath, head, action.value.path, signal);
 }
 
@@ -159,6 +173,8 @@ async function passOn(engine: TargetConnection, line: ExchangeLine): Promise<voi
     const { status, headers, output } = await engine.response;
     await line.send({ head: { status, headers } });
     for await (const chunk of output as AsyncIterable<Buffer>) {
+      // A forwarded connection marks a half-close with an empty chunk.
+      if (chunk.length === 0) await line.send({ data: chunk });
       for (const data of splitBytes(chunk, pieceBytesMax)) await line.send({ data });
     }
   } catch (error) {

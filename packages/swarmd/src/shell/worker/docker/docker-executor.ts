@@ -14,6 +14,7 @@ import type {
   FetchBlob,
   OutputOptions,
   OutputPiece,
+  TaskPorts,
   TaskReadings,
   TaskTrace,
 } from "../executor/port.ts";
@@ -45,6 +46,7 @@ import { toDescription, withFeatures } from "./node-description.ts";
 import { SharedEngine } from "./shared-engine.ts";
 import { SocketMounts } from "./socket-mounts.ts";
 import { StandaloneController } from "./standalone-controller.ts";
+import { createTaskPorts } from "./task-ports.ts";
 import { listTasksWithVolumes, removeVolumes } from "./task-volumes.ts";
 
 export interface DockerExecutorOptions {
@@ -67,6 +69,7 @@ export class DockerExecutor implements Executor {
   readonly shared: SharedEngine;
   readonly networks?: OverlayNetworks;
   readonly volumeEngine: VolumeEngine;
+  readonly connectToTask: TaskPorts;
   dataDirectory: string | undefined;
   readonly #engine: Engine;
   readonly #events: EngineEvents;
@@ -96,6 +99,7 @@ export class DockerExecutor implements Executor {
     this.engineSocket = socketPath;
     this.#engine = new Engine(socketPath);
     this.volumeEngine = this.#engine;
+    this.connectToTask = createTaskPorts(this.#engine);
     this.#events = new EngineEvents({ engine: this.#engine, clock, log });
     // The stream of task events already resets the connection.
     const engine: EngineEventsOptions["engine"] = {

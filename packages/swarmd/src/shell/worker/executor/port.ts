@@ -3,6 +3,7 @@
 //
 // Any call can be repeated after a swarmd crash, so all calls are idempotent: if the desired state already holds, the
 // call succeeds.
+import type { Socket } from "node:net";
 import type {
   AttachNetworkRequest,
   AttachNetworkResponse,
@@ -131,6 +132,16 @@ export interface TaskReadings {
   readonly problem?: string | undefined;
 }
 
+/**
+ * Opens a TCP connection to a port inside a task's container. Returns the reason if the port cannot be reached, and
+ * throws if the container is not serving, in which case its replacement may be.
+ */
+export type TaskPorts = (
+  container: string,
+  port: number,
+  signal: AbortSignal,
+) => Promise<Socket | string>;
+
 /** Runs tasks on this host. */
 export interface Executor {
   /** Called before the first task, if the executor can run pushed images. */
@@ -140,6 +151,8 @@ export interface Executor {
   readonly networks?: HostNetworks;
   /** The Unix socket of the Docker Engine that runs the tasks, if any. */
   readonly engineSocket?: string;
+  /** Undefined if tasks have no containers. */
+  readonly connectToTask?: TaskPorts;
   /** Undefined if tasks have no local volumes. */
   readonly volumeEngine?: VolumeEngine;
   /** The directory that holds the images and volumes. Undefined until the host has been described. */

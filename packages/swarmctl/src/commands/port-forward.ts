@@ -1,0 +1,94 @@
+import { once } from "node:events";
+import { isIP, type Socket } from "node:net";
+import { accept, refuse } from "@swarmkit/spec/parse";
+import { usageError } from "../base/errors.ts";
+import type { CommandContext } from "../cli/command/context.ts";
+import { type AnyCommand, defineCommand } from "../cli/command/define-command.ts";
+import { type ForwardedPort, parseForwardedPort } from "../cli/parse/forwarded-port.ts";
+import { toCliError } from "../client/report-error.ts";
+import { resetSocket, type TcpListener } from "../local/tcp-listener.ts";
+import { connectToPort } from "../operations/task/connect-to-port.ts";
+import { explainListen } from "./web.ts";
+
+export const portForwardCommand: AnyCommand = defineCommand<{ readonly address: string }>({
+  summary: "Forward local TCP ports to a service or task",
+  argument: { name: "service|task", completes: "service" },
+  moreArguments: [{ name: "[local:]port", isVariadic: true }],
+  flags: {
+    address: {
+      kind: "value",
+      placeholder: "ip",
+      summary: "local address to listen on (default: 127.0.0.1)",
+      parse: (text) =>
+        isIP(text) ? accept(text) : refuse("it is not an IP address", "use one such as ::1"),
+    },
+  },
+  async run(context, { names: [target], more, flags: { address: host = "127.0.0.1" } }) {
+    const ports = more.map(readPort);
+    const [first] = ports;
+    if (first === undefined)
+      throw usageError(
+        "the port is missing",
+        "there is nothing to forward",
+        `add it after ${target}`,
+      );
+    await connectToPort(context, { target, port: first.remote }, context.signal);
+    const ended = Promise.withResolvers<unknown>();
+    const listeners: TcpListener[] = [];
+    const lines: string[] = [];
+    const shown = isIP(host) === 6 ? `[${host}]` : host;
+    try {
+      for (const { local, remote } of ports) {
+        const serve = (socket: Socket): void =>
+          void forward(context, socket, target, remote).catch(ended.resolve);
+        const remedy = `choose another local port, or use 0:${remote} for a free one`;
+        const listener = await context
+          .listenTcp({ host, port: local }, serve)
+          .catch(explainListen(`${shown}:${local}`, remedy));
+        listeners.push(listener);
+        lines.push(`Forwarding ${shown}:${listener.port} to ${target}:${remote}\n`);
+      }
+      if (!/^(?:127\.|::1$)/.test(host))
+        context.tell(`Warning: anyone who can reach ${host} can connect with your rights\n`);
+      context.write(lines.join(""));
+      context.tell("Press Ctrl-C to stop.\n");
+      if (context.signal.aborted) return;
+      const refusal = await Promise.race([ended.promise, once(context.signal, "abort")]);
+      if (!context.signal.aborted) throw refusal;
+    } finally {
+      for (const listener of listeners) listener.close();
+    }
+  },
+});
+
+function readPort(text: string): ForwardedPort {
+  const parsed = parseForwardedPort(text);
+  if (parsed.ok) return parsed.value;
+  throw usageError(`invalid port ${JSON.stringify(text)}`, parsed.why, parsed.remedy);
+}
+
+/** Serves one connection and reports its failure. Throws only if the user no longer has the right to connect. */
+async function forward(
+  context: CommandContext,
+  socket: Socket,
+  target: string,
+  port: number,
+): Promise<void> {
+  const gone = new AbortController();
+  // After a regular close, the last input may still be on its way to the task.
+  socket.once("close", () => (socket.readableEnded && socket.writableFinished) || gone.abort());
+  const input = { [Symbol.asyncIterator]: () => socket.iterator({ destroyOnReturn: false }) };
+  try {
+    for await (const data of await connectToPort(context, { target, port, input }, gone.signal)) {
+      if (data.length === 0) socket.end();
+      else if (!socket.write(data)) await once(socket, "drain", { signal: gone.signal });
+    }
+    if (!socket.writableEnded) resetSocket(socket);
+  } catch (error) {
+    const isExpected = socket.destroyed || socket.writableEnded || context.signal.aborted;
+    resetSocket(socket);
+    const known = toCliError(error, `a connection to ${target}:${port}`);
+    if (known.kind === "auth") throw known;
+    if (!isExpected) context.tell(`Warning: ${known.message}\n`);
+  }
+}
