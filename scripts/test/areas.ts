@@ -114,6 +114,13 @@ export const areas: Readonly<Record<string, Area>> = {
     spec("autoscale events"),
     swarmctl("commands/web ui"),
   ),
+  notifications: area(
+    "notifications",
+    core("notify"),
+    shell("manager/notify"),
+    spec("problems"),
+    swarmctl("commands/notify"),
+  ),
   logins: area(
     "user-roles users-login",
     core("access users"),

@@ -37,6 +37,7 @@ const forDeployers = [
 const forAdmins = [
   ...forDeployers,
   ...words(`
+    AddReceiver ListReceivers RemoveReceiver TestReceiver
     AddCertificate AddLoginRule AddUser AddUserKey AttachContainer CancelRestore ConfigureAcme CreateVolume
     DisableBackups EnableBackups GetExtension GetRecoveryKit GetUnlockKey ListAudit ListLoginRules ListUsers
     RemoveCertificate RemoveExtension RemoveLoginRule RemoveNode RemoveVolume RenewCertificate RestoreBackup

@@ -17,6 +17,7 @@ import { DeploymentRecord } from "../../packages/swarmctl/src/stack/deployment-r
 import { loadStackHistory } from "../../packages/swarmctl/src/stack/stack-history.ts";
 import { listResources } from "../../packages/swarmd/src/core/control/resources.ts";
 import { readKeyPair } from "../../packages/swarmd/src/core/gateway/certificate-store.ts";
+import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
 import type { ReadView } from "../../packages/swarmd/src/core/store/types.ts";
 import { unwrap } from "../../packages/swarmd/src/shell/base/refusal-error.ts";
 import * as containers from "../../packages/swarmd/src/shell/docker-api/containers/standalone/container-records.ts";
@@ -62,6 +63,13 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     imageTag: await read(tagRecords),
     loginRule: await read(access.loginRuleRecords),
     move: await read(stateful.moveRecords),
+    notification: await read(notify.notificationRecords, (record) => ({
+      notices: notify.readNotices(record),
+    })),
+    openProblem: await read(notify.openProblemRecords, (record) => ({
+      notices: notify.readNotices(record),
+    })),
+    receiver: await read(notify.receiverRecords),
     rebalance: await read(rebalanceRecords),
     recovery: await read(backups.recoveryRecords),
     restore: await read(backups.restoreRecords),

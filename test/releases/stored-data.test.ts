@@ -28,6 +28,9 @@ import { type Report, sampleFiles, samplesDirectory, toPlain } from "./sample.ts
 
 /** Record kinds that were added after the latest release. Recording the next release empties this list. */
 const unreleasedKinds: readonly string[] = [
+  "swarmkit.ts.notification",
+  "swarmkit.ts.open-problem",
+  "swarmkit.ts.receiver",
   "swarmkit.ts.login-rule",
   "swarmkit.ts.user",
   "swarmkit.ts.user-key",

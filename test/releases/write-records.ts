@@ -21,6 +21,7 @@ import * as stateful from "../../packages/spec/src/local-data/index.ts";
 import { planCopyRecord } from "../../packages/spec/src/local-data/index.ts";
 import { copyKey, copyRecords } from "../../packages/spec/src/records/index.ts";
 import { DeploymentRecord } from "../../packages/swarmctl/src/stack/deployment-record.ts";
+import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
 import * as containers from "../../packages/swarmd/src/shell/docker-api/containers/standalone/container-records.ts";
 import { recordVolumes } from "../../packages/swarmd/src/shell/docker-api/containers/standalone/volume-locations.ts";
 import { statePaths } from "../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";
@@ -46,6 +47,44 @@ export async function writeRecords(release: RunningRelease): Promise<void> {
   await writeDirectly(release);
   await writeBackupRecords(release);
   await writeUsers(release);
+  await writeNotifications(release);
+}
+
+/** The receiver has no URL, so its message stays queued, and its long delay keeps the problem open. */
+async function writeNotifications({ control }: RunningRelease): Promise<void> {
+  const [client, id, periodMs, createdAt] = [
+    toClient(control),
+    "test-receiver",
+    3_600_000,
+    Date.now(),
+  ];
+  const reasons = [{ why: "it is down", remedy: "start it" }];
+  const notice: notify.Notice = {
+    id: "test-problem",
+    kind: "node",
+    name: "gone",
+    severity: "error",
+    title: "Node gone is down",
+    reasons,
+    openedAt: createdAt,
+    closedAt: 0,
+  };
+  const notices = JSON.stringify([notice]);
+  await createRecord(client, notify.receiverRecords, "ops", {
+    ...notify.newReceiver,
+    id,
+    periodMs,
+  });
+  await createRecord(client, notify.openProblemRecords, `${id}/node/gone`, {
+    notices,
+    quietMs: periodMs,
+  });
+  await createRecord(client, notify.notificationRecords, `${id}/1`, {
+    id: "test-message",
+    number: 1,
+    createdAt,
+    notices,
+  });
 }
 
 /** `swarmctl user add` needs the users' listener. Nobody has the key, and the leader never contacts the issuer. */

@@ -333,6 +333,13 @@ export const messages: Readonly<Record<string, string>> = {
 2 warnings string repeated`,
   AddLoginRuleRequest: `swarmkit.extension.v1.AddLoginRuleRequest
 1 rule LoginRule`,
+  AddReceiverRequest: `swarmkit.extension.v1.AddReceiverRequest
+1 name string
+2 format string
+3 url string
+4 delay Duration
+5 interval Duration`,
+  AddReceiverResponse: `swarmkit.extension.v1.AddReceiverResponse`,
   AddUserKeyRequest: `swarmkit.extension.v1.AddUserKeyRequest
 1 name string
 2 key_id string
@@ -1201,6 +1208,9 @@ export const messages: Readonly<Record<string, string>> = {
 7 node_labels string map`,
   ListNodesResponse: `docker.swarmkit.v1.ListNodesResponse
 1 nodes Node repeated`,
+  ListReceiversRequest: `swarmkit.extension.v1.ListReceiversRequest`,
+  ListReceiversResponse: `swarmkit.extension.v1.ListReceiversResponse
+1 receivers ReceiverStatus repeated`,
   ListResourcesRequest: `docker.swarmkit.v1.ListResourcesRequest
 1 filters ListResourcesRequestFilters`,
   ListResourcesRequestFilters: `docker.swarmkit.v1.ListResourcesRequest.Filters
@@ -1670,6 +1680,17 @@ export const messages: Readonly<Record<string, string>> = {
 1 service_ids string repeated`,
   RebalanceResponse: `swarmkit.extension.v1.RebalanceResponse
 1 skipped string map`,
+  ReceiverStatus: `swarmkit.extension.v1.ReceiverStatus
+1 name string
+2 format string
+3 delay Duration
+4 interval Duration
+5 state string
+6 since Timestamp
+7 error string
+8 open_problems uint32
+9 queued_messages uint32
+10 dropped_messages uint32`,
   RecoveryKit: `swarmkit.extension.v1.RecoveryKit
 1 variables string map`,
   RefusedChange: `swarmkit.extension.v1.RefusedChange
@@ -1703,6 +1724,9 @@ export const messages: Readonly<Record<string, string>> = {
 1 node_id string
 2 force bool`,
   RemoveNodeResponse: `docker.swarmkit.v1.RemoveNodeResponse`,
+  RemoveReceiverRequest: `swarmkit.extension.v1.RemoveReceiverRequest
+1 name string`,
+  RemoveReceiverResponse: `swarmkit.extension.v1.RemoveReceiverResponse`,
   RemoveResourceRequest: `docker.swarmkit.v1.RemoveResourceRequest
 1 resource_id string`,
   RemoveResourceResponse: `docker.swarmkit.v1.RemoveResourceResponse`,
@@ -2065,6 +2089,9 @@ export const messages: Readonly<Record<string, string>> = {
 1 tasks Task repeated`,
   TasksRequest: `docker.swarmkit.v1.TasksRequest
 1 session_id string`,
+  TestReceiverRequest: `swarmkit.extension.v1.TestReceiverRequest
+1 name string`,
+  TestReceiverResponse: `swarmkit.extension.v1.TestReceiverResponse`,
   Timestamp: `google.protobuf.Timestamp
 1 seconds int64
 2 nanos int32`,

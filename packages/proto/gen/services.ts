@@ -403,6 +403,17 @@ export interface Services {
     /** Blocks until the certificate has been issued or the request has been rejected. */
     readonly NodeCertificateStatus: Method<"NodeCertificateStatusRequest", "NodeCertificateStatusResponse", false, false>;
   };
+  /** Served by the leader. No response or error contains any part of a URL. */
+  readonly Notifications: {
+    /** Adds a receiver without contacting it. Returns ALREADY_EXISTS if the name is taken. */
+    readonly AddReceiver: Method<"AddReceiverRequest", "AddReceiverResponse", false, false>;
+    /** Lists the receivers by name. */
+    readonly ListReceivers: Method<"ListReceiversRequest", "ListReceiversResponse", false, false>;
+    /** Deletes a receiver with its URL and its undelivered messages. */
+    readonly RemoveReceiver: Method<"RemoveReceiverRequest", "RemoveReceiverResponse", false, false>;
+    /** Sends a sample once. Returns FAILED_PRECONDITION unless the receiver accepts it. */
+    readonly TestReceiver: Method<"TestReceiverRequest", "TestReceiverResponse", false, false>;
+  };
   /** A client API, served by the leader. */
   readonly Placements: {
     /** Starts to move tasks to better nodes. A resource of kind swarmkit.ts.rebalance has each service's progress. */
@@ -654,6 +665,10 @@ export interface Rpcs {
   readonly SubscribeLogs: Services["Logs"]["SubscribeLogs"];
   readonly IssueNodeCertificate: Services["NodeCA"]["IssueNodeCertificate"];
   readonly NodeCertificateStatus: Services["NodeCA"]["NodeCertificateStatus"];
+  readonly AddReceiver: Services["Notifications"]["AddReceiver"];
+  readonly ListReceivers: Services["Notifications"]["ListReceivers"];
+  readonly RemoveReceiver: Services["Notifications"]["RemoveReceiver"];
+  readonly TestReceiver: Services["Notifications"]["TestReceiver"];
   readonly Rebalance: Services["Placements"]["Rebalance"];
   readonly PlanChanges: Services["Placements"]["PlanChanges"];
   readonly CommitImage: Services["PushedImages"]["CommitImage"];
@@ -1934,6 +1949,56 @@ export const services: Services = {
       authorization: {
         roles: [],
         insecure: true,
+      },
+    },
+  },
+  Notifications: {
+    AddReceiver: {
+      path: "/swarmkit.extension.v1.Notifications/AddReceiver",
+      request: "AddReceiverRequest",
+      response: "AddReceiverResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    ListReceivers: {
+      path: "/swarmkit.extension.v1.Notifications/ListReceivers",
+      request: "ListReceiversRequest",
+      response: "ListReceiversResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    RemoveReceiver: {
+      path: "/swarmkit.extension.v1.Notifications/RemoveReceiver",
+      request: "RemoveReceiverRequest",
+      response: "RemoveReceiverResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    TestReceiver: {
+      path: "/swarmkit.extension.v1.Notifications/TestReceiver",
+      request: "TestReceiverRequest",
+      response: "TestReceiverResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
       },
     },
   },

@@ -439,6 +439,22 @@ export interface AddLoginRuleRequest extends Message {
   readonly rule?: LoginRule | undefined;
 }
 
+/** A new receiver. */
+export interface AddReceiverRequest extends Message {
+  readonly name: string;
+  /** "json", "slack", "ntfy", "alertmanager" or "heartbeat". */
+  readonly format: string;
+  /** An HTTP or HTTPS URL, which is stored as a secret. */
+  readonly url: string;
+  /** How long a problem must last before it is reported. Not for a heartbeat. Absent for the default. */
+  readonly delay?: Duration | undefined;
+  /** The time between the requests of a heartbeat. Absent for the default. */
+  readonly interval?: Duration | undefined;
+}
+
+/** Empty. */
+export interface AddReceiverResponse extends Message {}
+
 /** Another key of an added user. */
 export interface AddUserKeyRequest extends Message {
   readonly name: string;
@@ -2315,6 +2331,14 @@ export interface ListNodesResponse extends Message {
   readonly nodes: readonly Node[];
 }
 
+/** Empty. */
+export interface ListReceiversRequest extends Message {}
+
+/** The receivers. */
+export interface ListReceiversResponse extends Message {
+  readonly receivers: readonly ReceiverStatus[];
+}
+
 /** Requests a list of resources, optionally filtered. */
 export interface ListResourcesRequest extends Message {
   readonly filters?: ListResourcesRequestFilters | undefined;
@@ -3315,6 +3339,26 @@ export interface RebalanceResponse extends Message {
   readonly skipped: Readonly<Record<string, string>>;
 }
 
+/** A receiver's settings and the state of its deliveries. */
+export interface ReceiverStatus extends Message {
+  readonly name: string;
+  readonly format: string;
+  /** Absent for a heartbeat. */
+  readonly delay?: Duration | undefined;
+  /** Present only for a heartbeat. */
+  readonly interval?: Duration | undefined;
+  /** "new" before the first request, then "ok" or "failing". */
+  readonly state: string;
+  /** When the state began. */
+  readonly since?: Timestamp | undefined;
+  /** Why the latest request failed. */
+  readonly error: string;
+  readonly openProblems: number;
+  readonly queuedMessages: number;
+  /** The messages that the leader has given up on. */
+  readonly droppedMessages: number;
+}
+
 /** Everything that is needed to read the repository. */
 export interface RecoveryKit extends Message {
   readonly variables: Readonly<Record<string, string>>;
@@ -3396,6 +3440,14 @@ export interface RemoveNodeRequest extends Message {
 
 /** An empty response. */
 export interface RemoveNodeResponse extends Message {}
+
+/** Names the receiver. */
+export interface RemoveReceiverRequest extends Message {
+  readonly name: string;
+}
+
+/** Empty. */
+export interface RemoveReceiverResponse extends Message {}
 
 /** Identifies the resource to delete. */
 export interface RemoveResourceRequest extends Message {
@@ -4192,6 +4244,14 @@ export interface TasksRequest extends Message {
   readonly sessionId: string;
 }
 
+/** Names the receiver. */
+export interface TestReceiverRequest extends Message {
+  readonly name: string;
+}
+
+/** Empty. */
+export interface TestReceiverResponse extends Message {}
+
 /** A point in time: seconds since the Unix epoch, and nanoseconds from 0 to 999,999,999. */
 export interface Timestamp extends Message {
   readonly seconds: number;
@@ -4630,6 +4690,8 @@ export interface MessageTypes {
   readonly AddCertificateRequest: AddCertificateRequest;
   readonly AddCertificateResponse: AddCertificateResponse;
   readonly AddLoginRuleRequest: AddLoginRuleRequest;
+  readonly AddReceiverRequest: AddReceiverRequest;
+  readonly AddReceiverResponse: AddReceiverResponse;
   readonly AddUserKeyRequest: AddUserKeyRequest;
   readonly AddUserRequest: AddUserRequest;
   readonly Annotations: Annotations;
@@ -4875,6 +4937,8 @@ export interface MessageTypes {
   readonly ListNodesRequest: ListNodesRequest;
   readonly ListNodesRequestFilters: ListNodesRequestFilters;
   readonly ListNodesResponse: ListNodesResponse;
+  readonly ListReceiversRequest: ListReceiversRequest;
+  readonly ListReceiversResponse: ListReceiversResponse;
   readonly ListResourcesRequest: ListResourcesRequest;
   readonly ListResourcesRequestFilters: ListResourcesRequestFilters;
   readonly ListResourcesResponse: ListResourcesResponse;
@@ -4986,6 +5050,7 @@ export interface MessageTypes {
   readonly RaftpbSnapshotMetadata: RaftpbSnapshotMetadata;
   readonly RebalanceRequest: RebalanceRequest;
   readonly RebalanceResponse: RebalanceResponse;
+  readonly ReceiverStatus: ReceiverStatus;
   readonly RecoveryKit: RecoveryKit;
   readonly RefusedChange: RefusedChange;
   readonly ReleaseResponse: ReleaseResponse;
@@ -5003,6 +5068,8 @@ export interface MessageTypes {
   readonly RemoveNetworkResponse: RemoveNetworkResponse;
   readonly RemoveNodeRequest: RemoveNodeRequest;
   readonly RemoveNodeResponse: RemoveNodeResponse;
+  readonly RemoveReceiverRequest: RemoveReceiverRequest;
+  readonly RemoveReceiverResponse: RemoveReceiverResponse;
   readonly RemoveResourceRequest: RemoveResourceRequest;
   readonly RemoveResourceResponse: RemoveResourceResponse;
   readonly RemoveSecretRequest: RemoveSecretRequest;
@@ -5091,6 +5158,8 @@ export interface MessageTypes {
   readonly TaskUsage: TaskUsage;
   readonly TasksMessage: TasksMessage;
   readonly TasksRequest: TasksRequest;
+  readonly TestReceiverRequest: TestReceiverRequest;
+  readonly TestReceiverResponse: TestReceiverResponse;
   readonly Timestamp: Timestamp;
   readonly Topology: Topology;
   readonly TopologyRequirement: TopologyRequirement;

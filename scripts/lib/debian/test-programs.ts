@@ -39,6 +39,7 @@ const packageOfProgram = {
   pebble: "pebble",
   php: "php-cli php-mysql",
   prometheus: "prometheus",
+  "prometheus-alertmanager": "prometheus-alertmanager",
   promtool: "prometheus",
   psql: "postgresql-client",
   "redis-server": "redis-server",

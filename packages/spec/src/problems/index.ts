@@ -9,7 +9,7 @@ export { explainNowhere } from "./explain-nowhere.ts";
 export type { Reason } from "./explain-placement.ts";
 export { explainFull, explainOverlaps } from "./explain-subnets.ts";
 export { chooseTask, explainTask, type TaskExplanation, type TaskFacts } from "./explain-task.ts";
-export { adviseOnPause } from "./explain-update.ts";
+export { adviseOnPause, explainUpdate } from "./explain-update.ts";
 export { isPending, membershipOf } from "./membership.ts";
 export { type AddressCount, findNetworkUse, type NetworkUse } from "./network-members.ts";
 export { findNodeProblem } from "./node-problem.ts";

@@ -183,6 +183,17 @@ export const nouns: readonly Noun[] = [
     ],
   },
   {
+    name: "notify",
+    aliases: [],
+    summary: "Manage notifications of problems",
+    verbs: [
+      verb("add", async () => (await import("./notify/add.ts")).notifyAdd),
+      verb("ls", async () => (await import("./notify/ls.ts")).notifyLs, "list"),
+      verb("remove", async () => (await import("./notify/remove.ts")).notifyRemove, "rm"),
+      verb("test", async () => (await import("./notify/send-sample.ts")).notifyTest),
+    ],
+  },
+  {
     name: "secret",
     aliases: [],
     summary: "Manage secrets",

@@ -24,6 +24,9 @@ export const commandArguments: Readonly<Record<string, string>> = {
   "login-rule add":
     "shop-ci --kind gitlab --claim project_id=4711 --claim environment=live --allow-bearer-tokens --role viewer",
   "login-rule remove": "ops",
+  "notify add": "--url-file /shop/own.pem team",
+  "notify remove": "team",
+  "notify test": "team",
   "login-rule update": "shop-ci --role viewer",
   "user add": "ci --role deployer --stack shop --expires 90d",
   "user add-key": "ci --expires 90d",

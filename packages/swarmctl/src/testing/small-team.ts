@@ -68,4 +68,21 @@ export const smallTeam: Handlers = {
   UpdateLoginRule: () => ({ rule: pipeline, audience }),
   ListLoginRules: () => ({ rules: [ops, pipeline], audience }),
   RemoveLoginRule: () => ({}),
+  AddReceiver: () => ({}),
+  RemoveReceiver: () => ({}),
+  TestReceiver: () => ({}),
+  ListReceivers: () => ({
+    receivers: [
+      {
+        name: "team",
+        format: "slack",
+        delay: { seconds: 30 },
+        state: "failing",
+        error: "HTTP status 503",
+        openProblems: 1,
+        queuedMessages: 2,
+      },
+      { name: "watchdog", format: "heartbeat", interval: { seconds: 60 }, state: "ok" },
+    ],
+  }),
 };

@@ -32,6 +32,8 @@ export type ResourceType =
   | "log"
   | "network"
   | "node"
+  /** A receiver of notifications. */
+  | "receiver"
   /** The store's `Resource` objects, and the extensions that define their kinds. */
   | "record"
   | "registry"

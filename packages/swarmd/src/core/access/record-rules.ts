@@ -86,6 +86,9 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   user: forAdmins,
   userKey: forAdmins,
   retiredRoot: forAdmins,
+  receiver: forAdmins,
+  openProblem: forAdmins,
+  notification: forAdmins,
 };
 
 const rulesByKind: ReadonlyMap<string, RecordRule> = new Map(

@@ -51,6 +51,7 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
     admission: new AdmissionApi({ store, log, context, wallNow }),
     backups,
     repository: leaderServices.repository,
+    notify: leaderServices.notify,
     control,
     plans: new PlanApi({ store, control, ids, clock }),
     engines: new EngineApi({

@@ -234,6 +234,8 @@ describe("labels", () => {
   });
 });
 
+const adminKinds = words("loginRule notification openProblem receiver retiredRoot user userKey");
+
 describe("records", () => {
   // By kind: the key of a record of the deployer's stack and of another, then who may read and write the first.
   const ofId = ["own", foreign];
@@ -265,9 +267,7 @@ describe("records", () => {
     // image-rules.test.ts covers the owners of images.
     image: [["blog"], "viewer"],
     imageTag: [["blog"], "viewer"],
-    ...Object.fromEntries(
-      words("loginRule retiredRoot user userKey").map((kind) => [kind, [["ci"], ""]]),
-    ),
+    ...Object.fromEntries(adminKinds.map((kind) => [kind, [["ci"], ""]])),
   };
 
   test("every kind is listed", () => {

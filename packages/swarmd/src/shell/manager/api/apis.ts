@@ -8,6 +8,7 @@ import type { ReadView } from "../../../core/store/types.ts";
 import type { AuditLog } from "../audit/audit-log.ts";
 import type { GatewayApi } from "../gateway/gateway-api.ts";
 import type { GatewayStreams } from "../gateway/gateway-streams.ts";
+import type { NotifyApi } from "../notify/notify-api.ts";
 import type { RepositoryApi } from "../repository/repository-api.ts";
 import type { AdmissionApi } from "./admission-api.ts";
 import type { BackupApi } from "./backup-api.ts";
@@ -54,6 +55,7 @@ export interface Apis {
   readonly lists: ListApi;
   readonly logs: LogApi;
   readonly members: MembershipApi;
+  readonly notify: NotifyApi;
   readonly plans: PlanApi;
   readonly repository: RepositoryApi;
   readonly usage: UsageApi;

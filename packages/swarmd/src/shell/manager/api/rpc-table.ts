@@ -77,6 +77,7 @@ import {
 import { judgeLeftovers } from "../../../core/dispatcher/leftovers.ts";
 import { removeImage } from "../../../core/images/pushed-images.ts";
 import { authorOf } from "../../../core/model/author.ts";
+import { listReceivers, removeReceiver } from "../../../core/notify/receivers.ts";
 import { logOut } from "../../../core/users/login.ts";
 import {
   addLoginRule,
@@ -233,6 +234,16 @@ export const rpcTable: RpcTable = {
   RestoreBackup: inTransaction("update", "backup", restoreBackup),
   CancelRestore: inTransaction("update", "backup", cancelRestore),
   ResumeRecovery: inTransaction("update", "backup", resumeRecovery),
+
+  // Notifications.
+  AddReceiver: onLeader("create", "receiver", ({ notify }, request, { caller }) =>
+    notify.add(request, authorOf(caller.principal)),
+  ),
+  ListReceivers: inView("read", "receiver", listReceivers),
+  RemoveReceiver: inTransaction("delete", "receiver", removeReceiver),
+  TestReceiver: onLeader("update", "receiver", ({ notify }, { name }, { signal }) =>
+    notify.test(name, signal),
+  ),
 
   // Users and logins.
   AddUser: onLeader("create", "user", ({ users }, request, call) =>

@@ -9,6 +9,7 @@ import { CertificateOrders } from "../../../core/gateway/certificate-orders.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Prng } from "../../../core/lib/prng.ts";
+import { Notifier } from "../../../core/notify/notifier.ts";
 import type { Commit } from "../../../core/store/types.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
@@ -29,6 +30,7 @@ import { createBackupSaver } from "../backup/scheduled-backups.ts";
 import { CertificateSigner } from "../ca/certificate-signer.ts";
 import { AcmeClient } from "../gateway/acme-client.ts";
 import { CopyService } from "../local-data/copy-service.ts";
+import { NotifyApi } from "../notify/notify-api.ts";
 import type { RepositoryServices } from "../repository/job-context.ts";
 import { RepositoryApi } from "../repository/repository-api.ts";
 import type { ServiceFacts } from "../service-facts.ts";
@@ -67,6 +69,7 @@ export class LeaderServices implements LeaderService {
   readonly usage: UsageApi;
   readonly backups: BackupApi;
   readonly repository: RepositoryApi;
+  readonly notify: NotifyApi;
   readonly #all: readonly LeaderService[];
 
   constructor(options: LeaderServicesOptions) {
@@ -96,6 +99,7 @@ export class LeaderServices implements LeaderService {
     this.backups = new BackupApi({ takeState: options.facts.takeState, wallNow: Date.now });
     const saveState = (): AsyncIterable<Uint8Array> => this.backups.saveUnlocked();
     this.repository = new RepositoryApi({ ...options, callNode: callOverExchange, saveState }, log);
+    this.notify = new NotifyApi({ store, ids, log });
     const services = [dispatcher, logs, copies, this.usage, exchanges, signer, ca, drains];
     this.#all = [...services, ...this.#createRunners(options)];
   }
@@ -133,6 +137,11 @@ export class LeaderServices implements LeaderService {
         options,
         () => new CertificateOrders({ wallNow: Date.now, createKey }),
         (job, signal) => acme.perform(job, signal),
+      ),
+      new JobRunner(
+        options,
+        () => new Notifier({ ids, wallNow: Date.now }),
+        (job, signal) => this.notify.deliver(job, signal),
       ),
     ];
   }

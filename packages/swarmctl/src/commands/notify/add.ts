@@ -1,0 +1,61 @@
+import type { Duration } from "@swarmkit/proto/types";
+import { parseDuration } from "@swarmkit/spec/parse";
+import { usageError } from "../../base/errors.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { choiceFlag } from "../../cli/flags/choice-flag.ts";
+import { parseName } from "../../cli/parse/text.ts";
+import { withOwnRemedy } from "../user/own-remedy.ts";
+
+interface AddFlags {
+  readonly format: string;
+  readonly urlFile: string;
+  readonly delay: Duration;
+  readonly interval: Duration;
+}
+
+const formats = ["json", "slack", "ntfy", "alertmanager", "heartbeat"];
+
+export const notifyAdd: AnyCommand = defineCommand<AddFlags>({
+  summary: "Send the swarm's problems, or a heartbeat, to a URL",
+  argument: { name: "name" },
+  flags: {
+    format: choiceFlag(
+      "what to send (default json)",
+      Object.fromEntries(formats.map((format) => [format, format])),
+    ),
+    urlFile: {
+      kind: "value",
+      placeholder: "file",
+      summary: "file that contains the URL (default standard input)",
+      parse: parseName,
+    },
+    delay: {
+      kind: "value",
+      placeholder: "duration",
+      summary: "how long a problem must last before it is reported (default 30s)",
+      parse: parseDuration,
+    },
+    interval: {
+      kind: "value",
+      placeholder: "duration",
+      summary: "time between the requests of a heartbeat (default 1m)",
+      parse: parseDuration,
+    },
+  },
+  async run(context, { flags, names: [name] }) {
+    const { delay, format = "json", interval, urlFile = "-" } = flags;
+    // The audit log and error messages quote both arguments.
+    if (`${name} ${urlFile}`.includes("://"))
+      throw usageError(
+        "a URL was given on the command line",
+        "the URL is a secret",
+        "pass it on standard input, or in the file that --url-file names",
+      );
+    const url = new TextDecoder().decode(await context.readInput(urlFile, "secret")).trim();
+    await context.client
+      .call("AddReceiver", { name, format, url, delay, interval })
+      .catch(withOwnRemedy("notify add", "notifications"));
+    context.write(`${name}\n`);
+    context.tell(`To check the receiver: swarmctl notify test ${name}\n`);
+  },
+});

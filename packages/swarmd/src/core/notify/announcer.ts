@@ -1,0 +1,166 @@
+// Decides when problems open and close for one receiver. One transaction records the change and queues its message, so
+// a leader change can only restart a delay.
+import type { IdSource } from "../lib/ids.ts";
+import type { Millis } from "../lib/time.ts";
+import { listRecords, putRecord, removeRecord } from "../records/records.ts";
+import type { Batch } from "../store/types.ts";
+import type { Verdict } from "./find-problems.ts";
+import {
+  type Finding,
+  type Notice,
+  notificationRecords,
+  type OpenProblemRecord,
+  openProblemRecords,
+  type ReceiverRecord,
+  readNotices,
+} from "./records.ts";
+
+/** At these limits, further changes wait until there is room. */
+export const queuedMessagesMax = 50;
+const openProblemsMax = 500;
+const noticesPerMessageMax = 50;
+const reasonsMax = 3;
+const textLengthMax = 400;
+/** A problem that returns within this time is flapping, and must then be absent for longer before it closes. */
+const flappingMs = 60 * 60_000;
+const flappingFactor = 4;
+
+interface Times {
+  readonly now: Millis;
+  readonly wallNow: Millis;
+}
+
+export class Announcer {
+  readonly #prefix: string;
+  readonly #delayMs: Millis;
+  readonly #ids: IdSource;
+  /** Problems that are not open yet. A short absence does not restart their delay. */
+  readonly #candidates = new Map<string, { readonly firstAt: Millis; readonly lastAt: Millis }>();
+  readonly #absentSince = new Map<string, Millis>();
+  readonly #closed = new Map<string, { readonly at: Millis; readonly quietMs: Millis }>();
+  #groupEndsAt: Millis | undefined;
+
+  constructor({ id, periodMs }: ReceiverRecord, ids: IdSource) {
+    this.#prefix = `${id}/`;
+    this.#delayMs = periodMs;
+    this.#ids = ids;
+  }
+
+  update(verdicts: ReadonlyMap<string, Verdict>, store: Batch, times: Times): void {
+    const { now } = times;
+    const stored = [...listRecords(store, openProblemRecords, this.#prefix)];
+    const open = new Map(stored.map(([key, record]) => [key.slice(this.#prefix.length), record]));
+    const closing = [...open].filter(([key, { quietMs }]) =>
+      this.#isOver(key, verdicts.has(key), quietMs, now),
+    );
+    const opening = this.#findDue(verdicts, open, now).slice(
+      0,
+      Math.max(0, openProblemsMax - open.size),
+    );
+    for (const [key, { at }] of this.#closed) if (now - at > flappingMs) this.#closed.delete(key);
+    if (closing.length + opening.length === 0) {
+      this.#groupEndsAt = undefined;
+      return;
+    }
+    // Problems with a common cause rarely begin in the same second.
+    this.#groupEndsAt ??= now + this.#delayMs / 3;
+    if (now < this.#groupEndsAt) return;
+    const opened = opening.slice(0, noticesPerMessageMax);
+    const closed = closing.slice(0, noticesPerMessageMax - opened.length);
+    if (this.#queue(opened, closed, store, times)) this.#groupEndsAt = undefined;
+  }
+
+  #isOver(key: string, isPresent: boolean, quietMs: Millis, now: Millis): boolean {
+    if (isPresent) this.#absentSince.delete(key);
+    else if (!this.#absentSince.has(key)) this.#absentSince.set(key, now);
+    return !isPresent && now - (this.#absentSince.get(key) ?? now) >= quietMs;
+  }
+
+  #findDue(
+    verdicts: ReadonlyMap<string, Verdict>,
+    open: ReadonlyMap<string, unknown>,
+    now: Millis,
+  ): readonly (readonly [string, Finding])[] {
+    const due: [string, Finding][] = [];
+    for (const [key, verdict] of verdicts) {
+      if (verdict === "undecided" || open.has(key)) continue;
+      const firstAt = this.#candidates.get(key)?.firstAt ?? now;
+      this.#candidates.set(key, { firstAt, lastAt: now });
+      if (now - firstAt >= this.#delayMs) due.push([key, verdict]);
+    }
+    for (const [key, { lastAt }] of this.#candidates)
+      if (open.has(key) || now - lastAt >= this.#delayMs) this.#candidates.delete(key);
+    return due;
+  }
+
+  /** Returns false if the queue is full. */
+  #queue(
+    opening: readonly (readonly [string, Finding])[],
+    closing: readonly (readonly [string, OpenProblemRecord])[],
+    store: Batch,
+    { now, wallNow }: Times,
+  ): boolean {
+    const queued = [...listRecords(store, notificationRecords, this.#prefix).values()];
+    if (queued.length >= queuedMessagesMax) return false;
+    store.update((tx) => {
+      const notices: Notice[] = [];
+      for (const [key, finding] of opening) {
+        const notice = toNotice(finding, this.#ids(), wallNow);
+        const earlierMs = this.#closed.get(key)?.quietMs ?? 0;
+        const quietMs = Math.max(
+          2 * this.#delayMs,
+          Math.min(flappingFactor * earlierMs, flappingMs),
+        );
+        putRecord(tx, openProblemRecords, this.#prefix + key, {
+          notices: JSON.stringify([notice]),
+          quietMs,
+        });
+        notices.push(notice);
+      }
+      for (const [key, record] of closing) {
+        removeRecord(tx, openProblemRecords, this.#prefix + key);
+        this.#absentSince.delete(key);
+        this.#closed.set(key, { at: now, quietMs: record.quietMs });
+        // The clock of the leader that opened the problem may have been ahead.
+        for (const notice of readNotices(record))
+          notices.push({ ...notice, closedAt: Math.max(wallNow, notice.openedAt) });
+      }
+      const number = Math.max(0, ...queued.map((message) => message.number)) + 1;
+      const message = {
+        id: this.#ids(),
+        number,
+        createdAt: wallNow,
+        notices: JSON.stringify(notices),
+      };
+      putRecord(tx, notificationRecords, this.#prefix + number, message);
+    });
+    return true;
+  }
+}
+
+function toNotice(
+  { kind, name, reasons, severity, title }: Finding,
+  id: string,
+  openedAt: Millis,
+): Notice {
+  const kept = reasons
+    .slice(0, reasonsMax)
+    .map(({ remedy, why }) => ({ why: shorten(why), remedy: shorten(remedy) }));
+  return {
+    id,
+    kind,
+    name: shorten(name),
+    severity,
+    title: shorten(title),
+    reasons: kept,
+    openedAt,
+    closedAt: 0,
+  };
+}
+
+export function shorten(text: string, lengthMax: number = textLengthMax): string {
+  // The cut must not leave half of a surrogate pair.
+  return text.length <= lengthMax
+    ? text
+    : `${text.slice(0, lengthMax - 1).replace(/\p{Cs}$/u, "")}…`;
+}

@@ -1,0 +1,256 @@
+// Chooses the problems to report, and their keys. The words come from `@swarmkit/spec/problems`, as in the UIs.
+import type { Node, Service, Task } from "@swarmkit/proto/types";
+import { isGlobal, isTerminal, isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
+import { autoscaleRecords } from "@swarmkit/spec/autoscale";
+import {
+  backupRecordKinds,
+  findBackupProblems,
+  readBackupRecords,
+  swarmKey,
+} from "@swarmkit/spec/backups";
+import { backupKey, backupRecords } from "@swarmkit/spec/local-data";
+import { backupIntervalPolicy, readPolicy } from "@swarmkit/spec/policies";
+import {
+  compareTrouble,
+  describeProblems,
+  explainMissedSnapshot,
+  explainUpdate,
+  findHealth,
+  findNodeProblem,
+  findServiceProblem,
+  hasPortProblem,
+  type Reason,
+  type SlotField,
+  type SlotState,
+  type Surroundings,
+  toBackupProblem,
+  toCounts,
+  toSlotState,
+} from "@swarmkit/spec/problems";
+import { findHoldReason, isCronJob, ownerIdOf, revisionRecords } from "@swarmkit/spec/releases";
+import { nameSome, newestFirst } from "@swarmkit/spec/text";
+import { describeGateway } from "../gateway/gateway-status.ts";
+import type { Millis } from "../lib/time.ts";
+import { findRecord, listRecords } from "../records/records.ts";
+import { listRuns } from "../records/runs.ts";
+import { findCluster } from "../store/find-cluster.ts";
+import type { ReadView } from "../store/types.ts";
+import type { Finding } from "./records.ts";
+
+/** An undecided problem neither opens nor closes. */
+export type Verdict = Finding | "undecided";
+/** By the problem's key. */
+export type Verdicts = Readonly<Record<string, Verdict | undefined>>;
+
+/** Reads one state of the swarm, at one time. */
+export class ProblemFinder {
+  /** A measure of the work done so far. */
+  visitedCount = 0;
+  readonly #view: ReadView;
+  readonly #now: Millis;
+  #cache: Surroundings | undefined;
+
+  constructor(view: ReadView, wallNow: Millis) {
+    this.#view = view;
+    this.#now = wallNow;
+  }
+
+  ofNode(id: string): Verdicts {
+    const node = this.#view.get("node", id);
+    const problem = node && findNodeProblem(node);
+    const [lost, warning] = [`node/${id}`, `node-warning/${id}`];
+    if (node === undefined || node.status.state === "READY" || node.status.state === "UNKNOWN") {
+      // Every node is UNKNOWN for a moment after a leader election.
+      const unknown = node?.status.state === "UNKNOWN" ? "undecided" : undefined;
+      return { [lost]: unknown, [warning]: problem ?? unknown };
+    }
+    // A node that was drained first is down for maintenance.
+    if (problem?.severity !== "error") return { [lost]: "undecided", [warning]: "undecided" };
+    const tasks = this.#findTasks({ by: "node", nodeId: id }).filter(
+      ({ serviceId, status }) => serviceId !== "" && !isTerminal(status.state),
+    );
+    const names = [...new Set(tasks.map(({ serviceAnnotations }) => serviceAnnotations.name))];
+    const affected = {
+      why: `it had ${tasks.length} ${tasks.length === 1 ? "task" : "tasks"} of ${nameSome(names.sort())}`,
+      remedy: "run 'swarmctl service ls' to see whether other nodes have taken over",
+    };
+    const reasons = [...problem.reasons, ...(tasks.length > 0 ? [affected] : [])];
+    return { [lost]: { ...problem, kind: "node", reasons }, [warning]: "undecided" };
+  }
+
+  /** A run is reported as part of its owner. */
+  ofService(id: string): Verdicts {
+    const service = this.#view.get("service", id);
+    if (service === undefined || ownerIdOf(service.spec) !== undefined) return {};
+    if (isCronJob(service.spec)) return { [`cron/${id}`]: this.#judgeRuns(service) };
+    const release = this.#judgeRelease(service);
+    // The failing tasks of a failed release are not a second problem.
+    const isCovered =
+      typeof release === "object" && service.updateStatus?.state !== "ROLLBACK_COMPLETED";
+    return {
+      [`release/${id}`]: release,
+      [`service/${id}`]: isCovered ? "undecided" : this.#judgeTasks(service),
+    };
+  }
+
+  ofBackups(): Verdicts {
+    const verdicts: Record<string, Verdict> = {};
+    for (const found of findBackupProblems(this.#readBackups(), this.#now)) {
+      // A failed backup becomes overdue, which is still the same problem.
+      const code = found.code === "backup-overdue" ? "backup-failed" : found.code;
+      verdicts[`${code}/${found.name}`] = toBackupProblem(found);
+    }
+    const cluster = findCluster(this.#view);
+    const error = findRecord(this.#view, backupRecords, backupKey)?.error;
+    if (error && cluster && Number.isFinite(readPolicy(backupIntervalPolicy, cluster.spec))) {
+      const title = "The leader cannot save the swarm's state";
+      verdicts["snapshot"] = warn("backup", swarmKey, title, explainMissedSnapshot(error));
+    }
+    return verdicts;
+  }
+
+  ofCertificates(): Verdicts {
+    const verdicts: Record<string, Verdict> = {};
+    const { certificates, serviceId } = describeGateway(this.#view, this.#now);
+    for (const certificate of serviceId === "" ? [] : certificates) {
+      const { id, name } = certificate;
+      const [why] = describeProblems([certificate], this.#now);
+      if (why === undefined) continue;
+      const reason = { why, remedy: "see 'swarmctl gateway status'" };
+      verdicts[`certificate/${id}`] = warn(
+        "certificate",
+        name,
+        `Certificate ${name} needs attention`,
+        reason,
+      );
+    }
+    return verdicts;
+  }
+
+  #judgeTasks(service: Service): Verdict | undefined {
+    const { id, spec } = service;
+    const objects = this.#surroundings;
+    const [nodes, nowMs] = [objects.nodes, this.#now];
+    const tasks = this.#findTasks({ by: "service", serviceId: id });
+    const slots = [
+      ...Map.groupBy(tasks, ({ nodeId, slot }) => (isGlobal(spec) ? nodeId : slot)).values(),
+    ].flatMap((siblings) => toSlotState(siblings, { service, nodes, nowMs }) ?? []);
+    const sums: Partial<Record<SlotField, number>> = {};
+    for (const [field, count] of slots.flatMap(({ counts }) => Object.entries(counts)))
+      sums[field as SlotField] = (sums[field as SlotField] ?? 0) + count;
+    const counts = toCounts(spec, sums);
+    const row = { counts, health: findHealth(service, counts, sums) };
+    const troubled = slots.filter(({ rank }) => rank >= 0).sort(compareTrouble);
+    const own = troubled.find((slot) => !isStranded(slot, nodes));
+    // The pause of an update is either a failed release or intended.
+    const unpaused = { ...service, updateStatus: undefined };
+    const problem = findServiceProblem(unpaused, {
+      row,
+      worst: own ?? troubled[0],
+      objects,
+      nowMs,
+    });
+    if (problem === undefined) return undefined;
+    const isOfLostNode =
+      problem.taskId === ""
+        ? counts.desired === 0 && slots.some((slot) => isStranded(slot, nodes))
+        : own === undefined;
+    return isOfLostNode ? "undecided" : problem;
+  }
+
+  /** A failed release stays open until another one has succeeded. */
+  #judgeRelease(service: Service): Verdict | undefined {
+    const { id, spec, updateStatus } = service;
+    const hold = findHoldReason(service);
+    const isPaused = isUpdatePaused(service);
+    const hasFailed = isPaused
+      ? hold === undefined || hold.endsWith("-failed")
+      : updateStatus?.state.startsWith("ROLLBACK") && wasRolledBackAutomatically(this.#view, id);
+    if (!hasFailed) return isPaused || isUpdateUnderWay(service) ? "undecided" : undefined;
+    const { name } = spec.annotations;
+    const tasks = this.#findTasks({ by: "service", serviceId: id });
+    const title = `The update of ${name} ${isPaused ? "is paused" : "was rolled back"}`;
+    return {
+      kind: "release",
+      name,
+      severity: "error",
+      title,
+      reasons: explainUpdate(service, tasks, this.#now),
+    };
+  }
+
+  /** A failed run stays open until another one has succeeded. */
+  #judgeRuns({ id, spec }: Service): Verdict | undefined {
+    const { name } = spec.annotations;
+    const runs = listRuns(this.#view, id);
+    const ended = runs.find(({ result }) => result !== "running" && result !== "replaced");
+    const run = ended === undefined || ended.result === "succeeded" ? runs[0] : ended;
+    if (run === undefined || run.result === "succeeded") return undefined;
+    const job = this.#view.get("service", run.serviceId);
+    // Without its marker, a run is explained even if it is not the latest.
+    const annotations = { ...spec.annotations, name: run.name, labels: {} };
+    const found = job && this.#judgeTasks({ ...job, spec: { ...job.spec, annotations } });
+    if (run !== ended) return typeof found === "object" ? { ...found, kind: "cron", name } : found;
+    const reason = {
+      why: run.error || run.result,
+      remedy: `run 'swarmctl job logs ${name}' to see its output`,
+    };
+    const reasons = typeof found === "object" ? found.reasons : [reason];
+    return {
+      kind: "cron",
+      name,
+      severity: "error",
+      title: `Run ${run.name} of ${name} has failed`,
+      reasons,
+    };
+  }
+
+  #findTasks(
+    query: { by: "node"; nodeId: string } | { by: "service"; serviceId: string },
+  ): readonly Task[] {
+    const tasks = this.#view.find("task", query);
+    this.visitedCount += tasks.length;
+    return tasks;
+  }
+
+  #readBackups(): ReturnType<typeof readBackupRecords> {
+    return readBackupRecords(
+      backupRecordKinds.flatMap(({ namePrefix: prefix }) =>
+        this.#view.find("resource", { by: "name-prefix", prefix }),
+      ),
+    );
+  }
+
+  get #surroundings(): Surroundings {
+    if (this.#cache !== undefined) return this.#cache;
+    const nodes = this.#view.find("node", { by: "all" });
+    this.#cache = {
+      nodes: new Map(nodes.map((node) => [node.id, node])),
+      sortedNodes: nodes,
+      nodesWithPortProblems: nodes.filter(hasPortProblem),
+      backups: this.#readBackups(),
+      autoscaling: listRecords(this.#view, autoscaleRecords),
+      findLatestRunId: () => "",
+    };
+    return this.#cache;
+  }
+}
+
+/** Whether the slot last ran on a lost node, whose own problem covers it. */
+function isStranded({ siblings }: SlotState, nodes: ReadonlyMap<string, Node>): boolean {
+  const [last] = siblings.filter(({ nodeId }) => nodeId !== "").sort(newestFirst);
+  const node = nodes.get(last?.nodeId ?? "");
+  return node?.status.state === "DOWN" && node.spec.availability !== "DRAIN";
+}
+
+function wasRolledBackAutomatically(view: ReadView, serviceId: string): boolean {
+  const revisions = [...listRecords(view, revisionRecords, `${serviceId}/`).values()];
+  return (
+    revisions.sort((left, right) => right.number - left.number)[0]?.nextCause ===
+    "automatic rollback"
+  );
+}
+
+function warn(kind: Finding["kind"], name: string, title: string, reason: Reason): Finding {
+  return { kind, name, severity: "warning", title, reasons: [reason] };
+}

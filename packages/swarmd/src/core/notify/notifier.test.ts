@@ -1,0 +1,286 @@
+import { getCodec } from "@swarmkit/proto";
+import { describe, expect, test } from "vitest";
+import { aNode, aService, aTask } from "../../testing/builders.ts";
+import { ComponentHarness, type Participant } from "../../testing/component-harness.ts";
+import { countingIds } from "../../testing/orchestration-world.ts";
+import { createPrng } from "../lib/prng.ts";
+import type { JobWorld } from "../store/job-planner.ts";
+import type { Batch } from "../store/types.ts";
+import { queuedMessagesMax } from "./announcer.ts";
+import { type Delivery, messageAgeMsMax } from "./courier.ts";
+import { Notifier } from "./notifier.ts";
+import { addReceiver, listReceivers, removeReceiver } from "./receivers.ts";
+
+const minuteMs = 60_000;
+
+/** Commits, results and leader changes happen only when a test asks for them. */
+class World {
+  readonly harness: ComponentHarness;
+  /** The requests that have reached their receivers, including repetitions. */
+  readonly received: Delivery[] = [];
+  readonly #ids = countingIds("id-");
+  running: Delivery[] = [];
+  notifier!: Notifier;
+
+  constructor(nodeCount: number, ...formats: readonly string[]) {
+    this.harness = new ComponentHarness([this.#elect()]);
+    this.harness.start();
+    for (let index = 0; index < nodeCount; index += 1)
+      this.harness.create("node", aNode({ id: `n${index}` }));
+    for (const format of formats) this.add(format);
+  }
+
+  add(format: string): void {
+    const request = getCodec("AddReceiverRequest").create({ name: format, format, url: "url" });
+    this.harness.change((tx) => addReceiver(request, tx, { ids: this.#ids, now: 0 }));
+  }
+
+  setNode(index: number, state: "READY" | "DOWN" | "UNKNOWN"): void {
+    this.harness.patch("node", `n${index}`, { status: aNode({ status: { state } }).status });
+  }
+
+  changeLeader(survivingCount: number): void {
+    this.running = [];
+    this.harness.changeLeader([this.#elect()], survivingCount);
+  }
+
+  tick(spanMs: number): void {
+    this.harness.advance(spanMs);
+    if ((this.notifier.nextDeadline() ?? Infinity) <= this.harness.now)
+      this.harness.batch((store) => this.#call(store, (world) => this.notifier.tick(world)));
+  }
+
+  finish(job: Delivery, error = ""): void {
+    this.running = this.running.filter((other) => other !== job);
+    if (error === "") this.received.push(job);
+    this.harness.batch((store) =>
+      this.#call(store, (world) => this.notifier.finished(job, { error }, world)),
+    );
+  }
+
+  /** `answer` returns a request's error, or undefined to leave it unanswered. */
+  run(
+    spanMs: number,
+    answer: (job: Delivery) => string | undefined = () => "",
+    stepMs = 5000,
+  ): void {
+    for (let left = spanMs; left > 0; left -= stepMs) {
+      this.tick(stepMs);
+      this.harness.settle();
+      for (const job of this.running) {
+        const error = answer(job);
+        if (error !== undefined) this.finish(job, error);
+      }
+      this.harness.settle();
+    }
+  }
+
+  messages(format = "json"): readonly Delivery[] {
+    return this.received.filter(
+      ({ messageId, receiver }) => receiver.format === format && messageId !== "",
+    );
+  }
+
+  summary(): readonly string[] {
+    return this.messages().map(({ notices }) =>
+      notices.map(({ closedAt, name }) => (closedAt ? "-" : "+") + name).join(" "),
+    );
+  }
+
+  status(name: string): object | undefined {
+    const listed = listReceivers({}, this.harness.view);
+    return listed.ok ? listed.value.receivers.find((one) => one.name === name) : undefined;
+  }
+
+  #call(store: Batch, step: (world: JobWorld) => readonly Delivery[]): void {
+    this.running.push(...step({ committed: this.harness.view, store, now: this.harness.now }));
+  }
+
+  #elect(): Participant {
+    const notifier = new Notifier({ ids: this.#ids, wallNow: () => this.harness.now });
+    this.notifier = notifier;
+    return {
+      start: (store) => this.#call(store, (world) => notifier.start(world)),
+      handle: (commit, store) => {
+        if (commit.events.some((event) => notifier.concerns(event)))
+          this.#call(store, (world) => notifier.handle(commit, world));
+      },
+      tick: () => undefined,
+      nextDeadline: () => undefined,
+    };
+  }
+}
+
+describe("with random faults and leader changes", () => {
+  test.each(Array.from({ length: 25 }, (_, seed) => seed))(
+    "seed %i: every problem opens once and closes once",
+    (seed) => {
+      const random = createPrng(seed);
+      const below = (count: number): number => Math.floor(random() * count);
+      const world = new World(4, "json", "alertmanager");
+      const { harness } = world;
+      let changeCount = 0;
+      for (let step = 0; step < 1500; step += 1) {
+        const [dice, job] = [random(), world.running[below(2)]];
+        if (dice < 0.03)
+          world.setNode(below(4), (["READY", "DOWN", "UNKNOWN"] as const)[below(3)] ?? "READY");
+        else if (dice < (harness.inFlightCount > 0 ? 0.2 : 0.035)) {
+          // A request may arrive although its leader never learns the result.
+          world.received.push(...world.running.filter(() => random() < 0.5));
+          world.changeLeader(below(harness.inFlightCount + 1));
+          changeCount += 1;
+        } else if (dice < 0.45) harness.commitNext();
+        else if (dice < 0.6 && job) world.finish(job, random() < 0.4 ? "down" : "");
+        else world.tick(below(8000));
+      }
+      world.setNode(0, "DOWN");
+      world.run(15 * minuteMs);
+      expect(
+        world
+          .summary()
+          .join(" ")
+          .match(/[+-]n0/g)
+          ?.at(-1),
+      ).toBe("+n0");
+      for (let index = 0; index < 4; index += 1) world.setNode(index, "READY");
+      world.run(90 * minuteMs, undefined, 30_000);
+      for (const format of ["json", "alertmanager"]) {
+        const all = world.messages(format);
+        const unique = all.filter(
+          ({ messageId }, index) => messageId !== all[index - 1]?.messageId,
+        );
+        expect(all.length - unique.length).toBeLessThanOrEqual(changeCount);
+        const open = new Map<string, string>();
+        for (const { closedAt, id, name } of unique.flatMap(({ notices }) => notices)) {
+          expect(open.get(name)).toBe(closedAt === 0 ? undefined : id);
+          if (closedAt === 0) open.set(name, id);
+          else open.delete(name);
+        }
+        expect(new Set(unique.map(({ messageId }) => messageId)).size).toBe(unique.length);
+        expect(open.size).toBe(0);
+        expect(world.status(format)).toMatchObject({
+          state: "ok",
+          openProblems: 0,
+          queuedMessages: 0,
+        });
+      }
+    },
+  );
+});
+
+test("a short problem is not reported, and problems that begin together share a message", () => {
+  const world = new World(3, "json");
+  world.setNode(0, "DOWN");
+  world.run(20_000);
+  world.setNode(0, "READY");
+  world.run(minuteMs);
+  world.setNode(1, "DOWN");
+  world.run(5000);
+  world.setNode(2, "DOWN");
+  world.run(minuteMs);
+  expect(world.summary()).toEqual(["+n1 +n2"]);
+});
+
+test("a node that flaps for a day causes few messages", () => {
+  const world = new World(1, "json");
+  for (let round = 0; round < 144; round += 1) {
+    world.setNode(0, round % 2 === 0 ? "DOWN" : "READY");
+    world.run(10 * minuteMs, undefined, 30_000);
+  }
+  expect(world.summary()).toEqual(["+n0", "-n0", "+n0", "-n0", "+n0"]);
+});
+
+test("a lost node covers the services that wait for it, until it is removed", () => {
+  const world = new World(1, "json");
+  const createdAt = world.harness.now;
+  const ids = Array.from({ length: 50 }, (_, index) => `s${index}`);
+  for (const id of ids) {
+    world.harness.create("service", aService({ id, spec: { annotations: { name: id } } }));
+    world.harness.create(
+      "task",
+      aTask({
+        id: `${id}-old`,
+        serviceId: id,
+        nodeId: "n0",
+        desiredState: "SHUTDOWN",
+        status: { state: "RUNNING" },
+      }),
+    );
+    world.harness.advance(1);
+    world.harness.create(
+      "task",
+      aTask({
+        id: `${id}-new`,
+        serviceId: id,
+        status: { state: "PENDING", err: "no suitable node" },
+      }),
+    );
+  }
+  world.setNode(0, "DOWN");
+  world.run(5 * minuteMs);
+  expect(world.summary()).toEqual(["+n0"]);
+  expect(world.messages()[0]?.notices[0]?.openedAt).toBeLessThanOrEqual(createdAt + minuteMs);
+  world.harness.remove("node", "n0");
+  world.run(5 * minuteMs);
+  expect(
+    world
+      .summary()
+      .slice(1)
+      .map((line) => line.split(" ").length),
+  ).toEqual([50, 1]);
+});
+
+test("a dead receiver has a bounded backlog and bounded retries, and delays no other", () => {
+  const count = queuedMessagesMax + 5;
+  const world = new World(count, "json", "slack", "ntfy");
+  let attemptCount = 0;
+  const answer = ({ receiver: { format } }: Delivery): string | undefined => {
+    attemptCount += Number(format === "slack");
+    return { json: "", slack: "down" }[format as string];
+  };
+  for (let index = 0; index < count; index += 1) {
+    world.setNode(index, "DOWN");
+    world.run(minuteMs, answer, 10_000);
+  }
+  expect(world.messages()).toHaveLength(count);
+  expect(attemptCount).toBeLessThan(25);
+  expect(world.status("slack")).toMatchObject({
+    state: "failing",
+    error: "down",
+    queuedMessages: queuedMessagesMax,
+  });
+  world.tick(messageAgeMsMax);
+  world.run(20 * minuteMs, answer, 20_000);
+  expect(world.status("slack")).toMatchObject({ droppedMessages: queuedMessagesMax });
+});
+
+test("Alertmanager's alerts and the heartbeat repeat every minute, without writes", () => {
+  const world = new World(1, "alertmanager", "heartbeat");
+  world.setNode(0, "DOWN");
+  world.run(2 * minuteMs);
+  const [before, commitCount] = [world.received.length, world.harness.commits.length];
+  world.run(10 * minuteMs);
+  const sent = world.received
+    .slice(before)
+    .map(({ notices, receiver }) => `${receiver.format} ${notices.length}`);
+  expect(sent.sort()).toEqual([
+    ...Array(10).fill("alertmanager 1"),
+    ...Array(10).fill("heartbeat 0"),
+  ]);
+  expect(world.harness.commits).toHaveLength(commitCount);
+});
+
+test("after the last receiver is removed, no record, secret or deadline remains", () => {
+  const world = new World(1, "json");
+  world.setNode(0, "DOWN");
+  world.run(minuteMs, () => "down");
+  expect(world.status("json")).toMatchObject({ openProblems: 1, queuedMessages: 1 });
+  world.harness.change((tx) => removeReceiver({ name: "JSON" }, tx));
+  const { view } = world.harness;
+  expect([view.count("resource"), view.count("secret"), world.notifier.nextDeadline()]).toEqual([
+    0,
+    0,
+    undefined,
+  ]);
+  expect(world.notifier.concerns({ table: "task", kind: "create", object: aTask() })).toBe(false);
+});

@@ -1,0 +1,107 @@
+// Tells the receivers when problems open and close. Reads nodes, services, tasks and records, and writes only the
+// records in records.ts. Without a receiver, it has no deadline and ignores all other events.
+import type { RecordKind } from "@swarmkit/spec/records";
+import type { IdSource } from "../lib/ids.ts";
+import { earliest, type Millis } from "../lib/time.ts";
+import { changedKey, listRecords, removeRecord } from "../records/records.ts";
+import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
+import type { Commit, StoreEvent } from "../store/types.ts";
+import { Announcer } from "./announcer.ts";
+import { Courier, type Delivery, type DeliveryResult } from "./courier.ts";
+import { ProblemScan } from "./problem-scan.ts";
+import { periodMsMin } from "./receivers.ts";
+import { notificationRecords, openProblemRecords, receiverRecords } from "./records.ts";
+
+const roundIntervalMsMax = 5000;
+const stepPauseMs = 20;
+
+export interface NotifierOptions {
+  readonly ids: IdSource;
+  readonly wallNow: () => Millis;
+}
+
+export class Notifier implements JobPlanner<Delivery, DeliveryResult> {
+  readonly #options: NotifierOptions;
+  /** By receiver ID. A heartbeat has no announcer. */
+  readonly #couriers = new Map<string, Courier>();
+  readonly #announcers = new Map<string, Announcer>();
+  #scan: ProblemScan | undefined;
+  #scanAt: Millis = 0;
+  #roundIntervalMs = roundIntervalMsMax;
+
+  constructor(options: NotifierOptions) {
+    this.#options = options;
+  }
+
+  concerns(event: StoreEvent): boolean {
+    return this.#scan !== undefined || changedKey(event, receiverRecords) !== undefined;
+  }
+
+  start(world: JobWorld): readonly Delivery[] {
+    this.#loadReceivers(world);
+    return this.#deliver(world);
+  }
+
+  handle({ events }: Commit, world: JobWorld): readonly Delivery[] {
+    for (const event of events) this.#scan?.mark(event, world.committed);
+    if (events.some((event) => event.kind !== "update" && changedKey(event, receiverRecords)))
+      this.#loadReceivers(world);
+    const isDue = (event: StoreEvent): unknown =>
+      changedKey(event, receiverRecords) ?? changedKey(event, notificationRecords);
+    return events.some(isDue) ? this.#deliver(world) : [];
+  }
+
+  tick(world: JobWorld): readonly Delivery[] {
+    const { committed, now, store } = world;
+    if (this.#scan !== undefined && now >= this.#scanAt) {
+      const wallNow = Math.floor(this.#options.wallNow());
+      const verdicts = this.#scan.step(committed, now, wallNow);
+      this.#scanAt = now + (verdicts === undefined ? stepPauseMs : this.#roundIntervalMs);
+      if (verdicts === undefined) return [];
+      for (const announcer of this.#announcers.values())
+        announcer.update(verdicts, store, { now, wallNow });
+    }
+    return this.#deliver(world);
+  }
+
+  finished(job: Delivery, result: DeliveryResult, world: JobWorld): readonly Delivery[] {
+    this.#couriers
+      .get(job.receiver.id)
+      ?.finish(job, result, world, Math.floor(this.#options.wallNow()));
+    return this.#deliver(world);
+  }
+
+  nextDeadline(): Millis | undefined {
+    return earliest([
+      this.#scan && this.#scanAt,
+      ...[...this.#couriers.values()].map(({ dueAt }) => dueAt),
+    ]);
+  }
+
+  #deliver(world: JobWorld): readonly Delivery[] {
+    return [...this.#couriers.values()].flatMap((courier) => courier.next(world));
+  }
+
+  #loadReceivers({ committed, store }: JobWorld): void {
+    const receivers = listRecords(committed, receiverRecords);
+    const ids = new Set([...receivers.values()].map(({ id }) => id));
+    for (const byId of [this.#couriers, this.#announcers])
+      for (const id of byId.keys()) if (!ids.has(id)) byId.delete(id);
+    this.#roundIntervalMs = roundIntervalMsMax;
+    for (const [name, receiver] of receivers) {
+      const { format, id, periodMs } = receiver;
+      if (!this.#couriers.has(id)) this.#couriers.set(id, new Courier(name, receiver));
+      if (format === "heartbeat") continue;
+      if (!this.#announcers.has(id))
+        this.#announcers.set(id, new Announcer(receiver, this.#options.ids));
+      this.#roundIntervalMs = Math.min(this.#roundIntervalMs, Math.max(periodMs, periodMsMin) / 3);
+    }
+    this.#scan = this.#announcers.size === 0 ? undefined : (this.#scan ?? new ProblemScan());
+    const removeOrphans = <T>(kind: RecordKind<T>): void => {
+      for (const key of listRecords(store, kind).keys())
+        if (!ids.has(key.split("/")[0] ?? "")) store.update((tx) => removeRecord(tx, kind, key));
+    };
+    removeOrphans(openProblemRecords);
+    removeOrphans(notificationRecords);
+  }
+}

@@ -1,0 +1,99 @@
+// The stored state of notifications. Each receiver has its own open problems and messages, so it never hears that a
+// problem has closed without having heard of it. Times are Unix milliseconds.
+import { resourceKinds } from "@swarmkit/spec/labels";
+import type { Reason } from "@swarmkit/spec/problems";
+import { defineRecordKind, type RecordKind } from "@swarmkit/spec/records";
+
+export const formats = ["json", "slack", "ntfy", "alertmanager", "heartbeat"] as const;
+export type Format = (typeof formats)[number];
+
+/** Keyed by name. The URL is in the internal secret `urlSecretOf(id)`. */
+export interface ReceiverRecord {
+  /** Tells the receiver from an earlier one with the same name. */
+  readonly id: string;
+  readonly format: Format;
+  /** The delay of messages, or the interval of a heartbeat. */
+  readonly periodMs: number;
+  readonly state: "new" | "ok" | "failing";
+  readonly since: number;
+  readonly error: string;
+  readonly dropped: number;
+}
+
+export const newReceiver: ReceiverRecord = {
+  id: "",
+  format: "json",
+  periodMs: 30_000,
+  state: "new",
+  since: 0,
+  error: "",
+  dropped: 0,
+};
+
+export const receiverRecords: RecordKind<ReceiverRecord> = defineRecordKind(
+  resourceKinds.receiver,
+  "The receivers of notifications",
+  newReceiver,
+);
+
+export function urlSecretOf(receiverId: string): string {
+  return `${resourceKinds.receiver}/${receiverId}`;
+}
+
+/** A problem as the UIs explain it. */
+export interface Finding {
+  readonly kind: "service" | "release" | "cron" | "node" | "backup" | "certificate" | "test";
+  readonly name: string;
+  readonly severity: "error" | "warning";
+  readonly title: string;
+  readonly reasons: readonly Reason[];
+}
+
+/** One occurrence of a problem. It keeps the words with which it opened. */
+export interface Notice extends Finding {
+  readonly id: string;
+  readonly openedAt: number;
+  /** 0 while the problem is open. */
+  readonly closedAt: number;
+}
+
+/** Keyed by `RECEIVER_ID/PROBLEM_KEY`. */
+export interface OpenProblemRecord {
+  /** JSON: a list with the problem's notice. */
+  readonly notices: string;
+  /** The problem closes once it has been absent this long. */
+  readonly quietMs: number;
+}
+
+export const openProblemRecords: RecordKind<OpenProblemRecord> =
+  defineRecordKind<OpenProblemRecord>(
+    resourceKinds.openProblem,
+    "The open problems of each receiver",
+    { notices: "[]", quietMs: 0 },
+  );
+
+/** An undelivered message, keyed by `RECEIVER_ID/NUMBER`. The numbers order the messages that exist at one time. */
+export interface NotificationRecord {
+  readonly id: string;
+  readonly number: number;
+  readonly createdAt: number;
+  /** JSON: a list of notices. */
+  readonly notices: string;
+}
+
+export const notificationRecords: RecordKind<NotificationRecord> =
+  defineRecordKind<NotificationRecord>(resourceKinds.notification, "Undelivered notifications", {
+    id: "",
+    number: 0,
+    createdAt: 0,
+    notices: "[]",
+  });
+
+/** An administrator can write any record, and a damaged one must not stop every leader. */
+export function readNotices({ notices }: { readonly notices: string }): readonly Notice[] {
+  try {
+    return (JSON.parse(notices) as Notice[]).filter(({ title }) => typeof title === "string");
+  } catch {
+    return [];
+  }
+}

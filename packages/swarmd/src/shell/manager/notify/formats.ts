@@ -1,0 +1,145 @@
+// Turns a delivery into the request that its receiver expects. Names and errors come from users, and must stay text.
+import { toPrintable } from "@swarmkit/spec/text";
+import { shorten } from "../../../core/notify/announcer.ts";
+import type { Delivery } from "../../../core/notify/courier.ts";
+import type { Notice } from "../../../core/notify/records.ts";
+
+export interface WebRequest {
+  readonly method: "GET" | "POST";
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+}
+
+/** Several repetitions may be missed, as in a leader change, before Alertmanager resolves an alert by itself. */
+const alertLifetimeMs = 15 * 60_000;
+const sampleLifetimeMs = 2 * 60_000;
+/** Slack allows 3,000 characters in a section. ntfy turns a body of more than 4,096 bytes into an attachment. */
+const slackLengthMax = 2900;
+const ntfyBytesMax = 4000;
+const titleLengthMax = 150;
+
+export function toRequest(
+  { messageId, notices, receiver }: Delivery,
+  swarmId: string,
+  nowMs: number,
+): WebRequest {
+  const post = (type: string, body: string, headers = {}): WebRequest => ({
+    method: "POST",
+    headers: {
+      "content-type": type,
+      ...(messageId !== "" && { "idempotency-key": messageId }),
+      ...headers,
+    },
+    body,
+  });
+  const postJson = (value: unknown): WebRequest => post("application/json", JSON.stringify(value));
+  switch (receiver.format) {
+    case "heartbeat":
+      return { method: "GET", headers: {}, body: "" };
+    case "alertmanager":
+      return postJson(notices.map((notice) => toAlert(notice, swarmId, nowMs)));
+    case "slack":
+      return postJson(toSlack(notices));
+    case "ntfy": {
+      const open = notices.filter(({ closedAt }) => closedAt === 0);
+      const { read } = new TextEncoder().encodeInto(toText(notices), new Uint8Array(ntfyBytesMax));
+      return post("text/plain; charset=utf-8", shorten(toText(notices), read), {
+        title: encodeHeader(toTitle(notices)),
+        priority: open.some(({ severity }) => severity === "error") ? "high" : "default",
+        tags: open.length > 0 ? "warning" : "white_check_mark",
+      });
+    }
+    case "json":
+      return postJson({
+        id: messageId,
+        swarm: swarmId,
+        title: toTitle(notices),
+        text: toText(notices),
+        problems: notices.map(toJson),
+      });
+  }
+}
+
+function toJson({ closedAt, id, kind, name, openedAt, reasons, severity, title }: Notice): object {
+  const state = closedAt === 0 ? "open" : "closed";
+  return {
+    id,
+    state,
+    kind,
+    name,
+    severity,
+    title,
+    reasons,
+    openedAt: toTime(openedAt),
+    ...(closedAt !== 0 && { closedAt: toTime(closedAt) }),
+  };
+}
+
+/** Labels identify an alert, so they must be the same when it closes. */
+function toAlert(notice: Notice, swarm: string, nowMs: number): object {
+  const { closedAt, id, kind, name, openedAt, reasons, severity, title } = notice;
+  const lifetimeMs = kind === "test" ? sampleLifetimeMs : alertLifetimeMs;
+  return {
+    labels: {
+      alertname: "SwarmProblem",
+      swarm,
+      kind,
+      name,
+      severity: severity === "error" ? "critical" : severity,
+      problem: id,
+    },
+    annotations: {
+      summary: title,
+      description: reasons.map(({ why }) => why).join("\n"),
+      remedy: reasons.map(({ remedy }) => remedy).join("\n"),
+    },
+    startsAt: toTime(openedAt),
+    endsAt: toTime(closedAt || Math.max(nowMs, openedAt) + lifetimeMs),
+  };
+}
+
+/** Slack neither links nor formats plain text. Compatible servers read only `text`, and take a bare `@name` for a mention. */
+function toSlack(notices: readonly Notice[]): object {
+  const escaped = toText(notices)
+    .replaceAll("&", "&amp;")
+    .replaceAll("<", "&lt;")
+    .replaceAll(">", "&gt;")
+    .replace(/@(?!sha256:)/g, "@\u200b")
+    .replaceAll("](", "]\u200b(");
+  const text = shorten(escaped, slackLengthMax);
+  const blocks = [{ type: "section", text: { type: "plain_text", text, emoji: false } }];
+  return { text, blocks, mrkdwn: false, unfurl_links: false, unfurl_media: false };
+}
+
+function toHeadline({ closedAt, title }: Notice): string {
+  return toPrintable(closedAt === 0 ? title : `Resolved: ${title}`);
+}
+
+function toTitle(notices: readonly Notice[]): string {
+  const more = notices.length > 1 ? ` (and ${notices.length - 1} more)` : "";
+  return shorten(notices.map(toHeadline)[0] ?? "", titleLengthMax) + more;
+}
+
+/** The count comes first, because a long text is cut off. */
+function toText(notices: readonly Notice[]): string {
+  const openCount = notices.filter(({ closedAt }) => closedAt === 0).length;
+  const counts =
+    notices.length > 1
+      ? [`Problems: ${openCount} new, ${notices.length - openCount} resolved`]
+      : [];
+  const paragraphs = notices.map((notice) => {
+    const reasons = notice.closedAt === 0 ? notice.reasons : [];
+    const lines = reasons.flatMap(({ remedy, why }) => [`Why: ${why}`, `What to do: ${remedy}`]);
+    return [toHeadline(notice), ...lines.map(toPrintable)].join("\n");
+  });
+  return [...counts, ...paragraphs].join("\n\n");
+}
+
+/** ntfy decodes RFC 2047, so text that looks encoded is encoded too. */
+function encodeHeader(text: string): string {
+  return /[^ -~]|=\?/.test(text) ? `=?UTF-8?B?${Buffer.from(text).toString("base64")}?=` : text;
+}
+
+function toTime(timeMs: number): string {
+  return new Date(timeMs).toISOString();
+}

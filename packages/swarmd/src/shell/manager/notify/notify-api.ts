@@ -1,0 +1,94 @@
+// The parts of notifications that need I/O or a URL parser.
+import type { AddReceiverRequest } from "@swarmkit/proto/types";
+import type { IdSource } from "../../../core/lib/ids.ts";
+import { refuse } from "../../../core/lib/outcome.ts";
+import type { Delivery, DeliveryResult } from "../../../core/notify/courier.ts";
+import { addReceiver, findReceiver } from "../../../core/notify/receivers.ts";
+import { type Notice, urlSecretOf } from "../../../core/notify/records.ts";
+import { readInternalSecret } from "../../../core/records/internal-secrets.ts";
+import { findCluster } from "../../../core/store/find-cluster.ts";
+import type { Logger } from "../../base/log.ts";
+import { unwrap } from "../../base/refusal-error.ts";
+import type { StoreClient } from "../store/store-client.ts";
+import { toRequest } from "./formats.ts";
+import { send } from "./send.ts";
+
+const urlLengthMax = 2048;
+
+export interface NotifyApiOptions {
+  readonly store: StoreClient;
+  readonly ids: IdSource;
+  readonly log: Logger;
+}
+
+export class NotifyApi {
+  readonly #options: NotifyApiOptions;
+
+  constructor(options: NotifyApiOptions) {
+    this.#options = options;
+  }
+
+  async add(request: AddReceiverRequest, author: string): Promise<object> {
+    const { ids, store } = this.#options;
+    const { format, url } = request;
+    // The parser would silently join several lines.
+    const target = url.length > urlLengthMax || /\s/.test(url) ? null : URL.parse(url);
+    if (target === null || !/^https?:$/.test(target.protocol))
+      return unwrap(
+        refuse(
+          "invalid-argument",
+          `the URL is invalid; give one http:// or https:// URL of at most ${urlLengthMax} characters`,
+        ),
+      );
+    if (format === "alertmanager" && target.pathname === "/") target.pathname = "/api/v2/alerts";
+    const complete = { ...request, url: target.href };
+    return unwrap(
+      await store.write((tx) => addReceiver(complete, tx, { ids, now: Date.now() }), author),
+    );
+  }
+
+  async test(name: string, signal: AbortSignal): Promise<object> {
+    const { ids, store } = this.#options;
+    const receiver = unwrap(findReceiver(unwrap(await store.readFresh()), name));
+    const sample: Notice = {
+      id: ids(),
+      kind: "test",
+      name,
+      severity: "warning",
+      title: "This is a test of the swarm's notifications",
+      reasons: [
+        {
+          why: `an administrator ran 'swarmctl notify test ${name}'`,
+          remedy: "no action is needed",
+        },
+      ],
+      openedAt: Date.now(),
+      closedAt: 0,
+    };
+    const { error } = await this.deliver({ receiver, messageId: ids(), notices: [sample] }, signal);
+    if (error === "") return {};
+    const remedy = "check the URL and the format, and that the leader can reach the receiver";
+    return unwrap(
+      refuse(
+        "failed-precondition",
+        `receiver ${name} did not accept the sample: ${error}; ${remedy}`,
+      ),
+    );
+  }
+
+  /** Sends nothing unless a quorum confirms that this manager is still the leader. */
+  async deliver(delivery: Delivery, signal: AbortSignal): Promise<DeliveryResult> {
+    const { log, store } = this.#options;
+    const fresh = await store.readFresh();
+    if (!fresh.ok) return { error: "the leader has no quorum" };
+    const url = readInternalSecret(fresh.value, urlSecretOf(delivery.receiver.id));
+    if (url === undefined) return { error: "the receiver has no URL" };
+    try {
+      const request = toRequest(delivery, findCluster(fresh.value)?.id ?? "", Date.now());
+      return await send(url, request, process.env, signal);
+    } catch (error) {
+      log.warn("cannot format a notification", { error });
+      return { error: "the stored message is damaged", isRejected: true };
+    }
+  }
+}

@@ -1,0 +1,110 @@
+import { once } from "node:events";
+import { createServer, type RequestListener, type Server } from "node:http";
+import type { AddressInfo } from "node:net";
+import { expect, onTestFinished, test } from "vitest";
+import { createPrng } from "../../../core/lib/prng.ts";
+import { type Format, type Notice, newReceiver } from "../../../core/notify/records.ts";
+import { toRequest, type WebRequest } from "./formats.ts";
+import { send } from "./send.ts";
+
+const { signal } = new AbortController();
+
+async function listen(answer: RequestListener): Promise<{ server: Server; host: string }> {
+  const server = createServer(answer).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  onTestFinished(() => void server.close());
+  return { server, host: `127.0.0.1:${(server.address() as AddressInfo).port}` };
+}
+
+function format(name: Format, text: string, count = 1): WebRequest {
+  const reasons = [{ why: text, remedy: text }];
+  const notice: Notice = {
+    id: "p",
+    kind: "node",
+    name: text,
+    severity: "error",
+    title: text,
+    reasons,
+    openedAt: 1,
+    closedAt: 0,
+  };
+  const receiver = { ...newReceiver, format: name };
+  return toRequest({ receiver, messageId: "m", notices: Array(count).fill(notice) }, "swarm", 2);
+}
+
+test("users' text stays text, within the limits of Slack and ntfy", () => {
+  const random = createPrng(1);
+  const pieces = [
+    "<!channel>",
+    "<http://x|y>",
+    "@here",
+    "[a](b)",
+    "&",
+    "\r\nActions: x",
+    "=?UTF-8?B?eA==?=",
+    "é",
+    "🙂",
+    "\0",
+    "a",
+  ];
+  for (let round = 0; round < 200; round += 1) {
+    const text = Array.from(
+      { length: 1 + random() * 30 },
+      () => pieces[Math.floor(random() * pieces.length)],
+    ).join("");
+    const count = 1 + (round % 20);
+    const slack = JSON.parse(format("slack", text, count).body);
+    expect(slack.text).not.toMatch(/[<>]|@\w|\]\(|^Actions/m);
+    expect(slack.text.length).toBeLessThanOrEqual(3000);
+    expect(slack.blocks).toEqual([
+      { type: "section", text: { type: "plain_text", text: slack.text, emoji: false } },
+    ]);
+    const { body, headers } = format("ntfy", text, count);
+    expect(headers["title"]).toMatch(/^(?:(?!.*=\?)[ -~]+|=\?UTF-8\?B\?[\w+/=]+\?=)$/);
+    expect(Buffer.byteLength(body)).toBeLessThanOrEqual(4096);
+    expect(JSON.parse(format("json", text).body).problems[0].title).toBe(text);
+  }
+});
+
+test.each([
+  [204, { error: "" }],
+  [307, { error: "HTTP status 307 (redirects are not followed)", isRejected: false }],
+  [400, { error: "HTTP status 400", isRejected: true }],
+  [429, { error: "HTTP status 429", isRejected: false }],
+])("status %i is the result of exactly one request", async (status, result) => {
+  const seen: unknown[] = [];
+  const { host } = await listen(({ headers, url }, response) => {
+    seen.push([url, headers.authorization, headers["idempotency-key"]]);
+    response.writeHead(status, { location: "/other" }).end();
+  });
+  expect(await send(`http://a:b@${host}/token`, format("json", "x"), {}, signal)).toEqual(result);
+  expect(seen).toEqual([["/token", "Basic YTpi", "m"]]);
+});
+
+test("HTTPS uses the proxy unless it is exempt, and no error names the URL", async () => {
+  const { host, server } = await listen((_request, response) => response.end());
+  const tunnels: unknown[] = [];
+  server.on("connect", ({ url }, socket) => {
+    tunnels.push(url);
+    socket.end("HTTP/1.1 403 Forbidden\r\n\r\n");
+  });
+  const sendWith = async (more: object): Promise<string> =>
+    (
+      await send(
+        `https://${host}/token`,
+        format("json", "x"),
+        { HTTPS_PROXY: host, ...more },
+        signal,
+      )
+    ).error;
+  expect(await sendWith({})).toBe("the proxy refused the connection: HTTP status 403");
+  expect(await sendWith({ NO_PROXY: "127.0.0.1" })).toMatch(/^the request failed: [A-Z_]+$/);
+  expect(tunnels).toEqual([host]);
+});
+
+test("losing the leadership cancels a request", async () => {
+  const term = new AbortController();
+  const { host } = await listen(() => term.abort());
+  const { error } = await send(`http://${host}/`, format("heartbeat", ""), {}, term.signal);
+  expect(error).toBe("the request failed: ABORT_ERR");
+});
