@@ -50,7 +50,7 @@ export const areas: Readonly<Record<string, Area>> = {
   ),
   executors: area(
     `container-* docker-executor docker-meddling docker-networks host-access host-chaos leftovers-docker process-*
-     masked-values port-forward restart* service-* task-exec`,
+     masked-values one-off-tasks port-forward restart* service-* task-exec`,
     core("agent container engine-exchange"),
     shell("worker/agent worker/docker worker/executor worker/process"),
     spec("cdi"),

@@ -11,7 +11,7 @@ import { imageRecords, parseBlobs, tagRecords } from "../../packages/spec/src/im
 import { resourceKinds } from "../../packages/spec/src/labels.ts";
 import * as stateful from "../../packages/spec/src/local-data/index.ts";
 import { rebalanceRecords } from "../../packages/spec/src/placement/index.ts";
-import { copyRecords } from "../../packages/spec/src/records/index.ts";
+import { copyRecords, leaseRecords } from "../../packages/spec/src/records/index.ts";
 import * as releases from "../../packages/spec/src/releases/index.ts";
 import { DeploymentRecord } from "../../packages/swarmctl/src/stack/deployment-record.ts";
 import { loadStackHistory } from "../../packages/swarmctl/src/stack/stack-history.ts";
@@ -61,6 +61,7 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     hold: await read(releases.holdRecords),
     image: await read(imageRecords, (record) => ({ blobs: parseBlobs(record) })),
     imageTag: await read(tagRecords),
+    lease: await read(leaseRecords),
     loginRule: await read(access.loginRuleRecords),
     move: await read(stateful.moveRecords),
     notification: await read(notify.notificationRecords, (record) => ({

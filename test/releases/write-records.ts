@@ -19,7 +19,7 @@ import {
 } from "../../packages/spec/src/images/index.ts";
 import * as stateful from "../../packages/spec/src/local-data/index.ts";
 import { planCopyRecord } from "../../packages/spec/src/local-data/index.ts";
-import { copyKey, copyRecords } from "../../packages/spec/src/records/index.ts";
+import { copyKey, copyRecords, leaseRecords } from "../../packages/spec/src/records/index.ts";
 import { DeploymentRecord } from "../../packages/swarmctl/src/stack/deployment-record.ts";
 import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
 import * as containers from "../../packages/swarmd/src/shell/docker-api/containers/standalone/container-records.ts";
@@ -191,6 +191,7 @@ async function writeDirectly({ control }: RunningRelease): Promise<void> {
     to: 1,
     reason: "test reason",
   });
+  await createRecord(client, leaseRecords, "test-job", { ownerId: "test-service", renewals: 3 });
   await createRecord(client, stateful.drainRecords, nodeId, { startedAt: 1_700_000_000_000 });
   await createRecord(client, stateful.backupRecords, stateful.backupKey, {
     savedAt: 1_700_000_000_000,

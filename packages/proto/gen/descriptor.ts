@@ -771,6 +771,11 @@ export const messages: Readonly<Record<string, string>> = {
   CsiVolumeCapabilityMountVolume: `csi.v1.VolumeCapability.MountVolume
 1 fs_type string
 2 mount_flags string repeated`,
+  DebugTaskRequest: `swarmkit.extension.v1.DebugTaskRequest
+1 task_id string
+2 process OneOffProcess
+3 image string
+4 registry_auth string`,
   DetachNetworkRequest: `docker.swarmkit.v1.DetachNetworkRequest
 1 attachment_id string`,
   DetachNetworkResponse: `docker.swarmkit.v1.DetachNetworkResponse`,
@@ -1486,6 +1491,18 @@ export const messages: Readonly<Record<string, string>> = {
   ObjectCount: `swarmkit.extension.v1.ObjectCount
 1 kind string
 2 count uint64`,
+  OneOffProcess: `swarmkit.extension.v1.OneOffProcess
+1 entrypoint string repeated
+2 args string repeated
+3 env string repeated
+4 user string
+5 dir string
+6 tty bool
+7 open_stdin bool`,
+  OneOffRequest: `swarmkit.extension.v1.OneOffRequest
+1 service_id string`,
+  OneOffResponse: `swarmkit.extension.v1.OneOffResponse
+1 service_id string`,
   OrchestrationConfig: `docker.swarmkit.v1.OrchestrationConfig
 1 task_history_retention_limit int64`,
   PauseUpdateRequest: `swarmkit.extension.v1.PauseUpdateRequest
@@ -1860,6 +1877,9 @@ export const messages: Readonly<Record<string, string>> = {
 1 ticket uint64`,
   RunJobRequest: `swarmkit.extension.v1.RunJobRequest
 1 service_id string`,
+  RunOneOffRequest: `swarmkit.extension.v1.RunOneOffRequest
+1 service_id string
+2 process OneOffProcess`,
   RuntimeTarget: `docker.swarmkit.v1.RuntimeTarget`,
   SaveSnapshotRequest: `swarmkit.extension.v1.SaveSnapshotRequest`,
   Secret: `docker.swarmkit.v1.Secret

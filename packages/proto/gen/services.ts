@@ -414,6 +414,21 @@ export interface Services {
     /** Sends a sample once. Returns FAILED_PRECONDITION unless the receiver accepts it. */
     readonly TestReceiver: Method<"TestReceiverRequest", "TestReceiverResponse", false, false>;
   };
+  /**
+   * A client API, served by the leader. A one-off task belongs to a job of its own. Its node creates the container and
+   * reports STARTING, but starts the container only when a client attaches to it by name, through `Engines.CallEngine`.
+   * The leader removes the job when its lease has not been renewed for 30 seconds.
+   */
+  readonly OneOffs: {
+    /** Creates a task with the settings of a service, but without its ports, aliases, routes and health check. */
+    readonly RunOneOff: Method<"RunOneOffRequest", "OneOffResponse", false, false>;
+    /** Creates a task in the PID and network namespaces of a running task. */
+    readonly DebugTask: Method<"DebugTaskRequest", "OneOffResponse", false, false>;
+    /** Renews the lease. Returns NOT_FOUND if the job has been removed. */
+    readonly RenewOneOff: Method<"OneOffRequest", "OneOffResponse", false, false>;
+    /** Removes the job, which stops its task. Returns NOT_FOUND if the job has been removed. */
+    readonly EndOneOff: Method<"OneOffRequest", "OneOffResponse", false, false>;
+  };
   /** A client API, served by the leader. */
   readonly Placements: {
     /** Starts to move tasks to better nodes. A resource of kind swarmkit.ts.rebalance has each service's progress. */
@@ -669,6 +684,10 @@ export interface Rpcs {
   readonly ListReceivers: Services["Notifications"]["ListReceivers"];
   readonly RemoveReceiver: Services["Notifications"]["RemoveReceiver"];
   readonly TestReceiver: Services["Notifications"]["TestReceiver"];
+  readonly RunOneOff: Services["OneOffs"]["RunOneOff"];
+  readonly DebugTask: Services["OneOffs"]["DebugTask"];
+  readonly RenewOneOff: Services["OneOffs"]["RenewOneOff"];
+  readonly EndOneOff: Services["OneOffs"]["EndOneOff"];
   readonly Rebalance: Services["Placements"]["Rebalance"];
   readonly PlanChanges: Services["Placements"]["PlanChanges"];
   readonly CommitImage: Services["PushedImages"]["CommitImage"];
@@ -1993,6 +2012,56 @@ export const services: Services = {
       path: "/swarmkit.extension.v1.Notifications/TestReceiver",
       request: "TestReceiverRequest",
       response: "TestReceiverResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+  },
+  OneOffs: {
+    RunOneOff: {
+      path: "/swarmkit.extension.v1.OneOffs/RunOneOff",
+      request: "RunOneOffRequest",
+      response: "OneOffResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    DebugTask: {
+      path: "/swarmkit.extension.v1.OneOffs/DebugTask",
+      request: "DebugTaskRequest",
+      response: "OneOffResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    RenewOneOff: {
+      path: "/swarmkit.extension.v1.OneOffs/RenewOneOff",
+      request: "OneOffRequest",
+      response: "OneOffResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    EndOneOff: {
+      path: "/swarmkit.extension.v1.OneOffs/EndOneOff",
+      request: "OneOffRequest",
+      response: "OneOffResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

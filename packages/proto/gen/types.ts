@@ -1356,6 +1356,15 @@ export interface CsiVolumeCapabilityMountVolume extends Message {
   readonly mountFlags: readonly string[];
 }
 
+/** A running task, and the image and process to run beside it. */
+export interface DebugTaskRequest extends Message {
+  readonly taskId: string;
+  readonly process?: OneOffProcess | undefined;
+  readonly image: string;
+  /** As in a service's pull options. */
+  readonly registryAuth: string;
+}
+
 /** Identifies the attachment to remove. */
 export interface DetachNetworkRequest extends Message {
   readonly attachmentId: string;
@@ -2916,6 +2925,29 @@ export interface ObjectCount extends Message {
   readonly count: number;
 }
 
+/** The process of a one-off task. An empty field keeps the setting of the service or the image. */
+export interface OneOffProcess extends Message {
+  /** A single empty string removes the entrypoint. */
+  readonly entrypoint: readonly string[];
+  readonly args: readonly string[];
+  /** Variables to add or replace, as NAME=VALUE. */
+  readonly env: readonly string[];
+  readonly user: string;
+  readonly dir: string;
+  readonly tty: boolean;
+  readonly openStdin: boolean;
+}
+
+/** Identifies the job of a one-off task. */
+export interface OneOffRequest extends Message {
+  readonly serviceId: string;
+}
+
+/** The job of a one-off task. */
+export interface OneOffResponse extends Message {
+  readonly serviceId: string;
+}
+
 /** Swarm-wide orchestration settings. */
 export interface OrchestrationConfig extends Message {
   /** The number of terminated tasks to retain per slot. A negative value retains all of them. */
@@ -3765,6 +3797,13 @@ export interface RunBackupResponse extends Message {
 /** Identifies a cron job. */
 export interface RunJobRequest extends Message {
   readonly serviceId: string;
+}
+
+/** A service, and the process to run with its settings. */
+export interface RunOneOffRequest extends Message {
+  readonly serviceId: string;
+  /** Must have an entrypoint or arguments. */
+  readonly process?: OneOffProcess | undefined;
 }
 
 /** Marks a config that is used by the engine and is not exposed to the container. */
@@ -4804,6 +4843,7 @@ export interface MessageTypes {
   readonly CsiVolumeCapabilityAccessMode: CsiVolumeCapabilityAccessMode;
   readonly CsiVolumeCapabilityBlockVolume: CsiVolumeCapabilityBlockVolume;
   readonly CsiVolumeCapabilityMountVolume: CsiVolumeCapabilityMountVolume;
+  readonly DebugTaskRequest: DebugTaskRequest;
   readonly DetachNetworkRequest: DetachNetworkRequest;
   readonly DetachNetworkResponse: DetachNetworkResponse;
   readonly DisableBackupsRequest: DisableBackupsRequest;
@@ -5005,6 +5045,9 @@ export interface MessageTypes {
   readonly NodeUsage: NodeUsage;
   readonly Object: Object;
   readonly ObjectCount: ObjectCount;
+  readonly OneOffProcess: OneOffProcess;
+  readonly OneOffRequest: OneOffRequest;
+  readonly OneOffResponse: OneOffResponse;
   readonly OrchestrationConfig: OrchestrationConfig;
   readonly PauseUpdateRequest: PauseUpdateRequest;
   readonly Peer: Peer;
@@ -5117,6 +5160,7 @@ export interface MessageTypes {
   readonly RunBackupRequest: RunBackupRequest;
   readonly RunBackupResponse: RunBackupResponse;
   readonly RunJobRequest: RunJobRequest;
+  readonly RunOneOffRequest: RunOneOffRequest;
   readonly RuntimeTarget: RuntimeTarget;
   readonly SaveSnapshotRequest: SaveSnapshotRequest;
   readonly Secret: Secret;

@@ -47,6 +47,10 @@ export const serviceMarkers = {
   gateway: "swarmkit.ts.gateway",
   /** The ID of the service for which the leader has created this job, as a cron run or a pre-deploy hook. */
   runOf: "swarmkit.ts.run-of",
+  /** On the job of `service run` or `task debug`, which also has `runOf`. */
+  oneOff: "swarmkit.ts.one-off",
+  /** The ID of the task whose namespaces the job of `task debug` joins. */
+  debugs: "swarmkit.ts.debugs",
 } as const;
 
 /** Node labels that apply to a single request. */
@@ -99,6 +103,7 @@ export const resourceKinds = {
   cron: "swarmkit.ts.cron",
   run: "swarmkit.ts.run",
   hold: "swarmkit.ts.hold",
+  lease: "swarmkit.ts.lease",
   rebalance: "swarmkit.ts.rebalance",
   revision: "swarmkit.ts.revision",
   revisionMessage: "swarmkit.ts.revision-message",

@@ -47,6 +47,7 @@ export {
 } from "./mixed-managers.ts";
 export {
   builtInFeatures,
+  featureConstraint,
   featureLabel,
   featureOfConstraint,
   hasFeature,

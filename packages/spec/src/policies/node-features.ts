@@ -18,7 +18,12 @@ export const permissions = [
 export type Permission = (typeof permissions)[number];
 
 /** Every swarmd of this release has these, provided that it runs containers. */
-export const builtInFeatures = ["container-options", "gateway", "pushed-images"] as const;
+export const builtInFeatures = [
+  "container-options",
+  "gateway",
+  "one-offs",
+  "pushed-images",
+] as const;
 
 /** A node has `volume-markers` if it can write to its engine's data directory. */
 export type NodeFeature = Permission | (typeof builtInFeatures)[number] | "volume-markers";

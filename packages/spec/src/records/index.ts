@@ -5,6 +5,12 @@ export {
   deploymentRecords,
   locationRecords,
 } from "./client-records.ts";
+export {
+  isOneOff,
+  type LeaseRecord,
+  leaseRecords,
+  oneOffLeaseMs,
+} from "./one-offs.ts";
 export { defineRecordKind, escapeKey, type RecordKind } from "./record-kind.ts";
 export {
   blankMarker,

@@ -227,6 +227,7 @@ export const nouns: readonly Noun[] = [
       verb("remove", async () => (await import("./service/remove.ts")).serviceRemove, "rm"),
       verb("resume", async () => (await import("./service/resume.ts")).serviceResume, "continue"),
       verb("rollback", async () => (await import("./service/rollback.ts")).serviceRollback),
+      verb("run", async () => (await import("./service/run.ts")).serviceRun),
       verb("scale", async () => (await import("./service/scale.ts")).serviceScale),
       verb("update", async () => (await import("./service/update.ts")).serviceUpdate),
     ],
@@ -255,6 +256,7 @@ export const nouns: readonly Noun[] = [
     summary: "Manage tasks",
     verbs: [
       verb("cp", async () => (await import("./task/cp.ts")).taskCp),
+      verb("debug", async () => (await import("./task/debug.ts")).taskDebug),
       verb("exec", async () => (await import("./task/exec.ts")).taskExec),
       verb("inspect", async () => (await import("./task/inspect.ts")).taskInspect),
       verb("logs", async () => (await import("./task/logs.ts")).taskLogs, "log"),

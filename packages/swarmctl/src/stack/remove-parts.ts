@@ -1,6 +1,7 @@
 // Removes the objects of a stack.
 
 import { listRecords } from "@swarmkit/proto/records";
+import { leaseRecords } from "@swarmkit/spec/records";
 import { runRecords } from "@swarmkit/spec/releases";
 import { CliError } from "../base/errors.ts";
 import type { CommandContext } from "../cli/command/context.ts";
@@ -52,9 +53,11 @@ export async function removeParts(
   const ids = new Set(services.map(({ id }) => id));
   const runs = waits && ids.size > 0 ? await listRecords(context.client, runRecords) : [];
   const runIds = runs.flatMap(({ record }) => (ids.has(record.ownerId) ? [record.serviceId] : []));
+  const leases = waits && ids.size > 0 ? await listRecords(context.client, leaseRecords) : [];
+  const oneOffIds = leases.flatMap(({ key, record }) => (ids.has(record.ownerId) ? [key] : []));
   for (const service of services) await remove(service);
   // The tasks of a service that could not be removed would never stop.
-  if (waits && failures.length === 0) await awaitGone(context, [...ids, ...runIds]);
+  if (waits && failures.length === 0) await awaitGone(context, [...ids, ...runIds, ...oneOffIds]);
   for (const other of removals.filter(({ kind }) => kind !== "service")) await remove(other);
   if (failures.length === 0) return;
   throw new CliError("failed", {

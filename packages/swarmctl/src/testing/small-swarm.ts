@@ -137,7 +137,7 @@ function engineAnswers(path: string): FakeEngineReply {
 }
 
 /** Wraps text in a stdout frame of Docker's multiplexed stream format. */
-function frame(text: string): Uint8Array {
+export function frame(text: string): Uint8Array {
   return Buffer.from([1, 0, 0, 0, 0, 0, 0, text.length, ...Buffer.from(text)]);
 }
 

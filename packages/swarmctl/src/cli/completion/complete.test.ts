@@ -63,8 +63,8 @@ describe("argument completion", () => {
   test.each([
     ["_", [...firstWords]],
     ["se", ["secret", "service"]],
-    ["svc r", ["rebalance", "remove", "resume", "rollback"]],
-    ["task _", ["cp", "exec", "inspect", "logs", "ls", "remove", "stats", "why"]],
+    ["svc r", ["rebalance", "remove", "resume", "rollback", "run"]],
+    ["task _", ["cp", "debug", "exec", "inspect", "logs", "ls", "remove", "stats", "why"]],
     ["-n node in", ["inspect"]],
     ["cluster sn", ["snapshot"]],
     ["cluster snapshot _", ["save"]],

@@ -5,6 +5,7 @@ import { commandArguments } from "../../testing/command-arguments.ts";
 import { listCommands } from "../../testing/list-commands.ts";
 import { type RunOptions, runSwarmctl } from "../../testing/run-swarmctl.ts";
 import { smallBackups } from "../../testing/small-backups.ts";
+import { smallOneOffs } from "../../testing/small-one-offs.ts";
 import { smallCanaries, smallReleases } from "../../testing/small-releases.ts";
 import { smallSwarm } from "../../testing/small-swarm.ts";
 import { smallTeam } from "../../testing/small-team.ts";
@@ -33,6 +34,7 @@ const views: readonly (readonly [string, string, RunOptions])[] = [
 function chooseHandlers(words) {
   if (words.startsWith("backup ")) return smallBackups();
   if (/^(?:user |login-rule |notify |web link|whoami)/.test(words)) return smallTeam;
+  if (words === "service run" || words === "task debug") return smallOneOffs();
   if (words === "stack promote") return smallCanaries;
   return releaseCommands.test(words) ? smallReleases : smallSwarm;
 }

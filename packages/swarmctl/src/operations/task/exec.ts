@@ -1,18 +1,22 @@
 import { splitFrames } from "@swarmkit/proto/engine-frames";
-import { CommandExit } from "../../base/errors.ts";
+import { CommandExit, usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import type { FlagValues } from "../../cli/command/define-command.ts";
 import type { Keyboard } from "../../cli/command/world.ts";
 import { fillVariables, type Variable } from "../../cli/parse/environment.ts";
+import type { EngineReply } from "../../client/engine-call.ts";
 import { askEngine, toRefusal } from "../ask-engine.ts";
 import type { RunningContainer } from "./find-running.ts";
 
-export interface ExecOptions {
+export interface ProcessOptions {
   readonly interactive: boolean;
   readonly tty: boolean;
   readonly env: readonly Variable[];
   readonly user: string;
   readonly workdir: string;
+}
+
+export interface ExecOptions extends ProcessOptions {
   readonly detach: boolean;
   readonly privileged: boolean;
 }
@@ -26,6 +30,12 @@ const sizeAgainDelayMs = 100;
 interface Execution {
   readonly nodeId: string;
   readonly id: string;
+}
+
+/** An exec instance or a container, by its path in the API of a node's engine. */
+interface Remote {
+  readonly nodeId: string;
+  readonly path: string;
 }
 
 /** Runs a command in a container, in the background if there is no keyboard. Throws CommandExit for a non-zero exit code. */
@@ -63,10 +73,7 @@ async function create(
       AttachStderr: isAttached,
       Tty: options.tty === true,
       Cmd: command,
-      // Drop names that are unset in the shell, which would otherwise become empty variables.
-      Env: fillVariables(options.env ?? [], context.environment).filter((each) =>
-        each.includes("="),
-      ),
+      Env: toVariables(context, options),
       User: options.user ?? "",
       WorkingDir: options.workdir ?? "",
       Privileged: options.privileged === true,
@@ -89,31 +96,67 @@ async function attach(
   options: FlagValues<ExecOptions>,
 ): Promise<void> {
   const { nodeId, id } = execution;
-  const { client, outputs } = context;
+  const { client } = context;
   const hasTerminal = options.tty === true;
   const reply = await client.callEngine({
     nodeId,
     method: "POST",
     path: `/exec/${id}/start`,
     content: { Detach: false, Tty: hasTerminal, ...sizeOf(keyboard, options) },
-    input: options.interactive === true ? keyboard.input : noInput(),
+    input: inputOf(keyboard, options),
   });
   if (reply.status >= 400) throw await toRefusal(reply);
-  if (hasTerminal) {
-    if (options.interactive === true) keyboard.passKeys();
-    const stop = followSize(context, execution, keyboard);
-    for await (const bytes of reply.body) await outputs.stdout.write(bytes);
-    await stop();
-  } else {
-    for await (const { stream, bytes } of splitFrames(reply.body)) {
-      await outputs[stream].write(bytes);
-    }
-  }
+  await relay(context, reply, { nodeId, path: `/exec/${id}` }, keyboard, options);
   const path = `/exec/${id}/json`;
   const ended = await askEngine(context, { nodeId, method: "GET", path });
   // Detaching with Ctrl-P Ctrl-Q leaves the command running, so there is no exit code.
   const { ExitCode: exitCode } = ended as { readonly ExitCode: number | null };
   if (exitCode !== null && exitCode !== 0) throw new CommandExit(exitCode);
+}
+
+/** Copies a process's output until it ends, and connects its terminal to the user's. */
+export async function relay(
+  context: CommandContext,
+  reply: EngineReply,
+  remote: Remote,
+  keyboard: Keyboard,
+  options: FlagValues<ProcessOptions>,
+): Promise<void> {
+  const { outputs } = context;
+  if (options.tty === true) {
+    if (options.interactive === true) keyboard.passKeys();
+    const stop = followSize(context, remote, keyboard);
+    try {
+      for await (const bytes of reply.body) await outputs.stdout.write(bytes);
+    } finally {
+      await stop();
+    }
+  } else {
+    for await (const { stream, bytes } of splitFrames(reply.body)) {
+      await outputs[stream].write(bytes);
+    }
+  }
+}
+
+export function checkTerminal({ isTerminal }: Keyboard, options: FlagValues<ProcessOptions>): void {
+  if (options.tty !== true || options.interactive !== true || isTerminal) return;
+  const remedy = "omit --tty, or run the command from a terminal";
+  throw usageError("cannot use --tty", "standard input is not a terminal", remedy);
+}
+
+export function inputOf(
+  keyboard: Keyboard,
+  options: FlagValues<ProcessOptions>,
+): AsyncIterable<Uint8Array> {
+  return options.interactive === true ? keyboard.input : noInput();
+}
+
+/** Drops names that are unset in the shell, which would otherwise become empty variables. */
+export function toVariables(
+  { environment }: CommandContext,
+  { env = [] }: FlagValues<ProcessOptions>,
+): readonly string[] {
+  return fillVariables(env, environment).filter((each) => each.includes("="));
 }
 
 /** The initial terminal size, for engines that support it. Others get a resize request after the command starts. */
@@ -133,7 +176,7 @@ async function* noInput(): AsyncGenerator<Uint8Array, void, undefined> {}
  */
 function followSize(
   context: CommandContext,
-  { nodeId, id }: Execution,
+  { nodeId, path: base }: Remote,
   keyboard: Keyboard,
 ): () => Promise<void> {
   const over = new AbortController();
@@ -141,7 +184,7 @@ function followSize(
   const send = async (): Promise<boolean> => {
     const size = keyboard.findSize();
     if (size === undefined || over.signal.aborted) return true;
-    const path = `/exec/${id}/resize?h=${size.rows}&w=${size.columns}`;
+    const path = `${base}/resize?h=${size.rows}&w=${size.columns}`;
     return await askEngine(context, { nodeId, method: "POST", path }).then(
       () => true,
       () => false,

@@ -14,6 +14,7 @@ import { type AutoscaleRecord, autoscaleRecords } from "@swarmkit/spec/autoscale
 import { type BackupRecords, backupRecordKinds, readBackupRecords } from "@swarmkit/spec/backups";
 import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
 import { hasPortProblem } from "@swarmkit/spec/problems";
+import { isOneOff } from "@swarmkit/spec/records";
 import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
 import { sortNodes } from "../../format/node-table.ts";
 import { newestFirst } from "../../format/time.ts";
@@ -71,7 +72,7 @@ export class SwarmObjects {
     const owner = this.services.get(serviceId);
     if (owner === undefined || !isCronJob(owner.spec)) return "";
     const runs = [...this.#runsByOwner.get(serviceId).values()];
-    return runs.sort(newestFirst)[0]?.id ?? "";
+    return runs.filter(({ spec }) => !isOneOff(spec)).sort(newestFirst)[0]?.id ?? "";
   }
 
   setManagers(listed: readonly Node[]): void {

@@ -19,7 +19,7 @@ export function confine(spec: ServiceSpec, current?: ServiceSpec): ServiceSpec {
 }
 
 export function checkPlacement(
-  { annotations, task }: ServiceSpec,
+  { annotations, task }: Pick<ServiceSpec, "annotations" | "task">,
   { user, view }: Scope,
 ): Problems {
   const where = `service ${annotations.name}: task.placement.constraints`;

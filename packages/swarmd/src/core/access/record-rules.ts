@@ -62,6 +62,7 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   autoscale: { viewer: shown, deployer: byServiceId },
   cron: { viewer: shown, deployer: byServiceId },
   rebalance: { viewer: shown, deployer: byServiceId },
+  lease: { viewer: shown, deployer: byServiceId },
   run: { viewer: shown, deployer: byServiceId },
   slot: { viewer: shown, deployer: bySlot },
   move: { viewer: shown, deployer: bySlot },

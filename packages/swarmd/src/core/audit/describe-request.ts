@@ -52,6 +52,8 @@ const typesByRpc: ReadonlyMap<string, AuditType> = new Map([
   ["CreateLoginLink", "change"],
   ["ListRootCertificates", undefined],
   ["Logout", "change"],
+  ["RunOneOff", "exec"],
+  ["DebugTask", "exec"],
 ]);
 
 /** Every deployment writes these records. */

@@ -23,12 +23,14 @@ import {
 } from "@swarmkit/spec";
 import { withLiveReplicas } from "@swarmkit/spec/autoscale";
 import { withTaskPolicies } from "@swarmkit/spec/policies";
+import { isOneOff } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { toTimestamp } from "../lib/time.ts";
 import { emptyMeta } from "../model/empty.ts";
 import { keepGatewaySettings } from "../records/gateway.ts";
+import { listOneOffIds, removeOneOff } from "../records/leases.ts";
 import { recordCreator, recordRevision, removeRevisions } from "../records/revisions.ts";
 import { listRuns } from "../records/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
@@ -185,13 +187,16 @@ export function removeService(
   keepGatewaySettings(tx, service);
   removeRevisions(tx, serviceId);
   for (const run of listRuns(tx, serviceId)) tx.remove("service", run.serviceId);
-  return toOutcome(tx.remove("service", serviceId), () => ({}));
+  const removed = tx.remove("service", serviceId);
+  for (const id of isOneOff(service.spec) ? [serviceId] : listOneOffIds(tx, serviceId))
+    removeOneOff(tx, id);
+  return toOutcome(removed, () => ({}));
 }
 
 /** Rejects changes to the parts of a service that are immutable. */
 function checkChange(old: ServiceSpec, spec: ServiceSpec): Refusal | undefined {
   if (ownerIdOf(old) !== undefined) {
-    const what = `service ${old.annotations.name} is one run of a cron job or a pre-deploy hook`;
+    const what = `service ${old.annotations.name} is ${isOneOff(old) ? "a one-off task" : "one run of a cron job or a pre-deploy hook"}`;
     return refuse("failed-precondition", `${what}: update the service that it belongs to`);
   }
   if (!isEqual(spec.networks, old.networks) && isEqual(spec.task.networks, old.task.networks)) {

@@ -12,6 +12,7 @@ import {
   ReleaseManager,
   type ReleaseManagerOptions,
 } from "../orchestrator/releases/release-manager.ts";
+import { LeaseReaper } from "../orchestrator/run-reaper/lease-reaper.ts";
 import { RunReaper } from "../orchestrator/run-reaper/run-reaper.ts";
 import { SlotRecorder } from "../orchestrator/slot-recorder/slot-recorder.ts";
 import { TaskReaper } from "../orchestrator/task-reaper/task-reaper.ts";
@@ -44,6 +45,7 @@ export function createComponents(options: ComponentOptions): readonly Component[
     new GatewayUpgrader(),
     new DownNodeReaper(options),
     new ImageCollector(),
+    new LeaseReaper(),
   ];
 }
 

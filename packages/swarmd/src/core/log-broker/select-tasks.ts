@@ -1,5 +1,6 @@
 import type { LogSelector, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, taskName } from "@swarmkit/spec";
+import { isOneOff } from "@swarmkit/spec/records";
 import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
 import { listRuns } from "../records/runs.ts";
 import type { ReadView } from "../store/types.ts";
@@ -17,6 +18,7 @@ export function withRuns(selector: LogSelector, view: ReadView): LogSelector {
 export function isOfSelectedJob(task: Task, { serviceIds }: LogSelector, view: ReadView): boolean {
   const ownerId = ownerIdOf({ annotations: task.serviceAnnotations });
   if (ownerId === undefined || !serviceIds.includes(ownerId)) return false;
+  if (isOneOff({ annotations: task.serviceAnnotations })) return false;
   return hasSchedule(ownerId, view) && view.get("service", task.serviceId) !== undefined;
 }
 

@@ -1,4 +1,4 @@
-import type { Annotations, Meta } from "@swarmkit/proto/types";
+import type { Annotations, ContainerSpec, Meta } from "@swarmkit/proto/types";
 
 /** The metadata of a new object, before the store sets its version and timestamps. */
 export const emptyMeta: Meta = {
@@ -12,3 +12,30 @@ export const emptyAnnotations: Annotations = { name: "", labels: {}, indices: []
 
 /** Most lists of most tasks are empty, and the store would otherwise hold and freeze each one separately. */
 export const emptyList: readonly never[] = Object.freeze([]);
+
+export const emptyContainer: ContainerSpec = {
+  image: "",
+  labels: {},
+  command: [],
+  args: [],
+  env: [],
+  dir: "",
+  user: "",
+  mounts: [],
+  groups: [],
+  secrets: [],
+  tty: false,
+  hostname: "",
+  hosts: [],
+  openStdin: false,
+  readOnly: false,
+  stopSignal: "",
+  configs: [],
+  isolation: "ISOLATION_DEFAULT",
+  pidsLimit: 0,
+  sysctls: {},
+  capabilityAdd: [],
+  capabilityDrop: [],
+  ulimits: [],
+  oomScoreAdj: 0,
+};

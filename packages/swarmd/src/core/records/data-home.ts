@@ -12,6 +12,7 @@ import {
   type VolumeUser,
 } from "@swarmkit/spec/local-data";
 import { nameSome } from "@swarmkit/spec/parse";
+import { isOneOff } from "@swarmkit/spec/records";
 import { hostOf } from "../model/engine-support.ts";
 import type { ReadView } from "../store/types.ts";
 import { findServiceOf } from "./in-force.ts";
@@ -83,6 +84,7 @@ function toHome(locator: VolumeLocator, user: VolumeUser, location: Location): D
 
 /** Only a writer can replace the data, and only if that takes it from nobody who can still use it. */
 function mustWait(locator: VolumeLocator, user: VolumeUser, location: Location): boolean {
+  if (isOneOff({ annotations: user.serviceAnnotations })) return true;
   const { view } = locator;
   const { mount, current, node } = location;
   const owner = locator.ownerOf(user);

@@ -142,7 +142,7 @@ function expandInMounts(container: ContainerSpec, field: string, value: string):
   return { ...container, mounts };
 }
 
-function constrain(task: TaskSpec, constraint: string): TaskSpec {
+export function constrain(task: TaskSpec, constraint: string): TaskSpec {
   const placement = task.placement ?? defaultPlacement;
   return {
     ...task,

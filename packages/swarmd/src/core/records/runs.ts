@@ -85,8 +85,12 @@ export function createJob(tx: WriteTransaction, id: string, spec: ServiceSpec, n
 function chooseName(view: ReadView, owner: Service, request: RunRequest): string {
   const { id, now, plannedAt, trigger } = request;
   const time = formatRunTime(plannedAt || now);
-  const withSuffix = (suffix: string): string =>
-    owner.spec.annotations.name.slice(0, nameLengthMax - suffix.length) + suffix;
-  const name = withSuffix(trigger === "hook" ? `-pre-deploy-${time}` : `-${time}`);
-  return view.find("service", { by: "name", name }).length === 0 ? name : withSuffix(`-${id}`);
+  const name = withNameSuffix(owner, trigger === "hook" ? `-pre-deploy-${time}` : `-${time}`);
+  return view.find("service", { by: "name", name }).length === 0
+    ? name
+    : withNameSuffix(owner, `-${id}`);
+}
+
+export function withNameSuffix({ spec }: Service, suffix: string): string {
+  return spec.annotations.name.slice(0, nameLengthMax - suffix.length) + suffix;
 }

@@ -5,6 +5,7 @@ import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isTerminal, isWanted } from "@swarmkit/spec";
 import { drainRecords, isStateful } from "@swarmkit/spec/local-data";
 import { drainDeadlinePolicy, moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
+import { isOneOff } from "@swarmkit/spec/records";
 import { earliest, type Millis } from "../../lib/time.ts";
 import { listVersions } from "../../records/in-force.ts";
 import { findRecord, putRecord, removeRecord } from "../../records/records.ts";
@@ -57,9 +58,16 @@ export function drainNode(pass: DrainPass): DrainWait {
     const tasks = (byService.get(service.id) ?? []).filter(
       (task) => isWanted(task) && !awaitsMove(task),
     );
-    if (movesVolumes && listVersions(store, service).some(({ spec }) => isStateful(spec)))
+    // A forgotten shell must not hold up the drain.
+    const isUrgent = isOneOff(service.spec);
+    if (
+      !isUrgent &&
+      movesVolumes &&
+      listVersions(store, service).some(({ spec }) => isStateful(spec))
+    )
       return undefined;
-    if (isOverdue || hasOnlyGlobal) for (const task of tasks) stopFirst(pass, service, task);
+    if (isUrgent || isOverdue || hasOnlyGlobal)
+      for (const task of tasks) stopFirst(pass, service, task);
     else if (service.spec.replicated !== undefined) return moveWithinBudget(pass, service, tasks);
     return undefined;
   });

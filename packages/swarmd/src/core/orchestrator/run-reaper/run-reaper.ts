@@ -1,5 +1,6 @@
 // Removes services created by `docker run --rm` once their task has finished. Reads services and tasks.
 import { isTerminal } from "@swarmkit/spec";
+import { isOneOff } from "@swarmkit/spec/records";
 import type { Millis } from "../../lib/time.ts";
 import { goesWithItsTask } from "../../model/run-labels.ts";
 import type { Component } from "../../store/component.ts";
@@ -49,6 +50,8 @@ export class RunReaper implements Component {
 function hasRun(serviceId: string, view: ReadView): boolean {
   const service = view.get("service", serviceId);
   if (service === undefined || !goesWithItsTask(service.spec)) return false;
+  // The client of a one-off task may still be reading its output, and holds a lease.
+  if (isOneOff(service.spec)) return false;
   const tasks = view.find("task", { by: "service", serviceId });
   return tasks.length > 0 && tasks.every(({ status }) => isTerminal(status.state));
 }

@@ -248,10 +248,9 @@ describe("records", () => {
     revisionMessage: [numbered, "viewer deployer writes"],
     revision: [numbered, "viewer deployer"],
     run: [numbered, "viewer deployer"],
-    hold: [ofId, "viewer deployer"],
-    cron: [ofId, "viewer deployer"],
-    autoscale: [ofId, "viewer deployer"],
-    rebalance: [ofId, "viewer deployer"],
+    ...Object.fromEntries(
+      words("autoscale cron hold lease rebalance").map((kind) => [kind, [ofId, "viewer deployer"]]),
+    ),
     slot: [ofSlot, "viewer deployer"],
     move: [ofSlot, "viewer deployer"],
     backupStatus: [ofName, "viewer deployer"],

@@ -30,6 +30,7 @@ import {
 } from "../../../core/control/networks.ts";
 import { removeNode } from "../../../core/control/node-removal.ts";
 import { getNode, listNodes, updateNode } from "../../../core/control/nodes.ts";
+import { debugTask, endOneOff, renewOneOff, runOneOff } from "../../../core/control/one-offs.ts";
 import { rebalance } from "../../../core/control/rebalance.ts";
 import {
   pauseUpdate,
@@ -78,6 +79,7 @@ import { judgeLeftovers } from "../../../core/dispatcher/leftovers.ts";
 import { removeImage } from "../../../core/images/pushed-images.ts";
 import { authorOf } from "../../../core/model/author.ts";
 import { listReceivers, removeReceiver } from "../../../core/notify/receivers.ts";
+import { toDebugTemplate } from "../../../core/records/one-off-spec.ts";
 import { logOut } from "../../../core/users/login.ts";
 import {
   addLoginRule,
@@ -148,6 +150,12 @@ export const rpcTable: RpcTable = {
   ListTasksInPages: onLeader("read", "task", ({ lists }, request) => lists.listTasks(request)),
   CountTasks: onLeader("read", "task", ({ lists }) => lists.countTasks().then(unwrap)),
   RemoveTask: inTransaction("delete", "task", removeTask),
+  RunOneOff: inTransaction("exec", "service", runOneOff),
+  DebugTask: inTransaction("exec", "task", debugTask, (request) =>
+    needSignatures({ spec: toDebugTemplate(request) }),
+  ),
+  RenewOneOff: inTransaction("exec", "service", renewOneOff),
+  EndOneOff: inTransaction("exec", "service", endOneOff),
   // A dry run changes nothing, but its errors are those of a change.
   CheckChanges: onLeader("update", "service", ({ control }, request) =>
     control.checkChanges(request).then(unwrap),

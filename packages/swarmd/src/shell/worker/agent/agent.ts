@@ -102,6 +102,7 @@ export class Agent {
     this.#exchanges = new EngineExchanges({
       targets: [...(options.exchangeTargets ?? []), ...(this.#local ? [this.#local.target] : [])],
       socketPath: executor.engineSocket,
+      attached: (name) => executor.attached?.(name),
       clock,
       log,
     });

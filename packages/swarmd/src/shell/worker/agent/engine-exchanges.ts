@@ -23,6 +23,8 @@ export interface EngineExchangesOptions {
   readonly targets?: readonly ExchangeTarget[];
   /** The engine's Unix socket. Undefined if the node has no engine. */
   readonly socketPath: string | undefined;
+  /** Called when the engine has accepted a request to attach to a container. */
+  readonly attached?: (container: string) => void;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -132,7 +134,7 @@ async function answer(line: ExchangeLine, place: Place): Promise<void> {
 
 function connect(
   head: EngineRequestHead,
-  { socketPath, targets = [], signal, admit }: Place,
+  { socketPath, targets = [], signal, admit, attached }: Place,
 ): TargetConnection | EngineRefusal {
   if (!admit(head))
     return {
@@ -151,7 +153,11 @@ function connect(
     return { reason: "NOT_LET_THROUGH", message: "this node has no volumes" };
   if (action.value.forwardedPort !== undefined)
     return { reason: "NOT_LET_THROUGH", message: "this node does not forward ports" };
-  return new EngineConnection(socketPath, head, action.value.path, signal);
+  const { name, path, target } = action.value;
+  const engine = new EngineConnection(socketPath, head, path, signal);
+  if (name === "POST containers/attach")
+    engine.response.then(({ input }) => input && attached?.(target)).catch(() => undefined);
+  return engine;
 }
 
 /** Forwards the client's data to the engine until the stream closes. */

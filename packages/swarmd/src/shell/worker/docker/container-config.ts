@@ -3,6 +3,7 @@
 import type { HealthConfig, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import { toEngineImage } from "@swarmkit/spec/images";
+import { isOneOff } from "@swarmkit/spec/records";
 import type { ContainerCreateOptions } from "dockerode";
 import { runNameOf } from "../../../core/model/run-labels.ts";
 import { stopGraceMs } from "../../../core/model/stop-grace.ts";
@@ -34,6 +35,8 @@ export function toContainerConfig(
   const container = task.spec.container;
   if (container === undefined) throw new Error(`task ${task.id} has no container spec`);
   const { command, args, healthcheck } = container;
+  const hasOneClient =
+    runNameOf(container.labels) !== undefined || isOneOff({ annotations: task.serviceAnnotations });
   return {
     name: taskName(task),
     Image: toEngineImage(container.image),
@@ -42,9 +45,7 @@ export function toContainerConfig(
     Tty: container.tty,
     OpenStdin: container.openStdin,
     // As with `docker run`, the container's stdin closes when the client's input ends.
-    ...(container.openStdin &&
-      !container.tty &&
-      runNameOf(container.labels) !== undefined && { StdinOnce: true }),
+    ...(container.openStdin && !container.tty && hasOneClient && { StdinOnce: true }),
     HostConfig: toHostConfig(task, files, rules?.needsLabels ?? false),
     ...(command.length > 0 && { Entrypoint: [...command] }),
     ...(args.length > 0 && { Cmd: [...args] }),

@@ -7,6 +7,7 @@ import { orAborted } from "../../base/or-aborted.ts";
 import { memoryDirectory } from "../executor/memory-files.ts";
 import { ExecutorError, type TaskFile } from "../executor/port.ts";
 import { toContainerConfig } from "./container-config.ts";
+import { joinDebugTarget } from "./debug-target.ts";
 import type { Engine } from "./engine.ts";
 import { reasonOf } from "./engine-error.ts";
 import { type FileRules, readFileRules } from "./file-rules.ts";
@@ -41,14 +42,15 @@ interface Creation extends CreationOptions {
 }
 
 export async function createContainer(creation: Creation, signal: AbortSignal): Promise<void> {
-  const { allowed, files, images, rules, task } = creation;
+  const { allowed, engine, files, images, rules, task } = creation;
   const spec = task.spec.container;
   if (spec === undefined) throw new Error(`task ${task.id} has no container spec`);
   const policy = readTaskPolicy(pullPolicy, spec);
   const ensuring = images.ensure(spec.image, spec.pullOptions?.registryAuth ?? "", policy);
   const named = nameVolumes(leaveMovedVolumesEmpty(task), await orAborted(ensuring, signal));
   const config = toContainerConfig(named, files, rules);
-  const HostConfig = { ...config.HostConfig, ...toHostAccess(named, allowed) };
+  const joined = await joinDebugTarget(task, engine, allowed, signal);
+  const HostConfig = { ...config.HostConfig, ...toHostAccess(named, allowed), ...joined };
   try {
     await createWithHostsFile(creation, { ...config, HostConfig }, signal);
   } catch (error) {

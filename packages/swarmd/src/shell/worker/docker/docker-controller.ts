@@ -3,9 +3,11 @@
 
 import type { ContainerStatus, PortStatus, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
+import { isOneOff } from "@swarmkit/spec/records";
 import { stopGraceMs } from "../../../core/model/stop-grace.ts";
 import { endingFiles, removeFiles, writeFiles } from "../executor/memory-files.ts";
 import { type Controller, ExecutorError, type TaskExit, type TaskFile } from "../executor/port.ts";
+import type { AttachGate } from "./attach-gate.ts";
 import { findUnsigned } from "./check-signature.ts";
 import { type CreationOptions, createContainer } from "./create-container.ts";
 import type { EngineEvents } from "./engine-events.ts";
@@ -32,6 +34,7 @@ const subpathApi = "1.45";
 export interface DockerControllerOptions extends CreationOptions {
   readonly events: EngineEvents;
   readonly signatureKeys: readonly string[];
+  readonly attachGate: AttachGate;
   /** Set if the task is the gateway's. */
   readonly proxy?: GatewayProxy | undefined;
 }
@@ -159,6 +162,8 @@ export class DockerController implements Controller {
     // The container may have been created before swarmd was restarted with fewer permissions.
     const forbidden = this.#findForbidden();
     if (forbidden !== undefined) throw new ExecutorError("rejected", forbidden);
+    if (isOneOff({ annotations: this.#task.serviceAnnotations }))
+      await this.#options.attachGate.wait(taskName(this.#task), signal);
     if (findPeerAddresses(this.#task).length === 0) return;
     const info = await this.#container.inspector.inspect(signal);
     if (!mountsHostsFile(this.#task, info)) return;

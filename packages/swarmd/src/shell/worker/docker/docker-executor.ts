@@ -21,6 +21,7 @@ import type {
 import { keepsMarkers, type VolumeEngine } from "../executor/volume-engine.ts";
 import type { NetworkedEngine } from "../network/networked-engine.ts";
 import type { OverlayNetworks } from "../network/overlay-networks.ts";
+import { AttachGate } from "./attach-gate.ts";
 import { AttachmentController } from "./attachment-controller.ts";
 import type { CdiDevices } from "./cdi-devices.ts";
 import { taskLabels } from "./container-config.ts";
@@ -80,6 +81,7 @@ export class DockerExecutor implements Executor {
   readonly #images: ImagePuller;
   readonly #localNetworks: LocalNetworks;
   readonly #socketMounts: SocketMounts;
+  readonly #attachGate = new AttachGate();
   readonly #usage: ContainerUsage;
   readonly #allowed: readonly Permission[];
   readonly #signatureKeys: readonly string[];
@@ -176,6 +178,7 @@ export class DockerExecutor implements Executor {
       images: this.#images,
       allowed: this.#allowed,
       signatureKeys: this.#signatureKeys,
+      attachGate: this.#attachGate,
       networks: this.#localNetworks,
       proxy: isGatewayTask(task) ? this.networks?.gateway : undefined,
     });
@@ -206,6 +209,10 @@ export class DockerExecutor implements Executor {
 
   watchVolumes(listener: (name: string | undefined) => void): void {
     this.#volumeEvents.watchAll(listener);
+  }
+
+  attached(name: string): void {
+    this.#attachGate.open(name);
   }
 
   socketCreated(path: string): void {

@@ -176,6 +176,8 @@ export interface Executor {
   watchVolumes?(listener: (name: string | undefined) => void): void;
   /** Called after swarmd has created the unix socket at `path`, so that containers that mount the old file get the new one. */
   socketCreated?(path: string): void;
+  /** Called when the engine has accepted a proxied request to attach to the container of this name. */
+  attached?(name: string): void;
   /** Removes an orphaned task, which the agent does not know. */
   removeOrphan(taskId: string): Promise<void>;
   /**

@@ -1,0 +1,171 @@
+// The client's side of a one-off task: attaches to it, renews its lease, and removes it.
+import type { OneOffProcess, OneOffResponse, Task } from "@swarmkit/proto/types";
+import { isTerminal, isWanted, taskName } from "@swarmkit/spec";
+import { oneOffLeaseMs } from "@swarmkit/spec/records";
+import { CliError, CommandExit } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import type { FlagValues } from "../../cli/command/define-command.ts";
+import type { Keyboard } from "../../cli/command/world.ts";
+import { hasStatus, isUnknownCall } from "../../client/rpc-error.ts";
+import { toRefusal } from "../ask-engine.ts";
+import { checkTerminal, inputOf, type ProcessOptions, relay, toVariables } from "./exec.ts";
+
+export interface OneOffOptions extends ProcessOptions {
+  readonly entrypoint: string;
+}
+
+type Options = FlagValues<OneOffOptions>;
+
+const renewalMs = oneOffLeaseMs / 6;
+const pollMsMin = 50;
+const pollMsMax = 1000;
+/** A node may be reconnecting, or about to free its resources. */
+const unscheduledMsMax = 10_000;
+/** Nobody types these. Detaching would leave the command without a client, and the default keys take Ctrl-P from it. */
+const detachKeys = "ctrl-@,ctrl-^,ctrl-@,ctrl-],ctrl-@";
+
+/** Runs the task that `create` requests. Throws CommandExit for a non-zero exit code. */
+export async function runOneOff(
+  context: CommandContext,
+  { args, options }: { readonly args: readonly string[]; readonly options: Options },
+  create: (process: OneOffProcess) => Promise<OneOffResponse>,
+): Promise<void> {
+  const keyboard = await context.openKeyboard();
+  const over = new AbortController();
+  let serviceId: string | undefined;
+  try {
+    checkTerminal(keyboard, options);
+    ({ serviceId } = await create(toProcess(context, args, options)).catch(explainOldLeader));
+    await Promise.race([
+      follow(context, serviceId, { keyboard, options, signal: over.signal }),
+      renew(context, serviceId, over.signal),
+    ]);
+  } finally {
+    over.abort();
+    keyboard.close();
+    if (serviceId !== undefined) await end(context, serviceId);
+  }
+}
+
+function toProcess(
+  context: CommandContext,
+  args: readonly string[],
+  options: Options,
+): OneOffProcess {
+  return {
+    entrypoint: options.entrypoint === undefined ? [] : [options.entrypoint],
+    args,
+    env: toVariables(context, options),
+    user: options.user ?? "",
+    dir: options.workdir ?? "",
+    tty: options.tty === true,
+    openStdin: options.interactive === true,
+  };
+}
+
+interface Session {
+  readonly keyboard: Keyboard;
+  readonly options: Options;
+  readonly signal: AbortSignal;
+}
+
+async function follow(context: CommandContext, serviceId: string, session: Session): Promise<void> {
+  const { keyboard, options, signal } = session;
+  const awaitTask = watchTask(context, serviceId, signal);
+  const task = await awaitTask(({ status }) => status.state === "STARTING");
+  const { nodeId } = task;
+  const path = `/containers/${taskName(task)}`;
+  const stdin = options.interactive === true ? 1 : 0;
+  const query = `stream=1&stdout=1&stderr=1&stdin=${stdin}&detachKeys=${encodeURIComponent(detachKeys)}`;
+  const input = inputOf(keyboard, options);
+  const call = { nodeId, method: "POST", path: `${path}/attach?${query}`, input } as const;
+  const reply = await context.client.callEngine(call, signal);
+  if (reply.status >= 400) throw await toRefusal(reply);
+  // The engine keeps the stream open if the container never starts, so the task is watched too.
+  await Promise.all([
+    relay(context, reply, { nodeId, path }, keyboard, options),
+    awaitTask((it) => it.status.state === "RUNNING" || hasExited(it)),
+  ]);
+  const { status } = await awaitTask(hasExited);
+  if (status.state === "FAILED") throw new CommandExit(status.container?.exitCode || 1);
+}
+
+/** Whether the command has run and has exited by itself. */
+function hasExited({ status: { err, state } }: Task): boolean {
+  return state === "COMPLETE" || (state === "FAILED" && err.startsWith("task: non-zero exit"));
+}
+
+/** Returns a function that waits for a state of the job's task, and throws CliError if the task can no longer reach it. */
+function watchTask(
+  { client, pause }: CommandContext,
+  serviceId: string,
+  signal: AbortSignal,
+): (isReached: (task: Task) => boolean) => Promise<Task> {
+  let taskId: string | undefined;
+  let unscheduledMs = 0;
+  return async (isReached) => {
+    for (let delayMs = pollMsMin; ; delayMs = Math.min(delayMs * 1.2, pollMsMax)) {
+      signal.throwIfAborted();
+      const { tasks } = await client.call("ListTasks", { filters: { serviceIds: [serviceId] } });
+      taskId ??= tasks[0]?.id;
+      const task = tasks.find(({ id }) => id === taskId);
+      if (task !== undefined) {
+        if (isReached(task)) return task;
+        const { err, state } = task.status;
+        if (isTerminal(state) || !isWanted(task)) throw err === "" ? stopped() : failed(err);
+        if (task.nodeId === "" && err !== "") unscheduledMs += delayMs;
+        if (unscheduledMs > unscheduledMsMax) throw failed(err);
+      } else if (taskId !== undefined) throw stopped();
+      await pause(delayMs, signal);
+    }
+  };
+}
+
+/** Resolves only after `signal` has aborted. */
+async function renew(
+  context: CommandContext,
+  serviceId: string,
+  signal: AbortSignal,
+): Promise<void> {
+  for (;;) {
+    await context.pause(renewalMs, signal);
+    if (signal.aborted) return;
+    await context.client.call("RenewOneOff", { serviceId }).catch((error: unknown) => {
+      if (hasStatus(error, "NOT_FOUND")) throw stopped();
+      // Any other failure may pass before the lease expires.
+      if (hasStatus(error, "PERMISSION_DENIED") || context.signal.aborted) throw error;
+    });
+  }
+}
+
+/** A failure is not an error, because the lease expires. */
+async function end(context: CommandContext, serviceId: string): Promise<void> {
+  const client = context.signal.aborted ? context.connectAgain() : context.client;
+  await client
+    .call("EndOneOff", { serviceId })
+    .catch((error) => (isUnknownCall(error) ? client.call("RemoveService", { serviceId }) : {}))
+    .catch(() => undefined);
+  if (client !== context.client) client.close();
+}
+
+function explainOldLeader(error: unknown): never {
+  if (!isUnknownCall(error)) throw error;
+  throw new CliError("failed", {
+    what: "cannot start a one-off task",
+    why: "a manager runs Docker or an earlier version of swarmd",
+    remedy: "upgrade the managers, or use 'swarmctl task exec'",
+  });
+}
+
+function failed(why: string): CliError {
+  const remedy = "fix the problem and try again";
+  return new CliError("not-converged", { what: "the one-off task failed", why, remedy });
+}
+
+function stopped(): CliError {
+  return new CliError("not-converged", {
+    what: "the swarm stopped the one-off task",
+    why: "its node was drained or lost, its service was removed, or its lease expired",
+    remedy: "check what the command has done before you run it again",
+  });
+}
