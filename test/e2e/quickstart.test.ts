@@ -7,6 +7,8 @@ import { makeTestDir, type TestDir } from "../../scripts/lib/swarm/swarmd-run.ts
 import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
 
 const quickstartTimeoutMs = 100_000;
+// As `npm run quickstart` starts it. Without the condition it needs the type checker's output.
+const script = ["--conditions=@swarmkit/source", "scripts/quickstart.ts"];
 
 let dir: TestDir;
 beforeAll(() => {
@@ -35,7 +37,7 @@ describe.runIf(hasEngineFor("the quickstart on a Docker engine"))("with an engin
 });
 
 test("--help prints the usage", async () => {
-  const result = await run(process.execPath, ["scripts/quickstart.ts", "--help"]);
+  const result = await run(process.execPath, [...script, "--help"]);
   expect(result).toMatchObject({ status: 0, stderr: "" });
   expect(result.stdout).toMatch(/^Usage: npm run quickstart /);
 });
@@ -43,7 +45,7 @@ test("--help prints the usage", async () => {
 function quickstart(dockerHost: string): Promise<RunResult> {
   // Its own directories go where the test's are, so that nothing can be left behind unseen.
   const environment = { ...process.env, DOCKER_HOST: dockerHost, TMPDIR: dir.path };
-  const words = ["scripts/quickstart.ts", "--once"];
+  const words = [...script, "--once"];
   return run(process.execPath, words, { environment, timeoutMs: quickstartTimeoutMs });
 }
 
