@@ -47,13 +47,11 @@ function toRequest({ caller, isForeign, pick, table, verb }, objects) {
     labels: { [stackLabel]: whose("label"), note: `written by ${caller}` },
   };
   const files = (kind) =>
-    [choose(kind) ?? []]
-      .flat()
-      .map(({ id, spec }) => ({
-        [`${kind}Id`]: id,
-        [`${kind}Name`]: spec.annotations.name,
-        file: { name: kind, uid: "0", gid: "0" },
-      }));
+    [choose(kind) ?? []].flat().map(({ id, spec }) => ({
+      [`${kind}Id`]: id,
+      [`${kind}Name`]: spec.annotations.name,
+      file: { name: kind, uid: "0", gid: "0" },
+    }));
   const mounts = [{ type: "VOLUME", source: `${whose("volume")}_data`, target: "/data" }];
   const container = {
     image: `nginx:${pick}`,
