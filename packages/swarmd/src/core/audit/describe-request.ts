@@ -54,6 +54,8 @@ const typesByRpc: ReadonlyMap<string, AuditType> = new Map([
   ["Logout", "change"],
   ["RunOneOff", "exec"],
   ["DebugTask", "exec"],
+  // It can stop a command that someone else started.
+  ["EndOneOff", "change"],
 ]);
 
 /** Every deployment writes these records. */

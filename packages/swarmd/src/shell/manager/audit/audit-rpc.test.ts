@@ -80,6 +80,7 @@ test("every RPC that changes or reveals something is recorded, unless it is list
     PlanChanges: "a dry run",
     MaskOutput: "routine",
     ResolveImage: "routine",
+    RenewOneOff: "routine",
     PushBlob: "CommitImage follows",
     CallEngine: "EngineApi records sessions",
     Login: "not a login without a token",
