@@ -115,7 +115,8 @@ describe.runIf(socketPath !== "")("the Docker executor", () => {
       await controller.start(unaborted);
       const publishedPort = expect.toSatisfy((number) => number > 0, "above 0");
       const port = { protocol: "TCP", targetPort: 80, publishMode: "HOST", publishedPort };
-      expect(await controller.portStatus()).toMatchObject({ ports: [port] });
+      // Docker 20.10 can assign a second port for IPv6.
+      expect((await controller.portStatus()).ports[0]).toMatchObject(port);
     } finally {
       await controller.remove(unaborted);
     }

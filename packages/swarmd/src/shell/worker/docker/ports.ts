@@ -31,7 +31,7 @@ export function toPortStatus(info: ContainerInspectInfo): PortStatus | undefined
   const ports = new Map<string, PortConfig>();
   for (const [key, bindings] of Object.entries(info.NetworkSettings.Ports ?? {})) {
     const [target = "", protocol = ""] = key.split("/");
-    // The engine lists one binding per address family; they are the same port.
+    // The engine lists one binding per address family; they usually have the same port.
     for (const { HostPort } of bindings ?? []) {
       ports.set(`${key} ${HostPort}`, {
         name: "",
