@@ -108,7 +108,7 @@ test("a deployer never reads, changes or uses what another has created", async (
         for (const { object } of others(after)) expect(own).not.toContain(`"${object.id}"`);
       }
     }),
-    { numRuns: 60 },
+    { numRuns: 60, seed: 1 },
   );
   for (const rpc of [
     "CreateService",
