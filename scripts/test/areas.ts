@@ -51,8 +51,8 @@ export const areas: Readonly<Record<string, Area>> = {
   executors: area(
     `container-* docker-executor docker-meddling docker-networks host-access host-chaos leftovers-docker process-*
      masked-values one-off-tasks port-forward restart* service-* task-exec`,
-    core("agent container engine-exchange"),
-    shell("worker/agent worker/docker worker/executor worker/process"),
+    core("agent container engine-exchange log-search"),
+    shell("log-search worker/agent worker/docker worker/executor worker/logs worker/process"),
     spec("cdi"),
     swarmctl("commands/task"),
   ),

@@ -1,14 +1,10 @@
 // Import boundaries: the layer table in ARCHITECTURE.md matches the checker's rules, the checker detects
 // violations, and the sources contain none.
+
 import { existsSync } from "node:fs";
 import { expect, test } from "vitest";
-import {
-  findArrowsUp,
-  findViolations,
-  type Layer,
-  layers,
-  listSources,
-} from "../../scripts/check-imports.ts";
+import { findArrowsUp, findViolations, listSources } from "../../scripts/check-imports.ts";
+import { type Layer, layers } from "../../scripts/import-layers.ts";
 import { findCode, readTable } from "./markdown.ts";
 import { readText } from "./repository.ts";
 

@@ -82,6 +82,11 @@ export const enums: Readonly<Record<string, Readonly<Record<string, number>>>> =
     FAILED: 4,
     ROTATE: 5,
   },
+  LogGapKind: {
+    UNREADABLE: 0,
+    UNANSWERED: 1,
+    NOT_RETAINED: 2,
+  },
   LogStream: {
     LOG_STREAM_UNKNOWN: 0,
     LOG_STREAM_STDOUT: 1,
@@ -1300,16 +1305,36 @@ export const messages: Readonly<Record<string, string>> = {
 1 service_id string
 2 node_id string
 3 task_id string`,
+  LogGap: `swarmkit.extension.v1.LogGap
+1 kind LogGapKind
+2 node_id string
+3 reason string`,
+  LogLimits: `swarmkit.extension.v1.LogLimits
+1 task_bytes_max uint64
+2 archive_bytes_max uint64
+3 retention_ms uint64`,
   LogMessage: `docker.swarmkit.v1.LogMessage
 1 context LogContext non-nullable
 2 timestamp Timestamp
 3 stream LogStream
 4 data bytes
 5 attrs LogAttr repeated`,
+  LogScope: `swarmkit.extension.v1.LogScope
+1 service_ids string repeated
+2 stacks string repeated`,
   LogSelector: `docker.swarmkit.v1.LogSelector
 1 service_ids string repeated
 2 node_ids string repeated
 3 task_ids string repeated`,
+  LogSource: `swarmkit.extension.v1.LogSource
+1 task_id string
+2 node_id string
+3 service_id string
+4 service_name string
+5 slot uint64
+6 owner_id string
+7 stack string
+8 created_at_ms int64`,
   LogSubscriptionOptions: `docker.swarmkit.v1.LogSubscriptionOptions
 1 streams LogStream unpacked
 2 follow bool
@@ -1882,6 +1907,21 @@ export const messages: Readonly<Record<string, string>> = {
 2 process OneOffProcess`,
   RuntimeTarget: `docker.swarmkit.v1.RuntimeTarget`,
   SaveSnapshotRequest: `swarmkit.extension.v1.SaveSnapshotRequest`,
+  SearchLogsRequest: `swarmkit.extension.v1.SearchLogsRequest
+1 service_ids string repeated
+2 service_names string repeated
+3 stacks string repeated
+4 task_ids string repeated
+5 since Timestamp
+6 until Timestamp
+7 text string
+8 ignore_case bool
+9 tail int64
+10 scope LogScope`,
+  SearchLogsResponse: `swarmkit.extension.v1.SearchLogsResponse
+1 source LogSource
+2 messages LogMessage repeated
+3 gap LogGap`,
   Secret: `docker.swarmkit.v1.Secret
 1 id string
 2 meta Meta non-nullable
@@ -1960,6 +2000,8 @@ export const messages: Readonly<Record<string, string>> = {
 2 latest UsageSample non-nullable
 3 history UsageSample repeated
 4 task_count uint32`,
+  SessionLogLimits: `swarmkit.extension.v1.SessionLogLimits
+1000 limits LogLimits`,
   SessionMessage: `docker.swarmkit.v1.SessionMessage
 1 session_id string
 2 node Node

@@ -384,6 +384,16 @@ export interface Services {
     /** Receives the logs for one subscription. */
     readonly PublishLogs: Method<"PublishLogsMessage", "PublishLogsResponse", true, false>;
   };
+  /** A client API, available on any manager and served by the leader. */
+  readonly LogSearch: {
+    /**
+     * Streams the matching lines, task by task. A node that fails does not fail the call: it is reported as a gap.
+     * 
+     * Returns INVALID_ARGUMENT if nothing is selected or the filter is invalid, and RESOURCE_EXHAUSTED if too many
+     * searches are in progress.
+     */
+    readonly SearchLogs: Method<"SearchLogsRequest", "SearchLogsResponse", false, true>;
+  };
   /** Serves task logs to clients. */
   readonly Logs: {
     /**
@@ -677,6 +687,7 @@ export interface Rpcs {
   readonly LeaveSwarm: Services["LocalNode"]["LeaveSwarm"];
   readonly ListenSubscriptions: Services["LogBroker"]["ListenSubscriptions"];
   readonly PublishLogs: Services["LogBroker"]["PublishLogs"];
+  readonly SearchLogs: Services["LogSearch"]["SearchLogs"];
   readonly SubscribeLogs: Services["Logs"]["SubscribeLogs"];
   readonly IssueNodeCertificate: Services["NodeCA"]["IssueNodeCertificate"];
   readonly NodeCertificateStatus: Services["NodeCA"]["NodeCertificateStatus"];
@@ -1927,6 +1938,20 @@ export const services: Services = {
       isDeprecated: false,
       authorization: {
         roles: ["swarm-worker","swarm-manager"],
+        insecure: false,
+      },
+    },
+  },
+  LogSearch: {
+    SearchLogs: {
+      path: "/swarmkit.extension.v1.LogSearch/SearchLogs",
+      request: "SearchLogsRequest",
+      response: "SearchLogsResponse",
+      clientStreaming: false,
+      serverStreaming: true,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
         insecure: false,
       },
     },

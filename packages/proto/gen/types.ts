@@ -121,6 +121,12 @@ export type IssuanceStatusState =
   | "FAILED"
   | "ROTATE";
 
+/** Whether anything is certainly missing. */
+export type LogGapKind =
+  | "UNREADABLE"
+  | "UNANSWERED"
+  | "NOT_RETAINED";
+
 /** The output stream of a task: stdout or stderr. */
 export type LogStream =
   | "LOG_STREAM_UNKNOWN"
@@ -2528,6 +2534,24 @@ export interface LogContext extends Message {
   readonly taskId: string;
 }
 
+/** Logs that were not searched. */
+export interface LogGap extends Message {
+  readonly kind: LogGapKind;
+  readonly nodeId: string;
+  /** For people. Names the node. */
+  readonly reason: string;
+}
+
+/** The swarm's limits on task logs. */
+export interface LogLimits extends Message {
+  /** The size at which a container's oldest lines are deleted. 0 turns rotation off. */
+  readonly taskBytesMax: number;
+  /** The compressed size of a node's logs of removed tasks. 0 keeps none. */
+  readonly archiveBytesMax: number;
+  /** How long a log is kept after its task was removed. */
+  readonly retentionMs: number;
+}
+
 /** A chunk of a task's log output. */
 export interface LogMessage extends Message {
   readonly context: LogContext;
@@ -2537,11 +2561,31 @@ export interface LogMessage extends Message {
   readonly attrs: readonly LogAttr[];
 }
 
+/** The logs of these services and stacks. */
+export interface LogScope extends Message {
+  readonly serviceIds: readonly string[];
+  readonly stacks: readonly string[];
+}
+
 /** Selects the logs of any of the listed services, nodes or tasks. At least one ID is required. */
 export interface LogSelector extends Message {
   readonly serviceIds: readonly string[];
   readonly nodeIds: readonly string[];
   readonly taskIds: readonly string[];
+}
+
+/** The task that wrote a log. The task and its service may no longer exist. */
+export interface LogSource extends Message {
+  readonly taskId: string;
+  readonly nodeId: string;
+  readonly serviceId: string;
+  readonly serviceName: string;
+  readonly slot: number;
+  /** For a cron run or a hook, the ID of the service that it belongs to. */
+  readonly ownerId: string;
+  readonly stack: string;
+  /** Milliseconds since the Unix epoch. */
+  readonly createdAtMs: number;
 }
 
 /** Selects which log messages to return. */
@@ -3812,6 +3856,35 @@ export interface RuntimeTarget extends Message {}
 /** Empty. */
 export interface SaveSnapshotRequest extends Message {}
 
+/** Selects the union of its lists. A service includes its cron runs and hooks. */
+export interface SearchLogsRequest extends Message {
+  readonly serviceIds: readonly string[];
+  /** Also selects the removed services that had one of these names. */
+  readonly serviceNames: readonly string[];
+  readonly stacks: readonly string[];
+  /** IDs, or prefixes of IDs. */
+  readonly taskIds: readonly string[];
+  /** Inclusive. */
+  readonly since?: Timestamp | undefined;
+  /** Inclusive. */
+  readonly until?: Timestamp | undefined;
+  /** Literal text that a line must contain: up to 256 characters, without a line break. */
+  readonly text: string;
+  readonly ignoreCase: boolean;
+  /** 0 returns all matching lines, and -1-n the last n of each task. */
+  readonly tail: number;
+  /** If set, logs outside the scope are not selected. The leader sets it for a deployer. */
+  readonly scope?: LogScope | undefined;
+}
+
+/** A batch of one task's lines, or a gap. A node that has any selected log sends at least one source, even without lines. */
+export interface SearchLogsResponse extends Message {
+  readonly source?: LogSource | undefined;
+  /** Whole lines, except those over 1 MiB. Their `context` is empty. */
+  readonly messages: readonly LogMessage[];
+  readonly gap?: LogGap | undefined;
+}
+
 /** A stored secret. */
 export interface Secret extends Message {
   readonly id: string;
@@ -3973,6 +4046,11 @@ export interface ServiceUsage extends Message {
   readonly history: readonly UsageSample[];
   /** The number of tasks in `latest`. 0 if only history remains. */
   readonly taskCount: number;
+}
+
+/** Extends docker.swarmkit.v1.SessionMessage. Other implementations ignore the field. */
+export interface SessionLogLimits extends Message {
+  readonly limits?: LogLimits | undefined;
 }
 
 /** The swarm state that a node needs. Each message contains the full state. */
@@ -5007,8 +5085,12 @@ export interface MessageTypes {
   readonly ListenSubscriptionsRequest: ListenSubscriptionsRequest;
   readonly LogAttr: LogAttr;
   readonly LogContext: LogContext;
+  readonly LogGap: LogGap;
+  readonly LogLimits: LogLimits;
   readonly LogMessage: LogMessage;
+  readonly LogScope: LogScope;
   readonly LogSelector: LogSelector;
+  readonly LogSource: LogSource;
   readonly LogSubscriptionOptions: LogSubscriptionOptions;
   readonly LoginProvider: LoginProvider;
   readonly LoginRequest: LoginRequest;
@@ -5163,6 +5245,8 @@ export interface MessageTypes {
   readonly RunOneOffRequest: RunOneOffRequest;
   readonly RuntimeTarget: RuntimeTarget;
   readonly SaveSnapshotRequest: SaveSnapshotRequest;
+  readonly SearchLogsRequest: SearchLogsRequest;
+  readonly SearchLogsResponse: SearchLogsResponse;
   readonly Secret: Secret;
   readonly SecretReference: SecretReference;
   readonly SecretSpec: SecretSpec;
@@ -5175,6 +5259,7 @@ export interface MessageTypes {
   readonly ServiceSpec: ServiceSpec;
   readonly ServiceTaskCounts: ServiceTaskCounts;
   readonly ServiceUsage: ServiceUsage;
+  readonly SessionLogLimits: SessionLogLimits;
   readonly SessionMessage: SessionMessage;
   readonly SessionRequest: SessionRequest;
   readonly Snapshot: Snapshot;
@@ -5283,6 +5368,7 @@ export interface EnumTypes {
   readonly HealthCheckResponseServingStatus: HealthCheckResponseServingStatus;
   readonly IPAMConfigAddressFamily: IPAMConfigAddressFamily;
   readonly IssuanceStatusState: IssuanceStatusState;
+  readonly LogGapKind: LogGapKind;
   readonly LogStream: LogStream;
   readonly MaybeEncryptedRecordAlgorithm: MaybeEncryptedRecordAlgorithm;
   readonly MountBindOptionsPropagation: MountBindOptionsPropagation;

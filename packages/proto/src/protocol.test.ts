@@ -29,6 +29,7 @@ const ownEnums: readonly string[] = [
   "CertificateState",
   "EndpointState",
   "EngineRefusalReason",
+  "LogGapKind",
   "PlannedAction",
   "ServiceDetail",
   "TaskDetail",

@@ -41,3 +41,8 @@ export function parseDuration(text: string): Parsed<Duration> {
     nanos: Number(nanoseconds % 1_000_000_000n),
   });
 }
+
+/** Also accepts a leading number of days, as in `7d` or `1d12h`. */
+export function parseDurationWithDays(text: string): Parsed<Duration> {
+  return parseDuration(text.replace(/^(\d+(?:\.\d+)?)d/, (_, days) => `${days * 24}h`));
+}

@@ -2,7 +2,7 @@
 export { parseBytes } from "./bytes.ts";
 export { parseCapability } from "./capability.ts";
 export { parseCpus } from "./cpus.ts";
-export { parseDuration } from "./duration.ts";
+export { parseDuration, parseDurationWithDays } from "./duration.ts";
 export { formatDuration } from "./format-duration.ts";
 export { nameSome } from "./name-some.ts";
 export { accept, type Parsed, parseEach, refuse } from "./parsed.ts";

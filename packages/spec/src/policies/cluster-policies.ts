@@ -1,6 +1,7 @@
 // The policies of the swarm as a whole.
 
 import { accept, refuse } from "../parse/parsed.ts";
+import { logPolicies } from "./log-policies.ts";
 import { defaultStrategyPolicy } from "./placement-policies.ts";
 import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
 import { publicKeysType } from "./public-keys-type.ts";
@@ -114,6 +115,7 @@ export const clusterPolicies: readonly Policy[] = [
   defaultStickyVolumesPolicy,
   defaultStrategyPolicy,
   expiryGracePolicy,
+  ...logPolicies,
   mixedManagersPolicy,
   removeDownNodesPolicy,
   defaultRestartMaxDelayPolicy,

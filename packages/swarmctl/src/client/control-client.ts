@@ -8,6 +8,8 @@ import type {
   ListServicesInPagesRequest,
   ListTasksInPagesRequest,
   PushBlobHead,
+  SearchLogsRequest,
+  SearchLogsResponse,
   ServicePage,
   SnapshotChunk,
   SubscribeLogsMessage,
@@ -51,6 +53,11 @@ export interface ControlClient {
     request: DeepPartial<SubscribeLogsRequest>,
     cancel?: AbortSignal,
   ): AsyncIterable<SubscribeLogsMessage>;
+  /** Searches the retained logs. Throws like `call`, and has no timeout. */
+  searchLogs(
+    request: DeepPartial<SearchLogsRequest>,
+    cancel?: AbortSignal,
+  ): AsyncIterable<SearchLogsResponse>;
   /**
    * Streams store events. The first message is empty and confirms that the watch is established. Throws like `call`,
    * and has no timeout.

@@ -70,6 +70,7 @@ export function createGrpcClient(options: ClientOptions): ControlClient {
     saveSnapshot: () => stream(services.Backup.SaveSnapshot, {}, ofPieces()),
     subscribeLogs: (request, cancel) =>
       stream(services.Logs.SubscribeLogs, request, ofPieces(request.options?.follow, cancel)),
+    searchLogs: (request, cancel) => stream(rpcs.SearchLogs, request, ofPieces(true, cancel)),
     listTasks: (request) => stream(services.Lists.ListTasksInPages, request, ofPages),
     listServices: (request) => stream(services.Lists.ListServicesInPages, request, ofPages),
     watch: (request, cancel) => stream(services.Watch.Watch, request, ofPieces(true, cancel)),

@@ -1,6 +1,8 @@
 // A fake manager client that responds through the test's handlers and records every request.
+
 import { buffer } from "node:stream/consumers";
 import { zstdDecompressSync } from "node:zlib";
+import type { Method } from "@swarmkit/proto";
 import { type Codec, getCodec, rpcs } from "@swarmkit/proto";
 import type {
   CommitImageRequest,
@@ -9,7 +11,10 @@ import type {
   ListServicesInPagesRequest,
   ListTasksInPagesRequest,
   MessageName,
+  MessageTypes,
   PushBlobHead,
+  SearchLogsRequest,
+  SearchLogsResponse,
   ServicePage,
   SnapshotChunk,
   SubscribeLogsMessage,
@@ -52,6 +57,9 @@ export interface Handlers extends ControlHandlers {
   readonly subscribeLogs?: (
     request: SubscribeLogsRequest,
   ) => AsyncIterable<DeepPartial<SubscribeLogsMessage>>;
+  readonly searchLogs?: (
+    request: SearchLogsRequest,
+  ) => AsyncIterable<DeepPartial<SearchLogsResponse>>;
   readonly watch?: (request: WatchRequest) => AsyncIterable<DeepPartial<WatchMessage>>;
   /** Handles a Docker Engine request. `input` is the complete request body. */
   readonly callEngine?: (call: EngineCall, input: string) => FakeEngineReply;
@@ -112,35 +120,18 @@ export function fakeClient(handlers: Handlers): FakeClient {
     const codec = getCodec("SnapshotChunk");
     for (const parts of handler()) yield codec.decode(codec.encode(codec.create(parts)));
   }
-  async function* subscribeLogs(
-    parts: DeepPartial<SubscribeLogsRequest>,
-  ): AsyncGenerator<SubscribeLogsMessage, void, undefined> {
-    const { subscribeLogs: handler } = handlers;
-    if (handler === undefined) throw new RpcError("UNIMPLEMENTED", "logs are not built yet");
-    const codec = getCodec("SubscribeLogsMessage");
-    const request = transfer(getCodec("SubscribeLogsRequest"), parts) as SubscribeLogsRequest;
-    for await (const message of handler(request)) {
-      yield codec.decode(codec.encode(codec.create(message)));
-    }
-  }
-  async function* watch(
-    parts: DeepPartial<WatchRequest>,
-  ): AsyncGenerator<WatchMessage, void, undefined> {
-    const { watch: handler } = handlers;
-    if (handler === undefined) throw new RpcError("UNIMPLEMENTED", "watching is not built yet");
-    const codec = getCodec("WatchMessage");
-    const request = transfer(getCodec("WatchRequest"), parts) as WatchRequest;
-    for await (const message of handler(request)) {
-      yield codec.decode(codec.encode(codec.create(message)));
-    }
-  }
   return {
     calls,
     listTasks,
     listServices,
     saveSnapshot,
-    watch,
-    subscribeLogs,
+    watch: fakeStream(rpcs.Watch, () => handlers.watch, "watching is not built yet"),
+    subscribeLogs: fakeStream(
+      rpcs.SubscribeLogs,
+      () => handlers.subscribeLogs,
+      "logs are not built yet",
+    ),
+    searchLogs: fakeStream(rpcs.SearchLogs, () => handlers.searchLogs, "unknown method"),
     callEngine: async (engineCall) => {
       if (handlers.callEngine === undefined) {
         throw new RpcError("UNIMPLEMENTED", "calls of engines are not built yet");
@@ -190,4 +181,21 @@ async function answerAsEngine(
 
 function transfer(codec: Codec<unknown>, parts: object): object {
   return codec.decode(codec.encode(codec.create(parts))) as object;
+}
+
+function fakeStream<Q extends MessageName, R extends MessageName>(
+  method: Method<Q, R>,
+  findHandler: () =>
+    | ((request: MessageTypes[Q]) => AsyncIterable<DeepPartial<MessageTypes[R]>>)
+    | undefined,
+  unimplemented: string,
+): (parts: DeepPartial<MessageTypes[Q]>) => AsyncIterable<MessageTypes[R]> {
+  return async function* (parts) {
+    const handler = findHandler();
+    if (handler === undefined) throw new RpcError("UNIMPLEMENTED", unimplemented);
+    const [requests, responses] = [getCodec(method.request), getCodec(method.response)];
+    for await (const message of handler(requests.decode(requests.encode(requests.create(parts))))) {
+      yield responses.decode(responses.encode(responses.create(message)));
+    }
+  };
 }

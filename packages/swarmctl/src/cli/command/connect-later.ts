@@ -36,6 +36,9 @@ export function connectLater(
     async *saveSnapshot() {
       yield* (await connect()).saveSnapshot();
     },
+    async *searchLogs(request, cancel) {
+      yield* (await connect()).searchLogs(request, cancel);
+    },
     async *subscribeLogs(request, cancel) {
       yield* (await connect()).subscribeLogs(request, cancel);
     },

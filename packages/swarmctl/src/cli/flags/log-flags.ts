@@ -1,4 +1,5 @@
 import type { LogSubscriptionOptions } from "@swarmkit/proto/types";
+import { accept, refuse } from "@swarmkit/spec/parse";
 import type { CommandContext } from "../command/context.ts";
 import type { FlagRecords, FlagValues } from "../command/define-command.ts";
 import { parseSince, type Since, toTimestamp } from "../parse/since.ts";
@@ -9,17 +10,26 @@ import { value } from "./flag-records.ts";
 export interface LogFlags {
   readonly details: boolean;
   readonly follow: boolean;
+  readonly grep: string;
+  readonly ignoreCase: boolean;
   readonly noTaskIds: boolean;
   readonly noTrunc: boolean;
   readonly raw: boolean;
   readonly since: Since;
   readonly tail: number;
   readonly timestamps: boolean;
+  readonly until: Since;
 }
 
 export const logFlags: FlagRecords<LogFlags> = {
   details: { kind: "switch", summary: "show extra details from the log driver, such as labels" },
   follow: { kind: "switch", short: "f", summary: "follow log output" },
+  grep: value(
+    "text",
+    "show only the lines that contain this literal text, also from removed tasks",
+    (text) => (text === "" ? refuse("it is empty", "give the text to search for") : accept(text)),
+  ),
+  ignoreCase: { kind: "switch", short: "i", summary: "ignore case in --grep" },
   noTaskIds: { kind: "switch", summary: "omit task IDs" },
   noTrunc: { kind: "switch", summary: "do not truncate task IDs" },
   raw: { kind: "switch", summary: "print the raw output, byte for byte, without prefixes" },
@@ -34,6 +44,7 @@ export const logFlags: FlagRecords<LogFlags> = {
     parseTail,
   ),
   timestamps: { kind: "switch", short: "t", summary: "show timestamps" },
+  until: value("time", "show logs up to this time, also from removed tasks", parseSince),
 };
 
 /** Converts the flags to log subscription options. */

@@ -1,5 +1,5 @@
 import type { Duration, Timestamp } from "@swarmkit/proto/types";
-import { accept, type Parsed, parseDuration, refuse } from "@swarmkit/spec/parse";
+import { accept, type Parsed, parseDurationWithDays, refuse } from "@swarmkit/spec/parse";
 
 /** An absolute time, or a duration before now. */
 export type Since =
@@ -10,7 +10,7 @@ const remedy = "use a duration such as 10m or 7d, or a time such as 2026-01-02T1
 
 /** Accepts a duration, which may start with days, a date with an optional time and zone, or a Unix timestamp. */
 export function parseSince(text: string): Parsed<Since> {
-  const duration = parseDuration(text.replace(/^(\d+(?:\.\d+)?)d/, (_, days) => `${days * 24}h`));
+  const duration = parseDurationWithDays(text);
   if (duration.ok) return accept({ kind: "ago", duration: duration.value });
   const seconds = /^([0-9]{1,11})(?:\.([0-9]{1,9}))?$/.exec(text);
   if (seconds !== null) return accept(at(Number(seconds[1]), seconds[2]));

@@ -1,4 +1,4 @@
-import type { LogContext, Task } from "@swarmkit/proto/types";
+import type { LogContext, LogSource, Task } from "@swarmkit/proto/types";
 import { ignoring } from "../../client/rpc-error.ts";
 import type { NamesById } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
@@ -50,6 +50,12 @@ export class LogLabels {
     return (this.#labels.get(taskId) ?? taskId).padEnd(this.#width);
   }
 
+  /** Adds the label of a task that may have been removed, along with its service. */
+  addSource({ serviceName, taskId, ...source }: LogSource): void {
+    if (this.#labels.size >= labelsMax) this.#labels.clear();
+    this.#add({ ...source, id: taskId }, this.#context.resolvesNames ? serviceName : undefined);
+  }
+
   /** Replaces node IDs with names in a message from the manager. */
   nameNodes(text: string): string {
     return text.replace(/(?<=\bnode )\S+/g, (id) => this.#names.nodes.get(id) ?? id);
@@ -68,12 +74,15 @@ export class LogLabels {
     this.#names = { nodes, services: await loadServiceNames(this.#context) };
   }
 
-  #add({ id, slot, serviceId, nodeId }: Pick<Task, "id" | "slot" | "serviceId" | "nodeId">): void {
+  #add(
+    { id, slot, serviceId, nodeId }: Pick<Task, "id" | "slot" | "serviceId" | "nodeId">,
+    serviceName?: string,
+  ): void {
     const { noTaskIds = false, noTrunc = false } = this.#flags;
     const { nodes, services } = this.#names;
     const shownId = noTrunc ? id : id.slice(0, shownIdCharacters);
     const parts = [
-      services.get(serviceId) ?? serviceId,
+      services.get(serviceId) ?? serviceName ?? serviceId,
       // Tasks of global services have no slot. The node name distinguishes them.
       ...(slot === 0 ? [] : [slot]),
       ...(noTaskIds ? [] : [shownId]),

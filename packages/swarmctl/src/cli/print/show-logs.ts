@@ -1,15 +1,14 @@
 // Prints task logs for the `logs` commands.
-import type { LogMessage, LogSelector, Task } from "@swarmkit/proto/types";
-import type { ByteOutput } from "../../base/byte-output.ts";
+import type { LogSelector, Task } from "@swarmkit/proto/types";
 import { CliError } from "../../base/errors.ts";
 import { RpcError } from "../../client/rpc-error.ts";
-import { LogFormatter } from "../../format/log-text.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { followLogs } from "../../operations/follow-logs.ts";
 import type { CommandContext } from "../command/context.ts";
 import type { FlagValues } from "../command/define-command.ts";
 import { type LogFlags, toLogOptions } from "../flags/log-flags.ts";
 import { LogLabels } from "./log-labels.ts";
+import { createLogPrinter, silenceInterrupt } from "./log-printer.ts";
 
 export interface ShownLogs {
   /** The names that the user gave, for error messages. */
@@ -33,50 +32,16 @@ export async function showLogs(context: CommandContext, shown: ShownLogs): Promi
   const { selector, tasks, flags } = shown;
   const labels = new LogLabels(context, flags);
   if (flags.raw !== true) await labels.load(tasks);
-  const stdout = new Printer(context.outputs.stdout, flags);
-  const stderr = new Printer(context.outputs.stderr, flags);
+  const print = createLogPrinter(context, flags, labels);
   const request = { selector, options: toLogOptions(flags, context) };
   try {
     for await (const messages of followLogs(context, request)) {
-      for (const message of messages) {
-        const label = flags.raw === true ? "" : await labels.find(message.context);
-        const isOutput = message.stream === "LOG_STREAM_STDOUT";
-        // Flush the other stream first, to preserve the order on a shared terminal.
-        await (isOutput ? stderr : stdout).flush();
-        (isOutput ? stdout : stderr).add(message, label);
-      }
-      await stdout.flush();
-      await stderr.flush();
+      await print(messages);
     }
   } catch (error) {
     const lost = await findLost(error, shown, labels);
     if (lost === undefined) throw explain(error, shown, labels);
     context.tell(`Note: logs from removed nodes are no longer available: ${lost}\n`);
-  }
-}
-
-/** Formats and batches log output. One write per line would dominate the run time. */
-class Printer {
-  readonly #output: ByteOutput;
-  readonly #formatter: LogFormatter;
-  #pieces: Uint8Array[] = [];
-
-  constructor(output: ByteOutput, flags: FlagValues<LogFlags>) {
-    const { timestamps = false, details = false, raw = false } = flags;
-    const { isTerminal } = output;
-    this.#output = output;
-    this.#formatter = new LogFormatter({ timestamps, details, raw, isTerminal });
-  }
-
-  add(message: LogMessage, label: string): void {
-    this.#pieces.push(this.#formatter.toBytes(message, label));
-  }
-
-  async flush(): Promise<void> {
-    if (this.#pieces.length === 0) return;
-    const bytes = Buffer.concat(this.#pieces);
-    this.#pieces = [];
-    await this.#output.write(bytes);
   }
 }
 
@@ -103,10 +68,8 @@ async function findLost(
 }
 
 function explain(error: unknown, { what }: ShownLogs, labels: LogLabels): unknown {
-  if (error instanceof CliError && error.kind === "interrupted") {
-    return new CliError(error.kind, error.parts, { cause: error, isSilent: true });
-  }
-  if (!(error instanceof RpcError) || !incomplete.test(error.message)) return error;
+  if (!(error instanceof RpcError) || !incomplete.test(error.message))
+    return silenceInterrupt(error);
   const why = labels.nameNodes(error.message.replace(incomplete, ""));
   const remedy = "all available logs are shown above";
   return new CliError("failed", { what: `the logs of ${what} are incomplete`, why, remedy });

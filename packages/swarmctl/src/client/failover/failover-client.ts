@@ -63,6 +63,7 @@ export function createFailoverClient(known: KnownSwarm, options: FailoverOptions
     listTasks: (parts) => stream((client) => client.listTasks(parts)),
     listServices: (parts) => stream((client) => client.listServices(parts)),
     saveSnapshot: () => stream((client) => client.saveSnapshot()),
+    searchLogs: (parts, cancel) => stream((client) => client.searchLogs(parts, cancel)),
     subscribeLogs: (parts, cancel) => stream((client) => client.subscribeLogs(parts, cancel)),
     watch: (parts, cancel) => stream((client) => client.watch(parts, cancel)),
     callEngine: async (call, cancel) => {

@@ -1,5 +1,11 @@
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { type LogFlags, logFlags } from "../../cli/flags/log-flags.ts";
+import {
+  type LogSearch,
+  needsSearch,
+  selectServices,
+  showLogSearch,
+} from "../../cli/print/show-log-search.ts";
 import { showServiceLogs } from "../../cli/print/show-logs.ts";
 import { findService } from "../../operations/find-object.ts";
 import { findLatestRun, isPlainJob } from "../../operations/job/find-runs.ts";
@@ -9,6 +15,13 @@ export const jobLogs: AnyCommand = defineCommand<LogFlags>({
   argument: { name: "job", completes: "service" },
   flags: logFlags,
   async run(context, { names: [wanted], flags }) {
+    const search: LogSearch = {
+      what: wanted,
+      flags,
+      select: () => selectServices(context, [wanted]),
+    };
+    // --since alone keeps to the latest run.
+    if ((needsSearch(flags) || flags.ignoreCase) && (await showLogSearch(context, search))) return;
     const service = await findService(context, wanted);
     const serviceIds = [
       isPlainJob(service) ? service.id : (await findLatestRun(context, service)).serviceId,

@@ -6,6 +6,7 @@ import {
 } from "../../cli/command/define-command.ts";
 import { type LogFlags, logFlags } from "../../cli/flags/log-flags.ts";
 import { parseTail } from "../../cli/parse/tail.ts";
+import { selectServices, showLogSearch } from "../../cli/print/show-log-search.ts";
 import { showServiceLogs } from "../../cli/print/show-logs.ts";
 import { findService } from "../../operations/find-object.ts";
 
@@ -15,9 +16,12 @@ export const serviceLogs: AnyCommand = defineCommand<LogFlags>({
   flags: logFlags,
   async run(given, input) {
     const { context, names, flags } = await readLetterN(given, input);
+    const what = names.join(", ");
+    if (await showLogSearch(context, { what, flags, select: () => selectServices(context, names) }))
+      return;
     const serviceIds: string[] = [];
     for (const name of names) serviceIds.push((await findService(context, name)).id);
-    await showServiceLogs(context, serviceIds, { what: names.join(", "), flags });
+    await showServiceLogs(context, serviceIds, { what, flags });
   },
 });
 

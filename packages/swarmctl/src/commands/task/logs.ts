@@ -1,5 +1,7 @@
+import { CliError } from "../../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { type LogFlags, logFlags } from "../../cli/flags/log-flags.ts";
+import { keepNotFound, type LogSearch, showLogSearch } from "../../cli/print/show-log-search.ts";
 import { showLogs } from "../../cli/print/show-logs.ts";
 import { findTask } from "../../operations/find-object.ts";
 
@@ -8,7 +10,14 @@ export const taskLogs: AnyCommand = defineCommand<LogFlags>({
   argument: { name: "task", completes: "task" },
   flags: logFlags,
   async run(context, { names: [name], flags }) {
-    const task = await findTask(context, name);
+    const task = await findTask(context, name).catch(keepNotFound);
+    const select: LogSearch["select"] = async () => [
+      task instanceof CliError
+        ? { selector: { taskIds: [name] }, notFound: task }
+        : { selector: { taskIds: [task.id] } },
+    ];
+    if (await showLogSearch(context, { what: name, flags, select })) return;
+    if (task instanceof CliError) throw task;
     const selector = { serviceIds: [], nodeIds: [], taskIds: [task.id] };
     await showLogs(context, { what: name, selector, tasks: [task], flags });
   },

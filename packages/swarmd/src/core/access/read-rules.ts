@@ -8,6 +8,7 @@ import type {
   ListResourcesResponse,
   MessageName,
   Node,
+  SearchLogsRequest,
   Object as StoreObject,
   SubscribeLogsRequest,
   SwarmEvent,
@@ -202,6 +203,18 @@ export const readRules: RpcRules = {
     viewer: { show: (message) => hideSecrets("SubscribeLogsMessage", message, {}) },
     deployer: { check: checkLogSelector },
   },
+  SearchLogs: {
+    viewer: {
+      show: (response) => ({ ...response, ...hideSecrets("SubscribeLogsMessage", response, {}) }),
+    },
+    deployer: {
+      check: ({ serviceIds, taskIds }, scope) => [
+        ...serviceIds.flatMap((id) => checkVisible("service", id, scope)),
+        ...taskIds.flatMap((id) => checkVisible("task", id, scope)),
+      ],
+      prepare: confineSearch,
+    },
+  },
   GetUsage: {
     viewer: everything,
     deployer: {
@@ -323,6 +336,13 @@ function checkLogSelector({ selector }: SubscribeLogsRequest, scope: Scope): Pro
       .map((id) => describeForeign("service", id)),
     ...taskIds.filter((id) => !ownsTaskId(scope, id)).map((id) => describeForeign("task", id)),
   ];
+}
+
+/** Only the nodes know which stack a removed task belonged to. */
+function confineSearch(request: SearchLogsRequest, scope: Scope): SearchLogsRequest {
+  const ofTasks = request.taskIds.flatMap((id) => scope.view.get("task", id)?.serviceId ?? []);
+  const serviceIds = [...request.serviceIds, ...ofTasks].filter((id) => ownsServiceId(scope, id));
+  return { ...request, scope: { serviceIds, stacks: scope.user.stacks } };
 }
 
 function ofOwnServices<Row extends { readonly serviceId: string }>(

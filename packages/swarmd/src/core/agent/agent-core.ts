@@ -85,6 +85,10 @@ export class AgentCore {
     return this.#worker.tasks();
   }
 
+  allTasks(): readonly Task[] {
+    return this.#worker.allTasks();
+  }
+
   #handle(input: AgentInput, now: Millis): void {
     switch (input.type) {
       case "start":

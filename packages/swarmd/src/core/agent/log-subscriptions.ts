@@ -1,7 +1,7 @@
 // The agent's side of the log broker. Tracks which tasks' logs each subscription selects, and detects when they have
 // all been sent.
 import type { LogSelector, SubscriptionMessage, Task } from "@swarmkit/proto/types";
-import { compareTaskStates, isTerminal } from "@swarmkit/spec";
+import { hasOutput } from "../log-search/sources.ts";
 
 /**
  * Maximum number of task logs read concurrently. On a node with more running tasks, clients must request logs per task.
@@ -131,10 +131,4 @@ function isSelected(task: Task, selector: LogSelector | undefined): boolean {
     serviceIds.includes(task.serviceId) ||
     nodeIds.includes(task.nodeId)
   );
-}
-
-/** A task that terminated before its container was created has no logs. */
-function hasOutput({ status }: Task): boolean {
-  if (compareTaskStates(status.state, "STARTING") < 0) return false;
-  return !isTerminal(status.state) || (status.container?.containerId ?? "") !== "";
 }

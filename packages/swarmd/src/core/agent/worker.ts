@@ -182,6 +182,11 @@ export class Worker {
     return machines.filter(({ isRemoving }) => !isRemoving).map(({ task }) => task);
   }
 
+  /** Unlike `tasks`, includes those that are being removed. */
+  allTasks(): readonly Task[] {
+    return [...this.#machines.values()].map(({ task }) => task);
+  }
+
   #restore(tasks: readonly StoredTask[], now: Millis): void {
     for (const { task, isAssigned } of tasks) {
       this.#add(task);

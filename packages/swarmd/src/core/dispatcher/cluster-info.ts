@@ -1,14 +1,16 @@
 import type { Cluster, EncryptionKey, Node, Peer, SessionMessage } from "@swarmkit/proto/types";
 import { fromDuration } from "@swarmkit/spec";
+import { readLogLimits } from "@swarmkit/spec/log-limits";
 import { isEqual } from "../lib/equal.ts";
 import type { Millis } from "../lib/time.ts";
+import { encodeLogLimits } from "../log-search/session-limits.ts";
 import { heartbeatPeriodMsDefault } from "./limits.ts";
 import { ManagerAbsences } from "./manager-absences.ts";
 import { ManagerShares } from "./manager-shares.ts";
 
 /**
- * The swarm-wide part of every session message: the managers, the network keys and the trust root. Every message
- * carries all three, because agents treat an omitted section as empty.
+ * The swarm-wide part of every session message: the managers, the network keys, the trust root and the log limits.
+ * Every message carries all of them, because agents treat an omitted section as empty.
  */
 export class ClusterInfo {
   /** The shares change with every session, so they trigger no message of their own and are sent with the next one. */
@@ -17,6 +19,7 @@ export class ClusterInfo {
   #managers: readonly Peer[] = [];
   #networkKeys: readonly EncryptionKey[] = [];
   #rootCaPem: Uint8Array = new Uint8Array();
+  #extensions: readonly Uint8Array[] = [];
   #heartbeatPeriodMs: Millis = heartbeatPeriodMsDefault;
 
   get heartbeatPeriodMs(): Millis {
@@ -34,10 +37,14 @@ export class ClusterInfo {
   setCluster(cluster: Cluster): boolean {
     this.#heartbeatPeriodMs = heartbeatPeriodOf(cluster);
     const { networkBootstrapKeys, rootCa } = cluster;
+    const extensions = [encodeLogLimits(readLogLimits(cluster.spec))];
     const isSame =
-      isEqual(networkBootstrapKeys, this.#networkKeys) && isEqual(rootCa.caCert, this.#rootCaPem);
+      isEqual(extensions, this.#extensions) &&
+      isEqual(networkBootstrapKeys, this.#networkKeys) &&
+      isEqual(rootCa.caCert, this.#rootCaPem);
     this.#networkKeys = networkBootstrapKeys;
     this.#rootCaPem = rootCa.caCert;
+    this.#extensions = extensions;
     return !isSame;
   }
 
@@ -48,6 +55,7 @@ export class ClusterInfo {
       managers: this.shares.weigh(this.#managers, this.absences.gone),
       networkBootstrapKeys: this.#networkKeys,
       RootCA: this.#rootCaPem,
+      $unknown: this.#extensions,
     };
   }
 }

@@ -1,6 +1,8 @@
+import { readLogLimits } from "@swarmkit/spec/log-limits";
 import { describe, expect, it } from "vitest";
 import { aCluster, aNode, aTask } from "../../testing/builders.ts";
 import { DispatcherWorld } from "../../testing/dispatcher-world.ts";
+import { encodeLogLimits } from "../log-search/session-limits.ts";
 import { orphanAfterMs, unknownNodesMs } from "./limits.ts";
 
 const hourMs = 60 * 60 * 1000;
@@ -33,7 +35,7 @@ function takeClosed(world: DispatcherWorld): readonly object[] {
 }
 
 describe("registration", () => {
-  it("makes the node READY and answers with all five sections once that is committed", () => {
+  it("makes the node READY and answers with all sections once that is committed", () => {
     const world = started("node-1");
     const streamId = world.proposeSession("node-1", { address: "10.1.2.3" });
     expect(world.take()).toEqual([]);
@@ -49,6 +51,7 @@ describe("registration", () => {
           node,
           managers: [{ peer: { nodeId: "leader-1", addr: "10.0.0.9:4242" }, weight: 10 }],
           networkBootstrapKeys: world.harness.get("cluster", "cluster-1").networkBootstrapKeys,
+          $unknown: [encodeLogLimits(readLogLimits())],
           RootCA: Uint8Array.of(7, 7),
         },
       },

@@ -70,15 +70,15 @@ export class ExchangeBroker {
     return { name: "forwarded-connections", used: this.#listBudget(true).length, max: forwardsMax };
   }
 
-  /** Admits a client's request for an exchange with a node's engine, its usage sampler or a port of its tasks. */
+  /** Admits a client's request for an exchange with a node's engine, its swarmd or a port of its tasks. */
   open(
     nodeId: string,
     view: ReadView,
-    target: "engine" | "usage" | "forward" = "engine",
+    target: "engine" | "swarmd" | "forward" = "engine",
   ): Outcome<OpenedExchange> {
     const node = view.get("node", nodeId);
     if (node === undefined) return nodeUnknown(nodeId);
-    const unavailable = target === "usage" ? undefined : checkEngineAvailable(node);
+    const unavailable = target === "swarmd" ? undefined : checkEngineAvailable(node);
     if (unavailable !== undefined) return unavailable;
     const nodeName = nameOf(node);
     const isForward = target === "forward";

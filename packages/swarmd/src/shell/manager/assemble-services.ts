@@ -72,6 +72,7 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
     drains,
     exchanges,
     logs,
+    logSearch: leaderServices.logSearch,
     usage,
     users: new UserApi({ store, ids, clock, wallNow }),
     lists: new ListApi(store, counter),

@@ -1,5 +1,6 @@
 // Wires the agent to the node's other components: manager selection, certificate renewal and storage plugins.
 
+import { join } from "node:path";
 import { usagePathPrefix } from "../../core/usage/usage.ts";
 import { systemClock } from "../base/clock.ts";
 import type { SwarmdError } from "../base/errors.ts";
@@ -13,6 +14,7 @@ import { readOnlyTarget } from "../worker/agent/exchange-target.ts";
 import { forwardTarget } from "../worker/agent/forward-target.ts";
 import { Journal } from "../worker/agent/journal.ts";
 import { PressureGauge } from "../worker/agent/pressure-gauge.ts";
+import { LogArchive } from "../worker/logs/log-archive.ts";
 import type { UsageSampler } from "../worker/usage/usage-sampler.ts";
 import { journalPath, type NodeParts } from "./assemble-node.ts";
 import type { ConditionKeeper } from "./condition-keeper.ts";
@@ -56,9 +58,11 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
   executor.connectImages?.((request, signal) =>
     fetchBlob(listBlobHolders(route.renewalTargets(), security.identity), request, signal),
   );
+  const directory = join(paths.worker, "logs");
   return new Agent({
     executor,
     journal: await Journal.open(journalPath(paths), log),
+    logArchive: await LogArchive.open({ directory, clock: systemClock, wallNow: Date.now, log }),
     connect,
     clock: systemClock,
     prng: Math.random,

@@ -5,6 +5,7 @@ import { reportedLabels } from "@swarmkit/spec/labels";
 import { withNodeAddresses } from "@swarmkit/spec/overlay";
 import { isCdiName, leaderFeatures } from "@swarmkit/spec/policies";
 import { withSwarmdVersion } from "@swarmkit/spec/swarmd-version";
+import { logSearchFeature } from "../../core/log-search/sources.ts";
 import { standaloneLabel } from "../../core/model/engine-support.ts";
 import { usageFeature } from "../../core/usage/usage.ts";
 import { formatHostPort } from "../base/address.ts";
@@ -51,7 +52,12 @@ export async function describeNode(
   const labels = {
     ...engine?.labels,
     [standaloneLabel]: "true",
-    [reportedLabels.features]: [...leaderFeatures, usageFeature, isolationFeature].join(","),
+    [reportedLabels.features]: [
+      ...leaderFeatures,
+      usageFeature,
+      isolationFeature,
+      logSearchFeature,
+    ].join(","),
     ...(pressure && { [reportedLabels.pressure]: pressure }),
     ...(flags.listenUsers && { [reportedLabels.listenUsers]: formatHostPort(flags.listenUsers) }),
   };

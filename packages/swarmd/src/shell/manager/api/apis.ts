@@ -26,6 +26,7 @@ import type { ExchangeApi } from "./exchange-api.ts";
 import type { ImageApi } from "./image-api.ts";
 import type { ListApi } from "./list-api.ts";
 import type { LogApi } from "./log-api.ts";
+import type { LogSearchApi } from "./log-search-api.ts";
 import type { MembershipApi } from "./membership-api.ts";
 import type { PlanApi } from "./plan-api.ts";
 import type { UsageApi } from "./usage-api.ts";
@@ -54,6 +55,7 @@ export interface Apis {
   readonly listAudit: (request: ListAuditRequest) => Promise<ListAuditResponse>;
   readonly lists: ListApi;
   readonly logs: LogApi;
+  readonly logSearch: LogSearchApi;
   readonly members: MembershipApi;
   readonly notify: NotifyApi;
   readonly plans: PlanApi;

@@ -1,5 +1,6 @@
 // The leader's side of requests proxied to the engines of nodes. Owns the streams of both ends and performs the core's
 // effects.
+
 import type { EngineAnswer, EngineRequest, ExchangeNotice } from "@swarmkit/proto/types";
 import type { ExchangeEffects, ListenerId } from "../../../core/engine-exchange/effects.ts";
 import { ExchangeBroker } from "../../../core/engine-exchange/exchange-broker.ts";
@@ -8,6 +9,7 @@ import { exchangeUnknown, leaderLost, notLeading } from "../../../core/engine-ex
 import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Refusal } from "../../../core/lib/outcome.ts";
+import { logSearchPath } from "../../../core/log-search/sources.ts";
 import type { Commit } from "../../../core/store/types.ts";
 import { usagePathPrefix } from "../../../core/usage/usage.ts";
 import type { Clock } from "../../base/clock.ts";
@@ -79,7 +81,7 @@ export class ExchangeApi {
     const first = await takeFirst(rest);
     const { nodeId, path } = first.head;
     const other = isForwardPath(path) ? "forward" : "engine";
-    const target = path.startsWith(usagePathPrefix) ? "usage" : other;
+    const target = path.startsWith(usagePathPrefix) || path === logSearchPath ? "swarmd" : other;
     const broker = this.#leading();
     const { id, nodeLost } = unwrap(broker.open(nodeId, this.#options.store.view(), target));
     const junction = new Junction({ first, requests: rest, nodeLost });

@@ -25,6 +25,7 @@ import { DrainApi } from "../api/drain-api.ts";
 import { callNode, type EngineCall, type EngineReply } from "../api/engine-api.ts";
 import { ExchangeApi } from "../api/exchange-api.ts";
 import { LogApi } from "../api/log-api.ts";
+import { LogSearchApi } from "../api/log-search-api.ts";
 import { UsageApi } from "../api/usage-api.ts";
 import { createBackupSaver } from "../backup/scheduled-backups.ts";
 import { CertificateSigner } from "../ca/certificate-signer.ts";
@@ -63,6 +64,7 @@ export interface LeaderServicesOptions extends Pick<RepositoryServices, "blobs" 
 export class LeaderServices implements LeaderService {
   readonly dispatcher: DispatcherApi;
   readonly logs: LogApi;
+  readonly logSearch: LogSearchApi;
   readonly ca: CaApi;
   readonly drains: DrainApi;
   readonly exchanges: ExchangeApi;
@@ -95,6 +97,7 @@ export class LeaderServices implements LeaderService {
       identity: () => security.identity,
     });
     const { dispatcher, logs, exchanges, ca, drains } = this;
+    this.logSearch = new LogSearchApi({ store, clock, logs, callNode: callOverExchange });
     const copies = new CopyService({ store, clock, log, callNode: callOverExchange });
     this.backups = new BackupApi({ takeState: options.facts.takeState, wallNow: Date.now });
     const saveState = (): AsyncIterable<Uint8Array> => this.backups.saveUnlocked();

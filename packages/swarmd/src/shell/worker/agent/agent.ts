@@ -1,10 +1,12 @@
 // The agent's shell. It connects the agent's core to the clock, the executor, the journal and a manager, and performs
 // the core's effects.
+
 import type { Node, NodeDescription, SessionMessage, Task } from "@swarmkit/proto/types";
 import { AgentCore, type AgentEffect, type AgentInput } from "../../../core/agent/agent-core.ts";
 import type { ManagerFailure } from "../../../core/agent/manager-failure.ts";
 import type { ResourceCall, ResourceOutcome } from "../../../core/agent/node-resource.ts";
 import type { Prng } from "../../../core/lib/prng.ts";
+import { findLogLimits } from "../../../core/log-search/session-limits.ts";
 import { isSpareSessionId } from "../../../core/model/spare-session.ts";
 import type { Clock } from "../../base/clock.ts";
 import { DeadlineTimer } from "../../base/deadline-timer.ts";
@@ -13,6 +15,8 @@ import { messageOf } from "../../base/message-of.ts";
 import type { NodeVolumeRequest } from "../../plugins/csi/node-plugins.ts";
 import type { Executor } from "../executor/port.ts";
 import { createNodeVolumes, type NodeVolumes } from "../local-data/node-volumes.ts";
+import type { LogArchive } from "../logs/log-archive.ts";
+import { searchTarget } from "../logs/search-target.ts";
 import { ControllerRunner } from "./controller-runner.ts";
 import type { ConnectDispatcher, DispatcherConnection } from "./dispatcher-connection.ts";
 import { EngineExchanges } from "./engine-exchanges.ts";
@@ -33,6 +37,8 @@ export interface AgentObserver {
 export interface AgentOptions {
   readonly executor: Executor;
   readonly journal: AgentJournal;
+  /** If omitted, logs are not rotated, archived or searched. The agent closes the archive when it stops. */
+  readonly logArchive?: LogArchive;
   readonly connect: ConnectDispatcher;
   readonly clock: Clock;
   readonly prng: Prng;
@@ -100,7 +106,7 @@ export class Agent {
     });
     this.#logs = new LogSender({ executor, clock, log, tasks: () => core.tasks() });
     this.#exchanges = new EngineExchanges({
-      targets: [...(options.exchangeTargets ?? []), ...(this.#local ? [this.#local.target] : [])],
+      targets: this.#listTargets(),
       socketPath: executor.engineSocket,
       attached: (name) => executor.attached?.(name),
       clock,
@@ -115,7 +121,8 @@ export class Agent {
 
   /** Resumes the tasks in the journal, then connects to a manager. Resolves once the tasks are resumed. */
   async start(): Promise<void> {
-    const { executor } = this.#options;
+    const { executor, logArchive } = this.#options;
+    if (logArchive !== undefined) executor.keepLogs?.(logArchive);
     executor.watch?.(() => this.#step({ type: "strays-possible" }));
     executor.watchVolumes?.((name) => this.#local?.changed(name));
     executor.networks?.watch(() => this.describeAgain());
@@ -141,6 +148,7 @@ export class Agent {
     this.#exchanges.stop();
     this.#stopping.abort();
     await this.#calls.close();
+    await this.#options.logArchive?.close();
     await this.#options.journal.flush();
   }
 
@@ -158,6 +166,13 @@ export class Agent {
     const [engine, signal] = [executor.volumeEngine, this.#stopping.signal];
     const [tasks, hostname] = [() => this.tasks(), () => this.#hostname];
     return engine && createNodeVolumes({ engine, tasks, hostname, clock, log, signal });
+  }
+
+  #listTargets(): readonly ExchangeTarget[] {
+    const { clock, exchangeTargets = [], executor, logArchive: archive } = this.#options;
+    const tasks = (): readonly Task[] => this.#core.allTasks();
+    const search = archive && searchTarget({ archive, executor, tasks, clock });
+    return [...exchangeTargets, this.#local?.target ?? [], search ?? []].flat();
   }
 
   #listServices(): readonly SessionService[] {
@@ -232,8 +247,7 @@ export class Agent {
         observer?.registered?.(effect.sessionId);
         break;
       case "observe":
-        for (const service of this.#services)
-          service.observe?.(this.#connections.connection, effect.message);
+        this.#observe(effect.message);
         observer?.sessionMessage?.(effect.message);
         break;
       case "close":
@@ -250,6 +264,12 @@ export class Agent {
       default:
         this.#connections.perform(effect);
     }
+  }
+
+  #observe(message: SessionMessage): void {
+    const limits = findLogLimits(message);
+    if (limits !== undefined) this.#options.logArchive?.configure(limits);
+    for (const service of this.#services) service.observe?.(this.#connections.connection, message);
   }
 
   #beginSession(sessionId: string): void {

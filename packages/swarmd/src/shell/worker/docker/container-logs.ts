@@ -1,12 +1,20 @@
 // Reads a container's logs. If the engine goes down while they are being followed, reading resumes at the same position
 // when it is back.
+
 import type { Task, Timestamp } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import type { ContainerInspectInfo } from "dockerode";
-import { ExecutorError, type OutputOptions, type OutputPiece } from "../executor/port.ts";
+import { type LogRecords, toRecords } from "../../log-search/records.ts";
+import {
+  ExecutorError,
+  LogRemovedError,
+  type OutputOptions,
+  type OutputPiece,
+} from "../executor/port.ts";
 import { taskLabels } from "./container-config.ts";
 import type { Engine, LogQuery } from "./engine.ts";
 import type { ContainerWatch, EngineEvents } from "./engine-events.ts";
+import { readLogFiles } from "./log-files.ts";
 import { FrameLogParser, type LogParser, TerminalLogParser } from "./log-parser.ts";
 
 export interface ContainerLogsOptions {
@@ -20,7 +28,7 @@ export async function* readContainerLogs(
   wanted: OutputOptions,
   { engine, events, signal }: ContainerLogsOptions & { readonly signal: AbortSignal },
 ): AsyncGenerator<readonly OutputPiece[], void, undefined> {
-  const reader = new ContainerLogs(task, wanted, engine);
+  const reader = new ContainerLogs(() => inspectForLogs(engine, task, signal), wanted, engine);
   // Start watching before the first inspection, so that no event is missed.
   const watch = wanted.isFollowed ? events.watch(task.id) : undefined;
   try {
@@ -32,22 +40,43 @@ export async function* readContainerLogs(
   }
 }
 
+/** Reads from the engine's files if possible, where `bytesMax` applies, and otherwise from its API. */
+export function readContainerRecords(
+  engine: Engine,
+  info: ContainerInspectInfo,
+  wanted: OutputOptions & { readonly bytesMax?: number },
+  signal: AbortSignal,
+): LogRecords {
+  const reader = new ContainerLogs(async () => info, wanted, engine);
+  return readLogFiles(info, wanted.bytesMax ?? Infinity, () => toRecords(reader.read(signal)));
+}
+
+export async function inspectForLogs(
+  engine: Engine,
+  task: Task,
+  signal: AbortSignal,
+): Promise<ContainerInspectInfo> {
+  const info = await engine.findContainer(taskName(task), signal);
+  if (info?.Config.Labels[taskLabels.taskId] === task.id) return info;
+  throw new LogRemovedError("the task's container has been removed, along with its logs");
+}
+
 class ContainerLogs {
-  readonly #task: Task;
+  readonly #inspect: () => Promise<ContainerInspectInfo>;
   readonly #wanted: OutputOptions;
   readonly #engine: Engine;
   /** The timestamp of the latest entry read. */
   #newest: Timestamp | undefined;
 
-  constructor(task: Task, wanted: OutputOptions, engine: Engine) {
-    this.#task = task;
+  constructor(inspect: () => Promise<ContainerInspectInfo>, wanted: OutputOptions, engine: Engine) {
+    this.#inspect = inspect;
     this.#wanted = wanted;
     this.#engine = engine;
   }
 
   /** Reads the existing logs. When following a running container, continues until it stops. */
   async *read(signal: AbortSignal): AsyncGenerator<readonly OutputPiece[], void, undefined> {
-    const info = await this.#look(signal);
+    const info = await this.#inspect();
     const parser: LogParser = info.Config.Tty ? new TerminalLogParser() : new FrameLogParser();
     const stream = await this.#engine.containerLogs(info.Id, this.#query, signal);
     for await (const chunk of stream) yield* this.#note(parser.push(chunk as Buffer));
@@ -61,9 +90,9 @@ class ContainerLogs {
     for (;;) {
       try {
         // The engine closes the log stream immediately if the container has not started yet.
-        const hasBegun = (await this.#look(signal)).State.Status !== "created";
+        const hasBegun = (await this.#inspect()).State.Status !== "created";
         if (hasBegun) yield* this.read(signal);
-        const { Status } = (await this.#look(signal)).State;
+        const { Status } = (await this.#inspect()).State;
         if (hasBegun && (Status === "exited" || Status === "dead")) return;
         // If the stream ends while the container is running, the engine has lost track of it. Retry later.
         if (hasBegun) watch.hintLater();
@@ -91,12 +120,6 @@ class ContainerLogs {
     if (pieces.length === 0) return;
     this.#newest = pieces.at(-1)?.timestamp ?? this.#newest;
     yield pieces;
-  }
-
-  async #look(signal: AbortSignal): Promise<ContainerInspectInfo> {
-    const info = await this.#engine.findContainer(taskName(this.#task), signal);
-    if (info?.Config.Labels[taskLabels.taskId] === this.#task.id) return info;
-    throw new ExecutorError("failed", "the task's container has been removed, along with its logs");
   }
 }
 

@@ -20,6 +20,7 @@ import {
 } from "./hosts-file.ts";
 import type { ImagePuller } from "./image-puller.ts";
 import type { LocalNetworks } from "./local-networks.ts";
+import type { LogRetention } from "./log-retention.ts";
 import type { TaskContainer } from "./task-container.ts";
 import { leaveMovedVolumesEmpty, nameVolumes } from "./task-volumes.ts";
 
@@ -29,6 +30,7 @@ const manyNetworksApi = "1.44";
 export interface CreationOptions {
   readonly engine: Engine;
   readonly images: ImagePuller;
+  readonly logs: LogRetention;
   readonly networks: LocalNetworks;
   readonly allowed: readonly Permission[];
 }
@@ -50,7 +52,13 @@ export async function createContainer(creation: Creation, signal: AbortSignal): 
   const named = nameVolumes(leaveMovedVolumesEmpty(task), await orAborted(ensuring, signal));
   const config = toContainerConfig(named, files, rules);
   const joined = await joinDebugTarget(task, engine, allowed, signal);
-  const HostConfig = { ...config.HostConfig, ...toHostAccess(named, allowed), ...joined };
+  const rotation = await orAborted(creation.logs.rotation(task, config), signal);
+  const HostConfig = {
+    ...config.HostConfig,
+    ...rotation,
+    ...toHostAccess(named, allowed),
+    ...joined,
+  };
   try {
     await createWithHostsFile(creation, { ...config, HostConfig }, signal);
   } catch (error) {

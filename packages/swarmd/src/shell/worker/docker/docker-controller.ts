@@ -55,6 +55,7 @@ export class DockerController implements Controller {
       stopGraceMs: () => stopGraceMs(this.#task),
       connectNetworks: (info, signal) => options.networks.connect(this.#task, info, signal),
       beforeStart: (signal) => this.#beforeStart(signal),
+      beforeRemove: (info, signal) => options.logs.archive(info, this.#task, signal),
     });
   }
 

@@ -6,12 +6,14 @@ import type { Permission } from "@swarmkit/spec/policies";
 import type { ContainerInfo } from "dockerode";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
+import type { LogRecords } from "../../log-search/records.ts";
 import { listTasksWithFiles, removeFiles } from "../executor/memory-files.ts";
 import type {
   Controller,
   Executor,
   ExecutorDescription,
   FetchBlob,
+  LogKeeper,
   OutputOptions,
   OutputPiece,
   TaskPorts,
@@ -25,7 +27,7 @@ import { AttachGate } from "./attach-gate.ts";
 import { AttachmentController } from "./attachment-controller.ts";
 import type { CdiDevices } from "./cdi-devices.ts";
 import { taskLabels } from "./container-config.ts";
-import { readContainerLogs } from "./container-logs.ts";
+import { inspectForLogs, readContainerLogs, readContainerRecords } from "./container-logs.ts";
 import { listSandboxes, readContainerNames } from "./container-names.ts";
 import { isRunning } from "./container-state.ts";
 import { ContainerUsage } from "./container-usage.ts";
@@ -42,6 +44,7 @@ import { readHostAddresses } from "./host-addresses.ts";
 import { removeHostsFile, taskIdOfDirectory } from "./hosts-file.ts";
 import { ImagePuller } from "./image-puller.ts";
 import { LocalNetworks } from "./local-networks.ts";
+import { LogRetention } from "./log-retention.ts";
 import { reconnect } from "./lost-endpoints.ts";
 import { toDescription, withFeatures } from "./node-description.ts";
 import { SharedEngine } from "./shared-engine.ts";
@@ -79,6 +82,7 @@ export class DockerExecutor implements Executor {
   readonly #volumeEvents: EngineEvents;
   readonly #log: Logger;
   readonly #images: ImagePuller;
+  readonly #logRetention: LogRetention;
   readonly #localNetworks: LocalNetworks;
   readonly #socketMounts: SocketMounts;
   readonly #attachGate = new AttachGate();
@@ -113,6 +117,7 @@ export class DockerExecutor implements Executor {
     this.#log = log;
     this.#usage = new ContainerUsage(socketPath, clock);
     this.#images = new ImagePuller(this.#engine);
+    this.#logRetention = new LogRetention(this.#engine);
     this.#socketMounts = new SocketMounts({ engine: this.#engine, clock, log });
     const networks = overlays?.({
       findDriver: (name) => this.#engine.findNetworkDriver(name),
@@ -176,6 +181,7 @@ export class DockerExecutor implements Executor {
       engine: this.#engine,
       events: this.#events,
       images: this.#images,
+      logs: this.#logRetention,
       allowed: this.#allowed,
       signatureKeys: this.#signatureKeys,
       attachGate: this.#attachGate,
@@ -203,6 +209,10 @@ export class DockerExecutor implements Executor {
     this.#images.fetchBlob = fetchBlob;
   }
 
+  keepLogs(keeper: LogKeeper): void {
+    this.#logRetention.keeper = keeper;
+  }
+
   watch(listener: () => void): void {
     this.#events.watchStarts(listener);
   }
@@ -224,6 +234,8 @@ export class DockerExecutor implements Executor {
     for (const container of containers) {
       // The engine uses the grace period that the container was created with.
       await this.#engine.stopContainer(container.Id, undefined);
+      const info = await this.#engine.findContainer(container.Id);
+      if (info !== undefined) await this.#logRetention.archive(info);
       await this.#engine.removeContainer(container.Id);
       await this.#localNetworks.releaseOf(container);
     }
@@ -241,6 +253,11 @@ export class DockerExecutor implements Executor {
   ): AsyncIterable<readonly OutputPiece[]> {
     const options = { engine: this.#engine, events: this.#events, signal };
     return readContainerLogs(task, wanted, options);
+  }
+
+  async *logRecords(task: Task, wanted: OutputOptions, signal: AbortSignal): LogRecords {
+    const info = await inspectForLogs(this.#engine, task, signal);
+    yield* readContainerRecords(this.#engine, info, wanted, signal);
   }
 
   readUsage(tasks: readonly Task[], isWatched: boolean): Promise<TaskReadings> {

@@ -10,6 +10,7 @@ export interface DockerInfo {
   readonly ServerVersion: string;
   readonly Labels: readonly string[] | null;
   readonly DockerRootDir: string;
+  readonly LoggingDriver?: string;
   /** The engine's own node ID in Docker's swarm mode. Empty if the engine is not in a swarm. */
   readonly Swarm?: { readonly NodeID: string };
   /** From the engine's `node-generic-resources`. */
@@ -22,7 +23,7 @@ export interface DockerInfo {
 }
 
 /** Settings that do not change while the engine is running. */
-export type EngineSetup = Pick<DockerInfo, "DockerRootDir" | "SecurityOptions">;
+export type EngineSetup = Pick<DockerInfo, "DockerRootDir" | "LoggingDriver" | "SecurityOptions">;
 
 /** Exactly one of the fields is set. */
 export interface DockerGenericResource {

@@ -4,7 +4,9 @@
 //
 // Without a TTY, each entry is framed by the stream number, three zero bytes and a 4-byte length. HTTP chunks can end
 // at any byte.
-import type { LogAttr, Timestamp } from "@swarmkit/proto/types";
+
+import type { LogAttr } from "@swarmkit/proto/types";
+import { parseTimestamp } from "../../log-search/records.ts";
 import { ExecutorError, type OutputPiece } from "../executor/port.ts";
 
 const headerBytes = 8;
@@ -132,16 +134,6 @@ function parsePiece(payload: Buffer): Omit<OutputPiece, "stream"> {
   if (timestamp === undefined || attrsEnd === -1) throw broken("line without a timestamp");
   const attrs = parseAttrs(payload.toString("latin1", timeEnd + 1, attrsEnd));
   return { timestamp, attrs, data: payload.subarray(attrsEnd + 1) };
-}
-
-/** Parses RFC 3339 with nanoseconds. Some log drivers use local time. */
-function parseTimestamp(text: string): Timestamp | undefined {
-  const match = /^([-0-9]+T[0-9:]+)(?:\.([0-9]{1,9}))?(Z|[-+][0-9]{2}:[0-9]{2})$/.exec(text);
-  if (match === null) return undefined;
-  const [, time = "", fraction = "", zone = ""] = match;
-  const seconds = Date.parse(`${time}${zone}`) / 1000;
-  if (Number.isNaN(seconds)) return undefined;
-  return { seconds, nanos: Number(fraction.padEnd(9, "0")) };
 }
 
 /** Parses URL-encoded pairs separated by commas. */

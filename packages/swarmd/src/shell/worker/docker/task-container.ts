@@ -23,6 +23,8 @@ export interface TaskContainerOptions extends ContainerInspectorOptions {
   readonly connectNetworks: (info: ContainerInspectInfo, signal: AbortSignal) => Promise<boolean>;
   /** Runs only if the container has never been started. Throws to prevent the start. */
   readonly beforeStart: (signal: AbortSignal) => Promise<void>;
+  /** Runs when the container has stopped, and again if its removal is repeated. */
+  readonly beforeRemove: (info: ContainerInspectInfo, signal: AbortSignal) => Promise<void>;
 }
 
 export class TaskContainer {
@@ -111,6 +113,7 @@ export class TaskContainer {
     const info = await this.inspector.find(signal);
     if (info === undefined) return;
     if (info.State.Running) await this.stop(signal);
+    await this.#options.beforeRemove(info, signal);
     await this.#options.engine.removeContainer(info.Id, signal);
   }
 

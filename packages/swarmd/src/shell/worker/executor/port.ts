@@ -3,6 +3,7 @@
 //
 // Any call can be repeated after a swarmd crash, so all calls are idempotent: if the desired state already holds, the
 // call succeeds.
+
 import type { Socket } from "node:net";
 import type {
   AttachNetworkRequest,
@@ -16,7 +17,8 @@ import type {
   FollowEndpointsRequest,
   FollowGatewayRequest,
   GatewayMessage,
-  LogMessage,
+  LogLimits,
+  LogSource,
   Node,
   NodeDescription,
   PortStatus,
@@ -29,6 +31,7 @@ import type { TaskFile } from "../../../core/container/task-files.ts";
 import type { UsageCounters } from "../../../core/usage/usage.ts";
 import type { NetworkFacts } from "../../base/metrics/metrics.ts";
 import type { ExecutorKind } from "../../base/swarmd-flags.ts";
+import type { LogEntry, LogRecords } from "../../log-search/records.ts";
 import type { VolumeEngine } from "./volume-engine.ts";
 
 export type { TaskFile };
@@ -76,7 +79,25 @@ export interface OutputOptions {
 export type OutputStream = "LOG_STREAM_STDOUT" | "LOG_STREAM_STDERR";
 
 /** A timestamped log entry: a line including its newline, or part of a long line. */
-export type OutputPiece = Pick<LogMessage, "timestamp" | "stream" | "data" | "attrs">;
+export type OutputPiece = LogEntry;
+
+export const wholeLog: OutputOptions = {
+  streams: ["LOG_STREAM_STDOUT", "LOG_STREAM_STDERR"],
+  isFollowed: false,
+  linesMax: Infinity,
+  since: undefined,
+};
+
+/** Keeps the logs of removed tasks. */
+export interface LogKeeper {
+  readonly limits: LogLimits;
+  /** Saves a stopped task's log. Rejects only if it is canceled, because a lost log must not block the removal. */
+  save(
+    source: LogSource,
+    read: (signal: AbortSignal) => LogRecords,
+    signal?: AbortSignal,
+  ): Promise<void>;
+}
 
 /** The manager RPCs that overlay networks use. Managers that lack one of them return `unimplemented`. */
 export interface EndpointSource {
@@ -146,6 +167,8 @@ export type TaskPorts = (
 export interface Executor {
   /** Called before the first task, if the executor can run pushed images. */
   connectImages?(fetchBlob: FetchBlob): void;
+  /** Called before the first task. From then on, a task's log is saved before it is removed. */
+  keepLogs?(keeper: LogKeeper): void;
   readonly kind: ExecutorKind;
   /** Undefined where tasks cannot join networks. */
   readonly networks?: HostNetworks;
@@ -190,6 +213,8 @@ export interface Executor {
     options: OutputOptions,
     signal: AbortSignal,
   ): AsyncIterable<readonly OutputPiece[]>;
+  /** A faster form of `logs` for searches, which may return more than `options` selects. */
+  logRecords?(task: Task, options: OutputOptions, signal: AbortSignal): LogRecords;
   /** Reads the usage of all running tasks. Costly sources are read only if someone is watching. */
   readUsage?(tasks: readonly Task[], isWatched: boolean): Promise<TaskReadings>;
   /** Releases connections and timers. Tasks keep running. */
@@ -261,6 +286,13 @@ export class ExecutorError extends Error {
 
 /** From `wait`: the task is still running. The agent takes it out of load balancing, and then calls `shutdown`. */
 export class UnhealthyError extends ExecutorError {
+  constructor(message: string) {
+    super("failed", message);
+  }
+}
+
+/** From `logs`: the task's log no longer exists. */
+export class LogRemovedError extends ExecutorError {
   constructor(message: string) {
     super("failed", message);
   }

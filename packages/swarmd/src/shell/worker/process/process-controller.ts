@@ -36,6 +36,8 @@ export interface ProcessControllerOptions {
   readonly keepsImagesOut: boolean;
   /** Awaited before the task starts. Never rejects. */
   readonly cleared?: Promise<void>;
+  /** Runs when the task has stopped, before its directory is removed. */
+  readonly beforeRemove?: (signal: AbortSignal) => Promise<void>;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -48,6 +50,7 @@ export class ProcessController implements Controller {
   readonly #keepsImagesOut: boolean;
   readonly #clock: Clock;
   readonly #cleared: Promise<void> | undefined;
+  readonly #beforeRemove: ProcessControllerOptions["beforeRemove"];
   readonly #log: Logger;
   /** The task's supervisor, if this swarmd has started it. */
   #child: ChildProcess | undefined;
@@ -61,6 +64,7 @@ export class ProcessController implements Controller {
     this.#keepsImagesOut = keepsImagesOut;
     this.#clock = clock;
     this.#cleared = cleared;
+    this.#beforeRemove = options.beforeRemove;
     this.#log = log;
   }
 
@@ -132,6 +136,7 @@ export class ProcessController implements Controller {
 
   async remove(signal: AbortSignal): Promise<void> {
     await this.shutdown(signal);
+    await this.#beforeRemove?.(signal);
     this.#directory.remove();
   }
 

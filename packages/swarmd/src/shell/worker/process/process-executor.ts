@@ -3,19 +3,24 @@ import { cpus, hostname, machine, totalmem } from "node:os";
 import { getCodec } from "@swarmkit/proto";
 import type { Node, PluginDescription, Task } from "@swarmkit/proto/types";
 import { reportedLabels } from "@swarmkit/spec/labels";
+import { toLogSource } from "../../../core/log-search/sources.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import { isFileName } from "../../base/file-name.ts";
 import type { Logger } from "../../base/log.ts";
+import { toRecords } from "../../log-search/records.ts";
 import { listTasksWithFiles } from "../executor/memory-files.ts";
 import {
   type Controller,
   type Executor,
   type ExecutorDescription,
   ExecutorError,
+  type LogKeeper,
+  LogRemovedError,
   type OutputOptions,
   type OutputPiece,
   type TaskReadings,
   type TaskTrace,
+  wholeLog,
 } from "../executor/port.ts";
 import { type ControlTree, findControlTrees } from "./control-trees.ts";
 import { ProcessController } from "./process-controller.ts";
@@ -56,6 +61,7 @@ export class ProcessExecutor implements Executor {
   readonly #closing = new AbortController();
   #cancelTimer: CancelTimer;
   #nodeId = "";
+  #logKeeper: LogKeeper | undefined;
 
   constructor(options: ProcessExecutorOptions) {
     this.#options = options;
@@ -89,7 +95,14 @@ export class ProcessExecutor implements Executor {
     const { clock, keepsImagesOut = false, log } = this.#options;
     const [trees, cleared] = [this.#trees, this.#cleared];
     const options = { directory, trees, keepsImagesOut, clock, cleared, log };
-    return new ProcessController(task, options);
+    return new ProcessController(task, {
+      ...options,
+      beforeRemove: (signal) => this.#archive(task, signal),
+    });
+  }
+
+  keepLogs(keeper: LogKeeper): void {
+    this.#logKeeper = keeper;
   }
 
   async list(): Promise<readonly TaskTrace[]> {
@@ -114,10 +127,7 @@ export class ProcessExecutor implements Executor {
   ): AsyncGenerator<readonly OutputPiece[], void, undefined> {
     const directory = this.#directoryOf(task.id);
     if (!isFileName(task.id) || !directory.exists()) {
-      throw new ExecutorError(
-        "failed",
-        "the task's directory has been removed, along with its logs",
-      );
+      throw new LogRemovedError("the task's directory has been removed, along with its logs");
     }
     const files = { LOG_STREAM_STDOUT: directory.stdout, LOG_STREAM_STDERR: directory.stderr };
     const { clock } = this.#options;
@@ -139,6 +149,15 @@ export class ProcessExecutor implements Executor {
   async close(): Promise<void> {
     this.#closing.abort();
     this.#cancelTimer();
+  }
+
+  async #archive(task: Task, signal: AbortSignal): Promise<void> {
+    if (!this.#directoryOf(task.id).exists()) return;
+    await this.#logKeeper?.save(
+      toLogSource(task),
+      (reading) => toRecords(this.logs(task, wholeLog, reading)),
+      signal,
+    );
   }
 
   async #endForgotten(): Promise<void> {

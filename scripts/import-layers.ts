@@ -1,0 +1,441 @@
+// The complete rules for imports between layers. ARCHITECTURE.md summarizes them, and a tidy test checks the summary.
+
+/** A layer and the modules that it may import from outside itself. */
+export interface Layer {
+  readonly path: string;
+  readonly mayImport: readonly string[];
+  /** Modules from which only types may be imported. */
+  readonly mayImportTypes?: readonly string[];
+}
+
+export const core = "packages/swarmd/src/core";
+export const shell = "packages/swarmd/src/shell";
+export const swarmctl = "packages/swarmctl/src";
+const remoteAccess = ["client/oidc", "client/ssh", "client/failover", "client/contexts"];
+const spec = "@swarmkit/spec";
+const wireTypes = ["@swarmkit/proto/types"];
+
+/** Lower layers that every core component may import. Components do not import their siblings by default. */
+const below = [`${core}/lib`, `${core}/model`, `${core}/store`, `${core}/records`, spec];
+
+function component(name: string, ...more: readonly string[]): Layer {
+  return {
+    path: `${core}/${name}`,
+    mayImport: [...below, ...more],
+    mayImportTypes: wireTypes,
+  };
+}
+
+/** A directory of swarmctl that uses no Node API. */
+function pure(name: string, ...lower: readonly string[]): Layer {
+  const mayImport = [spec, ...lower.map((other) => `${swarmctl}/${other}`)];
+  return { path: `${swarmctl}/${name}`, mayImport, mayImportTypes: wireTypes };
+}
+
+/** A directory of swarmctl that may use Node and the pure directories. */
+function cli(name: string, ...lower: readonly string[]): Layer {
+  const layer = pure(
+    name,
+    "base",
+    "cli/parse",
+    "format",
+    "cli/filters",
+    "operations/rollout",
+    "ui/model",
+    ...lower,
+  );
+  return withPackage(layer, "@swarmkit/proto", "node:");
+}
+
+/** A directory of swarmctl that builds on the operations. */
+function feature(name: string, ...lower: readonly string[]): Layer {
+  return cli(
+    name,
+    "operations/diff",
+    "client",
+    "cli/command",
+    "operations/history",
+    "operations",
+    ...lower,
+  );
+}
+
+function withPackage(layer: Layer, ...packages: readonly string[]): Layer {
+  return { ...layer, mayImport: [...layer.mayImport, ...packages] };
+}
+
+/** A file belongs to the innermost layer that contains it. */
+export const layers: readonly Layer[] = [
+  { path: "packages/proto/gen", mayImport: ["packages/proto/src"] },
+  { path: "packages/proto/src", mayImport: ["packages/proto/gen", "protobufjs", "long"] },
+  { path: "packages/proto/src/bulk", mayImport: ["node:"] },
+  { path: "packages/raft/src", mayImport: [] },
+  { path: "packages/spec/src", mayImport: [], mayImportTypes: wireTypes },
+  {
+    path: "packages/spec/src/compose",
+    mayImport: ["packages/spec/src", "yaml"],
+    mayImportTypes: wireTypes,
+  },
+  {
+    path: "packages/spec/src/records",
+    mayImport: ["packages/spec/src"],
+    mayImportTypes: ["@swarmkit/proto/records"],
+  },
+  { path: "packages/spec/src/cdi", mayImport: ["packages/spec/src", "yaml"] },
+  { path: "packages/spec/src/patterns", mayImport: ["packages/spec/src", "re2js"] },
+  { path: "packages/spec/src/cron", mayImport: ["packages/spec/src", "croner"] },
+  { path: "packages/spec/src/releases", mayImport: ["packages/spec/src", "@swarmkit/proto"] },
+  { path: "packages/spec/src/docker", mayImport: ["packages/spec/src", "@swarmkit/proto"] },
+  { path: `${core}/lib`, mayImport: [spec], mayImportTypes: wireTypes },
+  { path: `${core}/model`, mayImport: [`${core}/lib`, spec], mayImportTypes: wireTypes },
+  {
+    path: `${core}/store`,
+    mayImport: [`${core}/lib`, `${core}/model`, spec, "sorted-btree"],
+    mayImportTypes: wireTypes,
+  },
+  {
+    path: `${core}/records`,
+    mayImport: [`${core}/lib`, `${core}/model`, `${core}/store`, spec],
+    mayImportTypes: wireTypes,
+  },
+  {
+    path: `${core}/container`,
+    mayImport: [`${core}/lib`, `${core}/model`, spec],
+    mayImportTypes: wireTypes,
+  },
+  component("log-search", "@swarmkit/proto"),
+  component("agent", `${core}/log-search`),
+  ...["allocator", "autoscale", "ca"].map((name) => component(name)),
+  component("control", `${core}/container`),
+  component("csi"),
+  component("docker-api"),
+  component("dispatcher", `${core}/log-search`),
+  component("endpoints"),
+  component("engine-exchange"),
+  component("events"),
+  component("gateway"),
+  component("gossip", "@swarmkit/proto"),
+  component("log-broker"),
+  component("network", `${core}/gossip`, "@swarmkit/proto"),
+  component("node"),
+  component("notify", `${core}/gateway`),
+  component("orchestrator"),
+  component("images"),
+  component("role-manager"),
+  component("scheduler"),
+  component("usage", `${core}/engine-exchange`),
+  component("volume-copy", `${core}/container`, `${core}/engine-exchange`),
+  // Redacts the objects of the Control API and the Docker API.
+  {
+    ...component("access", `${core}/control`, `${core}/docker-api`, `${core}/images`),
+    mayImportTypes: [...wireTypes, "@swarmkit/proto", `${core}/engine-exchange`],
+  },
+  component("users", `${core}/access`),
+  component("backup", `${core}/control`, `${core}/images`, `${core}/users`),
+  component("audit", `${core}/access`, `${core}/events`),
+  // The only layer that knows which components run on the leader.
+  component(
+    "leader",
+    `${core}/allocator`,
+    `${core}/ca`,
+    `${core}/control`,
+    `${core}/gateway`,
+    `${core}/images`,
+    `${core}/orchestrator`,
+    `${core}/scheduler`,
+  ),
+  // Runs the leader's components on a copy of the store.
+  component(
+    "plan",
+    `${core}/control`,
+    `${core}/leader`,
+    `${core}/scheduler`,
+    `${core}/volume-copy`,
+  ),
+  component("replica", "@swarmkit/raft"),
+  // The Watch API returns the same objects as the Control API, in the same format.
+  component("watch", `${core}/control`, `${core}/replica`),
+  // The complete manager, run by both the shell and the simulator.
+  component(
+    "manager",
+    `${core}/leader`,
+    `${core}/replica`,
+    `${core}/role-manager`,
+    "@swarmkit/raft",
+  ),
+  // The shell's layers, lowest first. Manager and worker do not import each other: the node layer combines them.
+  {
+    path: `${shell}/base`,
+    mayImport: [
+      `${core}/lib`,
+      `${core}/records`,
+      `${core}/store`,
+      "@grpc/grpc-js",
+      "@swarmkit/proto",
+      spec,
+      "node:",
+      "pino",
+      "prom-client",
+    ],
+    mayImportTypes: [`${core}/usage`],
+  },
+  {
+    path: `${shell}/log-search`,
+    mayImport: [`${core}/lib`, `${core}/log-search`, `${shell}/base`, "@swarmkit/proto", "node:"],
+  },
+  {
+    path: `${shell}/tls`,
+    mayImport: [`${core}/lib`, `${core}/model`, `${shell}/base`, spec, "node-forge", "node:"],
+  },
+  {
+    path: `${shell}/grpc`,
+    mayImport: [
+      `${core}/ca`,
+      `${core}/lib`,
+      `${shell}/base`,
+      `${shell}/tls`,
+      "@grpc/grpc-js",
+      "@swarmkit/proto",
+      spec,
+      "node:",
+    ],
+  },
+  {
+    path: `${shell}/identity`,
+    mayImport: [
+      `${core}/ca`,
+      `${core}/lib`,
+      `${core}/model`,
+      `${shell}/base`,
+      `${shell}/tls`,
+      `${shell}/grpc`,
+      "@noble/ciphers",
+      "@swarmkit/proto",
+      "node:",
+    ],
+  },
+  {
+    path: `${shell}/gossip`,
+    mayImport: [
+      `${core}/gossip`,
+      `${core}/lib`,
+      `${core}/model`,
+      `${shell}/base`,
+      "@swarmkit/proto",
+      spec,
+      "node:",
+    ],
+  },
+  {
+    path: `${shell}/plugins`,
+    mayImport: [
+      `${core}/agent`,
+      `${core}/csi`,
+      `${core}/dispatcher`,
+      `${core}/lib`,
+      `${core}/model`,
+      `${shell}/base`,
+      "@grpc/grpc-js",
+      "@swarmkit/proto",
+      spec,
+      "node:",
+    ],
+  },
+  {
+    path: `${shell}/worker`,
+    mayImport: [
+      `${core}/agent`,
+      `${core}/container`,
+      `${core}/engine-exchange`,
+      `${core}/lib`,
+      `${core}/log-broker`,
+      `${core}/log-search`,
+      `${core}/model`,
+      `${core}/usage`,
+      `${core}/volume-copy`,
+      `${shell}/base`,
+      `${shell}/gossip`,
+      `${shell}/grpc`,
+      `${shell}/identity`,
+      `${shell}/log-search`,
+      `${shell}/plugins`,
+      "@swarmkit/proto",
+      spec,
+      "node:",
+    ],
+  },
+  {
+    path: `${shell}/worker/network`,
+    mayImport: [
+      `${core}/gateway`,
+      `${shell}/tls`,
+      `${core}/gossip`,
+      `${core}/lib`,
+      `${core}/network`,
+      `${shell}/base`,
+      `${shell}/gossip`,
+      `${shell}/worker/executor`,
+      spec,
+      "dns-packet",
+      "node:",
+    ],
+    mayImportTypes: wireTypes,
+  },
+  {
+    path: `${shell}/worker/docker`,
+    mayImport: [
+      `${core}/agent`,
+      `${core}/container`,
+      `${core}/lib`,
+      `${core}/log-search`,
+      `${core}/model`,
+      `${core}/usage`,
+      `${shell}/base`,
+      `${shell}/log-search`,
+      `${shell}/worker/executor`,
+      `${shell}/worker/network`,
+      "@swarmkit/proto",
+      spec,
+      "dockerode",
+      "node:",
+    ],
+  },
+  {
+    path: `${shell}/manager`,
+    mayImport: [
+      core,
+      `${shell}/base`,
+      `${shell}/log-search`,
+      `${shell}/tls`,
+      `${shell}/gossip`,
+      // For outgoing calls only. The manager's request handlers are independent of the protocol.
+      `${shell}/grpc/client`,
+      `${shell}/grpc/forward`,
+      `${shell}/identity`,
+      `${shell}/plugins`,
+      "@noble/ciphers",
+      "@swarmkit/proto",
+      "@swarmkit/raft",
+      spec,
+      "node:",
+    ],
+  },
+  {
+    path: `${shell}/manager/login`,
+    mayImport: [core, `${shell}/base`, `${shell}/manager`, `${shell}/tls`, spec, "jose", "node:"],
+  },
+  {
+    path: `${shell}/manager/services`,
+    mayImport: [
+      spec,
+      `${shell}/tls`,
+      core,
+      `${shell}/base`,
+      `${shell}/grpc`,
+      `${shell}/identity`,
+      `${shell}/manager`,
+      "@grpc/grpc-js",
+      "@swarmkit/proto",
+      "node:",
+    ],
+  },
+  {
+    path: `${shell}/manager/transport`,
+    mayImport: [
+      core,
+      `${shell}/base`,
+      `${shell}/tls`,
+      `${shell}/grpc`,
+      `${shell}/manager`,
+      "@grpc/grpc-js",
+      "@swarmkit/proto",
+      "@swarmkit/raft",
+      spec,
+      "node:",
+    ],
+  },
+  {
+    path: `${shell}/docker-api`,
+    mayImport: [
+      core,
+      `${shell}/base`,
+      `${shell}/grpc/forward`,
+      `${shell}/plugins`,
+      `${shell}/manager`,
+      "@swarmkit/proto",
+      spec,
+      "node:",
+    ],
+  },
+  {
+    path: `${shell}/node`,
+    mayImport: [core, shell, "@swarmkit/proto", spec, "commander", "node:"],
+  },
+  {
+    path: "packages/swarmd/src/testing",
+    mayImport: [core, shell, "@swarmkit/proto", "@swarmkit/raft", "node:"],
+  },
+  // swarmctl's layers, lowest first.
+  pure("base"),
+  pure("cli/parse"),
+  pure("format"),
+  pure("cli/filters", "cli/parse", "format"),
+  withPackage(pure("operations/rollout", "base", "format"), "node:util"),
+  pure("ui/model", "format"),
+  withPackage(pure("ui/top", "cli/parse", "format", "ui/model"), "string-width"),
+  pure("ui/web/protocol", "ui/model"),
+  withPackage(pure("ui/web/server", "ui/model", "ui/web/protocol"), "node:", "ws"),
+  withPackage(
+    pure("ui/web/page", "format", "ui/model", "ui/web/protocol"),
+    "@tanstack/react-virtual",
+    "@xterm",
+    "anser",
+    "react",
+    "react-dom",
+    "uplot",
+  ),
+  cli("operations/diff"),
+  cli("client"),
+  cli("local"),
+  withPackage(cli("ui/terminal", "ui/top", "local"), "ink", "react"),
+  withPackage(cli("client/oidc"), "openid-client"),
+  cli("client/ssh", "client"),
+  cli("client/failover", "client", "client/ssh"),
+  cli("client/contexts", "client", "local", "client/ssh", "client/failover"),
+  cli("cli/command", "client", "local", "client/ssh", "client/contexts"),
+  cli("operations/history", "operations/diff", "client", "cli/command"),
+  cli("operations", "operations/diff", "client", "cli/command", "operations/history"),
+  feature("cli/flags"),
+  feature("cli/print", "cli/flags"),
+  feature("operations/gateway"),
+  feature("operations/images", "local"),
+  feature("stack", "local", "cli/flags", "operations/images"),
+  feature("operations/rotation", "cli/flags", "stack"),
+  feature("cli/service-settings", "cli/flags", "stack"),
+  feature("ui/session", "client/oidc", "client/ssh", "client/failover", "cli/service-settings"),
+  feature("hosts/facts", "client/ssh"),
+  feature("doctor", "client/ssh", "hosts/facts", "stack"),
+  feature("hosts", "client/ssh", "client/contexts", "stack", "hosts/facts", "doctor"),
+  feature(
+    "commands",
+    "local",
+    ...remoteAccess,
+    "cli/flags",
+    "cli/print",
+    "operations/gateway",
+    "operations/images",
+    "stack",
+    "operations/rotation",
+    "cli/service-settings",
+    "ui/session",
+    "hosts/facts",
+    "doctor",
+    "hosts",
+  ),
+  feature("cli/completion", "client/contexts", "commands"),
+  withPackage(
+    feature("cli/program", "local", "client/contexts", "commands", "cli/completion"),
+    "commander",
+  ),
+  { path: `${swarmctl}/main.ts`, mayImport: [swarmctl, "node:"] },
+];
