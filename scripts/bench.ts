@@ -20,6 +20,7 @@ import { measureIdleMemory } from "./bench/idle-memory.ts";
 import { measureImageLookups } from "./bench/image-lookups.ts";
 import { measureImagePush } from "./bench/image-push.ts";
 import { measureLists } from "./bench/lists.ts";
+import { measureLogSearch } from "./bench/log-search.ts";
 import type { Place } from "./bench/managers.ts";
 import { measureMassJoin } from "./bench/mass-join.ts";
 import { measureNetworks } from "./bench/networks.ts";
@@ -84,6 +85,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   lists: measureLists,
   "mass-join": measureMassJoin,
   networks: measureNetworks,
+  "log-search": measureLogSearch,
   "port-forward": measurePortForward,
   "replicated-writes": paired(measureReplicatedWrites),
   restart: measureRestart,
