@@ -113,10 +113,9 @@ describe.runIf(socketPath !== "")("the Docker executor", () => {
     try {
       await controller.prepare(unaborted);
       await controller.start(unaborted);
-      const publishedPort = expect.toSatisfy((number) => number > 0, "above 0");
-      const port = { protocol: "TCP", targetPort: 80, publishMode: "HOST", publishedPort };
-      // Docker 20.10 can assign a second port for IPv6.
-      expect((await controller.portStatus()).ports[0]).toMatchObject(port);
+      const port = { protocol: "TCP", targetPort: 80, publishMode: "HOST" };
+      const ports = (await listHostPorts(controller)).map((it) => ({ ...port, publishedPort: it }));
+      expect(await controller.portStatus()).toMatchObject({ ports });
     } finally {
       await controller.remove(unaborted);
     }
@@ -276,6 +275,15 @@ async function listOwnVolumes(): Promise<readonly unknown[]> {
   const filters = encodeURIComponent(JSON.stringify({ name: [`swarmkit.${nodeId}.`] }));
   const path = `/volumes?filters=${filters}`;
   return JSON.parse(await callEngine(socketPath, { method: "GET", path })).Volumes ?? [];
+}
+
+/** Docker 20.10 allocates the IPv4 and IPv6 bindings separately, so there are one or two distinct ports. */
+async function listHostPorts(controller: Controller): Promise<readonly number[]> {
+  const path = `/containers/${(await controller.containerStatus())?.containerId}/json`;
+  const { NetworkSettings } = JSON.parse(await callEngine(socketPath, { method: "GET", path }));
+  const bindings: { HostPort: string }[] = NetworkSettings.Ports["80/tcp"];
+  expect(bindings).not.toEqual([]);
+  return [...new Set(bindings.map(({ HostPort }) => Number(HostPort)))];
 }
 
 /** Runs until it is stopped. */
