@@ -3,6 +3,7 @@ import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { publishedPortKey } from "@swarmkit/spec";
 import { routeKey, routesOf } from "@swarmkit/spec/gateway";
 import { isSameVersion } from "@swarmkit/spec/releases";
+import { isEqual } from "../lib/equal.ts";
 import { resolvePorts } from "../model/merge-specs.ts";
 import { findInForce } from "../records/in-force.ts";
 import type { ReadView } from "../store/types.ts";
@@ -28,9 +29,11 @@ export function findTargetPorts(view: ReadView, task: Task): TargetPorts {
     annotations: task.serviceAnnotations,
     endpoint: task.endpoint?.spec,
   };
-  if (spec === whole.spec) return {};
+  // Nodes get the service's allocated ports, which follow its spec only in a later commit.
+  const announced = { ...whole.spec, endpoint: service.endpoint?.spec };
+  if (spec === whole.spec && isEqual(spec.endpoint, announced.endpoint)) return {};
   const own = listTargets(spec, service);
-  const differences = [...listTargets(whole.spec, service)]
+  const differences = [...listTargets(announced, service)]
     .filter(([key, port]) => own.get(key) !== port)
     .map(([key]) => [key, own.get(key) ?? 0] as const);
   return differences.length > differencesMax ? {} : Object.fromEntries(differences);
