@@ -1,4 +1,4 @@
-// Opens a connection to a port of a service or task. The task is chosen anew for each connection.
+// Opens a connection to a port of a service or task. Each connection selects its own task.
 import { text } from "node:stream/consumers";
 import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";

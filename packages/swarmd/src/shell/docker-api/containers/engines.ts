@@ -49,7 +49,7 @@ export class Engines {
     return this.#local.status().nodeId;
   }
 
-  /** Records an attempt to reach a task that is hidden from the client, which is only told that there is none. */
+  /** Records an attempt to reach a task that is hidden from the client, which is only told that the task does not exist. */
   auditHidden(matches: (task: Task) => boolean): void {
     const audit = this.#local.manager()?.audit;
     if (audit === undefined) return;

@@ -47,15 +47,19 @@ test.each(["RunOneOff", "DebugTask"])(
     // Attaching makes this check.
     const task = aTask({ serviceId: job.serviceId, spec: stored(job).spec.task });
     expect(checkTaskAccess(task, { user: ci, view: world.store.view() })).toEqual([]);
-    const stranger = aUser({ stacks: ["blog"], exec: true });
-    for (const user of [aUser({ role: "viewer", exec: true }), { ...ci, exec: false }, stranger]) {
+    const blogDeployer = aUser({ stacks: ["blog"], exec: true });
+    for (const user of [
+      aUser({ role: "viewer", exec: true }),
+      { ...ci, exec: false },
+      blogDeployer,
+    ]) {
       await expect(world.as(user, rpc, request)).rejects.toThrow("permission denied");
       await expect(world.as(user, "RenewOneOff", job)).rejects.toThrow("permission denied");
     }
     await expect(world.as({ ...ci, workersOnly: true }, rpc, request)).rejects.toThrow(
       "only on workers",
     );
-    await expect(world.as(stranger, "EndOneOff", job)).rejects.toThrow("permission denied");
+    await expect(world.as(blogDeployer, "EndOneOff", job)).rejects.toThrow("permission denied");
     await world.as(ci, "EndOneOff", job);
     expect([stored(job), count(leaseRecords)]).toEqual([undefined, 0]);
     expect(findAuditType(toAction(rpc, rpcTable[rpc]))).toBe("exec");

@@ -32,7 +32,7 @@ export interface InsideAddress {
   readonly port: number;
 }
 
-/** Returns the socket, or why there is none. The caller must handle the socket's errors. */
+/** Returns the socket, or the reason that the connection failed. The caller must handle the socket's errors. */
 export async function connectInside(
   { hosts, namespace, port }: InsideAddress,
   signal: AbortSignal,
