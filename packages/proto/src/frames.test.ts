@@ -16,6 +16,15 @@ test("messages are decoded wherever the stream is split", () => {
   }
 });
 
+test("a message within one chunk is not copied, even after a message that spans chunks", () => {
+  const decoder = new FrameDecoder({ messageBytesMax: 3 });
+  const chunk = Buffer.from(frames.subarray(2));
+  decoder.push(frames.subarray(0, 2));
+  const last = decoder.push(chunk).at(-1);
+  chunk.fill("x");
+  expect(String(last)).toBe("xxx");
+});
+
 test("the decoder is not at a boundary after a partial message", () => {
   const decoder = new FrameDecoder({ messageBytesMax: 3 });
   expect(decoder.push(frames.subarray(0, frames.length - 1))).toHaveLength(4);

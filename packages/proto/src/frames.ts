@@ -1,4 +1,5 @@
 // gRPC message framing on an HTTP/2 stream: a compression flag, a four-byte length, and the message.
+import { ByteQueue } from "./bulk/byte-queue.ts";
 
 const headerBytes = 5;
 
@@ -26,10 +27,9 @@ export function encodeFrame(message: Uint8Array): Buffer {
 /** Splits a byte stream into messages. The messages may share memory with the input chunks. */
 export class FrameDecoder {
   readonly #messageBytesMax: number;
-  #chunks: Buffer[] = [];
-  #length = 0;
-  /** The number of buffered bytes needed before parsing can continue. */
-  #needed = headerBytes;
+  readonly #bytes = new ByteQueue();
+  /** The header of the message that is still incomplete. */
+  #header: Buffer | undefined;
 
   constructor(options: { readonly messageBytesMax: number }) {
     this.#messageBytesMax = options.messageBytesMax;
@@ -37,35 +37,25 @@ export class FrameDecoder {
 
   /** True if no partial message is buffered. */
   get isAtBoundary(): boolean {
-    return this.#length === 0;
+    return this.#bytes.length === 0 && this.#header === undefined;
   }
 
   /** Adds a chunk and returns the messages that it completes. Throws `FrameError`. */
   push(chunk: Buffer): Buffer[] {
-    this.#chunks.push(chunk);
-    this.#length += chunk.length;
-    if (this.#length < this.#needed) return [];
-    const bytes = this.#chunks.length === 1 ? chunk : Buffer.concat(this.#chunks);
+    this.#bytes.push(chunk);
     const messages: Buffer[] = [];
-    let start = 0;
-    this.#needed = headerBytes;
-    while (bytes.length - start >= headerBytes) {
-      const end = start + headerBytes + this.#readLength(bytes, start);
-      if (end > bytes.length) {
-        this.#needed = end - start;
-        break;
-      }
-      messages.push(bytes.subarray(start + headerBytes, end));
-      start = end;
+    for (;;) {
+      this.#header ??= this.#bytes.take(headerBytes);
+      const message = this.#header && this.#bytes.take(this.#readLength(this.#header));
+      if (message === undefined) return messages;
+      this.#header = undefined;
+      messages.push(message);
     }
-    this.#length = bytes.length - start;
-    this.#chunks = this.#length === 0 ? [] : [bytes.subarray(start)];
-    return messages;
   }
 
-  #readLength(bytes: Buffer, start: number): number {
-    if (bytes[start] !== 0) throw new FrameError("compressed messages are not supported");
-    const length = bytes.readUInt32BE(start + 1);
+  #readLength(header: Buffer): number {
+    if (header[0] !== 0) throw new FrameError("compressed messages are not supported");
+    const length = header.readUInt32BE(1);
     if (length > this.#messageBytesMax) {
       const text = `message of ${length} bytes exceeds the limit of ${this.#messageBytesMax}`;
       throw new FrameError(text, length);

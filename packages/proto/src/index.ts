@@ -1,6 +1,7 @@
 export type { Rpcs, Services } from "../gen/services.ts";
 export { services } from "../gen/services.ts";
 export type * from "../gen/types.ts";
+export { ByteQueue } from "./bulk/byte-queue.ts";
 export { type Codec, getCodec } from "./codec.ts";
 export { enumName, enumNumber, enumNumbers, taskStateNumber } from "./enums.ts";
 export { DecodeError, EncodeError, HpackError } from "./errors.ts";

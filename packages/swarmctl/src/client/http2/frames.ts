@@ -1,4 +1,5 @@
 // HTTP/2 frames (RFC 9113 sections 4 and 6): a nine-byte header and a payload.
+import { ByteQueue } from "@swarmkit/proto";
 import { Http2Error } from "./http2-error.ts";
 
 export const frameTypes = {
@@ -47,28 +48,32 @@ export function writeFrame(
 
 /** Splits incoming bytes into frames. Payloads may share memory with the pushed chunks. */
 export class FrameReader {
-  #rest: Buffer = Buffer.alloc(0);
+  readonly #bytes = new ByteQueue();
+  /** The header of the frame that is still incomplete. */
+  #header: Buffer | undefined;
 
   /** Yields each complete frame. Throws Http2Error as soon as a header announces an oversized frame. */
   *push(chunk: Buffer): Generator<Frame, void, undefined> {
-    let bytes = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
-    while (bytes.length >= headBytes) {
-      const length = bytes.readUIntBE(0, 3);
+    this.#bytes.push(chunk);
+    for (;;) {
+      this.#header ??= this.#bytes.take(headBytes);
+      const header = this.#header;
+      if (header === undefined) return;
+      const length = header.readUIntBE(0, 3);
       if (length > payloadBytesMax) {
         throw new Http2Error("FRAME_SIZE_ERROR", `a frame of ${length} bytes is too large`);
       }
-      const end = headBytes + length;
-      if (bytes.length < end) break;
+      const payload = this.#bytes.take(length);
+      if (payload === undefined) return;
+      this.#header = undefined;
       yield {
-        type: bytes.readUInt8(3),
-        flags: bytes.readUInt8(4),
+        type: header.readUInt8(3),
+        flags: header.readUInt8(4),
         // The high bit is reserved.
-        streamId: bytes.readUInt32BE(5) & 0x7fffffff,
-        payload: bytes.subarray(headBytes, end),
+        streamId: header.readUInt32BE(5) & 0x7fffffff,
+        payload,
       };
-      bytes = bytes.subarray(end);
     }
-    this.#rest = bytes;
   }
 }
 
