@@ -260,6 +260,20 @@ test("a known field with the wrong wire type is rejected, as in Go", () => {
   expect(() => task.decode(fromHex("0801"))).toThrow("cannot decode Task.id");
 });
 
+test.each(["EngineAnswer", "EngineRequest"] as const)("the data of an %s is not copied", (name) => {
+  const input = getCodec(name).encode({ data: fromHex("0102") });
+  const { data } = getCodec(name).decode(input);
+  expect(data).toEqual(fromHex("0102"));
+  expect(data?.buffer).toBe(input.buffer);
+});
+
+test("a transient encoding has the same bytes, and leaves earlier results of encode intact", () => {
+  const kept = task.encode(task.create({ id: "a" }));
+  expect(hex(task.encodeTransient(task.create({ id: "a" })))).toBe(hex(kept));
+  task.encodeTransient(task.create({ id: "b" }));
+  expect(task.decode(kept).id).toBe("a");
+});
+
 test("decoded bytes do not alias the input buffer", () => {
   const secret = getCodec("SecretSpec");
   const input = secret.encode(secret.create({ data: fromHex("0102") }));

@@ -16,9 +16,11 @@ export interface Codec<T> {
   create(init?: DeepPartial<T>): T;
   /** Throws an EncodeError that names the field if a value is invalid. The result may be a view of a larger buffer. */
   encode(value: T): Uint8Array;
+  /** Like `encode`, for a caller that copies the result at once: the next encoding by any codec overwrites it. */
+  encodeTransient(value: T): Uint8Array;
   /**
-   * Throws a DecodeError if the input is malformed. The result does not alias `bytes`. Treat it as read-only: default
-   * values and common submessages are frozen and shared.
+   * Throws a DecodeError if the input is malformed. The result does not alias `bytes`, except for the `data` of
+   * `EngineRequest` and `EngineAnswer`. Treat it as read-only: default values and common submessages are frozen and shared.
    */
   decode(bytes: Uint8Array): T;
 }
@@ -58,7 +60,8 @@ function createCodec(name: string): Codec<unknown> {
   return {
     name,
     create: (init) => createMessage(name, (init ?? {}) as PlainMessage),
-    encode: (value) => encodeWith(compiled, value as PlainMessage),
+    encode: (value) => copyOut(encodeWith(compiled, value as PlainMessage)),
+    encodeTransient: (value) => encodeWith(compiled, value as PlainMessage),
     decode: (bytes) => decodeWith(name, compiled, bytes),
   };
 }
@@ -88,7 +91,7 @@ function encodeWith(compiled: Compiled, value: PlainMessage): Uint8Array {
   const writer = sharedWriter ?? createWriter();
   sharedWriter = undefined;
   compiled.encode(writer, value);
-  const bytes = copyOut(writer.finish(true));
+  const bytes = writer.finish(true);
   if (writer.buf.length <= WRITER_BYTES_KEPT_MAX) {
     writer.pos = 0;
     sharedWriter = writer;

@@ -22,6 +22,9 @@ export type Decode = (reader: read.Reader, earlier: PlainMessage | undefined) =>
 /** Looks up the decoder of a nested message. */
 export type DecoderOf = (name: string) => { readonly decode: Decode };
 
+/** Bulk data that fills its message and is only passed on, so a copy would free no memory. */
+const relayedFields: ReadonlySet<string> = new Set(["EngineAnswer.data", "EngineRequest.data"]);
+
 /** Compiles the decoder of a message. */
 export function compileDecoder(layout: MessageLayout, decoderOf: DecoderOf): Decode {
   const empty = { EMPTY_ARRAY, EMPTY_BYTES, EMPTY_MAP, SafeMap };
@@ -178,7 +181,7 @@ function readSource(field: FieldLayout): string {
     case "string":
       return "readString(reader)";
     case "bytes":
-      return "readBytes(reader)";
+      return relayedFields.has(field.place) ? "viewBytes(reader)" : "readBytes(reader)";
     case "uint64":
       return "readUint64(reader)";
     case "int64":

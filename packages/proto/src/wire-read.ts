@@ -49,6 +49,12 @@ export function readBytes(reader: Reader): Uint8Array {
   return new Uint8Array(reader.bytes());
 }
 
+/** Returns a view of the input. */
+export function viewBytes(reader: Reader): Uint8Array {
+  const { buffer, byteOffset, length } = reader.bytes();
+  return new Uint8Array(buffer, byteOffset, length);
+}
+
 /**
  * Reads a uint64, rounding to the nearest number if necessary. The caller detects rounding with isInexact() and
  * preserves the original value with keepExact().

@@ -111,7 +111,7 @@ export class RpcClient {
     const request = getCodec(method.request);
     const response = getCodec(method.response);
     const conversation = await openConversation<MessageTypes[Q], MessageTypes[R]>({
-      encode: (message) => request.encode(message),
+      encode: (message) => request.encodeTransient(message),
       decode: (bytes) => response.decode(bytes),
       open: (listener) =>
         this.#pool.open(method.path, { deadlineMs: Infinity, isStreaming: true, signal }, listener),

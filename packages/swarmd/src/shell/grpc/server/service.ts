@@ -1,7 +1,13 @@
 // Binds plain handlers to gRPC. Clients are authorized before a handler runs, refusals become statuses, and handlers
 // see only plain values.
 import type { Server, UntypedHandleCall } from "@grpc/grpc-js";
-import { grpcServiceDefinition, type Method, type Services, services } from "@swarmkit/proto";
+import {
+  getCodec,
+  grpcServiceDefinition,
+  type Method,
+  type Services,
+  services,
+} from "@swarmkit/proto";
 import type { MessageTypes } from "@swarmkit/proto/types";
 import type { Logger } from "../../base/log.ts";
 import type { LeaderRoute } from "../forward/leader-route.ts";
@@ -83,7 +89,14 @@ export function addMethod(
   // The library would answer any client's malformed request with an internal error and no reason. Decoding therefore
   // waits until the client is authorized and the call is known to be served here.
   const requestDeserialize = (bytes: Buffer): Buffer => bytes;
-  const definition = { ...grpcServiceDefinition({ method }).method, requestDeserialize };
+  const standard = grpcServiceDefinition({ method }).method;
+  const { encodeTransient } = getCodec(method.response);
+  // The library copies each response into a frame at once.
+  const responseSerialize = (response: Parameters<typeof standard.responseSerialize>[0]): Buffer =>
+    standard.responseSerialize(
+      response instanceof Uint8Array ? response : encodeTransient(response),
+    );
+  const definition = { ...standard, requestDeserialize, responseSerialize };
   server.addService({ method: definition }, { method: bindCall(binding) as UntypedHandleCall });
 }
 
