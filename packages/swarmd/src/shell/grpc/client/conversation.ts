@@ -1,6 +1,9 @@
 import type { CallListener, CallStatus, RawCall } from "./raw-call.ts";
 import { ResponseStream } from "./response-stream.ts";
 
+/** How much may be queued on the HTTP/2 stream, so that several messages share a write. */
+const batchBytesMax = 256 * 1024;
+
 /** A bidirectional streaming call, with backpressure in both directions. */
 export interface Conversation<Request, Response> {
   /** Resolves when more can be sent or the call has ended. Messages sent after the end are dropped. */
@@ -15,6 +18,7 @@ export interface Conversation<Request, Response> {
 
 /** Starts a call with `open` once a connection is available. */
 export async function openConversation<Request, Response>(options: {
+  /** The result is copied at once. */
   encode(message: Request): Uint8Array;
   decode(bytes: Uint8Array): Response;
   open(listener: CallListener): Promise<RawCall>;
@@ -35,7 +39,7 @@ export async function openConversation<Request, Response>(options: {
   messages.attach(call);
   return {
     send: async (message) => {
-      if (isEnded || call.write(encode(message))) return;
+      if (isEnded || call.write(encode(message)) || call.waitingBytes < batchBytesMax) return;
       await new Promise<void>((resolve) => {
         wake = resolve;
       });

@@ -18,6 +18,9 @@ import { callLeader } from "./leader-proxy.ts";
 import type { LeaderRoute } from "./leader-route.ts";
 import { type CallerOutput, createRelay } from "./relay.ts";
 
+/** For each side of a response buffer. The client's own stream has a queue too, so more would only cost memory. */
+const bufferedMessagesMax = 4;
+
 /** The client, as identified by the protocol that it uses. */
 export interface Origin {
   readonly peer: Peer | ReadOnlyPeer;
@@ -89,7 +92,7 @@ export class LeaderClient {
   ): AsyncGenerator<Answer, void, undefined> {
     const left = new AbortController();
     const signal = AbortSignal.any([call.origin.signal, left.signal]);
-    const answers = new PassThrough({ objectMode: true });
+    const answers = new PassThrough({ objectMode: true, highWaterMark: bufferedMessagesMax });
     const pace = { signal, drained: () => drained(answers, signal) };
     const origin = { ...call.origin, signal };
     const ended = this.#ask<Answer>({ ...call, origin }, answers, (send, requests) =>

@@ -1,4 +1,5 @@
 import { Server, type ServerInterceptor } from "@grpc/grpc-js";
+import { batchWrites } from "./batch-writes.ts";
 import { promptStatus } from "./prompt-status.ts";
 import { allowQuickCalls } from "./quick-call.ts";
 
@@ -22,7 +23,7 @@ export function createServer(
   interceptors: readonly ServerInterceptor[] = [],
 ): Server {
   const server = new Server({
-    interceptors: [promptStatus, ...interceptors],
+    interceptors: [promptStatus, batchWrites, ...interceptors],
     "grpc.enable_channelz": 0,
     "grpc.max_receive_message_length": limits.messageBytesMax,
     "grpc.max_concurrent_streams": limits.streamsMax,
