@@ -3,7 +3,8 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
-const bytesPerCollection = 4 * 1024 * 1024;
+/** With twice as much, the dead buffers exceed the headroom of a small heap, and V8 runs full collections continuously. */
+const bytesPerCollection = 2 * 1024 * 1024;
 
 let uncollectedBytes = 0;
 let collect: ((options: { readonly type: "minor" }) => void) | undefined;

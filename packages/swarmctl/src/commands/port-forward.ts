@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { isIP, type Socket } from "node:net";
+import { countBulkData } from "@swarmkit/proto/bulk-data";
 import { accept, refuse } from "@swarmkit/spec/parse";
 import { usageError } from "../base/errors.ts";
 import type { CommandContext } from "../cli/command/context.ts";
@@ -61,6 +62,22 @@ export const portForwardCommand: AnyCommand = defineCommand<{ readonly address: 
   },
 });
 
+async function* read(socket: Socket): AsyncGenerator<Buffer> {
+  for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
+    countBulkData(chunk);
+    yield chunk;
+  }
+}
+
+/** Chunks that arrive together share a system call. Returns false on backpressure. */
+function writeBatched(socket: Socket, data: Uint8Array): boolean {
+  if (socket.writableCorked === 0) {
+    socket.cork();
+    process.nextTick(() => socket.uncork());
+  }
+  return socket.write(data);
+}
+
 function readPort(text: string): ForwardedPort {
   const parsed = parseForwardedPort(text);
   if (parsed.ok) return parsed.value;
@@ -77,11 +94,12 @@ async function forward(
   const gone = new AbortController();
   // After a regular close, the last input may still be on its way to the task.
   socket.once("close", () => (socket.readableEnded && socket.writableFinished) || gone.abort());
-  const input = { [Symbol.asyncIterator]: () => socket.iterator({ destroyOnReturn: false }) };
+  const input = { [Symbol.asyncIterator]: () => read(socket) };
   try {
     for await (const data of await connectToPort(context, { target, port, input }, gone.signal)) {
+      countBulkData(data);
       if (data.length === 0) socket.end();
-      else if (!socket.write(data)) await once(socket, "drain", { signal: gone.signal });
+      else if (!writeBatched(socket, data)) await once(socket, "drain", { signal: gone.signal });
     }
     if (!socket.writableEnded) resetSocket(socket);
   } catch (error) {

@@ -3,6 +3,8 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
 
 /** As many as a swarm forwards. Further clients are disconnected at once. */
 const connectionsMax = 500;
+/** Larger than one read from the manager, so that writing such a batch does not count as backpressure. */
+const bufferBytesMax = 256 * 1024;
 
 export interface TcpListener {
   readonly port: number;
@@ -16,7 +18,12 @@ export async function listenTcp(
   serve: (socket: Socket) => void,
 ): Promise<TcpListener> {
   const sockets = new Set<Socket>();
-  const options = { allowHalfOpen: true, noDelay: true, keepAlive: true };
+  const options = {
+    allowHalfOpen: true,
+    noDelay: true,
+    keepAlive: true,
+    highWaterMark: bufferBytesMax,
+  };
   const server = createServer({ ...options, keepAliveInitialDelay: 60_000 }, (socket) => {
     sockets.add(socket);
     // An error is always followed by a close event.

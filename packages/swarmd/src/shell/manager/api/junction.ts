@@ -1,5 +1,6 @@
 // Connects the two ends of a proxied engine request on the leader: the client and the node.
 
+import { countBulkData } from "@swarmkit/proto/bulk-data";
 import type { EngineAnswer, EngineRequest, EngineRequestHead } from "@swarmkit/proto/types";
 import { pieceBytesMax } from "../../../core/engine-exchange/engine-limits.ts";
 import { saidByNode } from "../../../core/engine-exchange/refusals.ts";
@@ -60,6 +61,7 @@ export class Junction {
       const { refusal, data } = next.value;
       if (refusal !== undefined) throw toError(saidByNode(refusal));
       checkPiece(data);
+      if (data !== undefined) countBulkData(data);
       yield next.value;
     }
   }
@@ -94,7 +96,9 @@ export class Junction {
       const next = await node.until(requests.next());
       if (next === "interrupted") return;
       if (next.done) throw toError(givenUp);
-      checkPiece(next.value.data);
+      const { data } = next.value;
+      checkPiece(data);
+      if (data !== undefined) countBulkData(data);
       if ((await node.until(drained())) === "interrupted") return;
       send(next.value);
       if (next.value.end !== undefined) return;

@@ -2,6 +2,7 @@
 import type { Socket } from "node:net";
 import { Readable } from "node:stream";
 import { finished } from "node:stream/promises";
+import { countBulkData } from "@swarmkit/proto/bulk-data";
 import { readForwardRequest } from "../../../core/engine-exchange/forward-request.ts";
 import { drained } from "../../grpc/drained.ts";
 import type { TaskPorts } from "../executor/port.ts";
@@ -44,6 +45,7 @@ function relay(
     response,
     async write(data) {
       await response;
+      countBulkData(data);
       if (socket?.writable && !socket.write(data)) await drained(socket, signal);
     },
     async end() {
@@ -55,7 +57,10 @@ function relay(
 
 /** The end of the response would end the request too, so an empty chunk says that the task has stopped sending. */
 async function* read(socket: Socket, closed: Promise<void>): AsyncGenerator<Buffer> {
-  yield* socket.iterator({ destroyOnReturn: false });
+  for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
+    countBulkData(chunk);
+    yield chunk;
+  }
   yield Buffer.alloc(0);
   await closed;
 }
