@@ -30,11 +30,20 @@ export async function showRunLog(context: CommandContext, jobId: string): Promis
   if (task !== undefined) await showLastLines(context, task);
 }
 
-export async function showLastLines(context: CommandContext, task: Task): Promise<void> {
+/** Returns the end of the task's log, with its secrets and environment values masked. */
+export async function loadLastLines(
+  context: CommandContext,
+  task: Task,
+): Promise<readonly string[]> {
   const lines = (await readLastOutput(context, task)).split(/\r?\n/).filter((line) => line !== "");
-  if (lines.length === 0) return;
+  if (lines.length === 0) return [];
   const masked = await mask(context, task, lines.slice(-logLinesMax).map(truncate).join("\n"));
-  const shown = masked.split("\n").map((line) => `  ${line}`);
+  return masked.split("\n");
+}
+
+export async function showLastLines(context: CommandContext, task: Task): Promise<void> {
+  const shown = (await loadLastLines(context, task)).map((line) => `  ${line}`);
+  if (shown.length === 0) return;
   const heading = `Last log lines of ${task.serviceAnnotations.name} (task ${task.id}):`;
   context.tell([heading, ...shown].map((line) => `${toPrintable(line)}\n`).join(""));
 }

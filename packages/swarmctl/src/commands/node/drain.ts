@@ -1,6 +1,4 @@
-import { listRecords, removeRecord } from "@swarmkit/proto/records";
-import type { Node, NodeSpec } from "@swarmkit/proto/types";
-import { isMoveOver, moveRecords } from "@swarmkit/spec/local-data";
+import type { NodeSpec } from "@swarmkit/proto/types";
 import {
   drainDeadlinePolicy,
   moveVolumesPolicy,
@@ -8,7 +6,6 @@ import {
   readPolicy,
 } from "@swarmkit/spec/policies";
 import { usageError } from "../../base/errors.ts";
-import type { CommandContext } from "../../cli/command/context.ts";
 import {
   type AnyCommand,
   defineCommand,
@@ -18,8 +15,8 @@ import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../cli
 import { applyPolicyFlags, policyFlags } from "../../cli/flags/policy-flags.ts";
 import { findNode } from "../../operations/find-object.ts";
 import { changeNode, noChange } from "../../operations/node/change-node.ts";
+import { prepareMoves } from "../../operations/node/prepare-moves.ts";
 import { warnOfLocalData } from "../../operations/node/warn-of-local-data.ts";
-import { checkManagers } from "../../operations/service/check-policies.ts";
 
 interface Flags extends DryRunFlags {
   readonly now: boolean;
@@ -84,13 +81,4 @@ function toSettings(flags: FlagValues<Flags>): Readonly<Record<string, unknown>>
     "they conflict",
     "omit one of them",
   );
-}
-
-/** Removes the records of earlier moves from these nodes. The leader then repeats those that failed. */
-async function prepareMoves(context: CommandContext, nodes: readonly Node[]): Promise<void> {
-  await checkManagers(context, [moveVolumesPolicy]);
-  for (const { record, resource } of await listRecords(context.client, moveRecords)) {
-    const isOurs = nodes.some(({ id }) => id === record.sourceId);
-    if (isOurs && isMoveOver(record)) await removeRecord(context.client, resource);
-  }
 }

@@ -1,6 +1,4 @@
 import type { Service } from "@swarmkit/proto/types";
-import { isUpdateHeld } from "@swarmkit/spec/releases";
-import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import type { FlagValues } from "../../cli/command/define-command.ts";
 import { type DryRunFlags, isDryRun, showTaskPlan } from "../../cli/flags/dry-run.ts";
@@ -9,8 +7,7 @@ import { toPrintable } from "../../format/printable.ts";
 import { warnOfBackups } from "../../operations/backup/warn-of-backups.ts";
 import { findChanges } from "../../operations/diff/find-changes.ts";
 import { type MessageFlag, recordMessage } from "../../operations/history/messages.ts";
-import { findLostImages } from "../../operations/history/obstacles.ts";
-import { toRollback } from "../../operations/service/rollback.ts";
+import { checkPreviousImage, toRollback } from "../../operations/service/rollback.ts";
 
 /** Reverts a service to its previous spec. */
 export async function rollBack(
@@ -18,7 +15,7 @@ export async function rollBack(
   service: Service,
   flags: FlagValues<DryRunFlags & MessageFlag & WaitFlags>,
 ): Promise<void> {
-  await checkImage(context, service);
+  await checkPreviousImage(context, service);
   const request = toRollback(service);
   if (isDryRun(flags)) return await showTaskPlan(context, flags, [{ updateService: request }]);
   const response = await context.client.call("UpdateService", request);
@@ -31,15 +28,4 @@ export async function rollBack(
   if (flags.quiet !== true && fields.length > 0)
     context.tell(`${toPrintable(`Rolling back: ${fields.join(", ")}`)}\n`);
   await waitAsFlagged(context, flags, { service: response.service, isRollback: true });
-}
-
-async function checkImage({ client }: CommandContext, service: Service): Promise<void> {
-  const { previousSpec, spec } = service;
-  // The service already depends on an image that its tasks run, so the rollback makes nothing worse.
-  if (previousSpec === undefined || isUpdateHeld(service)) return;
-  if (previousSpec.task.container?.image === spec.task.container?.image) return;
-  const [why] = (await findLostImages(client, [previousSpec])).values();
-  if (why === undefined) return;
-  const what = `cannot roll back service ${spec.annotations.name}`;
-  throw new CliError("failed", { what, why, remedy: "push that image again" });
 }

@@ -7,8 +7,8 @@ import { parseServiceSize, type ServiceSize } from "../../cli/parse/service-size
 import { findService } from "../../operations/find-object.ts";
 import { changeService } from "../../operations/service/change-service.ts";
 import { alignHeldCount, isChange, type Resizing, resize } from "../../operations/service/scale.ts";
+import { warnOfVolumes } from "../../operations/service/warn-of-volumes.ts";
 import { toUpdate } from "../../operations/task-plan.ts";
-import { warnOfVolumes } from "./warn-of-volumes.ts";
 
 export const serviceScale: AnyCommand = defineCommand<DryRunFlags & WaitFlags>({
   summary: "Set the number of replicas of services",

@@ -1,7 +1,4 @@
-import { isDeepStrictEqual } from "node:util";
-import { getCodec } from "@swarmkit/proto";
-import type { Service, ServiceSpec } from "@swarmkit/proto/types";
-import { isSameVersion } from "@swarmkit/spec/releases";
+import type { Service } from "@swarmkit/proto/types";
 import { CliError, usageError } from "../../base/errors.ts";
 import {
   type AnyCommand,
@@ -16,13 +13,12 @@ import { findChange, flagsOf } from "../../cli/service-settings/table.ts";
 import { findService } from "../../operations/find-object.ts";
 import { type MessageFlag, messageFlag, recordMessage } from "../../operations/history/messages.ts";
 import { changeService } from "../../operations/service/change-service.ts";
-import { checkPolicies } from "../../operations/service/check-policies.ts";
-import { refuseStaged } from "../../operations/service/refuse-staged.ts";
+import { checkUpdate, isSameSpec } from "../../operations/service/check-update.ts";
+import { warnOfVolumes } from "../../operations/service/warn-of-volumes.ts";
 import { warnOfNestedVolumes } from "../../operations/task/check-image-volumes.ts";
 import { toUpdate } from "../../operations/task-plan.ts";
 import { rollBack } from "./roll-back.ts";
 import { tellUnpacked } from "./tell-unpacked.ts";
-import { warnOfVolumes } from "./warn-of-volumes.ts";
 
 interface OwnFlags extends MessageFlag {
   readonly rollback: boolean;
@@ -54,15 +50,13 @@ export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & DryRunFlags & 
       return await rollBack(context, service, flags);
     }
     const change = await findChange(context, flags, service.spec);
-    if (isSame(change(service.spec), service.spec)) {
+    if (isSameSpec(change(service.spec), service.spec)) {
       if (isDryRun(flags)) return await showTaskPlan(context, flags, [], [service.id]);
       if (!takesAwayOnly(flags)) throw noChanges(wanted);
       context.write(`${service.id}\n`);
       return await waitAsFlagged(context, flags, { service });
     }
-    if (!isSameVersion(change(service.spec).task, service.spec.task))
-      refuseStaged(service, "update");
-    await checkPolicies(context, change(service.spec), service.spec);
+    await checkUpdate(context, service, change(service.spec));
     if (flags.quiet !== true) tellUnpacked(context, change(service.spec), service.spec);
     if (isDryRun(flags))
       return await showTaskPlan(context, flags, [toUpdate(service, change(service.spec))]);
@@ -103,12 +97,6 @@ function checkName({ id, spec }: Service, name: string | undefined): void {
   const why = "a service cannot be renamed";
   const remedy = `create service ${name}, then remove ${spec.annotations.name || id}`;
   throw usageError("--name cannot be used", why, remedy);
-}
-
-/** Whether the two say the same, in whatever order their labels and options came. */
-function isSame(left: ServiceSpec, right: ServiceSpec): boolean {
-  const codec = getCodec("ServiceSpec");
-  return isDeepStrictEqual(codec.create(left), codec.create(right));
 }
 
 function noChanges(wanted: string): CliError {

@@ -4,6 +4,7 @@ import type {
   ServiceSpec,
   UpdateServiceRequest,
 } from "@swarmkit/proto/types";
+import { isUpdateHeld } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import type { ManagerResponse } from "../../client/control-client.ts";
@@ -69,4 +70,19 @@ export async function findTarget(
   if (revision.isUnreleased && !isForced)
     throw refuse(unreleasedRefusal.why, unreleasedRefusal.remedy);
   return { number, spec: revision.spec };
+}
+
+/** Throws CliError if nodes can no longer pull the image of the previous spec. */
+export async function checkPreviousImage(
+  { client }: CommandContext,
+  service: Service,
+): Promise<void> {
+  const { previousSpec, spec } = service;
+  // The service already depends on an image that its tasks run, so the rollback makes nothing worse.
+  if (previousSpec === undefined || isUpdateHeld(service)) return;
+  if (previousSpec.task.container?.image === spec.task.container?.image) return;
+  const [why] = (await findLostImages(client, [previousSpec])).values();
+  if (why === undefined) return;
+  const what = `cannot roll back service ${spec.annotations.name}`;
+  throw new CliError("failed", { what, why, remedy: "push that image again" });
 }

@@ -7,7 +7,7 @@ import {
   isUnprotected,
   unprotectedRisk,
 } from "../../format/unprotected-volumes.ts";
-import { warnOfBackups } from "../../operations/backup/warn-of-backups.ts";
+import { warnOfBackups } from "../backup/warn-of-backups.ts";
 
 /** Warns about the risks to a service's local data that a request introduces. `before` is undefined for a new service. */
 export async function warnOfVolumes(
