@@ -1,5 +1,7 @@
+import { once } from "node:events";
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer, type Socket } from "node:net";
+import type { Http2Session, ServerHttp2Stream } from "node:http2";
+import { createConnection, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -274,4 +276,25 @@ describe("no server", () => {
         "run as root, or as a member of the socket's group",
     );
   });
+});
+
+test("a watch survives silence while pings are answered, and replaces a dead connection", async () => {
+  const opened = Promise.withResolvers<ServerHttp2Stream>();
+  server = await listenHttp2(socketPath, (stream, headers) => {
+    if (headers[":path"]?.endsWith("/Watch")) opened.resolve(stream);
+    else stream.respond({ ":status": 200, "grpc-status": "5" }, { endStream: true });
+  });
+  let socket: Socket | undefined;
+  const dial = async (): Promise<Socket> => {
+    socket = createConnection(socketPath);
+    return socket;
+  };
+  connect({ dial, keepaliveIntervalMs: 20 });
+  const failure = failureOf(client.watch({})[Symbol.asyncIterator]().next());
+  const { session } = await opened.promise;
+  for (let pings = 0; pings < 5; pings += 1) await once(session as Http2Session, "ping");
+  socket?.pause();
+  expect(await failure).toMatchObject({ kind: "unavailable" });
+  expect(await failureOf(client.call("GetNode", {}))).toMatchObject({ status: "NOT_FOUND" });
+  expect(server.connections()).toBe(2);
 });

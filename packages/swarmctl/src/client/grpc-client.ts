@@ -8,6 +8,7 @@ import type { ControlClient, ManagerMethod } from "./control-client.ts";
 import { readEngineReply, toEngineRequests } from "./engine-call.ts";
 import type { Http2Connection } from "./http2/http2-connection.ts";
 import { keepAwake } from "./keep-awake.ts";
+import { keepaliveIntervalMs, startKeepalive } from "./keepalive.ts";
 import { leaveSwarm } from "./leave-swarm.ts";
 import { readNodeStatus } from "./node-status.ts";
 import { callStream, type StreamCall } from "./stream-call.ts";
@@ -21,6 +22,7 @@ const streamedBytesMax = 4 * 1024 * 1024;
 
 export interface ClientOptions extends ConnectOptions {
   readonly replyBytesMax?: number;
+  readonly keepaliveIntervalMs?: number;
 }
 
 /**
@@ -73,7 +75,8 @@ export function createGrpcClient(options: ClientOptions): ControlClient {
     searchLogs: (request, cancel) => stream(rpcs.SearchLogs, request, ofPieces(true, cancel)),
     listTasks: (request) => stream(services.Lists.ListTasksInPages, request, ofPages),
     listServices: (request) => stream(services.Lists.ListServicesInPages, request, ofPages),
-    watch: (request, cancel) => stream(services.Watch.Watch, request, ofPieces(true, cancel)),
+    watch: (request, cancel) =>
+      withKeepalive(open, options, stream(services.Watch.Watch, request, ofPieces(true, cancel))),
     callEngine: async (engineCall, cancel) => {
       const { first, more } = toEngineRequests(engineCall);
       const limits = ofPieces(engineCall.input !== undefined || engineCall.isTransfer, cancel);
@@ -89,6 +92,23 @@ export function createGrpcClient(options: ClientOptions): ControlClient {
     findNodeId: async () => (await readNodeStatus(socketPath))?.nodeId,
     close,
   };
+}
+
+/** A watch has no timeout, so only a ping can distinguish a quiet swarm from a dead connection. */
+async function* withKeepalive<T>(
+  open: () => Promise<Http2Connection>,
+  options: ClientOptions,
+  messages: AsyncIterable<T>,
+): AsyncGenerator<T, void, undefined> {
+  const connection = await open();
+  // Only Go SwarmKit uses TLS on its control socket, and it treats frequent pings as an attack.
+  if (connection.isEncrypted && options.dial === undefined) return yield* messages;
+  const stop = startKeepalive(connection, options.keepaliveIntervalMs ?? keepaliveIntervalMs);
+  try {
+    yield* messages;
+  } finally {
+    stop();
+  }
 }
 
 const connectionErrors = new WeakSet<Error>();

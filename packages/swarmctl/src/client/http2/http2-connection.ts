@@ -45,6 +45,7 @@ export class Http2Connection {
   /** The reason that the connection accepts no more requests. */
   #end: Http2Error | undefined;
   #isOver = false;
+  #receivedBytes = 0;
 
   constructor(socket: Duplex) {
     this.isEncrypted = "encrypted" in socket;
@@ -68,6 +69,10 @@ export class Http2Connection {
   /** Resolves when the connection stops accepting requests. */
   get closed(): Promise<void> {
     return this.#closed.promise;
+  }
+
+  get receivedBytes(): number {
+    return this.#receivedBytes;
   }
 
   get isClosed(): boolean {
@@ -146,6 +151,7 @@ export class Http2Connection {
   }
 
   #receive(chunk: Buffer): void {
+    this.#receivedBytes += chunk.length;
     try {
       for (const frame of this.#reader.push(chunk)) {
         if (this.#isOver) return;

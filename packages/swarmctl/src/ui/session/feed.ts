@@ -12,6 +12,8 @@ const recordKinds = [autoscaleRecords, ...backupRecordKinds];
 const kinds = ["node", "service", "task", ...recordKinds.map(({ kind }) => kind)];
 const retryDelayMs = 1000;
 const managersDelayMs = 1000;
+/** The request itself fails much later, especially while the client looks for another manager. */
+const responseDelayMsMax = 15_000;
 
 /** Resolves after the first load, or rejects if that fails. The feed continues until the context's signal is aborted. */
 export async function startFeed(context: CommandContext, store: ViewStore): Promise<void> {
@@ -71,8 +73,16 @@ async function pollManagers(
   for (;;) {
     await pause(managersDelayMs, signal);
     if (signal.aborted) return;
-    const { nodes } = await client.call("ListNodes", { filters: { roles: ["MANAGER"] } });
+    const answered = new AbortController();
+    const response = client.call("ListNodes", { filters: { roles: ["MANAGER"] } });
+    response.finally(() => answered.abort()).catch(() => undefined);
+    await pause(responseDelayMsMax, answered.signal);
+    const isLate = !answered.signal.aborted && !signal.aborted;
+    if (isLate)
+      store.setConnection({ state: "reconnecting", message: "the manager is not responding" });
+    const { nodes } = await response;
     if (signal.aborted) return;
+    if (isLate) store.setConnection({ state: "live", message: "" });
     store.setManagers(nodes);
   }
 }
