@@ -122,6 +122,7 @@ function start({
     { session, isReadOnly, user, target: "me@manager", now: () => testNowMs },
     {
       size: () => ({ columns, rows }),
+      repaint: () => undefined,
       show: (lines) => {
         text = lines.map((line) => plainText(line).trimEnd()).join("\n");
         events.emit("shown");

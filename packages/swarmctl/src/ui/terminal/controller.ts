@@ -14,6 +14,8 @@ const redrawDelayMs = 250;
 export interface Display {
   size(): ConsoleSize;
   show(lines: readonly Line[]): void;
+  /** Clears the terminal and draws every line again. */
+  repaint(): void;
   /** Hands the terminal to a shell, and resolves with a message after it has exited. */
   runShell(task: Target): Promise<Outcome<string>>;
   /** `failure` says why the session has ended, unless the user quit. */
@@ -27,6 +29,7 @@ export class Controller {
   #state: TopState = showView("problems").state;
   #screen: Screen | undefined;
   #redraw: NodeJS.Timeout | undefined;
+  #connectionMessage = "";
   #mode: "running" | "shell" | "stopped" = "running";
 
   constructor(options: FeedOptions, display: Display) {
@@ -50,6 +53,10 @@ export class Controller {
 
   press(key: string): void {
     if (this.#screen === undefined || this.#mode !== "running") return;
+    if (key === "ctrl-l") {
+      this.#display.repaint();
+      return;
+    }
     const { state, effect } = pressKey(this.#state, key, this.#screen.body, this.#feed.data);
     this.#state = state;
     if (effect !== undefined) void this.#run(effect);
@@ -69,6 +76,9 @@ export class Controller {
     this.#state = { ...this.#state, page: this.#screen.body.page };
     this.#feed.followRows(this.#screen.body);
     this.#display.show(this.#screen.lines);
+    // ssh writes to the terminal when it disconnects or connects, which shifts the lines that are not redrawn.
+    if (connection.message !== this.#connectionMessage) this.#display.repaint();
+    this.#connectionMessage = connection.message;
   }
 
   async #run(effect: Effect): Promise<void> {

@@ -78,3 +78,20 @@ test.each([
   expect(session.calls).toEqual(expect.arrayContaining(["resize 100x24", "close console"]));
   await type("j", "> api.2");
 });
+
+test("Ctrl-L and each change of the connection draw the unchanged lines again", async () => {
+  const { session, terminal, type } = await start();
+  const afterClear = () => terminal.text.split("\u001b[2J\u001b[H")[1];
+  await type("\f", "> api");
+  expect(afterClear()).toContain("web");
+  for (const connection of [
+    { state: "reconnecting", message: "ssh exited" },
+    { state: "live", message: "" },
+  ] as const) {
+    terminal.type("");
+    session.store.setConnection(connection);
+    session.flush();
+    await terminal.waitFor("> api");
+    expect(afterClear()).toContain("web");
+  }
+});

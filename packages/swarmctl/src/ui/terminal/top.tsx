@@ -1,4 +1,4 @@
-import { Box, Text, type TextProps, useApp, useInput } from "ink";
+import { Box, Text, type TextProps, useApp, useInput, useStdout } from "ink";
 import { memo, type ReactNode, useEffect, useState } from "react";
 import type { Line, Tone } from "../top/text.ts";
 import { Controller } from "./controller.ts";
@@ -9,6 +9,8 @@ import { runShell, type Streams, sizeOf } from "./shell.ts";
 export interface TopProps extends FeedOptions, Streams {
   readonly hasColor: boolean;
 }
+
+const clearScreen = "\u001b[2J\u001b[H";
 
 type Palette = Readonly<Partial<Record<Tone, TextProps>>>;
 
@@ -32,12 +34,15 @@ const colored: Palette = {
 export function Top(props: TopProps): ReactNode {
   const { session, stdout, hasColor } = props;
   const { exit, suspendTerminal } = useApp();
+  const { write } = useStdout();
   const [lines, show] = useState<readonly Line[]>([]);
   const [controller] = useState(
     () =>
       new Controller(props, {
         size: () => sizeOf(stdout),
         show,
+        // Ink draws its whole frame again after other output.
+        repaint: () => write(clearScreen),
         exit,
         runShell: async (task) => {
           const suspension = await suspendTerminal();

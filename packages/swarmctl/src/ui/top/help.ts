@@ -12,7 +12,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "/": "filter by words; !word excludes",
     "N S C M A": "sort by name, status, CPU, memory or age; again to reverse",
     "< >, I": "sort by the previous or next column, or invert the order",
-    "ctrl-r": "reload the page",
+    "ctrl-r, ctrl-l": "reload the page, or redraw the screen",
     "q, ctrl-c": "quit",
   },
   Inspect: {
