@@ -5,7 +5,7 @@ import { Loading, Notice, Standalone } from "./components/states.tsx";
 import { capitalize } from "./components/status.tsx";
 import { useLive, useMirror } from "./data/live.ts";
 import { isTeamServer, logOut } from "./data/login.ts";
-import { type Location, useLocation } from "./location.ts";
+import { type Location, saveDestination, useLocation } from "./location.ts";
 import { ActionScope } from "./panels/actions.tsx";
 import { Events, Jobs, Routes, Volumes } from "./screens/listings.tsx";
 import { Node } from "./screens/node.tsx";
@@ -23,7 +23,12 @@ export function App() {
   const message = capitalize(useMirror(({ connection }) => connection.message));
   const hasData = useMirror(({ nodes }) => nodes.rows.size > 0);
   const location = useLocation();
-  if (session.isKeyRefused) {
+  const { isKeyRefused } = session;
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each new location is saved.
+  useEffect(() => {
+    if (isKeyRefused) saveDestination();
+  }, [isKeyRefused, location]);
+  if (isKeyRefused) {
     return (
       <Standalone title="This page needs its key">
         <p className="muted">

@@ -38,3 +38,17 @@ export function useParameter(name: string): readonly [string, (value: string) =>
   };
   return [query.get(name) ?? "", set];
 }
+
+const destinationKey = "swarmkit-destination";
+
+/** Keeps the screen that the user may not see yet. The link that grants access often opens in another tab. */
+export function saveDestination(): void {
+  if (location.hash.startsWith("#/")) localStorage.setItem(destinationKey, location.hash);
+}
+
+/** Replaces a link's secret in the address bar with `route`, or else with the saved screen. */
+export function restoreDestination(route = ""): void {
+  const hash = route === "" ? (localStorage.getItem(destinationKey) ?? "") : `#${route}`;
+  localStorage.removeItem(destinationKey);
+  history.replaceState(null, "", `/${hash}`);
+}

@@ -9,6 +9,7 @@ import { socketPath } from "../protocol/messages.ts";
 import { App } from "./app.tsx";
 import { LiveContext, startLive } from "./data/live.ts";
 import { callLogin, isTeamServer, reloadIfLoggedOut } from "./data/login.ts";
+import { restoreDestination, saveDestination } from "./location.ts";
 import { Login, returnKey } from "./screens/login.tsx";
 import { startTheme } from "./theme.ts";
 
@@ -18,8 +19,9 @@ const storageKey = "swarmkit-key";
 /** Moves the key out of the address bar, so that links do not contain it. Unlike a cookie, storage is per port. */
 function takeKey(): string {
   if (location.hash.startsWith(keyPrefix)) {
-    localStorage.setItem(storageKey, location.hash.slice(keyPrefix.length));
-    history.replaceState(null, "", "/");
+    const [key = ""] = location.hash.slice(keyPrefix.length).split("/");
+    localStorage.setItem(storageKey, key);
+    restoreDestination(location.hash.slice(keyPrefix.length + key.length));
   }
   return localStorage.getItem(storageKey) ?? "";
 }
@@ -38,12 +40,13 @@ async function startTeamPage(): Promise<ReactNode> {
   const { hash, pathname, search } = location;
   const token = hash.startsWith(linkPrefix) ? hash.slice(linkPrefix.length) : "";
   const isCallback = pathname === callbackPath;
-  if (token) history.replaceState(null, "", "/");
+  if (token) restoreDestination();
   if (isCallback) history.replaceState(null, "", `/${sessionStorage.getItem(returnKey) ?? ""}`);
   const finished = isCallback ? await callLogin("finish", search) : undefined;
   const status = await callLogin("status");
   if (status.ok && status.value.isLoggedIn && !token)
     return startApp({ key: "", onClose: () => void reloadIfLoggedOut() });
+  if (!token) saveDestination();
   const failure = finished?.ok === false ? finished.failure : undefined;
   return <Login reason={status.ok ? status.value.reason : ""} failure={failure} token={token} />;
 }

@@ -13,11 +13,17 @@ import {
 } from "./messages.ts";
 
 const retryDelays = { firstMs: 250, maxMs: 4000 };
+const heartbeatMs = 5000;
+/** Heartbeats are counted instead of time, because browsers slow the timers of hidden tabs. */
+const silentHeartbeatsMax = 4;
+/** The first snapshot can be large, and the page does not claim to be live until it has arrived. */
+const snapshotHeartbeatsMax = 24;
 
 export interface ChannelOptions {
   /** Such as `ws://127.0.0.1:8080/socket`. */
   readonly url: string;
   readonly key: string;
+  readonly heartbeatMs?: number;
   /** Outside a browser, the caller has to set the Origin header. */
   readonly createSocket?: (url: string) => WebSocket;
   /** Called when a connection is lost or refused, before the next attempt. */
@@ -45,6 +51,8 @@ export class Channel {
   #info: ServerInfo | undefined;
   #lastId = 0;
   #failures = 0;
+  #heartbeatsLeft = 0;
+  #heartbeat: ReturnType<typeof setInterval> | undefined;
   #retry: ReturnType<typeof setTimeout> | undefined;
 
   constructor(options: ChannelOptions) {
@@ -83,8 +91,6 @@ export class Channel {
 
   close(): void {
     clearTimeout(this.#retry);
-    this.#socket.onclose = null;
-    this.#socket.close();
     this.#lose({ state: "failed", message: "the connection was closed" });
   }
 
@@ -94,25 +100,38 @@ export class Channel {
     socket.onopen = () => socket.send(JSON.stringify({ type: "hello", key } satisfies PageMessage));
     socket.onmessage = ({ data }) => void this.#receive(JSON.parse(data));
     socket.onclose = ({ code, reason }) => {
-      if (code === closeCodes.wrongKey) return this.#lose(refused);
-      const delayMs = backOffDelayMs(retryDelays, this.#failures);
-      this.#retry = setTimeout(() => {
-        this.#socket = this.#connect();
-      }, delayMs);
-      this.#failures += 1;
-      this.#lose(code === closeCodes.tryAgain ? { ...lost, message: reason } : lost);
-      this.#options.onClose?.();
+      if (code === closeCodes.wrongKey) this.#lose(refused);
+      else this.#reconnect(code === closeCodes.tryAgain ? { ...lost, message: reason } : lost);
     };
+    this.#heartbeatsLeft = silentHeartbeatsMax;
+    this.#heartbeat = setInterval(() => {
+      this.#heartbeatsLeft -= 1;
+      if (this.#heartbeatsLeft < 0) this.#reconnect(lost);
+      else this.send({ type: "ping" });
+    }, this.#options.heartbeatMs ?? heartbeatMs);
     return socket;
   }
 
+  #reconnect(connection: Connection): void {
+    const delayMs = backOffDelayMs(retryDelays, this.#failures);
+    this.#retry = setTimeout(() => {
+      this.#socket = this.#connect();
+    }, delayMs);
+    this.#failures += 1;
+    this.#lose(connection);
+    this.#options.onClose?.();
+  }
+
   async #receive(message: ServerMessage): Promise<void> {
+    this.#heartbeatsLeft = message.type === "welcome" ? snapshotHeartbeatsMax : silentHeartbeatsMax;
     switch (message.type) {
       case "welcome":
         this.#info = message.info;
         this.#connection = { state: "live", message: "" };
         this.#failures = 0;
         for (const [id, { call }] of this.#calls) this.send({ type: "call", id, call });
+        return;
+      case "pong":
         return;
       case "data":
         try {
@@ -127,6 +146,11 @@ export class Channel {
   }
 
   #lose(connection: Connection): void {
+    clearInterval(this.#heartbeat);
+    // A dead connection never completes the closing handshake, so nothing waits for it.
+    this.#socket.onclose = null;
+    this.#socket.onmessage = null;
+    this.#socket.close();
     this.#connection = connection;
     for (const id of [...this.#calls.keys()]) this.#interrupt(id);
   }

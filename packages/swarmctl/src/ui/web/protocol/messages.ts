@@ -3,7 +3,7 @@
 //
 // The page sends `hello` and waits for `welcome`. It then starts calls, each with a new ID. The server answers a call
 // with any number of `data` messages and one `end`. The page acknowledges each `data`, because a browser's WebSocket
-// has no backpressure of its own.
+// has no backpressure of its own. A browser cannot send ping frames either, so the page sends `ping` messages.
 import type { QueryName, QueryRequest } from "../../model/queries.ts";
 import type { Access } from "../../model/rights.ts";
 import type {
@@ -22,6 +22,8 @@ export const callsMax = 64;
 
 export const closeCodes = { invalidMessage: 1008, tryAgain: 1013, wrongKey: 4401 } as const;
 
+export const tooManyTabs = "too many tabs are open; close another one, and this tab will connect";
+
 export type Call =
   | { readonly method: "subscribe" }
   | {
@@ -36,6 +38,7 @@ export type Call =
 
 export type PageMessage =
   | { readonly type: "hello"; readonly key: string }
+  | { readonly type: "ping" }
   | { readonly type: "call"; readonly id: number; readonly call: Call }
   | { readonly type: "ack" | "cancel"; readonly id: number }
   | { readonly type: "input"; readonly id: number; readonly base64: string }
@@ -48,6 +51,7 @@ export interface ServerInfo extends Access {
 
 export type ServerMessage =
   | { readonly type: "welcome"; readonly info: ServerInfo }
+  | { readonly type: "pong" }
   /** A `ViewUpdate`, log lines, or console output in Base64. */
   | { readonly type: "data"; readonly id: number; readonly data: unknown }
   | { readonly type: "end"; readonly id: number; readonly outcome: Outcome<unknown> };

@@ -40,6 +40,9 @@ export class PageCalls {
     switch (message.type) {
       case "hello":
         return false;
+      case "ping":
+        this.#send({ type: "pong" });
+        break;
       case "call":
         if (running !== undefined) return false;
         this.#start(id, message.call);

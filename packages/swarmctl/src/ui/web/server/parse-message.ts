@@ -73,6 +73,7 @@ const otherCall = union<Exclude<Call["method"], "query">>("method", {
 });
 
 const message = union<PageMessage["type"]>("type", {
+  ping: {},
   hello: { key: text },
   call: { id: count, call: isRecord },
   ack: { id: count },

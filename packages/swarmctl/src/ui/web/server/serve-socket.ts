@@ -2,19 +2,28 @@
 import { hash, timingSafeEqual } from "node:crypto";
 import type { WebSocket } from "ws";
 import type { ViewSession } from "../../model/session.ts";
-import { closeCodes, type ServerInfo, type ServerMessage } from "../protocol/messages.ts";
+import {
+  closeCodes,
+  type ServerInfo,
+  type ServerMessage,
+  tooManyTabs,
+} from "../protocol/messages.ts";
 import { PageCalls } from "./page-calls.ts";
 import { parseMessage } from "./parse-message.ts";
 
 const helloTimeoutMs = 10_000;
+/** Long enough for a ping that is queued behind a large snapshot. */
+const pingIntervalMs = 120_000;
 /** Reached only by a client that keeps asking without reading. A snapshot of 100,000 tasks is about half of it. */
 const bufferedBytesMax = 64 * 1024 * 1024;
 
+/** `admit` is called once the key is verified, and returns whether there is room for another tab. */
 export function serveSocket(
   socket: WebSocket,
   session: ViewSession,
   info: ServerInfo,
   key: string,
+  admit: () => boolean = () => true,
 ): void {
   let calls: PageCalls | undefined;
   const helloTimer = setTimeout(() => socket.terminate(), helloTimeoutMs);
@@ -31,7 +40,9 @@ export function serveSocket(
         socket.close(closeCodes.invalidMessage, "invalid message");
       }
     } else if (message?.type === "hello" && isSameKey(message.key, key)) {
+      if (!admit()) return socket.close(closeCodes.tryAgain, tooManyTabs);
       clearTimeout(helloTimer);
+      closeWhenDead(socket);
       calls = new PageCalls(session, info.isReadOnly, send);
       send({ type: "welcome", info });
     } else {
@@ -44,6 +55,20 @@ export function serveSocket(
     clearTimeout(helloTimer);
     calls?.close();
   });
+}
+
+/** A dead connection would otherwise keep its consoles open, and count as a tab. */
+function closeWhenDead(socket: WebSocket): void {
+  let hasAnswered = true;
+  const timer = setInterval(() => {
+    if (hasAnswered) socket.ping();
+    else socket.terminate();
+    hasAnswered = false;
+  }, pingIntervalMs);
+  socket.on("pong", () => {
+    hasAnswered = true;
+  });
+  socket.on("close", () => clearInterval(timer));
 }
 
 /** Compares digests, because `timingSafeEqual` requires equal lengths. */

@@ -142,7 +142,7 @@ test("the tabs of a login share a view, which closes with the last one", async (
   const cookie = await logIn("ann");
   const tabs = await Promise.all(Array.from({ length: tabsPerUserMax }, () => openTab(cookie)));
   expect(logins.opened).toBe(1);
-  expect((await openTab(await logIn("ann"))).result).toBe(429);
+  expect((await openTab(await logIn("ann"))).result).toContain("too many tabs");
   expect((await openTab(await logIn("bob"))).result).toMatchObject({ user: { name: "bob" } });
   for (const { socket } of tabs) socket.close();
   await logins.closed.promise;

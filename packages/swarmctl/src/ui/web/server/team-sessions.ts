@@ -2,13 +2,14 @@
 import type { WebSocket } from "ws";
 import type { Login, OpenedView } from "../../model/logins.ts";
 import type { LoginResults } from "../protocol/login.ts";
-import { closeCodes } from "../protocol/messages.ts";
+import { closeCodes, tooManyTabs } from "../protocol/messages.ts";
 import { serveSocket } from "./serve-socket.ts";
 import { newToken, setBounded } from "./tokens.ts";
 
 export const sessionsMax = 1000;
 export const sessionsPerUserMax = 8;
 export const tabsPerUserMax = 32;
+const refusalTimeoutMs = 1000;
 const reasonsMax = 1000;
 /** The limit of the WebSocket protocol. */
 const closeReasonBytesMax = 123;
@@ -75,7 +76,7 @@ export class TeamSessions {
     if (session === undefined) return 401;
     const own = this.#sessionsOf(session.login.name);
     const tabs = own.reduce((count, [, { view }]) => count + (view?.tabs.size ?? 0), 0);
-    return tabs >= tabsPerUserMax ? 429 : (socket) => this.#attach(token, session, socket);
+    return tabs >= tabsPerUserMax ? refuseTab : (socket) => this.#attach(token, session, socket);
   }
 
   /** The keys exist only in this process, so they need no revocation. */
@@ -135,4 +136,12 @@ export class TeamSessions {
     await closed;
     this.#closing.delete(closed);
   }
+}
+
+/** A page can read the reason of a close frame, but not the HTTP status of a refused WebSocket. */
+function refuseTab(socket: WebSocket): void {
+  socket.on("error", () => undefined);
+  socket.close(closeCodes.tryAgain, tooManyTabs);
+  // A client that ignores the frame must not occupy the sockets of other users.
+  setTimeout(() => socket.terminate(), refusalTimeoutMs).unref();
 }

@@ -12,7 +12,7 @@ import type { ViewUpdate } from "../../model/summaries.ts";
 import { connectPage } from "../protocol/client.ts";
 import { callsMax, closeCodes, messageBytesMax, tooManyCalls } from "../protocol/messages.ts";
 import { unacknowledgedMax } from "./send-window.ts";
-import { socketsMax, startWebServer } from "./web-server.ts";
+import { pendingSocketsMax, socketsMax, startWebServer } from "./web-server.ts";
 
 const assets = { "/": { contentType: "text/html", body: "page" } };
 const drain = { kind: "drain", nodeId: "a" } as const;
@@ -35,10 +35,11 @@ async function start(isReadOnly = false) {
     sockets.push(socket);
     return socket;
   };
-  const openPage = (given = key) => {
+  const openPage = (given = key, heartbeatMs = 5000) => {
     const page = connectPage({
       url,
       key: given,
+      heartbeatMs,
       createSocket: () => dial() as unknown as WebSocket,
     });
     onTestFinished(page.close);
@@ -126,7 +127,7 @@ test.each([
 });
 
 test("limits connections, and the calls on each", async () => {
-  const { session, send, hello } = await start();
+  const { openPage, session, send, hello } = await start();
   const socket = await send(
     hello,
     ...Array.from({ length: callsMax + 1 }, (_, id) => subscribe(id)),
@@ -137,8 +138,31 @@ test("limits connections, and the calls on each", async () => {
     break;
   }
   expect(session.calls).toHaveLength(callsMax);
-  for (let count = 1; count < socketsMax; count += 1) await send(hello);
-  await expect(send()).rejects.toThrow("503");
+  for (let count = 1; count < socketsMax; count += 1) await once(await send(hello), "message");
+  const next = watch(openPage());
+  expect((await next()).connection.message).toContain("too many tabs");
+  socket.close();
+  while ((await next()).connection.state !== "live");
+});
+
+test("sockets without the key do not keep a tab out", async () => {
+  const { send, openPage } = await start();
+  for (let count = 0; count < socketsMax + 2 * pendingSocketsMax; count += 1) await send();
+  expect((await watch(openPage())()).connection.state).toBe("live");
+});
+
+test("an idle connection stays open, and a silent one fails its calls and is replaced", async () => {
+  const { sockets, openPage } = await start();
+  const page = openPage(undefined, 20);
+  const next = watch(page);
+  await next();
+  const socket = sockets[0] as Socket;
+  for (let pongs = 0; pongs < 10; pongs += 1) await once(socket, "message");
+  socket.pause();
+  expect(await page.plan(drain)).toMatchObject({ failure: { what: "disconnected" } });
+  expect((await next()).connection.state).toBe("reconnecting");
+  while ((await next()).connection.state !== "live");
+  socket.terminate();
 });
 
 test("forwards actions, and survives an invalid one", async () => {
