@@ -412,7 +412,7 @@ export const layers: readonly Layer[] = [
   feature("stack", "local", "cli/flags", "operations/images"),
   feature("operations/rotation", "cli/flags", "stack"),
   feature("cli/service-settings", "cli/flags", "stack"),
-  feature("ui/session", "client/oidc", "client/ssh", "client/failover", "cli/service-settings"),
+  feature("ui/session", ...remoteAccess, "cli/flags", "stack", "cli/service-settings"),
   feature("hosts/facts", "client/ssh"),
   feature("doctor", "client/ssh", "hosts/facts", "stack"),
   feature("hosts", "client/ssh", "client/contexts", "stack", "hosts/facts", "doctor"),

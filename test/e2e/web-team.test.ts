@@ -85,6 +85,7 @@ class Visitor {
     const tabs = ["", "tasks", "logs", "history", "events", "inspect"];
     const paths = [
       ...["overview", "services", "nodes", "jobs", "routes", "volumes", "events"],
+      ...["networks", "secrets", "configs", "backups"],
       ...tabs.map((tab) => `services/${service}/${tab}`),
       ...["", "tasks", "events", "inspect"].map((tab) => `nodes/manager-1/${tab}`),
       ...["", "logs", "inspect"].map((tab) => `tasks/${taskId}/${tab}`),
@@ -96,7 +97,7 @@ class Visitor {
       await this.visit(path);
       alerts.push(...(await this.page.getByRole("alert").allTextContents()));
     }
-    return alerts.filter((text) => !text.includes("the gateway is disabled"));
+    return alerts.filter((text) => !/(gateway is|backups are) disabled/.test(text));
   }
 }
 
@@ -172,7 +173,7 @@ describe.runIf(isPossible)("a team", () => {
     await alice.see("blog_web");
     expect(alice.page.url()).toBe(`${origin}/#/services`);
     expect(await findAxeViolations(alice.page)).toEqual([]);
-    expect(await alice.visit("nodes/manager-1")).toEqual(["Drain"]);
+    expect(await alice.visit("nodes/manager-1")).toEqual(["Drain", "Change labels"]);
 
     bob = await Visitor.open(origin);
     await bob.logIn("bob");
@@ -212,7 +213,7 @@ describe.runIf(isPossible)("a team", () => {
     await bob.see(/The key of bob@example\.com\S* has been revoked/);
     expect(await bob.page.content()).not.toContain("shop_web");
     expect(await findAxeViolations(bob.page)).toEqual([]);
-    expect(await alice.visit("nodes/manager-1")).toEqual(["Drain"]);
+    expect(await alice.visit("nodes/manager-1")).toEqual(["Drain", "Change labels"]);
   });
 });
 

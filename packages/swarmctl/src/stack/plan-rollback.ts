@@ -163,7 +163,7 @@ async function findRefusals(
   });
 }
 
-function toChange(step: RollbackStep): DeepPartial<PlannedChange> {
+export function toChange(step: RollbackStep): DeepPartial<PlannedChange> {
   switch (step.kind) {
     case "create":
       return {

@@ -94,6 +94,7 @@ export class FakeSession implements ViewSession {
       summary: "Tasks: 1 to move",
       steps: [{ action: "move", task: "web.1", from: "a", to: "b" }],
       warnings: ["web.1 has local data"],
+      isDestructive: false,
       basis: "v1",
     };
     return { ok: true, value };

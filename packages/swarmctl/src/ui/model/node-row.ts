@@ -34,6 +34,7 @@ export function toNodeRow(node: Node, load: NodeLoad): NodeSummary {
     version: swarmdVersionOf(node),
     capacity: toResources(description?.resources),
     reserved: toResources(load),
+    labels: spec.annotations.labels,
     runningTasks: status.state === "DOWN" ? 0 : (load.running ?? 0),
     actions: isPending(node) ? [] : actions[availability],
   };

@@ -8,6 +8,8 @@ export interface RevisionSummary {
   readonly cause: string;
   readonly outcome: string;
   readonly changes: string;
+  /** Why a rollback to it would be refused, if that is known. */
+  readonly obstacle?: string;
   readonly isCurrent: boolean;
   /** Empty if the swarm made the revision itself. */
   readonly author: string;
@@ -76,6 +78,30 @@ export interface VolumeSummary {
   readonly lastUse: string;
 }
 
+/** A secret, config or network, without its data. */
+export interface ResourceSummary {
+  readonly id: string;
+  readonly name: string;
+  readonly stack: string;
+  readonly createdAt: number;
+  /** The services that use it. */
+  readonly serviceIds: readonly string[];
+}
+
+export interface NetworkSummary extends ResourceSummary {
+  readonly driver: string;
+  readonly subnets: readonly string[];
+}
+
+export interface BackupSummary {
+  readonly id: string;
+  /** The name of its service, which may have been removed. */
+  readonly name: string;
+  readonly createdAt: number;
+  readonly method: string;
+  readonly files: readonly string[];
+}
+
 export interface Listing<Row> {
   readonly rows: readonly Row[];
   /** Warnings to show with the rows, such as nodes that did not answer. */
@@ -111,6 +137,17 @@ export interface Queries {
   readonly jobs: Query<NoRequest, Listing<JobSummary>>;
   readonly routes: Query<NoRequest, Listing<RouteSummary>>;
   readonly volumes: Query<NoRequest, Listing<VolumeSummary>>;
+  readonly secrets: Query<NoRequest, Listing<ResourceSummary>>;
+  readonly configs: Query<NoRequest, Listing<ResourceSummary>>;
+  readonly networks: Query<NoRequest, Listing<NetworkSummary>>;
+  /** Newest first. */
+  readonly backups: Query<NoRequest, Listing<BackupSummary>>;
+  /** Newest first. */
+  readonly deployments: Query<{ readonly stack: string }, Listing<RevisionSummary>>;
+  /** The names of a service's environment variables. */
+  readonly variables: Query<{ readonly serviceId: string }, { readonly names: readonly string[] }>;
+  /** The end of a task's log, with secrets and environment values masked. */
+  readonly excerpt: Query<{ readonly taskId: string }, { readonly lines: readonly string[] }>;
 }
 
 export type QueryName = keyof Queries;
@@ -129,4 +166,12 @@ export const refreshDelaysMs: Readonly<Record<QueryName, number>> = {
   routes: 3000,
   // Each node's engine measures its volumes.
   volumes: 60_000,
+  secrets: 5000,
+  configs: 5000,
+  networks: 5000,
+  // The leader reads the repository.
+  backups: 60_000,
+  deployments: 5000,
+  variables: 5000,
+  excerpt: 60_000,
 };

@@ -1,7 +1,7 @@
 // Everything that a user interface can read and do. `top` calls it in process, and the page over a WebSocket.
 // All arguments and results survive JSON, except listeners and the console's bytes. No promise rejects.
 import type { QueryName, QueryRequest, QueryResult } from "./queries.ts";
-import type { NodeActionKind, Reason, ViewUpdate } from "./summaries.ts";
+import type { Reason, ViewUpdate } from "./summaries.ts";
 
 export interface Failure extends Reason {
   readonly what: string;
@@ -11,12 +11,24 @@ export type Outcome<Value> =
   | { readonly ok: true; readonly value: Value }
   | { readonly ok: false; readonly failure: Failure };
 
+/** Changes to a set of names and values. The entries that it does not name are kept. */
+export interface Edits {
+  /** Each is `NAME=VALUE`. */
+  readonly set: readonly string[];
+  readonly remove: readonly string[];
+}
+
 export type Action =
   | { readonly kind: "scale"; readonly serviceId: string; readonly replicas: number }
   /** Without a revision, it restores the previous configuration. */
   | { readonly kind: "rollback"; readonly serviceId: string; readonly revision?: number }
-  | { readonly kind: "restart" | "promote" | "run-job"; readonly serviceId: string }
-  | { readonly kind: NodeActionKind; readonly nodeId: string };
+  | { readonly kind: "restart" | "promote" | "run-job" | "remove"; readonly serviceId: string }
+  | { readonly kind: "image"; readonly serviceId: string; readonly image: string }
+  | ({ readonly kind: "environment"; readonly serviceId: string } & Edits)
+  | { readonly kind: "drain"; readonly nodeId: string; readonly movesVolumes?: boolean }
+  | { readonly kind: "activate"; readonly nodeId: string }
+  | ({ readonly kind: "label"; readonly nodeId: string } & Edits)
+  | { readonly kind: "rollback-stack"; readonly stack: string; readonly revision: number };
 
 export interface PlanStep {
   readonly action: "start" | "replace" | "move" | "stop" | "wait";
@@ -37,6 +49,8 @@ export interface ActionPlan {
   readonly summary: string;
   readonly steps: readonly PlanStep[];
   readonly warnings: readonly string[];
+  /** Whether it removes a service, or separates tasks from their data. */
+  readonly isDestructive: boolean;
   /** Identifies the configuration that was planned against. */
   readonly basis: string;
 }

@@ -119,6 +119,7 @@ export interface NodeSummary {
   readonly capacity: Resources;
   /** The sum of its active tasks' reservations. */
   readonly reserved: Resources;
+  readonly labels: Readonly<Record<string, string>>;
   readonly runningTasks: number;
   readonly actions: readonly NodeActionKind[];
 }

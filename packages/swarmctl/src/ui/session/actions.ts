@@ -1,4 +1,6 @@
 // Plans and applies actions. Both start from the same prepared change, so the plan describes what is applied.
+
+import { hash } from "node:crypto";
 import { formatShellLine } from "@swarmkit/spec/parse";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
@@ -7,8 +9,10 @@ import { listPlanWarnings, plannedTaskName, summarizePlan } from "../../format/t
 import { findNode, findService } from "../../operations/find-object.ts";
 import { toLowerCase } from "../model/node-row.ts";
 import type { Action, ActionPlan } from "../model/session.ts";
-import { type Change, prepareNodeChange, prepareServiceChange } from "./changes.ts";
+import { type Change, prepareServiceChange, stalePlan } from "./changes.ts";
+import { prepareNodeChange } from "./node-changes.ts";
 import { withNotes } from "./scope.ts";
+import { prepareStackRollback } from "./stack-changes.ts";
 
 export async function planAction(context: CommandContext, action: Action): Promise<ActionPlan> {
   const notes: string[] = [];
@@ -22,6 +26,7 @@ export async function planAction(context: CommandContext, action: Action): Promi
     title: change.title,
     command: formatShellLine(["swarmctl", ...change.words]),
     changes: change.fields ?? [],
+    isDestructive: change.isDestructive ?? false,
     basis,
   };
   if (typeof plan === "string") return { ...head, summary: plan, steps: [], warnings: notes };
@@ -43,30 +48,46 @@ export async function applyAction(
   action: Action,
   planned: string,
 ): Promise<string> {
-  const { basis, change } = await prepare(context, action);
-  if (basis !== planned) {
-    throw new CliError("conflict", {
-      what: "nothing was changed",
-      why: `the ${"nodeId" in action ? "node" : "service"} was modified after the plan was made`,
-      remedy: "start the action again to see a new plan",
-    });
-  }
+  const notes: string[] = [];
+  const { basis, change, noun } = await prepare(withNotes(context, notes), action);
+  if (basis !== planned) throw stalePlan(noun);
+  // The plan has shown the notes so far.
+  const shownCount = notes.length;
   await change.apply();
-  return change.message;
+  return [change.message, ...notes.slice(shownCount)].join("; ");
+}
+
+interface Prepared {
+  readonly basis: string;
+  readonly change: Change;
+  /** The subject of the error for a stale plan. */
+  readonly noun: string;
 }
 
 /** The basis ignores status changes, which are constant in a service that needs attention. */
-async function prepare(
-  context: CommandContext,
-  action: Action,
-): Promise<{ readonly basis: string; readonly change: Change }> {
+async function prepare(context: CommandContext, action: Action): Promise<Prepared> {
+  if ("stack" in action)
+    return toPrepared("stack", await prepareStackRollback(context, action.stack, action.revision));
   if ("nodeId" in action) {
     const node = await findNode(context, action.nodeId);
-    return { basis: node.spec.availability, change: prepareNodeChange(context, node, action.kind) };
+    const { annotations, availability } = node.spec;
+    return toPrepared(
+      "node",
+      await prepareNodeChange(context, node, action),
+      availability,
+      Object.entries(annotations.labels).sort(),
+    );
   }
   const service = await findService(context, action.serviceId);
-  return {
-    basis: String(service.specVersion?.index ?? 0),
-    change: await prepareServiceChange(context, service, action),
-  };
+  const noun = action.kind === "image" ? "service or the image's tag" : "service";
+  return toPrepared(
+    noun,
+    await prepareServiceChange(context, service, action),
+    service.specVersion?.index,
+  );
+}
+
+/** The basis is a digest, so that it fits in a message from the page. */
+function toPrepared(noun: string, change: Change, ...state: readonly unknown[]): Prepared {
+  return { noun, change, basis: hash("sha256", JSON.stringify([state, change.resolved])) };
 }

@@ -1,28 +1,33 @@
-// Translates each action into the operations that its command uses.
-import type { Node, PlanChangesResponse, Service, ServiceSpec } from "@swarmkit/proto/types";
+// Translates each action on a service into the operations that its command uses.
+import type { PlanChangesResponse, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isUpdatePaused } from "@swarmkit/spec";
-import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
+import { readPolicy } from "@swarmkit/spec/policies";
 import { isActive } from "@swarmkit/spec/problems";
 import { canaryPolicy, findHoldReason, isCronJob } from "@swarmkit/spec/releases";
-import { usageError } from "../../base/errors.ts";
+import { stackOf } from "@swarmkit/spec/stack";
+import { CliError, usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
-import { nodeName, serviceName } from "../../format/names.ts";
+import { variableName } from "../../cli/parse/environment.ts";
+import type { FindItems, FindRemoval } from "../../cli/service-settings/list-setting.ts";
+import type { Values } from "../../cli/service-settings/setting.ts";
+import { findChange } from "../../cli/service-settings/table.ts";
+import { serviceName } from "../../format/names.ts";
 import { findChanges } from "../../operations/diff/find-changes.ts";
 import { isPlainJob } from "../../operations/job/find-runs.ts";
-import { changeNode } from "../../operations/node/change-node.ts";
-import { warnOfLocalData } from "../../operations/node/warn-of-local-data.ts";
 import { changeService } from "../../operations/service/change-service.ts";
 import { forceUpdate } from "../../operations/service/change-spec.ts";
+import { checkUpdate, isSameSpec } from "../../operations/service/check-update.ts";
 import {
+  checkPreviousImage,
   findTarget,
   restoreService,
   toRestore,
   toRollback,
 } from "../../operations/service/rollback.ts";
 import { isChange, resize } from "../../operations/service/scale.ts";
+import { warnOfVolumes } from "../../operations/service/warn-of-volumes.ts";
 import { loadTaskPlan, toUpdate } from "../../operations/task-plan.ts";
-import type { Action } from "../model/session.ts";
-import type { NodeActionKind } from "../model/summaries.ts";
+import type { Action, Edits } from "../model/session.ts";
 
 const canaryHold = "the update pauses until its canaries are promoted";
 
@@ -41,29 +46,17 @@ export interface Change extends Steps {
   readonly fields?: readonly string[];
   /** Why the update would pause, if the plan says that it does. */
   readonly hold?: string;
+  readonly isDestructive?: boolean;
+  /** The result of a lookup, which must be the same when the change is applied. */
+  readonly resolved?: string;
 }
 
-export function prepareNodeChange(
-  context: CommandContext,
-  node: Node,
-  kind: NodeActionKind,
-): Change {
-  const name = nodeName(node);
-  const isDrain = kind === "drain";
-  const availability = isDrain ? "DRAIN" : "ACTIVE";
-  return {
-    title: `${isDrain ? "Drain" : "Activate"} ${name}`,
-    message: `${isDrain ? "Draining" : "Activated"} ${name}`,
-    words: ["node", kind, name],
-    fields: [`availability ${node.spec.availability} → ${availability}`.toLowerCase()],
-    async plan() {
-      if (isDrain) await warnOfLocalData(context, node, readPolicy(moveVolumesPolicy, node.spec));
-      return await loadTaskPlan(context, [
-        { updateNode: { nodeId: node.id, spec: { ...node.spec, availability } } },
-      ]);
-    },
-    apply: () => changeNode(context, node, { availability }),
-  };
+export function stalePlan(noun: string): CliError {
+  return new CliError("conflict", {
+    what: "nothing was changed",
+    why: `the ${noun} was modified after the plan was made`,
+    remedy: "start the action again to see a new plan",
+  });
 }
 
 export async function prepareServiceChange(
@@ -77,7 +70,7 @@ export async function prepareServiceChange(
       return scale(context, service, action.replicas);
     case "rollback":
       return action.revision === undefined
-        ? rollBack(context, service)
+        ? await rollBack(context, service)
         : await restore(context, service, action.revision);
     case "restart":
       checkNotPaused(service);
@@ -88,6 +81,16 @@ export async function prepareServiceChange(
         ...(readPolicy(canaryPolicy, service.spec).amount > 0 && { hold: canaryHold }),
         ...update(context, service, forceUpdate),
       };
+    case "image":
+      return await edit(context, service, {
+        noun: "image",
+        flags: { image: action.image },
+        words: ["--image", action.image],
+      });
+    case "environment":
+      return await edit(context, service, toEnvironmentEdit(action));
+    case "remove":
+      return remove(context, service);
     case "promote":
       return {
         title: `Promote the canaries of ${name}`,
@@ -124,8 +127,96 @@ function update(
 ): Steps {
   return {
     plan: async () => await loadTaskPlan(context, [toUpdate(service, change(service.spec))]),
-    apply: () => changeService(context, service, change),
+    apply: () =>
+      changeService(context, service, (newest) => {
+        if (!isSameSpec(newest, service.spec)) throw stalePlan("service");
+        return change(newest);
+      }),
   };
+}
+
+interface Edit {
+  readonly noun: string;
+  /** The parsed flags of `service update`, and their command line. */
+  readonly flags: Values;
+  readonly words: readonly string[];
+}
+
+function toEnvironmentEdit({ remove, set }: Edits): Edit {
+  const envAdd: FindItems<string> = async () => set;
+  const envRm: FindRemoval<string> = async () => (variable) =>
+    remove.includes(variableName(variable)) ? undefined : variable;
+  const words = [
+    ...set.flatMap((variable) => ["--env-add", `${variableName(variable)}=<hidden>`]),
+    ...remove.flatMap((name) => ["--env-rm", name]),
+  ];
+  return { noun: "environment", flags: { envAdd, envRm }, words };
+}
+
+async function edit(
+  context: CommandContext,
+  service: Service,
+  { flags, noun, words }: Edit,
+): Promise<Change> {
+  const name = serviceName(service);
+  const change = await findChange(context, flags, service.spec);
+  const spec = change(service.spec);
+  if (isSameSpec(spec, service.spec))
+    throw usageError(
+      "no changes detected",
+      `${name} already has this ${noun}`,
+      "enter another value, or restart the service",
+    );
+  await checkUpdate(context, service, spec);
+  await warnOfVolumes(context, spec, service.spec);
+  if (isUpdatePaused(service))
+    context.tell(
+      `The last update of ${name} is paused. Its other changes are deployed with this one.`,
+    );
+  warnOfStack(context, service);
+  return {
+    title: `Change the ${noun} of ${name}`,
+    message: `Updating ${name}`,
+    words: ["service", "update", ...words, name],
+    fields: findChanges(service.spec, spec).fields,
+    resolved: spec.task.container?.image ?? "",
+    ...(readPolicy(canaryPolicy, spec).amount > 0 && { hold: canaryHold }),
+    ...update(context, service, change),
+  };
+}
+
+function remove(context: CommandContext, service: Service): Change {
+  const name = serviceName(service);
+  const request = { serviceId: service.id };
+  context.tell(describeRemoval(service));
+  warnOfStack(context, service);
+  return {
+    title: `Remove ${name}`,
+    message: `Removed ${name}`,
+    words: ["service", "rm", name],
+    isDestructive: true,
+    plan: () => loadTaskPlan(context, [{ removeService: request }]),
+    apply: () => context.client.call("RemoveService", request),
+  };
+}
+
+export function describeRemoval(service: Service): string {
+  const named = (service.spec.task.container?.mounts ?? [])
+    .filter(({ source, type }) => (type === "VOLUME" || type === "CLUSTER") && source !== "")
+    .map(({ source }) => source);
+  const kept =
+    named.length === 0
+      ? "It has no named volumes."
+      : `Its named volumes keep their data: ${named.join(", ")}.`;
+  return `Removing ${serviceName(service)} deletes its containers and anonymous volumes. ${kept}`;
+}
+
+function warnOfStack({ tell }: CommandContext, service: Service): void {
+  const stack = stackOf(service);
+  if (stack !== undefined)
+    tell(
+      `The next deployment of stack ${stack} reverts this, unless you also change its Compose file.`,
+    );
 }
 
 function scale(context: CommandContext, service: Service, replicas: number): Change {
@@ -151,7 +242,8 @@ function scale(context: CommandContext, service: Service, replicas: number): Cha
   };
 }
 
-function rollBack(context: CommandContext, service: Service): Change {
+async function rollBack(context: CommandContext, service: Service): Promise<Change> {
+  await checkPreviousImage(context, service);
   const name = serviceName(service);
   return {
     title: `Roll back ${name}`,

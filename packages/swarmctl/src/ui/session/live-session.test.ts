@@ -155,3 +155,23 @@ test.each([
   });
   expect((await mustSucceed(session.query("routes", {}))).notes).toEqual(notes);
 });
+
+test("an image is pinned to the digest that was planned, or not changed at all", async () => {
+  let image = `web:2@sha256:${"a".repeat(64)}`;
+  const written: unknown[] = [];
+  const session = await open({
+    ResolveImage: () => ({ image }),
+    UpdateService: ({ spec }) => {
+      written.push(spec?.task.container?.image);
+      return {};
+    },
+  });
+  const action = { kind: "image", serviceId, image: "web:2" } as const;
+  const { basis } = await mustSucceed(session.plan(action));
+  image = `web:2@sha256:${"b".repeat(64)}`;
+  expect(await session.apply(action, basis)).toMatchObject({
+    failure: { what: "nothing was changed" },
+  });
+  await mustSucceed(session.apply(action, (await mustSucceed(session.plan(action))).basis));
+  expect(written).toEqual([image]);
+});

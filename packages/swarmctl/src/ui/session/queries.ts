@@ -1,11 +1,17 @@
 // Answers the session's queries with the operations that the commands use.
 
 import { findRecord } from "@swarmkit/proto/records";
+import type { Config, Network, Secret } from "@swarmkit/proto/types";
+import { isUpdatePaused } from "@swarmkit/spec";
 import { autoscaleRecords, describeLastScaling } from "@swarmkit/spec/autoscale";
+import { currentKey, repositoryRecords } from "@swarmkit/spec/backups";
 import { routeKey } from "@swarmkit/spec/gateway";
 import { describeProblems, nameTask } from "@swarmkit/spec/problems";
+import { ownerIdOf } from "@swarmkit/spec/releases";
+import { stackOf } from "@swarmkit/spec/stack";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
+import { variableName } from "../../cli/parse/environment.ts";
 import { isUnknownCall } from "../../client/rpc-error.ts";
 import { describeTrouble } from "../../client/trouble.ts";
 import { stateOf } from "../../format/gateway.ts";
@@ -13,12 +19,21 @@ import { describeLastUse, type LocalVolume, toLocalVolumes } from "../../format/
 import { formatRelative, toMs } from "../../format/time.ts";
 import { describeState } from "../../format/volumes.ts";
 import { findService, findTask } from "../../operations/find-object.ts";
+import { listReferences } from "../../operations/history/obstacles.ts";
 import { describeRevision, loadServiceHistory } from "../../operations/history/service-history.ts";
 import { loadJobs } from "../../operations/job/load-jobs.ts";
+import { loadLastLines } from "../../operations/last-log-lines.ts";
 import { loadLocalVolumes } from "../../operations/node/local-volumes.ts";
 import { loadExplanation, loadFacts } from "../../operations/task/explain.ts";
 import { loadVolumeIndex } from "../../operations/volume/volume-index.ts";
-import type { QueryName, QueryRequest, QueryResult, VolumeSummary } from "../model/queries.ts";
+import { listRevisions } from "../../stack/list-revisions.ts";
+import type {
+  QueryName,
+  QueryRequest,
+  QueryResult,
+  ResourceSummary,
+  VolumeSummary,
+} from "../model/queries.ts";
 import type { UserSummary } from "../model/rights.ts";
 import { describeObject } from "./describe.ts";
 import { withNotes } from "./scope.ts";
@@ -95,7 +110,94 @@ export const queries: Handlers = {
 
   routes: (context, _, user) => listRoutes(context, user?.role === "deployer"),
   volumes: (context, _, user) => listVolumes(context, user?.role === "deployer"),
+
+  secrets: async ({ client }) => {
+    const { secrets } = await client.call("ListSecrets", {});
+    return { rows: secrets.map(await loadSummarizer(client)), notes: [] };
+  },
+
+  configs: async ({ client }) => {
+    const { configs } = await client.call("ListConfigs", {});
+    return { rows: configs.map(await loadSummarizer(client)), notes: [] };
+  },
+
+  async networks({ client }) {
+    const summarize = await loadSummarizer(client);
+    const rows = (await client.call("ListNetworks", {})).networks.map((network) => ({
+      ...summarize(network),
+      driver: network.driverState?.name ?? "",
+      subnets: (network.ipam?.configs ?? []).map(({ subnet }) => subnet),
+    }));
+    return { rows, notes: [] };
+  },
+
+  async backups({ client }) {
+    if ((await findRecord(client, repositoryRecords, currentKey)) === undefined)
+      return { rows: [], notes: ["backups are disabled: run 'swarmctl backup enable LOCATION'"] };
+    const { backups } = await client.call("ListBackups", {});
+    const rows = backups.map(({ files, id, method, service, timeMs }) => ({
+      id,
+      name: service,
+      createdAt: timeMs,
+      method,
+      files: files.map(({ path }) => path),
+    }));
+    return { rows: rows.reverse(), notes: [] };
+  },
+
+  async deployments(context, { stack }) {
+    const { notes, revisions } = await listRevisions(context, stack);
+    const rows = revisions.map((revision) => {
+      const { author, cause, createdAt, isUnreleased, message, missing, number, outcome } =
+        revision;
+      const changes = [message, ...revision.changes.split("; ")].filter(Boolean).join("\n");
+      const isCurrent = revision === revisions.at(-1) && notes.length === 0;
+      const lacks = missing.length > 0 ? `missing ${missing.join(", ")}` : "";
+      const obstacle = isUnreleased ? "it was never released" : lacks;
+      return { number, createdAt, cause, outcome, changes, isCurrent, author, obstacle };
+    });
+    return { rows: rows.reverse(), notes };
+  },
+
+  async variables(context, { serviceId }) {
+    const { container } = (await findService(context, serviceId)).spec.task;
+    return { names: [...new Set(container?.env.map(variableName))].sort() };
+  },
+
+  // The managers do not mask text for a viewer, who could otherwise test guesses of a secret.
+  excerpt: async (context, { taskId }, user) => ({
+    lines:
+      user?.role === "viewer" ? [] : await loadLastLines(context, await findTask(context, taskId)),
+  }),
 };
+
+async function loadSummarizer(
+  client: CommandContext["client"],
+): Promise<(resource: Secret | Config | Network) => ResourceSummary> {
+  const { services } = await client.call("ListServices", {});
+  const uses = services
+    .filter(({ spec }) => ownerIdOf(spec) === undefined)
+    .flatMap((service) => {
+      const { endpoint, previousSpec, spec } = service;
+      // Until an update completes, some tasks still run the previous spec.
+      const isUpdating = isUpdatePaused(service) || service.updateStatus?.state === "UPDATING";
+      const specs = isUpdating && previousSpec ? [spec, previousSpec] : [spec];
+      const ids = new Set([
+        ...specs.flatMap((one) => listReferences(one).map(([id]) => id)),
+        // The ingress network is not in the spec.
+        ...(endpoint?.virtualIps ?? []).map(({ networkId }) => networkId),
+      ]);
+      return [...ids].map((id) => ({ id, serviceId: service.id }));
+    });
+  const users = Map.groupBy(uses, ({ id }) => id);
+  return ({ id, meta, spec }) => ({
+    id,
+    name: spec.annotations.name,
+    stack: stackOf({ spec }) ?? "",
+    createdAt: toMs(meta.createdAt),
+    serviceIds: (users.get(id) ?? []).map(({ serviceId }) => serviceId),
+  });
+}
 
 async function listRoutes(
   { client, nowMs }: CommandContext,

@@ -25,7 +25,9 @@ export function withCancel(context: CommandContext, cancel: AbortSignal): Comman
 export function withNotes(context: CommandContext, notes: string[]): CommandContext {
   return {
     ...context,
-    tell: (text) => void notes.push(text.replace(/^(Note|Warning): /, "").trimEnd()),
+    tell: (text) => {
+      if (text !== "") notes.push(text.replace(/^(Note|Warning): /, "").trimEnd());
+    },
   };
 }
 

@@ -166,7 +166,7 @@ function changing(key: string, label: string, page: Page): Binding {
   return { key, label, run: (state) => changePage(state, page) };
 }
 
-function planning(action: Action): Binding {
+function planning(action: Action & { readonly kind: keyof typeof actionKeys }): Binding {
   return {
     ...actionKeys[action.kind],
     needs: rightFor(action),

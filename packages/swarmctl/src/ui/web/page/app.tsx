@@ -7,7 +7,7 @@ import { useLive, useMirror } from "./data/live.ts";
 import { isTeamServer, logOut } from "./data/login.ts";
 import { type Location, saveDestination, useLocation } from "./location.ts";
 import { ActionScope } from "./panels/actions.tsx";
-import { Events, Jobs, Routes, Volumes } from "./screens/listings.tsx";
+import { Backups, Events, Files, Jobs, Networks, Routes, Volumes } from "./screens/listings.tsx";
 import { Node } from "./screens/node.tsx";
 import { Nodes } from "./screens/nodes.tsx";
 import { NotFound } from "./screens/not-found.tsx";
@@ -96,6 +96,13 @@ function Screen({ section, id, tab }: Location) {
       return <Routes />;
     case "volumes":
       return <Volumes />;
+    case "networks":
+      return <Networks />;
+    case "secrets":
+    case "configs":
+      return <Files noun={section} />;
+    case "backups":
+      return <Backups />;
     case "events":
       return <Events />;
     default:

@@ -18,6 +18,10 @@ const sections = new Map<string, IconName>([
   ["j", "jobs"],
   ["r", "routes"],
   ["v", "volumes"],
+  ["w", "networks"],
+  ["t", "secrets"],
+  ["c", "configs"],
+  ["b", "backups"],
   ["e", "events"],
 ]);
 
@@ -44,7 +48,12 @@ export function Sidebar({ current }: { current: string }) {
       </div>
       <nav className="sections" aria-label="Main">
         {[...sections.values()].map((name) => (
-          <a key={name} href={href(name)} aria-current={name === current ? "page" : undefined}>
+          <a
+            key={name}
+            href={href(name)}
+            ref={name === current ? reveal : undefined}
+            aria-current={name === current ? "page" : undefined}
+          >
             <Icon name={name} />
             {capitalize(name)}
             {name === "overview" && problems > 0 && (
@@ -67,6 +76,11 @@ export function Sidebar({ current }: { current: string }) {
       {isHelpOpen && <Help onClose={() => setHelpOpen(false)} />}
     </header>
   );
+}
+
+/** The navigation scrolls on a small screen. */
+function reveal(link: HTMLElement | null): void {
+  link?.parentElement?.scrollTo({ left: link.offsetLeft - innerWidth / 2 });
 }
 
 function Account() {

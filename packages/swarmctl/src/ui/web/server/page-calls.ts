@@ -9,7 +9,7 @@ const readingMethods: ReadonlySet<Call["method"]> = new Set(["subscribe", "query
 
 const readOnly = refusal("'swarmctl web' is read-only", "restart it without --read-only");
 const invalid = refusal(
-  "an ID or a number is invalid",
+  "an ID, a name or a number is invalid",
   "check the URL and the values that you entered",
 );
 

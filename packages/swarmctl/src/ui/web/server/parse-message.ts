@@ -15,7 +15,10 @@ const text: Check = (value) => typeof value === "string";
 const flag: Check = (value) => typeof value === "boolean";
 const count = integer(0, 2 ** 32 - 1);
 const objectId = matching(/^[\w.-]{1,128}$/);
-const objectIds: Check = (value) => Array.isArray(value) && value.every(objectId);
+const objectIds = list(objectId);
+const stack = matching(/^.+$/);
+/** A bare name is invalid, because the command line would take its value from the server's own environment. */
+const edits = { set: list(matching(/^[^=]+=/)), remove: list(text) };
 const size = { columns: integer(1, terminalCellsMax), rows: integer(1, terminalCellsMax) };
 
 const queries: { readonly [Name in QueryName]: Record<RequestField<Name>, Check> } = {
@@ -36,6 +39,13 @@ const queries: { readonly [Name in QueryName]: Record<RequestField<Name>, Check>
   jobs: {},
   routes: {},
   volumes: {},
+  secrets: {},
+  configs: {},
+  networks: {},
+  backups: {},
+  deployments: { stack },
+  variables: { serviceId: objectId },
+  excerpt: { taskId: objectId },
 };
 
 const action = union<Action["kind"]>("kind", {
@@ -44,7 +54,12 @@ const action = union<Action["kind"]>("kind", {
   restart: { serviceId: objectId },
   promote: { serviceId: objectId },
   "run-job": { serviceId: objectId },
-  drain: { nodeId: objectId },
+  remove: { serviceId: objectId },
+  image: { serviceId: objectId, image: matching(/^\S+$/) },
+  environment: { serviceId: objectId, ...edits },
+  "rollback-stack": { stack, revision: count },
+  label: { nodeId: objectId, ...edits },
+  drain: { nodeId: objectId, movesVolumes: optional(flag) },
   activate: { nodeId: objectId },
 });
 
@@ -109,6 +124,10 @@ function integer(min: number, max: number): Check {
 
 function matching(pattern: RegExp): Check {
   return (value) => typeof value === "string" && pattern.test(value);
+}
+
+function list(check: Check): Check {
+  return (value) => Array.isArray(value) && value.every(check);
 }
 
 function optional(check: Check): Check {

@@ -5,8 +5,11 @@ import { Dialog } from "../components/dialog.tsx";
 import { Loading, Notice } from "../components/states.tsx";
 import { Badge, type Tone } from "../components/status.tsx";
 import { type Column, Table } from "../components/table.tsx";
+import { markCommands } from "../components/text.tsx";
 import { useLive } from "../data/live.ts";
 import type { Answer } from "../data/query.ts";
+import { href } from "../location.ts";
+import { ActionFields } from "./action-fields.tsx";
 
 export const actionLabels: Readonly<Record<Action["kind"], string>> = {
   scale: "Scale",
@@ -16,7 +19,15 @@ export const actionLabels: Readonly<Record<Action["kind"], string>> = {
   "run-job": "Run now",
   drain: "Drain",
   activate: "Activate",
+  image: "Change image",
+  environment: "Change environment",
+  remove: "Remove",
+  label: "Change labels",
+  "rollback-stack": "Roll back",
 };
+
+/** These are planned on request. A half-typed name should not reach a registry, nor a half-typed value a manager. */
+const typedKinds: ReadonlySet<Action["kind"]> = new Set(["image", "environment", "label"]);
 
 /** The leader computes each plan, so wait for a pause in typing. */
 const typingDelayMs = 200;
@@ -47,8 +58,16 @@ interface PlanDialogProps {
 export function PlanDialog({ initial, onClose, onAnswer }: PlanDialogProps) {
   const { session } = useLive();
   const form = useRef<HTMLFormElement>(null);
-  const [action, setAction] = useState<Action | undefined>(initial);
-  const [{ value: plan, failure }, setPlan] = usePlan(action);
+  const isTyped = typedKinds.has(initial.kind);
+  const [draft, setDraft] = useState<Action | undefined>(initial);
+  const [action, setAction] = useState(isTyped ? undefined : initial);
+  const edit = (next: Action | undefined): void => {
+    setDraft(next);
+    setAction(isTyped ? undefined : next);
+  };
+  const isDraft = isTyped && action === undefined;
+  const [answer, setPlan] = usePlan(action);
+  const { value: plan, failure } = answer;
   const [isApplying, setApplying] = useState(false);
   const apply = async (): Promise<void> => {
     if (action === undefined || plan === undefined || isApplying) return;
@@ -57,6 +76,7 @@ export function PlanDialog({ initial, onClose, onAnswer }: PlanDialogProps) {
     setApplying(false);
     if (outcome.ok) {
       onAnswer(outcome.value);
+      if (action.kind === "remove" && form.current) location.hash = href("services");
       onClose();
     } else if (form.current === null) onAnswer(`${outcome.failure.what}: ${outcome.failure.why}`);
     else setPlan({ action, failure: outcome.failure });
@@ -68,25 +88,15 @@ export function PlanDialog({ initial, onClose, onAnswer }: PlanDialogProps) {
         ref={form}
         onSubmit={(event) => {
           event.preventDefault();
-          void apply();
+          if (isDraft) setAction(draft && { ...draft });
+          else void apply();
         }}
       >
-        {initial.kind === "scale" && (
-          <Replicas
-            initial={initial.replicas}
-            isLocked={isApplying}
-            onChange={(replicas) =>
-              setAction(replicas === undefined ? undefined : { ...initial, replicas })
-            }
-          />
-        )}
-        <div className="stack" aria-live="polite">
-          {!action && <Notice tone="warning">Enter an integer of 0 or more.</Notice>}
-          {action && !plan && !failure && <Loading>Computing the plan…</Loading>}
-          {plan && <Plan plan={plan} />}
-          {failure && <FailureNotice failure={failure} />}
-        </div>
-        <div className="dialog-foot">
+        <fieldset className="stack" disabled={isApplying}>
+          <ActionFields initial={initial} onChange={edit} />
+        </fieldset>
+        <Progress isValid={draft !== undefined} answer={action && answer} isApplying={isApplying} />
+        <div className="dialog-foot" ref={isTyped && (plan || failure) ? reveal : undefined}>
           <button type="button" className="button" onClick={onClose}>
             {isApplying ? "Close" : "Cancel"}
           </button>
@@ -95,13 +105,22 @@ export function PlanDialog({ initial, onClose, onAnswer }: PlanDialogProps) {
               Plan again
             </button>
           )}
-          <button type="submit" className="button primary" disabled={!plan || isApplying}>
-            {actionLabels[initial.kind]}
+          <button
+            type="submit"
+            className={`button ${plan?.isDestructive ? "danger" : "primary"}`}
+            disabled={!isDraft && (!plan || isApplying)}
+          >
+            {isDraft ? "Show plan" : actionLabels[initial.kind]}
           </button>
         </div>
       </form>
     </Dialog>
   );
+}
+
+/** A long list of inputs would hide the plan below it. */
+function reveal(foot: HTMLElement | null): void {
+  foot?.scrollIntoView();
 }
 
 /** Never returns the plan of an earlier action, which the user could confirm by mistake. */
@@ -125,31 +144,23 @@ function usePlan(action: Action | undefined) {
   return [current, setAnswer] as const;
 }
 
-function Replicas({
-  initial,
-  isLocked,
-  onChange,
-}: {
-  initial: number;
-  isLocked: boolean;
-  onChange: (replicas: number | undefined) => void;
-}) {
+interface ProgressProps {
+  readonly isValid: boolean;
+  /** Undefined until a plan is requested. */
+  readonly answer: Answer<ActionPlan> | undefined;
+  readonly isApplying: boolean;
+}
+
+function Progress({ isValid, answer, isApplying }: ProgressProps) {
+  const { value: plan, failure } = answer ?? {};
   return (
-    <label className="row">
-      Replicas
-      <input
-        className="field"
-        type="number"
-        min={0}
-        required
-        readOnly={isLocked}
-        defaultValue={initial}
-        onFocus={({ target }) => target.select()}
-        onChange={({ target }) =>
-          onChange(target.validity.valid ? target.valueAsNumber : undefined)
-        }
-      />
-    </label>
+    <div className="stack" aria-live="polite">
+      {!isValid && <Notice tone="warning">Enter an integer of 0 or more.</Notice>}
+      {answer && !plan && !failure && <Loading>Computing the plan…</Loading>}
+      {plan && <Plan plan={plan} />}
+      {isApplying && <Loading>Applying…</Loading>}
+      {failure && <FailureNotice failure={failure} />}
+    </div>
   );
 }
 
@@ -171,7 +182,7 @@ function Plan({ plan: { changes, summary, steps, warnings, command } }: { plan: 
       )}
       {warnings.map((warning) => (
         <Notice key={warning} tone="warning">
-          {warning}
+          {markCommands(warning)}
         </Notice>
       ))}
       <p className="muted">

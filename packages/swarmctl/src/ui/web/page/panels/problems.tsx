@@ -1,12 +1,16 @@
+import Anser from "anser";
 import { memo, useState } from "react";
-import type { Problem } from "../../../model/summaries.ts";
+import type { ViewMirror } from "../../../model/mirror.ts";
+import type { Problem, TaskSummary } from "../../../model/summaries.ts";
 import { Icon } from "../components/icon.tsx";
 import { Card } from "../components/layout.tsx";
 import { Empty, Notice } from "../components/states.tsx";
 import { NameLink, Reasons, Time } from "../components/text.tsx";
 import { useMirror, useRows } from "../data/live.ts";
 import { bySeverity } from "../data/order.ts";
+import { useQuery } from "../data/query.ts";
 import { href } from "../location.ts";
+import { ActionButton } from "./actions.tsx";
 
 const firstProblemsMax = 5;
 const moreProblemsMax = 50;
@@ -36,8 +40,8 @@ export function Problems() {
         </Empty>
       ) : (
         <ul className="entries">
-          {problems.slice(0, limit).map((problem) => (
-            <Entry key={problem.id} problem={problem} />
+          {problems.slice(0, limit).map((problem, index) => (
+            <Entry key={problem.id} problem={problem} showsLog={index < firstProblemsMax} />
           ))}
         </ul>
       )}
@@ -45,15 +49,19 @@ export function Problems() {
   );
 }
 
-const Entry = memo(function Entry({ problem }: { problem: Problem }) {
+/** Each log excerpt is a request to a node, so a long list shows only the first few. */
+const Entry = memo(function Entry({ problem, showsLog }: { problem: Problem; showsLog: boolean }) {
   const { kind, name, severity, title, reasons, changedAt } = problem;
   const id = problem.serviceId ?? problem.id;
   // Only a task that has reached a node can have logs.
   const hasLogs = useMirror((mirror) =>
     [...mirror.tasksOfService(id).values()].some(({ nodeId }) => nodeId !== ""),
   );
+  const isHeld = useMirror(({ services }) =>
+    services.rows.get(problem.id)?.actions.includes("promote"),
+  );
   return (
-    <li>
+    <li className="problem">
       <Icon name="alert" tone={severity} />
       <div>
         <div className="row">
@@ -69,7 +77,9 @@ const Entry = memo(function Entry({ problem }: { problem: Problem }) {
           {changedAt > 0 && <Time at={changedAt} />}
         </div>
         <Reasons reasons={reasons} />
+        {showsLog && <LastLines taskId={problem.taskId} />}
       </div>
+      {isHeld && <ActionButton action={{ kind: "promote", serviceId: id }} />}
       {hasLogs && (
         <a className="button" href={href("services", id, "logs")} aria-label={`Logs of ${name}`}>
           Logs
@@ -87,7 +97,33 @@ export function ProblemNotice({ id }: { id: string }) {
       <Notice tone={problem.severity}>
         <strong>{problem.title}</strong>
         <Reasons reasons={problem.reasons} />
+        <LastLines taskId={problem.taskId} />
       </Notice>
     )
+  );
+}
+
+/** Returns the task that has stopped last in the same slot, if it has failed. A restart may have replaced it already. */
+function findCrash(mirror: ViewMirror, taskId: string): TaskSummary | undefined {
+  const task = mirror.tasks.rows.get(taskId);
+  const [last] = [...mirror.tasksOfService(task?.serviceId ?? "").values()]
+    .filter(({ isActive, name }) => !isActive && name === task?.name)
+    .sort((left, right) => right.changedAt - left.changedAt);
+  return last?.state === "FAILED" && last.isOutdated === task?.isOutdated ? last : undefined;
+}
+
+function LastLines({ taskId }: { taskId: string }) {
+  const crash = useMirror((mirror) => findCrash(mirror, taskId));
+  const { value } = useQuery("excerpt", crash && { taskId: crash.id });
+  // The previous crash stays until the next one has loaded, so that a crash loop does not make the page jump.
+  const [shown, setShown] = useState<{ name: string; lines: readonly string[] }>();
+  if (crash && value && value.lines !== shown?.lines)
+    setShown({ name: crash.name, lines: value.lines });
+  if (!crash || !shown?.lines.length) return null;
+  return (
+    <figure className="last-lines">
+      <figcaption>Last log lines of {shown.name}</figcaption>
+      <pre className="excerpt">{Anser.ansiToText(shown.lines.join("\n"))}</pre>
+    </figure>
   );
 }

@@ -1,13 +1,19 @@
 // Events, revisions and the `inspect` text of an object.
 import { memo } from "react";
-import type { EventSummary, ObjectReference, QueryRequest } from "../../../model/queries.ts";
+import type {
+  EventSummary,
+  ObjectReference,
+  QueryRequest,
+  QueryResult,
+} from "../../../model/queries.ts";
+import type { Action } from "../../../model/session.ts";
 import { Answered } from "../components/answer.tsx";
 import { Card } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
 import { Badge } from "../components/status.tsx";
 import { Reference, Time } from "../components/text.tsx";
 import { filterRows } from "../data/order.ts";
-import { useQuery } from "../data/query.ts";
+import { type Answer, useQuery } from "../data/query.ts";
 import { ActionButton } from "./actions.tsx";
 
 const eventsMax = 200;
@@ -68,35 +74,65 @@ const EventEntry = memo(function EventEntry({
 
 export function History({ serviceId }: { serviceId: string }) {
   return (
-    <Card title="History">
-      <Answered answer={useQuery("history", { serviceId })}>
+    <Revisions
+      title="History"
+      answer={useQuery("history", { serviceId })}
+      toAction={(revision) => ({ kind: "rollback", serviceId, revision })}
+    />
+  );
+}
+
+export function StackHistory({ stack }: { stack: string }) {
+  return (
+    <Revisions
+      title={`History of ${stack}`}
+      answer={useQuery("deployments", { stack })}
+      toAction={(revision) => ({ kind: "rollback-stack", stack, revision })}
+    />
+  );
+}
+
+interface RevisionsProps {
+  readonly title: string;
+  readonly answer: Answer<QueryResult<"history">>;
+  readonly toAction: (revision: number) => Action;
+}
+
+function Revisions({ title, answer, toAction }: RevisionsProps) {
+  return (
+    <Card title={title}>
+      <Answered answer={answer}>
         {({ rows }) =>
           rows.length === 0 ? (
             <Empty icon="jobs" title="No revisions" />
           ) : (
             <ol className="entries">
-              {rows.map(({ number, createdAt, cause, outcome, changes, isCurrent, author }) => (
-                <li key={number}>
-                  <div>
-                    <div className="row">
-                      <h3>Revision {number}</h3>
-                      <span>
-                        {[cause, outcome, author && `by ${author}`].filter(Boolean).join(" · ")}
-                      </span>
-                      <Time at={createdAt} />
+              {rows.map(
+                ({ number, createdAt, cause, outcome, changes, isCurrent, author, obstacle }) => (
+                  <li key={number}>
+                    <div>
+                      <div className="row">
+                        <h3>Revision {number}</h3>
+                        <span>
+                          {[cause, outcome, author && `by ${author}`].filter(Boolean).join(" · ")}
+                        </span>
+                        <Time at={createdAt} />
+                      </div>
+                      <pre className="muted">{changes}</pre>
+                      {obstacle && !isCurrent && (
+                        <p className="muted">Cannot be restored: {obstacle}</p>
+                      )}
                     </div>
-                    <pre className="muted">{changes}</pre>
-                  </div>
-                  {isCurrent ? (
-                    <Badge tone="busy" label="current" />
-                  ) : (
-                    <ActionButton
-                      action={{ kind: "rollback", serviceId, revision: number }}
-                      label={`Roll back to ${number}`}
-                    />
-                  )}
-                </li>
-              ))}
+                    {isCurrent ? (
+                      <Badge tone="busy" label="current" />
+                    ) : (
+                      !obstacle && (
+                        <ActionButton action={toAction(number)} label={`Roll back to ${number}`} />
+                      )
+                    )}
+                  </li>
+                ),
+              )}
             </ol>
           )
         }

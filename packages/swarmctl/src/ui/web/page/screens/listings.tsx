@@ -1,13 +1,23 @@
-// The screens that show the result of one query: jobs, routes, volumes and events.
+// The screens that show the result of one query.
 import { formatBytes } from "../../../../format/quantity.ts";
-import type { JobSummary, Listing, RouteSummary, VolumeSummary } from "../../../model/queries.ts";
+import type {
+  BackupSummary,
+  JobSummary,
+  Listing,
+  NetworkSummary,
+  ResourceSummary,
+  RouteSummary,
+  VolumeSummary,
+} from "../../../model/queries.ts";
 import { Answered } from "../components/answer.tsx";
+import type { IconName } from "../components/icon.tsx";
 import { Card, PageHead, Search } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
 import { Badge, capitalize, type Tone } from "../components/status.tsx";
 import { type Column, Table } from "../components/table.tsx";
 import { NameLink, Reference, Time } from "../components/text.tsx";
-import { filterRows } from "../data/order.ts";
+import { useMirror } from "../data/live.ts";
+import { byName, filterRows } from "../data/order.ts";
 import { type Answer, useQuery } from "../data/query.ts";
 import { useParameter } from "../location.ts";
 import { EventList } from "../panels/records.tsx";
@@ -114,12 +124,113 @@ const volumeColumns: readonly Column<VolumeSummary>[] = [
   { title: "Used by", from: "medium", cell: ({ users }) => users.join(", ") || "–" },
 ];
 
+const createdColumn: Column<{ readonly createdAt: number }> = {
+  title: "Created",
+  width: 140,
+  sortBy: ({ createdAt }) => createdAt,
+  cell: ({ createdAt }) => <Time at={createdAt} />,
+};
+
+const resourceColumns: readonly Column<ResourceSummary>[] = [
+  { title: "Name", sortBy: ({ name }) => name, cell: ({ name }) => name },
+  {
+    title: "Used by",
+    sortBy: ({ serviceIds }) => serviceIds.length,
+    cell: ({ serviceIds }) => <Users ids={serviceIds} />,
+  },
+  {
+    title: "Stack",
+    width: 130,
+    from: "medium",
+    sortBy: ({ stack }) => stack,
+    cell: ({ stack }) => stack || "–",
+  },
+];
+
+const fileColumns: readonly Column<ResourceSummary>[] = [
+  ...resourceColumns,
+  { ...createdColumn, from: "medium" },
+];
+
+const networkColumns: readonly Column<NetworkSummary>[] = [
+  ...resourceColumns,
+  { title: "Driver", width: 100, from: "wide", cell: ({ driver }) => driver || "–" },
+  {
+    title: "Subnets",
+    width: 160,
+    from: "medium",
+    cell: ({ subnets }) => subnets.join(", ") || "–",
+  },
+];
+
+const backupColumns: readonly Column<BackupSummary>[] = [
+  { title: "Service", sortBy: ({ name }) => name, cell: ({ name }) => name },
+  createdColumn,
+  { title: "ID", from: "medium", cell: ({ id }) => <code>{id}</code> },
+  { title: "Method", width: 110, from: "medium", cell: ({ method }) => method },
+  { title: "Files", from: "wide", cell: ({ files }) => files.join(", ") },
+];
+
+/** A row has one line, so the tooltip names the services that do not fit. */
+function Users({ ids }: { ids: readonly string[] }) {
+  const names = useMirror(({ services }) =>
+    ids.map((id) => services.rows.get(id)?.name ?? id).join(", "),
+  );
+  if (ids.length === 0) return "–";
+  return (
+    <span className="measure" title={names}>
+      {ids.length > 2 && <span className="muted">{ids.length} services:</span>}
+      {ids.map((id) => (
+        <Reference key={id} to="services" id={id} />
+      ))}
+    </span>
+  );
+}
+
+export function Files({ noun }: { noun: "secrets" | "configs" }) {
+  return (
+    <ListScreen
+      noun={noun}
+      subtitle="Files that the swarm gives to tasks. Their contents are not shown."
+      command={`${noun.slice(0, -1)} create`}
+      columns={fileColumns}
+      answer={useQuery(noun, {})}
+      order={byName}
+    />
+  );
+}
+
+export function Networks() {
+  return (
+    <ListScreen
+      noun="networks"
+      subtitle="Networks and the services on them"
+      command="network create"
+      columns={networkColumns}
+      answer={useQuery("networks", {})}
+      order={byName}
+    />
+  );
+}
+
+export function Backups() {
+  return (
+    <ListScreen
+      noun="backups"
+      subtitle="The backups in the repository, newest first"
+      command="backup run"
+      columns={backupColumns}
+      answer={useQuery("backups", {})}
+    />
+  );
+}
+
 export function Jobs() {
   return (
     <ListScreen
       noun="jobs"
       subtitle="Cron jobs and one-time jobs"
-      flag="--cron"
+      command="service create --cron"
       columns={jobColumns}
       answer={useQuery("jobs", {})}
     />
@@ -131,7 +242,7 @@ export function Routes() {
     <ListScreen
       noun="routes"
       subtitle="Host names that the gateway serves"
-      flag="--route"
+      command="service create --route"
       columns={routeColumns}
       answer={useQuery("routes", {})}
     />
@@ -143,7 +254,7 @@ export function Volumes() {
     <ListScreen
       noun="volumes"
       subtitle="Local and cluster volumes"
-      flag="--mount"
+      command="service create --mount"
       columns={volumeColumns}
       answer={useQuery("volumes", {})}
     />
@@ -172,20 +283,22 @@ export function Events() {
 }
 
 interface ListScreenProps<Row> {
-  readonly noun: "jobs" | "routes" | "volumes";
+  readonly noun: IconName;
   readonly subtitle: string;
-  /** The flag of `service create` that adds a row. */
-  readonly flag: string;
+  /** The command that adds a row. */
+  readonly command: string;
   readonly columns: readonly Column<Row>[];
   readonly answer: Answer<Listing<Row>>;
+  readonly order?: (left: Row, right: Row) => number;
 }
 
 function ListScreen<Row extends { readonly id: string; readonly name: string }>({
   noun,
   subtitle,
-  flag,
+  command,
   columns,
   answer,
+  order,
 }: ListScreenProps<Row>) {
   const [filter, setFilter] = useParameter("q");
   const title = capitalize(noun);
@@ -194,7 +307,7 @@ function ListScreen<Row extends { readonly id: string; readonly name: string }>(
   ) : (
     <Empty icon={noun} title={`No ${noun} yet`}>
       {noun === "routes" ? "Once the gateway is enabled, add" : "Add"} one with{" "}
-      <code>swarmctl service create {flag}</code>.
+      <code>swarmctl {command}</code>.
     </Empty>
   );
   return (
@@ -208,7 +321,7 @@ function ListScreen<Row extends { readonly id: string; readonly name: string }>(
             <Table
               label={title}
               columns={columns}
-              rows={filterRows(rows, filter, ({ name }) => name)}
+              rows={filterRows(order ? rows.toSorted(order) : rows, filter, ({ name }) => name)}
               empty={empty}
             />
           )}

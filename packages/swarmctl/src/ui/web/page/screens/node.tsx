@@ -19,6 +19,7 @@ const tabs = { "": "Summary", tasks: "Tasks", events: "Events", inspect: "Inspec
 export function Node({ id, tab }: { id: string; tab: string }) {
   const node = useRow("nodes", id);
   if (node === undefined) return <NotFound kind="node" />;
+  const nodeId = node.id;
   return (
     <>
       <PageHead
@@ -27,8 +28,12 @@ export function Node({ id, tab }: { id: string; tab: string }) {
         badge={<Badge {...statusOfNode(node)} />}
       >
         {node.actions.map((kind) => (
-          <ActionButton key={kind} action={{ kind, nodeId: node.id }} />
+          <ActionButton
+            key={kind}
+            action={kind === "drain" ? { kind, nodeId, movesVolumes: false } : { kind, nodeId }}
+          />
         ))}
+        <ActionButton action={{ kind: "label", nodeId, set: [], remove: [] }} />
       </PageHead>
       <Tabs tabs={tabs} current={tab} hrefOf={(next) => href("nodes", id, next)} />
       {tab === "" && <Summary node={node} />}
@@ -59,6 +64,10 @@ function Summary({ node }: { node: NodeSummary }) {
               Address: address,
               Platform: platform,
               Version: version,
+              Labels: Object.entries(node.labels)
+                .map((pair) => pair.join("="))
+                .sort()
+                .join(", "),
             }}
           />
         </Card>

@@ -81,6 +81,15 @@ export function Service({ id, tab }: { id: string; tab: string }) {
             }
           />
         ))}
+        {!ownerId && (
+          <>
+            <ActionButton
+              action={{ kind: "image", serviceId, image: service.image.replace(/@.*/, "") }}
+            />
+            <ActionButton action={{ kind: "environment", serviceId, set: [], remove: [] }} />
+          </>
+        )}
+        <ActionButton action={{ kind: "remove", serviceId }} />
       </PageHead>
       <Tabs tabs={tabs} current={tab} hrefOf={(next) => href("services", id, next)} />
       {tab === "" && <Summary service={service} />}

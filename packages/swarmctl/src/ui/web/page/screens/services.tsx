@@ -7,6 +7,7 @@ import { plural } from "../components/text.tsx";
 import { useRows } from "../data/live.ts";
 import { byHealth, filterRows } from "../data/order.ts";
 import { href, useParameter } from "../location.ts";
+import { StackHistory } from "../panels/records.tsx";
 import { ServiceTable } from "../panels/service-table.tsx";
 
 /** The stacks in the worst health get a tile. The menu lists all of them. */
@@ -62,6 +63,7 @@ export function Services() {
           empty={all.length > 0 ? <Empty icon="search" title="No matching services" /> : undefined}
         />
       </Card>
+      {stack && <StackHistory stack={stack} />}
     </>
   );
 }

@@ -1,0 +1,104 @@
+// Translates each action on a node into the operations that its command uses.
+
+import type { Node, NodeSpec } from "@swarmkit/proto/types";
+import { isEqual } from "@swarmkit/spec";
+import { moveVolumesPolicy, readPolicy, withPolicy } from "@swarmkit/spec/policies";
+import { usageError } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import { applyLabelFlags } from "../../cli/flags/label-flags.ts";
+import { parseLabels } from "../../cli/parse/key-values.ts";
+import { nodeName } from "../../format/names.ts";
+import { changeNode, noChange } from "../../operations/node/change-node.ts";
+import { prepareMoves } from "../../operations/node/prepare-moves.ts";
+import { warnOfLocalData } from "../../operations/node/warn-of-local-data.ts";
+import { loadTaskPlan } from "../../operations/task-plan.ts";
+import type { Action, Edits } from "../model/session.ts";
+import { type Change, stalePlan } from "./changes.ts";
+import { withNotes } from "./scope.ts";
+
+export async function prepareNodeChange(
+  context: CommandContext,
+  node: Node,
+  action: Extract<Action, { readonly nodeId: string }>,
+): Promise<Change> {
+  if (action.kind === "label") return label(context, node, action);
+  if (action.kind === "drain") return await drain(context, node, action.movesVolumes);
+  const name = nodeName(node);
+  return {
+    title: `Activate ${name}`,
+    message: `Activated ${name}`,
+    words: ["node", "activate", name],
+    fields: [`availability ${node.spec.availability.toLowerCase()} → active`],
+    ...update(context, node, { ...node.spec, availability: "ACTIVE" }),
+  };
+}
+
+async function drain(
+  context: CommandContext,
+  node: Node,
+  wanted: boolean | undefined,
+): Promise<Change> {
+  const name = nodeName(node);
+  // A drain that somebody else has started in the meantime keeps moving its volumes.
+  const moves = wanted === true || readPolicy(moveVolumesPolicy, node.spec);
+  const warnings: string[] = [];
+  await warnOfLocalData(withNotes(context, warnings), node, moves);
+  // Only a user interface that has the checkbox states a choice.
+  for (const warning of warnings)
+    context.tell(
+      wanted === undefined
+        ? warning
+        : warning.replace("use --move-volumes", 'select "Move volumes"'),
+    );
+  const spec = withPolicy(node.spec, moveVolumesPolicy, moves);
+  const { apply, plan } = update(context, node, { ...spec, availability: "DRAIN" });
+  const flags = moves ? ["--move-volumes"] : [];
+  return {
+    title: `Drain ${name}`,
+    message: `Draining ${name}`,
+    words: ["node", "drain", ...flags, name],
+    fields: [`availability ${node.spec.availability.toLowerCase()} → drain`],
+    isDestructive: warnings.length > 0,
+    resolved: warnings.toSorted().join(),
+    plan,
+    async apply() {
+      if (wanted === true) await prepareMoves(context, [node]);
+      await apply();
+    },
+  };
+}
+
+function label(context: CommandContext, node: Node, { remove, set }: Edits): Change {
+  const name = nodeName(node);
+  const { annotations } = node.spec;
+  const added = parseLabels(set);
+  if (!added.ok) throw usageError(`cannot label node ${name}`, added.why, added.remedy);
+  const labels = applyLabelFlags(annotations.labels, { labelAdd: added.value, labelRm: remove });
+  if (isEqual(labels, annotations.labels)) throw noChange(`node ${name} already has these labels`);
+  const flags = [
+    ...set.flatMap((pair) => ["--label-add", pair]),
+    ...remove.flatMap((key) => ["--label-rm", key]),
+  ];
+  return {
+    title: `Change the labels of ${name}`,
+    message: `Changed the labels of ${name}`,
+    words: ["node", "update", ...flags, name],
+    fields: [...remove.map((key) => `- ${key}`), ...set.map((pair) => `+ ${pair}`)],
+    ...update(context, node, { ...node.spec, annotations: { ...annotations, labels } }),
+  };
+}
+
+function update(
+  context: CommandContext,
+  node: Node,
+  spec: NodeSpec,
+): Pick<Change, "plan" | "apply"> {
+  return {
+    plan: () => loadTaskPlan(context, [{ updateNode: { nodeId: node.id, spec } }]),
+    apply: () =>
+      changeNode(context, node, (newest) => {
+        if (!isEqual(newest, node.spec)) throw stalePlan("node");
+        return spec;
+      }),
+  };
+}

@@ -1,0 +1,52 @@
+import { usageError } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import { warnOfBackups } from "../../operations/backup/warn-of-backups.ts";
+import { loadTaskPlan } from "../../operations/task-plan.ts";
+import { formatLines } from "../../stack/format-plan.ts";
+import { specsOf } from "../../stack/judge-revisions.ts";
+import { describeStep, toChange } from "../../stack/plan-rollback.ts";
+import { ofStack } from "../../stack/present.ts";
+import { applyRollback, prepareRollback } from "../../stack/roll-back.ts";
+import { type Change, describeRemoval } from "./changes.ts";
+
+export async function prepareStackRollback(
+  context: CommandContext,
+  stack: string,
+  to: number,
+): Promise<Change> {
+  const rollback = await prepareRollback(context, stack, { to });
+  const { present, specs, steps } = rollback;
+  if (steps.length === 0)
+    throw usageError(
+      "nothing to roll back",
+      `stack ${stack} already matches revision ${to}`,
+      "choose another revision",
+    );
+  await warnOfBackups(context, specs, specsOf(present, stack));
+  const removed = steps.flatMap((step) => (step.kind === "remove" ? [step.service] : []));
+  for (const service of removed) context.tell(describeRemoval(service));
+  // The version that is being replaced may still need the removed services, and only the client orders these steps.
+  const isDetached = removed.length === 0;
+  if (!isDetached)
+    context.tell(
+      "Keep this tab open: the rollback waits for the restored services before it finishes.",
+    );
+  const versions = ofStack(present.services, stack).map(
+    ({ id, specVersion }) => `${id}:${specVersion?.index}`,
+  );
+  const requests = steps.map((step) =>
+    step.kind === "update"
+      ? { restoreService: { serviceId: step.service.id, spec: step.spec } }
+      : toChange(step),
+  );
+  return {
+    title: `Roll back stack ${stack} to revision ${to}`,
+    message: `${isDetached ? "Rolling" : "Rolled"} back stack ${stack} to revision ${to}`,
+    words: ["stack", "rollback", "--to", String(to), stack],
+    fields: formatLines(steps.map(describeStep)).trimEnd().split("\n"),
+    isDestructive: !isDetached,
+    resolved: versions.sort().join(),
+    plan: () => loadTaskPlan(context, requests),
+    apply: () => applyRollback(context, rollback, { isDetached, isQuiet: true }),
+  };
+}
