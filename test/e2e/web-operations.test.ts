@@ -1,10 +1,11 @@
 // Daily operations in Chromium, with a manager and a real engine. The tests share a swarm, in order.
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { toMs } from "../../packages/swarmctl/src/format/time.ts";
 import { launchChromium } from "../../scripts/lib/browser/chromium.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
@@ -12,7 +13,7 @@ import { freePort } from "../../scripts/lib/swarm/local-swarm.ts";
 import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
 import { TestSwarm } from "../lib/swarm/test-swarm.ts";
 import { findAxeViolations, openPage, startWeb, type WebCommand } from "../lib/swarm/web-page.ts";
-import { dockerWorkload } from "../lib/swarm/workload.ts";
+import { dockerWorkload, listContainers } from "../lib/swarm/workload.ts";
 
 const what = "operations in the web UI";
 const isPossible = hasEngineFor(what) && hasProgramsFor(what, ["chromium", "restic"]);
@@ -22,7 +23,7 @@ const volume = `data${process.pid}`;
 /** Crashes in the bad image, after it has printed the password. */
 const script = `echo "Starting <b>$$(cat /etc/image)</b>"
 if grep -q :2 /etc/image; then echo "fatal: cannot log in with $$PASSWORD"; exit 3; fi
-seq 6000; trap 'exit 0' TERM; sleep 100000 & wait`;
+seq 6000 | sed 's/^/line /'; trap 'exit 0' TERM; sleep 100000 & wait`;
 
 let swarm: TestSwarm;
 let browser: Browser;
@@ -135,17 +136,63 @@ afterAll(async () => {
 });
 
 describe.runIf(isPossible)("a deployer repairs a service", () => {
-  test("finds a bad image and replaces it", async () => {
+  test("finds a bad image, reads the good one in yesterday's log, and returns to it", async () => {
+    const [good] = await swarm.tasks();
+    await ctl("cluster update --task-history-limit 2");
     await ctl(`service update -d --image ${badImage} shop_api`);
     await see(`Starting <b>${badImage}</b>`);
     await check("fatal: cannot log in with ***");
+    expect(received).not.toContain(password);
     await page.getByRole("link", { name: "shop_api", exact: true }).first().click();
+    await swarm.until("the removal of the good task and its container", async () => {
+      const left = [await swarm.tasks(), await listContainers(testEngine, [good?.nodeId ?? ""])];
+      return !JSON.stringify(left).includes(good?.id ?? "") || undefined;
+    });
+    await page.getByRole("link", { name: "Logs", exact: true }).click();
+    await page.getByRole("searchbox").fill("TEST:LATEST");
+    await check("No match in the recent lines");
+    await button("Search all logs").click();
+    await page.getByLabel("Time range").selectOption("Yesterday");
+    // The engine stamps lines with the real time, so the browser's clock moves forward instead.
+    const searchLater = async (days: number): Promise<void> => {
+      const date = new Date(toMs(good?.status.timestamp));
+      await page.clock.setFixedTime(date.setDate(date.getDate() + days));
+      await button("Search").click();
+    };
+    await searchLater(2);
+    await see("No matching lines");
+    await searchLater(1);
+    await check(`Starting <b>${goodImage}</b>`);
+    await searchLater(0);
+    await see("No matching lines");
     await button("Change image").click();
     await page.getByRole("textbox", { name: "Image" }).fill(goodImage);
     await button("Show plan").click();
     await check(/swarmkit-test:2.* → .*swarmkit-test:latest/);
     await confirm();
     await see(/^Healthy$/);
+    // Logs that a user asks for are not masked.
+    await open(web.url);
+    received = "";
+  });
+});
+
+describe.runIf(isPossible)("a deployer maintains a service", () => {
+  test("is told that a result is truncated, and downloads all of it", async () => {
+    await visit("services/shop_api/logs");
+    await see("line 6000");
+    const until = new Date(Date.now() + 3_600_000).toJSON();
+    await visit(`services/shop_api/logs?q=line&range=custom&to=${until}`);
+    await check("Showing only the newest 5,000 lines");
+    const [download] = await Promise.all([
+      page.waitForEvent("download"),
+      button("Download").click(),
+    ]);
+    expect(download.suggestedFilename()).toBe("shop_api.log");
+    const lines = readFileSync(await download.path(), "utf8").match(/line \d+$/gm);
+    expect(lines).toEqual(
+      Array.from({ length: 12_000 }, (_, index) => `line ${(index % 6000) + 1}`),
+    );
   });
 
   test("changes variables without seeing or losing the others, and not with a stale plan", async () => {
@@ -302,6 +349,16 @@ function createRelay(dial: () => Socket) {
 }
 
 describe.runIf(isPossible)("connections", () => {
+  test("a search names the node that does not answer", async () => {
+    const worker = await swarm.local.startWorker("worker-1");
+    await swarm.untilNodesReady();
+    await swarm.kill(worker);
+    await visit("services/shop_api/logs?q=absent&range=all");
+    await check("Some logs were not searched");
+    expect(await page.getByRole("alert").textContent()).toContain("worker-1");
+    expect(await page.getByText("No matching lines").count()).toBe(0);
+  });
+
   test("a shared link keeps its screen, and a key can come with one", async () => {
     await open(new URL("/#/networks?q=shop", web.url).href);
     await see("This page needs its key");

@@ -82,13 +82,13 @@ class Visitor {
 
   /** Opens every screen that makes a query, and returns the warnings and errors on them. */
   async tour(service: string): Promise<readonly string[]> {
-    const tabs = ["", "tasks", "logs", "history", "events", "inspect"];
+    const tabs = ["", "tasks", "logs", "logs?range=all", "history", "events", "inspect"];
     const paths = [
       ...["overview", "services", "nodes", "jobs", "routes", "volumes", "events"],
-      ...["networks", "secrets", "configs", "backups"],
+      ...["networks", "secrets", "configs", "backups", "services?stack=shop"],
       ...tabs.map((tab) => `services/${service}/${tab}`),
       ...["", "tasks", "events", "inspect"].map((tab) => `nodes/manager-1/${tab}`),
-      ...["", "logs", "inspect"].map((tab) => `tasks/${taskId}/${tab}`),
+      ...["", "logs", "logs?range=all", "inspect"].map((tab) => `tasks/${taskId}/${tab}`),
     ];
     const alerts: string[] = [];
     for (const path of paths) {
@@ -97,7 +97,9 @@ class Visitor {
       await this.visit(path);
       alerts.push(...(await this.page.getByRole("alert").allTextContents()));
     }
-    return alerts.filter((text) => !/(gateway is|backups are) disabled/.test(text));
+    return alerts.filter(
+      (text) => !/(gateway is|backups are) disabled|the history starts with/.test(text),
+    );
   }
 }
 

@@ -11,6 +11,7 @@ import type {
   LogListener,
   LogRequest,
   Outcome,
+  SearchRequest,
   TaskConsole,
   ViewSession,
 } from "../ui/model/session.ts";
@@ -109,6 +110,11 @@ export class FakeSession implements ViewSession {
     this.logs = listener;
     this.#record(`logs ${id}`);
     return () => this.#record("close logs");
+  }
+
+  searchLogs({ text }: SearchRequest): () => void {
+    this.#record(`search ${text}`);
+    return () => this.#record("close search");
   }
 
   /** Echoes its input, and exits on a lone Ctrl-D. */

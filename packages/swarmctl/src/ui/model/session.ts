@@ -62,6 +62,21 @@ export interface LogRequest {
   readonly tail: number;
 }
 
+export interface SearchRequest extends Omit<LogRequest, "tail"> {
+  /** Literal text that a line must contain, in any case. */
+  readonly text: string;
+  /** Inclusive, in Unix milliseconds. */
+  readonly since?: number | undefined;
+  readonly until?: number | undefined;
+  /** Limits the result to the last matches of each task. */
+  readonly tail?: number;
+}
+
+export interface SearchReport {
+  /** The logs that were not searched, such as those of a node that did not answer. */
+  readonly gaps: readonly string[];
+}
+
 export interface LogLine {
   readonly at: number;
   readonly taskId: string;
@@ -80,6 +95,7 @@ export interface StreamListener<Data, Result> {
 }
 
 export type LogListener = StreamListener<readonly LogLine[], null>;
+export type SearchListener = StreamListener<readonly LogLine[], SearchReport>;
 export type ConsoleListener = StreamListener<Uint8Array, { readonly exitCode: number }>;
 
 export interface ConsoleSize {
@@ -113,6 +129,8 @@ export interface ViewSession {
   apply(action: Action, basis: string): Promise<Outcome<string>>;
   /** Returns a stop function. */
   followLogs(request: LogRequest, listener: LogListener): () => void;
+  /** Includes removed tasks, cron runs and hooks. The lines arrive task by task. Returns a stop function. */
+  searchLogs(request: SearchRequest, listener: SearchListener): () => void;
   /** Runs bash, or else sh, on a pseudo-terminal in the task's container. */
   openConsole(request: ConsoleRequest, listener: ConsoleListener): TaskConsole;
 }

@@ -7,7 +7,7 @@ import type { ViewUpdate } from "../model/summaries.ts";
 import { applyAction, planAction } from "./actions.ts";
 import { hangUpTimeoutMs, type OpenConsole, openConsole } from "./console.ts";
 import { startFeed } from "./feed.ts";
-import { streamLogs } from "./logs.ts";
+import { streamLogs, streamSearch } from "./logs.ts";
 import { queries } from "./queries.ts";
 import { attempt, withCancel } from "./scope.ts";
 
@@ -50,6 +50,7 @@ export async function openSession(
     plan: (action) => attempt(action.kind, () => planAction(current(), action)),
     apply: (action, basis) => attempt(action.kind, () => applyAction(current(), action, basis)),
     followLogs: (request, listener) => streamLogs(context, store, request, listener),
+    searchLogs: (request, listener) => streamSearch(context, store, request, listener),
     openConsole(request, listener) {
       const opened = openConsole(command, request, listener);
       consoles.add(opened);

@@ -1,12 +1,25 @@
-import type { LogMessage } from "@swarmkit/proto/types";
+import type { LogMessage, Timestamp } from "@swarmkit/proto/types";
 import type { CommandContext } from "../../cli/command/context.ts";
+import { interrupted } from "../../client/call-errors.ts";
+import { serviceName } from "../../format/names.ts";
 import { shownIdCharacters } from "../../format/table.ts";
 import { toMs } from "../../format/time.ts";
+import { findService } from "../../operations/find-object.ts";
 import { followLogs } from "../../operations/follow-logs.ts";
-import type { LogLine, LogListener, LogRequest } from "../model/session.ts";
+import { searchLogs } from "../../operations/search-logs.ts";
+import type {
+  LogLine,
+  LogListener,
+  LogRequest,
+  Outcome,
+  SearchListener,
+  SearchRequest,
+} from "../model/session.ts";
 import type { ViewStore } from "../model/store.ts";
 import { attempt, withCancel } from "./scope.ts";
 
+const gapsMax = 100;
+const nanosPerMs = 1_000_000;
 const decoder = new TextDecoder();
 
 export function streamLogs(
@@ -15,8 +28,6 @@ export function streamLogs(
   { id, kind, tail }: LogRequest,
   listener: LogListener,
 ): () => void {
-  const over = new AbortController();
-  const context = withCancel(parent, over.signal);
   const selector = {
     serviceIds: kind === "service" ? [id] : [],
     taskIds: kind === "task" ? [id] : [],
@@ -24,15 +35,65 @@ export function streamLogs(
   };
   // The protocol encodes the last n lines as -1-n.
   const options = { streams: [], follow: true, tail: -1 - tail };
-  void attempt(`${kind} logs`, async () => {
+  return start(parent, `${kind} logs`, listener.onEnd, async (context) => {
     for await (const messages of followLogs(context, { selector, options })) {
       if (context.signal.aborted) break;
       if (messages.length > 0)
         await listener.onData(messages.flatMap((message) => toLines(message, store)));
     }
     return null;
-  }).then((outcome) => {
-    if (!over.signal.aborted) listener.onEnd(outcome);
+  });
+}
+
+export function streamSearch(
+  parent: CommandContext,
+  store: ViewStore,
+  { id, kind, since, tail, text, until }: SearchRequest,
+  listener: SearchListener,
+): () => void {
+  return start(parent, "the search", listener.onEnd, async (context) => {
+    const selector =
+      kind === "task"
+        ? { taskIds: [id] }
+        : { serviceIds: [id], serviceNames: [serviceName(await findService(context, id))] };
+    const results = searchLogs(context, {
+      ...selector,
+      text,
+      ignoreCase: true,
+      since: toTimestamp(since, 0),
+      until: toTimestamp(until, nanosPerMs - 1),
+      tail: tail === undefined ? 0 : -1 - tail,
+    });
+    const gaps = new Set<string>();
+    for await (const result of results) {
+      if (context.signal.aborted) throw interrupted();
+      if ("gap" in result)
+        gaps.add(gaps.size < gapsMax ? result.gap.reason : "more logs are missing");
+      else if (result.messages.length > 0) {
+        const { messages, source } = result;
+        const name = `${source.serviceName}.${source.slot || source.nodeId.slice(0, shownIdCharacters)}`;
+        await listener.onData(messages.flatMap((message) => toLines(message, store, name)));
+      }
+    }
+    return { gaps: [...gaps] };
+  });
+}
+
+function toTimestamp(ms: number | undefined, nanos: number): Timestamp | undefined {
+  if (ms === undefined) return undefined;
+  return { seconds: Math.floor(ms / 1000), nanos: (ms % 1000) * nanosPerMs + nanos };
+}
+
+/** Returns a stop function, after which `onEnd` is not called. */
+function start<Result>(
+  parent: CommandContext,
+  name: string,
+  onEnd: (outcome: Outcome<Result>) => void,
+  run: (context: CommandContext) => Promise<Result>,
+): () => void {
+  const over = new AbortController();
+  void attempt(name, () => run(withCancel(parent, over.signal))).then((outcome) => {
+    if (!over.signal.aborted) onEnd(outcome);
   });
   return () => over.abort();
 }
@@ -41,8 +102,9 @@ export function streamLogs(
 function toLines(
   { context: { taskId }, data, stream, timestamp }: LogMessage,
   store: ViewStore,
+  removedName = taskId.slice(0, shownIdCharacters),
 ): readonly LogLine[] {
-  const task = store.nameTask(taskId) ?? taskId.slice(0, shownIdCharacters);
+  const task = store.nameTask(taskId) ?? removedName;
   return decoder
     .decode(data)
     .replace(/\r?\n$/, "")

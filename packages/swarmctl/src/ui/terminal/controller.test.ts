@@ -318,6 +318,7 @@ test("logs follow, pause while scrolled, and keep a limited number of lines", as
   expect(press("? escape")).toMatch(/─\n db\.1 \| line 12\./);
   expect(press("f")).toContain("line 29.");
   expect(press("/ 7 enter").match(/line \d+/g)).toEqual(["line 7", "line 17", "line 27"]);
+  expect(press()).toContain("3 of 30 loaded lines match");
   await emit(30, logLinesMax);
   expect(press("escape g")).toContain(`paused at 1/${logLinesMax}`);
   press("escape");

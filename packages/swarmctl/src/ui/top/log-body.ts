@@ -22,7 +22,7 @@ export function appendLogs(logs: LogLine[], added: readonly LogLine[]): void {
 
 export function logBody(page: LogPage, data: TopData, size: ConsoleSize): Body {
   const logs = filterRows(data.logs, page.filter, [({ task }) => task, ({ text }) => text]);
-  const footer = footerOf(data, logs.length, size.columns);
+  const footer = footerOf(data, page.filter === "" ? undefined : logs.length, size.columns);
   const height = Math.max(1, size.rows - footer.length);
   /** Formats log lines from `start` in one direction, until they fill the screen. */
   const fill = (start: number, direction: 1 | -1): (readonly Line[])[] => {
@@ -64,7 +64,12 @@ function formatLine({ at, task, text }: LogLine, page: LogPage, width: number): 
     : wrap(span(text), width, label);
 }
 
-function footerOf({ logs, logsEnd }: TopData, matching: number, width: number): readonly Line[] {
+/** `matching` is undefined without a filter. */
+function footerOf(
+  { logs, logsEnd }: TopData,
+  matching: number | undefined,
+  width: number,
+): readonly Line[] {
   if (logsEnd?.ok === false) {
     return wrap(
       span(`${describeFailure(logsEnd.failure)} (ctrl-r reloads)`, "bad"),
@@ -72,6 +77,8 @@ function footerOf({ logs, logsEnd }: TopData, matching: number, width: number): 
       span(" "),
     );
   }
-  if (matching > 0) return [];
-  return [[span(logs.length === 0 ? " No output yet." : " No lines match the filter.", "dim")]];
+  if (logs.length === 0) return [[span(" No output yet.", "dim")]];
+  if (matching === undefined) return [];
+  const text = `${matching} of ${logs.length} loaded lines match. To search all: swarmctl service logs --grep`;
+  return wrap(span(text, "dim"), width, span(" "));
 }

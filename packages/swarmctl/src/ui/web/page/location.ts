@@ -28,15 +28,19 @@ export function useLocation(): Location {
 
 /** State that is kept in the link. Changing it adds no history entry. */
 export function useParameter(name: string): readonly [string, (value: string) => void] {
-  const { section, id, tab, query } = useLocation();
-  const set = (value: string): void => {
-    const next = new URLSearchParams(query);
-    if (value === "") next.delete(name);
-    else next.set(name, value);
-    history.replaceState(null, "", href(section, id, tab) + (next.size > 0 ? `?${next}` : ""));
-    dispatchEvent(new Event("hashchange"));
-  };
-  return [query.get(name) ?? "", set];
+  const current = useLocation();
+  return [current.query.get(name) ?? "", (value) => setParameters(current, { [name]: value })];
+}
+
+/** An empty value removes its parameter. */
+export function setParameters(
+  { section, id, tab, query }: Location,
+  values: Readonly<Record<string, string>>,
+): void {
+  const all = Object.entries({ ...Object.fromEntries(query), ...values });
+  const next = new URLSearchParams(all.filter(([, value]) => value !== ""));
+  history.replaceState(null, "", href(section, id, tab) + (next.size > 0 ? `?${next}` : ""));
+  dispatchEvent(new Event("hashchange"));
 }
 
 const destinationKey = "swarmkit-destination";

@@ -42,6 +42,7 @@ export function connectPage(options: ChannelOptions): PageSession {
     plan: (action) => ask({ method: "plan", action }),
     apply: (action, basis) => ask({ method: "apply", action, basis }),
     followLogs: (request, listener) => follow({ method: "logs", request }, listener as Receiver),
+    searchLogs: (request, listener) => follow({ method: "search", request }, listener as Receiver),
     openConsole: (request, listener) => openConsole(channel, request, listener),
     close: () => channel.close(),
   };

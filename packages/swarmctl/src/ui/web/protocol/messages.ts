@@ -12,6 +12,7 @@ import type {
   ConsoleSize,
   LogRequest,
   Outcome,
+  SearchRequest,
 } from "../../model/session.ts";
 
 export const socketPath = "/socket";
@@ -34,6 +35,7 @@ export type Call =
   | { readonly method: "plan"; readonly action: Action }
   | { readonly method: "apply"; readonly action: Action; readonly basis: string }
   | { readonly method: "logs"; readonly request: LogRequest }
+  | { readonly method: "search"; readonly request: SearchRequest }
   | { readonly method: "console"; readonly request: ConsoleRequest };
 
 export type PageMessage =

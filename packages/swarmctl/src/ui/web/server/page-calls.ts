@@ -5,7 +5,12 @@ import type { ParsedMessage } from "./parse-message.ts";
 import { SendWindow } from "./send-window.ts";
 
 /** An allowlist, so that a new method is refused in read-only mode until it is added here. */
-const readingMethods: ReadonlySet<Call["method"]> = new Set(["subscribe", "query", "logs"]);
+const readingMethods: ReadonlySet<Call["method"]> = new Set([
+  "subscribe",
+  "query",
+  "logs",
+  "search",
+]);
 
 const readOnly = refusal("'swarmctl web' is read-only", "restart it without --read-only");
 const invalid = refusal(
@@ -113,6 +118,8 @@ function dispatch(
       return void session.apply(call.action, call.basis).then(onEnd);
     case "logs":
       return { close: session.followLogs(call.request, { onData, onEnd }) };
+    case "search":
+      return { close: session.searchLogs(call.request, { onData, onEnd }) };
     case "console":
       return session.openConsole(call.request, {
         onData: (bytes) => onData(Buffer.from(bytes).toString("base64")),

@@ -19,6 +19,9 @@ const objectIds = list(objectId);
 const stack = matching(/^.+$/);
 /** A bare name is invalid, because the command line would take its value from the server's own environment. */
 const edits = { set: list(matching(/^[^=]+=/)), remove: list(text) };
+const logSource = { kind: matching(/^(?:service|task)$/), id: objectId };
+const tail = integer(0, tailLinesMax);
+const time = optional(integer(0, Number.MAX_SAFE_INTEGER));
 const size = { columns: integer(1, terminalCellsMax), rows: integer(1, terminalCellsMax) };
 
 const queries: { readonly [Name in QueryName]: Record<RequestField<Name>, Check> } = {
@@ -77,12 +80,9 @@ const otherCall = union<Exclude<Call["method"], "query">>("method", {
   subscribe: {},
   plan: { action },
   apply: { action, basis: text },
-  logs: {
-    request: object({
-      kind: matching(/^(?:service|task)$/),
-      id: objectId,
-      tail: integer(0, tailLinesMax),
-    }),
+  logs: { request: object({ ...logSource, tail }) },
+  search: {
+    request: object({ ...logSource, text, since: time, until: time, tail: optional(tail) }),
   },
   console: { request: object({ taskId: objectId, ...size }) },
 });

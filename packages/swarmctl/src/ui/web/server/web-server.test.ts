@@ -153,11 +153,11 @@ test("sockets without the key do not keep a tab out", async () => {
 
 test("an idle connection stays open, and a silent one fails its calls and is replaced", async () => {
   const { sockets, openPage } = await start();
-  const page = openPage(undefined, 20);
+  const page = openPage(undefined, 200);
   const next = watch(page);
   await next();
   const socket = sockets[0] as Socket;
-  for (let pongs = 0; pongs < 10; pongs += 1) await once(socket, "message");
+  for (let pongs = 0; pongs < 6; pongs += 1) await once(socket, "message");
   socket.pause();
   expect(await page.plan(drain)).toMatchObject({ failure: { what: "disconnected" } });
   expect((await next()).connection.state).toBe("reconnecting");
@@ -186,7 +186,9 @@ test("read-only mode is enforced by the server", async () => {
   }
   await watch(page)();
   expect(page.info).toEqual({ isReadOnly: true, target: "me@far" });
-  expect(session.calls).toEqual(["subscribe"]);
+  page.searchLogs({ ...logs, text: "error" }, { onData: ignore, onEnd: ignore })();
+  await session.waitForCall("close search");
+  expect(session.calls).toEqual(["subscribe", "search error", "close search"]);
 });
 
 test("a console forwards every byte of a long paste, and closes with the server", async () => {

@@ -16,6 +16,10 @@ export class LogBuffer {
     return this.#lines;
   }
 
+  get isTruncated(): boolean {
+    return this.#received > this.#lines.length;
+  }
+
   add(lines: readonly LogLine[]): void {
     const added = lines.map((line) => ({
       ...line,

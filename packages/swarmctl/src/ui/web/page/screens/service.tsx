@@ -19,7 +19,7 @@ import {
 import { plural, Reference, Time, withoutDigest } from "../components/text.tsx";
 import { useMirror, useRow, useRows, useTasks } from "../data/live.ts";
 import { useQuery } from "../data/query.ts";
-import { href } from "../location.ts";
+import { href, useLocation } from "../location.ts";
 import { ActionButton } from "../panels/actions.tsx";
 import { Console } from "../panels/console.tsx";
 import { Logs } from "../panels/logs.tsx";
@@ -52,6 +52,7 @@ const rolloutTones: Readonly<Record<RolloutSummary["state"], Tone>> = {
 
 export function Service({ id, tab }: { id: string; tab: string }) {
   const service = useRow("services", id);
+  const isSearch = useLocation().query.has("range");
   const runId = useMirror((mirror) => mirror.resolveRun(service?.id ?? ""));
   if (service === undefined) return <NotFound kind="service" />;
   const { id: serviceId, name, stack, ownerId, health, actions, counts } = service;
@@ -93,13 +94,13 @@ export function Service({ id, tab }: { id: string; tab: string }) {
       </PageHead>
       <Tabs tabs={tabs} current={tab} hrefOf={(next) => href("services", id, next)} />
       {tab === "" && <Summary service={service} />}
-      {runId !== serviceId && ["tasks", "logs", "console"].includes(tab) && (
+      {runId !== serviceId && ["tasks", "logs", "console"].includes(tab) && !isSearch && (
         <p className="row muted">
           Latest run: <Reference to="services" id={runId} />
         </p>
       )}
       {tab === "tasks" && <TaskTable owner="service" id={runId} />}
-      {tab === "logs" && <Logs key={runId} kind="service" id={runId} />}
+      {tab === "logs" && <Logs kind="service" id={serviceId} />}
       {tab === "console" && <ServiceConsole serviceId={runId} />}
       {tab === "history" && <History serviceId={serviceId} />}
       {tab === "events" && (
