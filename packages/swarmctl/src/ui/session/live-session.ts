@@ -47,8 +47,8 @@ export async function openSession(
     },
     query: (name, request) =>
       attempt(`the ${name} request`, () => queries[name](current(), request, user)),
-    plan: (action) => attempt(action.kind, () => planAction(current(), action)),
-    apply: (action, basis) => attempt(action.kind, () => applyAction(current(), action, basis)),
+    plan: (action) => attempt("the plan", () => planAction(current(), action)),
+    apply: (action, basis) => attempt("the change", () => applyAction(current(), action, basis)),
     followLogs: (request, listener) => streamLogs(context, store, request, listener),
     searchLogs: (request, listener) => streamSearch(context, store, request, listener),
     openConsole(request, listener) {
