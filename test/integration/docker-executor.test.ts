@@ -12,6 +12,7 @@ import { aNode } from "../../packages/swarmd/src/testing/builders.ts";
 import { executorContract } from "../../packages/swarmd/src/testing/executor-contract.ts";
 import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
 import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
+import { listHostPorts } from "../lib/base/host-ports.ts";
 import { hasEngineFor } from "../lib/base/test-engine.ts";
 import { anEngineTask } from "../lib/specs/engine-task.ts";
 
@@ -113,8 +114,8 @@ describe.runIf(socketPath !== "")("the Docker executor", () => {
     try {
       await controller.prepare(unaborted);
       await controller.start(unaborted);
-      const port = { protocol: "TCP", targetPort: 80, publishMode: "HOST" };
-      const ports = (await listHostPorts(controller)).map((it) => ({ ...port, publishedPort: it }));
+      const ports = await listHostPorts(socketPath, controller, 80);
+      expect(ports).not.toEqual([]);
       expect(await controller.portStatus()).toMatchObject({ ports });
     } finally {
       await controller.remove(unaborted);
@@ -275,15 +276,6 @@ async function listOwnVolumes(): Promise<readonly unknown[]> {
   const filters = encodeURIComponent(JSON.stringify({ name: [`swarmkit.${nodeId}.`] }));
   const path = `/volumes?filters=${filters}`;
   return JSON.parse(await callEngine(socketPath, { method: "GET", path })).Volumes ?? [];
-}
-
-/** Docker 20.10 allocates the IPv4 and IPv6 bindings separately, so there are one or two distinct ports. */
-async function listHostPorts(controller: Controller): Promise<readonly number[]> {
-  const path = `/containers/${(await controller.containerStatus())?.containerId}/json`;
-  const { NetworkSettings } = JSON.parse(await callEngine(socketPath, { method: "GET", path }));
-  const bindings: { HostPort: string }[] = NetworkSettings.Ports["80/tcp"];
-  expect(bindings).not.toEqual([]);
-  return [...new Set(bindings.map(({ HostPort }) => Number(HostPort)))];
 }
 
 /** Runs until it is stopped. */
