@@ -25,6 +25,8 @@ export const reportedLabels = {
   /** Only the process executor reports it. */
   executor: "swarmkit.ts.executor",
   pressure: "swarmkit.ts.pressure",
+  /** "true" while Docker Engine does not respond. The rest of the description is then the last known one. */
+  engineDown: "swarmkit.ts.engine-down",
   meshCallers: "swarmkit.ts.mesh-callers",
   networks: "swarmkit.ts.networks",
   advertiseAddress: "swarmkit.ts.advertise-addr",

@@ -18,7 +18,7 @@ import { LogArchive } from "../worker/logs/log-archive.ts";
 import type { UsageSampler } from "../worker/usage/usage-sampler.ts";
 import { journalPath, type NodeParts } from "./assemble-node.ts";
 import type { ConditionKeeper } from "./condition-keeper.ts";
-import { describeNode } from "./describe-node.ts";
+import { describeNode, withEngineState } from "./describe-node.ts";
 import { connectDispatcher, listBlobHolders } from "./manager-calls.ts";
 import { recoverRoot } from "./root-recovery.ts";
 
@@ -66,10 +66,10 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
     connect,
     clock: systemClock,
     prng: Math.random,
-    describe: () => {
+    describe: withEngineState(() => {
       const { identity } = security;
       return condition.hear(describeNode(executor, { identity, flags, storage, gauge }));
-    },
+    }),
     exchangeTargets: [
       readOnlyTarget(usagePathPrefix, (query) => options.usage.serve(query)),
       ...(executor.connectToTask ? [forwardTarget(executor.connectToTask)] : []),

@@ -15,7 +15,7 @@ import { version } from "../base/version.ts";
 import { type NodeIdentity, readIssuerOf } from "../identity/node-identity.ts";
 import type { NodePlugins } from "../plugins/csi/node-plugins.ts";
 import type { PressureGauge } from "../worker/agent/pressure-gauge.ts";
-import type { Executor } from "../worker/executor/port.ts";
+import { type Executor, ExecutorError } from "../worker/executor/port.ts";
 import { resolveAdvertised } from "./node-addresses.ts";
 
 /** Caches the issuer: a node is described three times a minute, and finding the issuer is the most expensive part. */
@@ -73,6 +73,27 @@ export async function describeNode(
     },
     fips: false,
     csiInfo: csiInfo ?? [],
+  };
+}
+
+/**
+ * Repeats the last description with a label while the engine is unavailable, because heartbeats alone keep a node READY.
+ * The label omits the error, since every change of the description opens a new session.
+ */
+export function withEngineState(
+  describe: () => Promise<NodeDescription>,
+): () => Promise<NodeDescription> {
+  let last: NodeDescription | undefined;
+  return async () => {
+    try {
+      last = await describe();
+      return last;
+    } catch (error) {
+      const isDown = error instanceof ExecutorError && error.code === "unavailable";
+      if (!isDown || last?.engine === undefined) throw error;
+      const labels = { ...last.engine.labels, [reportedLabels.engineDown]: "true" };
+      return { ...last, engine: { ...last.engine, labels } };
+    }
   };
 }
 
