@@ -130,11 +130,12 @@ step("notify test succeeds only if the receiver accepts the sample", async () =>
     await swarm.ctl("notify", "test", "missing"),
     await swarm.ctl("notify", "add", urlOf("json")),
     await add("JSON", urlOf("json"), "--delay 3s"),
+    await add("bad", urlOf("json").replace("//", "//user:%zz@"), "--delay 3s"),
     await add("bad", `ftp://${token}`, "--delay 3s"),
     await add("bad", urlOf("json"), "--interval 3s"),
     await add("bad", urlOf("json"), "--delay 0"),
   ];
-  expect(results.map(({ status }) => (status === 0 ? "y" : "n")).join("")).toBe("yyyyyyynnnnnnn");
+  expect(results.map(({ status }) => (status === 0 ? "y" : "n")).join("")).toBe("yyyyyyynnnnnnnn");
   expect(results[7]?.stderr).toContain("HTTP status 503");
   expect(JSON.stringify(results)).not.toContain(token);
 });

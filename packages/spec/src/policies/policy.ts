@@ -16,6 +16,7 @@ export const leaderFeatures = [
   "route-options",
   "backups",
   "users",
+  "notifications",
 ] as const;
 
 export type LeaderFeature = (typeof leaderFeatures)[number];

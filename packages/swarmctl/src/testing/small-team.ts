@@ -68,6 +68,7 @@ export const smallTeam: Handlers = {
   UpdateLoginRule: () => ({ rule: pipeline, audience }),
   ListLoginRules: () => ({ rules: [ops, pipeline], audience }),
   RemoveLoginRule: () => ({}),
+  ListNodes: () => ({ nodes: [{ role: "MANAGER", description: { hostname: "older" } }] }),
   AddReceiver: () => ({}),
   RemoveReceiver: () => ({}),
   TestReceiver: () => ({}),

@@ -1,5 +1,6 @@
 import type { Duration } from "@swarmkit/proto/types";
 import { parseDuration } from "@swarmkit/spec/parse";
+import { findUnawareManagers } from "@swarmkit/spec/policies";
 import { usageError } from "../../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { choiceFlag } from "../../cli/flags/choice-flag.ts";
@@ -52,10 +53,16 @@ export const notifyAdd: AnyCommand = defineCommand<AddFlags>({
         "pass it on standard input, or in the file that --url-file names",
       );
     const url = new TextDecoder().decode(await context.readInput(urlFile, "secret")).trim();
+    const { nodes } = await context.client.call("ListNodes", {});
     await context.client
       .call("AddReceiver", { name, format, url, delay, interval })
       .catch(withOwnRemedy("notify add", "notifications"));
     context.write(`${name}\n`);
+    const older = findUnawareManagers(nodes, "notifications");
+    if (older.length > 0)
+      context.tell(
+        `Warning: notifications may stop while a manager that runs Docker or an earlier release is the leader; upgrade ${older.join(", ")}\n`,
+      );
     context.tell(`To check the receiver: swarmctl notify test ${name}\n`);
   },
 });

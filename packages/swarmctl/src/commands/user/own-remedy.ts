@@ -8,7 +8,7 @@ export function withOwnRemedy(command: string, feature = "users"): (error: unkno
     const { background = "", kind, parts } = describeRpcError(error, command);
     const own = hasStatus(error, "UNIMPLEMENTED")
       ? {
-          why: `the leader does not support ${feature}`,
+          why: `this manager or the leader does not support ${feature}`,
           remedy: "upgrade all managers to this release of swarmd",
         }
       : /^(?<why>.*?); (?<remedy>.*)$/s.exec(error.message)?.groups;

@@ -40,6 +40,13 @@ export class NotifyApi {
           `the URL is invalid; give one http:// or https:// URL of at most ${urlLengthMax} characters`,
         ),
       );
+    if (!hasValidCredentials(target))
+      return unwrap(
+        refuse(
+          "invalid-argument",
+          "the URL's user name or password has invalid percent-encoding; write a literal % as %25",
+        ),
+      );
     if (format === "alertmanager" && target.pathname === "/") target.pathname = "/api/v2/alerts";
     const complete = { ...request, url: target.href };
     return unwrap(
@@ -90,5 +97,15 @@ export class NotifyApi {
       log.warn("cannot format a notification", { error });
       return { error: "the stored message is damaged", isRejected: true };
     }
+  }
+}
+
+/** The URL parser accepts any percent sign, but every request decodes the credentials. */
+function hasValidCredentials({ password, username }: URL): boolean {
+  try {
+    decodeURIComponent(`${username}:${password}`);
+    return true;
+  } catch {
+    return false;
   }
 }
