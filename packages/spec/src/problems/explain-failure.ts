@@ -1,12 +1,17 @@
 // Explains why a task or its predecessors in the slot failed, and suggests a fix.
 
 import type { Task } from "@swarmkit/proto/types";
+import { restartCondition, restartDelay } from "../index.ts";
 import { backOffOf } from "../releases/index.ts";
 import { formatPast, formatRelative, formatSpan, toMs } from "../text/time.ts";
 import type { Reason } from "./explain-placement.ts";
 
 /** A task that has run this long has recovered from earlier failures, unless those spanned a longer time. */
 const recoveredMs = 10 * 60_000;
+/** A restart delay this long is a schedule, so the task is meant to exit. */
+export const scheduleDelayMsMin = 60_000;
+/** Includes the container's startup. A task that exits with 0 after a longer time has done some work. */
+const earlyExitMsMax = 30_000;
 
 /**
  * Remedies by error message. TASK is replaced by the task ID, and UPDATE by the command that updates its service. Nodes
@@ -75,11 +80,25 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
+const earlyExitRemedy =
+  "keep the command in the foreground, and check 'swarmctl task logs TASK'; if it is meant to exit, run 'UPDATE --restart-condition on-failure'";
+
 /** The status message of a starting task. It stays in place if the start fails. */
 const startingMessage = "starting";
 
+/** Whether a task that is meant to keep running exited with 0 right after its start, as a daemon does when it forks. */
+export function hasExitedEarly(task: Task): boolean {
+  if (task.status.state !== "COMPLETE" || task.jobIteration !== undefined) return false;
+  const delayMs = restartDelay(task);
+  if (restartCondition(task) !== "ANY" || delayMs >= scheduleDelayMsMin) return false;
+  return endedMs(task) - toMs(task.meta.createdAt) - delayMs < earlyExitMsMax;
+}
+
 export function explainFailure(task: Task): Reason {
-  return { why: lastWords(task), remedy: adviseAfter(task) };
+  const why = hasExitedEarly(task)
+    ? "it exited with code 0 right after its start"
+    : lastWords(task);
+  return { why, remedy: adviseAfter(task) };
 }
 
 /**
@@ -113,12 +132,19 @@ export function findFailures(
   const states = ["FAILED", "REJECTED", ...(backOff === undefined ? [] : ["COMPLETE"])];
   const failed = places
     .filter((other) => toMs(other.meta.createdAt) < toMs(task.meta.createdAt))
-    .filter(({ status }) => states.includes(status.state))
+    .filter((other) => states.includes(other.status.state) || hasExitedEarly(other))
     .filter((other) => isAskedAlike(other, task))
     .sort((left, right) => endedMs(left) - endedMs(right));
   const [first] = failed;
   const last = failed.at(-1);
   if (first === undefined || last === undefined) return undefined;
+  // A failed task is replaced at once, so a much later task has replaced one that had recovered.
+  const hasTaskBetween = places.some(
+    ({ meta }) =>
+      toMs(meta.createdAt) > toMs(last.meta.createdAt) &&
+      toMs(meta.createdAt) < toMs(task.meta.createdAt),
+  );
+  if (hasTaskBetween && toMs(task.meta.createdAt) - endedMs(last) > recoveredMs) return undefined;
   const isOver = nowMs - endedMs(last) > Math.max(recoveredMs, endedMs(last) - endedMs(first));
   if (task.status.state === "RUNNING" && isOver) return undefined;
   if (backOff === undefined || backOff.crashes === 0) return { count: failed.length, first, last };
@@ -171,7 +197,9 @@ export function describeEnd(task: Task): string {
 export function adviseAfter(task: Task): string {
   const { id, serviceAnnotations, status } = task;
   const words = lastWords(task);
-  const known = remedies.find(([pattern]) => pattern.test(words))?.[1];
+  const known = hasExitedEarly(task)
+    ? earlyExitRemedy
+    : remedies.find(([pattern]) => pattern.test(words))?.[1];
   if (words.startsWith("the current copy of volume"))
     return "nothing; its replacement goes to that node";
   // A task that never ran has no logs.

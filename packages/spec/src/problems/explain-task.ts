@@ -19,7 +19,8 @@ import {
   explainLeftData,
   hasLostData,
 } from "./explain-data.ts";
-import { explainFailure, explainPast } from "./explain-failure.ts";
+import { explainEngine, hasEngineError, isEngineDown } from "./explain-engine.ts";
+import { explainFailure, explainPast, hasExitedEarly } from "./explain-failure.ts";
 import { explainPlacement, type Reason } from "./explain-placement.ts";
 import { explainUnattached } from "./explain-subnets.ts";
 import { explainUpdate } from "./explain-update.ts";
@@ -75,6 +76,7 @@ export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
   });
   if (isTerminal(status.state)) {
     const after = explainSuccessor(task, facts);
+    if (hasExitedEarly(task)) return explain("has exited", [explainFailure(task), ...after]);
     if (status.state === "COMPLETE") return explain("has completed", after);
     if (["FAILED", "REJECTED"].includes(status.state)) {
       return explain(`has terminated: ${status.state}`, [explainEnd(task, facts), ...after]);
@@ -102,8 +104,22 @@ export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
     const summary = status.err === "" ? "is waiting for the leader" : "cannot be scheduled yet";
     return explain(summary, [explainWaiting(task, facts), ...past]);
   }
+  return explain(...explainAssigned(task, node, facts, past));
+}
+
+function explainAssigned(
+  task: Task,
+  node: Node,
+  facts: TaskFacts,
+  past: readonly Reason[],
+): readonly [summary: string, reasons: readonly Reason[]] {
+  const { id, status } = task;
   const place = `on ${nodeName(node)}`;
-  const brokenRule = facts.brokenRules?.get(taskId);
+  const isDown = node.status.state === "DOWN";
+  // Earlier failures would mislead here, because an engine kills its containers when it stops.
+  if (!isDown && (isEngineDown(node) || hasEngineError(task)))
+    return [`is waiting for Docker Engine ${place}`, [explainEngine(node)]];
+  const brokenRule = facts.brokenRules?.get(id);
   const known = [
     ...explainNode(node),
     ...explainKeptTask(task, facts.service, node),
@@ -111,13 +127,13 @@ export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
     ...(brokenRule === undefined ? [] : [brokenRule]),
     ...past,
   ];
-  if (status.state === "RUNNING") return explain(`is running ${place}`, known);
+  if (isDown) return [`is ${place}, which is down`, known];
+  if (status.state === "RUNNING") return [`is running ${place}`, known];
   const unattached = explainUnattached(task, node);
-  if (unattached.length > 0)
-    return explain(`is ${status.state} ${place}`, [...known, ...unattached]);
+  if (unattached.length > 0) return [`is ${status.state} ${place}`, [...known, ...unattached]];
   // Do not suggest waiting for a start if earlier attempts have failed.
   const start = past.length > 0 && status.err === "" ? [] : [explainStart(task)];
-  return explain(`is ${status.state} ${place}`, [...known, ...start]);
+  return [`is ${status.state} ${place}`, [...known, ...start]];
 }
 
 /** Picks the task that best explains a service: of the latest task in each slot, the one with the worst problem. */

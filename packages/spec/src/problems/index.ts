@@ -2,6 +2,7 @@
 // notifications share these words.
 export { describeProblems, formatMoment } from "./explain-certificates.ts";
 export { describeBackupTime, hasLostData } from "./explain-data.ts";
+export { hasEngineError, isEngineDown } from "./explain-engine.ts";
 export { describeLoop, type Failures, findFailures } from "./explain-failure.ts";
 export { adviseOnFeatures, meetsOwnConstraints } from "./explain-features.ts";
 export { supportsOverlays } from "./explain-networks.ts";
@@ -22,7 +23,7 @@ export {
   type ServiceCounts,
   toCounts,
 } from "./service-health.ts";
-export { findServiceProblem, type Surroundings } from "./service-problem.ts";
+export { findDataProblem, findServiceProblem, type Surroundings } from "./service-problem.ts";
 export {
   compareTrouble,
   type SlotCounts,

@@ -4,6 +4,7 @@ import { networkProblemsOf } from "../overlay/index.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { nodeName } from "../text/names.ts";
 import { toMs } from "../text/time.ts";
+import { explainEngine, isEngineDown } from "./explain-engine.ts";
 import type { Reason } from "./explain-placement.ts";
 import { explainNode } from "./explain-task.ts";
 import { isPending } from "./membership.ts";
@@ -37,10 +38,12 @@ export function findNodeProblem(node: Node): Problem | undefined {
   }
   // Every node is UNKNOWN for a moment after a leader election.
   if (status.state === "UNKNOWN") return undefined;
+  const severity = spec.availability === "DRAIN" ? "warning" : "error";
   if (status.state !== "READY") {
-    const severity = spec.availability === "DRAIN" ? "warning" : "error";
     return report(severity, `is ${status.state.toLowerCase()}`, explainNode(node));
   }
+  if (isEngineDown(node))
+    return report(severity, "cannot reach Docker Engine", [explainEngine(node)]);
   const reasons = listReports(node);
   return reasons.length === 0 ? undefined : report("warning", "needs attention", reasons);
 }

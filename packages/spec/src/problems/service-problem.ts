@@ -6,6 +6,8 @@ import { isGlobal, isJob, isUpdatePaused } from "../index.ts";
 import { dataLeftOn } from "../local-data/index.ts";
 import { findHoldReason, isCronJob, ownerIdOf } from "../releases/index.ts";
 import { toMs } from "../text/time.ts";
+import { explainBackup, explainLeftData, hasLostData } from "./explain-data.ts";
+import { isEngineDown } from "./explain-engine.ts";
 import { findFailures } from "./explain-failure.ts";
 import { explainNowhere } from "./explain-nowhere.ts";
 import type { Reason } from "./explain-placement.ts";
@@ -16,6 +18,9 @@ import type { Health, ServiceCounts } from "./service-health.ts";
 import type { SlotState } from "./slot-state.ts";
 import { findPortProblems } from "./taken-ports.ts";
 import { isActive, nameTask } from "./task-phase.ts";
+
+/** The leader has created the tasks of a changed service long before this. */
+const taskCreationMsMax = 60_000;
 
 /** What the explanation of a service needs to know about the rest of the swarm. */
 export interface Surroundings {
@@ -35,17 +40,16 @@ interface Facts {
   readonly nowMs: number;
 }
 
-export function findServiceProblem(
-  service: Service,
-  { nowMs, objects, row, worst }: Facts,
-): Problem | undefined {
-  const { id, meta, spec } = service;
+export function findServiceProblem(service: Service, facts: Facts): Problem | undefined {
+  const { nowMs, objects, row, worst } = facts;
+  const { id, spec } = service;
   const { name } = spec.annotations;
   const { health } = row;
   const ownerId = ownerIdOf(spec) ?? "";
   if (ownerId !== "" && objects.findLatestRunId(ownerId) !== id) return undefined;
   if (worst !== undefined && (health === "failing" || health === "degraded")) {
     const { siblings, task } = worst;
+    const node = objects.nodes.get(task.nodeId);
     const nodes = findRelevantNodes(worst, objects);
     const { reasons, summary, taskId } = explainState(task, {
       service,
@@ -60,12 +64,46 @@ export function findServiceProblem(
       kind: "service",
       name,
       severity: row.counts.failing > 0 ? "error" : "warning",
-      title: `Task ${nameTask(task, objects.nodes.get(task.nodeId))} ${summarizeCrashes(worst, nowMs) ?? summary}`,
+      title: `Task ${nameTask(task, node)} ${summarizeCrashes(worst, node, nowMs) ?? summary}`,
       reasons,
       taskId,
       changedAt: toMs(task.status.timestamp),
     };
   }
+  return (worst && findDataProblem(service, worst, facts)) ?? findWideProblem(service, facts);
+}
+
+/** A task that runs without its data looks healthy in every other way. */
+export function findDataProblem(
+  service: Service,
+  slot: SlotState,
+  { nowMs, objects }: Pick<Facts, "nowMs" | "objects">,
+): Problem | undefined {
+  const { task } = slot;
+  if (dataLeftOn(task) === undefined || isJob(service.spec)) return undefined;
+  if (!isActive(task) || task.status.state !== "RUNNING") return undefined;
+  const { name } = service.spec.annotations;
+  const nodes = findRelevantNodes(slot, objects);
+  const backup = objects.backups.statuses.get(name);
+  const offer =
+    backup?.savedAt && hasLostData(task, nodes) ? [explainBackup(service, backup, nowMs)] : [];
+  return {
+    id: service.id,
+    kind: "service",
+    name,
+    severity: "error",
+    title: `Task ${nameTask(task, objects.nodes.get(task.nodeId))} is running without its data`,
+    reasons: [...explainLeftData(task, nodes), ...offer],
+    taskId: task.id,
+    changedAt: toMs(task.status.timestamp),
+  };
+}
+
+/** Finds a problem of the whole service, which no single task explains. */
+function findWideProblem(service: Service, { nowMs, objects, row }: Facts): Problem | undefined {
+  const { id, meta, spec } = service;
+  const { name } = spec.annotations;
+  const vacancy = explainVacancy(service, row, nowMs);
   const isIdle = isGlobal(spec) && !isJob(spec) && !isCronJob(spec) && row.counts.desired === 0;
   const nowhere = isIdle ? explainNowhere(service.spec, [...objects.nodes.values()]) : undefined;
   const isOutage = nowhere !== undefined && isGateway(service.spec.annotations);
@@ -76,7 +114,7 @@ export function findServiceProblem(
       isOutage
         ? "The gateway is not running on any node, so no route is served"
         : `Service ${name} is not running on any node`,
-      nowhere ? [nowhere] : [],
+      nowhere ? [nowhere] : vacancy,
     ],
     [`The update of ${name} is paused`, isPaused ? explainUpdate(service, [], nowMs) : []],
     [
@@ -95,7 +133,7 @@ export function findServiceProblem(
     id,
     kind: "service",
     name,
-    severity: isOutage ? "error" : "warning",
+    severity: isOutage || vacancy.length > 0 ? "error" : "warning",
     title,
     reasons,
     taskId: "",
@@ -103,12 +141,28 @@ export function findServiceProblem(
   };
 }
 
+/** Tasks that were stopped with their node or engine have not failed, but the restart policy may forbid replacements. */
+function explainVacancy(
+  { meta, spec }: Service,
+  { counts, health }: Facts["row"],
+  nowMs: number,
+): readonly Reason[] {
+  const isVacant =
+    health === "starting" && counts.running + counts.starting + counts.completed === 0;
+  if (!isVacant || isJob(spec) || nowMs - toMs(meta.updatedAt) < taskCreationMsMax) return [];
+  const { name } = spec.annotations;
+  const remedy = `check 'swarmctl service ps ${name}' and the restart policy; 'swarmctl service update ${name} --force' starts new tasks`;
+  return [{ why: "none of its tasks is running or starting", remedy }];
+}
+
 /** Between two crashes, the task's own state looks harmless. */
 function summarizeCrashes(
   { counts, siblings, task }: SlotState,
+  node: Node | undefined,
   nowMs: number,
 ): string | undefined {
   if (!isActive(task) || task.status.err !== "") return undefined;
+  if (node !== undefined && (node.status.state === "DOWN" || isEngineDown(node))) return undefined;
   if (counts.unstable) return "has failed repeatedly";
   const crashes = findFailures(task, siblings, nowMs)?.count ?? 0;
   if (crashes > 1) return "keeps failing";

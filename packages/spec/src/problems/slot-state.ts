@@ -10,16 +10,18 @@ import {
   meetsConstraints,
   restartDelay,
 } from "../index.ts";
+import { dataLeftOn } from "../local-data/index.ts";
 import { awaitedServicesOf } from "../stack/index.ts";
 import { toMs } from "../text/time.ts";
-import { findFailures } from "./explain-failure.ts";
+import { hasEngineError, isEngineDown } from "./explain-engine.ts";
+import { findFailures, hasExitedEarly, scheduleDelayMsMin } from "./explain-failure.ts";
 import { latestTask } from "./slot-task.ts";
 import { isActive, phaseOf } from "./task-phase.ts";
 
 /** After repeated crashes, a task counts as failing until it has run this long. */
 const settledMs = 60_000;
-/** A restart delay this long is a schedule, and the task that waits for it is not starting. */
-const scheduleDelayMsMin = 60_000;
+/** A starting task whose status has not changed for this long counts as failing. */
+const stuckMs = 10 * 60_000;
 
 /** Worst first. An `unstable` slot runs after recent crashes. The task of a `dead` one has failed and is not replaced. */
 const troubles = ["failing", "unstable", "dead"] as const;
@@ -31,7 +33,7 @@ export type SlotCounts = Partial<Readonly<Record<SlotField, number>>>;
 
 export interface SlotState {
   readonly counts: SlotCounts;
-  /** The position in `troubles`, or -1. */
+  /** The position in `troubles`, or -1. A slot that is ready but lacks its data comes last. */
   readonly rank: number;
   readonly task: Task;
   readonly siblings: readonly Task[];
@@ -61,7 +63,9 @@ export function toSlotState(siblings: readonly Task[], facts: Facts): SlotState 
     outdated: running.filter((one) => isTaskDirty(service, one, nodes.get(one.nodeId))).length,
     desired: Number(siblings.some(isWanted)),
   };
-  return { counts, rank: (troubles as readonly string[]).indexOf(condition), task, siblings };
+  const lacksData = condition === "ready" && dataLeftOn(task) !== undefined;
+  const rank = lacksData ? troubles.length : (troubles as readonly string[]).indexOf(condition);
+  return { counts, rank, task, siblings };
 }
 
 function findCondition(
@@ -70,10 +74,12 @@ function findCondition(
   { nodes, nowMs, service }: Facts,
 ): Condition {
   const node = nodes.get(task.nodeId);
+  if (!isJob(service.spec) && hasExitedEarly(task) && isNeeded(service, node)) return "dead";
   const deciding = isJob(service.spec) ? tasks : [task];
   if (deciding.some(({ status }) => status.state === "COMPLETE")) return "completed";
   if (!isActive(task))
     return phaseOf(task) === "failed" && isNeeded(service, node) ? "dead" : "idle";
+  if (hasEngineError(task) || (node !== undefined && isEngineDown(node))) return "failing";
   const crashes = findFailures(task, tasks, nowMs)?.count ?? 0;
   if (task.status.state === "RUNNING") {
     if (!isUp(node)) return "failing";
@@ -81,6 +87,8 @@ function findCondition(
     return nowMs - toMs(task.status.timestamp) < settledMs ? "failing" : "unstable";
   }
   if (crashes > 0 || (task.status.err !== "" && awaitedServicesOf(task).length === 0))
+    return "failing";
+  if (task.desiredState !== "READY" && nowMs - toMs(task.status.timestamp) >= stuckMs)
     return "failing";
   const isBetweenRuns =
     task.desiredState === "READY" &&

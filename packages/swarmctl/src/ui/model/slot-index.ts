@@ -12,7 +12,7 @@ export class SlotIndex {
   readonly #worst = new Map<string, SlotState>();
   readonly #recovering = new Set<string>();
 
-  /** The keys of slots that can improve without an event, just by running long enough. */
+  /** The keys of slots that can change without an event, by running or starting for long enough. */
   get recovering(): ReadonlySet<string> {
     return this.#recovering;
   }
@@ -53,6 +53,7 @@ export class SlotIndex {
     if (state === undefined) return serviceId;
     this.#states.set(key, state);
     this.#totals.add(serviceId, state.counts, 1);
+    if (state.counts.starting) this.#recovering.add(key);
     if (state.rank < 0) return serviceId;
     this.#troubled.set(serviceId, key, state);
     if (state.task.status.state === "RUNNING") this.#recovering.add(key);

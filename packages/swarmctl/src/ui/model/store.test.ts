@@ -46,6 +46,28 @@ test.each<[string, Tasks, DeepPartial<Service>, string, string | undefined]>([
   ["all tasks run", [one, two], {}, "healthy", undefined],
   ["a task is missing", [one], {}, "starting", undefined],
   ["a task has crashed once", [one, two, crashed(1, 310)], {}, "healthy", undefined],
+  [
+    "a task starts long after its slot has recovered",
+    [
+      crashed(1, 1200),
+      { ...crashed(1, 1190), status: { state: "SHUTDOWN" } },
+      {
+        ...one,
+        meta: { createdAt: secondsAgo(1) },
+        status: { state: "STARTING", timestamp: secondsAgo(1) },
+      },
+    ],
+    {},
+    "starting",
+    undefined,
+  ],
+  [
+    "a task lacks its data",
+    [{ ...one, annotations: { labels: { "swarmkit.ts.data-left-on": "lost" } } }, two],
+    {},
+    "healthy",
+    "Task web.1 is running without its data",
+  ],
   ["a surplus slot is dead", [one, two, crashed(3, 9)], {}, "healthy", undefined],
   ["a task has no node", [one, unplaced], {}, "degraded", "Task web.2 is waiting for a node"],
   ["no task runs", [crashed(1, 9)], {}, "failing", "Task web.1 has terminated: FAILED"],

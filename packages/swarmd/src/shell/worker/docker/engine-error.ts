@@ -27,7 +27,7 @@ function wordsOf(error: unknown): string {
   return message.replace(/^\(HTTP code \d+\) .*? - /, "").trim();
 }
 
-/** Builds a retryable error for an unreachable engine. */
+/** Builds a retryable error for an unreachable engine. `hasEngineError` matches the message in a task's status. */
 export function unreachable(socketPath: string, cause: unknown): ExecutorError {
   return new ExecutorError(
     "unavailable",
