@@ -3,7 +3,7 @@
 import type { IdSource } from "../lib/ids.ts";
 import type { Millis } from "../lib/time.ts";
 import { listRecords, putRecord, removeRecord } from "../records/records.ts";
-import type { Batch } from "../store/types.ts";
+import type { Batch, WriteTransaction } from "../store/types.ts";
 import type { Verdict } from "./find-problems.ts";
 import {
   type Finding,
@@ -12,13 +12,15 @@ import {
   type OpenProblemRecord,
   openProblemRecords,
   type ReceiverRecord,
+  type Resolution,
   readNotices,
 } from "./records.ts";
+import { findResolution } from "./resolution.ts";
 
 /** At these limits, further changes wait until there is room. */
 export const queuedMessagesMax = 50;
 const openProblemsMax = 500;
-const noticesPerMessageMax = 50;
+export const noticesPerMessageMax = 50;
 const reasonsMax = 3;
 const textLengthMax = 400;
 /** A problem that returns within this time is flapping, and must then be absent for longer before it closes. */
@@ -51,7 +53,7 @@ export class Announcer {
     const stored = [...listRecords(store, openProblemRecords, this.#prefix)];
     const open = new Map(stored.map(([key, record]) => [key.slice(this.#prefix.length), record]));
     const closing = [...open].filter(([key, { quietMs }]) =>
-      this.#isOver(key, verdicts.has(key), quietMs, now),
+      this.#isOver(key, verdicts.get(key), quietMs, now),
     );
     const opening = this.#findDue(verdicts, open, now).slice(
       0,
@@ -70,7 +72,10 @@ export class Announcer {
     if (this.#queue(opened, closed, store, times)) this.#groupEndsAt = undefined;
   }
 
-  #isOver(key: string, isPresent: boolean, quietMs: Millis, now: Millis): boolean {
+  #isOver(key: string, verdict: Verdict | undefined, quietMs: Millis, now: Millis): boolean {
+    // The wait does not restart, or a service that often starts tasks would never recover.
+    if (verdict === "undecided") return false;
+    const isPresent = verdict !== undefined;
     if (isPresent) this.#absentSince.delete(key);
     else if (!this.#absentSince.has(key)) this.#absentSince.set(key, now);
     return !isPresent && now - (this.#absentSince.get(key) ?? now) >= quietMs;
@@ -100,8 +105,8 @@ export class Announcer {
     store: Batch,
     { now, wallNow }: Times,
   ): boolean {
-    const queued = [...listRecords(store, notificationRecords, this.#prefix).values()];
-    if (queued.length >= queuedMessagesMax) return false;
+    if (listRecords(store, notificationRecords, this.#prefix).size >= queuedMessagesMax)
+      return false;
     store.update((tx) => {
       const notices: Notice[] = [];
       for (const [key, finding] of opening) {
@@ -121,21 +126,41 @@ export class Announcer {
         removeRecord(tx, openProblemRecords, this.#prefix + key);
         this.#absentSince.delete(key);
         this.#closed.set(key, { at: now, quietMs: record.quietMs });
-        // The clock of the leader that opened the problem may have been ahead.
-        for (const notice of readNotices(record))
-          notices.push({ ...notice, closedAt: Math.max(wallNow, notice.openedAt) });
+        const openedAt = readNotices(record)[0]?.openedAt ?? 0;
+        notices.push(...toClosed(record, findResolution(tx, key, openedAt, wallNow), wallNow));
       }
-      const number = Math.max(0, ...queued.map((message) => message.number)) + 1;
-      const message = {
-        id: this.#ids(),
-        number,
-        createdAt: wallNow,
-        notices: JSON.stringify(notices),
-      };
-      putRecord(tx, notificationRecords, this.#prefix + number, message);
+      queueMessage(tx, this.#prefix, notices, { id: this.#ids(), createdAt: wallNow });
     });
     return true;
   }
+}
+
+export function toClosed(
+  record: OpenProblemRecord,
+  resolution: Resolution,
+  wallNow: Millis,
+): readonly Notice[] {
+  // The clock of the leader that opened the problem may have been ahead.
+  return readNotices(record).map((notice) => ({
+    ...notice,
+    closedAt: Math.max(wallNow, notice.openedAt),
+    resolution,
+  }));
+}
+
+export function queueMessage(
+  tx: WriteTransaction,
+  prefix: string,
+  notices: readonly Notice[],
+  head: { readonly id: string; readonly createdAt: Millis },
+): void {
+  const queued = [...listRecords(tx, notificationRecords, prefix).values()];
+  const number = Math.max(0, ...queued.map((message) => message.number)) + 1;
+  putRecord(tx, notificationRecords, prefix + number, {
+    ...head,
+    number,
+    notices: JSON.stringify(notices),
+  });
 }
 
 function toNotice(

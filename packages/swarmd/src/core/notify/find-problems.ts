@@ -8,17 +8,20 @@ import {
   readBackupRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
-import { backupKey, backupRecords } from "@swarmkit/spec/local-data";
+import { backupKey, backupRecords, dataLeftOn } from "@swarmkit/spec/local-data";
 import { backupIntervalPolicy, readPolicy } from "@swarmkit/spec/policies";
 import {
   compareTrouble,
   describeProblems,
   explainMissedSnapshot,
   explainUpdate,
+  findDataProblem,
   findHealth,
   findNodeProblem,
   findServiceProblem,
+  hasEngineError,
   hasPortProblem,
+  isEngineDown,
   type Reason,
   type SlotField,
   type SlotState,
@@ -27,8 +30,15 @@ import {
   toCounts,
   toSlotState,
 } from "@swarmkit/spec/problems";
-import { findHoldReason, isCronJob, ownerIdOf, revisionRecords } from "@swarmkit/spec/releases";
-import { nameSome, newestFirst } from "@swarmkit/spec/text";
+import {
+  cronRecords,
+  findHoldReason,
+  isCronJob,
+  ownerIdOf,
+  type RunRecord,
+  revisionRecords,
+} from "@swarmkit/spec/releases";
+import { nameSome, newestFirst, toMs } from "@swarmkit/spec/text";
 import { describeGateway } from "../gateway/gateway-status.ts";
 import type { Millis } from "../lib/time.ts";
 import { findRecord, listRecords } from "../records/records.ts";
@@ -36,6 +46,11 @@ import { listRuns } from "../records/runs.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView } from "../store/types.ts";
 import type { Finding } from "./records.ts";
+
+/** A node reports a stopped engine within this time after its tasks do. */
+const engineReportMsMax = 60_000;
+/** A shorter run may overlap the next one of a frequent schedule without being stuck. */
+const hungRunMsMin = 10 * 60_000;
 
 /** An undecided problem neither opens nor closes. */
 export type Verdict = Finding | "undecided";
@@ -59,7 +74,8 @@ export class ProblemFinder {
     const node = this.#view.get("node", id);
     const problem = node && findNodeProblem(node);
     const [lost, warning] = [`node/${id}`, `node-warning/${id}`];
-    if (node === undefined || node.status.state === "READY" || node.status.state === "UNKNOWN") {
+    const isReady = node?.status.state === "READY" && !isEngineDown(node);
+    if (node === undefined || isReady || node.status.state === "UNKNOWN") {
       // Every node is UNKNOWN for a moment after a leader election.
       const unknown = node?.status.state === "UNKNOWN" ? "undecided" : undefined;
       return { [lost]: unknown, [warning]: problem ?? unknown };
@@ -72,7 +88,7 @@ export class ProblemFinder {
     const names = [...new Set(tasks.map(({ serviceAnnotations }) => serviceAnnotations.name))];
     const affected = {
       why: `it had ${tasks.length} ${tasks.length === 1 ? "task" : "tasks"} of ${nameSome(names.sort())}`,
-      remedy: "run 'swarmctl service ls' to see whether other nodes have taken over",
+      remedy: "run 'swarmctl service ls' to see which services lack tasks",
     };
     const reasons = [...problem.reasons, ...(tasks.length > 0 ? [affected] : [])];
     return { [lost]: { ...problem, kind: "node", reasons }, [warning]: "undecided" };
@@ -87,9 +103,12 @@ export class ProblemFinder {
     // The failing tasks of a failed release are not a second problem.
     const isCovered =
       typeof release === "object" && service.updateStatus?.state !== "ROLLBACK_COMPLETED";
+    const slots = this.#listSlots(service);
     return {
       [`release/${id}`]: release,
-      [`service/${id}`]: isCovered ? "undecided" : this.#judgeTasks(service),
+      [`service/${id}`]: isCovered ? "undecided" : this.#judgeTasks(service, slots),
+      // A separate key, so that an open problem of the service cannot hide the loss.
+      [`data/${id}`]: this.#judgeData(service, slots),
     };
   }
 
@@ -127,21 +146,45 @@ export class ProblemFinder {
     return verdicts;
   }
 
-  #judgeTasks(service: Service): Verdict | undefined {
+  #listSlots(service: Service): readonly SlotState[] {
     const { id, spec } = service;
-    const objects = this.#surroundings;
-    const [nodes, nowMs] = [objects.nodes, this.#now];
+    const [nodes, nowMs] = [this.#surroundings.nodes, this.#now];
     const tasks = this.#findTasks({ by: "service", serviceId: id });
-    const slots = [
+    return [
       ...Map.groupBy(tasks, ({ nodeId, slot }) => (isGlobal(spec) ? nodeId : slot)).values(),
     ].flatMap((siblings) => toSlotState(siblings, { service, nodes, nowMs }) ?? []);
+  }
+
+  #judgeData(service: Service, slots: readonly SlotState[]): Verdict | undefined {
+    for (const slot of slots) {
+      const problem = findDataProblem(service, slot, {
+        objects: this.#surroundings,
+        nowMs: this.#now,
+      });
+      if (problem !== undefined) return problem;
+    }
+    const isRestarting = slots.some(
+      ({ counts, siblings }) => counts.desired && !counts.running && siblings.some(dataLeftOn),
+    );
+    return isRestarting ? "undecided" : undefined;
+  }
+
+  #judgeTasks(
+    service: Service,
+    slots: readonly SlotState[] = this.#listSlots(service),
+  ): Verdict | undefined {
+    const { spec } = service;
+    const objects = this.#surroundings;
+    const [nodes, nowMs] = [objects.nodes, this.#now];
     const sums: Partial<Record<SlotField, number>> = {};
     for (const [field, count] of slots.flatMap(({ counts }) => Object.entries(counts)))
       sums[field as SlotField] = (sums[field as SlotField] ?? 0) + count;
     const counts = toCounts(spec, sums);
     const row = { counts, health: findHealth(service, counts, sums) };
-    const troubled = slots.filter(({ rank }) => rank >= 0).sort(compareTrouble);
-    const own = troubled.find((slot) => !isStranded(slot, nodes));
+    const troubled = slots
+      .filter((slot) => slot.rank >= 0 && !slot.counts.ready)
+      .sort(compareTrouble);
+    const own = troubled.find((slot) => !isStranded(slot, nodes, nowMs));
     // The pause of an update is either a failed release or intended.
     const unpaused = { ...service, updateStatus: undefined };
     const problem = findServiceProblem(unpaused, {
@@ -150,10 +193,13 @@ export class ProblemFinder {
       objects,
       nowMs,
     });
-    if (problem === undefined) return undefined;
+    // A service has not recovered until its tasks run.
+    const isStarting = row.health === "starting" || counts.starting > 0;
+    if (problem === undefined) return isStarting ? "undecided" : undefined;
     const isOfLostNode =
       problem.taskId === ""
-        ? counts.desired === 0 && slots.some((slot) => isStranded(slot, nodes))
+        ? (counts.desired === 0 || counts.running === 0) &&
+          slots.some((slot) => isStranded(slot, nodes, nowMs))
         : own === undefined;
     return isOfLostNode ? "undecided" : problem;
   }
@@ -190,7 +236,10 @@ export class ProblemFinder {
     // Without its marker, a run is explained even if it is not the latest.
     const annotations = { ...spec.annotations, name: run.name, labels: {} };
     const found = job && this.#judgeTasks({ ...job, spec: { ...job.spec, annotations } });
-    if (run !== ended) return typeof found === "object" ? { ...found, kind: "cron", name } : found;
+    if (run !== ended)
+      return typeof found === "object"
+        ? { ...found, kind: "cron", name }
+        : (found ?? this.#judgeOverlap(run, name));
     const reason = {
       why: run.error || run.result,
       remedy: `run 'swarmctl job logs ${name}' to see its output`,
@@ -203,6 +252,16 @@ export class ProblemFinder {
       title: `Run ${run.name} of ${name} has failed`,
       reasons,
     };
+  }
+
+  #judgeOverlap(run: RunRecord, name: string): Verdict | undefined {
+    const skippedAt = findRecord(this.#view, cronRecords, run.ownerId)?.skippedAt ?? 0;
+    if (run.result !== "running" || skippedAt <= run.startedAt) return undefined;
+    if (this.#now - run.startedAt < hungRunMsMin) return "undecided";
+    return warn("cron", name, `Runs of ${name} are being skipped`, {
+      why: `run ${run.name} has not finished`,
+      remedy: `check 'swarmctl job logs ${name}'; if the run hangs, stop it with 'swarmctl service rm ${run.name}', and set --cron-timeout`,
+    });
   }
 
   #findTasks(
@@ -236,11 +295,17 @@ export class ProblemFinder {
   }
 }
 
-/** Whether the slot last ran on a lost node, whose own problem covers it. */
-function isStranded({ siblings }: SlotState, nodes: ReadonlyMap<string, Node>): boolean {
+/** Whether the slot last ran on a node that is down or has no engine, whose own problem covers it. */
+function isStranded(
+  { siblings }: SlotState,
+  nodes: ReadonlyMap<string, Node>,
+  nowMs: Millis,
+): boolean {
   const [last] = siblings.filter(({ nodeId }) => nodeId !== "").sort(newestFirst);
   const node = nodes.get(last?.nodeId ?? "");
-  return node?.status.state === "DOWN" && node.spec.availability !== "DRAIN";
+  if (last === undefined || node === undefined || node.spec.availability === "DRAIN") return false;
+  if (node.status.state === "DOWN" || isEngineDown(node)) return true;
+  return hasEngineError(last) && nowMs - toMs(last.status.timestamp) < engineReportMsMax;
 }
 
 function wasRolledBackAutomatically(view: ReadView, serviceId: string): boolean {

@@ -1,15 +1,19 @@
 import { getCodec } from "@swarmkit/proto";
+import type { DeepPartial, TaskStatus } from "@swarmkit/proto/types";
+import { reportedLabels } from "@swarmkit/spec/labels";
 import { describe, expect, test } from "vitest";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
 import { ComponentHarness, type Participant } from "../../testing/component-harness.ts";
 import { countingIds } from "../../testing/orchestration-world.ts";
 import { createPrng } from "../lib/prng.ts";
+import { toTimestamp } from "../lib/time.ts";
 import type { JobWorld } from "../store/job-planner.ts";
 import type { Batch } from "../store/types.ts";
 import { queuedMessagesMax } from "./announcer.ts";
 import { type Delivery, messageAgeMsMax } from "./courier.ts";
 import { Notifier } from "./notifier.ts";
 import { addReceiver, listReceivers, removeReceiver } from "./receivers.ts";
+import { announceRestore } from "./restore.ts";
 
 const minuteMs = 60_000;
 
@@ -228,6 +232,96 @@ test("a lost node covers the services that wait for it, until it is removed", ()
       .slice(1)
       .map((line) => line.split(" ").length),
   ).toEqual([50, 1]);
+});
+
+describe("a service with one task", () => {
+  const engineError = {
+    state: "RUNNING",
+    err: "the Docker Engine at /s cannot be reached: ENOENT",
+  } as const;
+  const unplaced = { state: "PENDING", err: "no suitable node" } as const;
+
+  function start() {
+    const world = new World(1, "json");
+    const { harness } = world;
+    const spec = { annotations: { name: "db" }, replicated: { replicas: 1 } };
+    harness.create("service", aService({ id: "s", spec }));
+    harness.create("task", aTask({ id: "t", serviceId: "s", nodeId: "n0" }));
+    const report = (status: DeepPartial<TaskStatus>, spanMs = 3 * minuteMs): readonly string[] => {
+      const timestamp = toTimestamp(harness.now);
+      harness.patch("task", "t", { status: aTask({ status: { ...status, timestamp } }).status });
+      world.run(spanMs);
+      return world.summary();
+    };
+    const last = () => world.messages().at(-1)?.notices[0];
+    return { world, harness, report, last };
+  }
+
+  test("has not recovered while it starts, or while its engine is down", () => {
+    const { last, report } = start();
+    for (const status of [unplaced, { state: "PREPARING" }, engineError] as const)
+      expect(report(status)).toEqual(["+db"]);
+    expect(report({ state: "RUNNING" })).toEqual(["+db", "-db"]);
+    expect(last()?.resolution).toBe("recovered");
+  });
+
+  test("leaves a stopped engine to its node, which reports it later", () => {
+    const { harness, report } = start();
+    report(engineError, 50_000);
+    const engine = { labels: { [reportedLabels.engineDown]: "true" } };
+    const { description } = aNode({ description: { hostname: "n0", engine } });
+    harness.patch("node", "n0", { description });
+    expect(report(engineError)).toEqual(["+n0"]);
+  });
+
+  test.each([
+    [engineError, "is waiting for Docker Engine on n0"],
+    [{ state: "PREPARING" }, "is PREPARING on n0"],
+    [{ state: "SHUTDOWN" }, "is not running on any node"],
+  ] as const)("becomes a problem if it stays at %j", (status, title) => {
+    const { last, report } = start();
+    expect(report(status, 12 * minuteMs)).toEqual(["+db"]);
+    expect(last()?.title).toContain(title);
+  });
+
+  test("is not called running on a drained node that is down", () => {
+    const { harness, last, report, world } = start();
+    harness.patch("node", "n0", { spec: aNode({ spec: { availability: "DRAIN" } }).spec });
+    world.setNode(0, "DOWN");
+    report({ state: "RUNNING" });
+    expect(last()?.title).toContain("is on n0, which is down");
+  });
+
+  test.each(["removed", "stopped"])("has not recovered if it is %s", (resolution) => {
+    const { harness, last, report, world } = start();
+    report(unplaced);
+    harness.remove("task", "t");
+    const spec = { ...harness.get("service", "s").spec, replicated: { replicas: 0 } };
+    if (resolution === "removed") harness.remove("service", "s");
+    else harness.patch("service", "s", { spec });
+    world.run(3 * minuteMs);
+    expect(last()).toMatchObject({ resolution });
+  });
+});
+
+test("a restore is announced, and the problems that still exist open again", () => {
+  const world = new World(2, "json", "heartbeat");
+  for (const index of [0, 1]) world.setNode(index, "DOWN");
+  world.run(minuteMs);
+  world.harness.change((tx) => announceRestore(tx, countingIds("r"), world.harness.now));
+  world.changeLeader(0);
+  world.setNode(1, "READY");
+  world.run(3 * minuteMs);
+  world.harness.remove("node", "n0");
+  world.run(3 * minuteMs);
+  expect(world.summary().slice(1)).toEqual(["+@swarm -n0 -n1", "+n0", "-n0"]);
+  const notices = world.messages().flatMap((message) => message.notices);
+  expect(notices.flatMap(({ resolution }) => resolution ?? [])).toEqual([
+    "restored",
+    "restored",
+    "removed",
+  ]);
+  expect(world.messages("heartbeat")).toEqual([]);
 });
 
 test("a dead receiver has a bounded backlog and bounded retries, and delays no other", () => {

@@ -7,6 +7,7 @@ import {
   statusRecords,
 } from "@swarmkit/spec/backups";
 import { certificateRecords, noCertificate } from "@swarmkit/spec/gateway";
+import { reportedLabels } from "@swarmkit/spec/labels";
 import { expect, test } from "vitest";
 import { aService, aTask, testEpoch } from "../../testing/builders.ts";
 import {
@@ -19,6 +20,7 @@ import { ReleaseWorld, versionOf } from "../../testing/release-world.ts";
 import { addCertificate } from "../gateway/requests.ts";
 import { putRecord } from "../records/records.ts";
 import { ProblemScan } from "./problem-scan.ts";
+import { findResolution } from "./resolution.ts";
 
 const minuteMs = 60_000;
 
@@ -90,6 +92,64 @@ test("failed cron runs are one problem until a run succeeds", () => {
   expect(scan()).toEqual([]);
 });
 
+test("a cron run that makes later runs skip is a problem until it finishes", () => {
+  const world = new ReleaseWorld();
+  const scan = follow(world);
+  world.create(0, { cron: "* * * * *" });
+  expect(scan(5 * minuteMs)).toEqual([]);
+  expect(scan(10 * minuteMs)).toEqual([expect.stringContaining("Runs of web are being skipped")]);
+  world.report(world.runTask().id, "COMPLETE");
+  const { now, view } = world.harness;
+  expect(findResolution(view, "cron/service-1", now - 1, now)).toBe("recovered");
+  // A success from before the problem proves nothing.
+  expect(findResolution(view, "cron/service-1", now + 1, now)).toBe("removed");
+  expect(scan()).toEqual([]);
+});
+
+test("a stopped engine is one problem of its node", () => {
+  const world = new ReleaseWorld();
+  const scan = follow(world);
+  world.create(6, {});
+  world.describe("node-1", { [reportedLabels.engineDown]: "true" });
+  expect(scan()).toEqual([expect.stringMatching(/^node\/node-1: .* cannot reach Docker Engine/)]);
+  world.describe("node-1", {});
+  expect(scan()).toEqual([]);
+});
+
+test("a task without its data is a problem until the user keeps the new data", () => {
+  const world = new ReleaseWorld();
+  const scan = follow(world);
+  world.deploy(1, { hasVolume: true });
+  const { nodeId } = world.taskOf(1);
+  world.setNode(nodeId, { state: "DOWN" });
+  world.harness.advance(minuteMs);
+  world.harness.remove("node", nodeId);
+  const problems = [
+    expect.stringMatching(/^data\/service-1: Task web.1 is running without its data/),
+  ];
+  expect(scan()).toEqual(problems);
+  world.force();
+  expect(scan()).toEqual(problems);
+  world.requestMove(world.taskOf(1).nodeId, { skipsCopy: true });
+  expect(scan()).toEqual([]);
+});
+
+test.each([
+  ["ANY", 8, 0, [/keeps failing: .* exit code 0/]],
+  ["ANY", 8, 2, [/has exited: it exited with code 0/]],
+  ["ANY", 60, 0, []],
+  ["ON_FAILURE", 8, 0, []],
+] as const)(
+  "exit code 0 with the restart policy %s, %is, %i attempts",
+  (condition, seconds, maxAttempts, problems) => {
+    const world = new ReleaseWorld();
+    const scan = follow(world);
+    world.workers.conductOf = () => "completes";
+    world.create(1, {}, { task: { restart: { condition, delay: { seconds }, maxAttempts } } });
+    expect(scan(3 * minuteMs)).toEqual(problems.map((text) => expect.stringMatching(text)));
+  },
+);
+
 test("a task that no node can take is a problem", () => {
   const world = new ReleaseWorld();
   const scan = follow(world);
@@ -160,7 +220,13 @@ test("a round pauses in a large swarm, and later rounds read only the services t
     harness.create(
       "task",
       ...Array.from({ length: 100 }, (_, slot) =>
-        aTask({ id: `${serviceId}-${slot}`, serviceId, slot }),
+        aTask({
+          id: `${serviceId}-${slot}`,
+          serviceId,
+          slot,
+          nodeId: "node-1",
+          status: { state: "RUNNING" },
+        }),
       ),
     );
   }

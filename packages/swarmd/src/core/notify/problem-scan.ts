@@ -2,7 +2,7 @@
 import { isEqual } from "@swarmkit/spec";
 import { autoscaleRecords } from "@swarmkit/spec/autoscale";
 import { resourceKinds } from "@swarmkit/spec/labels";
-import { ownerIdOf, runRecords } from "@swarmkit/spec/releases";
+import { cronRecords, ownerIdOf, runRecords } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
 import { changedKey } from "../records/records.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
@@ -50,7 +50,9 @@ export class ProblemScan {
       if (backupKinds.has(event.object.kind)) this.#marked.add("backups");
       if (event.object.kind === resourceKinds.certificate) this.#marked.add("certificates");
       markService(
-        changedKey(event, autoscaleRecords) ?? changedKey(event, runRecords)?.split("/")[0],
+        changedKey(event, autoscaleRecords) ??
+          changedKey(event, cronRecords) ??
+          changedKey(event, runRecords)?.split("/")[0],
       );
     }
   }

@@ -42,12 +42,23 @@ export function urlSecretOf(receiverId: string): string {
 
 /** A problem as the UIs explain it. */
 export interface Finding {
-  readonly kind: "service" | "release" | "cron" | "node" | "backup" | "certificate" | "test";
+  readonly kind:
+    | "service"
+    | "release"
+    | "cron"
+    | "node"
+    | "backup"
+    | "certificate"
+    | "restore"
+    | "test";
   readonly name: string;
   readonly severity: "error" | "warning";
   readonly title: string;
   readonly reasons: readonly Reason[];
 }
+
+/** Why a problem has closed. */
+export type Resolution = "recovered" | "removed" | "stopped" | "settled" | "restored";
 
 /** One occurrence of a problem. It keeps the words with which it opened. */
 export interface Notice extends Finding {
@@ -55,6 +66,8 @@ export interface Notice extends Finding {
   readonly openedAt: number;
   /** 0 while the problem is open. */
   readonly closedAt: number;
+  /** Absent while the problem is open, and if an earlier release has closed it. */
+  readonly resolution?: Resolution;
 }
 
 /** Keyed by `RECEIVER_ID/PROBLEM_KEY`. */

@@ -14,6 +14,7 @@ import type { Cluster } from "@swarmkit/proto/types";
 import { suspendRepositoryJobs } from "../../../core/backup/recovery.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import { unlockKeyOf } from "../../../core/model/unlock-key.ts";
+import { withRestoreAnnounced } from "../../../core/notify/restore.ts";
 import { restoredRootNote, revokeLogins } from "../../../core/users/restore.ts";
 import { toDiskError } from "../../base/disk-error.ts";
 import { SwarmdError } from "../../base/errors.ts";
@@ -181,7 +182,8 @@ async function writeLog(
   const stamp = { index: index + 1, now: nowMs };
   const suspended = isRecovery ? undefined : suspendRepositoryJobs(backup.store, stamp);
   const access = revokeLogins(suspended ?? backup.store, stamp);
-  const changed = access?.snapshot ?? suspended;
+  const revoked = access?.snapshot ?? suspended;
+  const changed = withRestoreAnnounced(revoked ?? backup.store, stamp, options.ids) ?? revoked;
   await createRestoredLog({
     files: systemWalFiles,
     directories: { wal: paths.wal, snapshots: paths.snapshots },

@@ -2,7 +2,7 @@
 import { toPrintable } from "@swarmkit/spec/text";
 import { shorten } from "../../../core/notify/announcer.ts";
 import type { Delivery } from "../../../core/notify/courier.ts";
-import type { Notice } from "../../../core/notify/records.ts";
+import type { Notice, Resolution } from "../../../core/notify/records.ts";
 
 export interface WebRequest {
   readonly method: "GET" | "POST";
@@ -17,6 +17,13 @@ const sampleLifetimeMs = 2 * 60_000;
 const slackLengthMax = 2900;
 const ntfyBytesMax = 4000;
 const titleLengthMax = 150;
+const closingWords: Readonly<Record<Resolution, string>> = {
+  recovered: "Resolved",
+  removed: "Closed (removed)",
+  stopped: "Closed (turned off)",
+  settled: "Closed (continuing with the data that it has now)",
+  restored: "Closed (swarm restored)",
+};
 
 export function toRequest(
   { messageId, notices, receiver }: Delivery,
@@ -42,11 +49,12 @@ export function toRequest(
       return postJson(toSlack(notices));
     case "ntfy": {
       const open = notices.filter(({ closedAt }) => closedAt === 0);
+      const closedTag = notices.every(isRecovered) ? "white_check_mark" : "information_source";
       const { read } = new TextEncoder().encodeInto(toText(notices), new Uint8Array(ntfyBytesMax));
       return post("text/plain; charset=utf-8", shorten(toText(notices), read), {
         title: encodeHeader(toTitle(notices)),
         priority: open.some(({ severity }) => severity === "error") ? "high" : "default",
-        tags: open.length > 0 ? "warning" : "white_check_mark",
+        tags: open.length > 0 ? "warning" : closedTag,
       });
     }
     case "json":
@@ -60,7 +68,17 @@ export function toRequest(
   }
 }
 
-function toJson({ closedAt, id, kind, name, openedAt, reasons, severity, title }: Notice): object {
+function toJson({
+  closedAt,
+  id,
+  kind,
+  name,
+  openedAt,
+  reasons,
+  resolution,
+  severity,
+  title,
+}: Notice): object {
   const state = closedAt === 0 ? "open" : "closed";
   return {
     id,
@@ -71,7 +89,7 @@ function toJson({ closedAt, id, kind, name, openedAt, reasons, severity, title }
     title,
     reasons,
     openedAt: toTime(openedAt),
-    ...(closedAt !== 0 && { closedAt: toTime(closedAt) }),
+    ...(closedAt !== 0 && { closedAt: toTime(closedAt), resolution }),
   };
 }
 
@@ -92,6 +110,7 @@ function toAlert(notice: Notice, swarm: string, nowMs: number): object {
       summary: title,
       description: reasons.map(({ why }) => why).join("\n"),
       remedy: reasons.map(({ remedy }) => remedy).join("\n"),
+      resolution: notice.resolution,
     },
     startsAt: toTime(openedAt),
     endsAt: toTime(closedAt || Math.max(nowMs, openedAt) + lifetimeMs),
@@ -111,8 +130,12 @@ function toSlack(notices: readonly Notice[]): object {
   return { text, blocks, mrkdwn: false, unfurl_links: false, unfurl_media: false };
 }
 
-function toHeadline({ closedAt, title }: Notice): string {
-  return toPrintable(closedAt === 0 ? title : `Resolved: ${title}`);
+function isRecovered({ resolution = "recovered" }: Notice): boolean {
+  return resolution === "recovered";
+}
+
+function toHeadline({ closedAt, resolution = "recovered", title }: Notice): string {
+  return toPrintable(closedAt === 0 ? title : `${closingWords[resolution]}: ${title}`);
 }
 
 function toTitle(notices: readonly Notice[]): string {
@@ -123,9 +146,10 @@ function toTitle(notices: readonly Notice[]): string {
 /** The count comes first, because a long text is cut off. */
 function toText(notices: readonly Notice[]): string {
   const openCount = notices.filter(({ closedAt }) => closedAt === 0).length;
+  const closed = notices.every(isRecovered) ? "resolved" : "closed";
   const counts =
     notices.length > 1
-      ? [`Problems: ${openCount} new, ${notices.length - openCount} resolved`]
+      ? [`Problems: ${openCount} new, ${notices.length - openCount} ${closed}`]
       : [];
   const paragraphs = notices.map((notice) => {
     const reasons = notice.closedAt === 0 ? notice.reasons : [];

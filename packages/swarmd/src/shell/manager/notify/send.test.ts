@@ -16,7 +16,7 @@ async function listen(answer: RequestListener): Promise<{ server: Server; host: 
   return { server, host: `127.0.0.1:${(server.address() as AddressInfo).port}` };
 }
 
-function format(name: Format, text: string, count = 1): WebRequest {
+function format(name: Format, text: string, count = 1, parts: Partial<Notice> = {}): WebRequest {
   const reasons = [{ why: text, remedy: text }];
   const notice: Notice = {
     id: "p",
@@ -27,10 +27,21 @@ function format(name: Format, text: string, count = 1): WebRequest {
     reasons,
     openedAt: 1,
     closedAt: 0,
+    ...parts,
   };
   const receiver = { ...newReceiver, format: name };
   return toRequest({ receiver, messageId: "m", notices: Array(count).fill(notice) }, "swarm", 2);
 }
+
+test("only a recovery is called resolved", () => {
+  const removed = { closedAt: 2, resolution: "removed" } as const;
+  expect(format("ntfy", "Down", 1, { closedAt: 2 }).body).toBe("Resolved: Down");
+  expect(JSON.stringify(format("ntfy", "Down", 2, removed))).not.toMatch(/resolved|check_mark/i);
+  expect(JSON.parse(format("json", "Down", 1, removed).body)).toMatchObject({
+    title: "Closed (removed): Down",
+    problems: [{ state: "closed", resolution: "removed" }],
+  });
+});
 
 test("users' text stays text, within the limits of Slack and ntfy", () => {
   const random = createPrng(1);

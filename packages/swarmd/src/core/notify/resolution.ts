@@ -1,0 +1,62 @@
+// Tells a recovery from the other ways in which a problem can disappear.
+import { statusRecords } from "@swarmkit/spec/backups";
+import { backupKey, backupRecords } from "@swarmkit/spec/local-data";
+import { isCronJob } from "@swarmkit/spec/releases";
+import { describeGateway } from "../gateway/gateway-status.ts";
+import type { Millis } from "../lib/time.ts";
+import { findRecord } from "../records/records.ts";
+import { listRuns } from "../records/runs.ts";
+import type { ReadView } from "../store/types.ts";
+import type { Resolution } from "./records.ts";
+
+/** `key` is that of a problem that `ProblemFinder` no longer finds. */
+export function findResolution(
+  view: ReadView,
+  key: string,
+  openedAt: Millis,
+  wallNow: Millis,
+): Resolution {
+  const [kind = ""] = key.split("/");
+  const id = key.slice(kind.length + 1);
+  switch (kind) {
+    case "node":
+    case "node-warning":
+      return view.get("node", id) ? "recovered" : "removed";
+    case "service":
+    case "release":
+    case "cron":
+    case "data":
+      return ofService(view, id, kind, openedAt);
+    case "backup-failed":
+    case "backup-unscheduled":
+      return findRecord(view, statusRecords, id)?.schedule ? "recovered" : "stopped";
+    case "restore-failed":
+      return view.find("service", { by: "name", name: id }).length > 0 ? "settled" : "removed";
+    case "snapshot":
+      return findRecord(view, backupRecords, backupKey)?.error ? "stopped" : "recovered";
+    case "certificate": {
+      const { certificates, serviceId } = describeGateway(view, wallNow);
+      if (serviceId === "") return "stopped";
+      return certificates.some((one) => one.id.toLowerCase() === id) ? "recovered" : "removed";
+    }
+    default:
+      return "recovered";
+  }
+}
+
+function ofService(view: ReadView, id: string, kind: string, openedAt: Millis): Resolution {
+  const spec = view.get("service", id)?.spec;
+  if (spec === undefined) return "removed";
+  if (kind === "cron") {
+    if (!isCronJob(spec)) return "stopped";
+    // Removing the failed run uncovers an earlier success.
+    const hasRun = listRuns(view, id).some(
+      ({ endedAt, result }) =>
+        result === "running" || (result === "succeeded" && endedAt >= openedAt),
+    );
+    return hasRun ? "recovered" : "removed";
+  }
+  if (spec.replicated?.replicas === 0) return "stopped";
+  // The task may have returned to its data, or that data may have been given up.
+  return kind === "data" ? "settled" : "recovered";
+}
