@@ -33,7 +33,16 @@ beforeAll(async () => {
   await mustCtl("node", "pause", "one");
   await mustCtl(
     ...["service", "create", "--name", "db", "--secret", "key", "--network", "back"],
-    ...["--env", "A=1", "--env", "B=2", "--user", "1234", "--mount", "src=data,dst=/data"],
+    ...[
+      "--env",
+      "A={{.Task.Slot}}",
+      "--env",
+      "B=2",
+      "--user",
+      "1234",
+      "--mount",
+      "src=data,dst=/data",
+    ],
     ...["--publish", "8080:80", "--stop-grace-period", "1s", image, "sleep", "10000"],
   );
   await mustCtl("task", "exec", "-u", "0", "db", "sh", "-c", `echo ${value} > /data/value`);
@@ -149,6 +158,34 @@ test.runIf(isPossible)(
   },
 );
 
+describe.runIf(isPossible)("safety", () => {
+  test("the command keeps its flags without --", async () => {
+    for (const words of [["service", "run", "db", "-u", "0"], debug, ["task", "exec", "db"]])
+      expect(await mustCtl(...words, "echo", "x", "-n", "-h", "--", "--tty=1")).toBe(
+        "x -n -h -- --tty=1\n",
+      );
+  });
+
+  test("a closed pipe is a failure, and removes the task at once", async () => {
+    const line = `${lineOf("service", "run", "db", "yes")} | head -1`;
+    expect(await run("bash", ["-o", "pipefail", "-c", line])).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("the one-off task is being stopped"),
+    });
+    await untilClean(15_000);
+  });
+
+  test("a replica waits for a command that began at scale 0", async () => {
+    await mustCtl("service", "scale", "db=0");
+    const { child } = await begin("service", "run", "db");
+    await mustCtl("service", "scale", "--detach", "db=1");
+    await hosts.local.untilOutput(["task", "why", "db.1"], /'service run' is using its volumes/);
+    expect(await hosts.countContainers("db")).toBe("0");
+    child.kill("SIGINT");
+    await hosts.until("the replica", () => hosts.exec("db", "cat", "/data/value"), RegExp(value));
+  });
+});
+
 describe.runIf(isPossible)("cleanup", () => {
   test("Ctrl-C removes the task at once", async () => {
     const { child, ended } = await begin("service", "run", "db");
@@ -183,5 +220,26 @@ describe.runIf(isPossible)("cleanup", () => {
       status: 7,
       stderr: expect.stringContaining("two"),
     });
+  });
+
+  test("a drain moves the volumes once the task has stopped", async () => {
+    await mustCtl("node", "activate", "two");
+    await mustCtl(
+      "service",
+      "update",
+      "db",
+      "--replicas",
+      "1",
+      "--stop-grace-period",
+      "20s",
+      "--init",
+    );
+    const script =
+      "trap 'sleep 5; echo last > /data/last; exit' TERM; touch /data/last; sleep 1000 & wait";
+    const running = ctl("service", "run", "-u", "0", "db", "sh", "-c", script);
+    await hosts.until("the command", () => hosts.exec("db", "ls", "/data"), /last/);
+    await mustCtl("node", "drain", "two", "--move-volumes", "--wait");
+    expect((await running).status).toBe(7);
+    await hosts.until("the moved data", () => hosts.exec("db", "cat", "/data/last"), /^last/);
   });
 });

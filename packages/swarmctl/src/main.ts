@@ -49,7 +49,14 @@ const world: World = {
   },
   writeOutput: (text) => void process.stdout.write(text),
   writeError: (text) => void process.stderr.write(text),
-  outputs: { stdout: toByteOutput(process.stdout), stderr: toByteOutput(process.stderr) },
+  outputs: {
+    stdout: toByteOutput(process.stdout),
+    stderr: toByteOutput(process.stderr),
+    watchFailure: (listener) => {
+      process.stdout.off("error", exitOnOutputError).on("error", listener);
+      process.stderr.on("error", listener);
+    },
+  },
   createFile: async (path, options) => {
     const { createFile } = await import("./local/create-file.ts");
     return await createFile(path, options);
@@ -201,14 +208,16 @@ function toByteOutput(stream: NodeJS.WriteStream): ByteOutput {
   };
 }
 
-// EPIPE means that the reader, such as `head`, has all the output it wants.
-process.stdout.on("error", (error: NodeJS.ErrnoException) => {
+function exitOnOutputError(error: NodeJS.ErrnoException): void {
+  // EPIPE means that the reader, such as `head`, has all the output it wants.
   if (error.code === "EPIPE") process.exit(0);
   // Fail loudly, so that truncated output is not mistaken for complete output.
   process.stderr.write(`Error: cannot write the output: ${error.message}\n`, () => {
     process.exit(1);
   });
-});
+}
+
+process.stdout.on("error", exitOnOutputError);
 
 // Handle only the first Ctrl-C. A second one terminates the process.
 process.once("SIGINT", () => interruption.abort());

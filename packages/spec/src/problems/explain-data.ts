@@ -18,6 +18,7 @@ import {
   replaceAfterMs,
   splitDataDoubt,
 } from "../local-data/index.ts";
+import { writerObstacles } from "../records/one-offs.ts";
 import { nodeName } from "../text/names.ts";
 import { formatRelative } from "../text/time.ts";
 import type { Reason } from "./explain-placement.ts";
@@ -28,6 +29,8 @@ export function explainAwaitedNode(task: Task): Reason {
   const why = `it ${err}`;
   if (moveMarkerOf(task) === "planned") return { why, remedy: "move the task to another node" };
   if (err.endsWith(movingObstacle)) return { why, remedy: "wait for the move to finish" };
+  if (Object.values(writerObstacles).some((obstacle) => err.endsWith(obstacle)))
+    return { why, remedy: "wait for it to exit" };
   // Nothing identifies bind mounts and the volumes that are named after a node.
   const rejoin =
     listVolumeMounts(task).length > 0

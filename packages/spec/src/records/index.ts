@@ -6,10 +6,12 @@ export {
   locationRecords,
 } from "./client-records.ts";
 export {
+  exclusiveOneOff,
   isOneOff,
   type LeaseRecord,
   leaseRecords,
   oneOffLeaseMs,
+  writerObstacles,
 } from "./one-offs.ts";
 export { defineRecordKind, escapeKey, type RecordKind } from "./record-kind.ts";
 export {

@@ -21,3 +21,13 @@ export const leaseRecords: RecordKind<LeaseRecord> = defineRecordKind<LeaseRecor
 export function isOneOff({ annotations }: Labeled): boolean {
   return readLabel(annotations.labels, serviceMarkers.oneOff) !== undefined;
 }
+
+/** The marker's value if the service was scaled to 0, so that the command may rely on having the volumes to itself. */
+export const exclusiveOneOff = "exclusive";
+
+/** Why a task waits for another user of its volumes. Each ends a task's error. */
+export const writerObstacles = {
+  removed: "a task of a removed service is still stopping",
+  oneOff: "a command of 'service run' is using its volumes",
+  replica: "a task of the service is still using its volumes",
+} as const;

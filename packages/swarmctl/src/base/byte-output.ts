@@ -8,4 +8,6 @@ export interface ByteOutput {
 export interface ByteOutputs {
   readonly stdout: ByteOutput;
   readonly stderr: ByteOutput;
+  /** Calls `listener` when a write fails. By default, the process exits at once, and a closed pipe counts as success. */
+  readonly watchFailure?: (listener: (error: Error) => void) => void;
 }

@@ -20,15 +20,15 @@ const truth: Readonly<Record<string, boolean>> = {
   false: false,
 };
 
-/** Turns Go's `--tty=false` into `--no-tty` and `--tty=true` into `--tty`. */
+/** Turns Go's `--tty=false` into `--no-tty` and `--tty=true` into `--tty`, and puts `--` before a container's command. */
 export function expandSwitches(words: readonly string[], known: KnownFlags): readonly string[] {
   const expanded: string[] = [];
   let isValue = false;
   let wordsLeft = known.wordsMax ?? Infinity;
   for (const [index, word] of words.entries()) {
-    const isEnd = !isValue && (word === "--" || wordsLeft === 0);
-    if (isEnd) return [...expanded, ...words.slice(index)];
+    if (!isValue && word === "--") return [...expanded, ...words.slice(index)];
     if (!isValue && !word.startsWith("-")) wordsLeft -= 1;
+    if (wordsLeft === 0) return [...expanded, "--", ...words.slice(index)];
     const [, name = "", value = ""] = (isValue ? null : /^(--[a-z\d-]+)=(.*)$/.exec(word)) ?? [];
     isValue = !isValue && takesValue(word, known);
     const isOn = known.switches.has(name) ? truth[value.toLowerCase()] : undefined;

@@ -185,7 +185,6 @@ function addVerb(parent: Command, { name, aliases }: Verb, record: AnyCommand): 
   const { argument, moreArguments = [] } = record;
   if (argument !== undefined) command.argument(`<${toWord(argument)}>`, toMeaning(argument));
   for (const more of moreArguments) command.argument(`[${toWord(more)}]`, toMeaning(more));
-  if (moreArguments.some(({ endsFlags }) => endsFlags)) command.passThroughOptions();
   addFlags(command, record.flags, {});
   addFlags(command, globalsBeside(record), { group: globalGroup });
   return command;

@@ -7,7 +7,7 @@ import { type OneOffOptions, runOneOff } from "../../operations/task/one-off.ts"
 export const serviceRun: AnyCommand = defineCommand<OneOffOptions>({
   summary: "Run a one-off command with a service's image, secrets, networks and volumes",
   argument: { name: "service", completes: "service" },
-  moreArguments: [{ name: "command", isVariadic: true }],
+  moreArguments: [{ name: "command", isVariadic: true, endsFlags: true }],
   flags: oneOffFlags,
   async run(context, { names: [name], more: args, flags: options }) {
     if (args.length === 0 && !options.entrypoint) {

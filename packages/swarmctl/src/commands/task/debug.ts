@@ -18,7 +18,7 @@ interface DebugFlags extends OneOffOptions {
 export const taskDebug: AnyCommand = defineCommand<DebugFlags>({
   summary: "Run a temporary container in a task's PID and network namespaces",
   argument: { name: "task", completes: "task" },
-  moreArguments: [{ name: "command", isVariadic: true }],
+  moreArguments: [{ name: "command", isVariadic: true, endsFlags: true }],
   flags: {
     image: textFlag("image", "image with the debugging tools (required)"),
     ...oneOffFlags,

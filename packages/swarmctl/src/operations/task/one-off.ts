@@ -2,11 +2,11 @@
 import type { OneOffProcess, OneOffResponse, Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted, taskName } from "@swarmkit/spec";
 import { oneOffLeaseMs } from "@swarmkit/spec/records";
-import { CliError, CommandExit } from "../../base/errors.ts";
+import { CliError, CommandExit, type ErrorKind } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import type { FlagValues } from "../../cli/command/define-command.ts";
 import type { Keyboard } from "../../cli/command/world.ts";
-import { hasStatus, isUnknownCall } from "../../client/rpc-error.ts";
+import { describeRpcError, hasStatus, isUnknownCall, RpcError } from "../../client/rpc-error.ts";
 import { toRefusal } from "../ask-engine.ts";
 import { checkTerminal, inputOf, type ProcessOptions, relay, toVariables } from "./exec.ts";
 
@@ -16,11 +16,12 @@ export interface OneOffOptions extends ProcessOptions {
 
 type Options = FlagValues<OneOffOptions>;
 
+const checkFirst = "check what the command has done before you run it again";
 const renewalMs = oneOffLeaseMs / 6;
 const pollMsMin = 50;
 const pollMsMax = 1000;
-/** A node may be reconnecting, or about to free its resources. */
-const unscheduledMsMax = 10_000;
+/** A node or its engine may be reconnecting, or about to free its resources. */
+const blockedMsMax = 10_000;
 /** Nobody types these. Detaching would leave the command without a client, and the default keys take Ctrl-P from it. */
 const detachKeys = "ctrl-@,ctrl-^,ctrl-@,ctrl-],ctrl-@";
 
@@ -39,7 +40,12 @@ export async function runOneOff(
     await Promise.race([
       follow(context, serviceId, { keyboard, options, signal: over.signal }),
       renew(context, serviceId, over.signal),
-    ]);
+      new Promise((_, reject) =>
+        context.outputs.watchFailure?.((error) =>
+          reject(cutShort("failed", `cannot write its output: ${error.message}`)),
+        ),
+      ),
+    ]).catch(explainLostSession);
   } finally {
     over.abort();
     keyboard.close();
@@ -102,7 +108,7 @@ function watchTask(
   signal: AbortSignal,
 ): (isReached: (task: Task) => boolean) => Promise<Task> {
   let taskId: string | undefined;
-  let unscheduledMs = 0;
+  let blockedMs = 0;
   return async (isReached) => {
     for (let delayMs = pollMsMin; ; delayMs = Math.min(delayMs * 1.2, pollMsMax)) {
       signal.throwIfAborted();
@@ -113,8 +119,8 @@ function watchTask(
         if (isReached(task)) return task;
         const { err, state } = task.status;
         if (isTerminal(state) || !isWanted(task)) throw err === "" ? stopped() : failed(err);
-        if (task.nodeId === "" && err !== "") unscheduledMs += delayMs;
-        if (unscheduledMs > unscheduledMsMax) throw failed(err);
+        if (err !== "") blockedMs += delayMs;
+        if (blockedMs > blockedMsMax) throw failed(err);
       } else if (taskId !== undefined) throw stopped();
       await pause(delayMs, signal);
     }
@@ -157,6 +163,19 @@ function explainOldLeader(error: unknown): never {
   });
 }
 
+/** The usual advice is to try again, which is unsafe for a command that may have run in part. */
+function explainLostSession(error: unknown): never {
+  const known = error instanceof RpcError ? describeRpcError(error, "") : error;
+  if (!(known instanceof CliError)) throw error;
+  if (known.kind === "interrupted") throw cutShort(known.kind, "it was interrupted");
+  if (known.kind !== "unavailable" && known.kind !== "timeout") throw error;
+  throw cutShort(known.kind, `the session was lost (${known.parts.why})`);
+}
+
+function cutShort(kind: ErrorKind, why: string): CliError {
+  return new CliError(kind, { what: "the one-off task is being stopped", why, remedy: checkFirst });
+}
+
 function failed(why: string): CliError {
   const remedy = "fix the problem and try again";
   return new CliError("not-converged", { what: "the one-off task failed", why, remedy });
@@ -165,7 +184,7 @@ function failed(why: string): CliError {
 function stopped(): CliError {
   return new CliError("not-converged", {
     what: "the swarm stopped the one-off task",
-    why: "its node was drained or lost, its service was removed, or its lease expired",
-    remedy: "check what the command has done before you run it again",
+    why: "its node was drained or lost, its service was removed or restored, or its lease expired",
+    remedy: checkFirst,
   });
 }

@@ -12,7 +12,7 @@ import { checkContainerChange, checkServiceSpec, isGlobal, isWanted } from "@swa
 import { serviceMarkers } from "@swarmkit/spec/labels";
 import { listVolumeMounts, slotOfService } from "@swarmkit/spec/local-data";
 import { hasFeature, withTaskPolicies } from "@swarmkit/spec/policies";
-import { leaseRecords } from "@swarmkit/spec/records";
+import { exclusiveOneOff, leaseRecords } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { hostOf } from "../model/engine-support.ts";
@@ -50,7 +50,9 @@ export function runOneOff(
     return refuseFor(owner, "has no container in which a command can run");
   const id = ids();
   const job = toHookSpec(owner, withNameSuffix(owner, `-run-${id}`), findNodeOfData(tx, owner));
-  return create(tx, owner, id, toOneOffSpec(job, owner, wanted, {}), now);
+  const isStopped = newest.spec.replicated?.replicas === 0;
+  const markers = isStopped ? { [serviceMarkers.oneOff]: exclusiveOneOff } : {};
+  return create(tx, owner, id, toOneOffSpec(job, owner, wanted, markers), now);
 }
 
 export function debugTask(

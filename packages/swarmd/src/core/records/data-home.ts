@@ -1,5 +1,5 @@
 // Combines the locations of a task's volumes into the one node on which it belongs.
-import type { Node, Service } from "@swarmkit/proto/types";
+import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isTerminal } from "@swarmkit/spec";
 import {
   formatDoubt,
@@ -128,10 +128,14 @@ function isGone(node: Node | undefined): boolean {
   return node === undefined || node.status.state === "DOWN" || node.spec.availability === "DRAIN";
 }
 
-/** Whether a removed service still has a task on the node that may be writing to the user's data. */
-export function hasEarlierWriter(view: ReadView, user: VolumeUser, nodeId: string): boolean {
+/** Returns the tasks of removed services on the node that may be writing to the user's data. */
+export function listEarlierWriters(
+  view: ReadView,
+  user: VolumeUser,
+  nodeId: string,
+): readonly Task[] {
   const names = listVolumeMounts(user).map(({ name }) => name);
-  return view.find("task", { by: "node", nodeId }).some((task) => {
+  return view.find("task", { by: "node", nodeId }).filter((task) => {
     const { serviceAnnotations, serviceId, slot, status } = task;
     if (isTerminal(status.state) || view.get("service", serviceId) !== undefined) return false;
     const isNamesake =

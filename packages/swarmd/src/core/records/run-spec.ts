@@ -134,12 +134,17 @@ function toRetries(policy: RestartPolicy | undefined): RestartPolicy {
 
 /** A templated volume name must mean the owner's volume, not a new one for each run. */
 function expandInMounts(container: ContainerSpec, field: string, value: string): ContainerSpec {
-  const expand = (action: string, name: string): string => (name === field ? value : action);
   const mounts = container.mounts.map((mount) => ({
     ...mount,
-    source: mount.source.replace(/\{\{\s*\.([\w.]+)\s*\}\}/g, expand),
+    source: expandField(mount.source, field, value),
   }));
   return { ...container, mounts };
+}
+
+export function expandField(template: string, field: string, value: string): string {
+  return template.replace(/\{\{\s*\.([\w.]+)\s*\}\}/g, (action, name) =>
+    name === field ? value : action,
+  );
 }
 
 export function constrain(task: TaskSpec, constraint: string): TaskSpec {

@@ -3,7 +3,7 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
-import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
+import { readLabel, serviceMarkers, taskMarkers } from "@swarmkit/spec/labels";
 import {
   formatAwaitedNode,
   isMoveOver,
@@ -19,8 +19,10 @@ import {
   type VolumeMount,
 } from "@swarmkit/spec/local-data";
 import { hasFeature, moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
+import { exclusiveOneOff, writerObstacles } from "@swarmkit/spec/records";
+import { ownerIdOf } from "@swarmkit/spec/releases";
 import { hostOf } from "../model/engine-support.ts";
-import { type DataHome, findDataHome, hasEarlierWriter } from "../records/data-home.ts";
+import { type DataHome, findDataHome, listEarlierWriters } from "../records/data-home.ts";
 import { findServiceOf } from "../records/in-force.ts";
 import { listRecords } from "../records/records.ts";
 import { findDataNode, isSticky } from "../records/slot-data.ts";
@@ -122,9 +124,20 @@ function findSilentNode(task: Task, service: Service, view: ReadView): Node | un
     .find((node) => isReconnecting(node) && hasFeature(node, "volume-markers"));
 }
 
+/** Whether `oneOff` began while its service was scaled to 0, and so must not run beside `replica`. */
+function excludes({ serviceAnnotations: annotations }: Task, replica: Task): boolean {
+  const isExclusive = readLabel(annotations.labels, serviceMarkers.oneOff) === exclusiveOneOff;
+  return isExclusive && ownerIdOf({ annotations }) === replica.serviceId;
+}
+
 /** Returns why the task must not use the data on the node yet. */
 function describeOtherUser(task: Task, nodeId: string, view: ReadView): string | undefined {
-  if (hasEarlierWriter(view, task, nodeId)) return "a task of a removed service is still stopping";
+  if (listEarlierWriters(view, task, nodeId).length > 0) return writerObstacles.removed;
+  for (const other of view.find("task", { by: "node", nodeId })) {
+    if (isTerminal(other.status.state)) continue;
+    if (excludes(other, task)) return writerObstacles.oneOff;
+    if (excludes(task, other)) return writerObstacles.replica;
+  }
   const names = listVolumeMounts(task).map(({ name }) => name);
   if (names.length === 0) return undefined;
   const own = slotKey(task.serviceAnnotations.name, task.slot);

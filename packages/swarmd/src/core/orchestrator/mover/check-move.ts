@@ -21,8 +21,9 @@ import {
   readPolicy,
   supportsStateful,
 } from "@swarmkit/spec/policies";
+import { isOneOff } from "@swarmkit/spec/records";
 import { hostOf } from "../../model/engine-support.ts";
-import { hasEarlierWriter } from "../../records/data-home.ts";
+import { listEarlierWriters } from "../../records/data-home.ts";
 import { findMoveGroup, hasOtherData } from "../../records/move-group.ts";
 import { listCopies } from "../../records/volume-copies.ts";
 import { findMount } from "../../records/volume-locator.ts";
@@ -141,7 +142,9 @@ function checkSource(
   const source = view.get("node", move.sourceId);
   if (source === undefined) return `the node with its volumes was removed; ${noCopyAdvice}`;
   if (isNodeLost(source)) return `${hostOf(source)} has its volumes and is down; ${noCopyAdvice}`;
-  if (hasEarlierWriter(view, slotOfService(service, move.slot), source.id))
+  const writers = listEarlierWriters(view, slotOfService(service, move.slot), source.id);
+  // The move waits for a one-off task as for any job, even once its client has removed it.
+  if (writers.some(({ serviceAnnotations: annotations }) => !isOneOff({ annotations })))
     return "a task of a removed service is still stopping on its volumes";
   return checkAgent(source);
 }
