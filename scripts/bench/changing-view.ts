@@ -62,6 +62,7 @@ export function startChangingView(): ChangingView {
     plan: unused,
     apply: unused,
     followLogs: unused,
+    searchLogs: unused,
     openConsole: unused,
   };
   return { session, countUpdates: () => updates, stop: () => clearInterval(timer) };
