@@ -1,7 +1,9 @@
 // Tests log rotation, the archive and the search with real engines. The engine of `two` has its own log options.
+import { spawn } from "node:child_process";
 import { readdirSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { createInterface } from "node:readline";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { run } from "../../scripts/lib/base/run.ts";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
@@ -10,6 +12,7 @@ import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 const title = "log search";
 const isPossible = hasGoEngine(title) && hasNetworkLabFor(title);
 const stay = "trap 'exit 0' TERM; sleep 100000 & wait";
+const swarmctl = "packages/swarmctl/dist/swarmctl.cjs";
 const shop = "com.docker.stack.namespace=shop";
 
 let hosts: ContainerHosts;
@@ -124,7 +127,7 @@ describe.runIf(isPossible)(title, () => {
         "env",
         credential,
         process.execPath,
-        "packages/swarmctl/dist/swarmctl.cjs",
+        swarmctl,
         ...line.split(" "),
       );
     };
@@ -134,7 +137,7 @@ describe.runIf(isPossible)(title, () => {
   });
 });
 
-describe.runIf(isPossible)(`${title} with limits and faults`, () => {
+describe.runIf(isPossible)(`${title} with rotation`, () => {
   test("rotates by the swarm's setting, unless the service or the engine has its own", async () => {
     await ctl("cluster update --log-max-size 5m --log-archive-size 2m");
     await create("plain --mode global", stay);
@@ -146,6 +149,37 @@ describe.runIf(isPossible)(`${title} with limits and faults`, () => {
     expect(await hosts.engine("one").docker("ps", "-a")).not.toContain("probe");
   });
 
+  test("--follow repeats no line across rotations, and a log that is turned off is an error", async () => {
+    const bursts =
+      "until [ -e /go ]; do echo; sleep 0.1; done; for n in $(seq 0 49); do seq $((n*1000+1)) $((n*1000+1000)); sleep 0.2; done";
+    await create(`bursts ${on("one")}`, `${bursts}; ${stay}`);
+    const words = [
+      "--socket",
+      hosts.local.nodes[0].controlSocket,
+      "service",
+      "logs",
+      "--raw",
+      "-f",
+      "bursts",
+    ];
+    const child = spawn(process.execPath, [swarmctl, ...words]);
+    onTestFinished(() => void child.kill());
+    const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
+    await lines.next();
+    await hosts.exec("bursts", "touch", "/go");
+    let count = 0;
+    for await (const line of lines)
+      if (line !== "" && (Number(line) !== ++count || count === 50_000)) break;
+    expect(count).toBe(50_000);
+    await create("silent --log-driver none", stay);
+    expect(await tryCtl("service logs silent --since 1h")).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("does not support reading"),
+    });
+  });
+});
+
+describe.runIf(isPossible)(`${title} with faults`, () => {
   test("a task that logs without pause stays within both limits, and is searched without gaps", async () => {
     const before = await ctl("service logs shop_web --grep line");
     await create(`flood --init ${on("one")}`, "base64 /dev/urandom | awk '{ print NR, $0 }'");
@@ -165,7 +199,7 @@ describe.runIf(isPossible)(`${title} with limits and faults`, () => {
     expect((await tryCtl("service logs flood --grep 000")).stderr).toMatch(
       /^Note: node one has not kept some logs of flood/,
     );
-    expect(sorted(await ctl("service logs shop_web --grep line"))).toEqual(sorted(before));
+    expect(await ctl("service logs shop_web --grep line")).toBe(before);
   });
 
   test("filters a Docker node's logs on the leader, and names the node that does not answer", async () => {

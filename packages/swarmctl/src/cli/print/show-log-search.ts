@@ -28,28 +28,27 @@ export interface LogSearch {
   readonly what: string;
   readonly flags: FlagValues<LogFlags>;
   readonly select: () => Promise<readonly Selection[]>;
+  /** Search even if no flag asks for it, because there is no current task. */
+  readonly isRemoved?: boolean;
+  /** The service whose own tasks are left out, so that only its runs remain. */
+  readonly skippedName?: string | undefined;
 }
 
 /** Returns false if the flags ask only for the logs of current tasks, which the caller then shows. */
 export async function showLogSearch(context: CommandContext, search: LogSearch): Promise<boolean> {
-  const { flags, select } = search;
+  const { flags, isRemoved = false } = search;
   checkFlags(flags);
-  const isRange = flags.since !== undefined && flags.follow !== true && !flags.tail;
-  if (!isRange && !needsSearch(flags)) return false;
-  const gaps: LogGap[] = [];
-  const unknown: CliError[] = [];
+  const isRange = flags.since !== undefined && !flags.tail;
+  if (flags.follow === true || !(isRange || isRemoved || needsSearch(flags))) return false;
   try {
-    for (const { notFound, selector } of await select()) {
-      const hasLogs = await printMatches(context, selector, flags, gaps);
-      if (!hasLogs && notFound !== undefined) unknown.push(notFound);
-    }
+    const { gaps, notFound } = await printMatches(context, search);
+    reportGaps(context, search, gaps);
+    if (notFound !== undefined) throw notFound;
+    return true;
   } catch (error) {
     if (error instanceof SearchUnsupportedError && !needsSearch(flags)) return false;
     throw silenceInterrupt(error);
   }
-  reportGaps(context, search, gaps);
-  if (unknown.length > 0) throw unknown[0];
-  return true;
 }
 
 /** Whether the flags cannot be served without a search. `--since` alone also works with managers that have none. */
@@ -90,38 +89,33 @@ function checkFlags(flags: FlagValues<LogFlags>): void {
   }
 }
 
-/** Adds to `gaps`. Returns whether any log was selected, even if no line matched. */
+/** Stops at the first name that has neither an object nor a log. */
 async function printMatches(
   context: CommandContext,
-  selector: Selector,
-  flags: FlagValues<LogFlags>,
-  gaps: LogGap[],
-): Promise<boolean> {
+  { flags, select, skippedName }: LogSearch,
+): Promise<{ readonly gaps: readonly LogGap[]; readonly notFound?: CliError }> {
   const { grep: text = "", ignoreCase = false, tail = 0 } = flags;
   const [since, until] = [flags.since, flags.until].map(
     (time) => time && toTimestamp(time, context.nowMs),
   );
+  const filter = { since, until, text, ignoreCase, tail };
   const labels = new LogLabels(context, flags);
   if (flags.raw !== true) await labels.load([]);
   const print = createLogPrinter(context, flags, labels);
-  let hasLogs = false;
-  for await (const result of searchLogs(context, {
-    ...selector,
-    since,
-    until,
-    text,
-    ignoreCase,
-    tail,
-  })) {
-    if ("gap" in result) {
-      gaps.push(result.gap);
-      continue;
+  const gaps: LogGap[] = [];
+  for (const { notFound, selector } of await select()) {
+    let hasLogs = false;
+    for await (const result of searchLogs(context, { ...selector, ...filter })) {
+      hasLogs ||= "source" in result;
+      if ("gap" in result) gaps.push(result.gap);
+      else if (result.messages.length > 0 && result.source.serviceName !== skippedName) {
+        labels.addSource(result.source);
+        await print(result.messages);
+      }
     }
-    hasLogs = true;
-    if (result.messages.length > 0) labels.addSource(result.source);
-    await print(result.messages);
+    if (!hasLogs && notFound !== undefined) return { gaps, notFound };
   }
-  return hasLogs;
+  return { gaps };
 }
 
 function reportGaps(

@@ -1,6 +1,9 @@
+import { isJob } from "@swarmkit/spec";
+import { CliError } from "../../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { type LogFlags, logFlags } from "../../cli/flags/log-flags.ts";
 import {
+  keepNotFound,
   type LogSearch,
   needsSearch,
   selectServices,
@@ -15,14 +18,17 @@ export const jobLogs: AnyCommand = defineCommand<LogFlags>({
   argument: { name: "job", completes: "service" },
   flags: logFlags,
   async run(context, { names: [wanted], flags }) {
+    const service = await findService(context, wanted).catch(keepNotFound);
+    const hasReplicas = !(service instanceof CliError || isJob(service.spec));
     const search: LogSearch = {
+      skippedName: hasReplicas ? service.spec.annotations.name : undefined,
       what: wanted,
       flags,
       select: () => selectServices(context, [wanted]),
     };
     // --since alone keeps to the latest run.
     if ((needsSearch(flags) || flags.ignoreCase) && (await showLogSearch(context, search))) return;
-    const service = await findService(context, wanted);
+    if (service instanceof CliError) throw service;
     const serviceIds = [
       isPlainJob(service) ? service.id : (await findLatestRun(context, service)).serviceId,
     ];

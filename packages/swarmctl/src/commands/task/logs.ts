@@ -3,6 +3,7 @@ import { type AnyCommand, defineCommand } from "../../cli/command/define-command
 import { type LogFlags, logFlags } from "../../cli/flags/log-flags.ts";
 import { keepNotFound, type LogSearch, showLogSearch } from "../../cli/print/show-log-search.ts";
 import { showLogs } from "../../cli/print/show-logs.ts";
+import { shownIdCharacters } from "../../format/table.ts";
 import { findTask } from "../../operations/find-object.ts";
 
 export const taskLogs: AnyCommand = defineCommand<LogFlags>({
@@ -11,13 +12,16 @@ export const taskLogs: AnyCommand = defineCommand<LogFlags>({
   flags: logFlags,
   async run(context, { names: [name], flags }) {
     const task = await findTask(context, name).catch(keepNotFound);
+    const isRemoved = task instanceof CliError;
+    // A shorter prefix could match several removed tasks.
+    if (isRemoved && name.length < shownIdCharacters) throw task;
     const select: LogSearch["select"] = async () => [
-      task instanceof CliError
+      isRemoved
         ? { selector: { taskIds: [name] }, notFound: task }
         : { selector: { taskIds: [task.id] } },
     ];
-    if (await showLogSearch(context, { what: name, flags, select })) return;
-    if (task instanceof CliError) throw task;
+    if (await showLogSearch(context, { what: name, flags, select, isRemoved })) return;
+    if (isRemoved) throw task;
     const selector = { serviceIds: [], nodeIds: [], taskIds: [task.id] };
     await showLogs(context, { what: name, selector, tasks: [task], flags });
   },

@@ -11,7 +11,13 @@ import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { compareTimestamps } from "../lib/time.ts";
 import { listRuns } from "../records/runs.ts";
 import type { ReadView } from "../store/types.ts";
-import { isSearchable, isSelected, logSearchFeature, toLogSource } from "./sources.ts";
+import {
+  compareSources,
+  isSearchable,
+  isSelected,
+  logSearchFeature,
+  toLogSource,
+} from "./sources.ts";
 
 const textLengthMax = 256;
 const selectorsMax = 2000;
@@ -98,7 +104,7 @@ function listTasks(request: SearchLogsRequest, view: ReadView): readonly Task[] 
   return [...new Set([...tasks, ...request.taskIds.flatMap((id) => view.get("task", id) ?? [])])]
     .map((task) => ({ task, source: toLogSource(task) }))
     .filter(({ source, task }) => isSearchable(task) && isSelected(source, request))
-    .sort((left, right) => left.source.createdAtMs - right.source.createdAtMs)
+    .sort((left, right) => compareSources(left.source, right.source))
     .map(({ task }) => task);
 }
 

@@ -1,4 +1,5 @@
 // Decides which archived logs a node deletes to stay within its budget.
+import type { LogLimits } from "@swarmkit/proto/types";
 import type { Millis } from "../lib/time.ts";
 
 /** Bounds the archive's catalog in memory, and its inodes. */
@@ -51,4 +52,49 @@ function evict<Segment extends RetainedSegment>(
     evicted.push(segment);
   }
   return evicted;
+}
+
+/** Earlier limits that still protect the archived logs. */
+export interface Grace extends Pick<LogLimits, "archiveBytesMax" | "retentionMs"> {
+  readonly untilMs: Millis;
+}
+
+export interface Retention {
+  readonly limits: LogLimits;
+  readonly grace?: Grace | undefined;
+}
+
+/** The time that an operator has to notice that a restored snapshot has lowered the limits. */
+const graceMs: Millis = 3 * 24 * 60 * 60_000;
+
+/**
+ * A change during a session is an operator's, and applies at once. One that the node finds when it connects may come from
+ * a restored snapshot, so it deletes nothing yet.
+ */
+export function changeLimits(
+  old: Retention,
+  limits: LogLimits,
+  isNewSession: boolean,
+  now: Millis,
+): Retention {
+  if (isNewSession)
+    return { limits, grace: { ...limitsInForce(old, now), untilMs: now + graceMs } };
+  const { grace } = old;
+  if (grace === undefined) return { limits };
+  const keep = (key: "archiveBytesMax" | "retentionMs"): number =>
+    limits[key] === old.limits[key] ? grace[key] : 0;
+  return {
+    limits,
+    grace: { ...grace, archiveBytesMax: keep("archiveBytesMax"), retentionMs: keep("retentionMs") },
+  };
+}
+
+/** Returns the limits by which logs are deleted, and when they change next. */
+export function limitsInForce({ grace, limits }: Retention, now: Millis): Grace {
+  const active = grace !== undefined && now < grace.untilMs ? grace : undefined;
+  return {
+    archiveBytesMax: Math.max(limits.archiveBytesMax, active?.archiveBytesMax ?? 0),
+    retentionMs: Math.max(limits.retentionMs, active?.retentionMs ?? 0),
+    untilMs: active?.untilMs ?? Infinity,
+  };
 }

@@ -1,7 +1,9 @@
 // Describes whose a log is, and decides whether a search selects it. Nodes and the leader apply the same rule.
+
 import type { LogSource, SearchLogsRequest, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
 import { readLabel } from "@swarmkit/spec/labels";
+import { isOneOff } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackLabel } from "@swarmkit/spec/stack";
 import { fromTimestamp } from "../lib/time.ts";
@@ -41,7 +43,9 @@ export function hasOutput({ status }: Task): boolean {
 
 /** One-off tasks turn logging off, and must not make every search of their service incomplete. */
 export function isSearchable(task: Task): boolean {
-  return task.serviceId !== "" && hasOutput(task) && task.logDriver?.name !== "none";
+  return (
+    task.serviceId !== "" && hasOutput(task) && !isOneOff({ annotations: task.serviceAnnotations })
+  );
 }
 
 export function isSelected(source: LogSource, request: SearchLogsRequest): boolean {
@@ -57,6 +61,15 @@ export function isSelected(source: LogSource, request: SearchLogsRequest): boole
 /** The name of the service, or for a run the name of its owner, which may be truncated. */
 export function ownerNameOf({ serviceName }: LogSource): string {
   return serviceName.replace(runSuffix, "");
+}
+
+/** Oldest first, in an order that is the same for every search. */
+export function compareSources(left: LogSource, right: LogSource): number {
+  return (
+    left.createdAtMs - right.createdAtMs ||
+    left.slot - right.slot ||
+    (left.taskId < right.taskId ? -1 : 1)
+  );
 }
 
 export function describeSource({ serviceName, slot, taskId }: LogSource): string {

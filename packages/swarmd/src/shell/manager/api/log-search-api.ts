@@ -1,4 +1,5 @@
 // The leader's side of a log search: asks the nodes, and merges their responses. See docs/inside/logs.md.
+
 import { Readable } from "node:stream";
 import { setImmediate } from "node:timers/promises";
 import { getCodec } from "@swarmkit/proto";
@@ -16,7 +17,7 @@ import {
   toFailure,
   toGap,
 } from "../../../core/log-search/plan-search.ts";
-import { logSearchPath, toLogSource } from "../../../core/log-search/sources.ts";
+import { compareSources, logSearchPath, toLogSource } from "../../../core/log-search/sources.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
@@ -25,11 +26,14 @@ import { toRecords } from "../../log-search/records.ts";
 import { gapResponse, searchLog } from "../../log-search/search-log.ts";
 import type { CallNode } from "../local-data/node-volumes.ts";
 import type { StoreClient } from "../store/store-client.ts";
+import type { Call } from "./call.ts";
 import type { LogApi } from "./log-api.ts";
 
 /** Together, these leave half of the leader's exchanges for other uses. */
 const searchesMax = 16;
 const nodesAtOnceMax = 32;
+/** A search lasts until its client has read it, so one user must not hold all of them. */
+const searchesPerUserMax = 4;
 
 export interface LogSearchApiOptions {
   readonly store: Pick<StoreClient, "view">;
@@ -48,30 +52,41 @@ type Responses = AsyncGenerator<SearchLogsResponse, void, undefined>;
 
 export class LogSearchApi {
   readonly #options: LogSearchApiOptions;
-  #searchCount = 0;
+  /** The user of each search in progress, if it has one. */
+  readonly #searches = new Map<AbortController, string | undefined>();
 
   constructor(options: LogSearchApiOptions) {
     this.#options = options;
   }
 
-  async *search(request: SearchLogsRequest, canceled: AbortSignal): Responses {
+  async *search(
+    request: SearchLogsRequest,
+    { caller: { principal }, signal: canceled }: Call,
+  ): Responses {
     const nodes = unwrap(planSearch(request, this.#options.store.view()));
-    if (this.#searchCount >= searchesMax) {
-      const message = `${searchesMax} log searches are in progress: try again when one has finished`;
-      throw new RefusalError("resource-exhausted", message);
-    }
     const finished = new AbortController();
     const signal = AbortSignal.any([canceled, finished.signal]);
-    this.#searchCount += 1;
+    this.#admit(finished, principal.kind === "user" ? principal.name : undefined);
     try {
       for (let first = 0; first < nodes.length && !signal.aborted; first += nodesAtOnceMax) {
         const group = nodes.slice(first, first + nodesAtOnceMax);
         yield* mergeByAge(group.map((node) => this.#searchNode({ node, request, signal })));
       }
     } finally {
-      this.#searchCount -= 1;
+      this.#searches.delete(finished);
       finished.abort();
     }
+  }
+
+  #admit(search: AbortController, user: string | undefined): void {
+    const refuse = (holder: string, count: number): never => {
+      const message = `${holder} has ${count} log searches that are running or waiting for their reader`;
+      throw new RefusalError("resource-exhausted", message);
+    };
+    const own = [...this.#searches.values()].filter((other) => other === user).length;
+    if (user !== undefined && own >= searchesPerUserMax) refuse(`user ${user}`, own);
+    if (this.#searches.size >= searchesMax) refuse("the swarm", searchesMax);
+    this.#searches.set(search, user);
   }
 
   /** Reports a failure as a gap. */
@@ -145,12 +160,11 @@ async function* mergeByAge(streams: readonly Responses[]): Responses {
     if (next.done) heads.delete(stream);
     else heads.set(stream, next.value);
   };
-  const ageOf = ({ source }: SearchLogsResponse): number => source?.createdAtMs ?? 0;
   try {
     await Promise.all(streams.map(advance));
     while (heads.size > 0) {
       const [stream, response] = [...heads].reduce((oldest, head) =>
-        ageOf(head[1]) < ageOf(oldest[1]) ? head : oldest,
+        compareResponses(head[1], oldest[1]) < 0 ? head : oldest,
       );
       yield response;
       // Buffered responses would otherwise keep Raft waiting.
@@ -160,4 +174,13 @@ async function* mergeByAge(streams: readonly Responses[]): Responses {
   } finally {
     await Promise.all(streams.map((stream) => stream.return()));
   }
+}
+
+/** Gaps come first. */
+function compareResponses(
+  { source: left }: SearchLogsResponse,
+  { source: right }: SearchLogsResponse,
+): number {
+  if (left === undefined) return -1;
+  return right === undefined ? 1 : compareSources(left, right);
 }

@@ -301,8 +301,8 @@ export const rpcTable: RpcTable = {
   SubscribeLogs: onLeader("read", "log", ({ logs }, request, { signal }) =>
     logs.subscribe(request, signal),
   ),
-  SearchLogs: onLeader("read", "log", ({ logSearch }, request, { signal }) =>
-    logSearch.search(request, signal),
+  SearchLogs: onLeader("read", "log", ({ logSearch }, request, call) =>
+    logSearch.search(request, call),
   ),
   GetUsage: onLeader("read", "usage", ({ usage }, request) => usage.get(request)),
   // The manager that knows the client logs the request, and then calls RequestExchange.

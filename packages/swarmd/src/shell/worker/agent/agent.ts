@@ -82,6 +82,7 @@ export class Agent {
   /** The reason for the last session failure since the node registered. */
   #lastFailure = "";
   #hostname = "";
+  #observedSessionId = "";
 
   constructor(options: AgentOptions) {
     const { executor, describe, log, connect, prng, clock } = options;
@@ -268,7 +269,9 @@ export class Agent {
 
   #observe(message: SessionMessage): void {
     const limits = findLogLimits(message);
-    if (limits !== undefined) this.#options.logArchive?.configure(limits);
+    const isNewSession = message.sessionId !== this.#observedSessionId;
+    this.#observedSessionId = message.sessionId;
+    if (limits !== undefined) this.#options.logArchive?.configure(limits, isNewSession);
     for (const service of this.#services) service.observe?.(this.#connections.connection, message);
   }
 

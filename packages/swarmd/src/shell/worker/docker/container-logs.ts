@@ -16,6 +16,7 @@ import type { Engine, LogQuery } from "./engine.ts";
 import type { ContainerWatch, EngineEvents } from "./engine-events.ts";
 import { readLogFiles } from "./log-files.ts";
 import { FrameLogParser, type LogParser, TerminalLogParser } from "./log-parser.ts";
+import { exactFollowApi, ReplayFilter } from "./replay-filter.ts";
 
 export interface ContainerLogsOptions {
   readonly engine: Engine;
@@ -78,8 +79,17 @@ class ContainerLogs {
   async *read(signal: AbortSignal): AsyncGenerator<readonly OutputPiece[], void, undefined> {
     const info = await this.#inspect();
     const parser: LogParser = info.Config.Tty ? new TerminalLogParser() : new FrameLogParser();
+    const mayRotate =
+      this.#wanted.isFollowed && "max-size" in (info.HostConfig.LogConfig?.Config ?? {});
+    const replays =
+      mayRotate && !(await this.#engine.hasApi(exactFollowApi)) ? new ReplayFilter() : undefined;
     const stream = await this.#engine.containerLogs(info.Id, this.#query, signal);
-    for await (const chunk of stream) yield* this.#note(parser.push(chunk as Buffer));
+    for await (const chunk of stream) {
+      const pieces = parser.push(chunk as Buffer);
+      yield* this.#note(
+        replays ? pieces.filter((piece) => replays.isNew(piece, Date.now())) : pieces,
+      );
+    }
     yield* this.#note(parser.finish());
   }
 

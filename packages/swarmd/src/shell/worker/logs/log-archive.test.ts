@@ -190,3 +190,15 @@ test("a segment of version 1 opens", async () => {
   await restart();
   expect(await search(web)).toEqual(["hello"]);
 });
+
+test("lower limits in a new session, as after a restore, delete nothing for three days", async () => {
+  await save(taskOf("web", "t1"), flood);
+  clock.advance(dayMs);
+  archive.configure({ ...archive.limits, archiveBytesMax: 2 ** 20, retentionMs: 60_000 }, true);
+  await restart();
+  clock.advance(2 * dayMs);
+  archive.configure({ ...archive.limits, retentionMs: 30 * dayMs });
+  expect(await search(web)).toEqual(flood);
+  clock.advance(dayMs);
+  expect(await search(web)).toEqual([expect.stringContaining("archive was full")]);
+});

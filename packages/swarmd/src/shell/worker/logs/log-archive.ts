@@ -6,7 +6,12 @@ import type { LogLimits, LogSource } from "@swarmkit/proto/types";
 import { readLogLimits } from "@swarmkit/spec/log-limits";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import { chooseEvicted } from "../../../core/log-search/retention.ts";
+import {
+  changeLimits,
+  chooseEvicted,
+  limitsInForce,
+  type Retention,
+} from "../../../core/log-search/retention.ts";
 import { ownerNameOf } from "../../../core/log-search/sources.ts";
 import { atomicWrite } from "../../base/atomic-file.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
@@ -46,8 +51,7 @@ export interface Loss {
 }
 
 /** The limits are stored, so that a restart without a leader does not delete logs under the defaults. */
-interface State {
-  readonly limits: LogLimits;
+interface State extends Retention {
   readonly losses: readonly Loss[];
 }
 
@@ -98,10 +102,13 @@ export class LogArchive implements LogKeeper {
     return this.#state.losses;
   }
 
-  configure({ archiveBytesMax, retentionMs, taskBytesMax }: LogLimits): void {
+  configure({ archiveBytesMax, retentionMs, taskBytesMax }: LogLimits, isNewSession = false): void {
     const limits = { archiveBytesMax, retentionMs, taskBytesMax };
     if (isEqual(limits, this.limits)) return;
-    this.#state = { ...this.#state, limits };
+    this.#state = {
+      losses: this.losses,
+      ...changeLimits(this.#state, limits, isNewSession, this.#options.wallNow()),
+    };
     void this.#maintain();
   }
 
@@ -183,7 +190,8 @@ export class LogArchive implements LogKeeper {
   }
 
   async #evict(diskBytesMax: number): Promise<void> {
-    const bytesMax = Math.min(diskBytesMax, this.limits.archiveBytesMax);
+    const { archiveBytesMax } = limitsInForce(this.#state, this.#options.wallNow());
+    const bytesMax = Math.min(diskBytesMax, archiveBytesMax);
     const why = bytesMax === diskBytesMax ? "its disk was nearly full" : "its log archive was full";
     for (const segment of chooseEvicted([...this.#segments.values()], bytesMax)) {
       this.#recordLoss({ source: segment.source, savedAtMs: segment.savedAtMs, why });
@@ -220,7 +228,10 @@ export class LogArchive implements LogKeeper {
 
   async #expire(): Promise<void> {
     const { clock, wallNow } = this.#options;
-    const cutoffMs = wallNow() - this.limits.retentionMs;
+    // A new node has nothing to protect.
+    if (this.#segments.size === 0) this.#state = { limits: this.limits, losses: this.losses };
+    const { retentionMs, untilMs } = limitsInForce(this.#state, wallNow());
+    const cutoffMs = wallNow() - retentionMs;
     const losses = this.losses.filter(({ savedAtMs }) => savedAtMs > cutoffMs);
     this.#state = { ...this.#state, losses };
     let oldestMs = Infinity;
@@ -230,7 +241,7 @@ export class LogArchive implements LogKeeper {
     }
     this.#cancelTimer?.();
     if (oldestMs === Infinity) return;
-    const atMs = clock.now() + oldestMs - cutoffMs;
+    const atMs = clock.now() + Math.min(oldestMs + retentionMs, untilMs) - wallNow();
     this.#cancelTimer = clock.setTimer(atMs, () => void this.#maintain());
   }
 

@@ -5,6 +5,7 @@ import { getCodec } from "@swarmkit/proto";
 import type { LogSource, SearchLogsRequest, SearchLogsResponse, Task } from "@swarmkit/proto/types";
 import { fromTimestamp, type Millis } from "../../../core/lib/time.ts";
 import {
+  compareSources,
   isSearchable,
   isSelected,
   logSearchPath,
@@ -89,11 +90,12 @@ async function* searchNode(search: Search): AsyncIterable<SearchLogsResponse> {
       const records = readSegments(segments.filter(({ savedAtMs }) => savedAtMs >= sinceMs));
       return segments.slice(0, 1).map(({ source }) => ({ source, records }));
     }),
-  ].sort((left, right) => left.source.createdAtMs - right.source.createdAtMs);
+  ].sort((left, right) => compareSources(left.source, right.source));
   for (const { records, source } of logs) yield* searchLog(source, records, request, isRemoved);
   for (const { savedAtMs, source, why } of archive.losses) {
     if (savedAtMs < sinceMs || !isWanted(source)) continue;
     const what = `some logs of ${ownerNameOf(source)} from before ${formatSeconds(savedAtMs / 1000)}Z`;
+    yield { source, messages: [] };
     yield gapResponse("NOT_RETAINED", `has not kept ${what}: ${why}`);
   }
   if (archive.unreadablePath !== undefined)
