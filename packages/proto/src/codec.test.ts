@@ -260,9 +260,10 @@ test("a known field with the wrong wire type is rejected, as in Go", () => {
   expect(() => task.decode(fromHex("0801"))).toThrow("cannot decode Task.id");
 });
 
-test.each(["EngineAnswer", "EngineRequest"] as const)("the data of an %s is not copied", (name) => {
+test.each(["EngineAnswer", "EngineRequest"] as const)("only decodeShared aliases an %s", (name) => {
   const input = getCodec(name).encode({ data: fromHex("0102") });
-  const { data } = getCodec(name).decode(input);
+  const { data } = getCodec(name).decodeShared(input);
+  expect(getCodec(name).decode(input).data?.buffer).not.toBe(input.buffer);
   expect(data).toEqual(fromHex("0102"));
   expect(data?.buffer).toBe(input.buffer);
 });

@@ -1,5 +1,5 @@
 import type { DeepPartial, MessageName, MessageTypes } from "../gen/types.ts";
-import { compileDecoder, type Decode } from "./compile-decoder.ts";
+import { compileDecoder, type Decode, relayedFields } from "./compile-decoder.ts";
 import { compileEncoder, type Encode } from "./compile-encoder.ts";
 import { DecodeError } from "./errors.ts";
 import { createMessage, type PlainMessage } from "./message-defaults.ts";
@@ -19,10 +19,12 @@ export interface Codec<T> {
   /** Like `encode`, for a caller that copies the result at once: the next encoding by any codec overwrites it. */
   encodeTransient(value: T): Uint8Array;
   /**
-   * Throws a DecodeError if the input is malformed. The result does not alias `bytes`, except for the `data` of
-   * `EngineRequest` and `EngineAnswer`. Treat it as read-only: default values and common submessages are frozen and shared.
+   * Throws a DecodeError if the input is malformed. The result does not alias `bytes`. Treat it as read-only: default
+   * values and common submessages are frozen and shared.
    */
   decode(bytes: Uint8Array): T;
+  /** Like `decode`, for a caller that never changes `bytes`: the `data` of a relayed message is a view of them. */
+  decodeShared(bytes: Uint8Array): T;
 }
 
 /** The encoder and decoder of a message, each compiled on first use. */
@@ -57,12 +59,14 @@ export function getCodec<Name extends MessageName>(name: Name): Codec<MessageTyp
 
 function createCodec(name: string): Codec<unknown> {
   const compiled = getCompiled(name);
+  const isRelayed = relayedFields.has(`${name}.data`);
   return {
     name,
     create: (init) => createMessage(name, (init ?? {}) as PlainMessage),
     encode: (value) => copyOut(encodeWith(compiled, value as PlainMessage)),
     encodeTransient: (value) => encodeWith(compiled, value as PlainMessage),
-    decode: (bytes) => decodeWith(name, compiled, bytes),
+    decode: (bytes) => decodeWith(name, compiled, isRelayed ? new Uint8Array(bytes) : bytes),
+    decodeShared: (bytes) => decodeWith(name, compiled, bytes),
   };
 }
 

@@ -23,7 +23,10 @@ export type Decode = (reader: read.Reader, earlier: PlainMessage | undefined) =>
 export type DecoderOf = (name: string) => { readonly decode: Decode };
 
 /** Bulk data that fills its message and is only passed on, so a copy would free no memory. */
-const relayedFields: ReadonlySet<string> = new Set(["EngineAnswer.data", "EngineRequest.data"]);
+export const relayedFields: ReadonlySet<string> = new Set([
+  "EngineAnswer.data",
+  "EngineRequest.data",
+]);
 
 /** Compiles the decoder of a message. */
 export function compileDecoder(layout: MessageLayout, decoderOf: DecoderOf): Decode {

@@ -58,7 +58,7 @@ export function createGrpcClient(options: ClientOptions): ControlClient {
     const more = following && encodeAll(codec, following);
     const sent = { path, message, userAgent, socketPath, ...limits, ...(more && { more }) };
     for await (const reply of callStream(await open(), sent)) {
-      yield getCodec(response).decode(reply);
+      yield getCodec(response).decodeShared(reply);
     }
   }
   const ofPages = { signal, timeoutMs, replyBytesMax };

@@ -112,7 +112,7 @@ export class RpcClient {
     const response = getCodec(method.response);
     const conversation = await openConversation<MessageTypes[Q], MessageTypes[R]>({
       encode: (message) => request.encodeTransient(message),
-      decode: (bytes) => response.decode(bytes),
+      decode: (bytes) => response.decodeShared(bytes),
       open: (listener) =>
         this.#pool.open(method.path, { deadlineMs: Infinity, isStreaming: true, signal }, listener),
     });

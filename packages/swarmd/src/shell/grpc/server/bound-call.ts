@@ -246,7 +246,7 @@ export function decoderOf(method: Method): (bytes: Uint8Array) => unknown {
   const codec = getCodec(method.request);
   return (bytes) => {
     try {
-      return codec.decode(bytes);
+      return codec.decodeShared(bytes);
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
       throw new RpcError("invalid-argument", `malformed request: ${error.message}`);
