@@ -322,3 +322,18 @@ test("a drain does not move a task that has just left for the node of its other 
   );
   expect(places).toEqual(["db.1 h2", "web.1 h2"]);
 });
+
+test.each([
+  ["its node was removed", ["service move db.1 h2", "volume choose data --node h2", "leave h2"]],
+  ["a restore", ["save", "service move db.1 h2", "wait 5", "leave h2", "restore", "leave h2"]],
+])(
+  "data that a task lacks after %s is reported on its rejoined host until the user chooses",
+  async (_, steps) => {
+    const plain = [`${create} db --volume data:/d box`, "wait 5"];
+    const { places, world } = await run(plain, steps, "wait 120", "rejoin h2", "wait 30");
+    expect(await world.do("task why db.1")).toContain("in volume data, which is on h2");
+    await world.do(`service move ${places[0]} --no-copy`);
+    await world.do("wait 20");
+    expect(await world.do("task why db.1")).not.toContain("without");
+  },
+);

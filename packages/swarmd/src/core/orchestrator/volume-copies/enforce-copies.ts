@@ -3,6 +3,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { isGlobal, isTerminal, isWanted, meetsConstraints } from "@swarmkit/spec";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import {
+  type CurrentCopy,
   dataLeftOn,
   isHeld,
   isHeldBy,
@@ -20,7 +21,7 @@ import { isNodeInvalid } from "../task-health.ts";
 import { isPlaced } from "../update/task-places.ts";
 import { mustWrite } from "../writes.ts";
 
-/** Rejects the tasks that use another copy, which the orchestrator then replaces, and withdraws settled warnings. */
+/** Rejects the tasks that use another copy, which the orchestrator then replaces, and updates the warnings of the others. */
 export function enforceCopies(
   store: Batch,
   locator: VolumeLocator,
@@ -32,17 +33,16 @@ export function enforceCopies(
   const abandonedOn = copies
     .filter(({ dataId, state }) => state === "discarded" || givenUp.has(dataId))
     .map(({ nodeId }) => nodeId);
-  const mayBeSettled = givenUp.size > 0 || copies.some(({ presence }) => presence === "missing");
-  for (const task of findUsers(locator, name, mayBeSettled ? copies : [])) {
+  const hasConflict =
+    givenUp.size > 0 ||
+    copies.some(({ divergence, presence }) => divergence > 0 || presence === "missing");
+  for (const task of findUsers(locator, name, hasConflict ? copies : [])) {
     if (abandonedOn.includes(task.nodeId) || readsWithoutData(locator, task, name)) {
       const err = `the current copy of volume ${name} is on another node`;
       const rejection = { state: "REJECTED", err, timestamp: toTimestamp(now) } as const;
       const message = "task rejected by volume enforcer";
       update(store, { ...task, status: { ...task.status, ...rejection, message } });
-    } else if (isSettled(store, task)) {
-      const { [taskMarkers.dataLeftOn]: _, ...labels } = task.annotations.labels;
-      update(store, { ...task, annotations: { ...task.annotations, labels } });
-    }
+    } else reviseWarning(store, task);
   }
 }
 
@@ -80,13 +80,31 @@ function readsWithoutData(locator: VolumeLocator, task: Task, name: string): boo
   return generation > 0 && !isPerNode && !isNodeInvalid(node) && meetsConstraints(spec, node);
 }
 
-function isSettled(view: ReadView, task: Task): boolean {
+/** Points the task's warning at the node that has the other data now, or withdraws it if no node has. */
+function reviseWarning(store: Batch, task: Task): void {
   const leftOn = dataLeftOn(task);
-  if (leftOn === undefined || leftOn === task.nodeId) return false;
-  return !listVolumeMounts(task)
+  if (leftOn === undefined) return;
+  const nodeId = findLeftData(store, task, leftOn);
+  if (nodeId === leftOn) return;
+  const { [taskMarkers.dataLeftOn]: _, ...others } = task.annotations.labels;
+  const labels = nodeId === undefined ? others : { ...others, [taskMarkers.dataLeftOn]: nodeId };
+  update(store, { ...task, annotations: { ...task.annotations, labels } });
+}
+
+function findLeftData(view: ReadView, task: Task, leftOn: string): string | undefined {
+  const isOn = (copy: CurrentCopy, nodeId: string): boolean =>
+    copy.record.nodeId === nodeId || isHeldBy(copy, nodeId);
+  const families = listVolumeMounts(task)
     .flatMap(({ name }) => findCurrent(view, listCopies(view, name)))
-    .flatMap(withRivals)
-    .some((current) => current.record.nodeId === leftOn || isHeldBy(current, leftOn));
+    .map(withRivals);
+  const isLocal = leftOn === task.nodeId;
+  if (!isLocal && families.flat().some((copy) => isOn(copy, leftOn))) return leftOn;
+  // A host that has rejoined reports the data under a new node ID.
+  const rival = families
+    .filter((family) => family.some((copy) => isOn(copy, task.nodeId)))
+    .flat()
+    .find((copy) => !isOn(copy, task.nodeId));
+  return rival?.record.nodeId ?? (isLocal ? leftOn : undefined);
 }
 
 function update(store: Batch, task: Task): void {
