@@ -81,7 +81,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
 ];
 
 const earlyExitRemedy =
-  "keep the command in the foreground, and check 'swarmctl task logs TASK'; if it is meant to exit, run 'UPDATE --restart-condition on-failure'";
+  "keep the command in the foreground, and check 'swarmctl task logs TASK'; if it is meant to exit, create the service as a job ('--mode replicated-job')";
 
 /** The status message of a starting task. It stays in place if the start fails. */
 const startingMessage = "starting";
@@ -138,13 +138,13 @@ export function findFailures(
   const [first] = failed;
   const last = failed.at(-1);
   if (first === undefined || last === undefined) return undefined;
-  // A failed task is replaced at once, so a much later task has replaced one that had recovered.
+  // This task then replaces one that has not failed, as in a move.
   const hasTaskBetween = places.some(
     ({ meta }) =>
       toMs(meta.createdAt) > toMs(last.meta.createdAt) &&
       toMs(meta.createdAt) < toMs(task.meta.createdAt),
   );
-  if (hasTaskBetween && toMs(task.meta.createdAt) - endedMs(last) > recoveredMs) return undefined;
+  if (hasTaskBetween) return undefined;
   const isOver = nowMs - endedMs(last) > Math.max(recoveredMs, endedMs(last) - endedMs(first));
   if (task.status.state === "RUNNING" && isOver) return undefined;
   if (backOff === undefined || backOff.crashes === 0) return { count: failed.length, first, last };

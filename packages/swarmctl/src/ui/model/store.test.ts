@@ -47,10 +47,10 @@ test.each<[string, Tasks, DeepPartial<Service>, string, string | undefined]>([
   ["a task is missing", [one], {}, "starting", undefined],
   ["a task has crashed once", [one, two, crashed(1, 310)], {}, "healthy", undefined],
   [
-    "a task starts long after its slot has recovered",
+    "a task starts after its slot has recovered",
     [
-      crashed(1, 1200),
-      { ...crashed(1, 1190), status: { state: "SHUTDOWN" } },
+      crashed(1, 120),
+      { ...crashed(1, 110), status: { state: "SHUTDOWN" } },
       {
         ...one,
         meta: { createdAt: secondsAgo(1) },
