@@ -182,10 +182,13 @@ describe.runIf(isPossible)(`${title} with rotation`, () => {
 describe.runIf(isPossible)(`${title} with faults`, () => {
   test("a task that logs without pause stays within both limits, and is searched without gaps", async () => {
     const before = await ctl("service logs shop_web --grep line");
-    await create(`flood --init ${on("one")}`, "base64 /dev/urandom | awk '{ print NR, $0 }'");
+    await create(
+      `flood --init ${on("one")}`,
+      "base64 /dev/urandom | paste - - - - - | awk '{ print NR, $0 }'",
+    );
     const directory = dirname((await inspect("one", "flood")).LogPath);
-    // A million lines are 30 times the limit.
-    for (let newest = 0; newest < 1_000_000; ) {
+    // These lines are 25 times the limit, and what rotation keeps of them exceeds the archive.
+    for (let newest = 0; newest < 300_000; ) {
       const output = await ctl("service logs flood --raw --grep", "000 ");
       const numbers = (output.match(/^\d+/gm) ?? []).map(Number);
       expect(numbers).toEqual(numbers.map((_, index) => numbers[0] + index * 1000));

@@ -8,38 +8,36 @@ export const exactFollowApi = "1.42";
 
 const newline = 0x0a;
 
-interface Position {
-  /** The first part of the newest line. */
-  newest?: { readonly timestamp: Timestamp; readonly data: Uint8Array };
-  isReplaying: boolean;
-  isWithinLine: boolean;
+/** The parts of a long line share a timestamp. */
+interface Line {
+  readonly timestamp: Timestamp;
+  lastPart: Uint8Array;
+  partCount: number;
+  /** How many parts the engine has yet to repeat, after it has jumped back. */
+  dueCount: number;
 }
 
 /** Recognizes repeated lines by their timestamps, which increase within each stream. */
 export class ReplayFilter {
-  readonly #positions = new Map<OutputPiece["stream"], Position>();
+  readonly #newest = new Map<OutputPiece["stream"], Line>();
 
   isNew({ data, stream, timestamp }: OutputPiece, wallNow: Millis): boolean {
-    const position = this.#positions.get(stream) ?? { isReplaying: false, isWithinLine: false };
-    this.#positions.set(stream, position);
-    if (!position.isWithinLine && timestamp !== undefined) {
-      position.isReplaying = isRepeated(position, { data, timestamp }, wallNow);
-      if (!position.isReplaying) position.newest = { data, timestamp };
+    if (timestamp === undefined) return true;
+    const line = this.#newest.get(stream);
+    const order = line === undefined ? 1 : compareTimestamps(timestamp, line.timestamp);
+    // If the newest line is from the future, the clock was set back.
+    if (line === undefined || order > 0 || Math.floor(fromTimestamp(line.timestamp)) > wallNow) {
+      this.#newest.set(stream, { timestamp, lastPart: data, partCount: 1, dueCount: 0 });
+      return true;
     }
-    position.isWithinLine = data.at(-1) !== newline;
-    return !position.isReplaying;
+    if (order < 0 || line.dueCount > 0) {
+      line.dueCount = order < 0 ? line.partCount : line.dueCount - 1;
+      return false;
+    }
+    if (line.lastPart.at(-1) !== newline) line.partCount += 1;
+    // A coarse clock can give different short lines the same timestamp.
+    else if (line.partCount > 1 || Buffer.compare(data, line.lastPart) === 0) return false;
+    line.lastPart = data;
+    return true;
   }
-}
-
-function isRepeated(
-  { isReplaying, newest }: Position,
-  line: NonNullable<Position["newest"]>,
-  wallNow: Millis,
-): boolean {
-  // If the newest line is from the future, the clock was set back.
-  if (newest === undefined || Math.floor(fromTimestamp(newest.timestamp)) > wallNow) return false;
-  const order = compareTimestamps(line.timestamp, newest.timestamp);
-  return (
-    order < 0 || (order === 0 && (isReplaying || Buffer.compare(line.data, newest.data) === 0))
-  );
 }
