@@ -29,6 +29,7 @@ export const slowSimTests: readonly string[] = [
   "test/sim/stacks/plans.property.test.ts",
   "test/sim/stacks/release-model.test.ts",
   "test/sim/stacks/stack-model.test.ts",
+  "test/sim/volumes/data-warnings.test.ts",
 ];
 
 /** The tests of the built programs, of real engines, and of anything else that is too slow for the quick projects. */

@@ -8,7 +8,7 @@ import { type DryRunFlags, exitAsFlagged } from "../cli/flags/dry-run.ts";
 import { RpcError } from "../client/rpc-error.ts";
 import { toPrintable } from "../format/printable.ts";
 import { formatTaskPlan } from "../format/task-plan.ts";
-import { loadTaskPlan } from "../operations/task-plan.ts";
+import { loadCheckedPlan } from "../operations/plan-data-loss.ts";
 import { toRequests } from "./list-changes.ts";
 import type { Prepared } from "./plan-and-check.ts";
 import { withoutPlainData } from "./validate-changes.ts";
@@ -32,7 +32,7 @@ export async function showStackTasks(
     ...pruned.map(({ id: serviceId }) => ({ removeService: { serviceId } })),
   ].map((request) => getCodec("PlannedChange").create(request));
   try {
-    const tasks = await loadTaskPlan(context, withoutPlainData(requests), keptIds);
+    const tasks = await loadCheckedPlan(context, withoutPlainData(requests), { others: keptIds });
     // A stack that is up to date may still have tasks that find no node.
     if (isChange || tasks.tasks.length > 0) context.write(formatTaskPlan(tasks));
     exitAsFlagged(flags, tasks);

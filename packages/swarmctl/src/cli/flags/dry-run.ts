@@ -1,7 +1,7 @@
 import type { DeepPartial, PlanChangesResponse, PlannedChange } from "@swarmkit/proto/types";
 import { CommandExit, exitCodes, usageError } from "../../base/errors.ts";
 import { formatTaskPlan } from "../../format/task-plan.ts";
-import { loadTaskPlan } from "../../operations/task-plan.ts";
+import { loadCheckedPlan } from "../../operations/plan-data-loss.ts";
 import type { CommandContext } from "../command/context.ts";
 import type { FlagRecords, FlagValues } from "../command/define-command.ts";
 
@@ -40,7 +40,8 @@ export async function showTaskPlan(
   changes: readonly DeepPartial<PlannedChange>[],
   serviceIds: readonly string[] = [],
 ): Promise<void> {
-  const plan = await loadTaskPlan(context, changes, serviceIds);
+  const isDrain = changes.some(({ updateNode }) => updateNode?.spec?.availability === "DRAIN");
+  const plan = await loadCheckedPlan(context, changes, { others: serviceIds, isDrain });
   context.write(formatTaskPlan(plan));
   exitAsFlagged(flags, plan);
 }

@@ -1,6 +1,7 @@
 import type { Node, NodeRole, NodeSpec, NodeSpecAvailability } from "@swarmkit/proto/types";
 import { isEqual } from "@swarmkit/spec";
 import { usageError } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
 import {
   type AnyCommand,
   defineCommand,
@@ -10,6 +11,7 @@ import { choiceFlag } from "../../cli/flags/choice-flag.ts";
 import { applyLabelFlags, type LabelFlags, labelFlags } from "../../cli/flags/label-flags.ts";
 import { findNode } from "../../operations/find-object.ts";
 import { changeNode, noChange } from "../../operations/node/change-node.ts";
+import { loadCheckedPlan } from "../../operations/plan-data-loss.ts";
 
 interface Flags extends LabelFlags {
   readonly availability: NodeSpecAvailability;
@@ -37,11 +39,26 @@ export const nodeUpdate: AnyCommand = defineCommand<Flags>({
       const isDone = isAsFlagged(node, flags);
       // Go SwarmKit's --label fails when nothing changes. Docker's flags are idempotent, and scripts rely on that.
       if (isDone && flags.label !== undefined) throw noChange(`no change for node ${wanted}`);
-      if (!isDone) await changeNode(context, node, (spec) => applyFlags(spec, flags));
+      if (!isDone) {
+        await warnOfDataLoss(context, node, flags);
+        await changeNode(context, node, (spec) => applyFlags(spec, flags));
+      }
       context.write(`${wanted}\n`);
     }
   },
 });
+
+/** The update does not depend on the plan, which an older or busy leader cannot compute. */
+async function warnOfDataLoss(
+  context: CommandContext,
+  node: Node,
+  flags: FlagValues<Flags>,
+): Promise<void> {
+  const updateNode = { nodeId: node.id, spec: { ...node.spec, ...applyFlags(node.spec, flags) } };
+  await loadCheckedPlan(context, [{ updateNode }]).catch((error: unknown) => {
+    if (context.signal.aborted) throw error;
+  });
+}
 
 function applyFlags(
   { annotations, availability, desiredRole }: NodeSpec,

@@ -1,4 +1,5 @@
 import type { Node, Task } from "@swarmkit/proto/types";
+import { labelPrefix } from "@swarmkit/spec/labels";
 import { advertisedAddressOf } from "@swarmkit/spec/overlay";
 import { isActive, isPending } from "@swarmkit/spec/problems";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
@@ -34,7 +35,10 @@ export function toNodeRow(node: Node, load: NodeLoad): NodeSummary {
     version: swarmdVersionOf(node),
     capacity: toResources(description?.resources),
     reserved: toResources(load),
-    labels: spec.annotations.labels,
+    // The project's labels are the settings of a drain. Removing one could separate a task from its data.
+    labels: Object.fromEntries(
+      Object.entries(spec.annotations.labels).filter(([key]) => !key.startsWith(labelPrefix)),
+    ),
     runningTasks: status.state === "DOWN" ? 0 : (load.running ?? 0),
     actions: isPending(node) ? [] : actions[availability],
   };

@@ -32,6 +32,7 @@ export async function planAction(context: CommandContext, action: Action): Promi
   if (typeof plan === "string") return { ...head, summary: plan, steps: [], warnings: notes };
   return {
     ...head,
+    isDestructive: head.isDestructive || plan.losesData,
     summary: summarizePlan(plan),
     steps: plan.tasks.map((task) => ({
       action: toLowerCase(task.action),

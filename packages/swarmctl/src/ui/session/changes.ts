@@ -1,5 +1,6 @@
 // Translates each action on a service into the operations that its command uses.
-import type { PlanChangesResponse, Service, ServiceSpec } from "@swarmkit/proto/types";
+
+import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isUpdatePaused } from "@swarmkit/spec";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { isActive } from "@swarmkit/spec/problems";
@@ -14,6 +15,7 @@ import { findChange } from "../../cli/service-settings/table.ts";
 import { serviceName } from "../../format/names.ts";
 import { findChanges } from "../../operations/diff/find-changes.ts";
 import { isPlainJob } from "../../operations/job/find-runs.ts";
+import { type CheckedPlan, loadCheckedPlan } from "../../operations/plan-data-loss.ts";
 import { changeService } from "../../operations/service/change-service.ts";
 import { forceUpdate } from "../../operations/service/change-spec.ts";
 import { checkUpdate, isSameSpec } from "../../operations/service/check-update.ts";
@@ -26,14 +28,14 @@ import {
 } from "../../operations/service/rollback.ts";
 import { isChange, resize } from "../../operations/service/scale.ts";
 import { warnOfVolumes } from "../../operations/service/warn-of-volumes.ts";
-import { loadTaskPlan, toUpdate } from "../../operations/task-plan.ts";
+import { toUpdate } from "../../operations/task-plan.ts";
 import type { Action, Edits } from "../model/session.ts";
 
 const canaryHold = "the update pauses until its canaries are promoted";
 
 interface Steps {
   /** Returns a summary instead if the managers have no dry run for the request. */
-  readonly plan: () => Promise<PlanChangesResponse | string>;
+  readonly plan: () => Promise<CheckedPlan | string>;
   readonly apply: () => Promise<unknown>;
 }
 
@@ -126,7 +128,7 @@ function update(
   change: (spec: ServiceSpec) => ServiceSpec,
 ): Steps {
   return {
-    plan: async () => await loadTaskPlan(context, [toUpdate(service, change(service.spec))]),
+    plan: async () => await loadCheckedPlan(context, [toUpdate(service, change(service.spec))]),
     apply: () =>
       changeService(context, service, (newest) => {
         if (!isSameSpec(newest, service.spec)) throw stalePlan("service");
@@ -195,7 +197,7 @@ function remove(context: CommandContext, service: Service): Change {
     message: `Removed ${name}`,
     words: ["service", "rm", name],
     isDestructive: true,
-    plan: () => loadTaskPlan(context, [{ removeService: request }]),
+    plan: () => loadCheckedPlan(context, [{ removeService: request }]),
     apply: () => context.client.call("RemoveService", request),
   };
 }
@@ -230,7 +232,7 @@ function scale(context: CommandContext, service: Service, replicas: number): Cha
   }
   const { replicated, replicatedJob } = service.spec;
   const target = `${replicas} ${replicas === 1 ? "replica" : "replicas"}`;
-  const nothing: Steps = { plan: () => loadTaskPlan(context, []), apply: async () => undefined };
+  const nothing: Steps = { plan: () => loadCheckedPlan(context, []), apply: async () => undefined };
   return {
     title: `Scale ${name} from ${replicated?.replicas ?? replicatedJob?.totalCompletions} to ${target}`,
     message: `Scaling ${name} to ${target}`,
@@ -250,7 +252,7 @@ async function rollBack(context: CommandContext, service: Service): Promise<Chan
     message: `Rolling back ${name}`,
     words: ["service", "rollback", name],
     fields: findChanges(service.spec, service.previousSpec ?? service.spec).fields,
-    plan: () => loadTaskPlan(context, [{ updateService: toRollback(service) }]),
+    plan: () => loadCheckedPlan(context, [{ updateService: toRollback(service) }]),
     apply: () => context.client.call("UpdateService", toRollback(service)),
   };
 }
@@ -268,7 +270,7 @@ async function restore(
     message: `Rolling back ${name} to revision ${revision}`,
     words: ["service", "rollback", "--to", String(revision), name],
     fields: findChanges(service.spec, request.spec ?? service.spec).fields,
-    plan: () => loadTaskPlan(context, [{ restoreService: request }]),
+    plan: () => loadCheckedPlan(context, [{ restoreService: request }]),
     apply: () => restoreService(context, service, target),
   };
 }

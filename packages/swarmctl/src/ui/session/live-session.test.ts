@@ -175,3 +175,42 @@ test("an image is pinned to the digest that was planned, or not changed at all",
   await mustSucceed(session.apply(action, (await mustSucceed(session.plan(action))).basis));
   expect(written).toEqual([image]);
 });
+
+const named = { type: "VOLUME", source: "db", target: "/db" } as const;
+
+test.each([
+  ["MOVE", [named], "", /^web.1 will start on b without the data in volume db, which stays on a/],
+  ["WAIT", [named], "", /^web.1 will find no node, and the data in volume db stays on a/],
+  ["MOVE", [{ type: "BIND", source: "/srv" }], "", /without the data in bind mount .srv/],
+  ["STOP", [{ ...named, source: "" }], "", /anonymous volume at .db/],
+  ["REPLACE", [], "a".repeat(64), /anonymous volume at .data/],
+  ["REPLACE", [named], "db", undefined],
+  ["MOVE", [], "", undefined],
+] as const)(
+  "the data warning of a step %s with mounts %j",
+  async (action, mounts, Name, warning) => {
+    const task = { container: { mounts } };
+    const status = { state: "RUNNING", container: { containerId: "c" } } as const;
+    const session = await open({
+      ...fakeCluster({
+        nodes: [aNode("a"), aNode("b")],
+        services: [aService("web", { spec: { ...aService("web").spec, task } })],
+        tasks: [aTask("web", 1, { spec: task, status })],
+      }),
+      PlanChanges: () => ({
+        tasks: [{ action, serviceName: "web", slot: 1, fromNode: "a", toNode: "b" }],
+      }),
+      callEngine: () => ({ body: [{ Id: "c", Mounts: [{ Name, Destination: "/data" }] }] }),
+    });
+    for (const change of [
+      { kind: "restart", serviceId },
+      { kind: "label", nodeId: "nodeaid", set: ["k=n"], remove: [] },
+    ] as const) {
+      const { isDestructive, warnings } = await mustSucceed(session.plan(change));
+      expect([isDestructive, warnings[0]]).toEqual([
+        warning !== undefined,
+        warning && expect.stringMatching(warning),
+      ]);
+    }
+  },
+);

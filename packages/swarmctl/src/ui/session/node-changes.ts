@@ -11,7 +11,7 @@ import { nodeName } from "../../format/names.ts";
 import { changeNode, noChange } from "../../operations/node/change-node.ts";
 import { prepareMoves } from "../../operations/node/prepare-moves.ts";
 import { warnOfLocalData } from "../../operations/node/warn-of-local-data.ts";
-import { loadTaskPlan } from "../../operations/task-plan.ts";
+import { loadCheckedPlan } from "../../operations/plan-data-loss.ts";
 import type { Action, Edits } from "../model/session.ts";
 import { type Change, stalePlan } from "./changes.ts";
 import { withNotes } from "./scope.ts";
@@ -51,7 +51,12 @@ async function drain(
         : warning.replace("use --move-volumes", 'select "Move volumes"'),
     );
   const spec = withPolicy(node.spec, moveVolumesPolicy, moves);
-  const { apply, plan } = update(context, node, { ...spec, availability: "DRAIN" });
+  const { apply, plan } = update(
+    context,
+    node,
+    { ...spec, availability: "DRAIN" },
+    { isDrain: true },
+  );
   const flags = moves ? ["--move-volumes"] : [];
   return {
     title: `Drain ${name}`,
@@ -92,9 +97,10 @@ function update(
   context: CommandContext,
   node: Node,
   spec: NodeSpec,
+  { isDrain = false } = {},
 ): Pick<Change, "plan" | "apply"> {
   return {
-    plan: () => loadTaskPlan(context, [{ updateNode: { nodeId: node.id, spec } }]),
+    plan: () => loadCheckedPlan(context, [{ updateNode: { nodeId: node.id, spec } }], { isDrain }),
     apply: () =>
       changeNode(context, node, (newest) => {
         if (!isEqual(newest, node.spec)) throw stalePlan("node");

@@ -1,7 +1,7 @@
 import { usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { warnOfBackups } from "../../operations/backup/warn-of-backups.ts";
-import { loadTaskPlan } from "../../operations/task-plan.ts";
+import { loadCheckedPlan } from "../../operations/plan-data-loss.ts";
 import { formatLines } from "../../stack/format-plan.ts";
 import { specsOf } from "../../stack/judge-revisions.ts";
 import { describeStep, toChange } from "../../stack/plan-rollback.ts";
@@ -46,7 +46,7 @@ export async function prepareStackRollback(
     fields: formatLines(steps.map(describeStep)).trimEnd().split("\n"),
     isDestructive: !isDetached,
     resolved: versions.sort().join(),
-    plan: () => loadTaskPlan(context, requests),
+    plan: () => loadCheckedPlan(context, requests),
     apply: () => applyRollback(context, rollback, { isDetached, isQuiet: true }),
   };
 }

@@ -1,0 +1,27 @@
+import { expect, test } from "vitest";
+import { VolumeWorld } from "./volume-world.ts";
+
+test("commands warn before they separate a task from its data", async () => {
+  const world = new VolumeWorld(1);
+  const warn = async (line: string): Promise<string> => (await world.run({ line })).stderr;
+  await world.do("node update h1 --label-add k=y");
+  await world.do(
+    "service create --name db --constraint node.labels.k==y --mount type=volume,source=data,target=/data db:1",
+  );
+  expect(await warn("node update h2 --label-add k=y")).toBe("");
+  expect(await warn("service update db --force --dry-run")).toBe("");
+  expect(await warn("node drain h1 --move-volumes --dry-run")).toBe("");
+  expect(await warn("service update db --mount-rm /data --dry-run")).toContain(
+    "db.1 will no longer mount volume data",
+  );
+  // The oracle would object to the loss that the warning is about.
+  for (const { agent } of world.hosts) agent.enter = () => undefined;
+  const loss = "db.1 will start on h2 without the data in volume data, which stays on h1";
+  await world.do("service scale db=0");
+  expect(await warn("service scale db=1 --dry-run")).toBe("");
+  expect(
+    await warn("service update db --replicas 1 --constraint-add node.hostname==h2 --dry-run"),
+  ).toContain(loss);
+  await world.do("service scale db=1");
+  expect(await warn("node update h1 --label-rm k")).toContain(loss);
+});
