@@ -18,6 +18,7 @@ import {
   replaceAfterMs,
   splitDataDoubt,
 } from "../local-data/index.ts";
+import { formatShellLine } from "../parse/index.ts";
 import { writerObstacles } from "../records/one-offs.ts";
 import { nodeName } from "../text/names.ts";
 import { formatRelative } from "../text/time.ts";
@@ -103,11 +104,19 @@ export function explainBackup(
 }
 
 /** A move that nobody waited for would otherwise fail unnoticed. */
-export function explainFailedMove(move: MoveRecord | undefined): readonly Reason[] {
+export function explainFailedMove(
+  move: MoveRecord | undefined,
+  nodes: readonly Node[],
+): readonly Reason[] {
   if (move?.phase !== "failed") return [];
-  return [
-    { why: `its last move failed: ${move.error}`, remedy: "fix the problem and move it again" },
-  ];
+  const drained = move.isDrain ? nodes.find(({ id }) => id === move.sourceId) : undefined;
+  const remedy = drained ? adviseOnFailedDrain(drained) : "fix the problem and move it again";
+  return [{ why: `its last move failed: ${move.error}`, remedy }];
+}
+
+export function adviseOnFailedDrain(node: Node): string {
+  const name = formatShellLine([nodeName(node)]);
+  return `fix that, then retry with 'swarmctl node drain --move-volumes ${name}'; or cancel the drain with 'swarmctl node activate ${name}'`;
 }
 
 /** Explains why a task on a node that is down has not been replaced. */

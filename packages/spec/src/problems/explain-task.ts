@@ -70,7 +70,7 @@ export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
     reasons: [
       ...reasons,
       ...offerBackup(task, facts),
-      ...explainFailedMove(facts.move),
+      ...explainFailedMove(facts.move, facts.nodes),
       ...explainService(facts),
     ],
   });

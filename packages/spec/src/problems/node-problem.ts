@@ -1,16 +1,22 @@
 import type { Node } from "@swarmkit/proto/types";
-import { pressuresOf } from "../local-data/index.ts";
+import { type MoveRecord, pressuresOf } from "../local-data/index.ts";
 import { networkProblemsOf } from "../overlay/index.ts";
 import { formatShellLine } from "../parse/index.ts";
+import { moveVolumesPolicy, readPolicy } from "../policies/index.ts";
 import { nodeName } from "../text/names.ts";
 import { toMs } from "../text/time.ts";
+import { adviseOnFailedDrain } from "./explain-data.ts";
 import { explainEngine, isEngineDown } from "./explain-engine.ts";
 import type { Reason } from "./explain-placement.ts";
 import { explainNode } from "./explain-task.ts";
 import { isPending } from "./membership.ts";
 import type { Problem } from "./problem.ts";
 
-export function findNodeProblem(node: Node): Problem | undefined {
+/** `moves` are the moves of existing services, by the key of their slot. */
+export function findNodeProblem(
+  node: Node,
+  moves: ReadonlyMap<string, MoveRecord> = new Map(),
+): Problem | undefined {
   const { id, managerStatus, meta, spec, status } = node;
   const name = nodeName(node);
   const report = (
@@ -44,8 +50,25 @@ export function findNodeProblem(node: Node): Problem | undefined {
   }
   if (isEngineDown(node))
     return report(severity, "cannot reach Docker Engine", [explainEngine(node)]);
-  const reasons = listReports(node);
+  const [unmoved, reasons] = [explainUnmoved(node, moves), listReports(node)];
+  if (unmoved.length > 0)
+    return report("warning", "cannot finish its drain", [...unmoved, ...reasons]);
   return reasons.length === 0 ? undefined : report("warning", "needs attention", reasons);
+}
+
+/** The tasks keep running after a failed move, so their services look healthy. */
+export function explainUnmoved(
+  node: Node,
+  moves: ReadonlyMap<string, MoveRecord>,
+): readonly Reason[] {
+  if (node.spec.availability !== "DRAIN" || !readPolicy(moveVolumesPolicy, node.spec)) return [];
+  return [...moves]
+    .filter(
+      ([, { isDrain, phase, sourceId }]) => isDrain && phase === "failed" && sourceId === node.id,
+    )
+    .map(([key, { error }]) => `the volumes of ${key.replace(/\.0$/, "")} were not moved: ${error}`)
+    .sort()
+    .map((why) => ({ why, remedy: adviseOnFailedDrain(node) }));
 }
 
 function listReports(node: Node): readonly Reason[] {

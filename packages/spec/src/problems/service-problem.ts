@@ -3,7 +3,7 @@ import { type AutoscaleRecord, autoscaleOf, isAutoscaleProblem } from "../autosc
 import type { BackupRecords } from "../backups/index.ts";
 import { isGateway } from "../gateway/index.ts";
 import { isGlobal, isJob, isUpdatePaused } from "../index.ts";
-import { dataLeftOn } from "../local-data/index.ts";
+import { dataLeftOn, type MoveRecord, slotKey } from "../local-data/index.ts";
 import { findHoldReason, isCronJob, ownerIdOf } from "../releases/index.ts";
 import { toMs } from "../text/time.ts";
 import { explainBackup, explainLeftData, hasLostData } from "./explain-data.ts";
@@ -30,6 +30,8 @@ export interface Surroundings {
   readonly backups: Pick<BackupRecords, "statuses">;
   /** By service ID. */
   readonly autoscaling: ReadonlyMap<string, AutoscaleRecord>;
+  /** The moves of existing services, by the key of their slot. */
+  readonly moves?: ReadonlyMap<string, MoveRecord>;
   findLatestRunId(serviceId: string): string;
 }
 
@@ -56,6 +58,9 @@ export function findServiceProblem(service: Service, facts: Facts): Problem | un
       nodes,
       tasks: siblings,
       siblings,
+      // A failed move explains why a task waits, but not why it crashes.
+      move:
+        task.status.state === "PENDING" ? objects.moves?.get(slotKey(name, task.slot)) : undefined,
       backup: objects.backups.statuses.get(name),
       nowMs,
     });

@@ -1,8 +1,10 @@
 import type { Node, Task } from "@swarmkit/proto/types";
 import { labelPrefix } from "@swarmkit/spec/labels";
+import { isMoveOver, type MoveRecord } from "@swarmkit/spec/local-data";
 import { advertisedAddressOf } from "@swarmkit/spec/overlay";
-import { isActive, isPending } from "@swarmkit/spec/problems";
+import { explainUnmoved, isActive, isPending } from "@swarmkit/spec/problems";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
+import { describeMove } from "../../format/moves.ts";
 import { nodeName } from "../../format/names.ts";
 import { managerStatus } from "../../format/node-table.ts";
 import type { NodeActionKind, NodeSummary, Resources } from "./summaries.ts";
@@ -19,7 +21,12 @@ const actions: Readonly<Record<NodeSummary["availability"], readonly NodeActionK
   drain: ["activate"],
 };
 
-export function toNodeRow(node: Node, load: NodeLoad): NodeSummary {
+interface MoveFacts {
+  readonly moves: ReadonlyMap<string, MoveRecord>;
+  readonly nodes: ReadonlyMap<string, Node>;
+}
+
+export function toNodeRow(node: Node, load: NodeLoad, facts: MoveFacts): NodeSummary {
   const { description, id, spec, status } = node;
   const availability = toLowerCase(spec.availability);
   const platform = description?.platform;
@@ -40,8 +47,25 @@ export function toNodeRow(node: Node, load: NodeLoad): NodeSummary {
       Object.entries(spec.annotations.labels).filter(([key]) => !key.startsWith(labelPrefix)),
     ),
     runningTasks: status.state === "DOWN" ? 0 : (load.running ?? 0),
+    moves: describeMoves(id, facts),
+    hasFailedMoves: explainUnmoved(node, facts.moves).length > 0,
     actions: isPending(node) ? [] : actions[availability],
   };
+}
+
+function describeMoves(nodeId: string, { moves, nodes }: MoveFacts): readonly string[] {
+  return [...moves]
+    .filter(([, move]) => move.sourceId === nodeId && !isMoveOver(move))
+    .map(([key, move]) => {
+      const target = nodes.get(move.targetId);
+      const { detail, text } = describeMove(
+        key,
+        move,
+        new Map(target && [[target.id, nodeName(target)]]),
+      );
+      return detail === undefined ? text : `${text} (${detail})`;
+    })
+    .sort();
 }
 
 /** What a task adds to its node. */

@@ -2,6 +2,7 @@ import { getCodec } from "@swarmkit/proto";
 import type { DeepPartial, Service, Task, WatchMessageEvent } from "@swarmkit/proto/types";
 import { autoscaleRecords, newAutoscaleRecord } from "@swarmkit/spec/autoscale";
 import { gatewayLabels, gatewayName } from "@swarmkit/spec/gateway";
+import { type MoveRecord, moveRecords, newMove } from "@swarmkit/spec/local-data";
 import { expect, test } from "vitest";
 import { aNode, aService, aTask, secondsAgo, testNowMs } from "../../testing/builders.ts";
 import { aRepository, aStatus } from "../../testing/small-backups.ts";
@@ -192,4 +193,40 @@ test("backup problems follow their records and the clock, and include the swarm'
   store.reset(toListedSwarm({}));
   store.flush(testNowMs + 3_600_000);
   expect(titles()).toEqual([]);
+});
+
+test("a drain shows its move, whose failure is a problem of the node and of a waiting task", () => {
+  const store = load([one, unplaced]);
+  const labels = { "swarmkit.ts.drain-move-volumes": "true" };
+  const node = aNode("a");
+  const drained = send(store, {
+    node: { ...node, spec: { ...node.spec, availability: "DRAIN", annotations: { labels } } },
+  });
+  expect(drained?.nodes?.set[0]?.labels).toEqual({});
+  const move = {
+    ...newMove,
+    serviceId: "servicewebid",
+    slot: 2,
+    sourceId: "nodeaid",
+    isDrain: true,
+  };
+  const put = (parts: Partial<MoveRecord>) =>
+    send(store, {
+      resource: {
+        id: "r",
+        kind: moveRecords.kind,
+        annotations: moveRecords.write("web.2", { ...move, ...parts }),
+      },
+    });
+  expect(put({ phase: "copying" })?.nodes?.set[0]?.moves).toEqual([
+    expect.stringContaining("web.2 is moving"),
+  ]);
+  const failed = put({ phase: "failed", error: "disk full" });
+  expect(failed?.nodes?.set).toMatchObject([{ moves: [], hasFailedMoves: true }]);
+  const remedy = expect.stringContaining("'swarmctl node drain --move-volumes a'");
+  expect(failed?.problems?.set.map(({ reasons }) => reasons.at(-1))).toEqual([
+    { why: "its last move failed: disk full", remedy },
+    { why: "the volumes of web.2 were not moved: disk full", remedy },
+  ]);
+  expect(put({})?.problems?.removed).toEqual(["nodeaid"]);
 });

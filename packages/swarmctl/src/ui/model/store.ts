@@ -37,7 +37,7 @@ export interface ListedSwarm {
   readonly nodes: readonly Node[];
   readonly services: readonly Service[];
   readonly tasks: readonly Task[];
-  /** The records of the autoscaler and of backups. */
+  /** The records of the autoscaler, of moves and of backups. */
   readonly resources?: readonly Resource[];
 }
 
@@ -184,8 +184,8 @@ export class ViewStore {
 
   #updateNode(id: string): void {
     const node = this.#objects.findNodeWithStatus(id);
-    this.#tables.nodes.put(id, node && toNodeRow(node, this.#objects.loads.get(id)));
-    this.#tables.problems.put(id, node && findNodeProblem(node));
+    this.#tables.nodes.put(id, node && toNodeRow(node, this.#objects.loads.get(id), this.#objects));
+    this.#tables.problems.put(id, node && findNodeProblem(node, this.#objects.moves));
   }
 
   #updateBackups(nowMs: number): void {

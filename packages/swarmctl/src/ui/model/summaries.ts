@@ -121,6 +121,10 @@ export interface NodeSummary {
   readonly reserved: Resources;
   readonly labels: Readonly<Record<string, string>>;
   readonly runningTasks: number;
+  /** A sentence for each move from this node that is in progress. */
+  readonly moves: readonly string[];
+  /** Whether its drain has failed to move some volumes. */
+  readonly hasFailedMoves: boolean;
   readonly actions: readonly NodeActionKind[];
 }
 

@@ -13,6 +13,7 @@ import { isEqual, isGlobal } from "@swarmkit/spec";
 import { type AutoscaleRecord, autoscaleRecords } from "@swarmkit/spec/autoscale";
 import { type BackupRecords, backupRecordKinds, readBackupRecords } from "@swarmkit/spec/backups";
 import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
+import { type MoveRecord, moveRecords } from "@swarmkit/spec/local-data";
 import { hasPortProblem } from "@swarmkit/spec/problems";
 import { isOneOff } from "@swarmkit/spec/records";
 import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
@@ -45,6 +46,13 @@ export class SwarmObjects {
   #sortedNodes: readonly Node[] | undefined;
   readonly #backupResources = new Map<string, Resource>();
   #backups: BackupRecords | undefined;
+  readonly #moveResources = new Map<string, Resource>();
+  #moves: ReadonlyMap<string, MoveRecord> = new Map();
+
+  /** The moves of existing services, by the key of their slot. */
+  get moves(): ReadonlyMap<string, MoveRecord> {
+    return this.#moves;
+  }
 
   /** The same object until one of the records changes. */
   get backups(): BackupRecords {
@@ -127,6 +135,7 @@ export class SwarmObjects {
       this.#mark(task);
     }
     store(this.services, service, isRemoved);
+    if (isRemoved) this.#readMoves();
     for (const task of tasks) {
       this.tasksBySlot.set(this.slotKeyOf(task), task.id, task);
       this.#mark(task);
@@ -146,6 +155,8 @@ export class SwarmObjects {
   putResource(resource: Resource, isRemoved = false): void {
     const isBackup = backupRecordKinds.some(({ kind }) => kind === resource.kind);
     if (isBackup && store(this.#backupResources, resource, isRemoved)) this.#backups = undefined;
+    if (resource.kind === moveRecords.kind && store(this.#moveResources, resource, isRemoved))
+      this.#readMoves();
     if (resource.kind !== autoscaleRecords.kind) return;
     const serviceId = resource.annotations.name.slice(autoscaleRecords.namePrefix.length);
     if (isRemoved) this.autoscaling.delete(serviceId);
@@ -157,6 +168,20 @@ export class SwarmObjects {
   slotKeyOf({ nodeId, serviceId, slot }: Task): string {
     const service = this.services.get(serviceId);
     return `${serviceId}/${service !== undefined && isGlobal(service.spec) ? nodeId : slot}`;
+  }
+
+  #readMoves(): void {
+    const moves = [...this.#moveResources.values()]
+      .map(
+        (it) =>
+          [it.annotations.name.slice(moveRecords.namePrefix.length), moveRecords.read(it)] as const,
+      )
+      .filter(([, { serviceId }]) => this.services.has(serviceId));
+    for (const [, { serviceId, slot, sourceId }] of [...this.#moves, ...moves]) {
+      this.dirty.nodes.add(sourceId);
+      this.dirty.slots.add(`${serviceId}/${slot}`);
+    }
+    this.#moves = new Map(moves);
   }
 
   #count(task: Task, sign: 1 | -1): void {

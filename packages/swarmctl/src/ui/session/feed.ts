@@ -1,6 +1,7 @@
 import { listResources } from "@swarmkit/proto/records";
 import { autoscaleRecords } from "@swarmkit/spec/autoscale";
 import { backupRecordKinds } from "@swarmkit/spec/backups";
+import { moveRecords } from "@swarmkit/spec/local-data";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { hasStatus } from "../../client/rpc-error.ts";
 import { describeTrouble, isTransient } from "../../client/trouble.ts";
@@ -8,7 +9,7 @@ import { type NextMessage, watchActions, watchSwarm } from "../../operations/wat
 import type { ListedSwarm, ViewStore } from "../model/store.ts";
 import { withCancel } from "./scope.ts";
 
-const recordKinds = [autoscaleRecords, ...backupRecordKinds];
+const recordKinds = [autoscaleRecords, moveRecords, ...backupRecordKinds];
 const kinds = ["node", "service", "task", ...recordKinds.map(({ kind }) => kind)];
 const retryDelayMs = 1000;
 const managersDelayMs = 1000;

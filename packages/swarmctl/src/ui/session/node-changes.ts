@@ -57,15 +57,20 @@ async function drain(
     { ...spec, availability: "DRAIN" },
     { isDrain: true },
   );
+  // The leader's dry run still has the records of the failed moves, so it would show no steps.
+  const isRetry =
+    wanted === true &&
+    node.spec.availability === "DRAIN" &&
+    readPolicy(moveVolumesPolicy, node.spec);
   const flags = moves ? ["--move-volumes"] : [];
   return {
     title: `Drain ${name}`,
     message: `Draining ${name}`,
     words: ["node", "drain", ...flags, name],
-    fields: [`availability ${node.spec.availability.toLowerCase()} → drain`],
+    fields: isRetry ? [] : [`availability ${node.spec.availability.toLowerCase()} → drain`],
     isDestructive: warnings.length > 0,
     resolved: warnings.toSorted().join(),
-    plan,
+    plan: isRetry ? async () => "The moves that have failed start again" : plan,
     async apply() {
       if (wanted === true) await prepareMoves(context, [node]);
       await apply();

@@ -8,7 +8,7 @@ import {
   readBackupRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
-import { backupKey, backupRecords, dataLeftOn } from "@swarmkit/spec/local-data";
+import { backupKey, backupRecords, dataLeftOn, moveRecords } from "@swarmkit/spec/local-data";
 import { backupIntervalPolicy, readPolicy } from "@swarmkit/spec/policies";
 import {
   compareTrouble,
@@ -72,7 +72,7 @@ export class ProblemFinder {
 
   ofNode(id: string): Verdicts {
     const node = this.#view.get("node", id);
-    const problem = node && findNodeProblem(node);
+    const problem = node && findNodeProblem(node, this.#surroundings.moves);
     const [lost, warning] = [`node/${id}`, `node-warning/${id}`];
     const isReady = node?.status.state === "READY" && !isEngineDown(node);
     if (node === undefined || isReady || node.status.state === "UNKNOWN") {
@@ -289,6 +289,11 @@ export class ProblemFinder {
       nodesWithPortProblems: nodes.filter(hasPortProblem),
       backups: this.#readBackups(),
       autoscaling: listRecords(this.#view, autoscaleRecords),
+      moves: new Map(
+        [...listRecords(this.#view, moveRecords)].filter(([, { serviceId }]) =>
+          this.#view.get("service", serviceId),
+        ),
+      ),
       findLatestRunId: () => "",
     };
     return this.#cache;

@@ -8,6 +8,7 @@ import {
 } from "@swarmkit/spec/backups";
 import { certificateRecords, noCertificate } from "@swarmkit/spec/gateway";
 import { reportedLabels } from "@swarmkit/spec/labels";
+import { moveRecords, newMove } from "@swarmkit/spec/local-data";
 import { expect, test } from "vitest";
 import { aService, aTask, testEpoch } from "../../testing/builders.ts";
 import {
@@ -18,7 +19,7 @@ import {
 } from "../../testing/gateway-world.ts";
 import { ReleaseWorld, versionOf } from "../../testing/release-world.ts";
 import { addCertificate } from "../gateway/requests.ts";
-import { putRecord } from "../records/records.ts";
+import { findRecord, putRecord } from "../records/records.ts";
 import { ProblemScan } from "./problem-scan.ts";
 import { findResolution } from "./resolution.ts";
 
@@ -149,6 +150,23 @@ test.each([
     expect(scan(3 * minuteMs)).toEqual(problems.map((text) => expect.stringMatching(text)));
   },
 );
+
+test("a drain's failed move is a problem of the node until the drain is canceled", () => {
+  const world = new ReleaseWorld();
+  const scan = follow(world);
+  world.deploy(1, { hasVolume: true });
+  const { nodeId } = world.taskOf(1);
+  world.label(nodeId, { "swarmkit.ts.drain-move-volumes": "true" });
+  world.setNode(nodeId, { availability: "DRAIN" });
+  expect(scan()).toEqual([]);
+  world.harness.change((tx) => {
+    const move = findRecord(tx, moveRecords, "web.1") ?? newMove;
+    putRecord(tx, moveRecords, "web.1", { ...move, error: "disk full" });
+  });
+  expect(scan()).toEqual([expect.stringMatching(/cannot finish its drain: .*web.1.*disk full/)]);
+  world.setNode(nodeId, { availability: "ACTIVE" });
+  expect(scan()).toEqual([]);
+});
 
 test("a task that no node can take is a problem", () => {
   const world = new ReleaseWorld();

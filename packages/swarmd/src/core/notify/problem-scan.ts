@@ -1,7 +1,9 @@
 // Keeps the swarm's current problems. Events only mark their subjects, and a round examines what has been marked.
+
 import { isEqual } from "@swarmkit/spec";
 import { autoscaleRecords } from "@swarmkit/spec/autoscale";
 import { resourceKinds } from "@swarmkit/spec/labels";
+import { moveRecords } from "@swarmkit/spec/local-data";
 import { cronRecords, ownerIdOf, runRecords } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
 import { changedKey } from "../records/records.ts";
@@ -49,6 +51,11 @@ export class ProblemScan {
     } else if (event.table === "resource") {
       if (backupKinds.has(event.object.kind)) this.#marked.add("backups");
       if (event.object.kind === resourceKinds.certificate) this.#marked.add("certificates");
+      if (event.object.kind === moveRecords.kind) {
+        const { serviceId, sourceId } = moveRecords.read(event.object);
+        this.#marked.add(`node/${sourceId}`);
+        markService(serviceId);
+      }
       markService(
         changedKey(event, autoscaleRecords) ??
           changedKey(event, cronRecords) ??

@@ -52,6 +52,8 @@ export function ActionFields({ initial, onChange }: FieldsProps) {
           <input
             type="checkbox"
             defaultChecked={initial.movesVolumes}
+            // A retry continues a drain that moves its volumes.
+            disabled={initial.movesVolumes}
             onChange={({ target }) => onChange({ ...initial, movesVolumes: target.checked })}
           />
           Move volumes

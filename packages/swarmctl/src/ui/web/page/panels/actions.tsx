@@ -45,3 +45,13 @@ export function ActionButton({
     </button>
   );
 }
+
+/** Draining a node again repeats its failed moves. Renders nothing if it has none. */
+export function RetryMoves({ nodeId }: { nodeId: string }) {
+  const hasFailed = useMirror(({ nodes }) => nodes.rows.get(nodeId)?.hasFailedMoves);
+  return (
+    hasFailed && (
+      <ActionButton action={{ kind: "drain", nodeId, movesVolumes: true }} label="Retry moves" />
+    )
+  );
+}

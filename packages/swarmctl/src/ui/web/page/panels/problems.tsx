@@ -10,7 +10,7 @@ import { useMirror, useRows } from "../data/live.ts";
 import { bySeverity } from "../data/order.ts";
 import { useQuery } from "../data/query.ts";
 import { href } from "../location.ts";
-import { ActionButton } from "./actions.tsx";
+import { ActionButton, RetryMoves } from "./actions.tsx";
 
 const firstProblemsMax = 5;
 const moreProblemsMax = 50;
@@ -80,6 +80,7 @@ const Entry = memo(function Entry({ problem, showsLog }: { problem: Problem; sho
         {showsLog && <LastLines taskId={problem.taskId} />}
       </div>
       {isHeld && <ActionButton action={{ kind: "promote", serviceId: id }} />}
+      {kind === "node" && <RetryMoves nodeId={id} />}
       {hasLogs && (
         <a className="button" href={href("services", id, "logs")} aria-label={`Logs of ${name}`}>
           Logs

@@ -1,11 +1,12 @@
 import { formatBytes } from "../../../../format/quantity.ts";
 import type { NodeSummary } from "../../../model/summaries.ts";
 import { Card, Facts, PageHead, Tabs } from "../components/layout.tsx";
+import { Notice } from "../components/states.tsx";
 import { Badge, capitalize, statusOfNode } from "../components/status.tsx";
 import { useRow } from "../data/live.ts";
 import { useUsage } from "../data/usage.ts";
 import { href } from "../location.ts";
-import { ActionButton } from "../panels/actions.tsx";
+import { ActionButton, RetryMoves } from "../panels/actions.tsx";
 import { ProblemNotice } from "../panels/problems.tsx";
 import { EventList, Inspect } from "../panels/records.tsx";
 import { TaskTable } from "../panels/task-table.tsx";
@@ -27,6 +28,7 @@ export function Node({ id, tab }: { id: string; tab: string }) {
         parent={<a href={href("nodes")}>Nodes</a>}
         badge={<Badge {...statusOfNode(node)} />}
       >
+        <RetryMoves nodeId={nodeId} />
         {node.actions.map((kind) => (
           <ActionButton
             key={kind}
@@ -55,6 +57,13 @@ function Summary({ node }: { node: NodeSummary }) {
   return (
     <>
       <ProblemNotice id={id} />
+      {node.moves.length > 0 && (
+        <Notice tone="busy">
+          {node.moves.map((move) => (
+            <p key={move}>{move}</p>
+          ))}
+        </Notice>
+      )}
       <div className="columns">
         <Card title="Details">
           <Facts
