@@ -1,7 +1,7 @@
 // Translates each action on a service into the operations that its command uses.
 
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
-import { isUpdatePaused } from "@swarmkit/spec";
+import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { isActive } from "@swarmkit/spec/problems";
 import { canaryPolicy, findHoldReason, isCronJob } from "@swarmkit/spec/releases";
@@ -19,6 +19,7 @@ import { type CheckedPlan, loadCheckedPlan } from "../../operations/plan-data-lo
 import { changeService } from "../../operations/service/change-service.ts";
 import { forceUpdate } from "../../operations/service/change-spec.ts";
 import { checkUpdate, isSameSpec } from "../../operations/service/check-update.ts";
+import { refuseStaged } from "../../operations/service/refuse-staged.ts";
 import {
   checkPreviousImage,
   findTarget,
@@ -67,6 +68,8 @@ export async function prepareServiceChange(
   action: Extract<Action, { readonly serviceId: string }>,
 ): Promise<Change> {
   const name = serviceName(service);
+  if (action.kind !== "promote" && action.kind !== "run-job")
+    await warnOfDeployment(context, service);
   switch (action.kind) {
     case "scale":
       return scale(context, service, action.replicas);
@@ -75,6 +78,7 @@ export async function prepareServiceChange(
         ? await rollBack(context, service)
         : await restore(context, service, action.revision);
     case "restart":
+      refuseStaged(service, "restart");
       checkNotPaused(service);
       return {
         title: `Restart ${name}`,
@@ -218,6 +222,24 @@ function warnOfStack({ tell }: CommandContext, service: Service): void {
   if (stack !== undefined)
     tell(
       `The next deployment of stack ${stack} reverts this, unless you also change its Compose file.`,
+    );
+}
+
+/** A deployment runs in its client and holds no lock, so only the state of the services shows it. */
+async function warnOfDeployment({ client, tell }: CommandContext, service: Service): Promise<void> {
+  const stack = stackOf(service);
+  if (stack === undefined) return;
+  const { services } = await client.call("ListServices", {
+    filters: { namePrefixes: [`${stack}_`] },
+  });
+  const busy = services.find(
+    (other) =>
+      stackOf(other) === stack &&
+      (findHoldReason(other) === "hook" || (other.id !== service.id && isUpdateUnderWay(other))),
+  );
+  if (busy !== undefined)
+    tell(
+      `A deployment of stack ${stack} appears to be running: ${serviceName(busy)} is being updated. This change can conflict with it, so wait until it has finished.`,
     );
 }
 

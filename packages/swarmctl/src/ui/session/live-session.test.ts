@@ -1,3 +1,4 @@
+import { describeHold, newHold } from "@swarmkit/spec/releases";
 import { expect, onTestFinished, test } from "vitest";
 import { RpcError } from "../../client/rpc-error.ts";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
@@ -214,3 +215,20 @@ test.each([
     }
   },
 );
+
+test("actions respect a deployment that waits for a hook", async () => {
+  const labels = { "com.docker.stack.namespace": "s" };
+  const inStack = (name: string, hasHookPassed: boolean) =>
+    aService(name, {
+      spec: { ...aService(name).spec, annotations: { name: `s_${name}`, labels } },
+      updateStatus: describeHold({ ...newHold, stage: "hook", hasHookPassed }),
+    });
+  const session = await open(
+    fakeCluster({ services: [inStack("web", true), inStack("db", false)] }),
+  );
+  const { warnings } = await mustSucceed(session.plan({ kind: "scale", serviceId, replicas: 3 }));
+  expect(warnings[0]).toContain("stack s appears to be running: s_db");
+  expect(await session.plan({ kind: "restart", serviceId })).toMatchObject({
+    failure: { remedy: expect.stringContaining("swarmctl stack deploy") },
+  });
+});

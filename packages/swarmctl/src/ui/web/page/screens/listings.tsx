@@ -217,6 +217,7 @@ export function Backups() {
   return (
     <ListScreen
       noun="backups"
+      precondition="backups are enabled"
       subtitle="The backups in the repository, newest first"
       command="backup run"
       columns={backupColumns}
@@ -241,6 +242,7 @@ export function Routes() {
   return (
     <ListScreen
       noun="routes"
+      precondition="the gateway is enabled"
       subtitle="Host names that the gateway serves"
       command="service create --route"
       columns={routeColumns}
@@ -287,6 +289,8 @@ interface ListScreenProps<Row> {
   readonly subtitle: string;
   /** The command that adds a row. */
   readonly command: string;
+  /** What that command requires, such as "backups are enabled". */
+  readonly precondition?: string;
   readonly columns: readonly Column<Row>[];
   readonly answer: Answer<Listing<Row>>;
   readonly order?: (left: Row, right: Row) => number;
@@ -296,6 +300,7 @@ function ListScreen<Row extends { readonly id: string; readonly name: string }>(
   noun,
   subtitle,
   command,
+  precondition,
   columns,
   answer,
   order,
@@ -306,8 +311,7 @@ function ListScreen<Row extends { readonly id: string; readonly name: string }>(
     <Empty icon="search" title={`No matching ${noun}`} />
   ) : (
     <Empty icon={noun} title={`No ${noun} yet`}>
-      {noun === "routes" ? "Once the gateway is enabled, add" : "Add"} one with{" "}
-      <code>swarmctl {command}</code>.
+      {precondition ? `Once ${precondition}, add` : "Add"} one with <code>swarmctl {command}</code>.
     </Empty>
   );
   return (
