@@ -30,7 +30,7 @@ let browser: Browser;
 let web: WebCommand;
 let page: Page;
 let errors: string[];
-/** Everything that the server has sent over WebSockets. */
+/** Everything that the server has sent over WebSockets, except the logs that a user asks for, which are not masked. */
 let received = "";
 
 const ctl = (line: string) => swarm.local.mustCtl(...line.split(" "));
@@ -46,7 +46,9 @@ async function open(url: string): Promise<void> {
   ({ page, errors } = await openPage(browser, "about:blank"));
   page.on("websocket", (socket) =>
     socket.on("framereceived", ({ payload }) => {
-      received += payload;
+      // Only log streams send arrays. The log lines of a problem card are the result of a query.
+      const { data, type } = JSON.parse(String(payload));
+      if (type !== "data" || !Array.isArray(data)) received += payload;
     }),
   );
   await page.goto(url);
@@ -171,9 +173,8 @@ describe.runIf(isPossible)("a deployer repairs a service", () => {
     await check(/swarmkit-test:2.* → .*swarmkit-test:latest/);
     await confirm();
     await see(/^Healthy$/);
-    // Logs that a user asks for are not masked.
+    // A new page has the real time again.
     await open(web.url);
-    received = "";
   });
 });
 
