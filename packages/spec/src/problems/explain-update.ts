@@ -62,7 +62,12 @@ export function adviseOnPause(service: Service): string {
       : hold === "paused"
         ? `run ${run("service resume")}`
         : fix;
-  const whole = stack === undefined ? "" : `; to undo a deployment of the stack, run ${stackBack}`;
+  // An update without a hook or canaries may be a stack rollback, which the command repeats unless it has --to.
+  const back =
+    hold === undefined || hold === "paused"
+      ? `find the last deployed revision with 'swarmctl stack history ${stack}', and run 'swarmctl stack rollback ${stack} --to REVISION'`
+      : `run ${stackBack}`;
+  const whole = stack === undefined ? "" : `; to undo a deployment of the stack, ${back}`;
   return `${next}, or run ${run("service rollback")}${whole}`;
 }
 

@@ -68,9 +68,17 @@ export async function applyRollback(
   const cause = toRollbackCause(revision);
   const record = new DeploymentRecord(context, stack, cause);
   const change = { ...rollback, cause, message, isDetached: options.isDetached };
+  const restoring = steps.slice(0, steps.findLastIndex(({ kind }) => kind !== "remove") + 1);
   await withRevision(context, change, async () => {
-    await apply(context, { steps, record, cause: `stack ${cause}` }, options);
+    await record.claim();
+    await restoreAll(context, { steps: restoring, record, cause: `stack ${cause}` }, options);
+    // A service that an earlier attempt has restored may still need the services that are removed next.
     await awaitUnchanged(context, rollback, options);
+    const removals = steps.slice(restoring.length).filter((step) => step.kind === "remove");
+    for (const { service } of removals) {
+      await record.check();
+      await remove(context, service, options);
+    }
   });
   await warnIfRouted(context, [...specsOf(present, stack), ...specs]);
 }
@@ -81,22 +89,18 @@ interface Rollback {
   readonly cause: string;
 }
 
-async function apply(
+async function restoreAll(
   context: CommandContext,
   { cause, record, steps }: Rollback,
   { isDetached, isQuiet }: WriteOptions,
 ): Promise<void> {
-  await record.claim();
   const wait = new StackWait(context, isQuiet, context.timeoutMs);
   const names = new Set<string>();
-  const lastRestored = steps.findLastIndex(({ kind }) => kind !== "remove");
-  for (const [index, step] of steps.entries()) {
+  for (const step of steps) {
     await record.check();
     if (step.kind === "remove") {
-      const removal = { kind: "service", id: step.service.id, name: nameOf(step.service) } as const;
       // A service that is restored later may write to the same volume.
-      const waits = !isDetached || index < lastRestored;
-      await removeParts(context, [removal], { isQuiet, waits });
+      await remove(context, step.service, { isQuiet, isDetached: false });
       continue;
     }
     const service = await restore(context, step, cause);
@@ -105,9 +109,17 @@ async function apply(
       wait.addWritten(service);
       names.add(nameOf(service));
     }
-    // The version that is being replaced may still need the services that are removed next.
-    if (index === lastRestored && !isDetached) await wait.until(names, () => false);
   }
+  if (!isDetached) await wait.until(names, () => false);
+}
+
+async function remove(
+  context: CommandContext,
+  service: Service,
+  { isDetached, isQuiet }: WriteOptions,
+): Promise<void> {
+  const removal = { kind: "service", id: service.id, name: nameOf(service) } as const;
+  await removeParts(context, [removal], { isQuiet, waits: !isDetached });
 }
 
 async function restore(
