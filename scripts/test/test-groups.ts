@@ -24,10 +24,12 @@ export const slowSimTests: readonly string[] = [
   "test/sim/parallel-seeds.test.ts",
   "test/sim/planted-bugs.test.ts",
   "test/sim/simulation.test.ts",
+  "test/sim/stacks/concurrent-changes.test.ts",
   "test/sim/stacks/in-force.test.ts",
   "test/sim/stacks/large-stack.test.ts",
   "test/sim/stacks/plans.property.test.ts",
   "test/sim/stacks/release-model.test.ts",
+  "test/sim/stacks/repeated-removals.test.ts",
   "test/sim/stacks/stack-model.test.ts",
   "test/sim/volumes/data-warnings.test.ts",
 ];

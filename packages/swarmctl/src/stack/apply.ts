@@ -7,6 +7,7 @@ import type { CommandContext } from "../cli/command/context.ts";
 import { RpcError } from "../client/rpc-error.ts";
 import { RetryBudget } from "../operations/retry-budget.ts";
 import { DeploymentRecord, toIntent } from "./deployment-record.ts";
+import { ExpectedSpecs } from "./expected-specs.ts";
 import type { Changes, ObjectChange, ServiceChange } from "./list-changes.ts";
 import { type Prepared, planAndCheck } from "./plan-and-check.ts";
 import { type EarlyRole, findEarlyRoles, toEarlyChange } from "./plan-hooks.ts";
@@ -52,6 +53,7 @@ class Deployment {
   readonly #options: WriteOptions;
   readonly #record: DeploymentRecord;
   readonly #wait: StackWait;
+  readonly #expected: ExpectedSpecs;
   /** Each service is written once. If it differs again, it was rolled back or changed by another client. */
   readonly #written = new Set<string>();
   /** Dependencies that have already been waited for. */
@@ -76,6 +78,7 @@ class Deployment {
       hasWayBack ? stack : undefined,
     );
     this.#early = findEarlyRoles(services, prepared.input.present);
+    this.#expected = new ExpectedSpecs(prepared.input, this.#early);
   }
 
   async run(): Promise<void> {
@@ -104,6 +107,7 @@ class Deployment {
       fewest = Math.min(fewest, count(left));
       if (stalls > stallsMax) throw this.#changedByOthers(left);
       try {
+        await this.#checkUnchanged(left);
         await this.#writeStage(left);
       } catch (error) {
         if (!(error instanceof RpcError)) throw error;
@@ -117,6 +121,22 @@ class Deployment {
       }
       await this.#planAgain();
     }
+  }
+
+  async #checkUnchanged({ services }: Changes): Promise<void> {
+    const { input, plan } = this.#prepared;
+    const name = await this.#expected.findOverwritten(
+      this.#context.client,
+      services,
+      input.present,
+    );
+    if (name === undefined) return;
+    await this.#record.check();
+    throw new CliError("conflict", {
+      what: `the deployment of stack ${plan.stack} stopped partway`,
+      why: `service ${name} was changed by another client during the deployment`,
+      remedy: `run 'swarmctl stack diff ${plan.stack}', add the change to the files if you want to keep it, and deploy again`,
+    });
   }
 
   /** The managers finish the updates that have started, but only this command starts the others. */
@@ -234,6 +254,7 @@ class Deployment {
     for (const change of changes) {
       await this.#record.check();
       const service = await writeService(this.#context, change, this.#options, isStaged);
+      if (service !== undefined) this.#expected.addWritten(service);
       // After a port release, the service's own update hits a version conflict and is planned again.
       if (service === undefined || change.kind === "release") continue;
       this.#written.add(nameOf(service));

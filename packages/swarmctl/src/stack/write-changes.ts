@@ -118,13 +118,9 @@ async function update(
   spec: ServiceSpec,
   isStaged = false,
 ): Promise<Service | undefined> {
-  const { id: serviceId, specVersion } = planned;
+  const { id: serviceId } = planned;
   const { service } = await changeNewest(planned, {
-    look: async () => {
-      const { service: newest } = await client.call("GetService", { serviceId });
-      if (newest !== undefined && newest.specVersion?.index === specVersion?.index) return newest;
-      throw new RpcError("ABORTED", `service ${nameOf(planned)} was changed by another client`);
-    },
+    look: () => getUnchanged(client, planned),
     write: async ({ meta }) => {
       const request = { serviceId, serviceVersion: meta.version, spec };
       const staged = isStaged ? await stage(client, request) : undefined;
@@ -132,6 +128,13 @@ async function update(
     },
   });
   return service;
+}
+
+async function getUnchanged(client: ControlClient, planned: Service): Promise<Service> {
+  const { service } = await client.call("GetService", { serviceId: planned.id });
+  if (service !== undefined && service.specVersion?.index === planned.specVersion?.index)
+    return service;
+  throw new RpcError("ABORTED", `service ${nameOf(planned)} was changed by another client`);
 }
 
 /**
@@ -143,6 +146,8 @@ async function replace(
   old: Service,
   spec: ServiceSpec,
 ): Promise<Service | undefined> {
+  // Unlike an update, a removal carries no version for the manager to check.
+  await getUnchanged(context.client, old);
   await context.client.call("RemoveService", { serviceId: old.id });
   try {
     // A timeout here would leave the stack without the service.
