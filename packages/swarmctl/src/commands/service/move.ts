@@ -68,7 +68,7 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
     await checkImageVolumes(context, moving, { skipsCopy });
     const earlier = await findEarlierMove(client, key);
     if (!skipsCopy) await warnOfLeftData(context, moving, neighbors);
-    await warnOfContainers(context, moving);
+    await warnOfContainers(context, moving, { skipsCopy });
     const { serviceId, slot } = task;
     const request = { ...newMove, serviceId, slot, targetId: target.id, skipsCopy };
     // If the earlier record were removed first, a drain could put its own move in between.

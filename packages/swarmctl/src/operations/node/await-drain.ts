@@ -42,7 +42,8 @@ export async function awaitDrain(
   throw new CliError("failed", {
     what: "the drain is incomplete",
     why: failure,
-    remedy: "fix the problem and run the command again",
+    remedy:
+      "fix the problem and run the command again; a task that was stopped but not moved stays down until then, or until you run 'swarmctl node activate NODE'",
   });
 }
 

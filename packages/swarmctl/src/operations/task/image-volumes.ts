@@ -23,7 +23,9 @@ export interface ListedContainer {
   readonly Id: string;
   readonly Names: readonly string[];
   readonly Labels: Readonly<Record<string, string>> | null;
-  readonly Mounts: readonly { readonly Name?: string; readonly Destination: string }[] | null;
+  readonly Mounts:
+    | readonly { readonly Name?: string; readonly Destination: string; readonly RW?: boolean }[]
+    | null;
 }
 
 /** The tasks must be on one node. Makes at most one request, and throws if the engine cannot be asked. */

@@ -33,6 +33,7 @@ export interface VolumeUser {
   readonly Id: string;
   readonly Names: readonly string[];
   readonly State: string;
+  readonly Labels?: Readonly<Record<string, string>> | null;
   readonly Mounts: readonly {
     readonly Name?: string | undefined;
     readonly Destination: string;

@@ -126,9 +126,25 @@ export class LocalVolumes {
 
   /** Throws if a running container has the volume mounted. */
   async checkUnused(name: string, access: "write" | "any", signal: AbortSignal): Promise<void> {
-    const containers = await this.#engine.listContainers([], signal);
-    for (const { Id, Names, Mounts } of containers) {
-      if (!Mounts.some(({ Name, RW }) => Name === name && (RW || access === "any"))) continue;
+    const users = (await this.#engine.listContainers([], signal)).filter(({ Mounts }) =>
+      Mounts.some(({ Name, RW }) => Name === name && (RW || access === "any")),
+    );
+    await this.#checkStopped(name, users, signal);
+  }
+
+  /** Throws if a standalone container writes to the volume. A move stops only tasks, so its last copy would fail. */
+  async checkMovable(name: string, signal: AbortSignal): Promise<void> {
+    const writers = await this.listWriters([name], signal);
+    const standalone = writers.filter(({ Labels }) => !Labels?.["com.docker.swarm.task.id"]);
+    await this.#checkStopped(name, standalone, signal);
+  }
+
+  async #checkStopped(
+    name: string,
+    users: readonly VolumeUser[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    for (const { Id, Names } of users) {
       // The list keeps a container's old state if the engine could not save the new one, as on a full disk.
       if (!(await this.#engine.findContainer(Id, signal))?.State.Running) continue;
       const container = Names[0]?.slice(1) ?? Id;

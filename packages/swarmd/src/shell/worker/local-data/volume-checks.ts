@@ -22,6 +22,9 @@ export async function hash(request: VolumeRequest): Promise<VolumeReply> {
     await sync(options);
     await cacheHashes(options);
   }
+  // This is the last request before the task is stopped, and a container may have started during the copy.
+  if (request.query.has("original"))
+    await request.volumes.checkMovable(request.name, request.signal);
   return jsonReply({});
 }
 

@@ -85,6 +85,7 @@ test.each<[VolumeOperation, string, string, number]>([
   ["import", "read", "replace", 409],
   ["stage", "read", "", 409],
   ["send", "written", "final", 409],
+  ["measure", "written", "", 409],
 ])("%s of volume %s (%s) is refused with %d and changes nothing", async (...row) => {
   const [operation, name, query, status] = row;
   for (const other of ["remote", "read", "written"]) await create(other, other);

@@ -49,6 +49,7 @@ const received = new Map<string, number>();
 
 export async function measure({ volumes, name, signal }: VolumeRequest): Promise<VolumeReply> {
   const directory = await volumes.locate(name, signal);
+  await volumes.checkMovable(name, signal);
   // du fails for files that disappear while it runs.
   const script = "rsync --version > /dev/null && { du -s -B1 .; du -s -b .; true; } 2> /dev/null";
   const output = await runConfined({ directory, access: "ro", script, signal });
