@@ -4,7 +4,9 @@
 //   {"log":"text\n","stream":"stdout","attrs":{"name":"value"},"time":"2026-01-02T03:04:05.6Z"}
 //
 // Output that is not UTF-8 has its exact bytes in an additional field, `base64`.
+
 import { isUtf8 } from "node:buffer";
+import { countBulkData } from "@swarmkit/proto/bulk-data";
 import type { LogMessage, Timestamp } from "@swarmkit/proto/types";
 
 export type LogEntry = Pick<LogMessage, "timestamp" | "stream" | "data" | "attrs">;
@@ -57,6 +59,7 @@ export async function* toRecords(batches: AsyncIterable<readonly LogEntry[]>): L
 export async function* alignRecords(chunks: LogRecords): LogRecords {
   let rest: Buffer = Buffer.alloc(0);
   for await (const chunk of chunks) {
+    countBulkData(chunk);
     const start = chunk.indexOf(newline) + 1;
     if (start === 0) {
       // The remainder of an oversized record counts as a damaged one.
