@@ -56,6 +56,12 @@ export const reasons: readonly Reason[] = [
     setting: /^HostConfig\.MemorySwap(piness)?$/,
   },
   {
+    what: "Log rotation",
+    why: "A `json-file` log without a size limit gets the swarm's `--log-max-size`, so that it cannot fill the disk.",
+    setting: /^HostConfig\.LogConfig\.Config\.max-(file|size)$/,
+    ours: /^"(5|20971520)"$/,
+  },
+  {
     what: "Node-local networks",
     why: "The container's network mode is its first network, and aliases take effect. Docker ignores aliases on these networks.",
     setting: /^(HostConfig\.NetworkMode|NetworkSettings\.Networks\.[^.]+\.(Aliases|DNSNames))$/,
