@@ -350,6 +350,7 @@ describe("boolean flags", () => {
       "-te",
       "A=1",
       "-eB=2",
+      "--",
       "image",
       "--tty=1",
     ]);
