@@ -17,11 +17,24 @@ import { findAutoscaleProblem } from "./autoscale-policy.ts";
 import { findBackupProblem } from "./check-backup.ts";
 import { findCronProblem } from "./check-cron.ts";
 import { clusterPolicies } from "./cluster-policies.ts";
-import { containerPolicies, loopbackPortsPolicy, networkModePolicy } from "./container-policies.ts";
+import {
+  containerPolicies,
+  healthActionPolicy,
+  healthRestartAfterPolicy,
+  loopbackPortsPolicy,
+  networkModePolicy,
+} from "./container-policies.ts";
 import { formatLoopbackPort, isSamePort } from "./loopback-ports-type.ts";
 import { nodePolicies } from "./node-policies.ts";
 import { findZoneProblem } from "./placement-policies.ts";
-import { type Labeled, namePolicy, type Policy, readPolicy, showPolicy } from "./policy.ts";
+import {
+  isPolicySet,
+  type Labeled,
+  namePolicy,
+  type Policy,
+  readPolicy,
+  showPolicy,
+} from "./policy.ts";
 import { routesPolicy, servicePolicies } from "./service-policies.ts";
 
 type Owner = "service" | "node" | "cluster";
@@ -124,8 +137,16 @@ function checkCombination(
     findCronProblem(spec, before, added) ??
     findBackupProblem(spec, before) ??
     findAutoscaleProblem(spec, before) ??
+    findHealthProblem(spec, before) ??
     findZoneProblem(spec, before);
   return problem === undefined ? undefined : refuse(problem);
+}
+
+function findHealthProblem(spec: ServiceSpec, before: ServiceSpec | undefined): string | undefined {
+  const hasUnusedLimit = (one: ServiceSpec): boolean =>
+    isPolicySet(healthRestartAfterPolicy, one) && !isPolicySet(healthActionPolicy, one);
+  if (!hasUnusedLimit(spec) || (before !== undefined && hasUnusedLimit(before))) return undefined;
+  return `${namePolicy(healthRestartAfterPolicy)} requires --health-action unroute: set that too, or set the limit to never`;
 }
 
 function findModeProblem(spec: ServiceSpec, added: readonly Policy[]): string | undefined {

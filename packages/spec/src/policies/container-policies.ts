@@ -3,7 +3,7 @@ import { type Device, devicesType } from "./devices-type.ts";
 import { type LoopbackPort, loopbackPortsType } from "./loopback-ports-type.ts";
 import type { Permission } from "./node-features.ts";
 import { definePolicy, type Policy } from "./policy.ts";
-import { booleanType, choiceType } from "./types.ts";
+import { booleanType, choiceType, durationOrNever } from "./types.ts";
 
 export const privilegedPolicy: Policy<boolean> = definePolicy({
   name: "privileged",
@@ -75,9 +75,36 @@ export const pullPolicy: Policy<PullPolicy> = definePolicy<PullPolicy>({
   requires: () => "container-options",
 });
 
+export const healthActionPolicy: Policy<"restart" | "unroute"> = definePolicy<
+  "restart" | "unroute"
+>({
+  name: "health-action",
+  title: "Health Action",
+  summary:
+    "restart an unhealthy task (default), or unroute it: send it no traffic until it recovers",
+  type: choiceType(["restart", "unroute"]),
+  default: "restart",
+  modes: ["replicated", "global"],
+  // Another leader would count an unhealthy task as available, and stop the healthy ones in an update.
+  leaderFeature: "readiness",
+  requires: () => "readiness",
+});
+
+export const healthRestartAfterPolicy: Policy<number> = definePolicy({
+  name: "health-restart-after",
+  title: "Health Restart After",
+  summary:
+    "with --health-action unroute, restart a task that stays unhealthy this long (default never)",
+  type: durationOrNever(1000),
+  default: Number.POSITIVE_INFINITY,
+  requires: () => "readiness",
+});
+
 export const containerPolicies: readonly Policy[] = [
   cgroupnsPolicy,
   devicesPolicy,
+  healthActionPolicy,
+  healthRestartAfterPolicy,
   ipcPolicy,
   loopbackPortsPolicy,
   networkModePolicy,

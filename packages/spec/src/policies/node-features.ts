@@ -23,6 +23,7 @@ export const builtInFeatures = [
   "gateway",
   "one-offs",
   "pushed-images",
+  "readiness",
 ] as const;
 
 /** A node has `volume-markers` if it can write to its engine's data directory. */

@@ -17,6 +17,7 @@ export const leaderFeatures = [
   "backups",
   "users",
   "notifications",
+  "readiness",
 ] as const;
 
 export type LeaderFeature = (typeof leaderFeatures)[number];

@@ -115,6 +115,8 @@ const samples: Readonly<Record<string, string>> = {
   device: "/dev/fuse",
   ipc: "none",
   loopbackPorts: "9090:90",
+  healthAction: "unroute",
+  healthRestartAfter: "5m",
   networkMode: "none",
   pid: "host",
   pull: "always",
@@ -290,6 +292,7 @@ const emptySpec = specAfter("service create -d --name x y");
 const neededFlags: Readonly<Record<string, string>> = {
   autoscale: "--reserve-cpu 0.1",
   backup: "--backup-method live",
+  healthRestartAfter: "--health-action unroute",
   loopbackPorts: "--publish-add published=9090,target=90,mode=host",
   networkMode: "--network-rm back --publish-rm 80",
   zoneMax: "--placement-pref-add spread=node.labels.zone",

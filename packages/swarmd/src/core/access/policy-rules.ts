@@ -67,6 +67,7 @@ const containerEntries: readonly Entry[] = [
   ...[loopbackPortsPolicy, networkModePolicy, pullPolicy].map(
     ({ label }): Entry => [label, allowed],
   ),
+  ...["health-action", "health-restart-after"].map((name): Entry => [labelPrefix + name, allowed]),
 ];
 
 /** Anti-affinity works both ways, so a rule about other services would keep them off the nodes. */

@@ -7,6 +7,7 @@ export type ControllerCall =
   | "prepare"
   | "start"
   | "wait"
+  | "awaitRecovery"
   | "shutdown"
   | "terminate"
   | "remove";
@@ -21,7 +22,7 @@ export interface Observation {
 export type CallOutcome =
   | {
       readonly type: "done";
-      /** Set only for `wait`. */
+      /** Set for `wait`, and for `awaitRecovery` unless the task is healthy again. */
       readonly exit?: {
         readonly exitCode: number;
         readonly cause?: string | undefined;

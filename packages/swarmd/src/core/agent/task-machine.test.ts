@@ -7,6 +7,7 @@ import {
   callRetryDelayMs,
   drainMsMax,
   lingerMs,
+  recoveryMsMin,
   type TaskInput,
   TaskMachine,
 } from "./task-machine.ts";
@@ -330,5 +331,61 @@ describe("dependencies", () => {
     play.dependencies = { type: "missing", message: "secret s was not sent" };
     expect(play.resume()).toBe("ACCEPTED PREPARING REJECTED");
     expect(play.machine.task.status.err).toBe("secret s was not sent");
+  });
+});
+
+describe("an unhealthy task with the action unroute", () => {
+  const unhealthy = { ...refused("unhealthy container: sick"), isUnhealthy: true };
+  function unroute(limit: string): Play {
+    const labels = {
+      "swarmkit.ts.health-action": "unroute",
+      "swarmkit.ts.health-restart-after": limit,
+    };
+    const play = new Play({ spec: { container: { labels } }, status: { state: "RUNNING" } });
+    play.resume();
+    expect(play.finish("wait", unhealthy)).toBe("RUNNING awaitRecovery");
+    return play;
+  }
+
+  test("runs until it is told to stop, which is no failure", () => {
+    const play = unroute("never");
+    expect(play.machine.nextDeadline()).toBeUndefined();
+    expect(play.want("SHUTDOWN")).toBe("cancel");
+    expect(play.finish("awaitRecovery", { type: "cancelled" })).toBe("shutdown");
+    expect(play.finish("shutdown")).toBe("SHUTDOWN");
+  });
+
+  test("fails when its container exits", () => {
+    expect(unroute("never").finish("awaitRecovery", ended(1))).toBe("FAILED");
+  });
+
+  test("gets the whole limit again after a recovery, even one at the last moment", () => {
+    const play = unroute("1m");
+    expect(play.pass(60_000)).toBe("cancel");
+    expect(play.finish("awaitRecovery")).toBe("RUNNING wait");
+    expect(play.machine.task.status).toMatchObject({ message: "healthy again", err: "" });
+    expect(play.finish("wait", unhealthy)).toBe("RUNNING awaitRecovery");
+    expect(play.machine.nextDeadline()).toBe(play.now + 60_000);
+  });
+
+  test.each([
+    [40_000, 20_000],
+    [90_000, recoveryMsMin],
+  ])("fails at the limit if swarmd restarts after %i ms", (downMs, leftMs) => {
+    const play = new Play(unroute("1m").machine.task);
+    expect(play.pass(downMs)).toBe("awaitRecovery");
+    expect(play.pass(leftMs - 1)).toBe("");
+    expect(play.pass(1)).toBe("cancel");
+    expect(play.finish("awaitRecovery", { type: "cancelled" })).toBe("shutdown");
+    const interrupted = new Play(play.machine.task);
+    expect(play.finish("shutdown")).toBe("FAILED");
+    expect(play.machine.task.status.err).toBe("unhealthy container: sick");
+    interrupted.pass(downMs + leftMs);
+    expect(interrupted.finish("awaitRecovery", ended(0))).toBe("FAILED");
+  });
+
+  test("is stopped at once if it belongs to a job", () => {
+    const play = new Play({ ...unroute("never").machine.task, jobIteration: { index: 1 } });
+    expect(play.resume()).toBe("shutdown");
   });
 });

@@ -5,12 +5,18 @@
 
 import type { Task, TaskState, TaskStatus } from "@swarmkit/proto/types";
 import { compareTaskStates, engineShutdownMessage, isTerminal } from "@swarmkit/spec";
+import {
+  isUnhealthy,
+  isUnrouted,
+  recoveredMessage,
+  unhealthyMessage,
+  unhealthyMsMax,
+} from "@swarmkit/spec/health";
 import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
-import { type Millis, toTimestamp } from "../lib/time.ts";
+import { fromTimestamp, type Millis, toTimestamp } from "../lib/time.ts";
 import { overlayNetworkIds } from "../model/overlay-networks.ts";
 import { startingMessage } from "../model/start-failure.ts";
-import { isUnhealthy, unhealthyMessage } from "../model/unhealthy.ts";
 import type { CallOutcome, ControllerCall, Observation } from "./call.ts";
 import type { DependencyState } from "./dependencies.ts";
 import { withoutCredentials } from "./registry-credentials.ts";
@@ -24,6 +30,8 @@ export const drainMsMax = 10_000;
  * and covers DNS responses, which are cached for one second.
  */
 export const lingerMs = 1500;
+/** Minimum wait for a recovery, so that a task that recovered while swarmd was down is not restarted. */
+export const recoveryMsMin = 1000;
 
 export type TaskInput =
   /** Starts the machine. Also sent when the task's dependencies may have arrived. */
@@ -87,6 +95,10 @@ export class TaskMachine {
   /** True if the controller has not yet received the latest spec. */
   #hasUpdate = false;
   #hasDrained = false;
+  /** When an unrouted task is stopped unless it has recovered. Infinite if there is no limit. */
+  #restartAt: Millis | undefined;
+  /** True once the task has been unhealthy for too long. */
+  #isOverdue = false;
   /** The call that stops the container. Switches to `terminate` once a graceful shutdown has failed permanently. */
   #stopCall: "shutdown" | "terminate" = "shutdown";
   #effects: TaskEffect[] = [];
@@ -115,14 +127,37 @@ export class TaskMachine {
     if (input.type === "seen-running") this.#onSeenRunning();
     if (input.type === "drained") this.#onDrained(now);
     const endsAt = this.nextDeadline();
-    if (endsAt !== undefined && endsAt <= now) this.#activity = idle;
+    if (endsAt !== undefined && endsAt <= now) this.#onDeadline();
     this.#advance(now);
     return this.#effects;
   }
 
   nextDeadline(): Millis | undefined {
-    const { name } = this.#activity;
-    return name === "pausing" || name === "draining" ? this.#activity.until : undefined;
+    const activity = this.#activity;
+    if (activity.name === "pausing" || activity.name === "draining") return activity.until;
+    const awaitsRecovery =
+      activity.name === "calling" && activity.call === "awaitRecovery" && !activity.isCancelled;
+    return awaitsRecovery && Number.isFinite(this.#restartAt) ? this.#restartAt : undefined;
+  }
+
+  #onDeadline(): void {
+    if (this.#activity.name === "calling") {
+      this.#isOverdue = true;
+      this.#interrupt();
+    } else {
+      this.#activity = idle;
+    }
+  }
+
+  /** True if the task must stop and fail because of its health check. */
+  get #failsHealthCheck(): boolean {
+    return isUnhealthy(this.#task.status) && (this.#isOverdue || !isUnrouted(this.#task));
+  }
+
+  /** Derived from the stored status, so that the limit survives a restart of swarmd. */
+  get #unhealthyUntil(): Millis {
+    const { timestamp } = this.#task.status;
+    return (timestamp === undefined ? 0 : fromTimestamp(timestamp)) + unhealthyMsMax(this.#task);
   }
 
   /** Ignores updates that change nothing or that move the desired state backward. */
@@ -170,14 +205,14 @@ export class TaskMachine {
   }
 
   /**
-   * Cancels the in-flight call if it blocks the new goal. `wait` is always canceled, since it would not return on its
+   * Cancels the in-flight call if it blocks the new goal. A wait is always canceled, since it would not return on its
    * own. Preparing and starting are canceled only if the task must stop. Calls that stop the task are never canceled.
    */
   #interrupt(): void {
     if (this.#activity.name !== "calling" || this.#activity.isCancelled) return;
     const { call } = this.#activity;
     if (call === "shutdown" || call === "terminate" || call === "remove") return;
-    if (call !== "wait" && !this.#mustEnd()) return;
+    if (call !== "wait" && call !== "awaitRecovery" && !this.#mustEnd()) return;
     this.#activity = { name: "calling", call, isCancelled: true };
     this.#effects.push({ type: "cancel" });
   }
@@ -224,8 +259,14 @@ export class TaskMachine {
       case "shutdown":
       case "terminate":
         if (this.#hasEnded) this.#strayEnded();
-        else if (isUnhealthy(this.#task.status)) this.#fail(this.#task.status.err, observed, now);
+        else if (this.#failsHealthCheck) this.#fail(this.#task.status.err, observed, now);
         else this.#moveTo("SHUTDOWN", { message: "shutdown", observed }, now);
+        return;
+      case "awaitRecovery":
+        if (exit === undefined) this.#onRecovered(now);
+        // swarmd may have stopped the task just before it restarted, and then exit code 0 does not mean success.
+        else if (this.#unhealthyUntil <= now) this.#fail(this.#task.status.err, observed, now);
+        else this.#onDone("wait", outcome, now);
         return;
       case "wait": {
         assert(exit !== undefined, "a successful wait must return an exit code");
@@ -249,6 +290,12 @@ export class TaskMachine {
       case "update":
         return;
     }
+  }
+
+  #onRecovered(now: Millis): void {
+    this.#restartAt = undefined;
+    this.#isOverdue = false;
+    this.#setStatus({ ...this.#task.status, message: recoveredMessage, err: "" }, now);
   }
 
   #onFailed(call: ControllerCall, failure: CallOutcome & { type: "failed" }, now: Millis): void {
@@ -299,7 +346,7 @@ export class TaskMachine {
         this.#effects.push({ type: "drain" });
         return;
       }
-      if (isStray || this.#mustEnd() || isUnhealthy(status)) {
+      if (isStray || this.#mustEnd() || this.#failsHealthCheck) {
         this.#ask(this.#stopCall);
         return;
       }
@@ -332,7 +379,12 @@ export class TaskMachine {
       case "STARTING":
         return this.#askWithDependencies("start", now);
       case "RUNNING":
-        this.#ask("wait");
+        if (isUnhealthy(this.#task.status)) {
+          this.#restartAt ??= Math.max(this.#unhealthyUntil, now + recoveryMsMin);
+          this.#ask("awaitRecovery");
+        } else {
+          this.#ask("wait");
+        }
         return true;
       default:
         return false;

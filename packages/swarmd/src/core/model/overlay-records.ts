@@ -21,12 +21,12 @@ import {
   wantedNetworks,
 } from "@swarmkit/spec";
 import { ipv6SubnetOf, isIpv6 } from "@swarmkit/spec/addresses";
+import { isUnhealthy } from "@swarmkit/spec/health";
 import { dataPathAddressOf, isSticky, tunnelKeyOf } from "@swarmkit/spec/overlay";
 import { stackLabel } from "@swarmkit/spec/stack";
 import { usesGossip } from "@swarmkit/spec/swarmd-version";
 import { dnsNamesOf } from "./task-dns-names.ts";
 import type { TemplateNode } from "./task-scope.ts";
-import { isUnhealthy } from "./unhealthy.ts";
 
 /** The node properties that are copied into a task's endpoints. */
 export interface NodeFacts {

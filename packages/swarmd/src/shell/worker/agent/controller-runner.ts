@@ -127,6 +127,8 @@ export class ControllerRunner {
     }
     if (call === "update") return undefined;
     if (call === "wait") return await controller.wait(signal);
+    if (call === "awaitRecovery")
+      return await (controller.awaitRecovery?.(signal) ?? controller.wait(signal));
     if (call === "start") {
       await this.#options.beforeStart?.();
       await volumes?.start(parsed, signal);

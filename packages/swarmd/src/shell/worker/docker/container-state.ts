@@ -29,3 +29,8 @@ export function describeUnhealthy({ Config, State }: ContainerInspectInfo): stri
   const output = Health.Log?.at(-1)?.Output?.trim() ?? "";
   return `unhealthy container${output === "" ? "" : `: ${output}`}`;
 }
+
+/** Whether a running container passes its health check, or has none. */
+export function isHealthy({ State }: ContainerInspectInfo): boolean {
+  return State.Health?.Status !== "starting" && State.Health?.Status !== "unhealthy";
+}

@@ -109,6 +109,12 @@ export class DockerController implements Controller {
     return exit;
   }
 
+  async awaitRecovery(signal: AbortSignal): Promise<TaskExit | undefined> {
+    const exit = await endingFiles(this.#task, signal, this.#container.awaitRecovery(signal));
+    if (exit !== undefined) removeFiles(this.#task);
+    return exit;
+  }
+
   async shutdown(signal: AbortSignal): Promise<void> {
     await this.#container.stop(signal);
     removeFiles(this.#task);

@@ -6,7 +6,7 @@ import type { Millis } from "../../../core/lib/time.ts";
 import { orAborted } from "../../base/or-aborted.ts";
 import { ExecutorError, type TaskExit, UnhealthyError } from "../executor/port.ts";
 import { ContainerInspector, type ContainerInspectorOptions } from "./container-inspector.ts";
-import { describeUnhealthy, toExit } from "./container-state.ts";
+import { describeUnhealthy, isHealthy, toExit } from "./container-state.ts";
 import { reasonOf, refused, statusCodeOf } from "./engine-error.ts";
 import { wasStoppedByShutdown } from "./engine-shutdown.ts";
 import { adviseOnDevices } from "./host-access.ts";
@@ -75,9 +75,27 @@ export class TaskContainer {
   }
 
   async wait(signal: AbortSignal): Promise<TaskExit> {
+    return await this.#watchUntilExit<never>(signal, (info) => {
+      const reason = describeUnhealthy(info);
+      if (reason !== undefined) throw new UnhealthyError(reason);
+      return undefined;
+    });
+  }
+
+  /** Returns undefined when the container is healthy again. */
+  async awaitRecovery(signal: AbortSignal): Promise<TaskExit | undefined> {
+    const result = await this.#watchUntilExit<true>(signal, (info) => isHealthy(info) || undefined);
+    return result === true ? undefined : result;
+  }
+
+  /** Returns early if `judge` has a result for the running container. */
+  async #watchUntilExit<T>(
+    signal: AbortSignal,
+    judge: (info: ContainerInspectInfo) => T | undefined,
+  ): Promise<TaskExit | T> {
     const { socketPath } = this.#options.engine;
     let startedAt: string | undefined;
-    return await this.inspector.watch(signal, async (info) => {
+    return await this.inspector.watch<TaskExit | T>(signal, async (info) => {
       const exit = toExit(info);
       if (exit !== undefined) {
         const isInterrupted = await wasStoppedByShutdown(socketPath, info, signal);
@@ -90,9 +108,7 @@ export class TaskContainer {
         await this.stop(signal);
         throw new ExecutorError("failed", restartedByHand);
       }
-      const reason = describeUnhealthy(info);
-      if (reason !== undefined) throw new UnhealthyError(reason);
-      return undefined;
+      return judge(info);
     });
   }
 
@@ -155,10 +171,9 @@ export class TaskContainer {
   }
 
   async #waitUntilHealthy(signal: AbortSignal): Promise<void> {
-    const { State } = await this.inspector.inspect(signal);
-    const health = State.Health?.Status;
+    const first = await this.inspector.inspect(signal);
     // If the container did not start, the watch below reports why.
-    if (State.Status !== "created" && health !== "starting" && health !== "unhealthy") return;
+    if (first.State.Status !== "created" && isHealthy(first)) return;
     await this.inspector.watch(signal, async (info) => {
       const exit = toExit(info);
       if (exit !== undefined) {
@@ -170,7 +185,7 @@ export class TaskContainer {
         await this.stop(signal);
         throw new ExecutorError("failed", reason);
       }
-      return ["starting", "unhealthy"].includes(info.State.Health?.Status ?? "") ? undefined : true;
+      return isHealthy(info) || undefined;
     });
   }
 }

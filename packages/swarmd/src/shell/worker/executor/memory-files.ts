@@ -16,7 +16,7 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { isFileName } from "../../base/file-name.ts";
-import { ExecutorError, type TaskFile } from "./port.ts";
+import { ExecutorError, type TaskFile, UnhealthyError } from "./port.ts";
 
 /** A tmpfs that every Linux system provides to all users. A local engine can access it too. */
 export const memoryDirectory = "/dev/shm";
@@ -105,7 +105,10 @@ export async function endingFiles<T>(
   try {
     return await call;
   } catch (error) {
-    const mayGoOn = signal.aborted || (error instanceof ExecutorError && error.retryable);
+    const mayGoOn =
+      signal.aborted ||
+      error instanceof UnhealthyError ||
+      (error instanceof ExecutorError && error.retryable);
     if (!mayGoOn) removeFiles(task);
     throw error;
   }

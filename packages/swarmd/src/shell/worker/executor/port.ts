@@ -247,6 +247,11 @@ export interface Controller {
   start(signal: AbortSignal): Promise<void>;
   /** Resolves when the task has exited, even if that happened while swarmd was down. */
   wait(signal: AbortSignal): Promise<TaskExit>;
+  /**
+   * Like `wait`, for an unhealthy task: resolves with undefined when the task is healthy again. Executors that never
+   * throw `UnhealthyError` omit this method.
+   */
+  awaitRecovery?(signal: AbortSignal): Promise<TaskExit | undefined>;
   /** Stops the task gracefully, and kills it after its grace period. Succeeds if the task does not exist. */
   shutdown(signal: AbortSignal): Promise<void>;
   /** Kills the task immediately. Succeeds if the task does not exist. */
@@ -284,7 +289,7 @@ export class ExecutorError extends Error {
   }
 }
 
-/** From `wait`: the task is still running. The agent takes it out of load balancing, and then calls `shutdown`. */
+/** From `wait`: the task is still running. The agent takes it out of load balancing, and then calls `shutdown` or `awaitRecovery`. */
 export class UnhealthyError extends ExecutorError {
   constructor(message: string) {
     super("failed", message);
