@@ -84,6 +84,7 @@ export const layers: readonly Layer[] = [
   { path: "packages/spec/src/cdi", mayImport: ["packages/spec/src", "yaml"] },
   { path: "packages/spec/src/patterns", mayImport: ["packages/spec/src", "re2js"] },
   { path: "packages/spec/src/cron", mayImport: ["packages/spec/src", "croner"] },
+  { path: "packages/spec/src/pods", mayImport: ["packages/spec/src", "@swarmkit/proto"] },
   { path: "packages/spec/src/releases", mayImport: ["packages/spec/src", "@swarmkit/proto"] },
   { path: "packages/spec/src/docker", mayImport: ["packages/spec/src", "@swarmkit/proto"] },
   { path: `${core}/lib`, mayImport: [spec], mayImportTypes: wireTypes },

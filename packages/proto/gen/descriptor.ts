@@ -144,6 +144,18 @@ export const enums: Readonly<Record<string, Readonly<Record<string, number>>>> =
     MOVE: 3,
     WAIT: 4,
   },
+  PodMemberCompletion: {
+    UNEXPECTED: 0,
+    ALLOWED: 1,
+    AWAITED: 2,
+  },
+  PodMemberKind: {
+    MAIN: 0,
+    SIDECAR: 1,
+    PRE_START: 2,
+    POST_START: 3,
+    PRE_STOP: 4,
+  },
   PortConfigProtocol: {
     TCP: 0,
     UDP: 1,
@@ -1593,6 +1605,18 @@ export const messages: Readonly<Record<string, string>> = {
 3 privileges PluginPrivilege repeated
 4 disabled bool
 5 env string repeated`,
+  Pod: `swarmkit.extension.v1.Pod
+1 members PodMember repeated`,
+  PodMember: `swarmkit.extension.v1.PodMember
+1 name string
+2 kind PodMemberKind
+3 spec TaskSpec
+4 parent string
+5 runs_once bool
+6 completion PodMemberCompletion
+7 after_healthy string repeated
+8 volumes_from string repeated
+9 is_skipped bool`,
   PortConfig: `docker.swarmkit.v1.PortConfig
 1 name string
 2 protocol PortConfigProtocol

@@ -203,6 +203,20 @@ export type PlannedAction =
   | "MOVE"
   | "WAIT";
 
+/** What it means when a sidecar exits with status 0. Any other status fails the task. */
+export type PodMemberCompletion =
+  | "UNEXPECTED"
+  | "ALLOWED"
+  | "AWAITED";
+
+/** When and where a member runs. */
+export type PodMemberKind =
+  | "MAIN"
+  | "SIDECAR"
+  | "PRE_START"
+  | "POST_START"
+  | "PRE_STOP";
+
 /** The port's transport protocol. */
 export type PortConfigProtocol =
   | "TCP"
@@ -3129,6 +3143,31 @@ export interface PluginSpec extends Message {
   readonly env: readonly string[];
 }
 
+/** Stored in base64 in the container label `swarmkit.ts.pod`. See docs/inside/pods.md. */
+export interface Pod extends Message {
+  /** The main container comes first. Sidecars start, and the steps of each container run, in this order. */
+  readonly members: readonly PodMember[];
+}
+
+/** A container, or a step in a container's lifecycle. */
+export interface PodMember extends Message {
+  readonly name: string;
+  readonly kind: PodMemberKind;
+  /** Only the container, resources, log driver and platforms. Unset for the main container. */
+  readonly spec?: TaskSpec | undefined;
+  /** For a step: the name of its container. */
+  readonly parent: string;
+  /** For an init container: runs in the service's pre-deploy hook instead of in each task. */
+  readonly runsOnce: boolean;
+  readonly completion: PodMemberCompletion;
+  /** For a sidecar: earlier containers that must be healthy before it starts. */
+  readonly afterHealthy: readonly string[];
+  /** For a sidecar: earlier containers whose mounts it shares, each as NAME or NAME:ro. */
+  readonly volumesFrom: readonly string[];
+  /** For the main container of a pre-deploy hook that consists only of init containers: it is created, but not started. */
+  readonly isSkipped: boolean;
+}
+
 /** A published port of a service. */
 export interface PortConfig extends Message {
   readonly name: string;
@@ -5143,6 +5182,8 @@ export interface MessageTypes {
   readonly PluginDescription: PluginDescription;
   readonly PluginPrivilege: PluginPrivilege;
   readonly PluginSpec: PluginSpec;
+  readonly Pod: Pod;
+  readonly PodMember: PodMember;
   readonly PortConfig: PortConfig;
   readonly PortStatus: PortStatus;
   readonly Privileges: Privileges;
@@ -5379,6 +5420,8 @@ export interface EnumTypes {
   readonly NodeSpecMembership: NodeSpecMembership;
   readonly NodeStatusState: NodeStatusState;
   readonly PlannedAction: PlannedAction;
+  readonly PodMemberCompletion: PodMemberCompletion;
+  readonly PodMemberKind: PodMemberKind;
   readonly PortConfigProtocol: PortConfigProtocol;
   readonly PortConfigPublishMode: PortConfigPublishMode;
   readonly PrivilegesAppArmorOptsAppArmorMode: PrivilegesAppArmorOptsAppArmorMode;

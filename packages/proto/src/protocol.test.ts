@@ -31,6 +31,8 @@ const ownEnums: readonly string[] = [
   "EngineRefusalReason",
   "LogGapKind",
   "PlannedAction",
+  "PodMemberCompletion",
+  "PodMemberKind",
   "ServiceDetail",
   "TaskDetail",
 ];

@@ -53,6 +53,8 @@ export const serviceMarkers = {
   oneOff: "swarmkit.ts.one-off",
   /** The ID of the task whose namespaces the job of `task debug` joins. */
   debugs: "swarmkit.ts.debugs",
+  /** Makes the managers of earlier releases reject a pod. The container label of this name describes its members. */
+  pod: "swarmkit.ts.pod",
 } as const;
 
 /** Node labels that apply to a single request. */
@@ -75,6 +77,8 @@ export const otherMarkers = {
   content: "swarmkit.ts.content",
   allocated: "swarmkit.ts.allocated",
   clientConnections: "swarmkit.ts.client-connections",
+  /** On the container of a sidecar or an init step: its name. The main container lacks it. */
+  member: "swarmkit.ts.member",
   missingOutput: "swarmkit.ts.missing-output",
   networkId: "swarmkit.ts.network-id",
   series: "swarmkit.ts.series",

@@ -6,7 +6,9 @@ const modes = ["replicated", "global", "replicatedJob", "globalJob"] as const;
 export type ServiceMode = (typeof modes)[number];
 
 /** Returns undefined if the spec has no mode, which no manager accepts. */
-export function modeOf(spec: ServiceSpec): ServiceMode | undefined {
+export function modeOf(
+  spec: { readonly [Mode in ServiceMode]?: unknown },
+): ServiceMode | undefined {
   return modes.find((mode) => spec[mode] !== undefined);
 }
 

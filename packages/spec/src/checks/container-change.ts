@@ -1,8 +1,11 @@
 // Validation that SwarmKit lacks. SwarmKit accepts these specs, and the tasks then fail forever or write to an
 // unintended location. Only new or changed values are checked, so that services created before these rules can still be
 // updated.
+
 import type { ContainerSpec, Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { findHostNameFault } from "../host-name.ts";
+import { listMembers } from "../pods/members.ts";
+import { checkEachMember } from "./pod-members.ts";
 import { refuse, type SpecRefusal } from "./refusal.ts";
 
 const nulFault = "contains a NUL byte, which Linux does not allow";
@@ -35,9 +38,17 @@ export function checkContainerChange(
   spec: ServiceSpec,
   before: ServiceSpec | undefined,
 ): SpecRefusal | undefined {
-  const { container } = spec.task;
-  if (container === undefined) return undefined;
-  const old = before?.task.container;
+  const earlier = before === undefined ? [] : listMembers(before.task);
+  return checkEachMember(spec.task, ({ kind, name, spec: { container } }) => {
+    const old = kind === "MAIN" ? earlier[0] : earlier.find((one) => one.name === name);
+    return container && checkContainer(container, old?.spec.container);
+  });
+}
+
+function checkContainer(
+  container: ContainerSpec,
+  old: ContainerSpec | undefined,
+): SpecRefusal | undefined {
   return (
     checkEnvironment(container, old) ??
     checkNulBytes(container, old) ??

@@ -8,8 +8,11 @@ import type {
 } from "@swarmkit/proto/types";
 import { parseConstraints } from "../constraint.ts";
 import { findLeadingZero } from "../ip-address.ts";
+import { findPodProblem } from "../pods/check-pod.ts";
+import { toInitSpec } from "../pods/steps.ts";
 import { checkContainerSpec } from "./container-spec.ts";
 import { checkNotNegative } from "./durations.ts";
+import { checkEachMember } from "./pod-members.ts";
 import { refuse, type SpecRefusal } from "./refusal.ts";
 
 /** The smallest CPU limit or reservation: 0.001 CPUs. */
@@ -22,7 +25,16 @@ const memoryBytesMin = 4 * 1024 * 1024;
 const reservedKinds: readonly string[] = ["container", "attachment"];
 
 /** Validates a task spec with SwarmKit's rules, in SwarmKit's order. */
-export function checkTaskSpec(spec: TaskSpec): SpecRefusal | undefined {
+export function checkTaskSpec(task: TaskSpec): SpecRefusal | undefined {
+  const problem = findPodProblem(task);
+  if (problem !== undefined) return refuse(problem);
+  // A step without an image uses that of its container.
+  return checkEachMember(task, ({ parent, spec }) =>
+    checkMember(parent === "" ? spec : toInitSpec(spec, task)),
+  );
+}
+
+function checkMember(spec: TaskSpec): SpecRefusal | undefined {
   return (
     checkResources(spec.resources?.limits) ??
     checkResources(spec.resources?.reservations) ??

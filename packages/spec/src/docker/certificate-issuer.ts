@@ -1,4 +1,4 @@
-import { decodeBase64 } from "./base64.ts";
+import { decodeBase64 } from "../base64.ts";
 
 /** The DER-encoded subject and public key that identify a CA to nodes. */
 export interface CertificateIssuer {

@@ -1,8 +1,8 @@
 import { X509Certificate } from "node:crypto";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { decodeBase64, encodeBase64 } from "../base64.ts";
 import { formatDuration } from "../parse/format-duration.ts";
-import { decodeBase64, encodeBase64 } from "./base64.ts";
 import { readIssuer } from "./certificate-issuer.ts";
 import { readPluginSpec } from "./plugin-spec.ts";
 import { formatTime } from "./time.ts";

@@ -1,9 +1,9 @@
 // Value types of the Docker API: structs that omit empty fields, and Go's times and durations.
 import type { Duration, Timestamp } from "@swarmkit/proto/types";
+import { encodeBase64 } from "../base64.ts";
 import { formatDuration } from "../parse/format-duration.ts";
 import type { TemplateFields, TemplateScalar, TemplateValue } from "../template/template-values.ts";
 import { decodeUtf8 } from "../template/utf8.ts";
-import { encodeBase64 } from "./base64.ts";
 import { formatTime } from "./time.ts";
 
 interface GroupRules {

@@ -22,6 +22,7 @@ export const builtInFeatures = [
   "container-options",
   "gateway",
   "one-offs",
+  "pods",
   "pushed-images",
   "readiness",
 ] as const;

@@ -16,6 +16,7 @@ export const leaderFeatures = [
   "route-options",
   "backups",
   "users",
+  "pods",
   "notifications",
   "readiness",
 ] as const;

@@ -5,6 +5,7 @@
 import type { ContainerSpec, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { isPushedImage } from "../images/pushed-names.ts";
 import { hasProjectLabel, type Labels, otherMarkers, serviceMarkers } from "../labels.ts";
+import { isPod, readPodLabel } from "../pods/members.ts";
 import { defaultPlacement } from "../service-defaults.ts";
 import { containerPolicies } from "./container-policies.ts";
 import {
@@ -16,7 +17,8 @@ import {
 import { isPolicySet, type Labeled, type Policy, readPolicy, withPolicy } from "./policy.ts";
 
 /** Returns the same object if the task spec is up to date. */
-export function withTaskPolicies(spec: ServiceSpec): ServiceSpec {
+export function withTaskPolicies(given: ServiceSpec): ServiceSpec {
+  const spec = withPodMarker(given);
   const { container, placement } = spec.task;
   if (container === undefined) return spec;
   const present = placement?.constraints ?? [];
@@ -46,9 +48,20 @@ export function withTaskPolicies(spec: ServiceSpec): ServiceSpec {
   return { ...spec, task };
 }
 
+function withPodMarker(spec: ServiceSpec): ServiceSpec {
+  if (isPod(spec.task) === serviceMarkers.pod in spec.annotations.labels) return spec;
+  const { [serviceMarkers.pod]: _, ...others } = spec.annotations.labels;
+  const labels = isPod(spec.task) ? { ...others, [serviceMarkers.pod]: "true" } : others;
+  return { ...spec, annotations: { ...spec.annotations, labels } };
+}
+
 /** Returns the container labels that the user has written. */
 export function omitDerivedLabels(labels: Labels): Labels {
-  const derived = [otherMarkers.signatures, ...containerPolicies.map(({ label }) => label)];
+  const derived = [
+    otherMarkers.signatures,
+    serviceMarkers.pod,
+    ...containerPolicies.map(({ label }) => label),
+  ];
   return Object.fromEntries(Object.entries(labels).filter(([key]) => !derived.includes(key)));
 }
 
@@ -66,15 +79,19 @@ export function readTaskPolicy<T>(policy: Policy<T>, container: ContainerSpec): 
 }
 
 export function findRequiredFeatures(container: ContainerSpec): readonly NodeFeature[] {
+  const others = readPodLabel(container).flatMap(({ spec }) => spec?.container ?? []);
+  return [...new Set([container, ...others].flatMap(findOwnFeatures))];
+}
+
+function findOwnFeatures(container: ContainerSpec): readonly NodeFeature[] {
   const features = containerPolicies
     .filter((policy) => isPolicySet(policy, asLabeled(container)))
     .flatMap((policy) => policy.requires?.(readTaskPolicy(policy, container)) ?? []);
   return [
-    ...new Set<NodeFeature>([
-      ...features,
-      ...(isPushedImage(container.image) ? ["pushed-images" as const] : []),
-      ...(serviceMarkers.gateway in container.labels ? ["gateway" as const] : []),
-    ]),
+    ...features,
+    ...(isPushedImage(container.image) ? ["pushed-images" as const] : []),
+    ...(serviceMarkers.gateway in container.labels ? ["gateway" as const] : []),
+    ...(isPod({ container }) ? ["pods" as const] : []),
   ];
 }
 

@@ -80,6 +80,9 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
+/** Starts the errors that concern a sidecar or a step. The usual remedies would change the main container. */
+const memberPrefix = /^(sidecar|step) ([\w.-]+): /;
+
 const earlyExitRemedy =
   "keep the command in the foreground, and check 'swarmctl task logs TASK'; if it is meant to exit, create the service as a job ('--mode replicated-job')";
 
@@ -190,13 +193,15 @@ export function describeEnd(task: Task): string {
   if (task.status.state === "COMPLETE") return " with exit code 0";
   const words = lastWords(task);
   const [, code, cause] = /non-zero exit \((\d+)\)(?:: (.*))?/.exec(words) ?? [];
-  if (code === undefined) return `: ${words}`;
+  if (code === undefined || memberPrefix.test(words)) return `: ${words}`;
   return ` with exit code ${code}${cause === undefined ? "" : ` (${cause})`}`;
 }
 
 export function adviseAfter(task: Task): string {
   const { id, serviceAnnotations, status } = task;
   const words = lastWords(task);
+  const [, kind, name] = memberPrefix.exec(words) ?? [];
+  if (name !== undefined) return adviseOnMember(task, kind === "step", name);
   const known = hasExitedEarly(task)
     ? earlyExitRemedy
     : remedies.find(([pattern]) => pattern.test(words))?.[1];
@@ -210,4 +215,17 @@ export function adviseAfter(task: Task): string {
   return (known ?? usual)
     .replace("TASK", id)
     .replace("UPDATE", `swarmctl service update ${serviceAnnotations.name}`);
+}
+
+function adviseOnMember({ id, status }: Task, isStep: boolean, name: string): string {
+  const error = status.err.replace(memberPrefix, "").replace(/( with output|container): .*/s, "");
+  if (error === "exited (0)")
+    return `if ${name} is meant to exit, give it restart: "no" in the Compose file, and deploy again`;
+  if (/--with-registry-auth|no basic auth credentials/.test(error))
+    return "run 'docker login' for the registry, and deploy again with --with-registry-auth; or check the image name";
+  const general = remedies.find(([pattern]) => pattern.test(error))?.[1];
+  if (general !== undefined && !/UPDATE|TASK|--command/.test(general)) return general;
+  const fix = `fix ${name} in the Compose file, and deploy again`;
+  const hasLog = /^(?:exited|unhealthy)/.test(error) && (!isStep || name.includes(".pre_start."));
+  return hasLog ? `check 'swarmctl task logs --container ${name} ${id}', or ${fix}` : fix;
 }

@@ -9,8 +9,8 @@ import { autoscaleRecords } from "@swarmkit/spec/autoscale";
 import { restoreRecords, statusRecords } from "@swarmkit/spec/backups";
 import { describeObject, type EventKind, type eventActions } from "@swarmkit/spec/events";
 import { certificateRecords } from "@swarmkit/spec/gateway";
-import { readPolicy } from "@swarmkit/spec/policies";
-import { isCronJob, preDeployPolicy } from "@swarmkit/spec/releases";
+import { hasPreDeployHook } from "@swarmkit/spec/pods";
+import { isCronJob } from "@swarmkit/spec/releases";
 import { CliError } from "../base/errors.ts";
 import type { CommandContext } from "../cli/command/context.ts";
 import { isUnknownCall } from "../client/rpc-error.ts";
@@ -187,7 +187,7 @@ async function toWatch(
   // A manager cannot filter by the IDs of future runs, so it sends all services and tasks.
   const hasRuns =
     owner.kind === "service" &&
-    found.some(({ spec }) => isCronJob(spec) || readPolicy(preDeployPolicy, spec) !== "");
+    found.some(({ spec }) => isCronJob(spec) || ("task" in spec && hasPreDeployHook(spec)));
   const entries = kinds.flatMap((kind): Watch["entries"] => {
     if (hasRuns && kind !== "autoscale") return [toEntry(kind)];
     return [...ids].map((id) => {

@@ -1,9 +1,11 @@
 // Finds the changes that would take something from an old version while a hook or a canary keeps it running.
+
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { wantedNetworks } from "@swarmkit/spec";
 import type { Problems } from "@swarmkit/spec/compose";
+import { hasPreDeployHook } from "@swarmkit/spec/pods";
 import { readPolicy } from "@swarmkit/spec/policies";
-import { canaryPolicy, isUpdateHeld, preDeployPolicy } from "@swarmkit/spec/releases";
+import { canaryPolicy, isUpdateHeld } from "@swarmkit/spec/releases";
 import { dependenciesOf } from "@swarmkit/spec/stack";
 import type { ServiceChange } from "./list-changes.ts";
 import { nameOf } from "./present.ts";
@@ -78,7 +80,7 @@ function findOldSpec(service: Service): ServiceSpec {
 }
 
 function hasHook({ spec }: Pick<Update, "spec">): boolean {
-  return readPolicy(preDeployPolicy, spec) !== "";
+  return hasPreDeployHook(spec);
 }
 
 function hasCanary({ spec }: Update): boolean {

@@ -5,12 +5,14 @@ import type { Node, PortConfig, Service } from "@swarmkit/proto/types";
 import { isUpdatePaused, meetsConstraints } from "@swarmkit/spec";
 import type { BindSource, Problems, Stack, StackService } from "@swarmkit/spec/compose";
 import { isPushedImage } from "@swarmkit/spec/images";
+import { listParts } from "@swarmkit/spec/pods";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { imageLabel, stackLabel, stackOf } from "@swarmkit/spec/stack";
 import type { CommandContext } from "../cli/command/context.ts";
 import { nodeName } from "../format/names.ts";
 import type { NetworkStep } from "./network-plan.ts";
 import type { PlanInput, StackPlan } from "./plan.ts";
+import { unfoldPresent } from "./pod-parts.ts";
 import { byName, nameOf, ofStack, type Present } from "./present.ts";
 import { uploadedFilesMax, wasUploaded } from "./upload-binds.ts";
 
@@ -220,11 +222,15 @@ export async function checkBinds(
   present: Present,
   problems: Noting,
 ): Promise<void> {
-  const deployed = byName(ofStack(present.services, stack));
-  for (const service of services) {
+  const parts = services.flatMap((pod) => listParts(pod).map(({ service }) => ({ pod, service })));
+  const deployed = unfoldPresent(
+    byName(ofStack(present.services, stack)),
+    parts.map(({ service }) => service),
+  );
+  for (const { pod, service } of parts) {
     const local = service.bindSources.filter(({ written }) => !written.startsWith("/"));
     if (local.length === 0) continue;
-    const nodes = findNodes(service, present.nodes);
+    const nodes = findNodes(pod, present.nodes);
     for (const bind of local) {
       const what = `services.${service.key}.volumes: ${bind.written} resolves to ${bind.path} on each node`;
       const before = deployed.get(service.name);

@@ -5,13 +5,9 @@ import { getCodec } from "@swarmkit/proto";
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isJob, isWanted } from "@swarmkit/spec";
 import { affinityPolicy, isMatched } from "@swarmkit/spec/placement";
+import { hasPreDeployHook } from "@swarmkit/spec/pods";
 import { readPolicy } from "@swarmkit/spec/policies";
-import {
-  awaitsHook,
-  findHoldReason,
-  isSameVersion,
-  preDeployPolicy,
-} from "@swarmkit/spec/releases";
+import { awaitsHook, findHoldReason, isSameVersion } from "@swarmkit/spec/releases";
 import { type ServiceChange, withoutContested } from "./list-changes.ts";
 import { nameOf, type Present } from "./present.ts";
 import type { ServiceStep } from "./service-plan.ts";
@@ -104,8 +100,8 @@ function withUsedNetworks(spec: ServiceSpec, service: Service, present: Present)
 
 function runsHook(step: ServiceStep): boolean {
   if (step.kind === "keep") return isAtHook(step.service);
-  const hook = readPolicy(preDeployPolicy, step.spec);
-  if (hook === "" || step.kind !== "update") return hook !== "";
+  const hasHook = hasPreDeployHook(step.spec);
+  if (!hasHook || step.kind !== "update") return hasHook;
   return isAtHook(step.service) || !isSameVersion(step.service.spec.task, step.spec.task);
 }
 

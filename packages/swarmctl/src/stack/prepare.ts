@@ -16,6 +16,7 @@ import { loadStackFiles } from "./load-files.ts";
 import { omitForbidden } from "./omit-forbidden.ts";
 import { type PlanInput, planAllData } from "./plan.ts";
 import { checkBeforeBuild, type Prepared, planAndCheck } from "./plan-and-check.ts";
+import { foldStack, unfoldPresent, unfoldStack } from "./pod-parts.ts";
 import { byName, loadPresent, ofStack } from "./present.ts";
 import { reportProblems } from "./report-problems.ts";
 import { loadStackHistory } from "./stack-history.ts";
@@ -98,24 +99,28 @@ async function prepareStack(
   const written = compose.toStack(loaded, problems, { buildsAll: flags.build === true });
   const listNodes = async (): Promise<readonly Node[]> =>
     (await context.client.call("ListNodes", {})).nodes;
-  const allowed = isLenient ? omitForbidden(written, await listNodes(), problems) : written;
-  const stack = await uploadBinds(context, allowed, problems, flags.uploadBinds === true);
+  const unfolded = unfoldStack(written);
+  const allowed = isLenient ? omitForbidden(unfolded, await listNodes(), problems) : unfolded;
+  const parts = await uploadBinds(context, allowed, problems, flags.uploadBinds === true);
+  const stack = foldStack(parts, written);
   const data = await loadData(context, stack, problems);
-  const profiles = await loadSeccompProfiles(context, stack.services, problems);
+  const profiles = await loadSeccompProfiles(context, parts.services, problems);
   reportProblems(context, problems, { isLenient });
   const prunes = flags.prune === true;
-  if (stack.services.some(({ build }) => build !== undefined)) {
+  if (parts.services.some(({ build }) => build !== undefined)) {
     const before = await loadPresent(context);
     await checkBeforeBuild(context, compose, { stack, present: before, prunes }, isLenient);
-    await built.build(context, stack.services, before.nodes, flags.quiet === true);
+    await built.build(context, parts.services, before.nodes, flags.quiet === true);
   }
   const present = await loadPresent(context, stack.name);
   const known = byName(ofStack(present.services, stack.name));
   warnOfInactiveServices(context, loaded, known, prunes);
   const { changes } = built;
-  const pulled = stack.services.filter((service) => !changes.has(service.name));
+  const pulled = parts.services.filter(
+    (part) => part.spec.task?.container?.image && !changes.has(part.name),
+  );
   const images = new Map([
-    ...(await findImages(context, pulled, { flags, present: known })),
+    ...(await findImages(context, pulled, { flags, present: unfoldPresent(known, pulled) })),
     ...changes,
   ]);
   const dataSteps = planAllData({ data, present, comparisons: new Map() });

@@ -5,7 +5,7 @@ import type { Service, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { isJob, modeOf } from "@swarmkit/spec";
 import { withLiveReplicas } from "@swarmkit/spec/autoscale";
 import type { StackService } from "@swarmkit/spec/compose";
-import { withTaskPolicies } from "@swarmkit/spec/policies";
+import { joinService, listParts } from "@swarmkit/spec/pods";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { type Changes, findChanges } from "../operations/diff/find-changes.ts";
 import { findOwedRestart, withOwedRestarts } from "./dependent-restarts.ts";
@@ -168,7 +168,14 @@ function withCredentials(task: TaskSpec, wanted: ServiceSpec): TaskSpec {
   return { ...task, container: { ...container, pullOptions } };
 }
 
-function toSpec({ name, spec }: StackService, facts: ServiceFacts): ServiceSpec {
+function toSpec(wanted: StackService, facts: ServiceFacts): ServiceSpec {
+  const parts = listParts(wanted);
+  return joinService(
+    parts.map(({ role, service }) => ({ role, spec: toPartSpec(service, facts) })),
+  );
+}
+
+function toPartSpec({ name, spec }: StackService, facts: ServiceFacts): ServiceSpec {
   const complete = getCodec("ServiceSpec").create(spec);
   const task = refer(complete.task, facts.references);
   const profile = facts.profiles.get(name);
@@ -186,7 +193,7 @@ function toSpec({ name, spec }: StackService, facts: ServiceFacts): ServiceSpec 
         };
   const found = facts.images.get(name);
   const converted = { ...complete, task: guarded };
-  return withTaskPolicies(found?.(converted) ?? converted);
+  return found?.(converted) ?? converted;
 }
 
 /** Replaces the names from the files with IDs. */

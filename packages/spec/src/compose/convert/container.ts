@@ -74,7 +74,9 @@ function convertCommand(
   return { command: clears ? [""] : (entrypoint ?? []), args: command ?? [] };
 }
 
-function convertEnvironment({ environment }: ComposeService): readonly string[] {
+export function convertEnvironment({
+  environment,
+}: Pick<ComposeService, "environment">): readonly string[] {
   return [...(environment ?? [])]
     .map(([name, value]) => (value === null ? name : `${name}=${value}`))
     .sort();

@@ -1,6 +1,7 @@
 // The names and labels that identify the objects of a stack.
 
 import { stackLabel } from "../../stack/labels.ts";
+import type { ComposeProject } from "../model/file.ts";
 
 /** The name of a stack's service, network or volume in the swarm. */
 export function scopedName(stack: string, key: string): string {
@@ -25,4 +26,16 @@ export function withoutStackLabel(
   labels: Readonly<Record<string, string>>,
 ): ReadonlyMap<string, string> {
   return new Map(Object.entries(labels).filter(([key]) => key !== stackLabel));
+}
+
+/** Returns the key of the service in whose tasks a service runs: its own, unless it joins another's network. */
+export function findMainKey({ services }: ComposeProject, key: string): string {
+  const chain = new Set([key]);
+  for (const last of chain) {
+    const [, next = ""] = /^service:(.+)$/.exec(services.get(last)?.network_mode ?? "") ?? [];
+    if (!services.has(next)) return last;
+    chain.add(next);
+  }
+  // The loader has reported the cycle.
+  return key;
 }

@@ -8,7 +8,7 @@ import type { ComposeAttachment, ComposeNetwork, ComposePool } from "../model/ne
 import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";
 import type { Problems } from "../source/problems.ts";
-import { withStackLabel } from "./names.ts";
+import { findMainKey, withStackLabel } from "./names.ts";
 import type { ServiceReport } from "./service-report.ts";
 import type { ServiceInput, StackNetwork } from "./types.ts";
 
@@ -138,27 +138,26 @@ export function convertAttachments(
   { key, service, project }: ServiceInput,
   report: ServiceReport,
 ): readonly DeepPartial<NetworkAttachmentConfig>[] {
-  const { network_mode, networks, container_name } = service;
+  const { network_mode, networks } = service;
   const nodeNetwork = nodeNetworkOf(service, project);
   // This is a policy, because a swarm has no such network.
   if (network_mode === "none") return [];
+  if (findMainKey(project, key) !== key) return [];
   if (network_mode !== undefined && nodeNetwork === undefined) {
-    const why = `"${network_mode}" is not supported: each swarm task has its own network namespace`;
-    const remedy = "put both services on one network, and connect by name instead of localhost";
+    const why = `"${network_mode}" is not supported: a container can share a network namespace only with an active service of its stack`;
+    const remedy = "use service:NAME, or put both on one network and connect by name";
     report.cannot("network_mode", [why, remedy]);
     return [];
   }
   if (nodeNetwork !== undefined) return [{ target: nodeNetwork }];
-  const links = findLinkNames(key, project);
+  const sidecars = [...project.services].flatMap(([other, { network_mode: mode }]) =>
+    mode !== undefined && findMainKey(project, other) === key ? [other] : [],
+  );
+  const names = [key, ...sidecars].flatMap((one) => findNames(one, project));
   const attachments = [...(networks ?? [])].map(([name, attachment]) => {
     const own = attachment ?? {};
     reportAttachment(own, report, name);
-    const aliases = [
-      ...(own.aliases ?? []),
-      ...links,
-      ...(container_name === undefined ? [] : [container_name]),
-      key,
-    ];
+    const aliases = [...(own.aliases ?? []), ...names];
     const address = own.ipv4_address ?? own.ipv6_address;
     return {
       target: project.networks.get(name)?.name ?? name,
@@ -182,6 +181,11 @@ function reportAttachment(
     const why = "the swarm assigns each task's network settings automatically";
     report.cannot(`networks.${name}.${key}`, [why, "remove it"], placeOf(attachment, key));
   }
+}
+
+function findNames(key: string, project: ComposeProject): readonly string[] {
+  const name = project.services.get(key)?.container_name;
+  return [...findLinkNames(key, project), ...(name === undefined ? [] : [name]), key];
 }
 
 /** Aliases that other services give this service in `links`. On a swarm network, every service can resolve them. */

@@ -3,7 +3,6 @@
 
 import type { DeepPartial, ServiceSpec } from "@swarmkit/proto/types";
 import { nameLengthMax } from "../../checks/names.ts";
-import { dependenciesLabel, formatDependencies } from "../../dependencies.ts";
 import { fromDuration } from "../../duration.ts";
 import { pullPolicy } from "../../policies/container-policies.ts";
 import { toCronTemplate } from "../../policies/cron-policies.ts";
@@ -55,7 +54,7 @@ export function convertService(input: ServiceInput): StackService | undefined {
     name,
     dependencies,
     place,
-    spec: toCronTemplate(toSpec(input, { name, dependencies, mounts, report })),
+    spec: toCronTemplate(toSpec(input, { name, mounts, report })),
     seccompPath: findSeccompPath(service, input.folder),
     isAwaited: input.isJob,
     isAlwaysPulled: service.pull_policy === "always",
@@ -76,19 +75,16 @@ function placesOf(owner: object, prefix: string): readonly (readonly [string, Pl
 
 interface Converted {
   readonly name: string;
-  readonly dependencies: ReadonlyMap<string, StackDependency>;
   readonly mounts: ReturnType<typeof convertMounts>["mounts"];
   readonly report: ServiceReport;
 }
 
 function toSpec(input: ServiceInput, converted: Converted): DeepPartial<ServiceSpec> & Labeled {
   const { service, project, isJob } = input;
-  const { name, dependencies, mounts, report } = converted;
+  const { name, mounts, report } = converted;
   const { deploy = {}, logging } = service;
   const mode = convertMode(service, isJob, report);
   const isEnding = mode.replicatedJob !== undefined || mode.globalJob !== undefined;
-  const needed = [...dependencies].filter(([, { isRequired }]) => isRequired);
-  const conditions = new Map(needed.map(([other, { condition }]) => [other, condition]));
   const { ports, labels: portLabels } = convertPorts(service, isOfNode(service, project), report);
   return {
     annotations: {
@@ -100,7 +96,6 @@ function toSpec(input: ServiceInput, converted: Converted): DeepPartial<ServiceS
         ...convertPreDeploy(service, report),
         ...toPolicyLabel(pullPolicy, service.pull_policy === "never" ? "never" : "missing"),
         [imageLabel]: imageOf(project, input.key),
-        ...(conditions.size === 0 ? {} : { [dependenciesLabel]: formatDependencies(conditions) }),
       },
     },
     task: {

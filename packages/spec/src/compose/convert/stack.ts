@@ -1,4 +1,5 @@
 // Converts a Compose project to the swarm objects that make up its stack.
+
 import type { ConfigSpec, SecretSpec } from "@swarmkit/proto/types";
 import type { LoadedProject } from "../load/project.ts";
 import type { ComposeProject } from "../model/file.ts";
@@ -7,6 +8,7 @@ import { placeOf } from "../shape/origin.ts";
 import type { Problems } from "../source/problems.ts";
 import { convertData } from "./data.ts";
 import { convertNetworks } from "./networks.ts";
+import { foldPods } from "./pods.ts";
 import { convertService } from "./service.ts";
 import type { Stack, StackService } from "./types.ts";
 import { convertClusterVolumes, listVolumes } from "./volumes.ts";
@@ -35,7 +37,7 @@ export function toStack(
   warnOfUnusedHook(project, problems);
   return {
     name,
-    services,
+    services: foldPods(services, project, problems),
     networks: convertNetworks(project, problems),
     secrets: convertData<SecretSpec>("secrets", loaded, problems),
     configs: convertData<ConfigSpec>("configs", loaded, problems),

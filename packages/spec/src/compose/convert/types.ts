@@ -1,4 +1,5 @@
 // A Compose project as a stack: the specs of its services and of the objects that they use.
+
 import type {
   ConfigSpec,
   DeepPartial,
@@ -7,6 +8,7 @@ import type {
   ServiceSpec,
   VolumeSpec,
 } from "@swarmkit/proto/types";
+import type { MemberRole } from "../../pods/members.ts";
 import type { LoadedProject } from "../load/project.ts";
 import type { ComposeProject } from "../model/file.ts";
 import type { ComposeService } from "../model/service.ts";
@@ -83,6 +85,13 @@ export interface StackService {
   readonly place: Place | undefined;
   /** The position of each key in the file, such as `ports` and `deploy.placement`. */
   readonly keyPlaces: ReadonlyMap<string, Place>;
+  /** For a pod: its containers and steps, the main one first. `spec` covers all of them, the other fields only the first. */
+  readonly parts?: readonly StackPart[];
+}
+
+export interface StackPart {
+  readonly role: MemberRole;
+  readonly service: StackService;
 }
 
 export interface StackBuild {

@@ -28,15 +28,6 @@ const reasons: { readonly [Key in Keys]?: Reason } = {
   mac_address: [noField, leaveOut],
   models: ["a swarm does not run models", "run the model as a service"],
   oom_kill_disable: [noField, "use oom_score_adj"],
-  post_start: [
-    "a swarm does not run lifecycle hooks",
-    "move the step into the container's command",
-  ],
-  pre_start: [
-    "a swarm does not run lifecycle hooks",
-    "make the step a separate service, and depend on it with service_completed_successfully",
-  ],
-  pre_stop: ["a swarm does not run lifecycle hooks", "handle the stop signal in the container"],
   provider: ["a swarm runs only containers, not services from external providers", leaveOut],
   runtime: [
     "each node uses the same runtime for all tasks",
@@ -44,10 +35,6 @@ const reasons: { readonly [Key in Keys]?: Reason } = {
   ],
   storage_opt: [noField, leaveOut],
   use_api_socket: [noField, "mount the Docker socket, and constrain the service to managers"],
-  volumes_from: [
-    "the other service's containers may run on a different node",
-    "mount the volume in both services",
-  ],
 };
 
 export function reportUnsupported(service: ComposeService, report: ServiceReport): void {

@@ -1,6 +1,6 @@
 // Converts a scalar from the YAML library to a tree node, preserving the value as written.
 import { CST, type Scalar } from "yaml";
-import { decodeBase64 } from "../../docker/base64.ts";
+import { decodeBase64 } from "../../base64.ts";
 import { decodeUtf8 } from "../../template/utf8.ts";
 import { invalidEncoding } from "./encoding.ts";
 import type { Place } from "./place.ts";

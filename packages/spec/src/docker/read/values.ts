@@ -1,7 +1,7 @@
 // Shapes for the scalars, lists and maps of the Docker API.
 import type { Duration } from "@swarmkit/proto/types";
+import { decodeBase64 } from "../../base64.ts";
 import { encodeUtf8 } from "../../template/utf8.ts";
-import { decodeBase64 } from "../base64.ts";
 import { isJsonList, isJsonObject, type JsonValue } from "./json-value.ts";
 import { convert, type Place, refuse, refuseJson, refuseType, type Shape } from "./shape.ts";
 

@@ -3,14 +3,8 @@
 import { listRecordsOf } from "@swarmkit/proto/records";
 import type { Service } from "@swarmkit/proto/types";
 import { isJob } from "@swarmkit/spec";
-import { readPolicy } from "@swarmkit/spec/policies";
-import {
-  isCronJob,
-  ownerIdOf,
-  preDeployPolicy,
-  type RunRecord,
-  runRecords,
-} from "@swarmkit/spec/releases";
+import { hasPreDeployHook } from "@swarmkit/spec/pods";
+import { isCronJob, ownerIdOf, type RunRecord, runRecords } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 
@@ -27,7 +21,7 @@ export async function findRuns(
   const ownerId = ownerIdOf(spec);
   const runs = (await listRecordsOf(client, runRecords, ownerId ?? id)).map(({ record }) => record);
   if (ownerId !== undefined) return runs.filter(({ serviceId }) => serviceId === id);
-  if (runs.length > 0 || isCronJob(spec) || readPolicy(preDeployPolicy, spec) !== "") return runs;
+  if (runs.length > 0 || isCronJob(spec) || hasPreDeployHook(spec)) return runs;
   throw new CliError("failed", {
     what: `service ${spec.annotations.name} has no runs`,
     why: "it has no schedule and no pre-deploy hook",

@@ -16,6 +16,7 @@ export type ControllerCall =
 export interface Observation {
   readonly container?: ContainerStatus | undefined;
   readonly ports?: PortStatus | undefined;
+  readonly stopFailure?: string;
 }
 
 /** The result of a controller call. */

@@ -424,7 +424,7 @@ export class TaskMachine {
       compareTaskStates(state, status.state) > 0,
       `task ${this.#task.id} cannot transition from ${status.state} to ${state}`,
     );
-    const { message, err = "", observed = {} } = change;
+    const { message, observed = {}, err = observed.stopFailure ?? "" } = change;
     const container = observed.container ?? status.container;
     const portStatus = observed.ports ?? status.portStatus;
     this.#setStatus({ ...status, state, message, err, container, portStatus }, now);

@@ -1,4 +1,5 @@
 // Resolves a task's secrets and configs to the files that are created for it on the node.
+
 import type {
   Config,
   ConfigReference,
@@ -8,6 +9,7 @@ import type {
   SecretReference,
   Task,
 } from "@swarmkit/proto/types";
+import { listMembers, type Member } from "@swarmkit/spec/pods";
 import {
   countItems,
   expandTemplate,
@@ -27,8 +29,10 @@ const secretsDirectory = "/run/secrets";
 
 /** A file that is made available to a task. Its content may be secret. */
 export interface TaskFile {
-  /** The normalized absolute path, as seen by the task. */
+  /** The normalized absolute path, as seen by the task. A sidecar's files are in a directory of their own. */
   readonly path: string;
+  /** Set for a file that a sidecar sees, at `target`. */
+  readonly sidecar?: { readonly name: string; readonly target: string };
   readonly data: Uint8Array;
   /** Permission bits. */
   readonly mode: number;
@@ -57,6 +61,35 @@ export function resolveFiles(
   sources: FileSources,
   node: TemplateNode,
 ): Parsed<readonly TaskFile[]> {
+  const files: TaskFile[] = [];
+  for (const member of listMembers(task.spec)) {
+    const own = resolveOwnFiles({ ...task, spec: member.spec }, sources, node);
+    if (!own.ok) return own;
+    for (const file of own.value) {
+      const sidecar = { name: member.name, target: file.path };
+      const path = directoryOf(member) + file.path;
+      files.push(member.kind === "MAIN" ? file : { ...file, path, sidecar });
+    }
+  }
+  return parsed(files);
+}
+
+export function selectFiles(
+  files: readonly TaskFile[],
+  { kind, name }: Member,
+): readonly TaskFile[] {
+  return files.filter(({ sidecar }) => sidecar?.name === (kind === "MAIN" ? undefined : name));
+}
+
+function directoryOf({ kind, name }: Member): string {
+  return kind === "MAIN" ? "" : `/@${name}`;
+}
+
+function resolveOwnFiles(
+  task: Task,
+  sources: FileSources,
+  node: TemplateNode,
+): Parsed<readonly TaskFile[]> {
   const { secrets, configs } = taskReferences(task);
   const files = configs.filter(({ runtime }) => runtime === undefined);
   const found = parseEach([...secrets, ...files], (reference) => findSource(reference, sources));
@@ -71,10 +104,12 @@ export function resolveFiles(
   return made;
 }
 
-/** Returns the paths at which the task sees its secrets. */
+/** Returns the `path` of each secret's file. */
 export function secretPathsOf(task: Task): readonly string[] {
-  return taskReferences(task).secrets.flatMap(({ file }) =>
-    file === undefined ? [] : [toAbsolute(secretsDirectory, file.name)],
+  return listMembers(task.spec).flatMap((member) =>
+    taskReferences({ ...task, spec: member.spec }).secrets.flatMap(({ file }) =>
+      file === undefined ? [] : [directoryOf(member) + toAbsolute(secretsDirectory, file.name)],
+    ),
   );
 }
 

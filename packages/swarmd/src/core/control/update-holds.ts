@@ -1,6 +1,8 @@
 // Decides whether a new spec must pass a pre-deploy hook or canaries, in the transaction that stores it.
+
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isJob } from "@swarmkit/spec";
+import { hasPreDeployHook } from "@swarmkit/spec/pods";
 import { readPolicy } from "@swarmkit/spec/policies";
 import {
   type HoldRecord,
@@ -72,7 +74,7 @@ function findFirstHold(service: Service, now: Millis): HoldRecord | undefined {
   const { previousSpec, spec } = service;
   // Deploying the proven version again is a rollback.
   if (previousSpec !== undefined && isSameVersion(previousSpec.task, spec.task)) return undefined;
-  if (hookOf(service) === "") return findHoldAfterHook(service, now);
+  if (!hasPreDeployHook(spec)) return findHoldAfterHook(service, now);
   return { ...newHold, stage: "hook", since: now };
 }
 

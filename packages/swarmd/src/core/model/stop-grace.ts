@@ -1,13 +1,26 @@
 import type { Task } from "@swarmkit/proto/types";
 import { defaultStopGracePeriodMs, fromDuration } from "@swarmkit/spec";
+import { listMembers, listSteps } from "@swarmkit/spec/pods";
 import type { Millis } from "../lib/time.ts";
 
 /** The maximum grace period. It stays below the limit of timers, which is about 24 days. */
 const stopGraceMsMax = 20 * 24 * 60 * 60_000;
 
 /** Returns the time between the stop signal and SIGKILL: the task's setting, or the default. */
-export function stopGraceMs(task: Task): Millis {
+export function stopGraceMs(task: Pick<Task, "spec">): Millis {
   const grace = task.spec.container?.stopGracePeriod;
   if (grace === undefined) return defaultStopGracePeriodMs;
   return Math.min(Math.max(0, fromDuration(grace)), stopGraceMsMax);
+}
+
+/** Returns the longest time that a task takes to stop. A container's `pre_stop` steps get a grace period of their own. */
+export function stopMsMax({ spec }: Task): Millis {
+  const members = listMembers(spec);
+  const periods = members
+    .filter(({ parent }) => parent === "")
+    .map((one) => stopGraceMs(one) * (listSteps(members, one.name, "PRE_STOP").length > 0 ? 2 : 1));
+  return Math.min(
+    periods.reduce((sum, ms) => sum + ms, 0),
+    stopGraceMsMax,
+  );
 }

@@ -11,6 +11,7 @@ import { defaultPlacement, defaultRestartPolicy, wantedNetworks } from "@swarmki
 import { type Labels, readLabel, serviceMarkers } from "@swarmkit/spec/labels";
 import { parseShellWords } from "@swarmkit/spec/parse";
 import { affinityPolicy, strategyPolicy, zoneMaxPolicy } from "@swarmkit/spec/placement";
+import { joinMembers, listMembers, listSteps } from "@swarmkit/spec/pods";
 import { containerPolicies, readPolicy } from "@swarmkit/spec/policies";
 import { cronTasksPolicy, preDeployPolicy } from "@swarmkit/spec/releases";
 import { dependenciesLabel } from "@swarmkit/spec/stack";
@@ -45,13 +46,29 @@ export function toCronSpec(owner: Service, name: string): ServiceSpec {
   };
 }
 
-/** The command replaces the arguments and keeps the entrypoint, as in `docker run`. */
+/** Runs the init containers that run once for each version, and then the hook's command, if there is one. */
+export function toPreDeploySpec(
+  owner: Service,
+  name: string,
+  dataNodeId: string | undefined,
+): ServiceSpec {
+  const job = toHookSpec(owner, name, dataNodeId);
+  const [main, ...others] = listMembers(owner.spec.task);
+  const steps = others.flatMap((one) => (one.runsOnce ? [{ ...one, runsOnce: false }] : []));
+  const isSkipped = readPolicy(preDeployPolicy, owner.spec) === "";
+  return { ...job, task: joinMembers([{ ...main, spec: job.task, isSkipped }, ...steps]) };
+}
+
+/**
+ * The command replaces the arguments and keeps the entrypoint, as in `docker run`. The job has no sidecars, which would
+ * run a second time beside the service's own.
+ */
 export function toHookSpec(
   owner: Service,
   name: string,
   dataNodeId: string | undefined,
 ): ServiceSpec {
-  const { task } = owner.spec;
+  const [{ spec: task }] = listMembers(owner.spec.task);
   const words = parseShellWords(readPolicy(preDeployPolicy, owner.spec), { hasComments: false });
   const container = task.container && {
     ...expandInMounts(task.container, "Task.Slot", "1"),
@@ -77,7 +94,9 @@ export function toLoaderSpec(
   name: string,
   { slot, nodeId }: { readonly slot: number; readonly nodeId: string },
 ): ServiceSpec {
-  const { task } = owner.spec;
+  const members = listMembers(owner.spec.task);
+  // The program may not start on a new volume that its init containers have not prepared.
+  const task = joinMembers([members[0], ...listSteps(members, members[0].name, "PRE_START")]);
   const container = task.container && expandInMounts(task.container, "Task.Slot", String(slot));
   // The slot's task may still hold the reservations.
   const resources = task.resources && { ...task.resources, reservations: undefined };

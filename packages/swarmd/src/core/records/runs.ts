@@ -14,7 +14,7 @@ import { type Millis, toTimestamp } from "../lib/time.ts";
 import { emptyMeta } from "../model/empty.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { listRecords, putRecord } from "./records.ts";
-import { toCronSpec, toHookSpec } from "./run-spec.ts";
+import { toCronSpec, toPreDeploySpec } from "./run-spec.ts";
 import { findDataNode } from "./slot-data.ts";
 import { mayRun } from "./task-liveness.ts";
 
@@ -51,7 +51,7 @@ export function startRun(tx: WriteTransaction, owner: Service, request: RunReque
   const hasMarkers = listVolumeMounts(slotOfService(owner, 1)).length > 0;
   const spec =
     trigger === "hook"
-      ? toHookSpec(owner, name, hasMarkers ? undefined : findDataNode(tx, owner, 1))
+      ? toPreDeploySpec(owner, name, hasMarkers ? undefined : findDataNode(tx, owner, 1))
       : toCronSpec(owner, name);
   createJob(tx, id, spec, now);
   const number = (listRuns(tx, owner.id)[0]?.number ?? 0) + 1;

@@ -1,6 +1,8 @@
 // Masks a task's secrets and environment values in the texts about it, and keeps the words that programs parse.
+
 import type { Task, TaskSpec } from "@swarmkit/proto/types";
 import { compareTaskStates, taskName } from "@swarmkit/spec";
+import { listImages } from "@swarmkit/spec/pods";
 import { taskReferences } from "../task-references.ts";
 import { type Masker, type MaskRules, maskLiterals, maskText } from "./mask-text.ts";
 
@@ -8,7 +10,7 @@ const unhealthy = "unhealthy (?:container|process)";
 
 /** The agent's own words at the start of an error. The Docker API and swarmctl match them. */
 const ownPrefix = new RegExp(
-  `^(?:${unhealthy}|starting container failed|No such image|task: non-zero exit \\(\\d+\\)|task: exited \\(\\d+\\) before it became healthy)(?:: |$)`,
+  `^(?:(?:sidecar|step) [\\w.-]+: )?(?:(?:${unhealthy}|exited \\(\\d+\\)(?: with output)?|starting container failed|No such image|task: non-zero exit \\(\\d+\\)|task: exited \\(\\d+\\) before it became healthy)(?:: |$))?`,
 );
 
 /** The phrases by which swarmctl chooses a remedy (`explain-failure.ts`) and driver options are found. */
@@ -22,14 +24,14 @@ const phrases = new RegExp(
     "port is already allocated|address already in use|ports are not available",
     "bind source path does not exist|invalid mount config",
     "executable file not found|command not found|no such file or directory|permission denied",
-    `${unhealthy}|non-zero exit \\(\\d+\\)`,
+    `${unhealthy}| with output|non-zero exit \\(\\d+\\)`,
     "assigned node no longer meets constraints|the current copy of volume",
   ].join("|"),
   "gi",
 );
 
-/** Matches the output of a health check, and captures the words before it. */
-const healthOutput = new RegExp(`(${unhealthy}): .*`, "s");
+/** Matches the output of a health check, step or sidecar, and captures the words before it. */
+const healthOutput = new RegExp(`(${unhealthy}| with output): .*`, "s");
 
 /** What is known about a task's sensitive data. */
 export interface TaskValues {
@@ -41,7 +43,7 @@ export interface TaskValues {
 
 /** Masks an error on the task's node. */
 export function maskTaskError(message: string, { task, secrets }: TaskValues): string {
-  // A health check is the only source of errors that reads the secrets.
+  // Only the task's own processes read the secrets.
   const note = "$1: the output is omitted, because the node cannot read the secrets to mask them";
   const text = secrets === undefined ? message.replace(healthOutput, note) : message;
   return maskError(text, rulesOf(task, secrets ?? []), maskText);
@@ -81,10 +83,10 @@ function rulesOf(task: Task, secrets: readonly Uint8Array[]): MaskRules {
 
 /** Every client can read these names. Masking one would only reveal that a variable has the same value. */
 function namesOf(task: Task): readonly string[] {
-  const { image = "", mounts = [] } = task.spec.container ?? {};
+  const { mounts = [] } = task.spec.container ?? {};
   const { secrets, configs } = taskReferences(task);
   return [
-    image,
+    ...listImages(task.spec),
     taskName(task),
     task.serviceAnnotations.name,
     ...mounts.flatMap(({ source, target }) => [source, target]),

@@ -1,7 +1,7 @@
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import { addTo, removeFrom } from "../../lib/keyed.ts";
 import type { Millis } from "../../lib/time.ts";
-import { stopGraceMs } from "../../model/stop-grace.ts";
+import { stopMsMax } from "../../model/stop-grace.ts";
 import type { ReadView } from "../../store/types.ts";
 import { findInstanceTasks, type Instance, instanceKey } from "../instance.ts";
 import { isStopping, mustConfirmStop } from "../task-health.ts";
@@ -107,7 +107,7 @@ function findGiveUpTime(pending: PendingStart, view: ReadView): Millis {
     .map((other) =>
       mustConfirmStop(view, other)
         ? Number.POSITIVE_INFINITY
-        : Math.max(predecessorWaitMsMin, stopGraceMs(other) + stopMarginMs),
+        : Math.max(predecessorWaitMsMin, stopMsMax(other) + stopMarginMs),
     );
   return pending.addedAt + Math.max(0, ...waits);
 }

@@ -1,7 +1,9 @@
 // Runs the controller calls that the worker core requests and reports their outcomes. Every text that an executor produces
 // about a task passes through here, and is masked before it is logged or reported.
+
 import { inspect } from "node:util";
 import type { Task } from "@swarmkit/proto/types";
+import { isPod } from "@swarmkit/spec/pods";
 import type { CallOutcome, ControllerCall, Observation } from "../../../core/agent/call.ts";
 import type { TaskDependencies } from "../../../core/agent/dependencies.ts";
 import { abortReason } from "../../base/abort-reason.ts";
@@ -120,6 +122,9 @@ export class ControllerRunner {
     signal: AbortSignal,
   ): Promise<TaskExit | undefined> {
     const { describe, volumes } = this.#options;
+    // A pod can run `pre_stop` steps in any call, but an invalid template must not keep it from stopping.
+    if (!specCalls.has(call) && isPod(task.spec))
+      await controller.update(await expandTask(task, describe).catch(() => task));
     const parsed = specCalls.has(call) ? await expandTask(task, describe) : task;
     if (specCalls.has(call)) {
       const expanded = dependencies ? mountVolumes(task, parsed, dependencies) : parsed;
@@ -189,7 +194,9 @@ export class ControllerRunner {
       const container = await controller.containerStatus();
       const ports = await controller.portStatus();
       const ended = container && exit && { ...container, pid: 0, exitCode: exit.exitCode };
-      return { container: ended ?? container, ports };
+      const { stopFailure } = controller;
+      const stop = stopFailure !== undefined && { stopFailure: await mask(stopFailure) };
+      return { container: ended ?? container, ports, ...stop };
     } catch (error) {
       const fields = { call, error: await mask(messageOf(error)) };
       this.#options.log.debug("cannot inspect the task's container", fields);

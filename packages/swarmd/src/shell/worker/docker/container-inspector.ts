@@ -1,6 +1,7 @@
 // Observes one container of a task. The container has a known name and a label with the task's ID, so an inspection
 // always yields its current state, even after swarmd has restarted.
 
+import { otherMarkers } from "@swarmkit/spec/labels";
 import type { ContainerInspectInfo } from "dockerode";
 import { ExecutorError } from "../executor/port.ts";
 import { taskLabels } from "./container-config.ts";
@@ -11,6 +12,8 @@ import type { ContainerWatch, EngineEvents } from "./engine-events.ts";
 export interface ContainerInspectorOptions {
   readonly name: string;
   readonly taskId: string;
+  /** Set for a sidecar or an init container. */
+  readonly member?: string | undefined;
   readonly engine: Engine;
   readonly events: EngineEvents;
 }
@@ -28,10 +31,11 @@ export class ContainerInspector {
 
   /** Finds the container, even if it was renamed. Ignores an unrelated container with the same name. */
   async find(signal?: AbortSignal): Promise<ContainerInspectInfo | undefined> {
-    const { engine, name, taskId } = this.#options;
+    const { engine, member, name, taskId } = this.#options;
     const named = await engine.findContainer(name, signal);
     if (named !== undefined && this.#isOurs(named)) return named;
-    const [labelled] = await engine.listContainers([`${taskLabels.taskId}=${taskId}`], signal);
+    const ofTask = await engine.listContainers([`${taskLabels.taskId}=${taskId}`], signal);
+    const labelled = ofTask.find(({ Labels }) => Labels[otherMarkers.member] === member);
     return labelled && (await engine.findContainer(labelled.Id, signal));
   }
 

@@ -10,6 +10,7 @@ import {
   LogRemovedError,
   type OutputOptions,
   type OutputPiece,
+  wholeLog,
 } from "../executor/port.ts";
 import { taskLabels } from "./container-config.ts";
 import type { Engine, LogQuery } from "./engine.ts";
@@ -50,6 +51,23 @@ export function readContainerRecords(
 ): LogRecords {
   const reader = new ContainerLogs(async () => info, wanted, engine);
   return readLogFiles(info, wanted.bytesMax ?? Infinity, () => toRecords(reader.read(signal)));
+}
+
+/** Empty if the log driver cannot be read. */
+export async function readLastLines(
+  engine: Engine,
+  info: ContainerInspectInfo,
+  linesMax: number,
+  signal: AbortSignal,
+): Promise<string> {
+  const reader = new ContainerLogs(async () => info, { ...wholeLog, linesMax }, engine);
+  const chunks: Uint8Array[] = [];
+  try {
+    for await (const pieces of reader.read(signal)) chunks.push(...pieces.map(({ data }) => data));
+  } catch {
+    signal.throwIfAborted();
+  }
+  return Buffer.concat(chunks).toString();
 }
 
 export async function inspectForLogs(

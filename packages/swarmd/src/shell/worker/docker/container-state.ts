@@ -1,5 +1,7 @@
 // Interprets the state that the engine reports for a container.
+import type { Member } from "@swarmkit/spec/pods";
 import type { ContainerInspectInfo } from "dockerode";
+import type { MemberState } from "../../../core/container/pod-lifecycle.ts";
 import { ExecutorError, type TaskExit } from "../executor/port.ts";
 
 /** The number of failed probes after which the engine considers a container unhealthy. */
@@ -33,4 +35,16 @@ export function describeUnhealthy({ Config, State }: ContainerInspectInfo): stri
 /** Whether a running container passes its health check, or has none. */
 export function isHealthy({ State }: ContainerInspectInfo): boolean {
   return State.Health?.Status !== "starting" && State.Health?.Status !== "unhealthy";
+}
+
+export function toMemberState(member: Member, info: ContainerInspectInfo): MemberState {
+  const { FinishedAt, StartedAt, Status } = info.State;
+  const exit = Status === "created" ? undefined : toExit(info);
+  return {
+    member,
+    startedAt: Status === "created" ? undefined : Date.parse(StartedAt),
+    exit: exit && { ...exit, at: Date.parse(FinishedAt) },
+    isHealthy: isHealthy(info),
+    healthFailure: describeUnhealthy(info),
+  };
 }

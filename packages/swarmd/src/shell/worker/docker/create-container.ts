@@ -21,6 +21,7 @@ import {
 import type { ImagePuller } from "./image-puller.ts";
 import type { LocalNetworks } from "./local-networks.ts";
 import type { LogRetention } from "./log-retention.ts";
+import type { PodLinks } from "./pod-links.ts";
 import type { TaskContainer } from "./task-container.ts";
 import { leaveMovedVolumesEmpty, nameVolumes } from "./task-volumes.ts";
 
@@ -41,15 +42,20 @@ interface Creation extends CreationOptions {
   /** The files to mount, which have already been written. */
   readonly files: readonly TaskFile[];
   readonly rules: FileRules | undefined;
+  readonly links: PodLinks;
 }
 
 export async function createContainer(creation: Creation, signal: AbortSignal): Promise<void> {
-  const { allowed, engine, files, images, rules, task } = creation;
+  const { allowed, engine, files, images, links, rules, task } = creation;
   const spec = task.spec.container;
   if (spec === undefined) throw new Error(`task ${task.id} has no container spec`);
   const policy = readTaskPolicy(pullPolicy, spec);
   const ensuring = images.ensure(spec.image, spec.pullOptions?.registryAuth ?? "", policy);
-  const named = nameVolumes(leaveMovedVolumesEmpty(task), await orAborted(ensuring, signal));
+  const named = nameVolumes(
+    leaveMovedVolumesEmpty(task),
+    await orAborted(ensuring, signal),
+    links.paths,
+  );
   const config = toContainerConfig(named, files, rules);
   const joined = await joinDebugTarget(task, engine, allowed, signal);
   const rotation = await orAborted(creation.logs.rotation(task, config), signal);
@@ -58,6 +64,7 @@ export async function createContainer(creation: Creation, signal: AbortSignal): 
     ...rotation,
     ...toHostAccess(named, allowed),
     ...joined,
+    ...links.config,
   };
   try {
     await createWithHostsFile(creation, { ...config, HostConfig }, signal);

@@ -1,10 +1,22 @@
 // A task's operations on Docker Engine. The controller checks that the task may run here, manages its files, volumes and
-// networks, and leaves the container's lifecycle to `TaskContainer`.
+// networks, and leaves the containers' lifecycle to `TaskContainer` or `Pod`.
 
 import type { ContainerStatus, PortStatus, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
+import {
+  findPodProblem,
+  isPod,
+  listContainers,
+  listMembers,
+  type Member,
+  toContainerName,
+} from "@swarmkit/spec/pods";
 import { isOneOff } from "@swarmkit/spec/records";
+import { toMemberTask } from "../../../core/container/member-task.ts";
+import { aboutMember } from "../../../core/container/pod-lifecycle.ts";
+import { selectFiles } from "../../../core/container/task-files.ts";
 import { stopGraceMs } from "../../../core/model/stop-grace.ts";
+import type { Clock } from "../../base/clock.ts";
 import { endingFiles, removeFiles, writeFiles } from "../executor/memory-files.ts";
 import { type Controller, ExecutorError, type TaskExit, type TaskFile } from "../executor/port.ts";
 import type { AttachGate } from "./attach-gate.ts";
@@ -22,6 +34,8 @@ import {
   writeHostsFile,
 } from "./hosts-file.ts";
 import { driverVolumes } from "./mounts.ts";
+import { Pod } from "./pod.ts";
+import { findLinks } from "./pod-links.ts";
 import { toPortStatus } from "./ports.ts";
 import { TaskContainer } from "./task-container.ts";
 import { removeVolumes } from "./task-volumes.ts";
@@ -33,6 +47,7 @@ const subpathApi = "1.45";
 
 export interface DockerControllerOptions extends CreationOptions {
   readonly events: EngineEvents;
+  readonly clock: Clock;
   readonly signatureKeys: readonly string[];
   readonly attachGate: AttachGate;
   /** Set if the task is the gateway's. */
@@ -41,22 +56,27 @@ export interface DockerControllerOptions extends CreationOptions {
 
 export class DockerController implements Controller {
   readonly #options: DockerControllerOptions;
-  readonly #container: TaskContainer;
+  readonly #main: TaskContainer;
+  /** By member name. */
+  readonly #containers: ReadonlyMap<string, TaskContainer>;
+  readonly #lifecycle: TaskContainer | Pod;
   #task: Task;
 
   constructor(task: Task, options: DockerControllerOptions) {
     this.#task = task;
     this.#options = options;
-    this.#container = new TaskContainer({
-      name: taskName(task),
-      taskId: task.id,
-      engine: options.engine,
-      events: options.events,
-      stopGraceMs: () => stopGraceMs(this.#task),
-      connectNetworks: (info, signal) => options.networks.connect(this.#task, info, signal),
-      beforeStart: (signal) => this.#beforeStart(signal),
-      beforeRemove: (info, signal) => options.logs.archive(info, this.#task, signal),
-    });
+    const [main, ...others] = listContainers(task.spec);
+    this.#main = this.#toContainer(main);
+    const containers = new Map([
+      [main.name, this.#main],
+      ...others.map((member) => [member.name, this.#toContainer(member)] as const),
+    ]);
+    this.#containers = containers;
+    const isValidPod = isPod(task.spec) && findPodProblem(task.spec) === undefined;
+    const { clock, engine, events } = options;
+    this.#lifecycle = isValidPod
+      ? new Pod({ clock, engine, events, containers, task: () => this.#task })
+      : this.#main;
   }
 
   /** Only stores the task. Containers are immutable, and a task's mutable fields do not affect its container. */
@@ -69,14 +89,15 @@ export class DockerController implements Controller {
     const { hasOverlays } = this.#options.networks;
     const hasSubpaths = usesSubpath(this.#task) && (await engine.hasApi(subpathApi));
     const unsupported =
-      findUnsupported(this.#task, { hasOverlays, hasSubpaths }) ??
+      findPodProblem(this.#task.spec) ??
+      this.#findProblem((own) => findUnsupported(own, { hasOverlays, hasSubpaths })) ??
       this.#findForbidden() ??
       (await findForeignVolume(engine, this.#task, signal));
     if (unsupported !== undefined) throw new ExecutorError("rejected", unsupported);
     for (const volume of driverVolumes(this.#task.spec.container?.mounts ?? [])) {
       const conflict = await ensureVolume(engine, volume, signal);
       // A container that an earlier release has created for this task is adopted as it is.
-      if (conflict !== undefined && (await this.#container.inspector.find(signal)) === undefined) {
+      if (conflict !== undefined && (await this.#main.inspector.find(signal)) === undefined) {
         throw new ExecutorError("rejected", conflict);
       }
     }
@@ -84,14 +105,7 @@ export class DockerController implements Controller {
     const rules = files.length > 0 || proxy ? readFileRules(await engine.setup()) : undefined;
     if (rules !== undefined) writeFiles(this.#task, withOwners(files, rules), { owners: true });
     const mounted = proxy && rules ? [...files, prepareProxy(proxy, this.#task, rules)] : files;
-    const creation = {
-      ...this.#options,
-      task: this.#task,
-      container: this.#container,
-      files: mounted,
-      rules,
-    };
-    await endingFiles(this.#task, signal, createContainer(creation, signal));
+    await endingFiles(this.#task, signal, this.#create(mounted, rules, signal));
   }
 
   async start(signal: AbortSignal): Promise<void> {
@@ -104,29 +118,29 @@ export class DockerController implements Controller {
   }
 
   async wait(signal: AbortSignal): Promise<TaskExit> {
-    const exit = await endingFiles(this.#task, signal, this.#container.wait(signal));
+    const exit = await endingFiles(this.#task, signal, this.#lifecycle.wait(signal));
     removeFiles(this.#task);
     return exit;
   }
 
   async awaitRecovery(signal: AbortSignal): Promise<TaskExit | undefined> {
-    const exit = await endingFiles(this.#task, signal, this.#container.awaitRecovery(signal));
+    const exit = await endingFiles(this.#task, signal, this.#lifecycle.awaitRecovery(signal));
     if (exit !== undefined) removeFiles(this.#task);
     return exit;
   }
 
   async shutdown(signal: AbortSignal): Promise<void> {
-    await this.#container.stop(signal);
+    await this.#lifecycle.stop(signal);
     removeFiles(this.#task);
   }
 
   async terminate(signal: AbortSignal): Promise<void> {
-    await this.#container.kill(signal);
+    await this.#lifecycle.kill(signal);
     removeFiles(this.#task);
   }
 
   async remove(signal: AbortSignal): Promise<void> {
-    await this.#container.remove(signal);
+    await this.#lifecycle.remove(signal);
     // The secrets go first, because the removal of a volume can fail.
     removeFiles(this.#task);
     await removeVolumes(this.#options.engine, this.#task, signal);
@@ -135,44 +149,98 @@ export class DockerController implements Controller {
   }
 
   async containerStatus(): Promise<ContainerStatus | undefined> {
-    const info = await this.#container.inspector.cached();
+    const info = await this.#main.inspector.cached();
     if (info === undefined) return undefined;
     return { containerId: info.Id, pid: info.State.Pid, exitCode: info.State.ExitCode };
   }
 
   async portStatus(): Promise<PortStatus | undefined> {
-    const info = await this.#container.inspector.cached();
+    const info = await this.#main.inspector.cached();
     return info && toPortStatus(info);
   }
 
+  get stopFailure(): string | undefined {
+    return this.#lifecycle instanceof Pod ? this.#lifecycle.stopFailure : undefined;
+  }
+
   close(): void {
-    this.#container.inspector.closeWatch();
+    this.#main.inspector.closeWatch();
+  }
+
+  #toContainer(member: Member): TaskContainer {
+    const { engine, events, logs, networks } = this.#options;
+    const own = (): Task => toMemberTask(this.#task, member.name);
+    return new TaskContainer({
+      name: toContainerName(taskName(this.#task), member),
+      taskId: this.#task.id,
+      member: member.kind === "MAIN" ? undefined : member.name,
+      engine,
+      events,
+      stopGraceMs: () => stopGraceMs(own()),
+      connectNetworks: (info, signal) => networks.connect(own(), info, signal),
+      beforeStart: (signal) => this.#beforeStart(own(), signal),
+      beforeRemove: (info, signal) => logs.archive(info, this.#task, signal),
+    });
+  }
+
+  async #create(
+    allFiles: readonly TaskFile[],
+    rules: FileRules | undefined,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const members = listContainers(this.#task.spec);
+    const find = (name: string): TaskContainer => this.#containers.get(name) ?? this.#main;
+    for (const member of members) {
+      const creation = {
+        ...this.#options,
+        task: toMemberTask(this.#task, member.name),
+        container: find(member.name),
+        files: selectFiles(allFiles, member),
+        rules,
+        links: await findLinks(member, members[0].name, (name) =>
+          find(name).inspector.inspect(signal),
+        ),
+      };
+      await createContainer(creation, signal).catch((error: unknown) => {
+        if (member.kind === "MAIN" || !(error instanceof ExecutorError)) throw error;
+        throw new ExecutorError(error.code, aboutMember(member, error.message), { cause: error });
+      });
+    }
+  }
+
+  /** Returns the first problem of any container or step. */
+  #findProblem(check: (own: Task) => string | undefined): string | undefined {
+    for (const member of listMembers(this.#task.spec)) {
+      const problem = check(toMemberTask(this.#task, member.name));
+      if (problem !== undefined) return aboutMember(member, problem);
+    }
+    return undefined;
   }
 
   #findForbidden(): string | undefined {
-    const { container } = this.#task.spec;
     const { allowed, signatureKeys } = this.#options;
-    return (
-      container && (findForbidden(container, allowed) ?? findUnsigned(container, signatureKeys))
+    return this.#findProblem(
+      ({ spec: { container } }) =>
+        container && (findForbidden(container, allowed) ?? findUnsigned(container, signatureKeys)),
     );
   }
 
   async #start(signal: AbortSignal): Promise<void> {
-    await this.#container.start(signal);
+    await this.#lifecycle.start(signal);
     await this.#options.proxy?.awaitServing(this.#task, signal).catch(async (error: unknown) => {
       if (!signal.aborted) await this.shutdown(signal);
       throw error;
     });
   }
 
-  async #beforeStart(signal: AbortSignal): Promise<void> {
+  async #beforeStart(own: Task, signal: AbortSignal): Promise<void> {
     // The container may have been created before swarmd was restarted with fewer permissions.
     const forbidden = this.#findForbidden();
     if (forbidden !== undefined) throw new ExecutorError("rejected", forbidden);
     if (isOneOff({ annotations: this.#task.serviceAnnotations }))
       await this.#options.attachGate.wait(taskName(this.#task), signal);
-    if (findPeerAddresses(this.#task).length === 0) return;
-    const info = await this.#container.inspector.inspect(signal);
+    if (findPeerAddresses(own).length === 0) return;
+    const info = await this.#main.inspector.inspect(signal);
     if (!mountsHostsFile(this.#task, info)) return;
     writeHostsFile(this.#task, readFileRules(await this.#options.engine.setup()), info);
   }

@@ -81,6 +81,7 @@ export class DockerExecutor implements Executor {
   readonly #standaloneEvents: EngineEvents;
   readonly #volumeEvents: EngineEvents;
   readonly #log: Logger;
+  readonly #clock: Clock;
   readonly #images: ImagePuller;
   readonly #logRetention: LogRetention;
   readonly #localNetworks: LocalNetworks;
@@ -115,6 +116,7 @@ export class DockerExecutor implements Executor {
     this.#standaloneEvents = new EngineEvents({ subject: containerNameEvents, engine, clock, log });
     this.#volumeEvents = new EngineEvents({ subject: volumeEvents, engine, clock, log });
     this.#log = log;
+    this.#clock = clock;
     this.#usage = new ContainerUsage(socketPath, clock);
     this.#images = new ImagePuller(this.#engine);
     this.#logRetention = new LogRetention(this.#engine);
@@ -180,6 +182,7 @@ export class DockerExecutor implements Executor {
     return new DockerController(task, {
       engine: this.#engine,
       events: this.#events,
+      clock: this.#clock,
       images: this.#images,
       logs: this.#logRetention,
       allowed: this.#allowed,

@@ -1,4 +1,6 @@
 // The Docker Engine API calls that the executor needs. Calls throw an `ExecutorError` unless noted otherwise.
+import { PassThrough } from "node:stream";
+import { finished } from "node:stream/promises";
 import type { Timestamp } from "@swarmkit/proto/types";
 import type Docker from "dockerode";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -113,6 +115,37 @@ export class Engine {
     await this.#api.find({ signal, tolerated: [404, 409] }, (abortSignal) =>
       this.#api.short.getContainer(reference).kill({ abortSignal }),
     );
+  }
+
+  /** Prepares a process in a running container, and returns its ID. */
+  async createExec(
+    reference: string,
+    options: Docker.ExecCreateOptions,
+    signal: AbortSignal,
+  ): Promise<string> {
+    const exec = await this.#api.call({ signal }, (abortSignal) =>
+      this.#api.short.getContainer(reference).exec({ ...options, abortSignal }),
+    );
+    return exec.id;
+  }
+
+  async findExec(id: string, signal: AbortSignal): Promise<Docker.ExecInspectInfo | undefined> {
+    return await this.#api.find({ signal }, (abortSignal) =>
+      this.#api.short.getExec(id).inspect({ abortSignal }),
+    );
+  }
+
+  /** Starts the process, and passes on its output until the stream ends. The process outlives the connection. */
+  async runExec(id: string, collect: (data: Buffer) => void, signal: AbortSignal): Promise<void> {
+    const stream = await this.#api.call({ signal }, () =>
+      this.#api.logs.getExec(id).start({ abortSignal: signal }),
+    );
+    const output = new PassThrough().on("data", collect);
+    this.#api.logs.modem.demuxStream(stream, output, output);
+    await finished(stream, { signal }).catch((error: unknown) => {
+      signal.throwIfAborted();
+      throw unreachable(this.socketPath, error);
+    });
   }
 
   /** Does nothing if the container is missing or has stopped. */

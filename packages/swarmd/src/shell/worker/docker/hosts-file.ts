@@ -48,7 +48,7 @@ export function withHostsFile(
   if (targets.some((target = "") => resolve("/", target) === hostsPath)) return undefined;
   // Only the engine knows this address, which its `host-gateway-ip` setting can change.
   if (extraHostsOf(config.HostConfig).some((it) => it.endsWith(":host-gateway"))) return undefined;
-  const Source = join(filesDirectory(ownerOf(task)), hostsPath);
+  const Source = join(filesDirectory(lastingOwnerOf(task)), hostsPath);
   const mount = { Type: "bind", Source, Target: hostsPath, ReadOnly: ReadonlyRootfs } as const;
   const mounted = needsLabels
     ? { Binds: [...Binds, `${Source}:${hostsPath}:${ReadonlyRootfs ? "ro" : "rw"},z`] }
@@ -67,7 +67,7 @@ export function withOwnExtraHosts(
 }
 
 export function mountsHostsFile(task: FilesOwner, { Mounts }: ContainerInspectInfo): boolean {
-  return Mounts.some(({ Source }) => Source.endsWith(`/${ownerOf(task).id}${hostsPath}`));
+  return Mounts.some(({ Source }) => Source.endsWith(`/${lastingOwnerOf(task).id}${hostsPath}`));
 }
 
 /** Without a container, writes a placeholder, because the engine refuses to mount a file that does not exist. */
@@ -76,11 +76,11 @@ export function writeHostsFile(task: Task, rules: FileRules, info?: ContainerIns
   const lines = [...standardLines, ...hosts.map((host) => host.replace(/^(.*?):(.*)/, "$2\t$1"))];
   const data = Buffer.from(`${lines.join("\n")}\n`);
   const file = { path: hostsPath, data, mode: 0o644, uid: rules.uidShift, gid: rules.gidShift };
-  writeFiles(ownerOf(task), [file], { owners: true });
+  writeFiles(lastingOwnerOf(task), [file], { owners: true });
 }
 
 export function removeHostsFile(task: FilesOwner): void {
-  removeFiles(ownerOf(task));
+  removeFiles(lastingOwnerOf(task));
 }
 
 /** Returns the ID of the task that a directory of in-memory files belongs to. */
@@ -89,7 +89,7 @@ export function taskIdOfDirectory(name: string): string {
 }
 
 /** The file outlives the task's secrets, because copying from a stopped container needs the sources of its mounts. */
-function ownerOf({ id, nodeId }: FilesOwner): FilesOwner {
+export function lastingOwnerOf({ id, nodeId }: FilesOwner): FilesOwner {
   return { id: id + directorySuffix, nodeId };
 }
 

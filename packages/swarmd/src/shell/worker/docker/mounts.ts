@@ -21,10 +21,10 @@ export function toMounts(mounts: readonly Mount[]): MountSettings[] {
 
 /** Bind-mounts the secret and config files from the host's tmpfs. */
 export function toFileMounts(task: FilesOwner, files: readonly TaskFile[]): MountSettings[] {
-  return files.map(({ path }) => ({
+  return files.map(({ path, sidecar }) => ({
     Type: "bind",
     Source: join(filesDirectory(task), path),
-    Target: path,
+    Target: sidecar?.target ?? path,
     ReadOnly: true,
   }));
 }
@@ -34,7 +34,9 @@ export function toFileMounts(task: FilesOwner, files: readonly TaskFile[]): Moun
  * `Binds`. Unlike a mount, a bind creates a directory if its source is missing.
  */
 export function toFileBinds(task: FilesOwner, files: readonly TaskFile[]): string[] {
-  return files.map(({ path }) => `${join(filesDirectory(task), path)}:${path}:ro,z`);
+  return files.map(
+    ({ path, sidecar }) => `${join(filesDirectory(task), path)}:${sidecar?.target ?? path}:ro,z`,
+  );
 }
 
 /** Converts tmpfs mounts with options such as `exec`, which the engine's `Mounts` field cannot express. */

@@ -14,7 +14,7 @@ import { adviseOnDevices } from "./host-access.ts";
 /** Maximum number of start attempts. A start is retried only after a removed network has been repaired. */
 const startsMax = 5;
 
-const restartedByHand =
+export const restartedByHand =
   "the task's container was restarted outside the swarm: a new task will replace it";
 
 export interface TaskContainerOptions extends ContainerInspectorOptions {
@@ -48,7 +48,7 @@ export class TaskContainer {
   ): Promise<void> {
     signal.throwIfAborted();
     // The request is never canceled, because the engine completes it even if the client disconnects.
-    const creating = this.#options.engine.createContainer(config);
+    const creating = this.#options.engine.createContainer({ ...config, name: this.#options.name });
     this.#creating = creating.catch(() => undefined);
     try {
       await orAborted(creating, signal);
@@ -62,6 +62,13 @@ export class TaskContainer {
   /** Starts the container unless it has been started before, and waits until it is healthy. */
   async start(signal: AbortSignal): Promise<void> {
     const watch = this.inspector.openWatch();
+    await this.launch(signal);
+    watch.forget();
+    await this.#waitUntilHealthy(signal);
+  }
+
+  /** Like `start`, but does not wait. */
+  async launch(signal: AbortSignal): Promise<void> {
     if (!this.#isFresh) {
       const info = await this.inspector.inspect(signal);
       const isCreated = info.State.Status === "created";
@@ -70,8 +77,6 @@ export class TaskContainer {
       this.#isFresh = isCreated;
     }
     if (this.#isFresh) await this.#startFresh(signal);
-    watch.forget();
-    await this.#waitUntilHealthy(signal);
   }
 
   async wait(signal: AbortSignal): Promise<TaskExit> {

@@ -17,10 +17,17 @@ const attemptBytes = 4;
 export type VolumesOwner = Pick<Task, "id" | "nodeId">;
 
 /** Assigns names to a container's anonymous volumes, including those that its image declares. */
-export function nameVolumes(task: Task, imageVolumes: readonly string[]): Task {
+export function nameVolumes(
+  task: Task,
+  imageVolumes: readonly string[],
+  sharedPaths: readonly string[] = [],
+): Task {
   const container = task.spec.container;
   if (container === undefined) return task;
-  const taken = new Set(container.mounts.map(({ target }) => normalizePath(target)));
+  const taken = new Set([
+    ...container.mounts.map(({ target }) => normalizePath(target)),
+    ...sharedPaths,
+  ]);
   const declared = imageVolumes.map(normalizePath).filter((path) => !taken.has(path));
   const attempt = randomBytes(attemptBytes).toString("hex");
   const mounts = [...container.mounts, ...declared.map(toVolume)].map((mount, index) =>

@@ -262,6 +262,8 @@ export interface Controller {
   containerStatus(): Promise<ContainerStatus | undefined>;
   /** Ports published on this host, once known. */
   portStatus(): Promise<PortStatus | undefined>;
+  /** Set once a `pre_stop` step has failed, which does not keep the task from stopping. */
+  readonly stopFailure?: string | undefined;
   /** Releases timers and listeners. The task keeps running. */
   close(): void;
 }
