@@ -750,6 +750,8 @@ export interface CarriedEndpoint extends Message {
    * The value is the container port, or 0 if this version does not serve it.
    */
   readonly targetPorts: Readonly<Record<string, number>>;
+  /** With DRAINING: the task is not stopping, but is unhealthy and may recover. Its load-balanced connections are reset. */
+  readonly unrouted: boolean;
 }
 
 /** A network that the node is attached to. */

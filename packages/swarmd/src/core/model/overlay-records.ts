@@ -17,11 +17,12 @@ import {
   isIngress,
   isLocal,
   isTerminal,
+  isWanted,
   vxlanIdsOption,
   wantedNetworks,
 } from "@swarmkit/spec";
 import { ipv6SubnetOf, isIpv6 } from "@swarmkit/spec/addresses";
-import { isUnhealthy } from "@swarmkit/spec/health";
+import { isUnhealthy, isUnrouted } from "@swarmkit/spec/health";
 import { dataPathAddressOf, isSticky, tunnelKeyOf } from "@swarmkit/spec/overlay";
 import { stackLabel } from "@swarmkit/spec/stack";
 import { usesGossip } from "@swarmkit/spec/swarmd-version";
@@ -93,6 +94,7 @@ export function placesOfTask(
       aliases,
       state,
       targetPorts,
+      unrouted: isUnrouted(task) && isWanted(task),
     })),
   );
 }
@@ -140,6 +142,7 @@ function toPlace(
     aliases: [],
     byGossip: false,
     targetPorts: {},
+    unrouted: false,
   };
   const id = placeId(owner, network.id);
   const state = "REACHABLE";

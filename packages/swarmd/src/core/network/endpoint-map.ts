@@ -111,11 +111,12 @@ export class EndpointMap {
 
   /**
    * Returns the tasks that accept no new connections but may still have open ones. Tasks on Docker Engine nodes are
-   * excluded, because those nodes do not wait for drain reports.
+   * excluded, because those nodes do not wait for drain reports. So are unrouted tasks: a task is reported only once, and
+   * the leader ignores the report unless the task is stopping.
    */
   drainingTaskIds(): readonly string[] {
     const draining = [...this.#endpoints.values()].filter(
-      ({ byGossip, state }) => state === "DRAINING" && !byGossip,
+      ({ byGossip, state, unrouted }) => state === "DRAINING" && !byGossip && !unrouted,
     );
     return [...new Set(draining.map(({ taskId }) => taskId))];
   }

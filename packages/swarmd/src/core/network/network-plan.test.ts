@@ -26,6 +26,7 @@ test("a network has a namespace, a tunnel, and routes to all remote endpoints", 
   expect(plan).toEqual({
     id: "x1",
     name: "back",
+    unroutedAddresses: [],
     namespace: "sk-x1",
     address: "10.0.1.2/24",
     hasVersion4: true,
@@ -152,4 +153,14 @@ test("the data-path address is the source only if it is advertised to the other 
     return planNetworks(map, "n1")[0]?.tunnels[0]?.source;
   };
   expect(["198.51.100.1", "192.0.2.1"].map(sourceWith)).toEqual(["198.51.100.1", "0.0.0.0"]);
+});
+
+test("only an unrouted task loses its connections, and its drain is reported only when it stops", () => {
+  const look = (unrouted: boolean) => {
+    const endpoints = [own, other, here, { ...there, state: "DRAINING" as const, unrouted }];
+    const map = aMapOf({ networks: [aCarriedNetwork({ id: "x1" })], endpoints, services: [] });
+    return [planNetworks(map, "n1")[0]?.unroutedAddresses, map.drainingTaskIds()];
+  };
+  expect(look(true)).toEqual([["10.0.1.6"], []]);
+  expect(look(false)).toEqual([[], ["t2"]]);
 });

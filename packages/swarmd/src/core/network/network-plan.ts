@@ -77,6 +77,8 @@ export interface NetworkPlan {
   readonly localAddresses: readonly string[];
   /** On an isolated network, the addresses of the only local tasks that may open connections. Otherwise undefined. */
   readonly proxyAddresses: readonly string[] | undefined;
+  /** The addresses of unhealthy tasks that keep running, on any node. */
+  readonly unroutedAddresses: readonly string[];
 }
 
 /** The addresses derived from an endpoint. They stay the same as long as the endpoint does. */
@@ -140,6 +142,12 @@ export function planNetwork(
     proxyAddresses: network.isolated
       ? ownTasks.filter(isProxy).map(({ address }) => bare(address))
       : undefined,
+    unroutedAddresses: tasks
+      .filter(({ unrouted }) => unrouted)
+      .map(toAddresses)
+      .flatMap(({ address, version6Address }) =>
+        hasIpv6 ? [address, version6Address] : [address],
+      ),
   };
 }
 

@@ -14,6 +14,7 @@ import {
 import type { MeshPlan } from "../../../core/network/mesh.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import { networkTranslations } from "../../../core/network/stale-flows.ts";
+import { unroutedScript } from "../../../core/network/unrouted-rules.ts";
 import { HeldNamespace } from "./held-namespace.ts";
 import { changeBridge, changeLinks, changeRules, forgetConnections } from "./kernel-tools.ts";
 import { isPort, listLinks, type ShownLink } from "./namespaces.ts";
@@ -141,7 +142,8 @@ export class NetworkNamespace {
     // Add the forwarding entries before the rules that send traffic to them.
     await changeLinks(ip, { namespace, isForced: true });
     await changeBridge(bridge, { namespace, isForced: true });
-    await changeRules(balancerScript(known, plan) + isolationScript(known, plan), { namespace });
+    const scripts = [balancerScript, isolationScript, unroutedScript];
+    await changeRules(scripts.map((toScript) => toScript(known, plan)).join(""), { namespace });
     for (const address of goneAddresses) await forgetConnections(address, { namespace });
     this.#last = after;
   }
