@@ -1,5 +1,6 @@
 // Counting and ordering tasks for lists.
 import type { Node, Service, Task, Timestamp } from "@swarmkit/proto/types";
+import { isAvailable } from "./health.ts";
 import { isOfThisRun, isWanted } from "./liveness.ts";
 import { isGlobal } from "./service-mode.ts";
 
@@ -13,7 +14,7 @@ export interface TaskCounts {
   readonly completed: number;
 }
 
-/** Returns counts by service ID. Tasks on a down node are not counted as running, because their status is stale. */
+/** Returns counts by service ID. Tasks on a down node are not counted as running, because their status is stale. Nor are unhealthy tasks. */
 export function countTasks(
   services: readonly Service[],
   tasks: readonly Task[],
@@ -39,9 +40,7 @@ export function countOwn(
     const node = findNode(nodeId);
     return node !== undefined && node.status.state !== "DOWN";
   };
-  const running = own.filter(
-    ({ status, nodeId }) => status.state === "RUNNING" && isNodeUp(nodeId),
-  );
+  const running = own.filter(({ status, nodeId }) => isAvailable(status) && isNodeUp(nodeId));
   const wanted = countWanted(service, own);
   return { running: running.length, wanted, completed: countCompleted(service, own) };
 }

@@ -27,3 +27,18 @@ test("a loopback port must not be on the routing mesh", () => {
   const spec = getCodec("ServiceSpec").create({ annotations, endpoint, task });
   expect(checkServicePolicies(spec, undefined)?.message).toContain("mode=host");
 });
+
+test("a restart limit requires the health action unroute, which jobs cannot have", () => {
+  const limit = { "swarmkit.ts.health-restart-after": "1m" };
+  const both = { ...limit, "swarmkit.ts.health-action": "unroute" };
+  const toSpec = (labels: Record<string, string>, mode: object = { replicated: {} }) =>
+    getCodec("ServiceSpec").create({ annotations: { labels }, task, ...mode });
+  expect(checkServicePolicies(toSpec(both), undefined)).toBeUndefined();
+  for (const before of [undefined, toSpec(both)])
+    expect(checkServicePolicies(toSpec(limit), before)?.message).toContain(
+      "requires --health-action",
+    );
+  expect(checkServicePolicies(toSpec(both, { globalJob: {} }), undefined)?.message).toContain(
+    "applies only",
+  );
+});

@@ -2,10 +2,12 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { type BackupStatus, readRestoreHold } from "../backups/index.ts";
+import { isUnrouted, unhealthyMsMax } from "../health.ts";
 import { engineShutdownMessage, isTerminal, isWanted } from "../index.ts";
 import { isAwaitingNode, isHeld, type MoveRecord, readAwaitedVolume } from "../local-data/index.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { fullNetworksIn } from "../placement/index.ts";
+import { durationType } from "../policies/types.ts";
 import { awaitedServicesOf } from "../stack/index.ts";
 import { nodeName } from "../text/names.ts";
 import { formatAgo, toMs } from "../text/time.ts";
@@ -128,12 +130,24 @@ function explainAssigned(
     ...past,
   ];
   if (isDown) return [`is ${place}, which is down`, known];
+  if (isUnrouted(task)) return [`is unhealthy ${place}`, [explainUnrouted(task), ...known]];
   if (status.state === "RUNNING") return [`is running ${place}`, known];
   const unattached = explainUnattached(task, node);
   if (unattached.length > 0) return [`is ${status.state} ${place}`, [...known, ...unattached]];
   // Do not suggest waiting for a start if earlier attempts have failed.
   const start = past.length > 0 && status.err === "" ? [] : [explainStart(task)];
   return [`is ${status.state} ${place}`, [...known, ...start]];
+}
+
+function explainUnrouted(task: Task): Reason {
+  const limitMs = unhealthyMsMax(task);
+  const limit = Number.isFinite(limitMs)
+    ? `, and is restarted if that takes ${durationType.format(limitMs)}`
+    : "";
+  return {
+    why: task.status.err,
+    remedy: `it gets no traffic until its health check passes${limit}: run 'swarmctl task logs ${task.id}' to see the logs`,
+  };
 }
 
 /** Picks the task that best explains a service: of the latest task in each slot, the one with the worst problem. */
@@ -154,7 +168,7 @@ function rankTrouble(task: Task, facts: TaskFacts): number {
   if (state === "FAILED" || state === "REJECTED") return 4;
   if (!isWanted(task)) return 0;
   const hasReasons = explainTask(task, facts).reasons.length > 0;
-  return (state === "RUNNING" ? 1 : 2) + (hasReasons ? 1 : 0);
+  return (state === "RUNNING" && !isUnrouted(task) ? 1 : 2) + (hasReasons ? 1 : 0);
 }
 
 function offerBackup(task: Task, { backup, nodes, nowMs, service }: TaskFacts): readonly Reason[] {

@@ -1,5 +1,6 @@
 // The state of one slot, or of one node's tasks of a global service. It depends on no other slot.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
+import { isAvailable, isUnrouted } from "../health.ts";
 import {
   compareText,
   isGlobal,
@@ -55,7 +56,7 @@ export function toSlotState(siblings: readonly Task[], facts: Facts): SlotState 
   if (task === undefined) return undefined;
   const condition = current.length === 0 ? "idle" : findCondition(task, current, facts);
   const running = siblings.filter(
-    ({ nodeId, status }) => status.state === "RUNNING" && isUp(nodes.get(nodeId)),
+    ({ nodeId, status }) => isAvailable(status) && isUp(nodes.get(nodeId)),
   );
   const counts = {
     [condition]: 1,
@@ -82,7 +83,7 @@ function findCondition(
   if (hasEngineError(task) || (node !== undefined && isEngineDown(node))) return "failing";
   const crashes = findFailures(task, tasks, nowMs)?.count ?? 0;
   if (task.status.state === "RUNNING") {
-    if (!isUp(node)) return "failing";
+    if (!isUp(node) || isUnrouted(task)) return "failing";
     if (crashes < 2) return "ready";
     return nowMs - toMs(task.status.timestamp) < settledMs ? "failing" : "unstable";
   }

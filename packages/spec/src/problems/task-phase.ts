@@ -1,4 +1,5 @@
 import type { Node, Task } from "@swarmkit/proto/types";
+import { isUnrouted } from "../health.ts";
 import { isTerminal, isWanted } from "../index.ts";
 import { nodeName } from "../text/names.ts";
 
@@ -33,6 +34,6 @@ export function phaseOf(task: Task): TaskPhase {
   if (state === "COMPLETE") return "completed";
   if (isTerminal(state)) return "stopped";
   if (!isWanted(task)) return "stopping";
-  if (state === "RUNNING") return "running";
+  if (state === "RUNNING") return isUnrouted(task) ? "failing" : "running";
   return state === "NEW" || state === "PENDING" ? "pending" : "starting";
 }

@@ -1,6 +1,7 @@
 // Explains what a drain does to each task, and what it is waiting for.
 import type { ClusterSpec, Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isTerminal, isUpdateUnderWay, isWanted } from "@swarmkit/spec";
+import { isAvailable, isUnhealthy } from "@swarmkit/spec/health";
 import {
   hasStickyVolumes,
   isStateful,
@@ -41,7 +42,7 @@ export function describeWait(
   if (service === undefined || !isWanted(task)) return `${name} is stopping`;
   if (isJob(service.spec)) return `${name} is a job, and may finish before the deadline`;
   if (isGlobal(service.spec)) return `${name} is global, and stops last`;
-  const starting = tasks.filter((other) => isWanted(other) && other.status.state !== "RUNNING");
+  const starting = tasks.filter((other) => isWanted(other) && !isAvailable(other.status));
   const own = starting.find(({ slot, id }) => slot === task.slot && id !== task.id);
   if (own !== undefined) return `${name} waits for its replacement, which ${describeState(own)}`;
   if (isUpdateUnderWay(service)) return `${name} waits for the service's update`;
@@ -55,5 +56,6 @@ export function describeWait(
 }
 
 function describeState({ status }: Task): string {
+  if (isUnhealthy(status)) return "is unhealthy";
   return status.err === "" ? "is starting" : `cannot start: ${status.err}`;
 }

@@ -2,6 +2,7 @@
 
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
+import { isAvailable } from "@swarmkit/spec/health";
 import { readPolicy, showPolicy } from "@swarmkit/spec/policies";
 import { placeName, placeOf, type TasksByPlace } from "@swarmkit/spec/problems";
 import { findHoldReason, findHookObstacle, promoteAfterPolicy } from "@swarmkit/spec/releases";
@@ -59,7 +60,7 @@ export function formatLive(
   const isByNode = isGlobal(service.spec);
   // A held update is not waiting for the tasks that it leaves alone.
   const isHeld = findHoldReason(service) !== undefined;
-  const pending = counts.pending.filter(({ status }) => !isHeld || status.state !== "RUNNING");
+  const pending = counts.pending.filter(({ status }) => !isHeld || !isAvailable(status));
   const sorted = pending.sort((left, right) => left.slot - right.slot);
   const shown = sorted.slice(0, Math.max(0, room.rows));
   const lines = shown.map((task) => {

@@ -1,6 +1,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { readRestoreHold } from "@swarmkit/spec/backups";
 import { describeLeftData } from "@swarmkit/spec/events";
+import { isUnrouted } from "@swarmkit/spec/health";
 import { isAwaitingData } from "@swarmkit/spec/local-data";
 import { hasDiagnosis, parseReasons } from "@swarmkit/spec/placement";
 import { findPredecessor, placeName, wasAlive } from "@swarmkit/spec/problems";
@@ -40,6 +41,7 @@ export function describeTaskEvent(task: Task, facts: TaskEventFacts): TaskEvent 
   }
   switch (state) {
     case "RUNNING": {
+      if (isUnrouted(task)) return event(`is unhealthy on ${node}${why}`, true);
       const left = describeLeftData(task, facts.nodeNames);
       return event(`is running on ${node}${left ? ` ${left}` : ""}`, left !== undefined);
     }

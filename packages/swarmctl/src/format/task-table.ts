@@ -1,5 +1,6 @@
 import type { Task } from "@swarmkit/proto/types";
 import { compareSlots, compareText, shortenImageName } from "@swarmkit/spec";
+import { isUnrouted } from "@swarmkit/spec/health";
 import { withDigests } from "./images.ts";
 import type { NamesById } from "./names.ts";
 import type { Table } from "./table.ts";
@@ -57,6 +58,7 @@ export function toSlotTable(tasks: readonly Task[], facts: TaskTableFacts): Tabl
   return withDigests({ columns: slotColumns, rows, layout, spares: ["Image"] }, images);
 }
 
-function lastState({ status }: Task, { nowMs }: TaskTableFacts): string {
-  return `${status.state} ${formatAgo(status.timestamp, nowMs)}`.trimEnd();
+function lastState(task: Task, { nowMs }: TaskTableFacts): string {
+  const { status } = task;
+  return `${status.state}${isUnrouted(task) ? " (unhealthy)" : ""} ${formatAgo(status.timestamp, nowMs)}`.trimEnd();
 }

@@ -2,6 +2,7 @@
 
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isCurrent, isJob, isUpdatePaused, isWanted } from "@swarmkit/spec";
+import { isAvailable } from "@swarmkit/spec/health";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { toMs } from "../format/time.ts";
 import { countInstances } from "../operations/rollout/count-instances.ts";
@@ -46,6 +47,6 @@ function hasFailedForGood(service: Service, tasks: readonly Task[]): boolean {
 function isAtFullStrength(service: Service, tasks: readonly Task[], nowMs: number): boolean {
   const wanted = tasks.filter(isWanted);
   const isStable = ({ status }: Task): boolean =>
-    status.state === "RUNNING" && nowMs - toMs(status.timestamp) >= monitorMs(service);
+    isAvailable(status) && nowMs - toMs(status.timestamp) >= monitorMs(service);
   return wanted.length >= (service.spec.replicated?.replicas ?? 0) && wanted.every(isStable);
 }

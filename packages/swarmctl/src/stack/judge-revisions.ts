@@ -1,6 +1,7 @@
 // Compares a stack's services with the revisions in its history.
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isJob, isWanted } from "@swarmkit/spec";
+import { isAvailable } from "@swarmkit/spec/health";
 import {
   describeCurrent,
   isUndecided,
@@ -62,7 +63,7 @@ export function judgeStack(present: Present, stack: string): RevisionOutcome {
   );
   const lasting = new Set(services.filter(({ spec }) => !isJob(spec)).map(({ id }) => id));
   const isRunning = present.tasks.every(
-    (task) => !lasting.has(task.serviceId) || !isWanted(task) || task.status.state === "RUNNING",
+    (task) => !lasting.has(task.serviceId) || !isWanted(task) || isAvailable(task.status),
   );
   const isStranded = services.some((service) => awaitsDownNode(service, present));
   return unfinished ?? (isRunning && !isStranded ? "deployed" : "in progress");

@@ -4,6 +4,7 @@
 import { getCodec } from "@swarmkit/proto";
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isJob, isWanted } from "@swarmkit/spec";
+import { isAvailable } from "@swarmkit/spec/health";
 import { affinityPolicy, isMatched } from "@swarmkit/spec/placement";
 import { hasPreDeployHook } from "@swarmkit/spec/pods";
 import { readPolicy } from "@swarmkit/spec/policies";
@@ -26,7 +27,7 @@ export function findEarlyRoles(
     if (!hooked.has(step) && !needed.has(step.wanted.name)) continue;
     for (const name of step.wanted.dependencies.keys()) needed.add(name);
   }
-  const running = tasks.filter((task) => isWanted(task) && task.status.state === "RUNNING");
+  const running = tasks.filter((task) => isWanted(task) && isAvailable(task.status));
   const runningIds = new Set(running.map(({ serviceId }) => serviceId));
   const sources = new Set([...hooked].flatMap(listSources));
   const migrated = new Set<string>();

@@ -9,6 +9,7 @@ import {
   restartCondition,
   restartDelay,
 } from "@swarmkit/spec";
+import { isAvailable } from "@swarmkit/spec/health";
 import type { ServiceView } from "./service-view.ts";
 
 export interface Instances {
@@ -53,7 +54,7 @@ function judgePlace(
   if (only !== undefined) {
     if (view.findDownNode(only) !== undefined) return "pending";
     if (!isJob && isBetweenRuns(view, only, tasks)) return "ready";
-    const runs = only.status.state === "RUNNING" && only.desiredState === "RUNNING";
+    const runs = isAvailable(only.status) && only.desiredState === "RUNNING";
     return runs && wanted.length === 1 && view.isUpToDate(only) && !isJob ? "ready" : "pending";
   }
   const { state } = newest.status;

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Service, Task } from "@swarmkit/proto/types";
 import { defaultUpdateMonitorMs, fromDuration, isWanted } from "@swarmkit/spec";
+import { isUnrouted } from "@swarmkit/spec/health";
 import { readPolicy } from "@swarmkit/spec/policies";
 import {
   awaitsHook,
@@ -25,7 +26,10 @@ export type Verdict =
       readonly wayBack: WayBack;
       readonly hold?: HoldReason;
     }
-  | { readonly kind: "rolled-back" | "failed" | "crash-loop" | "stranded"; readonly why: string };
+  | {
+      readonly kind: "rolled-back" | "failed" | "crash-loop" | "stranded" | "unhealthy";
+      readonly why: string;
+    };
 
 /** What a rollback would restore. */
 export type WayBack =
@@ -97,7 +101,9 @@ function hasAllTasks(view: ServiceView, { spec }: Service): boolean {
   const isLeftWaiting = (task: Task): boolean =>
     task.status.state === "PENDING" && task.status.err !== "" && !view.isUpToDate(task);
   const isRunning = (task: Task): boolean =>
-    task.status.state === "RUNNING" && view.findDownNode(task) === undefined;
+    task.status.state === "RUNNING" &&
+    !(isUnrouted(task) && view.isUpToDate(task)) &&
+    view.findDownNode(task) === undefined;
   const slots = new Set(
     tasks.filter(({ desiredState }) => desiredState !== "REMOVE").map(({ slot }) => slot),
   );

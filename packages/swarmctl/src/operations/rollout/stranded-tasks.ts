@@ -1,6 +1,14 @@
-// Ends a wait for a task that can run only on a node that is down, because no manager will ever replace it.
+// Ends a wait for a task that can run only on a node that is down, or that stays unrouted, because no manager will
+// ever replace it.
 import type { Node, Service, Task, TaskSpec } from "@swarmkit/proto/types";
-import { isCurrent, isGlobal, meetsConstraints } from "@swarmkit/spec";
+import {
+  fromDuration,
+  isCurrent,
+  isGlobal,
+  isUpdateUnderWay,
+  meetsConstraints,
+} from "@swarmkit/spec";
+import { isUnrouted } from "@swarmkit/spec/health";
 import { isAwaitingLostNode, replaceAfterMs } from "@swarmkit/spec/local-data";
 import { placeName } from "@swarmkit/spec/problems";
 import { findHoldReason } from "@swarmkit/spec/releases";
@@ -10,6 +18,8 @@ import type { ServiceView } from "./service-view.ts";
 
 /** Time for the managers to replace the task, or for a node that has only lost its connection to return. */
 const graceMs = 30_000;
+/** Docker's default. */
+const healthIntervalMs = 30_000;
 
 export class StrandedTasks {
   /** When the wait ends, by task ID. The empty ID stands for a global service. */
@@ -39,11 +49,13 @@ export class StrandedTasks {
     let checkAtMs = verdict.checkAtMs ?? Infinity;
     for (const task of view.tasks.filter(isCurrent)) {
       const obstacle = findObstacle(view, task);
-      if (obstacle === undefined) continue;
-      const deadlineMs =
-        known.get(task.id) ?? nowMs + findReplacementDelayMs(task, service) + graceMs;
-      if (nowMs >= deadlineMs)
-        return { kind: "stranded", why: `${placeName(task, isByNode)} ${obstacle}` };
+      // An update in progress reaches its own result.
+      const isUnhealthy = isUnrouted(task) && view.isUpToDate(task) && !isUpdateUnderWay(service);
+      if (obstacle === undefined && !isUnhealthy) continue;
+      const delayMs = obstacle ? findReplacementDelayMs(task, service) : findCheckIntervalMs(task);
+      const deadlineMs = known.get(task.id) ?? nowMs + delayMs + graceMs;
+      const why = `${placeName(task, isByNode)} ${obstacle ?? `stays unhealthy (${task.status.err})`}`;
+      if (nowMs >= deadlineMs) return { kind: obstacle ? "stranded" : "unhealthy", why };
       deadlines.set(task.id, deadlineMs);
       checkAtMs = Math.min(checkAtMs, deadlineMs);
     }
@@ -55,6 +67,11 @@ export class StrandedTasks {
 function findReplacementDelayMs({ nodeId }: Task, { spec }: Service): number {
   const delayMs = replaceAfterMs(spec);
   return nodeId !== "" && Number.isFinite(delayMs) ? delayMs : 0;
+}
+
+function findCheckIntervalMs({ spec }: Task): number {
+  const interval = spec.container?.healthcheck?.interval;
+  return (interval && fromDuration(interval)) || healthIntervalMs;
 }
 
 function findObstacle(view: ServiceView, task: Task): string | undefined {

@@ -53,6 +53,10 @@ export function endOf(
       const remedy = `the task starts when its node is back; run 'swarmctl task why ${name}' for other options`;
       return error("not-converged", "has a task that cannot run", verdict.why, remedy);
     }
+    case "unhealthy": {
+      const remedy = `${orBack("fix the cause")}; the task gets traffic again when its health check passes`;
+      return error("not-converged", "has an unhealthy task", verdict.why, remedy);
+    }
     case "crash-loop": {
       const remedy = `${orBack("fix the cause and deploy again")}; run 'swarmctl service logs ${name}' for details`;
       return error("not-converged", "keeps crashing", verdict.why, remedy);

@@ -2,6 +2,7 @@
 import { text } from "node:stream/consumers";
 import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
+import { isAvailable, isUnrouted } from "@swarmkit/spec/health";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { defaultTimeoutMs } from "../../cli/command/global-flags.ts";
@@ -66,9 +67,10 @@ async function tryTasks(
   cancel: AbortSignal,
 ): Promise<PortOutput> {
   const { target } = request;
-  const tasks = (await listTasks(context, target))
-    // A task is RUNNING once its health check has passed. On a lost node it stays so, but is no longer wanted.
-    .filter((task) => task.status.state === "RUNNING" && isWanted(task))
+  const all = await listTasks(context, target);
+  const tasks = all
+    // On a lost node, a task stays RUNNING, but is no longer wanted.
+    .filter((task) => isAvailable(task.status) && isWanted(task))
     .map((task) => ({ task, order: context.random() }))
     .sort((one, other) => one.order - other.order);
   const errors: CliError[] = [];
@@ -80,7 +82,8 @@ async function tryTasks(
     }
   }
   const remedy = `run 'swarmctl task why ${target}' for details`;
-  const none = { what: `cannot connect to ${target}`, why: "no task is running", remedy };
+  const why = all.some(isUnrouted) ? "no task is healthy" : "no task is running";
+  const none = { what: `cannot connect to ${target}`, why, remedy };
   throw (
     errors.find(({ kind }) => kind !== "auth") ?? errors[0] ?? new CliError("unavailable", none)
   );

@@ -3,6 +3,7 @@
 import type { GetUsageResponse, Service, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import type { AutoscaleMetric } from "@swarmkit/spec/autoscale";
+import { isAvailable, isUnrouted } from "@swarmkit/spec/health";
 import type { Millis } from "../lib/time.ts";
 import { statusTime } from "../model/task-time.ts";
 import type { ReadView } from "../store/types.ts";
@@ -18,7 +19,7 @@ export interface Usage {
 export interface Observation {
   /** The usage of each measured slot, as a fraction of its reservation. */
   readonly measured: readonly Amounts[];
-  /** Slots whose task has started too recently for its usage to be typical. */
+  /** Slots whose task is unrouted or has just started, so that its usage is not typical. */
   readonly warmingCount: number;
   /** Slots that run nothing because no node has accepted their task. */
   readonly unscheduledCount: number;
@@ -42,7 +43,7 @@ export function toUsage(result: UsageResult): Usage {
   return { byTask, explain: (nodeId) => reasons.get(nodeId) };
 }
 
-/** A task is warm if it was already running at `warmSince`. */
+/** A task is warm if it was already running at `warmSince`. A task that recovers from being unhealthy warms up again. */
 export function observe(
   view: ReadView,
   service: Service,
@@ -56,7 +57,7 @@ export function observe(
     const used = usage.byTask.get(task.id);
     if (task.nodeId === "") unscheduledCount += 1;
     if (task.status.state !== "RUNNING") continue;
-    if (statusTime(task) > warmSince) warmingCount += 1;
+    if (statusTime(task) > warmSince || isUnrouted(task)) warmingCount += 1;
     else if (used !== undefined) measured.push(toShares(used, task, service));
     else missing.push(usage.explain(task.nodeId) ?? explainAbsence(view, task));
   }
@@ -66,7 +67,7 @@ export function observe(
 /** Returns one task for each slot, preferring the one that has been running for longest. */
 function listSlotTasks(view: ReadView, { id: serviceId }: Service): Iterable<Task> {
   const runningSince = (task: Task): Millis =>
-    task.status.state === "RUNNING" ? statusTime(task) : Number.POSITIVE_INFINITY;
+    isAvailable(task.status) ? statusTime(task) : Number.POSITIVE_INFINITY;
   const slots = new Map<number, Task>();
   for (const task of view.find("task", { by: "service", serviceId }).filter(isWanted)) {
     const other = slots.get(task.slot);

@@ -10,11 +10,12 @@ import type {
   StageServiceRequest,
   UpdateStatus,
 } from "@swarmkit/proto/types";
-import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
+import { isUpdatePaused, isUpdateUnderWay, isWanted } from "@swarmkit/spec";
+import { isUnrouted } from "@swarmkit/spec/health";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { cronOverlapPolicy, type HoldRecord, isCronJob, newHold } from "@swarmkit/spec/releases";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
-import { findCrashedCanaries, findHealthySince } from "../records/canaries.ts";
+import { findCanaryTasks, findCrashedCanaries, findHealthySince } from "../records/canaries.ts";
 import { findHold, findHoldAfterHook, writeHold } from "../records/holds.ts";
 import { activeRunsMax, isRunActive, listRuns, startRun } from "../records/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
@@ -130,6 +131,8 @@ function checkPromotion(view: ReadView, service: Service, force: boolean): Refus
 function findDoubt(view: ReadView, service: Service, hold: HoldRecord): string | undefined {
   if (hold.failure !== "") return "has a failed canary";
   if (hold.stage === "canary") return "is still updating its canaries";
+  const tasks = [...findCanaryTasks(view, service, hold).values()].flat();
+  if (tasks.filter(isWanted).some(isUnrouted)) return "has a canary that is unhealthy";
   if (findHealthySince(view, service, hold) === undefined)
     return "has a canary that is not running";
   // With the failure action `continue`, a canary in a crash loop is running most of the time.

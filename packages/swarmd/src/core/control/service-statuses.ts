@@ -6,6 +6,7 @@ import type {
   Task,
 } from "@swarmkit/proto/types";
 import { isGlobal, isOfThisRun } from "@swarmkit/spec";
+import { isAvailable } from "@swarmkit/spec/health";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import { inForce } from "../records/in-force.ts";
 import type { ReadView } from "../store/types.ts";
@@ -23,7 +24,7 @@ function countTasks(serviceId: string, view: ReadView): ListServiceStatusesRespo
   const all = view.find("task", { by: "service", serviceId });
   const tasks = service === undefined ? all : all.filter((task) => isOfThisRun(task, service));
   let runningTasks = 0;
-  for (const { status } of tasks) if (status.state === "RUNNING") runningTasks += 1;
+  for (const { status } of tasks) if (isAvailable(status)) runningTasks += 1;
   return {
     serviceId,
     desiredTasks: service === undefined ? 0 : countDesired(inForce(view, service), tasks),

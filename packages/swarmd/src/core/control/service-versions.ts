@@ -12,6 +12,7 @@ import {
   isUpdatePaused,
 } from "@swarmkit/spec";
 import { findManualScaling, withLiveReplicas } from "@swarmkit/spec/autoscale";
+import { isAvailable } from "@swarmkit/spec/health";
 import { affinityPolicy, zoneMaxPolicy } from "@swarmkit/spec/placement";
 import { isCronJob } from "@swarmkit/spec/releases";
 import { dependenciesLabel, stackLabel } from "@swarmkit/spec/stack";
@@ -107,7 +108,7 @@ function provesSpec(task: Task, service: Service, { view, now }: Moment): boolea
   if (isJob(service.spec)) return state === "COMPLETE" && isOfThisRun(task, service);
   const monitor = service.spec.update?.monitor;
   const monitorMs = monitor === undefined ? defaultUpdateMonitorMs : fromDuration(monitor);
-  if (state !== "RUNNING" || now - statusTime(task) < monitorMs) return false;
+  if (!isAvailable(task.status) || now - statusTime(task) < monitorMs) return false;
   return !isTaskDirty(service, task, view.get("node", task.nodeId));
 }
 

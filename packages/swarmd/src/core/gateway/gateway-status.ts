@@ -15,6 +15,7 @@ import {
   renewalTime,
   routeKey,
 } from "@swarmkit/spec/gateway";
+import { isAvailable } from "@swarmkit/spec/health";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import {
   findGateway,
@@ -125,7 +126,7 @@ function countBackends(
     .filter(({ desiredState }) => desiredState === "RUNNING" || desiredState === "READY");
   const healthy = wanted.filter(
     ({ networks, status }) =>
-      status.state === "RUNNING" && networks.some(({ network }) => network?.id === networkId),
+      isAvailable(status) && networks.some(({ network }) => network?.id === networkId),
   );
   return { healthyBackends: healthy.length, backends: wanted.length };
 }

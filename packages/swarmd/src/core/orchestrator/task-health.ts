@@ -2,6 +2,7 @@
 
 import type { Node, Task, TaskState } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
+import { isUnhealthy } from "@swarmkit/spec/health";
 import { isNodeLost, mayRun, replaceAfterMsOf } from "../records/task-liveness.ts";
 import type { ReadView } from "../store/types.ts";
 import { availabilityFor } from "./availability.ts";
@@ -53,4 +54,9 @@ export function isRunning(task: Task): boolean {
 /** A lost node's last report does not count. */
 export function isServing(view: ReadView, task: Task): boolean {
   return isRunning(task) && !isNodeLost(view.get("node", task.nodeId));
+}
+
+/** Whether stopping the task would cost its service any availability. */
+export function takesTraffic(view: ReadView, task: Task): boolean {
+  return isServing(view, task) && !isUnhealthy(task.status);
 }

@@ -1,6 +1,7 @@
 // Finds the instances and tasks that a held update has given the new version.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isTaskDirty, isTerminal, isWanted } from "@swarmkit/spec";
+import { isAvailable } from "@swarmkit/spec/health";
 import type { HoldRecord } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
 import { creationTime, statusTime } from "../model/task-time.ts";
@@ -42,7 +43,7 @@ export function findCanaryTasks(
 }
 
 /**
- * Returns since when all canaries have been running, or undefined if one is not or there are none. A global service's
+ * Returns since when all canaries have been healthy, or undefined if one is not or there are none. A global service's
  * canary does not count once its node no longer needs a task.
  */
 export function findHealthySince(
@@ -56,7 +57,7 @@ export function findHealthySince(
     if (wanted.length === 0 && isGlobal(service.spec)) continue;
     const running = wanted.filter(
       ({ nodeId, status }) =>
-        status.state === "RUNNING" && view.get("node", nodeId)?.status.state !== "DOWN",
+        isAvailable(status) && view.get("node", nodeId)?.status.state !== "DOWN",
     );
     if (running.length === 0) return undefined;
     since = Math.max(since ?? 0, Math.min(...running.map(statusTime)));

@@ -20,6 +20,7 @@ import {
   meetsConstraints,
   replicasOf,
 } from "@swarmkit/spec";
+import { isUnhealthy } from "@swarmkit/spec/health";
 import {
   type AwaitedService,
   type DependencyCondition,
@@ -111,11 +112,14 @@ function judgeNeed(
     (task) =>
       isWanted(task) &&
       !isTerminal(task.status.state) &&
+      (condition === "started" || !isUnhealthy(task.status)) &&
       compareTaskStates(task.status.state, state) >= 0,
   );
   const metAt = hasDoneItsPart(service, tasks, condition) ? always : first(there.map(countsFrom));
   const told = there.length > 0 ? "its node has not yet confirmed that it is running" : undefined;
-  return { metAt, awaited: { name, condition, state: told ?? describeLack(service, verb) } };
+  const hasUnhealthy = tasks.some((task) => isWanted(task) && isUnhealthy(task.status));
+  const lack = describeLack(service, hasUnhealthy ? "are healthy" : verb);
+  return { metAt, awaited: { name, condition, state: told ?? lack } };
 }
 
 const startedAt: readonly [TaskState, string] = ["STARTING", "have started"];

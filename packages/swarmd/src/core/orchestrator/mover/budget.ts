@@ -7,7 +7,7 @@ import { earliest, type Millis } from "../../lib/time.ts";
 import { statusTime } from "../../model/task-time.ts";
 import { inForce } from "../../records/in-force.ts";
 import type { ReadView } from "../../store/types.ts";
-import { isServing } from "../task-health.ts";
+import { takesTraffic } from "../task-health.ts";
 import { isPlaced, sharesVolume } from "../update/task-places.ts";
 import { planUpdate, stopsFirst } from "../update/update-plan.ts";
 
@@ -46,7 +46,7 @@ export function findHeadroom(view: ReadView, service: Service, now: Millis): Hea
   let [moving, unavailable] = [0, 0];
   for (const tasks of Map.groupBy(all, ({ slot }) => slot).values()) {
     const wanted = tasks.filter(isWanted);
-    const serving = wanted.filter((task) => isServing(view, task));
+    const serving = wanted.filter((task) => takesTraffic(view, task));
     const provenAt = Math.max(...serving.map((task) => provenTime(task, tasks, monitorMs)));
     if (provenAt > now) provenAts.push(provenAt);
     const isArriving = (task: Task): boolean =>

@@ -3,6 +3,7 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isTerminal, isWanted } from "@swarmkit/spec";
+import { isUnrouted } from "@swarmkit/spec/health";
 import { drainRecords, isStateful } from "@swarmkit/spec/local-data";
 import { drainDeadlinePolicy, moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { isOneOff } from "@swarmkit/spec/records";
@@ -109,7 +110,10 @@ function moveWithinBudget(
   const { store, restarts, now } = pass;
   const isAlone = (task: Task): boolean =>
     findInstanceTasks(store, instanceOf(task, service)).filter(isWanted).length === 1;
-  const movable = tasks.filter((task) => isServing(store, task) && isAlone(task));
+  const running = tasks.filter((task) => isServing(store, task) && isAlone(task));
+  // An unrouted task has already used up its part of the budget, and would wait for itself.
+  for (const task of running.filter(isUnrouted)) stopFirst(pass, service, task);
+  const movable = running.filter((task) => !isUnrouted(task));
   if (movable.length === 0) return undefined;
   const { stops, starts, changesAt } = findHeadroom(store, service, now);
   let begun = 0;

@@ -13,7 +13,7 @@ import { recordDataNode } from "../../records/slot-data.ts";
 import { putCopy } from "../../records/volume-copies.ts";
 import { findMount } from "../../records/volume-locator.ts";
 import type { WriteTransaction } from "../../store/types.ts";
-import { isNodeLost, isServing, mayRun } from "../task-health.ts";
+import { isNodeLost, mayRun, takesTraffic } from "../task-health.ts";
 import { mustWrite, setDesiredState } from "../writes.ts";
 import { beginMove, createIncoming } from "./begin-move.ts";
 import { findHeadroom, startsFirst } from "./budget.ts";
@@ -99,7 +99,7 @@ function stopSource(world: MoveWorld, move: MoveRecord, members: readonly Member
     task.jobIteration !== undefined && mayRun(transaction, task);
   if (findSourceUsers(world, move).some(isJobRunning)) return waits;
   for (const { service, others } of members) {
-    const serving = others.find((task) => isServing(transaction, task));
+    const serving = others.find((task) => takesTraffic(transaction, task));
     if (serving === undefined) continue;
     const hasData = copiesVolumes(move) || isStateful(service.spec);
     const isStartFirst = !hasData && startsFirst(transaction, service, serving);

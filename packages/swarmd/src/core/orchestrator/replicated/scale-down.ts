@@ -1,5 +1,6 @@
 import type { Task, TaskState } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
+import { isUnrouted } from "@swarmkit/spec/health";
 import type { Millis } from "../../lib/time.ts";
 import { compareByCreation, statusTime } from "../../model/task-time.ts";
 import { isRunning } from "../task-health.ts";
@@ -14,7 +15,7 @@ const recoveryMs: Millis = 30_000;
 const endsByItself: ReadonlySet<TaskState> = new Set(["COMPLETE", "FAILED", "REJECTED"]);
 
 /** Slot conditions, best first. A recovering slot is running now but failed recently. */
-const conditions = ["runs", "recovers", "does-not-run"] as const;
+const conditions = ["runs", "recovers", "unrouted", "does-not-run"] as const;
 
 interface Ranked {
   readonly slot: Slot;
@@ -85,6 +86,9 @@ function rank(slot: Slot, isSlotRecovering: (slot: Slot) => boolean): Ranked {
     const nodeId = slot.find((task) => task.nodeId !== "")?.nodeId ?? "";
     return { slot, condition: conditions.indexOf("does-not-run"), nodeId };
   }
-  const condition = conditions.indexOf(isSlotRecovering(slot) ? "recovers" : "runs");
+  const healthy = isSlotRecovering(slot) ? "recovers" : "runs";
+  const condition = conditions.indexOf(
+    slot.filter(isRunning).every(isUnrouted) ? "unrouted" : healthy,
+  );
   return { slot, condition, nodeId: running.nodeId };
 }

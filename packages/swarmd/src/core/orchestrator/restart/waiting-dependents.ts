@@ -1,4 +1,5 @@
 import type { Service, Task } from "@swarmkit/proto/types";
+import { isAvailable } from "@swarmkit/spec/health";
 import { dependenciesOf } from "@swarmkit/spec/stack";
 import type { ReadView, StoreEvent } from "../../store/types.ts";
 
@@ -19,7 +20,7 @@ export class WaitingDependents {
     this.#needs.delete(taskId);
   }
 
-  /** Removes and returns the tasks that depend on a service whose first task has just started running. */
+  /** Removes and returns the tasks that depend on a service whose first task has just started or recovered. */
   takeRelieved(event: StoreEvent, view: ReadView): readonly string[] {
     if (this.#needs.size === 0 || event.table !== "task" || event.kind !== "update") return [];
     const { object: task, old } = event;
@@ -39,5 +40,5 @@ export class WaitingDependents {
 }
 
 function isRunning({ desiredState, status }: Task): boolean {
-  return desiredState === "RUNNING" && status.state === "RUNNING";
+  return desiredState === "RUNNING" && isAvailable(status);
 }

@@ -1,5 +1,6 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
+import { isUnrouted } from "@swarmkit/spec/health";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { canaryPolicy } from "@swarmkit/spec/releases";
 import type { Millis } from "../../lib/time.ts";
@@ -29,10 +30,12 @@ export function chooseCanaries(
     specVersion: service.previousSpecVersion,
   };
   // The canaries of an abandoned version go first, so that a series of attempts does not use up the proven tasks.
+  // Unrouted slots are next, because replacing them costs no availability.
   // A slot that is not running would not show whether the new version works.
   const rank = (tasks: readonly Task[]): number => {
     if (tasks.some((task) => isTaskDirtyIn(store, proven, task))) return 0;
-    return tasks.some(({ status }) => status.state === "RUNNING") ? 1 : 2;
+    if (tasks.every(isUnrouted)) return 1;
+    return tasks.some(({ status }) => status.state === "RUNNING") ? 2 : 3;
   };
   // A global service's canary needs a node that the new version can run on.
   const hasRoom = (nodeId: string): boolean =>

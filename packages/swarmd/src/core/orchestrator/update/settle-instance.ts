@@ -1,5 +1,6 @@
 import type { Service } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
+import { isUnrouted } from "@swarmkit/spec/health";
 import { isHeld, moveRecords } from "@swarmkit/spec/local-data";
 import { compareByCreation } from "../../model/task-time.ts";
 import { findRecord } from "../../records/records.ts";
@@ -36,6 +37,8 @@ export function settleInstance(store: Batch, service: Service, taskId: string): 
     );
   const clean = newestFirst.find((candidate) => !isTaskDirtyIn(store, service, candidate));
   const kept = clean ?? newestFirst[0];
+  // A healthy task is not given up for an unhealthy one. The slot is settled when the health of either changes.
+  if (kept !== undefined && isUnrouted(kept) && !newestFirst.every(isUnrouted)) return;
   const surplus = clean === undefined ? newestFirst : wanted;
   store.update((transaction) => {
     for (const other of surplus) {

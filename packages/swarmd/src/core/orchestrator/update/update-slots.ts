@@ -83,6 +83,11 @@ export class UpdateSlots {
     this.#queue.push(slot);
   }
 
+  /** Makes a queued slot the next one. */
+  prioritize(slot: Slot): void {
+    if (slot.state.name === "queued") this.#queue.splice(this.#next, 0, slot);
+  }
+
   takeQueued(): Slot | undefined {
     for (;;) {
       const slot = this.#queue[this.#next];

@@ -2,14 +2,16 @@
 
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
+import { isUnrouted } from "@swarmkit/spec/health";
 import { isIncoming } from "@swarmkit/spec/local-data";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import { earliest, type Millis } from "../../lib/time.ts";
 import type { Batch } from "../../store/types.ts";
 import { isSlotDirty } from "../dirty-slots.ts";
 import { omitPinned } from "../held-versions.ts";
-import { instanceOf } from "../instance.ts";
+import { findInstanceTasks, instanceOf } from "../instance.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
+import { isRunning } from "../task-health.ts";
 import { setDesiredState } from "../writes.ts";
 import { findBegun } from "./begun-slots.ts";
 import { LateSettlements } from "./late-settlements.ts";
@@ -40,8 +42,9 @@ export class UpdateSupervisor {
     const slots = omitPinned(store, service, all);
     const dirty: DirtySlot[] = [];
     const clean: Task[] = [];
-    // A slot that a move has taken down goes first, so that it counts toward the update's parallelism.
-    const isDown = (tasks: readonly Task[]): boolean => tasks.every(isIncoming);
+    // A slot that is unrouted, or that a move has taken down, goes first, so that it counts toward the update's parallelism.
+    const isDown = (tasks: readonly Task[]): boolean =>
+      tasks.every((task) => isIncoming(task) || isUnrouted(task));
     for (const tasks of [...slots.filter(isDown), ...slots.filter((slot) => !isDown(slot))]) {
       const [first] = tasks;
       if (first === undefined) continue;
@@ -97,7 +100,10 @@ export class UpdateSupervisor {
   }
 
   observe(store: Batch, change: TaskChange, now: Millis): void {
-    const { serviceId } = change.task;
+    const { before, task } = change;
+    const { serviceId } = task;
+    if (before !== undefined && isUnrouted(before) !== isUnrouted(task))
+      this.#settleAgain(store, task, now);
     const updater = this.#updaters.get(serviceId);
     if (updater === undefined) return;
     updater.observe(store, change, now);
@@ -116,6 +122,14 @@ export class UpdateSupervisor {
 
   nextDeadline(): Millis | undefined {
     return earliest([this.#deadlines.next(), this.#lateSettlements.nextDeadline()]);
+  }
+
+  /** A change of health decides only between running tasks, and must not stop a replacement that is starting. */
+  #settleAgain(store: Batch, task: Task, now: Millis): void {
+    const service = store.get("service", task.serviceId);
+    if (service === undefined) return;
+    const running = findInstanceTasks(store, instanceOf(task, service)).filter(isRunning);
+    if (running.length > 1) this.settle(store, service, task, now);
   }
 
   #arm(serviceId: string, updater: Updater): void {

@@ -11,6 +11,7 @@
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isTerminal, isUpdatePaused, isWanted } from "@swarmkit/spec";
 import { withLiveReplicas } from "@swarmkit/spec/autoscale";
+import { isUnrouted } from "@swarmkit/spec/health";
 import { moveMarkerOf } from "@swarmkit/spec/local-data";
 import { isEqual } from "../../lib/equal.ts";
 import { earliest, type Millis } from "../../lib/time.ts";
@@ -161,10 +162,12 @@ export class Updater {
     if (this.#watched.observe(change, now) === "failure") {
       this.#fail(store, { taskId: change.task.id, now });
     }
+    this.#checkHealth(store, change.task, now);
     if (this.#isOver) return;
     const world = { store, service, now };
     if (this.#places.observe(store, service, change)) this.#watched.add(change.task.id);
     const slot = this.#slots.get(instanceOf(change.task, service));
+    if (slot !== undefined && isUnrouted(change.task)) this.#slots.prioritize(slot);
     if (slot !== undefined) this.#look(world, slot);
     this.run(store, now);
   }
@@ -281,6 +284,9 @@ export class Updater {
       this.#places.give(slot);
     }
     if (task.status.state === "RUNNING") {
+      // The state may be ahead of the commits, and the next slot must not begin before this failure counts.
+      this.#checkHealth(store, task, now);
+      if (this.#isOver) return;
       this.#hasRun = true;
       this.#watched.noteStart(task.id, now);
       settleInstance(store, service, task.id);
@@ -314,6 +320,11 @@ export class Updater {
     const { delayMs } = this.#plan;
     if (delayMs === 0) this.#slots.finish(slot);
     else this.#slots.pause(slot, now + delayMs);
+  }
+
+  #checkHealth(store: Batch, task: Task, now: Millis): void {
+    if (this.#watched.noteUnrouted(task, now))
+      this.#fail(store, { taskId: task.id, reason: "it became unhealthy", now });
   }
 
   #fail(store: Batch, failure: UpdateFailure): void {

@@ -1,5 +1,6 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
+import { isUnrouted } from "@swarmkit/spec/health";
 import type { Millis } from "../../lib/time.ts";
 
 /** A task change from a commit. `before` is undefined for a new task. */
@@ -14,6 +15,8 @@ interface WatchedTask {
   /** When the task started running. */
   readonly startedAt?: Millis;
   readonly end?: TaskEnd;
+  /** True once the task has counted as a failure because of its health check. */
+  readonly wasUnrouted?: boolean;
 }
 
 /**
@@ -43,6 +46,16 @@ export class WatchedTasks {
     if (watched !== undefined) this.#tasks.set(taskId, { startedAt: now, ...watched });
   }
 
+  /** Returns true, at most once for each task, if the task is unrouted within its monitor period. */
+  noteUnrouted(task: Task, now: Millis): boolean {
+    const watched = this.#tasks.get(task.id);
+    if (watched === undefined || watched.wasUnrouted || !isUnrouted(task) || !isWanted(task))
+      return false;
+    if (now - (watched.startedAt ?? now) > this.#monitorMs) return false;
+    this.#tasks.set(task.id, { ...watched, wasUnrouted: true });
+    return true;
+  }
+
   /** Returns how the task terminated, according to the commits seen so far. */
   endOf(taskId: string): TaskEnd | undefined {
     return this.#tasks.get(taskId)?.end;
@@ -57,6 +70,7 @@ export class WatchedTasks {
     if (watched === undefined || !hasEnded) return "no-failure";
     const end = isWanted(before) ? "by-itself" : "as-told";
     this.#tasks.set(task.id, { ...watched, end });
+    if (watched.wasUnrouted) return "no-failure";
     const ranMs = now - (watched.startedAt ?? now);
     return end === "by-itself" && ranMs <= this.#monitorMs ? "failure" : "no-failure";
   }

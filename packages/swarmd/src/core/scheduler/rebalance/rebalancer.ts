@@ -2,6 +2,7 @@
 // budget. All rebalances end together, because one service's move can make another's worthwhile.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isWanted, replicasOf } from "@swarmkit/spec";
+import { isUnrouted } from "@swarmkit/spec/health";
 import { moveRecords } from "@swarmkit/spec/local-data";
 import { type RebalanceRecord, rebalanceRecords } from "@swarmkit/spec/placement";
 import { earliest, type Millis } from "../../lib/time.ts";
@@ -170,6 +171,7 @@ function findMovable(store: Batch, { record, service }: Rebalance): Task[] | str
   const tasks = store.find("task", { by: "service", serviceId: service.id }).filter(isWanted);
   // A task without a node takes nothing from the availability budget.
   const placed = tasks.filter(({ nodeId }) => nodeId !== "");
+  if (placed.some(isUnrouted)) return "some of its tasks are unhealthy";
   const isSteady =
     new Set(tasks.map(({ slot }) => slot)).size === tasks.length &&
     placed.every(({ status }) => status.state === "RUNNING");
