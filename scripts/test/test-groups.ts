@@ -65,6 +65,7 @@ export const gateTests: readonly string[] = [
 export const exclusiveTests: readonly string[] = [
   "test/integration/engine-migration.test.ts",
   "test/integration/engine-overlays.test.ts",
+  "test/integration/gateway-readiness.test.ts",
   "test/integration/shop.test.ts",
   "test/integration/shop-maintenance.test.ts",
   "test/integration/stack-release.test.ts",

@@ -41,6 +41,7 @@ export class SimExecutor {
   /** Returns the duration of a call, or undefined if it blocks until the task exits. */
   durationMs(taskId: string, call: ControllerCall): number | undefined {
     if (call === "wait") return this.isRunning(taskId) ? undefined : 1;
+    if (call === "awaitRecovery") return this.#random.between(5, 6000);
     return call === "prepare" || call === "start" ? this.#random.between(5, 400) : 5;
   }
 
@@ -67,6 +68,8 @@ export class SimExecutor {
         if (container === undefined) return { type: "failed", message: "gone", isRetryable: false };
         if (container.state === "created") container.state = "running";
         break;
+      case "awaitRecovery":
+        return this.isRunning(taskId) ? { type: "done" } : this.perform(taskId, "wait");
       case "wait":
         return { type: "done", exit: { exitCode: container?.exitCode ?? killedExitCode } };
       case "shutdown":

@@ -1,6 +1,6 @@
 import type { DeepPartial, Resources } from "../../../packages/proto/gen/types.ts";
 import { reportedLabels } from "../../../packages/spec/src/labels.ts";
-import { leaderFeatures } from "../../../packages/spec/src/policies/index.ts";
+import { featureLabel, leaderFeatures } from "../../../packages/spec/src/policies/index.ts";
 
 export type Room = "all" | "half";
 
@@ -22,6 +22,7 @@ export function resourcesOf(agentName: string, room: Room): DeepPartial<Resource
 /** The engine labels of a current swarmd. */
 export const features: Readonly<Record<string, string>> = {
   [reportedLabels.features]: leaderFeatures.join(","),
+  [featureLabel("readiness")]: "true",
 };
 
 /** Agents alternate between two zones. */

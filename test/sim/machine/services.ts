@@ -81,6 +81,13 @@ const policies: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   roaming: { [replaceAfterPolicy.label]: "5s", [maxUnavailablePolicy.label]: "2" },
 };
 
+/** The services whose tasks turn unhealthy instead of exiting. */
+const unroutedNames: readonly string[] = ["service-2", "start-first"];
+const readiness = {
+  "swarmkit.ts.health-action": "unroute",
+  "swarmkit.ts.health-restart-after": "3s",
+};
+
 export const statefulNames: readonly string[] = Object.keys(policies);
 export const serviceNames: readonly string[] = Object.keys(kinds).filter(
   (name) => !(name in policies),
@@ -127,8 +134,10 @@ function toSpec(view: ReadView, name: string, wanted: WantedService): ServiceSpe
     spec: {
       annotations: {
         name,
-        labels:
-          wanted.needs === "" ? (policies[name] ?? {}) : { [dependenciesLabel]: wanted.needs },
+        labels: {
+          ...(wanted.needs === "" ? policies[name] : { [dependenciesLabel]: wanted.needs }),
+          ...(unroutedNames.includes(name) && readiness),
+        },
       },
       // An ingress port makes each service need a port and a VIP, and each task and node need an address.
       endpoint: { ports: [{ targetPort: 80, publishMode: "INGRESS" }] },

@@ -1,5 +1,6 @@
 // Simulates an agent's executor calls, each of which takes time and can be canceled.
 import type { Task } from "../../../packages/proto/gen/types.ts";
+import { unhealthyMsMax } from "../../../packages/spec/src/health.ts";
 import type { CallOutcome, ControllerCall } from "../../../packages/swarmd/src/core/agent/call.ts";
 import type { EventTarget } from "../engine/event-queue.ts";
 import type { Random } from "../engine/random.ts";
@@ -69,8 +70,18 @@ export class TaskCalls {
     const { executor } = this.#options;
     // Ignore an exit that was scheduled during the faults if they have since ended, so that the swarm can converge.
     if (executor.conduct.lifetimeMs === Infinity && !this.#isJob(taskId)) return false;
-    if (!executor.end(taskId, this.#exitCodeOf(taskId))) return false;
     const running = this.#running.get(taskId);
+    const task = this.#options.findTask(taskId);
+    if (running?.call === "wait" && !running.isOver && task && unhealthyMsMax(task) > 0) {
+      this.#finish(running, {
+        type: "failed",
+        message: "unhealthy container",
+        isRetryable: false,
+        isUnhealthy: true,
+      });
+      return true;
+    }
+    if (!executor.end(taskId, this.#exitCodeOf(taskId))) return false;
     if (running?.call === "wait" && !running.isOver) {
       this.#finish(running, executor.perform(taskId, "wait"));
     }
