@@ -104,6 +104,13 @@ export function explainFailure(task: Task): Reason {
   return { why, remedy: adviseAfter(task) };
 }
 
+/** A failed `pre_stop` step does not fail its task. */
+export function explainStopFailure(task: Task): readonly Reason[] {
+  const { err, state } = task.status;
+  const isStopped = state === "SHUTDOWN" || state === "COMPLETE";
+  return isStopped && memberPrefix.test(err) ? [{ why: err, remedy: adviseAfter(task) }] : [];
+}
+
 /**
  * Explains the failures of earlier tasks in the slot. A crash-looping slot is usually observed between two attempts,
  * when its current task shows no error.

@@ -7,6 +7,7 @@ import { engineShutdownMessage, isTerminal, isWanted } from "../index.ts";
 import { isAwaitingNode, isHeld, type MoveRecord, readAwaitedVolume } from "../local-data/index.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { fullNetworksIn } from "../placement/index.ts";
+import { isPod } from "../pods/members.ts";
 import { durationType } from "../policies/types.ts";
 import { awaitedServicesOf } from "../stack/index.ts";
 import { nodeName } from "../text/names.ts";
@@ -22,7 +23,12 @@ import {
   hasLostData,
 } from "./explain-data.ts";
 import { explainEngine, hasEngineError, isEngineDown } from "./explain-engine.ts";
-import { explainFailure, explainPast, hasExitedEarly } from "./explain-failure.ts";
+import {
+  explainFailure,
+  explainPast,
+  explainStopFailure,
+  hasExitedEarly,
+} from "./explain-failure.ts";
 import { explainPlacement, type Reason } from "./explain-placement.ts";
 import { explainUnattached } from "./explain-subnets.ts";
 import { explainUpdate } from "./explain-update.ts";
@@ -77,7 +83,7 @@ export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
     ],
   });
   if (isTerminal(status.state)) {
-    const after = explainSuccessor(task, facts);
+    const after = [...explainStopFailure(task), ...explainSuccessor(task, facts)];
     if (hasExitedEarly(task)) return explain("has exited", [explainFailure(task), ...after]);
     if (status.state === "COMPLETE") return explain("has completed", after);
     if (["FAILED", "REJECTED"].includes(status.state)) {
@@ -260,6 +266,10 @@ function explainStart(task: Task): Reason {
   if (status.state === "READY" && desiredState === "READY") {
     const why = "it is waiting for the restart delay, or for the previous task to stop";
     return { why, remedy: "wait, or shorten --restart-delay" };
+  }
+  if (status.state === "STARTING" && status.err === "" && isPod(task.spec)) {
+    const why = "it is waiting for a pre_start or post_start step, a sidecar or a health check";
+    return { why, remedy: `wait, or run 'swarmctl task logs ${id}' to see the containers' output` };
   }
   const usual = "the node is pulling its image or starting its container";
   const why = status.err || usual;
