@@ -13,7 +13,7 @@ export function findPodProblem(spec: TaskSpec): string | undefined {
     return `a task can have at most ${membersMax} containers and steps, not ${members.length}: combine some steps`;
   if (members.length < 2 || !members.every((one, at) => isValid(one, members.slice(0, at))))
     return `container label ${serviceMarkers.pod} is invalid: deploy the service's Compose file again`;
-  return findStrayItem(spec, members) ?? findSharedResource(spec);
+  return findStrayItem(spec, members) ?? findNetworkSetting(members) ?? findSharedResource(spec);
 }
 
 function isValid(member: Member, earlier: readonly Member[]): boolean {
@@ -48,6 +48,17 @@ function findStrayItem({ container }: TaskSpec, members: readonly Member[]): str
     .find((name) => !names.includes(name));
   if (stray === undefined) return undefined;
   return `a variable or target starts with @${stray}:, but the service has no such sidecar or step: remove it`;
+}
+
+function findNetworkSetting(members: readonly Member[]): string | undefined {
+  const sidecar = members.find(({ kind, spec: { container } }) => {
+    const { dnsConfig = {}, hostname = "", hosts = [] } = container ?? {};
+    return (
+      kind === "SIDECAR" && [hostname, ...hosts, ...Object.values(dnsConfig).flat()].some(Boolean)
+    );
+  });
+  if (sidecar === undefined) return undefined;
+  return `sidecar ${sidecar.name} has the hostname, hosts and DNS settings of its main container: set them there`;
 }
 
 function findSharedResource({ resources }: TaskSpec): string | undefined {

@@ -13,6 +13,11 @@ export {
   splitMark,
   toContainerName,
 } from "./members.ts";
-export { joinService, type ServicePart, splitService } from "./service-parts.ts";
+export {
+  joinService,
+  omitContainerSettings,
+  type ServicePart,
+  splitService,
+} from "./service-parts.ts";
 export { joinParts, listParts } from "./stack-parts.ts";
 export { hasPreDeployHook, listSteps, toInitSpec } from "./steps.ts";

@@ -2,9 +2,17 @@
 
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import type { Labels } from "../labels.ts";
-import { containerPolicies } from "../policies/container-policies.ts";
+import {
+  containerPolicies,
+  healthActionPolicy,
+  healthRestartAfterPolicy,
+} from "../policies/container-policies.ts";
 import { featureConstraint } from "../policies/node-features.ts";
-import { findRequiredFeatures, withTaskPolicies } from "../policies/task-policies.ts";
+import {
+  findRequiredFeatures,
+  omitDerivedConstraints,
+  withTaskPolicies,
+} from "../policies/task-policies.ts";
 import { defaultPlacement } from "../service-defaults.ts";
 import { imageLabel, stackLabel } from "../stack/labels.ts";
 import {
@@ -15,6 +23,15 @@ import {
   type MemberRole,
   mainRole,
 } from "./members.ts";
+
+/** The service labels that each member has for itself. The health policies apply to the whole task. */
+export const memberLabels: readonly string[] = [
+  imageLabel,
+  stackLabel,
+  ...containerPolicies
+    .filter((policy) => policy !== healthActionPolicy && policy !== healthRestartAfterPolicy)
+    .map(({ label }) => label),
+];
 
 export interface ServicePart {
   readonly role: MemberRole;
@@ -28,11 +45,15 @@ export function splitService(spec: ServiceSpec): readonly ServicePart[] {
   const derived = findRequiredFeatures(spec.task.container).map(featureConstraint);
   const { placement: old = defaultPlacement } = spec.task;
   const placement = { ...old, constraints: old.constraints.filter((it) => !derived.includes(it)) };
-  const own = [imageLabel, stackLabel, ...containerPolicies.map(({ label }) => label)];
   return listMembers({ ...spec.task, placement }).map(({ spec: task, ...role }) => {
-    if (role.kind === "MAIN") return { role, spec: { ...spec, task } };
-    const annotations = { ...spec.annotations, labels: pick(task.container?.labels ?? {}, own) };
-    return { role, spec: { annotations, task, networks: [] } };
+    if (role.kind === "MAIN") return { role, spec: withTaskPolicies({ ...spec, task }) };
+    const annotations = {
+      ...spec.annotations,
+      labels: pick(task.container?.labels ?? {}, memberLabels),
+    };
+    const { [imageLabel]: _, ...labels } = task.container?.labels ?? {};
+    const own = { ...task, container: task.container && { ...task.container, labels } };
+    return { role, spec: { annotations, task: own, networks: [], replicated: spec.replicated } };
   });
 }
 
@@ -42,6 +63,14 @@ export function joinService(parts: readonly ServicePart[]): ServiceSpec {
   if (main === undefined) throw new Error("a service has at least one part");
   const task = joinMembers(parts.map(toMember));
   return withTaskPolicies({ ...main.spec, task });
+}
+
+/** Returns the settings that a sidecar cannot have for itself. */
+export function omitContainerSettings({ annotations, task, ...rest }: ServiceSpec): object {
+  const { container, logDriver, placement = defaultPlacement, resources, ...shared } = task;
+  const labels = Object.entries(annotations.labels).filter(([key]) => !memberLabels.includes(key));
+  const constraints = omitDerivedConstraints(task);
+  return { ...rest, ...shared, labels, placement: { ...placement, constraints, platforms: [] } };
 }
 
 function toMember({ role, spec }: ServicePart): Member {

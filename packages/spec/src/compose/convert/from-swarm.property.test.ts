@@ -1,6 +1,7 @@
 import { getCodec } from "@swarmkit/proto";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { splitService } from "../../pods/service-parts.ts";
 import { convertText } from "../testing/convert-text.ts";
 import { formatProject } from "../to-output.ts";
 import { writeYaml } from "../write-yaml.ts";
@@ -231,5 +232,57 @@ test("an exported Compose file is equivalent to the original", () => {
       expect(toSpecs(second.stack)).toEqual(toSpecs(first.stack));
     }),
     { seed: 29, numRuns: 100 },
+  );
+});
+
+const hook = any({
+  user: text,
+  working_dir: some("/a"),
+  environment: pairs,
+  privileged: fc.boolean(),
+});
+const stepsOf = (more) =>
+  fc.array(
+    fc.tuple(hook, more).map(([a, b]) => ({ command: ["run"], ...a, ...b })),
+    { maxLength: 2 },
+  );
+const steps = any({
+  pre_start: stepsOf(any({ image: some("tools:1"), per_replica: fc.boolean() })),
+  post_start: stepsOf(fc.constant({})),
+  pre_stop: stepsOf(fc.constant({})),
+});
+const sidecar = fc.tuple(service, steps, some("no", "always")).map(([keys, hooks, restart]) => {
+  const { deploy, dns, dns_opt, dns_search, extra_hosts, hostname, networks, ports, ...own } = keys;
+  const resources = { ...deploy?.resources, reservations: { memory: "8m" } };
+  return {
+    image: "side:1",
+    ...own,
+    ...hooks,
+    restart,
+    deploy: { resources },
+    network_mode: "service:web",
+  };
+});
+
+test("an exported pod is equivalent to the original", () => {
+  const condition = some("service_started", "service_healthy", "service_completed_successfully");
+  const toMembers = (stack) =>
+    [...toSpecs(stack).services.values()].flatMap(splitService).map(({ role, spec }) => {
+      const networks = spec.task.networks.map((it) => ({ ...it, aliases: it.aliases.toSorted() }));
+      return { role, spec: { ...spec, task: { ...spec.task, networks } } };
+    });
+  fc.assert(
+    fc.property(project, steps, sidecar, sidecar, condition, (data, hooks, a, b, condition) => {
+      const web = { ...data.services.web, ...hooks };
+      const last = { ...a, depends_on: { b: { condition } }, volumes_from: ["web:ro"] };
+      const first = convertText(
+        writeYaml({ ...data, services: { ...data.services, web, a: last, b } }),
+      );
+      expect(first.messages.filter((message) => !message.startsWith("warning"))).toEqual([]);
+      const second = convertText(formatProject(fromSwarm(runStack(first.stack))));
+      expect(second.messages).toEqual([]);
+      expect(toMembers(second.stack)).toEqual(toMembers(first.stack));
+    }),
+    { seed: 31, numRuns: 30 },
   );
 });

@@ -1,7 +1,9 @@
 // The reverse conversion: builds a Compose project from a running stack, for users who have no Compose file.
+
+import { listMembers } from "../../pods/members.ts";
 import type { ComposeProject } from "../model/file.ts";
 import type { ComposeService } from "../model/service.ts";
-import { describeService } from "./describe-service.ts";
+import { describePod, withAwaitedSidecars } from "./describe-pod.ts";
 import { type RunningStack, UsedParts } from "./used-parts.ts";
 
 /** Strips the stack prefix from the names of the stack's own objects, as in a Compose file. */
@@ -10,9 +12,10 @@ export function fromSwarm(running: RunningStack): ComposeProject {
   const keyOf = (full: string): string =>
     full.startsWith(`${name}_`) ? full.slice(name.length + 1) : full;
   const used = new UsedParts(running, keyOf);
-  const services = running.services.map(
-    ({ spec }) => [keyOf(spec.annotations.name), describeService(spec, used)] as const,
-  );
+  const pods = running.services.map(({ spec }) => listMembers(spec.task));
+  const services = running.services
+    .flatMap(({ spec }) => describePod(keyOf(spec.annotations.name), spec, used))
+    .map(([key, service]) => [key, withAwaitedSidecars(service, pods)] as const);
   return {
     name,
     services: new Map<string, ComposeService>(services),

@@ -124,7 +124,7 @@ networks: {front: , back: , node: {external: true, name: host}}
   });
 
   test.each([
-    ["network_mode: 'service:proxy'", "network_mode", '"service:proxy" is not supported'],
+    ["network_mode: 'container:proxy'", "network_mode", '"container:proxy" is not supported'],
     [
       "networks: {front: {mac_address: '02:42:ac:11:00:02'}}",
       "networks.front.mac_address",

@@ -1,11 +1,8 @@
 // Moves the settings that apply to a whole task from a sidecar to its main service, and rejects those that conflict.
+
 import { isEqual } from "../../equal.ts";
 import { type Labels, labelPrefix } from "../../labels.ts";
-import {
-  containerPolicies,
-  healthActionPolicy,
-  healthRestartAfterPolicy,
-} from "../../policies/container-policies.ts";
+import { memberLabels } from "../../pods/service-parts.ts";
 import { modeOf } from "../../service-mode.ts";
 import type { PodSource } from "./steps.ts";
 import type { StackService } from "./types.ts";
@@ -14,10 +11,6 @@ import type { StackService } from "./types.ts";
 const networkKeys = ["dns", "dns_opt", "dns_search", "extra_hosts", "hostname", "ports"] as const;
 /** These policies run a command in the main container, or run the main container as a job. */
 const commandPolicies = ["backup-command", "cron", "pre-deploy", "restore-command"];
-/** These apply to the sidecar's own container. */
-const ownPolicies = containerPolicies.filter(
-  (policy) => policy !== healthActionPolicy && policy !== healthRestartAfterPolicy,
-);
 
 export function mergeSidecar(main: StackService, sidecar: PodSource): StackService {
   for (const key of networkKeys) {
@@ -74,7 +67,7 @@ function mergeLabels(main: StackService, { converted, report, written }: PodSour
     report.refuse(key, [`${name} applies only to a main container`, adviseSwap(main, converted)]);
   }
   for (const [key, value] of written.deploy?.labels ?? []) {
-    if (ownPolicies.some(({ label }) => label === key)) continue;
+    if (memberLabels.includes(key)) continue;
     if (!Object.hasOwn(labels, key)) labels[key] = value;
     if (labels[key] === value) continue;
     const why = `a sidecar's labels are added to ${main.key}, which has another value for ${key}`;

@@ -44,7 +44,7 @@ export function convertSteps(
         ...converted,
         key: name,
         name: toServiceName(stack, name),
-        spec: toStepSpec(stack, hook, written),
+        spec: toStepSpec(stack, hook, converted),
         seccompPath: undefined,
         build: undefined,
         bindSources: [],
@@ -87,13 +87,16 @@ function checkHook(hook: ComposeHook, path: string, isInit: boolean, report: Ser
 function toStepSpec(
   stack: string,
   hook: ComposeHook,
-  { pull_policy }: ComposeService,
+  parent: StackService,
 ): DeepPartial<ServiceSpec> {
   const { command, image = "", privileged = false, user = "", working_dir: dir = "" } = hook;
   const labels = withStackLabel(stack, undefined);
   const policies = {
     ...toPolicyLabel(privilegedPolicy, privileged),
-    ...toPolicyLabel(pullPolicy, pull_policy === "never" ? "never" : "missing"),
+    ...toPolicyLabel(
+      pullPolicy,
+      parent.spec.annotations?.labels?.[pullPolicy.label] === "never" ? "never" : "missing",
+    ),
   };
   const env = convertEnvironment(hook);
   return {

@@ -10,7 +10,6 @@ test.each([
   ["cpuset: 0-1", "swarm tasks do not support this setting; use deploy.resources.limits.cpus"],
   ["external_links: [db]", "containers outside the stack are not attached to its networks"],
   ["volumes_from: ['container:db']", "the other service's containers may run on a different node"],
-  ["post_start: [{command: a}]", "a swarm does not run lifecycle hooks"],
   ["runtime: runsc", "each node uses the same runtime for all tasks"],
   [
     "pid: container:db",

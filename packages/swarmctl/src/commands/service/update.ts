@@ -9,6 +9,7 @@ import {
 import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../cli/flags/dry-run.ts";
 import { type WaitFlags, waitAsFlagged, waitFlags } from "../../cli/flags/wait-flags.ts";
 import { parseName } from "../../cli/parse/text.ts";
+import { findContainerChange } from "../../cli/service-settings/container-change.ts";
 import { findChange, flagsOf } from "../../cli/service-settings/table.ts";
 import { findService } from "../../operations/find-object.ts";
 import { type MessageFlag, messageFlag, recordMessage } from "../../operations/history/messages.ts";
@@ -23,10 +24,17 @@ import { tellUnpacked } from "./tell-unpacked.ts";
 interface OwnFlags extends MessageFlag {
   readonly rollback: boolean;
   readonly name: string;
+  readonly container: string;
 }
 
 const ownFlags: FlagRecords<OwnFlags> = {
   rollback: { kind: "switch", summary: "roll back to the previous configuration" },
+  container: {
+    kind: "value",
+    placeholder: "name",
+    summary: "change this sidecar instead of the main container",
+    parse: parseName,
+  },
   ...messageFlag,
   // Services cannot be renamed. The flag exists for scripts that pass the current name.
   name: {
@@ -49,7 +57,9 @@ export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & DryRunFlags & 
       checkAlone(flags);
       return await rollBack(context, service, flags);
     }
-    const change = await findChange(context, flags, service.spec);
+    const change = await findContainerChange(service.spec, flags.container, (part) =>
+      findChange(context, flags, part),
+    );
     if (isSameSpec(change(service.spec), service.spec)) {
       if (isDryRun(flags)) return await showTaskPlan(context, flags, [], [service.id]);
       if (!takesAwayOnly(flags)) throw noChanges(wanted);
@@ -88,7 +98,7 @@ function checkAlone(flags: object): void {
 
 /** As in Docker, removing an item that does not exist succeeds. */
 function takesAwayOnly(flags: object): boolean {
-  const asked = Object.keys(flags).filter((key) => !withoutEffect.includes(key));
+  const asked = Object.keys(flags).filter((key) => ![...withoutEffect, "container"].includes(key));
   return asked.length > 0 && asked.every((key) => /Rm$|^rm[A-Z]/.test(key));
 }
 

@@ -5,7 +5,8 @@ import { getCodec } from "@swarmkit/proto";
 import type { ContainerSpec, Mount, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { insertDefaults } from "@swarmkit/spec";
 import { routesOf } from "@swarmkit/spec/gateway";
-import { otherMarkers } from "@swarmkit/spec/labels";
+import { otherMarkers, serviceMarkers } from "@swarmkit/spec/labels";
+import { isPod, splitService } from "@swarmkit/spec/pods";
 import { noProcessesConstraint } from "@swarmkit/spec/policies";
 import { restartsLabel } from "@swarmkit/spec/stack";
 
@@ -21,7 +22,7 @@ export function toComparable(spec: ServiceSpec): Comparable {
   const { container } = task;
   const tidy: TaskSpec = {
     ...task,
-    ...(container === undefined ? {} : { container: tidyContainer(container) }),
+    ...(container === undefined ? {} : { container: tidyPod(tidyContainer(container), spec) }),
     placement: task.placement && {
       ...task.placement,
       // The manager adds this to a deployer's services.
@@ -49,6 +50,17 @@ function tidyContainer(container: ContainerSpec): ContainerSpec {
   // The manager adds the signatures.
   const { [otherMarkers.signatures]: _, ...labels } = container.labels;
   return { ...rest, labels, mounts: container.mounts.map(tidyMount) };
+}
+
+/** Equivalent members can have different encodings. */
+function tidyPod(container: ContainerSpec, spec: ServiceSpec): ContainerSpec {
+  if (!isPod({ container })) return container;
+  const members = splitService(spec).map(({ role, spec: { annotations, task } }) => [
+    toComparableValue(role),
+    role.kind !== "MAIN" && toComparable({ annotations, task, networks: [] }),
+  ]);
+  const labels = { ...container.labels, [serviceMarkers.pod]: JSON.stringify(members) };
+  return { ...container, labels };
 }
 
 /** Ignores `createmountpoint`, which has no effect once the directory exists. */

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { shortenImageName } from "@swarmkit/spec";
 import { autoscaleOf } from "@swarmkit/spec/autoscale";
+import { isPod, type ServicePart, splitService } from "@swarmkit/spec/pods";
 import { dependenciesLabel, imageLabel } from "@swarmkit/spec/stack";
 import { formatPinnedImage } from "../../format/images.ts";
 import { type Comparable, toComparable } from "./comparable-spec.ts";
@@ -53,6 +54,31 @@ const keys: readonly (readonly [path: string, key: string])[] = [
 ];
 
 export function findChanges(before: ServiceSpec, after: ServiceSpec): Changes {
+  const whole = findOwnChanges(before, after);
+  if (whole.fields.length === 0 || !(isPod(before.task) || isPod(after.task))) return whole;
+  const [old, present] = [splitService(before), splitService(after)];
+  const fields = [
+    ...present.flatMap((part) => describePart(part, old)),
+    ...old.filter((part) => !findSame(part, present)).map(({ role }) => `removes ${role.name}`),
+  ];
+  return { ...whole, fields: fields.length > 0 ? fields : ["order of containers"] };
+}
+
+function findSame({ role }: ServicePart, parts: readonly ServicePart[]): ServicePart | undefined {
+  return role.kind === "MAIN" ? parts[0] : parts.find((part) => part.role.name === role.name);
+}
+
+function describePart(part: ServicePart, before: readonly ServicePart[]): readonly string[] {
+  const { role, spec } = part;
+  const old = findSame(part, before);
+  if (old === undefined) return [`adds ${role.name}`];
+  if (role.kind === "MAIN") return findOwnChanges(old.spec, spec).fields;
+  const { fields } = findOwnChanges(old.spec, { ...spec, replicated: old.spec.replicated });
+  const lifecycle = isDeepStrictEqual(old.role, role) ? [] : ["lifecycle"];
+  return [...fields, ...lifecycle].map((field) => `${role.name}: ${field}`);
+}
+
+function findOwnChanges(before: ServiceSpec, after: ServiceSpec): Changes {
   // The replica count of an autoscaled service is state, not configuration.
   const replicated = (autoscaleOf(after) && before.replicated) ?? after.replicated;
   const [old, present] = [toComparable(before), toComparable({ ...after, replicated })];
