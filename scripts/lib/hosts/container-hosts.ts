@@ -37,6 +37,8 @@ export interface HostsOptions {
   readonly heartbeatSeconds?: number;
   /** Configuration files by host name. */
   readonly files?: Readonly<Record<string, HostFiles>>;
+  /** Allows `GoEngine.crash`. */
+  readonly restartsEngines?: boolean;
 }
 
 /** The heartbeat period of a real swarm. */
@@ -49,12 +51,12 @@ export class ContainerHosts {
   readonly #joined: LocalNode[] = [];
   readonly #lab: NetworkLab;
   readonly #dir: TestDir;
-  readonly #files: HostsOptions["files"];
+  readonly #options: HostsOptions;
   #outside: NodePlace | undefined;
 
   private constructor(lab: NetworkLab, dir: TestDir, options: HostsOptions) {
-    const { flags = [], swarmd, files, heartbeatSeconds = testHeartbeatSeconds } = options;
-    this.#files = files;
+    const { flags = [], swarmd, heartbeatSeconds = testHeartbeatSeconds } = options;
+    this.#options = options;
     this.#lab = lab;
     this.#dir = dir;
     this.local = new LocalSwarm({
@@ -262,7 +264,8 @@ export class ContainerHosts {
   /** Adds a host that runs only an engine. */
   async startEngine(name: string): Promise<GoEngine> {
     const place = await this.#lab.add(name);
-    const engine = new GoEngine({ name, place, files: this.#files?.[name] });
+    const { files, restartsEngines: isRestarted } = this.#options;
+    const engine = new GoEngine({ name, place, files: files?.[name], isRestarted });
     this.engines.set(name, engine);
     await this.#boot(name, engine);
     return engine;

@@ -34,6 +34,8 @@ export interface GoEngineOptions {
   /** The parent of the engine's directory, which determines the disk that it uses. */
   readonly parent?: string | undefined;
   readonly files?: HostFiles | undefined;
+  /** Makes PID 1 a shell that restarts dockerd, for `crash`. `pid` is then the shell's, and `stop` and `pause` do not work. */
+  readonly isRestarted?: boolean | undefined;
 }
 
 /** Configuration files for an engine's host. `resolv.conf` defaults to this machine's file. */
@@ -47,13 +49,21 @@ export class GoEngine {
   readonly address: string;
   readonly #launcher: readonly string[];
   readonly #cgroup: string;
+  readonly #isRestarted: boolean;
   readonly #directory: ReturnType<typeof makeTempDir>;
   #process: ChildProcess | undefined;
 
-  constructor({ name = "go-engine", place, parent, files = {} }: GoEngineOptions = {}) {
+  constructor({
+    name = "go-engine",
+    place,
+    parent,
+    files = {},
+    isRestarted = false,
+  }: GoEngineOptions = {}) {
     engineCount += 1;
     this.#directory = makeTempDir(parent);
     this.name = name;
+    this.#isRestarted = isRestarted;
     this.address = place?.address.replace(/:\d+$/, "") ?? "127.0.0.1";
     this.#launcher = place?.launcher ?? ["unshare", "--net", "--"];
     this.#cgroup = `go-engine-${process.pid}-${engineCount}`;
@@ -124,6 +134,17 @@ export class GoEngine {
   /** Kills the engine and its containers, like a power failure. */
   async kill(): Promise<void> {
     await this.#end("SIGKILL");
+  }
+
+  /** Kills only dockerd, whose containers keep running, and waits until it is back. */
+  async crash(): Promise<void> {
+    const children = readFileSync(`/proc/${this.pid}/task/${this.pid}/children`, "utf8").split(" ");
+    const isEngine = (pid = ""): boolean => readIfThere(`/proc/${pid}/comm`).startsWith("dockerd");
+    const engine = children.find(isEngine);
+    if (engine === undefined)
+      throw new Error(`${this.name} has no dockerd that would be restarted`);
+    process.kill(Number(engine), "SIGKILL");
+    await this.#untilAnswered("/version");
   }
 
   /** Suspends the engine: it accepts connections but does not respond. Its containers keep running. */
@@ -247,7 +268,8 @@ export class GoEngine {
       'hostname "$1"; shift; ip link set lo up; mkdir -p /run/docker /etc/docker /run/containerd; ' +
       `mount --bind ${root}/etc /etc/docker; mount --bind ${root}/run /run/docker; ` +
       "[ ! -e /etc/docker/resolv.conf ] || mount --bind /etc/docker/resolv.conf /etc/resolv.conf || exit; " +
-      `mount --bind ${root}/shims /run/containerd; exec "$@"`;
+      `mount --bind ${root}/shims /run/containerd; ` +
+      (this.#isRestarted ? `while :; do "$@"; done` : 'exec "$@"');
     return [
       ...["unshare", "--mount", "--propagation", "slave", "--uts"],
       // The engine is PID 1 in its namespace, so the kernel kills its containers when it exits.
