@@ -1,4 +1,5 @@
 import type { Mount, Task, Volume } from "@swarmkit/proto/types";
+import { splitMark } from "@swarmkit/spec/pods";
 import { addTo, removeFrom } from "../lib/keyed.ts";
 import { isGroup, sourcesOf } from "../model/volume-sources.ts";
 import type { NodeInfo } from "./node-info.ts";
@@ -97,15 +98,16 @@ export class VolumeSet {
   choose(mounts: readonly Mount[], node: NodeInfo): VolumeChoice {
     const taken = new Map<string, readonly VolumeUse[]>();
     const chosen = new Map<Mount, string>();
-    for (const mount of [...mounts].sort((left, right) => toRank(left) - toRank(right))) {
+    const claims = mounts.length > 1 ? toClaims(mounts) : mounts;
+    for (const mount of [...new Set(claims)].sort((left, right) => toRank(left) - toRank(right))) {
       const found = this.#findVolume(mount, node, taken);
       if (!found.ok) return found;
       chosen.set(mount, found.id);
       const use = { nodeId: node.id, isReadonly: mount.readonly };
       taken.set(found.id, [...(taken.get(found.id) ?? []), use]);
     }
-    const attachments = mounts.map((mount) => ({
-      id: chosen.get(mount) ?? "",
+    const attachments = mounts.map((mount, index) => ({
+      id: chosen.get(claims[index] ?? mount) ?? "",
       source: mount.source,
       target: mount.target,
     }));
@@ -136,6 +138,23 @@ export class VolumeSet {
     if (best !== undefined) return { ok: true, id: best.id };
     return { ok: false, obstacle: `because ${explain(mount.source, obstacles)}` };
   }
+}
+
+/**
+ * Returns, for each mount, the mount that chooses its volume. The containers of a pod share what they mount under one
+ * name, while a container that repeats a name asks for another use.
+ */
+function toClaims(mounts: readonly Mount[]): readonly Mount[] {
+  const owners = mounts.map(({ source, target }) => `${splitMark(target)[0]}/${source}`);
+  const repeats = owners.map(
+    (owner, at) => owners.slice(0, at).filter((it) => it === owner).length,
+  );
+  return mounts.map((mount, index) => {
+    const peers = mounts.filter(
+      (it, at) => it.source === mount.source && repeats[at] === repeats[index],
+    );
+    return peers.find((it) => !it.readonly) ?? peers[0] ?? mount;
+  });
 }
 
 /** Prefers the least used volume, which spreads tasks across a group. */

@@ -81,6 +81,19 @@ test("a task gets its volume, which is marked for publishing to its node", () =>
   ]);
 });
 
+test.each(["NONE", "ONE_WRITER"] as const)(
+  "a pod is one user of a volume with sharing %s",
+  (sharing) => {
+    const harness = started([shared(sharing)]);
+    const sidecars = ["@a:/data", "@b:/data"].map((target) => ({ ...mount("data"), target }));
+    expect(place(harness, "t1", [mount("data", true), ...sidecars])).toBe("a");
+    expect(harness.get("task", "t1").volumes.map(({ id }) => id)).toEqual(
+      Array(3).fill("volume-1"),
+    );
+    expect(place(harness, "t2", [mount("data", true), ...sidecars])).toContain("no suitable node");
+  },
+);
+
 test("all of a task's volumes must be available", () => {
   const harness = started([aVolume()]);
   expect(place(harness, "t1", [mount("data"), mount("logs")])).toBe(

@@ -84,13 +84,11 @@ function sharesPort(task: Task, old: Task): boolean {
 
 export function sharesVolume(view: ReadView, { spec }: Task, old: Task): boolean {
   return old.volumes.some(({ id, source }) => {
-    const mount = spec.container?.mounts.find(
+    const mounts = (spec.container?.mounts ?? []).filter(
       (candidate) => candidate.type === "CLUSTER" && candidate.source === source,
     );
     const sharing = view.get("volume", id)?.spec.accessMode?.sharing;
-    return (
-      mount !== undefined && (sharing === "NONE" || (sharing === "ONE_WRITER" && !mount.readonly))
-    );
+    return mounts.some((it) => sharing === "NONE" || (sharing === "ONE_WRITER" && !it.readonly));
   });
 }
 
