@@ -12,6 +12,7 @@ import {
 } from "@swarmkit/spec";
 import type { Place, Problems, Stack } from "@swarmkit/spec/compose";
 import { routesOf } from "@swarmkit/spec/gateway";
+import { splitMark } from "@swarmkit/spec/pods";
 import {
   checkServicePolicies,
   findNewPolicies,
@@ -103,7 +104,13 @@ export function withoutPlainData(
       const spec = (createService ?? updateService)?.spec;
       const names = spec === undefined ? [] : routesOf(spec).map(({ auth }) => auth);
       return (spec?.task.container?.secrets ?? [])
-        .filter(({ file }) => names.includes(file?.name.split("/").at(-1) ?? ""))
+        .filter(({ file }) =>
+          names.includes(
+            splitMark(file?.name ?? "")[1]
+              .split("/")
+              .at(-1) ?? "",
+          ),
+        )
         .map(({ secretId }) => secretId);
     }),
   );

@@ -1,6 +1,7 @@
 // Finds the users of a route with basic authentication. They are in one of the service's own secrets, so that removal
 // checks, rotation and rollback treat them like any other secret.
 import type { ServiceSpec } from "@swarmkit/proto/types";
+import { splitMark } from "@swarmkit/spec/pods";
 import { type Outcome, refuse } from "../lib/outcome.ts";
 import type { ReadView } from "../store/types.ts";
 import { parseUsers } from "./htpasswd.ts";
@@ -14,7 +15,12 @@ export function findRouteUsers(
 ): Outcome<readonly string[]> {
   const reference = specs
     .flatMap(({ task }) => task.container?.secrets ?? [])
-    .find(({ file }) => file?.name.split("/").at(-1) === name);
+    .find(
+      ({ file }) =>
+        splitMark(file?.name ?? "")[1]
+          .split("/")
+          .at(-1) === name,
+    );
   const spec = reference && findUserSecret(view, reference.secretId)?.spec;
   if (spec === undefined) {
     const remedy = `give it the secret, with ${name} as the target`;
