@@ -10,7 +10,6 @@ import type {
 } from "@swarmkit/proto/types";
 import { checkContainerChange, checkServiceSpec, isGlobal, isWanted } from "@swarmkit/spec";
 import { serviceMarkers } from "@swarmkit/spec/labels";
-import { listVolumeMounts, slotOfService } from "@swarmkit/spec/local-data";
 import { hasFeature, withTaskPolicies } from "@swarmkit/spec/policies";
 import { exclusiveOneOff, leaseRecords } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
@@ -21,8 +20,7 @@ import { listOneOffIds, removeOneOff } from "../records/leases.ts";
 import { toDebugTemplate, toOneOffSpec } from "../records/one-off-spec.ts";
 import { findRecord, putRecord } from "../records/records.ts";
 import { toHookSpec } from "../records/run-spec.ts";
-import { activeRunsMax, createJob, withNameSuffix } from "../records/runs.ts";
-import { findDataNode } from "../records/slot-data.ts";
+import { activeRunsMax, createJob, findHookNode, withNameSuffix } from "../records/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
 import { checkContainerFiles } from "./file-references.ts";
@@ -108,10 +106,7 @@ function hasCommand({ args, entrypoint }: OneOffProcess): boolean {
 
 /** Returns undefined if any node will do, or if the scheduler finds the data by its markers. */
 function findNodeOfData(view: ReadView, owner: Service): string | undefined {
-  if (!isGlobal(owner.spec)) {
-    const hasMarkers = listVolumeMounts(slotOfService(owner, 1)).length > 0;
-    return hasMarkers ? undefined : findDataNode(view, owner, 1);
-  }
+  if (!isGlobal(owner.spec)) return findHookNode(view, owner);
   // Each task of a global service has its own data.
   const tasks = view.find("task", { by: "service", serviceId: owner.id }).filter(isWanted);
   return (tasks.find(({ status }) => status.state === "RUNNING") ?? tasks[0])?.nodeId;

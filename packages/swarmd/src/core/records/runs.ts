@@ -1,6 +1,7 @@
 // Creates and finds the runs of cron jobs and pre-deploy hooks.
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { listVolumeMounts, slotOfService } from "@swarmkit/spec/local-data";
+import { isPod, listMembers } from "@swarmkit/spec/pods";
 import {
   formatRunTime,
   newRun,
@@ -44,14 +45,20 @@ export function isRunActive(view: ReadView, { result, serviceId }: RunRecord): b
   return view.find("task", { by: "service", serviceId }).some((task) => mayRun(view, task));
 }
 
+/** The scheduler finds the volumes that have markers, wherever they are by then. A hook has only the main container's. */
+export function findHookNode(view: ReadView, owner: Service): string | undefined {
+  const [{ spec }] = listMembers(owner.spec.task);
+  const hasMarkers = listVolumeMounts({ ...slotOfService(owner, 1), spec }).length > 0;
+  const isFree = isPod(owner.spec.task) && spec.container?.mounts.length === 0;
+  return hasMarkers || isFree ? undefined : findDataNode(view, owner, 1);
+}
+
 export function startRun(tx: WriteTransaction, owner: Service, request: RunRequest): void {
   const { id, now, plannedAt, trigger } = request;
   const name = chooseName(tx, owner, request);
-  // The scheduler finds the volumes that have markers, wherever they are by then.
-  const hasMarkers = listVolumeMounts(slotOfService(owner, 1)).length > 0;
   const spec =
     trigger === "hook"
-      ? toPreDeploySpec(owner, name, hasMarkers ? undefined : findDataNode(tx, owner, 1))
+      ? toPreDeploySpec(owner, name, findHookNode(tx, owner))
       : toCronSpec(owner, name);
   createJob(tx, id, spec, now);
   const number = (listRuns(tx, owner.id)[0]?.number ?? 0) + 1;
