@@ -1,5 +1,6 @@
 // Tasks with sidecars, init containers or lifecycle hooks.
 export { findPodProblem } from "./check-pod.ts";
+export { listMounts } from "./member-mounts.ts";
 export {
   isPod,
   joinMembers,

@@ -1,5 +1,6 @@
 // The local volumes of nodes, as reported by their engines.
 import { compareText } from "@swarmkit/spec";
+import { otherMarkers } from "@swarmkit/spec/labels";
 import type { CopyStatus, VolumeIndex } from "@swarmkit/spec/local-data";
 import { formatBytes } from "./quantity.ts";
 import type { Rows } from "./rows/row.ts";
@@ -77,9 +78,11 @@ export function describeLastUse(
   return [when, usedBy && `by ${usedBy}`].filter(Boolean).join(" ");
 }
 
-/** A task's container is named `SERVICE.SLOT.TASK`. */
+/** A task's container is named `SERVICE.SLOT.TASK`, and a sidecar's `SERVICE.SLOT.TASK.NAME`. */
 function toUser({ Names, Labels }: EngineContainer): string {
   const name = Names[0]?.slice(1) ?? "";
+  const member = Labels?.[otherMarkers.member];
+  if (member) return `${name.slice(0, -member.length).replace(/\.[^.]+\.$/, "")}/${member}`;
   return Labels?.["com.docker.swarm.task.id"] ? name.replace(/\.[^.]+$/, "") : name;
 }
 

@@ -8,6 +8,7 @@ import {
   readOnlyVolumesOf,
   type VolumeIndex,
 } from "@swarmkit/spec/local-data";
+import { splitMark } from "@swarmkit/spec/pods";
 import { placeName } from "@swarmkit/spec/problems";
 import { nameSome } from "./names.ts";
 
@@ -25,7 +26,7 @@ export function warnOfUncopied(task: Task, provided: readonly string[] = []): st
     .filter(({ source }) => !copied.includes(source))
     .flatMap((mount) => describeMount(mount) ?? []);
   if (left.length === 0) return undefined;
-  return `${placeName(task, false)} moves without the data in ${nameSome(left)}`;
+  return `${placeName(task, false)} moves without the data in ${nameSome([...new Set(left)])}`;
 }
 
 /** `neighbors` are the other tasks on the node that the writer leaves. All but the global ones move with it. */
@@ -39,10 +40,16 @@ export function warnOfReaders(writer: Task, neighbors: readonly Task[]): readonl
   });
 }
 
+/** `sidecar` is empty for the main container. */
+export function describePath(sidecar: string, path: string): string {
+  return sidecar === "" ? path : `${path} of sidecar ${sidecar}`;
+}
+
 function describeMount(mount: Mount): string | undefined {
   const { readonly: isReadOnly, source, target, type } = mount;
   if (isWritableBind(mount)) return `bind mount ${source}`;
-  if (type === "VOLUME" && source === "") return `the anonymous volume at ${target}`;
+  if (type === "VOLUME" && source === "")
+    return `the anonymous volume at ${describePath(...splitMark(target))}`;
   if (!isLocalVolume(mount)) return undefined;
   return `${isReadOnly ? "read-only" : "per-task"} volume ${source}`;
 }

@@ -20,12 +20,14 @@ import {
   toVolumeMount,
   type VolumeIndex,
 } from "@swarmkit/spec/local-data";
+import { listImages, splitMark } from "@swarmkit/spec/pods";
 import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import type { CommandContext } from "../cli/command/context.ts";
 import { isUnknownCall } from "../client/rpc-error.ts";
 import { nameSome, serviceName } from "../format/names.ts";
 import { toPrintable } from "../format/printable.ts";
 import { plannedTaskName } from "../format/task-plan.ts";
+import { describePath } from "../format/uncopied-mounts.ts";
 import { toRunning } from "./task/find-running.ts";
 import { findImageVolumes, type ImageVolume } from "./task/image-volumes.ts";
 import { loadTaskPlan } from "./task-plan.ts";
@@ -124,8 +126,10 @@ function findDropped(
   const paths = [
     ...(spec.task.container?.mounts ?? [])
       .filter(({ source, type }) => type === "VOLUME" && source === "")
-      .map(({ target }) => target),
-    ...imageVolumes.filter(({ task }) => task.serviceId === id).map(({ path }) => path),
+      .map(({ target }) => describePath(...splitMark(target))),
+    ...imageVolumes
+      .filter(({ task }) => task.serviceId === id)
+      .map(({ path, sidecar }) => describePath(sidecar, path)),
   ];
   const unmounted = localVolumesOf(spec.task).filter(
     (name) => !next.task.container?.mounts.some(({ source }) => source === name),
@@ -189,7 +193,7 @@ async function loadImageVolumes(
   const samples = new Map<string, Task>();
   for (const task of tasks) {
     if (isWanted(task) && toRunning(task) && engineIds.has(task.nodeId))
-      samples.set(`${task.serviceId} ${task.spec.container?.image}`, task);
+      samples.set(`${task.serviceId} ${listImages(task.spec)}`, task);
   }
   const found = [...Map.groupBy(samples.values(), ({ nodeId }) => nodeId).values()].map((onNode) =>
     findImageVolumes(context, onNode).catch((error: unknown) => {

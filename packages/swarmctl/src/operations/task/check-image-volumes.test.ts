@@ -1,3 +1,5 @@
+import { getCodec } from "@swarmkit/proto";
+import { joinMembers, mainRole } from "@swarmkit/spec/pods";
 import { describe, expect, test } from "vitest";
 import { aNode, aService, aTask, statefulEngine } from "../../testing/builders.ts";
 import type { Handlers } from "../../testing/fake-client.ts";
@@ -12,6 +14,7 @@ const filled: Entry[] = [...empty, ["file", "data/f"]];
 interface Setup {
   readonly mounts?: readonly object[];
   readonly path?: string;
+  readonly isSidecar?: boolean;
   readonly volumeName?: string;
   readonly entries?: Entry[];
   /** The engine fails the requests whose path contains this text. */
@@ -22,7 +25,13 @@ interface Setup {
 async function run(line: string, setup: Setup = {}) {
   const { mounts = [named], path = "/srv/db/data", entries = filled, failing = "nothing" } = setup;
   const { volumeName = "swarmkit.nodeaid.taskdb1.0a1b2c3d-1" } = setup;
-  const task = { container: { image: "db", mounts } };
+  const { create } = getCodec("TaskSpec");
+  const own = create({ container: { image: "db", mounts } });
+  const main = { ...mainRole, name: "db", spec: create({ container: { image: "web" } }) };
+  const task = setup.isSidecar
+    ? joinMembers([main, { ...mainRole, kind: "SIDECAR", name: "side", spec: own }])
+    : own;
+  const container = setup.isSidecar ? { Id: "c2", Names: ["/db.1.taskdb1.side"] } : { Id: "c1" };
   const service = aService("db", {
     spec: { annotations: { name: "db" }, task, replicated: { replicas: 1 } },
   });
@@ -51,7 +60,9 @@ async function run(line: string, setup: Setup = {}) {
       requests.push(call.path);
       if (call.path.includes(failing)) return { status: 500 };
       return {
-        body: call.path.includes("archive") ? toArchive(entries) : [{ Id: "c1", Labels, Mounts }],
+        body: call.path.includes("archive")
+          ? toArchive(entries)
+          : [{ ...container, Labels, Mounts }],
       };
     },
   };
@@ -59,6 +70,12 @@ async function run(line: string, setup: Setup = {}) {
   const hasChanged = calls.some(({ method }) => /^(Create|Update|Remove)/.test(method));
   return { exitCode, stderr, hasChanged, requests };
 }
+
+test("a move is refused if a sidecar has data in an image's volume inside a named one", async () => {
+  const { exitCode, requests, stderr } = await run("service move -d db.1 b", { isSidecar: true });
+  expect(stderr).toContain("/srv/db/data of sidecar side is not in volume db");
+  expect([exitCode, requests.at(-1)]).toEqual([1, expect.stringContaining("/c2/archive")]);
+});
 
 const warning = (path: string) =>
   `Warning: db.1 moves without the data in the anonymous volume at ${path}\n`;

@@ -6,6 +6,7 @@ import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { nameSome } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
+import { describePath } from "../../format/uncopied-mounts.ts";
 import { describeTask, toRunning } from "./find-running.ts";
 import { findImageVolumes, type ImageVolume, isEmptyVolume } from "./image-volumes.ts";
 
@@ -34,10 +35,10 @@ export async function checkImageVolumes(
     const what = `cannot move ${describeTask(volume.task)}`;
     throw new CliError("failed", { what, why: explain(volume), remedy: advise(volume) });
   }
-  for (const { task, path } of volumes)
+  for (const { task, path, sidecar } of volumes)
     warn(
       context,
-      `${describeTask(task)} moves without the data in the anonymous volume at ${path}`,
+      `${describeTask(task)} moves without the data in the anonymous volume at ${describePath(sidecar, path)}`,
     );
 }
 
@@ -90,16 +91,17 @@ async function findOneTaskEach(
   return serviceIds.flatMap((id) => running.find(({ serviceId }) => serviceId === id) ?? []);
 }
 
-function explain({ path, outerVolume }: ImageVolume): string {
+function explain({ path, outerVolume, sidecar }: ImageVolume): string {
   return (
-    `the data in ${path} is not in volume ${outerVolume}, but in an anonymous volume that the image declares, ` +
+    `the data in ${describePath(sidecar, path)} is not in volume ${outerVolume}, but in an anonymous volume that the image declares, ` +
     "which is lost when the task is moved, updated or restarted"
   );
 }
 
-function advise({ task, nodeId, path }: ImageVolume): string {
-  const save = `swarmctl task cp ${describeTask(task)}:${path}/. - | swarmctl volume import NAME --node ${nodeId}`;
-  const mount = `swarmctl service update ${task.serviceAnnotations.name} --mount-add type=volume,source=NAME,target=${path}`;
+function advise({ task, nodeId, path, sidecar }: ImageVolume): string {
+  const flag = sidecar && ` --container ${sidecar}`;
+  const save = `swarmctl task cp${flag} ${describeTask(task)}:${path}/. - | swarmctl volume import NAME --node ${nodeId}`;
+  const mount = `swarmctl service update ${task.serviceAnnotations.name}${flag} --mount-add type=volume,source=NAME,target=${path}`;
   return (
     `to keep it, pause the application's writes and save each replica's data to a new volume, as with '${save}', ` +
     `then mount that volume at exactly this path with '${mount}' or in the Compose file`

@@ -1,8 +1,10 @@
 // Finds the anonymous volumes that an image's `VOLUME` instructions give a task. The spec does not show them, a move
 // does not copy them, and they are deleted with the task.
 import { posix } from "node:path";
-import type { Task } from "@swarmkit/proto/types";
+import type { Mount, Task } from "@swarmkit/proto/types";
+import { taskName } from "@swarmkit/spec";
 import { localVolumesOf, readOnlyVolumesOf } from "@swarmkit/spec/local-data";
+import { listContainers, listMounts, toContainerName } from "@swarmkit/spec/pods";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { askEngine } from "../ask-engine.ts";
 import { type RunningContainer, toRunning } from "./find-running.ts";
@@ -14,6 +16,8 @@ const blockBytes = 512;
 const emptyArchiveBytesMax = 16 * 1024;
 
 export interface ImageVolume extends RunningContainer {
+  /** Empty for the main container. */
+  readonly sidecar: string;
   readonly path: string;
   /** The named local volume whose mount contains the path, and which therefore seems to hold the data. */
   readonly outerVolume: string | undefined;
@@ -36,19 +40,34 @@ export async function findImageVolumes(
   const running = tasks.flatMap((task) => toRunning(task) ?? []);
   if (running[0] === undefined) return [];
   const listed = await listRunningContainers(context, running[0].nodeId);
-  return running.flatMap((container) => {
-    const { task, containerId } = container;
-    const mounts = listed.find(({ Id }) => Id === containerId)?.Mounts;
-    const paths = (mounts ?? [])
-      .filter(({ Name = "" }) => isAnonymous(task, Name))
-      .map(({ Destination }) => normalize(Destination));
+  return running.flatMap((main) => findInTask(main, listed));
+}
+
+function findInTask(main: RunningContainer, listed: readonly ListedContainer[]): ImageVolume[] {
+  const { task } = main;
+  const members = listContainers(task.spec);
+  // `volumes_from` shows a volume in several containers.
+  const seen = new Set<string | undefined>();
+  return members.flatMap((member) => {
+    const sidecar = member.kind === "MAIN" ? "" : member.name;
+    const container = listed.find(({ Id, Names }) =>
+      sidecar
+        ? Names.includes(`/${toContainerName(taskName(task), member)}`)
+        : Id === main.containerId,
+    );
+    if (container === undefined || member.kind === "PRE_START") return [];
+    const anonymous = (container.Mounts ?? []).filter(
+      ({ Name = "" }) => isAnonymous(task, Name) && !seen.has(Name),
+    );
+    for (const { Name } of anonymous) seen.add(Name);
+    const mounts = listMounts(members, member.name);
+    const place = { ...main, containerId: container.Id, sidecar };
     // An anonymous volume in the spec is the user's own choice.
-    return paths
-      .filter(
-        (path) => !task.spec.container?.mounts.some(({ target }) => normalize(target) === path),
-      )
+    return anonymous
+      .map(({ Destination }) => normalize(Destination))
+      .filter((path) => !mounts.some(({ target }) => normalize(target) === path))
       .sort()
-      .map((path) => ({ ...container, path, outerVolume: findOuterVolume(task, path) }));
+      .map((path) => ({ ...place, path, outerVolume: findOuterVolume(task, mounts, path) }));
   });
 }
 
@@ -65,8 +84,12 @@ function isAnonymous({ id, nodeId }: Task, name: string): boolean {
   return name.startsWith(`swarmkit.${nodeId}.${id}.`) || /^[0-9a-f]{64}$/.test(name);
 }
 
-function findOuterVolume({ spec }: Task, path: string): string | undefined {
-  const [nearest] = (spec.container?.mounts ?? [])
+function findOuterVolume(
+  { spec }: Task,
+  mounts: readonly Mount[],
+  path: string,
+): string | undefined {
+  const [nearest] = mounts
     .filter(({ target }) => path.startsWith(`${normalize(target)}/`))
     .sort((left, right) => normalize(right.target).length - normalize(left.target).length);
   return [...localVolumesOf(spec), ...readOnlyVolumesOf(spec)].find(
