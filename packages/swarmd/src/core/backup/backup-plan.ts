@@ -16,6 +16,7 @@ import {
   type VolumeMount,
 } from "@swarmkit/spec/local-data";
 import { nameSome, parseShellWords } from "@swarmkit/spec/parse";
+import { listMembers } from "@swarmkit/spec/pods";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { hostOf } from "../model/engine-support.ts";
@@ -113,8 +114,18 @@ function describeOmissions(view: ReadView, service: Service, method: BackupPlan[
     return omitted.length === 0 ? "" : `the backup omits ${nameSome(omitted)}`;
   }
   const names = listWrittenVolumes(view, service, 1).map(({ source }) => source);
-  if (names.length < 2) return "";
-  return `only the command's output is saved, not the files in ${nameSome(names)}; back up other data through another service`;
+  const ofSidecars = [...names, ...listOtherMounts(service)].filter(
+    (it) => !isWrittenByMain(service, it),
+  );
+  const omitted = new Set([...ofSidecars, ...(names.length < 2 ? [] : names)]);
+  if (omitted.size === 0) return "";
+  return `only the command's output is saved, not the files in ${nameSome([...omitted])}; back up other data through another service`;
+}
+
+/** A dump is taken from the main container, and is loaded without the sidecars. */
+export function isWrittenByMain({ spec }: Service, source: string): boolean {
+  const [main] = listMembers(spec.task);
+  return (main.spec.container?.mounts ?? []).some((it) => it.source === source && !it.readonly);
 }
 
 /** Returns the slots that have a task or, if none has, those that have had data. */
@@ -142,12 +153,13 @@ export function listWrittenVolumes(
 /** Returns the sources of the writable mounts that backups cannot read. */
 export function listOtherMounts(service: Pick<Service, "id" | "spec">): readonly string[] {
   const tracked = listVolumeMounts(slotOfService(service, 1)).map(({ source }) => source);
-  return (service.spec.task.container?.mounts ?? [])
+  const sources = (service.spec.task.container?.mounts ?? [])
     .filter((mount) => (mount.type === "BIND" ? isWritableBind(mount) : !mount.readonly))
     .filter(
       (mount) => mount.source !== "" && !(isPlainVolume(mount) && tracked.includes(mount.source)),
     )
     .map(({ source }) => source);
+  return [...new Set(sources)];
 }
 
 /** The engine mounts a volume with driver options only while a container uses it. */

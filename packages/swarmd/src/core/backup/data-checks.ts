@@ -1,5 +1,7 @@
 // Recognizes data that must not be saved, because it would become the latest backup and push a good one out. Each check
 // returns the error.
+
+import { splitMark } from "@swarmkit/spec/pods";
 import { VolumeLocator } from "../records/volume-locator.ts";
 import type { ReadView } from "../store/types.ts";
 
@@ -50,7 +52,7 @@ export function checkNested(
   const chosen = new VolumeLocator(view)
     .sharersOf(volume)
     .flatMap(({ service }) => service.spec.task.container?.mounts ?? [])
-    .map(({ target }) => target.replace(/\/+$/, ""));
+    .map(({ target }) => splitMark(target)[1].replace(/\/+$/, ""));
   const path = paths.find((it) => !chosen.includes(it));
   if (path === undefined) return undefined;
   const what = `the data in ${path} is not in volume ${volume}, but in an anonymous volume that the image declares, which is lost with the task`;

@@ -2,7 +2,13 @@
 import type { BackupEntry, BackupFile, Node, Service } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import { type RestoreRecord, restoreCommandPolicy } from "@swarmkit/spec/backups";
-import { type CurrentCopy, isHeldBy, slotKey, slotOfService } from "@swarmkit/spec/local-data";
+import {
+  type CurrentCopy,
+  isHeldBy,
+  slotKey,
+  slotOfService,
+  splitList,
+} from "@swarmkit/spec/local-data";
 import { nameSome } from "@swarmkit/spec/parse";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { copyRecords } from "@swarmkit/spec/records";
@@ -17,6 +23,7 @@ import type { ReadView } from "../store/types.ts";
 import {
   checkNode,
   findMove,
+  isWrittenByMain,
   listSlots,
   listWrittenVolumes,
   obstacle,
@@ -124,7 +131,20 @@ function matchVolumes(
   files: readonly BackupFile[] | undefined,
 ): Outcome<readonly TargetVolume[]> {
   const mounts = listWrittenVolumes(view, service, slot);
-  if (files === undefined) return succeed(mounts.map((it) => ({ ...it, archive: undefined })));
+  if (files === undefined) {
+    const version = findVersionFor(view, service, { slot, nodeId: "" });
+    const others = mounts.filter(({ source }) => !isWrittenByMain(version, source));
+    const chosen = splitList(restore.chosenVolumes);
+    const unloadable = others.find(
+      (it) => others.length === mounts.length || chosen.includes(it.source),
+    );
+    if (unloadable === undefined)
+      return succeed(mounts.map((it) => ({ ...it, archive: undefined })));
+    const why = `only a sidecar writes to volume ${unloadable.source}, and a dump is loaded without sidecars`;
+    return obstacle(
+      `${why}; restore a volume of the main container, or load the dump with 'swarmctl task exec'`,
+    );
+  }
   const volumes: TargetVolume[] = [];
   for (const archive of files) {
     const sources = [restore.volumePrefix + archive.source, archive.source];

@@ -14,6 +14,9 @@ import {
   restoreCommandPolicy,
   restoreRecords,
 } from "@swarmkit/spec/backups";
+import { serviceMarkers } from "@swarmkit/spec/labels";
+import { localVolumesOf } from "@swarmkit/spec/local-data";
+import { mapMembers } from "@swarmkit/spec/pods";
 import { containerPolicies, stickyVolumesPolicy } from "@swarmkit/spec/policies";
 import { stackLabel } from "@swarmkit/spec/stack";
 import type { ControlContext } from "../control/context.ts";
@@ -112,10 +115,12 @@ export function listAllVolumes(tx: WriteTransaction, service: Service): readonly
 /** Gives the service other volumes, and takes away its write access to any other data. */
 export function withVolumes(spec: ServiceSpec, rename: (source: string) => string): ServiceSpec {
   const { container } = spec.task;
+  // A container that reads what another one writes must follow it to the new volume.
+  const written = localVolumesOf(spec.task);
   const isolate = (mount: Mount): Mount => {
-    if (mount.readonly || mount.source === "") return mount;
+    if ((mount.readonly && !written.includes(mount.source)) || mount.source === "") return mount;
     const source = isPlainVolume(mount) ? rename(mount.source) : mount.source;
-    return { ...mount, source, readonly: source === mount.source };
+    return { ...mount, source, readonly: mount.readonly || source === mount.source };
   };
   const mounts = container?.mounts.map(isolate) ?? [];
   return { ...spec, task: { ...spec.task, container: container && { ...container, mounts } } };
@@ -130,11 +135,13 @@ function createCopy(
 ): Outcome<Service> {
   const { annotations, task, replicated } = withVolumes(original.spec, (it) => `${name}_${it}`);
   const kept = [...containerPolicies, stickyVolumesPolicy, restoreCommandPolicy];
-  const labels = Object.entries(annotations.labels).filter(([key]) =>
-    kept.some(({ label }) => label === key),
+  const labels = Object.entries(annotations.labels).filter(
+    ([key]) => key === serviceMarkers.pod || kept.some(({ label }) => label === key),
   );
-  const { [stackLabel]: _, ...containerLabels } = task.container?.labels ?? {};
-  const container = task.container && { ...task.container, labels: containerLabels };
+  const { container } = mapMembers(task, ({ spec: own }) => {
+    const { [stackLabel]: _, ...others } = own.container?.labels ?? {};
+    return { ...own, container: own.container && { ...own.container, labels: others } };
+  });
   const spec: ServiceSpec = {
     annotations: { name, labels: Object.fromEntries(labels), indices: [] },
     task: { ...task, container, networks: [] },

@@ -9,6 +9,7 @@ import {
   splitList,
   withRivals,
 } from "@swarmkit/spec/local-data";
+import { isPod } from "@swarmkit/spec/pods";
 import type { CopyRecord } from "@swarmkit/spec/records";
 import type { IdSource } from "../lib/ids.ts";
 import { type Outcome, succeed } from "../lib/outcome.ts";
@@ -22,7 +23,7 @@ import { isNodeLost, mayRun } from "../records/task-liveness.ts";
 import { findCurrent, listCopies, putCopy } from "../records/volume-copies.ts";
 import { findMount, VolumeLocator } from "../records/volume-locator.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { obstacle } from "./backup-plan.ts";
+import { isWrittenByMain, obstacle } from "./backup-plan.ts";
 import { acceptData } from "./backup-status.ts";
 import { listTargetNames, type RestorePlan, type SlotTarget } from "./restore-plan.ts";
 import { withVolumes } from "./restore-requests.ts";
@@ -40,8 +41,9 @@ export function startLoader(
 ): void {
   const { id, staged, now } = loader;
   const version = findVersionFor(tx, service, { slot: target.slot, nodeId: "" });
+  const loaded = target.volumes.filter(({ source }) => isWrittenByMain(version, source));
   const rename = (source: string): string =>
-    staged.get(target.volumes.find((volume) => volume.source === source)?.name ?? "") ?? source;
+    staged.get(loaded.find((volume) => volume.source === source)?.name ?? "") ?? source;
   const owner = { ...version, spec: withVolumes(version.spec, rename) };
   const { name } = service.spec.annotations;
   createJob(tx, id, toLoaderSpec(owner, `${name.slice(0, 29)}-restore-${id}`, target), now);
@@ -52,6 +54,12 @@ export function removeLoader(tx: WriteTransaction, key: string): void {
   const { loaderId = "" } = findRecord(tx, restoreRecords, key) ?? {};
   if (tx.get("service", loaderId) !== undefined) tx.remove("service", loaderId);
   changeRecord(tx, restoreRecords, key, { loaderId: "" });
+}
+
+/** Returns the end of the error for a loader that has not started. */
+export function adviseOnLoader(task: Task | undefined): string {
+  if (task === undefined || !isPod(task.spec)) return "";
+  return "; its pre_start steps run without the service's networks, so deploy it without a step that needs them, and restore again";
 }
 
 export function findLoaderTask(view: ReadView, serviceId: string): Task | undefined {

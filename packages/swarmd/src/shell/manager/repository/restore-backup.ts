@@ -12,6 +12,7 @@ import {
   type SlotTarget,
 } from "../../../core/backup/restore-plan.ts";
 import {
+  adviseOnLoader,
   describeReplacement,
   findLoaderTask,
   findVolumeUser,
@@ -161,14 +162,16 @@ export class RestoreRun {
     const isStarting = (): string | undefined => {
       const { state = "NEW", err = "" } = findTask()?.status ?? {};
       if (isTerminal(state))
-        throw new Error(`the service does not start on empty volumes: ${err || state}`);
+        throw new Error(
+          `the service does not start on empty volumes: ${err || state}${adviseOnLoader(findTask())}`,
+        );
       if (isNodeLost(store.view().get("node", target.nodeId)))
         throw new Error(`${target.hostname} is down`);
       return state === "RUNNING"
         ? undefined
         : `the task that loads the data is ${state} ${err}`.trim();
     };
-    await this.#waitWhile(isStarting);
+    await this.#waitWhile(isStarting, () => adviseOnLoader(findTask()));
     await pause(clock, delayMs, signal);
     await this.#waitWhile(isStarting);
     const task = findTask() as Task;
@@ -262,11 +265,15 @@ export class RestoreRun {
   }
 
   /** `describe` returns what is still missing. */
-  async #waitWhile(describe: (view: ReadView) => string | undefined): Promise<void> {
+  async #waitWhile(
+    describe: (view: ReadView) => string | undefined,
+    advise = (): string => "",
+  ): Promise<void> {
     const { clock, signal, store } = this.#context;
     const endAt = clock.now() + taskMsMax;
     for (let missing = describe(store.view()); missing; missing = describe(store.view())) {
-      if (clock.now() > endAt) throw new Error(`${missing} after ${taskMsMax / 60_000} minutes`);
+      if (clock.now() > endAt)
+        throw new Error(`${missing} after ${taskMsMax / 60_000} minutes${advise()}`);
       await pause(clock, pollMs, signal);
       signal.throwIfAborted();
     }
