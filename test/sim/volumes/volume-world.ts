@@ -189,6 +189,7 @@ export class VolumeWorld extends DeployWorld implements CopyWorld {
     const id = `node-${this.#joinCount}`;
     const labels = {
       ...features,
+      "swarmkit.ts.feature.pods": "true",
       "swarmkit.ts.feature.volume-markers": String(host.markers !== undefined),
     };
     const plugins = [{ type: "Network", name: "overlay" }];

@@ -23,7 +23,7 @@ export function checkHolds(
     if (step.kind !== "replace" || !hasHook(step)) continue;
     problems.cannot(step.wanted.place, {
       what: `services.${step.wanted.key} would be removed before its pre-deploy hook has run`,
-      why: "a change of its mode recreates the service",
+      why: `${step.successors ? "a container that leaves with its data" : "a change of its mode"} recreates the service`,
       remedy: "rename it as well and deploy with --prune, or use --lenient to accept the downtime",
     });
   }

@@ -1,17 +1,20 @@
 // Checks that the services that mount one local volume can use it together.
-import type { ServiceSpec } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import type { Problems } from "@swarmkit/spec/compose";
+import { hasStickyVolumes, localVolumesOf, nameVolumes } from "@swarmkit/spec/local-data";
+import { listMembers } from "@swarmkit/spec/pods";
 import { findSharingProblem, listSharedVolumes } from "../format/shared-volumes.ts";
+import { findHandoverObstacle, findHandovers, programOf } from "./handovers.ts";
 import type { StackPlan } from "./plan.ts";
 import { nameOf, ofStack, type Present } from "./present.ts";
+import { toPlannedSpec } from "./service-plan.ts";
 
 export function checkSharedVolumes(
   { stack, services: steps, removals }: StackPlan,
   { nodes, services }: Present,
   problems: Pick<Problems, "warn" | "refuse">,
 ): void {
-  const planned = steps.map((step) => (step.kind === "keep" ? step.service.spec : step.spec));
+  const planned = steps.map(toPlannedSpec);
   const unplanned = services.filter(
     (service) =>
       !removals.some(({ id }) => id === service.id) &&
@@ -27,7 +30,9 @@ export function checkSharedVolumes(
       const { other, mount, otherMount } = shared;
       const name = other.annotations.name;
       const isRename =
-        step.kind === "create" && orphans.includes(other) && isSameProgram(step.spec, other);
+        step.kind === "create" &&
+        orphans.includes(other) &&
+        programOf(step.spec.task) === programOf(other.task);
       if (isRename && mount.isWritable && otherMount.isWritable) {
         problems.refuse(where, {
           what: `services.${key} would write to volume ${mount.name} beside ${name}`,
@@ -55,10 +60,36 @@ export function checkSharedVolumes(
   }
 }
 
-/** Ignores the tag and the digest. */
-function isSameProgram(left: ServiceSpec, right: ServiceSpec): boolean {
-  const [one, other] = [left, right].map(({ task }) =>
-    task.container?.image.replace(/(:[\w.-]+)?(@.*)?$/, ""),
-  );
-  return one === other;
+/** Checks the data of sidecars, and of the containers that join or leave a pod. */
+export function checkPodVolumes(
+  { stack, services: steps, removals }: StackPlan,
+  present: Present,
+  problems: Pick<Problems, "warn" | "refuse">,
+): void {
+  const handovers = findHandovers(ofStack(present.services, stack), steps.map(toPlannedSpec));
+  for (const step of steps) {
+    const [{ key, place }, spec] = [step.wanted, toPlannedSpec(step)];
+    for (const handover of handovers.filter(({ to }) => to === spec)) {
+      const name = nameOf(handover.from);
+      const isRemoved =
+        removals.some(({ id }) => id === handover.from.id) ||
+        steps.some(({ wanted }) => wanted.name === name);
+      const rivalry = {
+        why: `${name} would keep running, and two writers can corrupt the data`,
+        remedy: `deploy with --prune, or remove service ${name} first`,
+      };
+      const obstacle = findHandoverObstacle(handover, present) ?? (isRemoved ? undefined : rivalry);
+      const what = `services.${key} cannot take over ${handover.source} from ${name}`;
+      if (obstacle !== undefined) problems.refuse(place, { what, ...obstacle });
+    }
+    if (spec.update?.order !== "START_FIRST" || hasStickyVolumes(spec, present.cluster)) continue;
+    for (const { name, spec: task } of listMembers(spec.task).slice(1)) {
+      if (step.kind === "keep" || localVolumesOf(task).length === 0) continue;
+      problems.warn(place, {
+        what: `services.${name} runs twice on ${nameVolumes({ task })} during an update`,
+        why: `it is a sidecar of ${key}, whose update order is start-first`,
+        remedy: "use stop-first or sticky volumes",
+      });
+    }
+  }
 }

@@ -19,6 +19,8 @@ export class ExpectedSpecs {
   readonly #seen: Map<string, Service>;
   /** By name, the specs that a request without a response, or a deployment of the same files, may have written. */
   readonly #planned = new Map<string, readonly ServiceSpec[]>();
+  /** The services that a plan has meant to remove, and may create again. */
+  readonly #removed = new Set<string>();
 
   constructor(input: PlanInput, roles: ReadonlyMap<string, EarlyRole>) {
     this.#input = input;
@@ -40,6 +42,8 @@ export class ExpectedSpecs {
     const writes = [...changes, ...early].filter((change) => "spec" in change);
     for (const write of writes)
       this.#planned.set(nameOf(write), [...(this.#planned.get(nameOf(write)) ?? []), write.spec]);
+    for (const change of changes)
+      if (change.kind === "remove") this.#removed.add(change.service.id);
     const current = byName(present.services);
     const changed = writes
       .map(nameOf)
@@ -59,7 +63,11 @@ export class ExpectedSpecs {
     const seen = this.#seen.get(name);
     // A service is removed in order to change its mode.
     if (service === undefined)
-      return seen === undefined || specs.some((spec) => modeOf(spec) !== modeOf(seen.spec));
+      return (
+        seen === undefined ||
+        this.#removed.has(seen.id) ||
+        specs.some((spec) => modeOf(spec) !== modeOf(seen.spec))
+      );
     const mayRollBack =
       seen?.spec.update?.failureAction === "ROLLBACK" && seen.updateStatus?.state !== "COMPLETED";
     if (mayRollBack && service.updateStatus?.state.startsWith("ROLLBACK")) return true;

@@ -82,8 +82,10 @@ function describeService(step: ServiceStep): Line {
       return ["=", "service", name, ""];
     case "create":
       return ["+", "service", name, step.spec.task.container?.image ?? ""];
-    case "replace":
-      return ["~", "service", name, "recreated because its mode changes"];
+    case "replace": {
+      const why = step.successors ? "a container leaves it with its data" : "its mode changes";
+      return ["~", "service", name, `recreated because ${why}`];
+    }
     case "update": {
       const { fields, replacesTasks } = step.changes;
       const remark = fields.join(", ");

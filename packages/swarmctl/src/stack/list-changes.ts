@@ -11,7 +11,7 @@ import { type DataStep, toDataSpec } from "./data-plan.ts";
 import type { NetworkStep } from "./network-plan.ts";
 import type { StackPlan } from "./plan.ts";
 import { nameOf, type Present } from "./present.ts";
-import type { ServiceStep } from "./service-plan.ts";
+import { type ServiceStep, toPlannedSpec } from "./service-plan.ts";
 import type { VolumeStep } from "./volume-plan.ts";
 
 /** A change to an object that services refer to. */
@@ -25,8 +25,8 @@ export interface ObjectChange {
 /** A change to a swarm service, made on behalf of the Compose service `wanted`. */
 export type ServiceChange = { readonly wanted: StackService } & (
   | Exclude<ServiceStep, { readonly kind: "keep" }>
-  /** Removes a pruned service that cannot run alongside the wanted one. */
-  | { readonly kind: "remove"; readonly service: Service }
+  /** Removes a service that cannot run alongside the wanted one. Hooks reorder the services, so several may repeat this. */
+  | { readonly kind: "remove"; readonly service: Service; readonly isRepeated?: boolean }
   /** Releases the ports and routes of a service that is updated later. */
   | { readonly kind: "release"; readonly service: Service; readonly spec: ServiceSpec }
   /** Lets an update go on that has passed its hook and waits for the rest of the stack. */
@@ -98,13 +98,17 @@ function changeServices({ services, removals }: StackPlan, present: Present): Se
   const leaving = findReleases(services);
   const changes: ServiceChange[] = [];
   const done = new Set<string>();
+  const replaced = services.filter((step) => step.kind === "replace");
   for (const step of services) {
-    if (step.kind === "keep") {
-      if (findHoldReason(step.service) === "staged") changes.push({ ...step, kind: "resume" });
-      continue;
-    }
-    const { wanted, spec } = step;
+    if (step.kind === "keep" && findHoldReason(step.service) !== "staged") continue;
+    const [{ wanted }, spec] = [step, toPlannedSpec(step)];
     done.add(wanted.name);
+    for (const { service, successors } of replaced) {
+      if (!successors || ![nameOf(service), ...successors].includes(wanted.name)) continue;
+      const isRepeated = changes.some((it) => it.kind === "remove" && it.service === service);
+      changes.push({ wanted, kind: "remove", service, isRepeated });
+      done.add(nameOf(service));
+    }
     for (const service of pruned) {
       if (!competes(service, spec, present)) continue;
       changes.push({ wanted, kind: "remove", service });
@@ -115,7 +119,10 @@ function changeServices({ services, removals }: StackPlan, present: Present): Se
       done.add(nameOf(release.service));
       changes.push({ wanted, kind: "release", ...release });
     }
-    changes.push(step);
+    if (step.kind === "keep") changes.push({ ...step, kind: "resume" });
+    else if (step.kind === "replace" && step.successors)
+      changes.push({ wanted, kind: "create", spec });
+    else changes.push(step);
   }
   return changes;
 }
@@ -208,7 +215,7 @@ export function toRequests(change: ServiceChange): readonly DeepPartial<PlannedC
     case "create":
       return [{ createdId, createService: { spec: change.spec } }];
     case "remove":
-      return [{ removeService: { serviceId: change.service.id } }];
+      return change.isRepeated ? [] : [{ removeService: { serviceId: change.service.id } }];
     case "replace":
       return [
         { removeService: { serviceId: change.service.id } },

@@ -9,7 +9,7 @@ import { checkOwners } from "./check-owners.ts";
 import { checkPlacement } from "./check-placement.ts";
 import { checkAliases, checkBinds, checkPlan, checkPorts } from "./check-plan.ts";
 import { checkRouteMoves } from "./check-routes.ts";
-import { checkSharedVolumes } from "./check-shared-volumes.ts";
+import { checkPodVolumes, checkSharedVolumes } from "./check-shared-volumes.ts";
 import { checkUnprotected } from "./check-unprotected.ts";
 import { checkVolumes } from "./check-volumes.ts";
 import { type Changes, listChanges } from "./list-changes.ts";
@@ -88,6 +88,7 @@ async function findProblems(
   checkHolds(plan.services, changes.services, problems);
   checkRouteMoves(plan.services, present, problems);
   checkVolumes(plan, stack, present, problems);
+  checkPodVolumes(plan, present, problems);
   checkSharedVolumes(plan, present, problems);
   checkPorts(input, problems);
   checkAliases(stack, present, problems);

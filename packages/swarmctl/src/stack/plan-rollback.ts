@@ -11,6 +11,7 @@ import { findLostImages } from "../operations/history/obstacles.ts";
 import { toRestoredSpec } from "../operations/history/restored-spec.ts";
 import { findOpenedRoutes } from "./check-routes.ts";
 import type { Line } from "./format-plan.ts";
+import { findHandoverObstacle, findHandovers } from "./handovers.ts";
 import { isSameRelease, specsOf } from "./judge-revisions.ts";
 import { competes } from "./list-changes.ts";
 import { byName, nameOf, ofStack, type Present } from "./present.ts";
@@ -78,12 +79,15 @@ export async function planRollback(
     });
   if (specs === undefined) throw refuse(["that revision was too large to keep"]);
   const services = byName(ofStack(present.services, stack));
+  const handovers = findHandovers([...services.values()], specs);
+  const givers = [...new Set(handovers.map(({ from }) => from))];
+  const staying = byName([...services.values()].filter((one) => !givers.includes(one)));
   const restored = inDependencyOrder(specs).flatMap((spec) =>
-    planService(services.get(nameOf({ spec })), spec),
+    planService(staying.get(nameOf({ spec })), spec),
   );
   const names = new Set(specs.map((spec) => nameOf({ spec })));
   const removed = [...services.values()]
-    .filter((one) => !names.has(nameOf(one)))
+    .filter((one) => !names.has(nameOf(one)) || givers.includes(one))
     .map((service) => ({ kind: "remove", service }) as const);
   const written = restored.filter((step) => step.kind !== "remove");
   const lost = await findLostImages(
@@ -98,7 +102,13 @@ export async function planRollback(
     ({ route, shorter }) =>
       `while the restricted route ${route} moves, route ${shorter} would serve its requests`,
   );
-  const reasons = [...lost.values(), ...opened, ...(await findRefusals(context, steps))];
+  const stranded = handovers.flatMap((one) => findHandoverObstacle(one, present)?.why ?? []);
+  const reasons = [
+    ...lost.values(),
+    ...opened,
+    ...stranded,
+    ...(await findRefusals(context, steps)),
+  ];
   if (reasons.length > 0) throw refuse(reasons);
   return steps;
 }

@@ -10,6 +10,7 @@ import { findHoldReason } from "@swarmkit/spec/releases";
 import { type Changes, findChanges } from "../operations/diff/find-changes.ts";
 import { findOwedRestart, withOwedRestarts } from "./dependent-restarts.ts";
 import type { Retry } from "./find-retries.ts";
+import { findHandovers } from "./handovers.ts";
 import { keepEquivalent } from "./keep-equivalent.ts";
 import { orderServices } from "./service-order.ts";
 
@@ -22,8 +23,13 @@ export type ServiceStep = { readonly wanted: StackService } & (
       readonly spec: ServiceSpec;
       readonly changes: Changes;
     }
-  /** A service's mode cannot change, so the service is recreated. */
-  | { readonly kind: "replace"; readonly service: Service; readonly spec: ServiceSpec }
+  /** Recreates a service whose mode changes, or whose containers take their data to `successors`. */
+  | {
+      readonly kind: "replace";
+      readonly service: Service;
+      readonly spec: ServiceSpec;
+      readonly successors?: readonly string[];
+    }
 );
 
 /** The IDs of objects that services refer to by name. Objects that do not exist yet have placeholders. */
@@ -62,12 +68,27 @@ export function planServices(
 ): readonly ServiceStep[] {
   const dependents = findRestartedDependents(services, facts);
   const changed = new Set<string>();
-  return orderServices(services, facts.present).map((wanted) => {
+  const steps = orderServices(services, facts.present).map((wanted): ServiceStep => {
     const step = planService(wanted, facts, changed);
     if (step.kind === "keep") return planCredentials(step, facts);
     changed.add(wanted.name);
     return { ...step, spec: withOwedRestarts(step.spec, dependents.get(wanted.name) ?? []) };
   });
+  const handovers = findHandovers([...facts.present.values()], steps.map(toPlannedSpec));
+  return steps.map((step) => {
+    if (step.kind === "create") return step;
+    const { service, wanted } = step;
+    const successors = handovers.flatMap(({ from, to }) =>
+      from === service ? to.annotations.name : [],
+    );
+    if (successors.length === 0) return step;
+    // An update could be held or rolled back, and so keep the sidecar running beside its successor.
+    return { wanted, kind: "replace", service, spec: toPlannedSpec(step), successors };
+  });
+}
+
+export function toPlannedSpec(step: ServiceStep): ServiceSpec {
+  return step.kind === "keep" ? step.service.spec : step.spec;
 }
 
 /** Returns, by dependency name, the services to restart when it changes. */

@@ -75,7 +75,10 @@ export async function writeService(
       const { service } = change;
       const removal = { kind: "service" as const, id: service.id, name: nameOf(service) };
       // Even a detached deployment waits, because the successor may write to the same volume.
-      await removeParts(context, [removal], { isQuiet, waits: true });
+      await removeParts(context, [removal], {
+        isQuiet: isQuiet || change.isRepeated === true,
+        waits: true,
+      });
       return undefined;
     }
   }

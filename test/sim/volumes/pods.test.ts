@@ -1,0 +1,108 @@
+// Tests containers that join and leave pods with their data. The world's oracle fails a task that starts without it.
+import { describe, expect, test } from "vitest";
+import { VolumeWorld } from "./volume-world.ts";
+
+const on = (host) => ({ deploy: { placement: { constraints: [`node.hostname == ${host}`] } } });
+const web = { image: "web" };
+const db = { image: "box", volumes: ["data:/d"] };
+const inside = (main, more = {}) => ({ ...db, network_mode: `service:${main}`, ...more });
+const hook = { pre_start: [{ command: ["true"] }] };
+const needsDb = { depends_on: { db: { condition: "service_healthy" } } };
+
+function start() {
+  const world = new VolumeWorld(1);
+  const overlaps = [];
+  const listWriters = () =>
+    world.hosts.flatMap((host) =>
+      host.findUsers("app_data", "write").map((task) => ({ task, host })),
+    );
+  for (const { agent } of world.hosts) {
+    const { enter } = agent;
+    agent.enter = (task, state) => {
+      const writes = task.spec.container.mounts.some(({ source }) => source === "app_data");
+      if (state === "RUNNING" && writes && listWriters().some((it) => it.task.id !== task.id))
+        overlaps.push(task.serviceAnnotations.name);
+      return enter(task, state);
+    };
+  }
+  const run = async (command, services = {}) => {
+    const files = { "compose.yaml": JSON.stringify({ services, volumes: { data: {}, own: {} } }) };
+    const result = await world.run({ line: `--timeout 120s stack ${command} app`, files });
+    world.advance(20_000);
+    expect(overlaps).toEqual([]);
+    const writers = listWriters().map((it) => `${it.task.serviceAnnotations.name} ${it.host.name}`);
+    return { ...result, writers };
+  };
+  const reach = async (writer, command, services?) => {
+    const { exitCode, stderr, writers } = await run(command, services);
+    expect([exitCode, writers], stderr).toEqual([0, [`app_${writer} h3`]]);
+  };
+  return { world, run, reach };
+}
+
+const layouts = {
+  "a service": ["db", { web, db }],
+  "a dependency": ["db", { web: { ...web, ...needsDb }, db }],
+  "a hook's dependency": ["db", { web: { ...web, ...needsDb, ...hook }, db }],
+  "a sidecar": ["web", { web, db: inside("web") }],
+  "a renamed sidecar": ["web", { web, pg: inside("web") }],
+  "a sidecar behind a hook": ["web", { web: { ...web, ...hook }, db: inside("web") }],
+  "another pod's sidecar": ["api", { web, api: { ...web, ...hook }, db: inside("api") }],
+  "a main container": ["db", { db, web: { ...web, network_mode: "service:db" } }],
+} as const;
+
+describe.each(Object.keys(layouts))("a database that is %s", (from) => {
+  const others = Object.keys(layouts).filter((to) => to !== from);
+  test.each(others)("runs once and on its data as %s, and after a rollback", async (to) => {
+    const { reach } = start();
+    await reach("db", "deploy", { db: { ...db, ...on("h3") } });
+    for (const [writer, services] of [layouts[from], layouts[to]])
+      await reach(writer, "deploy --prune --lenient", services);
+    await reach(layouts[from][0], "rollback");
+  });
+});
+
+test.each([
+  ["", {}, "deploy with --prune"],
+  [" --prune", on("h1"), "volume app_data is on h3, where app_web cannot run"],
+  [" --prune", { volumes: ["own:/o"] }, "also needs data on h1"],
+  [" --prune", { deploy: { replicas: 2 } }, "run one replica"],
+])("deploy%s does not fold a database into %j", async (flags, more, reason) => {
+  const { reach, run } = start();
+  const apart = { web: { ...web, ...on("h1"), volumes: ["own:/o"] }, db: { ...db, ...on("h3") } };
+  await reach("db", "deploy", apart);
+  const folded = { web: { ...web, ...more }, db: inside("web", { image: "other" }) };
+  expect(await run(`deploy${flags}`, folded)).toMatchObject({
+    exitCode: 1,
+    stderr: expect.stringContaining(reason),
+    writers: ["app_db h3"],
+  });
+});
+
+test("a sidecar that is removed and added again returns to its data, and can leave without --prune", async () => {
+  const { reach, run } = start();
+  await reach("web", "deploy", { web: { ...web, ...on("h3") }, db: inside("web") });
+  const alone = { web: { ...web, ...on("h1") } };
+  expect((await run("deploy --dry-run", alone)).stderr).toContain(
+    "no longer mount volume app_data",
+  );
+  expect((await run("deploy", alone)).stdout).toContain("Updating service app_web");
+  await reach("web", "deploy", { web, db: inside("web") });
+  await reach("db", "deploy --detach", { ...alone, db });
+});
+
+test("a start-first pod is warned about its sidecar's volume", async () => {
+  const main = { ...web, deploy: { update_config: { order: "start-first" } } };
+  const { stderr } = await start().run("deploy", { web: main, db: inside("web") });
+  expect(stderr).toContain("services.db runs twice on volume app_data");
+});
+
+test("a hook runs beside the main container's bind mount, although only a sidecar has a volume", async () => {
+  const { reach, world } = start();
+  const main = { ...web, volumes: ["/srv:/srv"] };
+  await reach("web", "deploy", { web: { ...main, ...on("h3") }, db: inside("web") });
+  const deploy = { labels: { "swarmkit.ts.pre-deploy": "true" } };
+  await reach("web", "deploy", { web: { ...main, image: "web:2", deploy }, db: inside("web") });
+  const jobs = world.view.find("task", { by: "all" }).filter((task) => task.jobIteration);
+  expect(jobs.map(({ nodeId }) => world.hostOf(nodeId).name)).toEqual(["h3"]);
+});
