@@ -83,10 +83,11 @@ async function flapUnderLoad(mode: string): Promise<string> {
     ["/hairpin", sibling, `http://${virtualIp}:8080`],
     ...lab.addresses.map((it, index) => [`/mesh${index}`, outside, `http://${it}:8000`] as const),
   ];
-  const load = () => targets.map(([path, launcher, url]) => startWrk(launcher, url + path, mode));
+  const load = (connection: string) =>
+    targets.map(([path, launcher, url]) => startWrk(launcher, url + path, connection));
   const untilAllArrive = (since: number) =>
     untilRequests(({ last }) => targets.every(([path]) => (last[path] ?? 0) > since));
-  const stops = load();
+  const stops = load(mode);
   await untilAllArrive(Date.now());
   const failedAt = await fail("web.1");
   await untilReplicas("1/2");
@@ -96,8 +97,8 @@ async function flapUnderLoad(mode: string): Promise<string> {
   expect(await ctl("service ps web")).toContain("RUNNING (unhealthy)");
   await recover("web.1");
   await untilReplicas("2/2");
-  // Established connections stay with the other task.
-  const newcomers = mode === "close" ? [] : load();
+  // Established connections stay with the other task, including those opened before a node has learned of the recovery.
+  const newcomers = mode === "close" ? [] : load("close");
   await untilAllArrive(Date.now());
   const reports = await Promise.all([...stops, ...newcomers].map((stop) => stop()));
   const results = targets.map(([path], index) => ({
