@@ -1,6 +1,7 @@
 // The text of `inspect`, without the values that commonly hold credentials.
 import type { Driver, TaskSpec } from "@swarmkit/proto/types";
 import { countTasks } from "@swarmkit/spec";
+import { type Member, mapMembers } from "@swarmkit/spec/pods";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { formatService } from "../../cli/service-settings/format-service.ts";
 import { formatNode } from "../../format/inspect-node.ts";
@@ -26,7 +27,7 @@ export async function describeObject(
     const task = await findTask(context, id);
     const serviceNames = new Map([[task.serviceId, task.serviceAnnotations.name]]);
     return formatTask(
-      { ...task, spec: redact(task.spec) },
+      { ...task, spec: mapMembers(task.spec, redact) },
       { serviceNames, nodeNames: await loadNodeNames(context) },
     );
   }
@@ -34,12 +35,12 @@ export async function describeObject(
   const { nodes, nowMs, tasks } = await loadFacts(context, service.id, service);
   const counts = countTasks([service], tasks, nodes).get(service.id);
   return formatService(
-    { ...service, spec: { ...service.spec, task: redact(service.spec.task) } },
+    { ...service, spec: { ...service.spec, task: mapMembers(service.spec.task, redact) } },
     { counts, nowMs },
   );
 }
 
-function redact(spec: TaskSpec): TaskSpec {
+function redact({ spec }: Member): TaskSpec {
   const { container, logDriver } = spec;
   return {
     ...spec,

@@ -16,6 +16,7 @@ import type {
   TaskSpec,
   Volume,
 } from "@swarmkit/proto/types";
+import { type Member, mapMembers } from "@swarmkit/spec/pods";
 import { type CommonFilters, matchesLabels } from "../control/select.ts";
 import { hideDigests, withoutDigests } from "../docker-api/content-digests.ts";
 import { hideDriverOptions } from "../model/masking/driver-options.ts";
@@ -141,13 +142,14 @@ function hideInService(service: Service): Service {
 }
 
 export function hideInServiceSpec(spec: ServiceSpec): ServiceSpec {
-  return { ...spec, task: hideInTaskSpec(spec.task) };
+  return { ...spec, task: mapMembers(spec.task, hideInMember) };
 }
 
 function hideInTask(task: Task): Task {
   const { spec, status } = task;
   const err = hideInMessage(maskReportedError(task), spec);
-  return { ...task, spec: hideInTaskSpec(spec), status: { ...status, err } };
+  const logDriver = task.logDriver && withoutOptions(task.logDriver);
+  return { ...task, logDriver, spec: mapMembers(spec, hideInMember), status: { ...status, err } };
 }
 
 /**
@@ -158,7 +160,7 @@ function hideInMessage(message: string, spec: TaskSpec): string {
   return hideDigests(hideDriverOptions(withoutHealthOutput(message), spec));
 }
 
-function hideInTaskSpec(spec: TaskSpec): TaskSpec {
+function hideInMember({ spec }: Member): TaskSpec {
   const { container, generic, logDriver } = spec;
   return {
     ...spec,

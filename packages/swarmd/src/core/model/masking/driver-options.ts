@@ -1,6 +1,7 @@
 // Redacts driver options from task errors. Engines and drivers quote volume and log driver options in their errors,
 // including passwords.
 import type { TaskSpec } from "@swarmkit/proto/types";
+import { listMembers } from "@swarmkit/spec/pods";
 
 const hidden = "(hidden)";
 
@@ -23,7 +24,8 @@ const forms: readonly (readonly [RegExp, string])[] = [
 export function hideDriverOptions(message: string, spec: TaskSpec): string {
   if (message === "") return message;
   const text = forms.reduce((rest, [form, kept]) => rest.replace(form, kept), message);
-  return findSensitiveValues(spec)
+  return listMembers(spec)
+    .flatMap((member) => findSensitiveValues(member.spec))
     .sort((left, right) => right.length - left.length)
     .reduce((rest, value) => rest.replaceAll(value, hidden), text);
 }
