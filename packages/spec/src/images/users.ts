@@ -1,4 +1,5 @@
 import type { Service } from "@swarmkit/proto/types";
+import { listImages } from "../pods/members.ts";
 import { ownerIdOf } from "../releases/runs.ts";
 import {
   type ImageUse,
@@ -23,7 +24,7 @@ export function listImageUses(
     .filter(({ spec }) => ownerIdOf(spec) === undefined)
     .flatMap(({ spec, previousSpec }) =>
       [spec, previousSpec]
-        .flatMap((one) => one?.task.container?.image ?? [])
+        .flatMap((one) => (one ? listImages(one.task) : []))
         .map((image) => ({ service: spec.annotations.name, image })),
     );
   // `docker stack rm` leaves the history behind, which must not keep images forever.

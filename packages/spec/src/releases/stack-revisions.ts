@@ -2,6 +2,7 @@
 import { DecodeError, getCodec } from "@swarmkit/proto";
 import type { ServiceSpec, StackSnapshot } from "@swarmkit/proto/types";
 import { resourceKinds } from "../labels.ts";
+import { listImages } from "../pods/members.ts";
 import { defineRecordKind, type RecordKind } from "../records/record-kind.ts";
 import type { Revision, RevisionOutcome } from "./revisions.ts";
 
@@ -70,7 +71,7 @@ export interface ImageUse {
 
 export function formatImageUses(specs: readonly ServiceSpec[]): string {
   return specs
-    .map(({ annotations, task }) => `${annotations.name}=${task.container?.image ?? ""}`)
+    .flatMap(({ annotations, task }) => listImages(task).map((it) => `${annotations.name}=${it}`))
     .sort()
     .join(" ");
 }

@@ -5,7 +5,7 @@ import type { Node, PortConfig, Service } from "@swarmkit/proto/types";
 import { isUpdatePaused, meetsConstraints } from "@swarmkit/spec";
 import type { BindSource, Problems, Stack, StackService } from "@swarmkit/spec/compose";
 import { isPushedImage } from "@swarmkit/spec/images";
-import { listParts } from "@swarmkit/spec/pods";
+import { listParts, splitService } from "@swarmkit/spec/pods";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { imageLabel, stackLabel, stackOf } from "@swarmkit/spec/stack";
 import type { CommandContext } from "../cli/command/context.ts";
@@ -116,18 +116,22 @@ function warnOfPausedUpdates(services: StackPlan["services"], problems: Noting):
 
 /** Without `--build`, the same files replace a built image with the registry's, which may be older or may not exist. */
 function checkDroppedBuilds(services: StackPlan["services"], problems: Noting): void {
-  for (const step of services) {
-    if (step.kind !== "update" && step.kind !== "replace") continue;
-    const { service, spec, wanted } = step;
-    const [old, image] = [
-      service.spec.task.container?.image ?? "",
-      spec.task.container?.image ?? "",
-    ];
+  const parts = services.flatMap((step) => {
+    if (step.kind !== "update" && step.kind !== "replace") return [];
+    const [earlier, next] = [splitService(step.service.spec), splitService(step.spec)];
+    return listParts(step.wanted).flatMap(({ role, service: wanted }, index) => {
+      const before = earlier.find((one) => index === 0 || one.role.name === role.name)?.spec;
+      const spec = next[index]?.spec;
+      return before && spec ? [{ before, spec, wanted }] : [];
+    });
+  });
+  for (const { before, spec, wanted } of parts) {
+    const [old, image] = [before.task.container?.image ?? "", spec.task.container?.image ?? ""];
     const written = spec.annotations.labels[imageLabel];
     if (
       !isPushedImage(old) ||
       isPushedImage(image) ||
-      service.spec.annotations.labels[imageLabel] !== written
+      before.annotations.labels[imageLabel] !== written
     )
       continue;
     const place = wanted.keyPlaces.get("image") ?? wanted.place;

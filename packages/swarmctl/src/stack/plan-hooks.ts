@@ -6,7 +6,7 @@ import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isJob, isWanted } from "@swarmkit/spec";
 import { isAvailable } from "@swarmkit/spec/health";
 import { affinityPolicy, isMatched } from "@swarmkit/spec/placement";
-import { hasPreDeployHook } from "@swarmkit/spec/pods";
+import { hasPreDeployHook, listMembers, listParts, type MemberRole } from "@swarmkit/spec/pods";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { awaitsHook, findHoldReason, isSameVersion } from "@swarmkit/spec/releases";
 import { type ServiceChange, withoutContested } from "./list-changes.ts";
@@ -29,7 +29,9 @@ export function findEarlyRoles(
   }
   const running = tasks.filter((task) => isWanted(task) && isAvailable(task.status));
   const runningIds = new Set(running.map(({ serviceId }) => serviceId));
-  const sources = new Set([...hooked].flatMap(listSources));
+  // A sidecar takes no part in the hook, and unrelated services often have the same one.
+  const isInHook = ({ kind, runsOnce }: MemberRole): boolean => kind === "MAIN" || runsOnce;
+  const sources = new Set([...hooked].flatMap((step) => listSources(step, isInHook)));
   const migrated = new Set<string>();
   const roles: (readonly [string, EarlyRole])[] = [];
   for (const step of steps) {
@@ -112,8 +114,15 @@ function isAtHook(service: Service): boolean {
 }
 
 /** Identifies the service's code. Images of one build have different names and the same digest. */
-function listSources(step: ServiceStep): readonly string[] {
+function listSources(
+  step: ServiceStep,
+  counts: (role: MemberRole) => boolean = () => true,
+): readonly string[] {
   const { task } = step.kind === "keep" ? step.service.spec : step.spec;
-  const sources = [task.container?.image.split("@").at(-1), step.wanted.build?.source];
-  return sources.filter((source) => source !== undefined);
+  const members = listMembers(task).filter(counts);
+  const parts = listParts(step.wanted).filter(({ role }) => counts(role));
+  return [
+    ...members.flatMap(({ spec }) => spec.container?.image.split("@").at(-1) || []),
+    ...parts.flatMap(({ service }) => service.build?.source ?? []),
+  ];
 }

@@ -1,6 +1,7 @@
 import type { Node } from "@swarmkit/proto/types";
 import { parseImageName } from "@swarmkit/spec";
 import { listImageUses, toEngineImage } from "@swarmkit/spec/images";
+import { listImages } from "@swarmkit/spec/pods";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
@@ -38,7 +39,7 @@ export const nodePrune: AnyCommand = defineCommand<Flags>({
     const { services } = await context.client.call("ListServices", {});
     // An image that no registry has could not be pulled again for a restart or a rollback.
     const images = [
-      ...services.flatMap(({ spec }) => spec.task.container?.image ?? []),
+      ...services.flatMap(({ spec }) => listImages(spec.task)),
       ...listImageUses(services, await loadStackRecords(context.client)).map(({ image }) => image),
     ];
     const needed = new Set(images.map(toEngineImage).flatMap(toIdentities));

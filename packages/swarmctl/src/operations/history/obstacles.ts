@@ -4,6 +4,7 @@ import { listRecords } from "@swarmkit/proto/records";
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { wantedNetworks } from "@swarmkit/spec";
 import { findPushedDigest, imageRecords } from "@swarmkit/spec/images";
+import { listImages } from "@swarmkit/spec/pods";
 import type { SwitchFlag } from "../../cli/command/define-command.ts";
 import type { ControlClient } from "../../client/control-client.ts";
 import { ignoring } from "../../client/rpc-error.ts";
@@ -24,7 +25,7 @@ export async function findLostImages(
   client: ControlClient,
   specs: readonly ServiceSpec[],
 ): Promise<ReadonlyMap<string, string>> {
-  const images = specs.map(imageOf).filter(findPushedDigest);
+  const images = specs.flatMap(({ task }) => listImages(task)).filter(findPushedDigest);
   if (images.length === 0) return new Map();
   const [records, missing] = await Promise.all([
     listRecords(client, imageRecords),
@@ -64,7 +65,9 @@ export async function withMissing<T extends Restorable>(
   return revisions.map((revision) => {
     const { networkNames = {}, specs } = revision;
     const missing = specs?.flatMap((spec) => [
-      ...(lost.has(imageOf(spec)) ? [`image ${formatPinnedImage(imageOf(spec))}`] : []),
+      ...listImages(spec.task)
+        .filter((image) => lost.has(image))
+        .map((image) => `image ${formatPinnedImage(image)}`),
       ...listReferences(spec, networkNames).flatMap(([id, name]) => (ids.has(id) ? [] : [name])),
     ]);
     return { ...revision, missing: [...new Set(missing ?? ["settings"])] };
@@ -86,10 +89,6 @@ export function listReferences(
       ({ target }): Reference => [target, `network ${networkNames[target] ?? target}`],
     ),
   ];
-}
-
-function imageOf({ task }: ServiceSpec): string {
-  return task.container?.image ?? "";
 }
 
 /** Returns the digests of the images that are listed although no manager has their data. An older manager reports none. */

@@ -4,6 +4,7 @@ import type {
   ServiceSpec,
   UpdateServiceRequest,
 } from "@swarmkit/proto/types";
+import { listImages } from "@swarmkit/spec/pods";
 import { isUpdateHeld } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
@@ -80,8 +81,10 @@ export async function checkPreviousImage(
   const { previousSpec, spec } = service;
   // The service already depends on an image that its tasks run, so the rollback makes nothing worse.
   if (previousSpec === undefined || isUpdateHeld(service)) return;
-  if (previousSpec.task.container?.image === spec.task.container?.image) return;
-  const [why] = (await findLostImages(client, [previousSpec])).values();
+  const added = listImages(previousSpec.task).filter((it) => !listImages(spec.task).includes(it));
+  if (added.length === 0) return;
+  const lost = await findLostImages(client, [previousSpec]);
+  const [why] = added.flatMap((image) => lost.get(image) ?? []);
   if (why === undefined) return;
   const what = `cannot roll back service ${spec.annotations.name}`;
   throw new CliError("failed", { what, why, remedy: "push that image again" });

@@ -15,6 +15,7 @@ import {
   type EventNames,
   type ObjectDescription,
 } from "@swarmkit/spec/events";
+import { listImages } from "@swarmkit/spec/pods";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";
 import { fromTimestamp, type Millis } from "../lib/time.ts";
@@ -107,9 +108,9 @@ function isRepetition(
 
 function describeNewImage(change: StoreEvent): string {
   if (change.table !== "service") return "";
-  const image = change.object.spec.task.container?.image;
-  const old = change.kind === "update" ? change.old.spec.task.container?.image : undefined;
-  return image && image !== old ? `image ${image}` : "";
+  const old = change.kind === "update" ? listImages(change.old.spec.task) : [];
+  const images = listImages(change.object.spec.task).filter((image) => !old.includes(image));
+  return images.map((image) => `image ${image}`).join(", ");
 }
 
 function estimateTime({ object: { meta } }: StoreEvent, fallbackMs: Millis): Millis {

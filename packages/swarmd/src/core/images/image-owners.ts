@@ -6,6 +6,7 @@ import {
   tagKey,
   tagRecords,
 } from "@swarmkit/spec/images";
+import { listImages } from "@swarmkit/spec/pods";
 import { stackOf } from "@swarmkit/spec/stack";
 import type { Principal } from "../model/principal.ts";
 import { findResource } from "../records/records.ts";
@@ -51,9 +52,8 @@ export function listDeployedDigests(
     .find("service", { by: "all" })
     .filter((service) => stacks.some((stack) => stack === stackOf(service)))
     .flatMap(({ previousSpec, spec }) => [spec, previousSpec]);
-  return new Set(
-    specs.flatMap((spec) => findPushedDigest(spec?.task.container?.image ?? "") ?? []),
-  );
+  const images = specs.flatMap((spec) => (spec ? listImages(spec.task) : []));
+  return new Set(images.flatMap((image) => findPushedDigest(image) ?? []));
 }
 
 /**

@@ -25,6 +25,8 @@ import { findRunningDigests } from "./remove-image.ts";
 
 export { removeImage } from "./remove-image.ts";
 
+import { listImages } from "@swarmkit/spec/pods";
+
 /** An image that has lost its name to a later push may still be about to be deployed. */
 export const untaggedKeptMs: Millis = 60 * 60_000;
 /** Bounds the size of the store. */
@@ -196,6 +198,6 @@ export function mayWorkerRead(
     .find("task", { by: "node", nodeId })
     .some(
       ({ spec, status }) =>
-        !isTerminal(status.state) && findPushedDigest(spec.container?.image ?? "") === imageDigest,
+        !isTerminal(status.state) && listImages(spec).map(findPushedDigest).includes(imageDigest),
     );
 }

@@ -13,6 +13,7 @@ import {
   tagRecords,
   toPushedName,
 } from "@swarmkit/spec/images";
+import { listImages } from "@swarmkit/spec/pods";
 import { stackRecords } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
@@ -132,6 +133,6 @@ export function findRunningDigests(view: ReadView): ReadonlySet<string | undefin
   const images = view
     .find("task", { by: "all" })
     .filter(({ status }) => !isTerminal(status.state))
-    .map(({ spec }) => spec.container?.image ?? "");
+    .flatMap(({ spec }) => listImages(spec));
   return new Set(images.filter(isPushedImage).map(findPushedDigest));
 }

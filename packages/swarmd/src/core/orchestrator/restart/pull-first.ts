@@ -3,6 +3,7 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isWanted } from "@swarmkit/spec";
 import { moveMarkerOf } from "@swarmkit/spec/local-data";
+import { listImages } from "@swarmkit/spec/pods";
 import { pullsFirst } from "@swarmkit/spec/policies";
 import type { ReadView } from "../../store/types.ts";
 import { findInstanceTasks, type Instance } from "../instance.ts";
@@ -14,9 +15,10 @@ export function shouldPullFirst(
   { spec }: Service,
   standing: readonly Task[],
 ): boolean {
-  const image = spec.task.container?.image;
-  if (!standing.some((task) => isServing(view, task) && task.spec.container?.image !== image))
-    return false;
+  const images = listImages(spec.task);
+  const lacksImage = (task: Task): boolean =>
+    images.some((image) => !listImages(task.spec).includes(image));
+  if (!standing.some((task) => isServing(view, task) && lacksImage(task))) return false;
   return view.find("node", { by: "role", role: "MANAGER" }).every(pullsFirst);
 }
 
