@@ -88,7 +88,7 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("commands/backup operations/backup"),
   ),
   images: area(
-    "cosign-verdicts images-docker multi-platform-push pushed-images shop shop-deployer signed-images",
+    "cosign-verdicts images-docker multi-platform-push pods-mixed pushed-images shop shop-deployer signed-*",
     core("images"),
     shell("manager/images manager/registry"),
     spec("images"),

@@ -125,12 +125,12 @@ export class LocalNode {
     clearTimeout(timer);
   }
 
-  /** Replaces the running swarmd with the current one, as the packages do. Does not wait until it is ready. */
-  async upgrade(): Promise<void> {
+  /** Replaces the running swarmd with the current or the given one, as the packages do. Does not wait until it is ready. */
+  async upgrade(swarmd: string = currentSwarmd): Promise<void> {
     const [program = "", ...words] = [...this.#launcher, currentSwarmd, "prepare-upgrade"];
     await runOrThrow(program, words, { environment: swarmdEnvironment() });
     await this.stop();
-    this.#swarmd = currentSwarmd;
+    this.#swarmd = swarmd;
     this.start();
   }
 

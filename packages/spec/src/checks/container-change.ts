@@ -4,7 +4,9 @@
 
 import type { ContainerSpec, Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { findHostNameFault } from "../host-name.ts";
-import { listMembers } from "../pods/members.ts";
+import { otherMarkers, serviceMarkers } from "../labels.ts";
+import { isPod, splitMark } from "../pods/members.ts";
+import { findCounterpart } from "../pods/updates.ts";
 import { checkEachMember } from "./pod-members.ts";
 import { refuse, type SpecRefusal } from "./refusal.ts";
 
@@ -38,17 +40,31 @@ export function checkContainerChange(
   spec: ServiceSpec,
   before: ServiceSpec | undefined,
 ): SpecRefusal | undefined {
-  const earlier = before === undefined ? [] : listMembers(before.task);
-  return checkEachMember(spec.task, ({ kind, name, spec: { container } }) => {
-    const old = kind === "MAIN" ? earlier[0] : earlier.find((one) => one.name === name);
-    return container && checkContainer(container, old?.spec.container);
+  if (before && isPod(before.task) && !isPod(spec.task) && hasMarks(spec.task.container)) {
+    const what = `container label ${serviceMarkers.pod} cannot be removed, because the main container would get the others' settings`;
+    return refuse(`${what}: remove the sidecars and steps from the Compose file, and deploy it`);
+  }
+  return checkEachMember(spec.task, (member) => {
+    const { container } = member.spec;
+    return container && checkContainer(container, findCounterpart(member, before?.task)?.container);
   });
+}
+
+function hasMarks(container: ContainerSpec | undefined): boolean {
+  const { env = [], mounts = [], secrets = [], configs = [], pullOptions } = container ?? {};
+  const files = [...secrets, ...configs].map(({ file }) => file?.name ?? "");
+  const credentials = pullOptions?.registryAuth.split(",") ?? [];
+  const items = [...env, ...mounts.map(({ target }) => target), ...files, ...credentials];
+  return items.some((text) => splitMark(text)[0] !== "");
 }
 
 function checkContainer(
   container: ContainerSpec,
   old: ContainerSpec | undefined,
 ): SpecRefusal | undefined {
+  const { member } = otherMarkers;
+  if (member in container.labels && !(old && member in old.labels))
+    return refuse(`ContainerSpec: label ${member} is reserved for the nodes: remove it`);
   return (
     checkEnvironment(container, old) ??
     checkNulBytes(container, old) ??

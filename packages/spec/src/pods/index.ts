@@ -1,5 +1,8 @@
 // Tasks with sidecars, init containers or lifecycle hooks.
+
+export type { LeaderNeed } from "../policies/mixed-managers.ts";
 export { findPodProblem } from "./check-pod.ts";
+export { findLeaderNeeds, podsNeed } from "./leader-support.ts";
 export { listMounts } from "./member-mounts.ts";
 export {
   isPod,
@@ -22,3 +25,4 @@ export {
 } from "./service-parts.ts";
 export { joinParts, listParts } from "./stack-parts.ts";
 export { hasPreDeployHook, listSteps, toInitSpec } from "./steps.ts";
+export { findCounterpart, keepCredentials } from "./updates.ts";

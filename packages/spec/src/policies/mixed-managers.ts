@@ -2,7 +2,7 @@
 // acceptable for a convenience, but not for a policy that protects data, controls releases or replicas, or restricts placement.
 import type { ClusterSpec, Node } from "@swarmkit/proto/types";
 import { refuse, type SpecRefusal } from "../checks/refusal.ts";
-import { readLabel, reportedLabels } from "../labels.ts";
+import { readLabel, reportedLabels, serviceMarkers } from "../labels.ts";
 import { mixedManagersPolicy } from "./cluster-policies.ts";
 import { type LeaderFeature, type Policy, readPolicy } from "./policy.ts";
 
@@ -57,18 +57,21 @@ export function findUnawareManagers(
     .map(({ description, id }) => description?.hostname || id);
 }
 
+/** A policy, or another setting that the leader must understand. */
+export type LeaderNeed = Pick<Policy, "label" | "leaderFeature">;
+
 /** Returns the feature that every manager must have for the policy to be accepted. */
-export function requiredFeature({ leaderFeature }: Policy): LeaderFeature | undefined {
+export function requiredFeature({ leaderFeature }: LeaderNeed): LeaderFeature | undefined {
   return leaderFeature;
 }
 
 /** `policies` are the ones that a request sets. */
 export function checkManagersSupport(
-  policies: readonly Policy[],
+  policies: readonly LeaderNeed[],
   nodes: readonly Node[],
   cluster: ClusterSpec | undefined,
 ): SpecRefusal | undefined {
-  const findUnaware = (policy: Policy): readonly string[] => {
+  const findUnaware = (policy: LeaderNeed): readonly string[] => {
     const feature = requiredFeature(policy);
     return feature === undefined ? [] : findUnawareManagers(nodes, feature);
   };
@@ -76,8 +79,12 @@ export function checkManagersSupport(
   if (policy === undefined) return undefined;
   const unaware = findUnaware(policy).join(", ");
   if (cluster !== undefined && readPolicy(mixedManagersPolicy, cluster)) return undefined;
+  const what =
+    policy.label === serviceMarkers.pod
+      ? "sidecars and lifecycle hooks would be unsupported"
+      : `label ${policy.label} would be ignored`;
   return refuse(
-    `label ${policy.label} would be ignored if one of these managers became the leader: ${unaware}; ` +
+    `${what} if one of these managers became the leader: ${unaware}; ` +
       "upgrade or demote them, or accept the risk with 'swarmctl cluster update --allow-mixed-managers'",
   );
 }

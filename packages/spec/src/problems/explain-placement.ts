@@ -11,6 +11,7 @@ import {
   suggestsNode,
   type WaitReason,
 } from "../placement/index.ts";
+import { listMembers } from "../pods/members.ts";
 import { nameSome, nodeName } from "../text/names.ts";
 import { formatBytes, formatCpus, formatGenericResource } from "../text/quantity.ts";
 import { adviseOnFeatures, meetsOwnConstraints } from "./explain-features.ts";
@@ -212,7 +213,8 @@ function networkDrivers({ networks }: Task): readonly string[] {
 
 /** Lists the plugins that a task requires on its node. */
 function describePlugins(task: Task): string {
-  const { container, logDriver } = task.spec;
+  const { container } = task.spec;
+  const logs = listMembers(task.spec).flatMap(({ spec }) => spec.logDriver?.name || []);
   const volumes = (container?.mounts ?? []).map(
     ({ volumeOptions }) => volumeOptions?.driverConfig?.name ?? "",
   );
@@ -221,7 +223,7 @@ function describePlugins(task: Task): string {
       .filter((name) => name !== "" && name !== "local")
       .map((name) => `volume driver ${name}`),
     ...networkDrivers(task).map((name) => `network driver ${name}`),
-    ...(logDriver?.name ? [`log driver ${logDriver.name}`] : []),
+    ...logs.map((name) => `log driver ${name}`),
   ];
   return wanted.length === 0 ? "" : `the task requires ${[...new Set(wanted)].join(", ")}`;
 }

@@ -3,6 +3,7 @@
 import type { CertificateStatus, Node } from "@swarmkit/proto/types";
 import { readLabel } from "@swarmkit/spec/labels";
 import { type BackupRecord, pressuresOf } from "@swarmkit/spec/local-data";
+import { findLeaderNeeds, podsNeed } from "@swarmkit/spec/pods";
 import {
   backupIntervalPolicy,
   findNewPolicies,
@@ -124,12 +125,14 @@ function checkPolicies({ nodes, services }: ResilienceFacts): readonly Finding[]
 }
 
 function checkNewerPolicies({ nodes, services }: ResilienceFacts): readonly Finding[] {
-  return servicePolicies.flatMap((policy): readonly Finding[] => {
+  const flags = servicePolicies.map((policy) => [policy, `would ignore --${policy.name}`] as const);
+  const pods = [podsNeed, "would not support sidecars and lifecycle hooks"] as const;
+  return [...flags, pods].flatMap(([policy, effect]): readonly Finding[] => {
     const feature = policy.leaderFeature === "stateful" ? undefined : policy.leaderFeature;
     const unaware = feature === undefined ? [] : findUnawareManagers(nodes, feature);
     if (unaware.length === 0) return [];
-    const exposed = services.filter(
-      ({ spec }) => findNewPolicies([policy], spec, undefined).length > 0,
+    const exposed = services.filter(({ spec }) =>
+      findLeaderNeeds(spec, undefined).includes(policy),
     );
     if (exposed.length === 0) return [];
     return [
@@ -137,7 +140,7 @@ function checkNewerPolicies({ nodes, services }: ResilienceFacts): readonly Find
         subject: "managers",
         weight: "limits",
         what: `${nameSome(exposed.map(serviceName))} would not work as configured under every leader`,
-        why: `${nameSome(unaware)} would ignore --${policy.name}`,
+        why: `${nameSome(unaware)} ${effect}`,
         remedy: "upgrade or demote these managers",
       },
     ];

@@ -1,4 +1,5 @@
 import { tagRecords } from "@swarmkit/spec/images";
+import { listMembers } from "@swarmkit/spec/pods";
 import { describe, expect, test } from "vitest";
 import { RpcError } from "../client/rpc-error.ts";
 import { aService } from "../testing/builders.ts";
@@ -100,4 +101,35 @@ describe("without registry lookups", () => {
     expect(calls.some(({ method }) => method === "ResolveImage")).toBe(isResolved);
     expect(JSON.stringify(calls).includes("swarm.localhost/db:1@")).toBe(isResolved);
   });
+});
+
+test("each container of a pod is resolved and stored with the login of its own registry", async () => {
+  const file = `services:
+  app: {image: a.example/app, pre_start: [{image: b.example/init}]}
+  side: {image: c.example/side, network_mode: "service:app"}`;
+  const logins = { "a.example": "a", "b.example": "b" };
+  const digest = `sha256:${"3".repeat(64)}`;
+  const { calls } = await runSwarmctl(
+    "stack deploy --dry-run --with-registry-auth -c compose.yaml shop",
+    {
+      files: new Map([["/shop/compose.yaml", Buffer.from(file)]]),
+      logins,
+      handlers: {
+        ...fakeCluster({}),
+        ResolveImage: ({ image }) => ({ image: `${image}@${digest}` }),
+      },
+    },
+  );
+  const sent = (name) => calls.filter(({ method }) => method === name).map((it) => it.request);
+  const toUser = ({ image, registryAuth }) => [image[0], registryAuth ?? ""];
+  const users = [
+    ["a", "a"],
+    ["b", "b"],
+    ["c", ""],
+  ];
+  expect(sent("ResolveImage").map(toUser).sort()).toEqual(users);
+  const { task } = sent("CheckChanges").at(-1).changes.at(-1).createService.spec;
+  const containers = listMembers(task).map(({ spec }) => spec.container);
+  expect(containers.map((one) => toUser({ ...one, ...one.pullOptions }))).toEqual(users);
+  expect(containers.filter(({ image }) => !image.endsWith(digest))).toEqual([]);
 });

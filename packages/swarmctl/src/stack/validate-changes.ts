@@ -12,13 +12,8 @@ import {
 } from "@swarmkit/spec";
 import type { Place, Problems, Stack } from "@swarmkit/spec/compose";
 import { routesOf } from "@swarmkit/spec/gateway";
-import { splitMark } from "@swarmkit/spec/pods";
-import {
-  checkServicePolicies,
-  findNewPolicies,
-  type Policy,
-  servicePolicies,
-} from "@swarmkit/spec/policies";
+import { findLeaderNeeds, type LeaderNeed, podsNeed, splitMark } from "@swarmkit/spec/pods";
+import { checkServicePolicies } from "@swarmkit/spec/policies";
 import { findRefusedField } from "@swarmkit/spec/stack";
 import type { CommandContext } from "../cli/command/context.ts";
 import { dryRun } from "../client/dry-run.ts";
@@ -56,12 +51,12 @@ export async function validateChanges(
   const changes = all.map(({ request }) => getCodec("PlannedChange").create(request));
   const refusals =
     (await dryRun(context.client, withoutPlainData(changes))) ?? checkAlone(changes, present);
-  if (refusals.length === 0) {
-    await checkManagers(
-      context,
-      changes.flatMap((change) => findSetPolicies(change, present)),
-    );
-  }
+  const needs = changes.flatMap((change) => findSetPolicies(change, present));
+  // An older leader's refusal of a pod is about labels and targets that are not in the file.
+  await checkManagers(
+    context,
+    refusals.length === 0 ? needs : needs.filter((it) => it === podsNeed),
+  );
   // A service is also rejected when an object it refers to is. Report only the root cause.
   const causes = refusals.filter(({ index }) => all[index]?.subject.keyPlaces === undefined);
   for (const { index, message, field } of causes.length > 0 ? causes : refusals) {
@@ -152,10 +147,10 @@ function checkAlone(changes: readonly PlannedChange[], present: Present): readon
 function findSetPolicies(
   { createService, updateService }: PlannedChange,
   { services }: Present,
-): readonly Policy[] {
+): readonly LeaderNeed[] {
   const spec = (createService ?? updateService)?.spec;
   const before = services.find(({ id }) => id === updateService?.serviceId)?.spec;
-  return spec === undefined ? [] : findNewPolicies(servicePolicies, spec, before);
+  return spec === undefined ? [] : findLeaderNeeds(spec, before);
 }
 
 function checkObject(change: PlannedChange): string | undefined {

@@ -1,6 +1,7 @@
 // Turns a spec from a history into the spec that brings it back.
 import type { Service, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { parseImageName } from "@swarmkit/spec";
+import { keepCredentials } from "@swarmkit/spec/pods";
 import { isUpdateHeld } from "@swarmkit/spec/releases";
 import { findChanges } from "../diff/find-changes.ts";
 
@@ -22,8 +23,6 @@ export function toRestoredSpec(service: Service, target: ServiceSpec): ServiceSp
 
 /** A history keeps no credentials. The current ones are reused, but never sent to another registry. */
 function withCredentials(task: TaskSpec, current: TaskSpec): TaskSpec {
-  const registryOf = ({ container }: TaskSpec): string | undefined =>
-    parseImageName(container?.image ?? "")?.registry;
-  if (task.container === undefined || registryOf(task) !== registryOf(current)) return task;
-  return { ...task, container: { ...task.container, pullOptions: current.container?.pullOptions } };
+  const registryOf = (image: string): string | undefined => parseImageName(image)?.registry;
+  return keepCredentials(task, current, (image, old) => registryOf(image) === registryOf(old));
 }

@@ -3,13 +3,11 @@
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { findManualScaling } from "@swarmkit/spec/autoscale";
 import { routesPolicy } from "@swarmkit/spec/gateway";
+import { findLeaderNeeds, type LeaderNeed } from "@swarmkit/spec/pods";
 import {
   checkManagersSupport,
   checkServicePolicies,
-  findNewPolicies,
-  type Policy,
   requiredFeature,
-  servicePolicies,
 } from "@swarmkit/spec/policies";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { isUnknownCall, RpcError } from "../../client/rpc-error.ts";
@@ -22,13 +20,13 @@ export async function checkPolicies(
 ): Promise<void> {
   const problem = checkServicePolicies(spec, before)?.message ?? findManualScaling(spec, before);
   if (problem !== undefined) throw new RpcError("INVALID_ARGUMENT", problem);
-  await checkManagers(context, findNewPolicies(servicePolicies, spec, before));
+  await checkManagers(context, findLeaderNeeds(spec, before));
 }
 
 /** Throws if a manager would ignore routes, or a policy that protects data or controls releases. */
 export async function checkManagers(
   { client }: CommandContext,
-  policies: readonly Policy[],
+  policies: readonly LeaderNeed[],
 ): Promise<void> {
   if (policies.includes(routesPolicy)) {
     await client.call("GetGateway", {}).catch((error: unknown) => {

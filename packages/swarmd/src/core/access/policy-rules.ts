@@ -92,6 +92,8 @@ export const containerLabelRules: ReadonlyMap<string, FieldRule<string>> = new M
   ...containerEntries,
   // The leader replaces this label, and nodes verify it.
   [otherMarkers.signatures, allowed],
+  // `service-rules.ts` checks the members.
+  [serviceMarkers.pod, allowed],
 ]);
 
 export const serviceLabelRules: ReadonlyMap<string, FieldRule<string>> = new Map([
@@ -99,4 +101,5 @@ export const serviceLabelRules: ReadonlyMap<string, FieldRule<string>> = new Map
   ...harmless.map((name): Entry => [labelPrefix + name, allowed]),
   affinity,
   [serviceMarkers.restartDependents, allowed],
+  [serviceMarkers.pod, allowed],
 ]);

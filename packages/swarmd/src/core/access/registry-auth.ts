@@ -1,6 +1,7 @@
 // An administrator may have deployed a deployer's service with registry credentials that open other repositories too.
-import type { Service, ServiceSpec, Task, TaskSpec } from "@swarmkit/proto/types";
+import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { parseImageName } from "@swarmkit/spec";
+import { keepCredentials } from "@swarmkit/spec/pods";
 import { withoutCredentials } from "@swarmkit/spec/releases";
 
 export function hideServiceAuth(service: Service): Service {
@@ -20,15 +21,12 @@ export function hideTaskAuth(task: Task): Task {
 
 /** A deployer cannot send the credentials back, so they stay for as long as the image comes from the same repository. */
 export function keepAuth(spec: ServiceSpec, current: ServiceSpec | undefined): ServiceSpec {
-  const { container } = spec.task;
-  const pullOptions = current?.task.container?.pullOptions;
-  if (container === undefined || pullOptions === undefined || container.pullOptions?.registryAuth)
-    return spec;
-  if (repositoryOf(spec.task) !== repositoryOf(current?.task)) return spec;
-  return { ...spec, task: { ...spec.task, container: { ...container, pullOptions } } };
+  const mayKeep = (image: string, old: string): boolean =>
+    repositoryOf(image) === repositoryOf(old);
+  return { ...spec, task: keepCredentials(spec.task, current?.task, mayKeep) };
 }
 
-function repositoryOf(task: TaskSpec | undefined): string | undefined {
-  const name = parseImageName(task?.container?.image ?? "");
+function repositoryOf(image: string): string | undefined {
+  const name = parseImageName(image);
   return name && `${name.registry}/${name.repository}`;
 }

@@ -19,6 +19,8 @@ import type {
   TaskSpec,
 } from "@swarmkit/proto/types";
 import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
+import { serviceMarkers } from "@swarmkit/spec/labels";
+import { findPodProblem, isPod, joinMembers, listMembers } from "@swarmkit/spec/pods";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { readPlaceholderName, stackOf } from "@swarmkit/spec/stack";
 import { findGatewayNetwork, isIsolatedNetwork } from "../records/gateway.ts";
@@ -94,7 +96,9 @@ const privileges = fields<Privileges>({
 
 const container = fields<ContainerSpec, TaskPlace>({
   image: (image, place) =>
-    checkImageUse(image, place.stack, place).flatMap((why) => problem(place, why)),
+    image === "" && place.isStep
+      ? []
+      : checkImageUse(image, place.stack, place).flatMap((why) => problem(place, why)),
   labels: labels(containerLabelRules),
   mounts: each(checkMount),
   secrets: each(
@@ -151,7 +155,7 @@ const amounts = fields<Resources>({
   generic: adminOnly("a generic resource or device"),
 });
 
-const task = fields<TaskSpec, TaskPlace>({
+const member = fields<TaskSpec, TaskPlace>({
   container,
   attachment: adminOnly("a runtime other than containers"),
   generic: adminOnly("a runtime other than containers"),
@@ -172,6 +176,23 @@ const task = fields<TaskSpec, TaskPlace>({
   restart: allowed,
   forceUpdate: allowed,
 });
+
+const task: FieldRule<TaskSpec, TaskPlace> = (spec, place) => {
+  if (!isPod(spec)) return member(spec, place);
+  const members = listMembers(spec);
+  const fault = findPodProblem(spec);
+  if (fault !== undefined) return problem(place, fault);
+  const problems = members.flatMap(({ kind, name, parent, spec: own }) => {
+    const path = kind === "MAIN" ? place.path : `${name}: ${place.path}`;
+    return member(own, { ...place, path, isStep: parent !== "" });
+  });
+  if (problems.length > 0) return problems;
+  // Whatever `listMembers` has left out, in the label or beside it, is still unchecked.
+  const { pod } = serviceMarkers;
+  if (joinMembers(members).container?.labels[pod] === spec.container?.labels[pod])
+    return member(spec, place);
+  return needsAdmin(place, `a field of label ${pod} that this manager does not know`);
+};
 
 const service = fields<ServiceSpec, TaskPlace>({
   annotations: fields<Annotations>({

@@ -20,6 +20,8 @@ import type { Problems } from "./scope.ts";
 /** A field of a task's spec. */
 export interface TaskPlace extends Place {
   readonly serviceName: string;
+  /** A step of a pod may omit its image, to use that of its container. */
+  readonly isStep?: boolean;
 }
 
 /** A volume's name up to its first template, which stands for any ending. */

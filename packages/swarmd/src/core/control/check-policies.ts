@@ -1,5 +1,6 @@
 // Validates the policy labels of a request, including whether every manager would enforce them.
 import type { ClusterSpec, NodeSpec, ServiceSpec } from "@swarmkit/proto/types";
+import { findLeaderNeeds, type LeaderNeed } from "@swarmkit/spec/pods";
 import {
   checkClusterPolicies,
   checkManagersSupport,
@@ -8,8 +9,6 @@ import {
   clusterPolicies,
   findNewPolicies,
   nodePolicies,
-  type Policy,
-  servicePolicies,
 } from "@swarmkit/spec/policies";
 import type { Refusal } from "../lib/outcome.ts";
 import { findCluster } from "../store/find-cluster.ts";
@@ -21,10 +20,7 @@ export function checkServiceLabels(
   before: ServiceSpec | undefined,
   view: ReadView,
 ): Refusal | undefined {
-  return (
-    checkServicePolicies(spec, before) ??
-    checkManagers(findNewPolicies(servicePolicies, spec, before), view)
-  );
+  return checkServicePolicies(spec, before) ?? checkManagers(findLeaderNeeds(spec, before), view);
 }
 
 export function checkNodeLabels(
@@ -49,7 +45,7 @@ export function checkClusterLabels(
   );
 }
 
-function checkManagers(policies: readonly Policy[], view: ReadView): Refusal | undefined {
+function checkManagers(policies: readonly LeaderNeed[], view: ReadView): Refusal | undefined {
   if (policies.length === 0) return undefined;
   const managers = view.find("node", { by: "role", role: "MANAGER" });
   return checkManagersSupport(policies, managers, findCluster(view)?.spec);

@@ -1,8 +1,9 @@
 // Requires a signature for each image that a request gives to a service, and passes it on to the nodes in a label.
-import type { ServiceSpec } from "@swarmkit/proto/types";
+import type { ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { parseImageName } from "@swarmkit/spec";
 import { isPushedImage } from "@swarmkit/spec/images";
 import { otherMarkers, readLabel } from "@swarmkit/spec/labels";
+import { findCounterpart, listMembers, type Member, mapMembers } from "@swarmkit/spec/pods";
 import { readPolicy, signatureKeysPolicy, unsignedPushesPolicy } from "@swarmkit/spec/policies";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { findCluster } from "../store/find-cluster.ts";
@@ -12,24 +13,29 @@ import type { ReadView } from "../store/types.ts";
 export interface FoundSignatures {
   /** The keys that it accepted. */
   readonly keys: readonly string[];
-  readonly label: string;
+  /** The label's value, by image. */
+  readonly labels: ReadonlyMap<string, string>;
 }
 
-/** Returns the keys of which one must have signed the image. Empty if the request needs no check. */
-export function findRequiredKeys(
+/** Returns the members whose images the request must have checked, and the keys of which one must have signed each. */
+export function findRequiredChecks(
   view: ReadView,
   { task }: ServiceSpec,
   before: ServiceSpec | undefined,
-): readonly string[] {
+): { readonly keys: readonly string[]; readonly members: readonly Member[] } {
   const cluster = findCluster(view)?.spec;
-  const image = task.container?.image;
+  const keys = cluster === undefined ? [] : readPolicy(signatureKeysPolicy, cluster);
+  if (cluster === undefined || keys.length === 0) return { keys, members: [] };
   // Forcing an update is the way to check a service that is older than the policy.
-  const isSame =
-    image === before?.task.container?.image && task.forceUpdate === before?.task.forceUpdate;
-  if (cluster === undefined || image === undefined || isSame) return [];
-  return isPushedImage(image) && readPolicy(unsignedPushesPolicy, cluster)
-    ? []
-    : readPolicy(signatureKeysPolicy, cluster);
+  const checked = task.forceUpdate === before?.task.forceUpdate ? before.task : undefined;
+  const members = listMembers(task).filter((member) => {
+    const image = member.spec.container?.image;
+    // A step without an image has its container's image and signatures.
+    if (image === undefined || (image === "" && member.parent !== "")) return false;
+    if (isPushedImage(image) && readPolicy(unsignedPushesPolicy, cluster)) return false;
+    return image !== findCounterpart(member, checked)?.container?.image;
+  });
+  return { keys, members };
 }
 
 /** Returns why the image's signatures cannot even be looked up. */
@@ -57,29 +63,32 @@ export function withSignatures(
 ): Outcome<ServiceSpec> {
   const { container } = spec.task;
   if (container === undefined) return succeed(spec);
-  const keys = findRequiredKeys(view, spec, before);
-  if (keys.length === 0) {
-    const old = before?.task.container;
-    return succeed(
-      withLabel(
-        spec,
-        old?.image === container.image ? readLabel(old.labels, otherMarkers.signatures) : undefined,
-      ),
-    );
+  const { keys, members } = findRequiredChecks(view, spec, before);
+  if (members.length > 0 && found?.ok === false) return found;
+  const isCurrent = found?.ok && found.value.keys.join() === keys.join();
+  const verified = isCurrent ? found.value.labels : undefined;
+  if (!members.every((member) => verified?.has(member.spec.container?.image ?? ""))) {
+    const why = "the swarm's signature keys or the service changed during the request";
+    return refuse("aborted", `${why}; try again`);
   }
-  if (found?.ok === false) return found;
-  if (found?.value.keys.join() === keys.join()) return succeed(withLabel(spec, found.value.label));
-  return refuse(
-    "aborted",
-    "the swarm's signature keys or the service changed during the request; try again",
-  );
+  const signed = mapMembers(spec.task, (member) => {
+    const image = member.spec.container?.image ?? "";
+    if (members.some(({ name }) => name === member.name))
+      return withLabel(member.spec, verified?.get(image));
+    const old = findCounterpart(member, before?.task)?.container;
+    const kept = old?.image === image ? readLabel(old.labels, otherMarkers.signatures) : undefined;
+    return withLabel(member.spec, kept);
+  });
+  // Only the labels, because joining the members can reorder the lists that a client has sent.
+  const { labels } = signed.container ?? container;
+  return succeed({ ...spec, task: { ...spec.task, container: { ...container, labels } } });
 }
 
-function withLabel(spec: ServiceSpec, label: string | undefined): ServiceSpec {
-  const { container } = spec.task;
+function withLabel(spec: TaskSpec, label: string | undefined): TaskSpec {
+  const { container } = spec;
   if (container === undefined || readLabel(container.labels, otherMarkers.signatures) === label)
     return spec;
   const { [otherMarkers.signatures]: _, ...others } = container.labels;
   const labels = label === undefined ? others : { ...others, [otherMarkers.signatures]: label };
-  return { ...spec, task: { ...spec.task, container: { ...container, labels } } };
+  return { ...spec, container: { ...container, labels } };
 }

@@ -2,6 +2,7 @@ import type { EngineDescription, Task } from "@swarmkit/proto/types";
 import { overlayDriver } from "@swarmkit/spec";
 import { canEncrypt, isEncrypted, networkHindranceOf } from "@swarmkit/spec/overlay";
 import { diagnoses } from "@swarmkit/spec/placement";
+import { listMembers } from "@swarmkit/spec/pods";
 import { isPluginNamed } from "../model/plugin-name.ts";
 import type { Filter } from "./filter.ts";
 
@@ -62,8 +63,9 @@ function wantedPlugins(task: Task): readonly Plugin[] {
         isEncrypted: name === overlayDriver && isEncrypted(options),
       }),
     );
-  const log = task.spec.logDriver?.name ?? "";
-  const logs: readonly Plugin[] = log === "" || log === "none" ? [] : [{ type: "Log", name: log }];
+  const logs = listMembers(task.spec)
+    .map(({ spec }): Plugin => ({ type: "Log", name: spec.logDriver?.name ?? "" }))
+    .filter(({ name }) => name !== "" && name !== "none");
   return [...volumes, ...networks, ...logs];
 }
 

@@ -4,6 +4,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { enumNumber } from "@swarmkit/proto";
 import type { Driver, Task } from "@swarmkit/proto/types";
 import { secretBytesLimit, taskName } from "@swarmkit/spec";
+import { listMembers } from "@swarmkit/spec/pods";
 import type { DriverValue, SecretRequest } from "../../core/dispatcher/driver-secrets.ts";
 import type { Refusal } from "../../core/lib/outcome.ts";
 import type { Millis } from "../../core/lib/time.ts";
@@ -103,7 +104,11 @@ function parse(text: string): Readonly<Record<string, unknown>> {
 /** Uses the field names of the plugin protocol. Enums are sent as their protobuf numbers. */
 function toPluginRequest({ secret, task }: SecretRequest): unknown {
   const { name, labels } = secret.spec.annotations;
-  const { container } = task.spec;
+  // A task gets one value, so a pod is represented by the first of its containers that mounts the secret.
+  const containers = listMembers(task.spec).map(({ spec }) => spec.container);
+  const container =
+    containers.find((one) => one?.secrets.some(({ secretId }) => secretId === secret.id)) ??
+    containers[0];
   return {
     SecretName: name,
     SecretLabels: labels,

@@ -7,9 +7,11 @@ import type {
   ResolveImageRequest,
   Service,
   ServiceSpec,
+  TaskSpec,
 } from "@swarmkit/proto/types";
 import { parseImageName } from "@swarmkit/spec";
 import { isPushedImage } from "@swarmkit/spec/images";
+import { keepCredentials, listMembers } from "@swarmkit/spec/pods";
 import { stackOf } from "@swarmkit/spec/stack";
 import { messageOf } from "../../base/message-of.ts";
 import { ApiProblem } from "../http/api-problem.ts";
@@ -36,26 +38,31 @@ export async function completeService(
   if (task.container === undefined) {
     return { spec: { ...spec, task: { ...task, networks } }, warnings: [] };
   }
-  const registryAuth = chooseCredentials(facts);
+  const header = facts.call.request.headers["x-registry-auth"];
+  const given = typeof header === "string" ? header : "";
+  const source = findCredentialSource(facts, given);
+  const known = source && listMembers(source)[0].spec.container?.pullOptions?.registryAuth;
+  const registryAuth = given || (known ?? "");
   const { image, warnings } = await resolveImage(
     { image: task.container.image, registryAuth, stack: stackOf({ spec }) ?? "" },
     facts,
   );
   const pullOptions = registryAuth === "" ? undefined : { registryAuth };
   const container = { ...task.container, image, pullOptions };
-  return { spec: { ...spec, task: { ...task, container, networks } }, warnings };
+  // Docker's clients know only the main container, so the other members of a pod keep their credentials.
+  const whole = keepCredentials({ ...task, container, networks }, source, () => true);
+  return { spec: { ...spec, task: whole }, warnings };
 }
 
-/** Uses the request's credentials if it has any; otherwise those of the spec that `registryAuthFrom` names. */
-function chooseCredentials({ call, stored }: Facts): string {
-  const header = call.request.headers["x-registry-auth"];
-  if (typeof header === "string" && header !== "") return header;
+/** Returns the spec that `registryAuthFrom` names. As in Docker, the request's own credentials override that parameter. */
+function findCredentialSource({ call, stored }: Facts, given: string): TaskSpec | undefined {
+  if (given !== "") return stored?.spec.task;
   const from = call.query.get("registryAuthFrom") ?? "";
   if (!["", "spec", "previous-spec"].includes(from)) {
     throw new ApiProblem(400, `unsupported registryAuthFrom value: ${from}`);
   }
   const spec = from === "previous-spec" ? stored?.previousSpec : stored?.spec;
-  return spec?.task.container?.pullOptions?.registryAuth ?? "";
+  return spec?.task;
 }
 
 async function findNetworks(

@@ -2,10 +2,12 @@
 // a new one fails until someone has decided.
 import { enumNumbers, getCodec } from "@swarmkit/proto";
 import { otherMarkers, resourceKinds, serviceMarkers, taskMarkers } from "@swarmkit/spec/labels";
+import { joinMembers, mainRole } from "@swarmkit/spec/pods";
 import { servicePolicies } from "@swarmkit/spec/policies";
 import { describe, expect, test } from "vitest";
 import { getLayout } from "../../../../../proto/src/message-layout.ts";
 import { decide } from "../../../core/access/decide.ts";
+import { checkServiceAccess } from "../../../core/access/service-rules.ts";
 import { AccessWorld, aStackService, aUser, inStack } from "../../../testing/access-world.ts";
 import { aService } from "../../../testing/builders.ts";
 import { toAction } from "./rpc.ts";
@@ -223,14 +225,80 @@ describe("labels", () => {
     }
   });
 
-  test("the swarm's own markers are refused, apart from two", () => {
+  test("the swarm's own markers are refused, apart from those that clients send", () => {
     const markers = [serviceMarkers, taskMarkers, otherMarkers].flatMap(Object.values);
     expect(markers.filter((label) => !onService({ [label]: "1" }))).toEqual([
       serviceMarkers.restartDependents,
+      serviceMarkers.pod,
     ]);
     expect(markers.filter((label) => !onContainer({ [label]: "1" }))).toEqual([
       otherMarkers.signatures,
     ]);
+  });
+});
+
+describe.each(["MAIN", "SIDECAR", "PRE_START", "POST_START", "PRE_STOP"])("a %s member", (kind) => {
+  const base = merge(specs.Service.base, { task: { container: { args: ["true"] } } });
+  const { create } = getCodec("TaskSpec");
+  const parent = kind.includes("_") ? "web" : "";
+  const other = { ...mainRole, name: "other", kind: kind === "MAIN" ? "SIDECAR" : kind, parent };
+  const toPod = (task, role = {}) =>
+    joinMembers([
+      { ...mainRole, name: "web", spec: kind === "MAIN" ? task : base.task },
+      { ...other, ...role, spec: kind === "MAIN" ? base.task : task },
+    ]);
+  const refuse = (task) =>
+    checkServiceAccess({ ...base, task }, { user: deployer, view: world.store.view() });
+  const $unknown = [Uint8Array.of(0xf8, 0x06, 0x01)];
+
+  test("gets the refusals of a single container, with its name", () => {
+    const labels = servicePolicies.flatMap(({ label }) =>
+      ["true", "host", "/dev/sda"].map((text) => ({ container: { labels: { [label]: text } } })),
+    );
+    const file = { name: "file" };
+    const patches = [
+      ...[...listLeaves("TaskSpec")]
+        .filter(([path]) => /^(resources|logDriver|container(?!.secrets|.configs))\./.test(path))
+        .map(([, patch]) => patch),
+      ...labels,
+      {
+        container: {
+          secrets: [{ secretId: foreign, file }],
+          configs: [{ configId: foreign, file }],
+        },
+      },
+      { container: { image: `swarm.localhost/blog@sha256:${"1".repeat(64)}` } },
+    ];
+    const tasks = patches.map((patch) => create(merge(base.task, patch)));
+    for (const task of [...tasks, merge(base.task, { container: { $unknown } })]) {
+      const named = (text) => (kind === "MAIN" ? text : text.replace(": ", ": other: "));
+      expect(refuse(toPod(task))).toEqual(refuse(task).map(named));
+    }
+  });
+
+  test("may omit its image only if it is a step", () => {
+    const pod = toPod(merge(base.task, { container: { image: "" } }));
+    expect(refuse(pod).length === 0).toBe(parent !== "");
+  });
+
+  test("cannot use the volumes of a container outside the pod", () => {
+    expect(refuse(toPod(base.task, { volumesFrom: ["blog_db.1"] }))).not.toEqual([]);
+  });
+
+  test.each([
+    {},
+    { $unknown },
+    { members: [{ spec: base.task }, {}] },
+    { members: [{}, { $unknown }] },
+    { members: [{}, { spec: { forceUpdate: 1 } }] },
+    { members: [{}, { spec: { container: { mounts: base.task.container.mounts } } }] },
+  ])("is refused if the label has anything else (%#)", (patch) => {
+    const [pod, codec] = [toPod(base.task), getCodec("Pod")];
+    const stored = codec.decode(Buffer.from(pod.container.labels[serviceMarkers.pod], "base64"));
+    const members = stored.members.map((one, at) => merge(one, patch.members?.[at] ?? {}));
+    const label = Buffer.from(codec.encode({ ...patch, members })).toString("base64");
+    const refusals = refuse(merge(pod, { container: { labels: { [serviceMarkers.pod]: label } } }));
+    expect(refusals).toHaveLength(Object.keys(patch).length);
   });
 });
 

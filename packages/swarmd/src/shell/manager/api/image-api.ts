@@ -8,9 +8,10 @@ import {
   toPlacementPlatform,
   toPushedReference,
 } from "@swarmkit/spec/images";
+import { findPodProblem, type Member } from "@swarmkit/spec/pods";
 import {
   type FoundSignatures,
-  findRequiredKeys,
+  findRequiredChecks,
   findUnverifiable,
   refuseImage,
 } from "../../../core/control/image-signatures.ts";
@@ -92,9 +93,22 @@ export class ImageApi {
     serviceId: string,
   ): Promise<Outcome<FoundSignatures> | undefined> {
     const view = this.#view();
-    const keys = findRequiredKeys(view, spec, view.get("service", serviceId)?.spec);
-    if (keys.length === 0) return undefined;
-    const { image = "", pullOptions } = spec.task.container ?? {};
+    const { keys, members } = findRequiredChecks(view, spec, view.get("service", serviceId)?.spec);
+    // The handler rejects an invalid pod, which could have any number of images.
+    if (members.length === 0 || findPodProblem(spec.task) !== undefined) return undefined;
+    const labels = new Map<string, string>();
+    for (const found of await Promise.all(members.map((member) => this.#verify(member, keys)))) {
+      if (!found.ok) return found;
+      labels.set(...found.value);
+    }
+    return succeed({ keys, labels });
+  }
+
+  async #verify(
+    { spec }: Member,
+    keys: readonly string[],
+  ): Promise<Outcome<[image: string, label: string]>> {
+    const { image = "", pullOptions } = spec.container ?? {};
     const obstacle = findUnverifiable(image);
     if (obstacle !== undefined) return refuseImage(image, obstacle);
     try {
@@ -103,7 +117,7 @@ export class ImageApi {
       const { valid, hasAny } = await this.#ask(request, (name, credentials) =>
         this.#registries.findSignatures(name, keys, { credentials, signal }),
       );
-      if (valid.length > 0) return succeed({ keys, label: JSON.stringify(valid) });
+      if (valid.length > 0) return succeed([image, JSON.stringify(valid)]);
       const why = hasAny
         ? "it has only attestations, or signatures by other keys or of another image"
         : "it is not signed";

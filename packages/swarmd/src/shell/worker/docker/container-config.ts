@@ -3,6 +3,7 @@
 import type { HealthConfig, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import { toEngineImage } from "@swarmkit/spec/images";
+import { otherMarkers } from "@swarmkit/spec/labels";
 import { isOneOff } from "@swarmkit/spec/records";
 import type { ContainerCreateOptions } from "dockerode";
 import { runNameOf } from "../../../core/model/run-labels.ts";
@@ -61,8 +62,10 @@ export function toContainerConfig(
 
 /** Merges the container spec's labels, the task's labels and the system labels. Later ones take precedence. */
 function toLabels(task: Task): Record<string, string> {
+  // A Docker leader accepts any label, and this one would disguise the main container as a sidecar.
+  const { [otherMarkers.member]: _, ...labels } = task.spec.container?.labels ?? {};
   return {
-    ...task.spec.container?.labels,
+    ...labels,
     ...task.annotations.labels,
     [taskLabels.mark]: "",
     [taskLabels.taskId]: task.id,

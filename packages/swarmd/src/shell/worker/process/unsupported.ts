@@ -8,6 +8,7 @@ import type {
   Task,
 } from "@swarmkit/proto/types";
 import { fromDuration, lacksCommand } from "@swarmkit/spec";
+import { isPod } from "@swarmkit/spec/pods";
 import { findRequiredFeatures } from "@swarmkit/spec/policies";
 import { isFileName } from "../../base/file-name.ts";
 import { hostPorts, lacksRoutingMesh } from "../executor/host-ports.ts";
@@ -17,6 +18,7 @@ import { parseSignal } from "./stop-signal.ts";
 type Check = readonly [string, (container: ContainerSpec) => boolean];
 
 const containerOnly: readonly Check[] = [
+  ["a sidecar or lifecycle hook", (container) => isPod({ container })],
   ["a container policy", (container) => findRequiredFeatures(container).length > 0],
   ["a mount", ({ mounts }) => mounts.length > 0],
   ["a hostname", ({ hostname }) => hostname !== ""],
