@@ -82,7 +82,13 @@ const policies: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 };
 
 /** The services whose tasks turn unhealthy instead of exiting. */
-const unroutedNames: readonly string[] = ["service-2", "start-first"];
+const unroutedNames: readonly string[] = [
+  "service-2",
+  "start-first",
+  "hungry",
+  "pinned",
+  "everywhere",
+];
 const readiness = {
   "swarmkit.ts.health-action": "unroute",
   "swarmkit.ts.health-restart-after": "3s",

@@ -9,6 +9,8 @@ import type { SimExecutor } from "./executor.ts";
 
 /** The mean run time of a job task. */
 const workMs = 300;
+/** The mean time for which a task with the health action unroute stays healthy on a faulty machine. */
+const healthyMs = 1000;
 
 export interface RunningCall {
   readonly taskId: string;
@@ -45,6 +47,8 @@ export class TaskCalls {
     // A job task runs to completion, even if its agent restarts in the meantime.
     else if (this.#isJob(taskId))
       world.post(random.exponential(workMs), agent, "task-ends", taskId);
+    else if (this.#mayUnroute(taskId) && executor.conduct.lifetimeMs !== Infinity)
+      world.post(random.exponential(healthyMs), agent, "task-ends", taskId);
   }
 
   cancel(taskId: string): void {
@@ -71,8 +75,7 @@ export class TaskCalls {
     // Ignore an exit that was scheduled during the faults if they have since ended, so that the swarm can converge.
     if (executor.conduct.lifetimeMs === Infinity && !this.#isJob(taskId)) return false;
     const running = this.#running.get(taskId);
-    const task = this.#options.findTask(taskId);
-    if (running?.call === "wait" && !running.isOver && task && unhealthyMsMax(task) > 0) {
+    if (running?.call === "wait" && !running.isOver && this.#mayUnroute(taskId)) {
       this.#finish(running, {
         type: "failed",
         message: "unhealthy container",
@@ -101,6 +104,11 @@ export class TaskCalls {
     }
     this.#finish(running, outcome);
     return true;
+  }
+
+  #mayUnroute(taskId: string): boolean {
+    const task = this.#options.findTask(taskId);
+    return task !== undefined && unhealthyMsMax(task) > 0;
   }
 
   #isJob(taskId: string): boolean {
