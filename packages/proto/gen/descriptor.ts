@@ -629,6 +629,10 @@ export const messages: Readonly<Record<string, string>> = {
 1 container_id string
 2 pid int32
 3 exit_code int32`,
+  ContainerUsage: `swarmkit.extension.v1.ContainerUsage
+1 name string
+2 latest UsageSample non-nullable
+3 recent_cpu_cores double`,
   CopyMarker: `swarmkit.extension.v1.CopyMarker
 1 data_id string
 2 generation uint32
@@ -793,7 +797,8 @@ export const messages: Readonly<Record<string, string>> = {
 1 task_id string
 2 process OneOffProcess
 3 image string
-4 registry_auth string`,
+4 registry_auth string
+5 container string`,
   DetachNetworkRequest: `docker.swarmkit.v1.DetachNetworkRequest
 1 attachment_id string`,
   DetachNetworkResponse: `docker.swarmkit.v1.DetachNetworkResponse`,
@@ -1347,7 +1352,8 @@ export const messages: Readonly<Record<string, string>> = {
 5 slot uint64
 6 owner_id string
 7 stack string
-8 created_at_ms int64`,
+8 created_at_ms int64
+9 container string`,
   LogSubscriptionOptions: `docker.swarmkit.v1.LogSubscriptionOptions
 1 streams LogStream unpacked
 2 follow bool
@@ -2171,7 +2177,8 @@ export const messages: Readonly<Record<string, string>> = {
 5 node_id string
 6 recent_cpu_cores double
 7 has_network bool
-8 has_disk bool`,
+8 has_disk bool
+9 containers ContainerUsage repeated`,
   TasksMessage: `docker.swarmkit.v1.TasksMessage
 1 tasks Task repeated`,
   TasksRequest: `docker.swarmkit.v1.TasksRequest

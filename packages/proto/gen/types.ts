@@ -1036,6 +1036,14 @@ export interface ContainerStatus extends Message {
   readonly exitCode: number;
 }
 
+/** The usage of one running container of a task. All network traffic counts for the main container. */
+export interface ContainerUsage extends Message {
+  readonly name: string;
+  readonly latest: UsageSample;
+  /** The average over the last 30 s. */
+  readonly recentCpuCores: number;
+}
+
 /** The identity of a copy. The type of the same name in the spec package describes the fields. */
 export interface CopyMarker extends Message {
   readonly dataId: string;
@@ -1385,6 +1393,8 @@ export interface DebugTaskRequest extends Message {
   readonly image: string;
   /** As in a service's pull options. */
   readonly registryAuth: string;
+  /** The sidecar to debug. Empty for the main container. */
+  readonly container: string;
 }
 
 /** Identifies the attachment to remove. */
@@ -2602,6 +2612,8 @@ export interface LogSource extends Message {
   readonly stack: string;
   /** Milliseconds since the Unix epoch. */
   readonly createdAtMs: number;
+  /** The name of the container, if the task has sidecars or lifecycle hooks. Each container has its own log. */
+  readonly container: string;
 }
 
 /** Selects which log messages to return. */
@@ -4390,6 +4402,8 @@ export interface TaskUsage extends Message {
   readonly hasNetwork: boolean;
   /** False if the kernel does not account for the task's disk I/O. The disk rates are then 0. */
   readonly hasDisk: boolean;
+  /** The parts of `latest`, if the task has sidecars or lifecycle hooks. */
+  readonly containers: readonly ContainerUsage[];
 }
 
 /** The full list of the node's tasks. */
@@ -4903,6 +4917,7 @@ export interface MessageTypes {
   readonly ContainerSpecPullOptions: ContainerSpecPullOptions;
   readonly ContainerSpecUlimit: ContainerSpecUlimit;
   readonly ContainerStatus: ContainerStatus;
+  readonly ContainerUsage: ContainerUsage;
   readonly CopyMarker: CopyMarker;
   readonly CountTasksRequest: CountTasksRequest;
   readonly CountTasksResponse: CountTasksResponse;

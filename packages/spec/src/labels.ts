@@ -51,7 +51,7 @@ export const serviceMarkers = {
   runOf: "swarmkit.ts.run-of",
   /** On the job of `service run` or `task debug`, which also has `runOf`. */
   oneOff: "swarmkit.ts.one-off",
-  /** The ID of the task whose namespaces the job of `task debug` joins. */
+  /** The ID of the task whose namespaces the job of `task debug` joins, followed by `/NAME` for a sidecar. */
   debugs: "swarmkit.ts.debugs",
   /** Makes the managers of earlier releases reject a pod. The container label of this name describes its members. */
   pod: "swarmkit.ts.pod",
@@ -79,6 +79,8 @@ export const otherMarkers = {
   clientConnections: "swarmkit.ts.client-connections",
   /** On the container of a sidecar or an init step: its name. The main container lacks it. */
   member: "swarmkit.ts.member",
+  /** On the main container of a pod: its name, under which its log is archived even if the task is gone. */
+  mainMember: "swarmkit.ts.main-member",
   missingOutput: "swarmkit.ts.missing-output",
   networkId: "swarmkit.ts.network-id",
   series: "swarmkit.ts.series",

@@ -1,7 +1,14 @@
 // Tasks with sidecars, init containers or lifecycle hooks.
 
 export type { LeaderNeed } from "../policies/mixed-managers.ts";
-export { findPodProblem } from "./check-pod.ts";
+export { findPodProblem, membersMax } from "./check-pod.ts";
+export {
+  containerOfLine,
+  listLongRunning,
+  listPodContainers,
+  markLine,
+  withContainer,
+} from "./container-names.ts";
 export { findLeaderNeeds, podsNeed } from "./leader-support.ts";
 export { listMounts } from "./member-mounts.ts";
 export {

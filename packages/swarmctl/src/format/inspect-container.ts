@@ -5,8 +5,25 @@ import type {
   Mount,
   SecretReference,
 } from "@swarmkit/proto/types";
+import type { MemberRole } from "@swarmkit/spec/pods";
 import { type Detail, detail, heading, under } from "./details.ts";
 import { sortedEntries } from "./key-values.ts";
+
+export function describeRole({ kind }: MemberRole): string {
+  if (kind === "MAIN") return "Main container";
+  if (kind === "SIDECAR") return "Sidecar";
+  return kind === "PRE_START" ? "Init container" : "Hook";
+}
+
+/** The heading of a sidecar or step, and its place in the pod. */
+export function roleDetails(role: MemberRole, depth: number): readonly Detail[] {
+  return [
+    ...detail(depth, describeRole(role), role.name),
+    ...detail(depth + 1, "Runs", role.runsOnce ? "once for each version" : ""),
+    ...detail(depth + 1, "After Healthy", formatList(role.afterHealthy)),
+    ...detail(depth + 1, "Volumes From", formatList(role.volumesFrom)),
+  ];
+}
 
 /** Lists a container's image, command and environment. */
 export function commandDetails(container: ContainerSpec, depth: number): readonly Detail[] {

@@ -1,7 +1,8 @@
 import type { PortConfig, Task, TaskStatus } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
+import { listMembers } from "@swarmkit/spec/pods";
 import { type Detail, detail, formatDetails, heading } from "./details.ts";
-import { commandDetails, fileDetails } from "./inspect-container.ts";
+import { commandDetails, fileDetails, roleDetails } from "./inspect-container.ts";
 import type { NamesById } from "./names.ts";
 import { formatTimestamp } from "./time.ts";
 
@@ -10,7 +11,7 @@ export function formatTask(
   task: Task,
   names: { readonly serviceNames: NamesById; readonly nodeNames: NamesById },
 ): string {
-  const { container } = task.spec;
+  const [main, ...others] = listMembers(task.spec);
   return formatDetails([
     ...detail(0, "ID", task.id),
     ...detail(0, "Slot", String(task.slot)),
@@ -20,10 +21,15 @@ export function formatTask(
     ...statusDetails(task.status),
     ...detail(0, "Node", names.nodeNames.get(task.nodeId) ?? task.nodeId),
     heading(0, "Spec"),
-    ...(container === undefined
-      ? detail(1, "Generic", task.spec.generic?.kind ?? "")
-      : [...commandDetails(container, 1), ...fileDetails(container, 1)]),
+    ...roleDetails(main, 1),
+    ...specDetails(main.spec, 1),
+    ...others.flatMap((member) => [...roleDetails(member, 1), ...specDetails(member.spec, 2)]),
   ]);
+}
+
+function specDetails({ container, generic }: Task["spec"], depth: number): readonly Detail[] {
+  if (container === undefined) return detail(depth, "Generic", generic?.kind ?? "");
+  return [...commandDetails(container, depth), ...fileDetails(container, depth)];
 }
 
 function statusDetails(status: TaskStatus): readonly Detail[] {

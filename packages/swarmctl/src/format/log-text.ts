@@ -1,5 +1,6 @@
 // Formats task logs: `web.1.tmkz8f6v7vqn@worker-1 | text`.
 import type { LogMessage } from "@swarmkit/proto/types";
+import { containerOfLine, withContainer } from "@swarmkit/spec/pods";
 import { toPrintable } from "./printable.ts";
 
 export interface LogFormat {
@@ -26,10 +27,11 @@ export class LogFormatter {
   toBytes(message: LogMessage, label: string): Uint8Array {
     const { raw, isTerminal } = this.#format;
     const { context, data } = message;
-    const isContinued = this.#unended === context.taskId;
+    const logId = withContainer(context.taskId, containerOfLine(message));
+    const isContinued = this.#unended === logId;
     // Long lines arrive in parts, possibly interleaved with the lines of other tasks.
     const gap = this.#unended === undefined || isContinued || raw ? "" : "\n";
-    this.#unended = data.at(-1) === newline ? undefined : context.taskId;
+    this.#unended = data.at(-1) === newline ? undefined : logId;
     const head = isContinued ? "" : toPrintable(this.#head(message, label));
     // With --raw, control characters reach the terminal unchanged.
     if (isTerminal && !raw) return new TextEncoder().encode(`${gap}${head}${toHarmless(data)}`);

@@ -11,7 +11,9 @@ import type {
   Volume,
 } from "@swarmkit/proto/types";
 import { suggest } from "@swarmkit/spec/parse";
+import { listPodContainers } from "@swarmkit/spec/pods";
 import { servingTask } from "@swarmkit/spec/problems";
+import { stackLabel } from "@swarmkit/spec/stack";
 import { CliError } from "../base/errors.ts";
 import type { CommandContext } from "../cli/command/context.ts";
 import type { ObjectKind } from "../cli/command/define-command.ts";
@@ -28,6 +30,8 @@ interface Source<T> {
   readonly nameOf: (object: T) => string;
   /** Resolves a keyword such as `self`. An object with that name takes precedence. */
   readonly mean?: (word: string) => Promise<T | undefined>;
+  /** Returns a more specific error than "not found", given all objects. */
+  readonly explain?: (all: readonly T[]) => CliError | undefined;
 }
 
 export function findNode({ client }: CommandContext, wanted: string): Promise<Node> {
@@ -64,7 +68,23 @@ export function findService({ client }: CommandContext, wanted: string): Promise
     get: async (serviceId) => (await client.call("GetService", { serviceId })).service,
     list: async (filters) => (await client.call("ListServices", { filters })).services,
     nameOf: ({ spec }) => spec.annotations.name,
+    explain: (all) => explainSidecar(wanted, all),
   });
+}
+
+/** A sidecar is a service in its Compose file, but not in the swarm. */
+function explainSidecar(wanted: string, services: readonly Service[]): CliError | undefined {
+  for (const { annotations, task } of services.map(({ spec }) => spec)) {
+    const stack = annotations.labels[stackLabel];
+    const sidecar = listPodContainers(task).find(({ name }) => `${stack}_${name}` === wanted);
+    if (sidecar?.kind !== "SIDECAR") continue;
+    return new CliError("not-found", {
+      what: `service ${wanted} not found`,
+      why: `${sidecar.name} is a sidecar of ${annotations.name}`,
+      remedy: `name that service, as in 'swarmctl service logs --container ${sidecar.name} ${annotations.name}'`,
+    });
+  }
+  return undefined;
 }
 
 /** `choose` selects the task that a slot name such as `web.2` refers to. */
@@ -181,7 +201,7 @@ export function notFound(kind: ObjectKind, wanted: string, names: readonly strin
 /** Tasks get no suggestion, because listing all of them could be expensive. */
 async function notFoundError<T>(wanted: string, source: Source<T>): Promise<CliError> {
   const all = source.kind === "task" ? [] : await source.list({});
-  return notFound(source.kind, wanted, all.map(source.nameOf));
+  return source.explain?.(all) ?? notFound(source.kind, wanted, all.map(source.nameOf));
 }
 
 function ambiguousError(wanted: string, kind: ObjectKind, count: number): CliError {

@@ -1,4 +1,5 @@
 import type { LogMessage, SubscribeLogsRequest, Timestamp } from "@swarmkit/proto/types";
+import { containerOfLine, withContainer } from "@swarmkit/spec/pods";
 import type { CommandContext } from "../cli/command/context.ts";
 import { RetryBudget } from "./retry-budget.ts";
 
@@ -31,7 +32,7 @@ export async function* followLogs(
 
 /** Tracks the position in each task's log. */
 class LogProgress {
-  /** Timestamp of the latest message, by task ID. */
+  /** Timestamp of the latest message, by task ID and container. */
   readonly #newest = new Map<string, Timestamp>();
   /** A copy of `#newest` from the last interruption. */
   #known: ReadonlyMap<string, Timestamp> = new Map();
@@ -44,13 +45,14 @@ class LogProgress {
     return { ...request, options: { ...request.options, tail: 0, since } };
   }
 
-  isNew({ context: { taskId }, timestamp }: LogMessage): boolean {
+  isNew({ attrs, context, timestamp }: LogMessage): boolean {
+    const logId = withContainer(context.taskId, containerOfLine({ attrs }));
     if (timestamp === undefined) return true;
-    const known = this.#known.get(taskId);
+    const known = this.#known.get(logId);
     if (known !== undefined && compareTimes(timestamp, known) <= 0) return false;
     const [oldest] = this.#newest.keys();
     if (this.#newest.size >= tasksMax && oldest !== undefined) this.#newest.delete(oldest);
-    this.#newest.set(taskId, timestamp);
+    this.#newest.set(logId, timestamp);
     return true;
   }
 }

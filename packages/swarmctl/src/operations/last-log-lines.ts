@@ -2,6 +2,12 @@
 
 import { listRecordsOf } from "@swarmkit/proto/records";
 import type { Task } from "@swarmkit/proto/types";
+import {
+  containerOfLine,
+  listMembers,
+  listPodContainers,
+  withContainer,
+} from "@swarmkit/spec/pods";
 import { runRecords } from "@swarmkit/spec/releases";
 import { CliError } from "../base/errors.ts";
 import { TimedIterator } from "../base/timed-iterator.ts";
@@ -44,8 +50,18 @@ export async function loadLastLines(
 export async function showLastLines(context: CommandContext, task: Task): Promise<void> {
   const shown = (await loadLastLines(context, task)).map((line) => `  ${line}`);
   if (shown.length === 0) return;
-  const heading = `Last log lines of ${task.serviceAnnotations.name} (task ${task.id}):`;
+  const name = withContainer(task.serviceAnnotations.name, findFailedContainer(task));
+  const heading = `Last log lines of ${name} (task ${task.id}):`;
   context.tell([heading, ...shown].map((line) => `${toPrintable(line)}\n`).join(""));
+}
+
+/** A pod's error names the sidecar or step that failed. A hook has no log, but its container has. */
+function findFailedContainer({ spec, status: { err } }: Task): string {
+  const [, name] = /\b(?:sidecar|step) ([\w.-]+): /.exec(err) ?? [];
+  const members = listMembers(spec);
+  const fallback = members[0].isSkipped ? listPodContainers(spec).at(-1) : undefined;
+  const failed = members.find((one) => one.name === name) ?? fallback ?? members[0];
+  return failed.kind === "POST_START" || failed.kind === "PRE_STOP" ? failed.parent : failed.name;
 }
 
 /** The ellipsis lets the manager recognize a value that is cut off. */
@@ -66,11 +82,9 @@ async function mask({ client }: CommandContext, { id }: Task, text: string): Pro
 }
 
 /** Returns the logs that arrive before the timeout. A rejected task has none, and some log drivers cannot be read. */
-async function readLastOutput(
-  { client, now, pause }: CommandContext,
-  { id }: Task,
-): Promise<string> {
-  const request = { selector: { taskIds: [id] }, options: { tail: -1 - logLinesMax } };
+async function readLastOutput({ client, now, pause }: CommandContext, task: Task): Promise<string> {
+  const container = findFailedContainer(task);
+  const request = { selector: { taskIds: [task.id] }, options: { tail: -1 - logLinesMax } };
   const stream = new TimedIterator(client.subscribeLogs(request), pause);
   const deadlineMs = now() + logTimeoutMs;
   const pieces: Uint8Array[] = [];
@@ -78,7 +92,8 @@ async function readLastOutput(
     while (now() < deadlineMs) {
       const next = await stream.next(deadlineMs - now());
       if (next === undefined || next.done === true) break;
-      pieces.push(...next.value.messages.map(({ data }) => data));
+      for (const line of next.value.messages)
+        if (containerOfLine(line) === container) pieces.push(line.data);
     }
   } catch (error) {
     if (!(error instanceof RpcError || error instanceof CliError)) throw error;

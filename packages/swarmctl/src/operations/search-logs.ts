@@ -5,6 +5,7 @@ import type {
   LogSource,
   SearchLogsRequest,
 } from "@swarmkit/proto/types";
+import { markLine } from "@swarmkit/spec/pods";
 import { CliError } from "../base/errors.ts";
 import type { CommandContext } from "../cli/command/context.ts";
 import { isUnknownCall } from "../client/rpc-error.ts";
@@ -38,7 +39,8 @@ export async function* searchLogs(
       if (gap !== undefined) yield { gap };
       if (source === undefined) continue;
       const context = { nodeId: source.nodeId, serviceId: source.serviceId, taskId: source.taskId };
-      yield { source, messages: messages.map((message) => ({ ...message, context })) };
+      const marked = messages.map((line) => markLine({ ...line, context }, source.container));
+      yield { source, messages: marked };
     }
   } catch (error) {
     throw isUnknownCall(error) ? new SearchUnsupportedError(error) : error;

@@ -4,10 +4,11 @@ import type { CommandContext } from "../command/context.ts";
 import type { FlagRecords, FlagValues } from "../command/define-command.ts";
 import { parseSince, type Since, toTimestamp } from "../parse/since.ts";
 import { parseTail } from "../parse/tail.ts";
-import { value } from "./flag-records.ts";
+import { textFlag, value } from "./flag-records.ts";
 
 /** Flags of the `logs` commands. */
 export interface LogFlags {
+  readonly container: string;
   readonly details: boolean;
   readonly follow: boolean;
   readonly grep: string;
@@ -22,6 +23,7 @@ export interface LogFlags {
 }
 
 export const logFlags: FlagRecords<LogFlags> = {
+  container: textFlag("name", "show only this container of tasks that have several"),
   details: { kind: "switch", summary: "show extra details from the log driver, such as labels" },
   follow: { kind: "switch", short: "f", summary: "follow log output" },
   grep: value(

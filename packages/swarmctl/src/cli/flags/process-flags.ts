@@ -5,6 +5,15 @@ import type { OneOffOptions } from "../../operations/task/one-off.ts";
 import type { FlagRecords } from "../command/define-command.ts";
 import { noComma } from "../parse/commas.ts";
 import { parseFillableVariables } from "../parse/environment.ts";
+import { textFlag } from "./flag-records.ts";
+
+export interface ContainerFlags {
+  readonly container: string;
+}
+
+export const containerFlags: FlagRecords<ContainerFlags> = {
+  container: textFlag("name", "container of a task that has several (default: the main one)"),
+};
 
 export const processFlags: FlagRecords<ProcessOptions> = {
   interactive: { kind: "switch", short: "i", summary: "attach standard input" },

@@ -1,4 +1,5 @@
 import type { LogContext, LogSource, Task } from "@swarmkit/proto/types";
+import { listPodContainers, withContainer } from "@swarmkit/spec/pods";
 import { ignoring } from "../../client/rpc-error.ts";
 import type { NamesById } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
@@ -11,7 +12,7 @@ import type { LogFlags } from "../flags/log-flags.ts";
 /** Maximum number of cached labels. A followed service can replace its tasks indefinitely. */
 const labelsMax = 10_000;
 
-/** Builds the prefix of each log line, such as `web.1.tmkz8f6v7vqn@worker-1`, padded to a common width. */
+/** Builds the prefix of each log line, such as `web.1.tmkz8f6v7vqn@worker-1`, with `/CONTAINER` in a pod, padded to a common width. */
 export class LogLabels {
   readonly #context: CommandContext;
   readonly #flags: FlagValues<LogFlags>;
@@ -30,11 +31,15 @@ export class LogLabels {
   /** Preloads the labels of known tasks, so that all lines are padded to the same width. */
   async load(tasks: readonly Task[]): Promise<void> {
     await this.#loadNames();
-    for (const task of tasks) if (task.nodeId !== "") this.#add(task);
+    for (const task of tasks.filter(({ nodeId }) => nodeId !== "")) {
+      this.#add(task);
+      if (!this.#flags.container)
+        for (const { name } of listPodContainers(task.spec)) this.#pad(task.id, name);
+    }
   }
 
   /** Returns the label of the task that wrote a message. */
-  async find({ taskId, nodeId, serviceId }: LogContext): Promise<string> {
+  async find({ taskId, nodeId, serviceId }: LogContext, container: string): Promise<string> {
     if (!this.#labels.has(taskId)) {
       // The task started after the preload, possibly on a new node or in a new run of a cron job.
       const { nodes, services } = this.#names;
@@ -47,7 +52,7 @@ export class LogLabels {
       if (this.#labels.size >= labelsMax) this.#labels.clear();
       this.#add({ id: taskId, nodeId, serviceId, slot });
     }
-    return (this.#labels.get(taskId) ?? taskId).padEnd(this.#width);
+    return this.#pad(taskId, container);
   }
 
   /** Adds the label of a task that may have been removed, along with its service. */
@@ -67,6 +72,12 @@ export class LogLabels {
       filters: { idPrefixes: [nodeId] },
     });
     return nodes.length > 0;
+  }
+
+  #pad(taskId: string, container: string): string {
+    const label = withContainer(this.#labels.get(taskId) ?? taskId, container);
+    this.#width = Math.max(this.#width, label.length);
+    return label.padEnd(this.#width);
   }
 
   async #loadNames(): Promise<void> {

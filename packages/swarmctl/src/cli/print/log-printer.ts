@@ -1,4 +1,5 @@
 import type { LogMessage } from "@swarmkit/proto/types";
+import { containerOfLine } from "@swarmkit/spec/pods";
 import type { ByteOutput } from "../../base/byte-output.ts";
 import { CliError } from "../../base/errors.ts";
 import { LogFormatter } from "../../format/log-text.ts";
@@ -17,7 +18,9 @@ export function createLogPrinter(
   const stderr = new Printer(outputs.stderr, flags);
   return async (messages) => {
     for (const message of messages) {
-      const label = flags.raw === true ? "" : await labels.find(message.context);
+      const container = containerOfLine(message);
+      if (flags.container && container !== flags.container) continue;
+      const label = flags.raw === true ? "" : await labels.find(message.context, container);
       const isOutput = message.stream === "LOG_STREAM_STDOUT";
       // Flush the other stream first, to preserve the order on a shared terminal.
       await (isOutput ? stderr : stdout).flush();

@@ -4,6 +4,7 @@ import { CliError, usageError } from "../../base/errors.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { findService } from "../../operations/find-object.ts";
 import { SearchUnsupportedError, searchLogs } from "../../operations/search-logs.ts";
+import { unknownContainer } from "../../operations/task/unknown-container.ts";
 import type { CommandContext } from "../command/context.ts";
 import type { FlagValues } from "../command/define-command.ts";
 import type { LogFlags } from "../flags/log-flags.ts";
@@ -92,7 +93,7 @@ function checkFlags(flags: FlagValues<LogFlags>): void {
 /** Stops at the first name that has neither an object nor a log. */
 async function printMatches(
   context: CommandContext,
-  { flags, select, skippedName }: LogSearch,
+  { flags, select, skippedName, what }: LogSearch,
 ): Promise<{ readonly gaps: readonly LogGap[]; readonly notFound?: CliError }> {
   const { grep: text = "", ignoreCase = false, tail = 0 } = flags;
   const [since, until] = [flags.since, flags.until].map(
@@ -103,10 +104,12 @@ async function printMatches(
   if (flags.raw !== true) await labels.load([]);
   const print = createLogPrinter(context, flags, labels);
   const gaps: LogGap[] = [];
+  const containers = new Set<string>();
   for (const { notFound, selector } of await select()) {
     let hasLogs = false;
     for await (const result of searchLogs(context, { ...selector, ...filter })) {
       hasLogs ||= "source" in result;
+      if ("source" in result) containers.add(result.source.container);
       if ("gap" in result) gaps.push(result.gap);
       else if (result.messages.length > 0 && result.source.serviceName !== skippedName) {
         labels.addSource(result.source);
@@ -115,6 +118,8 @@ async function printMatches(
     }
     if (!hasLogs && notFound !== undefined) return { gaps, notFound };
   }
+  if (flags.container && containers.size > 0 && !containers.has(flags.container))
+    return { gaps, notFound: unknownContainer(flags.container, what, containers) };
   return { gaps };
 }
 

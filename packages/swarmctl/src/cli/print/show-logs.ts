@@ -1,9 +1,11 @@
 // Prints task logs for the `logs` commands.
 import type { LogSelector, Task } from "@swarmkit/proto/types";
+import { listMembers, listPodContainers } from "@swarmkit/spec/pods";
 import { CliError } from "../../base/errors.ts";
 import { RpcError } from "../../client/rpc-error.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { followLogs } from "../../operations/follow-logs.ts";
+import { unknownContainer } from "../../operations/task/unknown-container.ts";
 import type { CommandContext } from "../command/context.ts";
 import type { FlagValues } from "../command/define-command.ts";
 import { type LogFlags, toLogOptions } from "../flags/log-flags.ts";
@@ -30,6 +32,7 @@ export async function showServiceLogs(
 
 export async function showLogs(context: CommandContext, shown: ShownLogs): Promise<void> {
   const { selector, tasks, flags } = shown;
+  await checkContainer(context, shown);
   const labels = new LogLabels(context, flags);
   if (flags.raw !== true) await labels.load(tasks);
   const print = createLogPrinter(context, flags, labels);
@@ -43,6 +46,27 @@ export async function showLogs(context: CommandContext, shown: ShownLogs): Promi
     if (lost === undefined) throw explain(error, shown, labels);
     context.tell(`Note: logs from removed nodes are no longer available: ${lost}\n`);
   }
+}
+
+async function checkContainer(
+  { client }: CommandContext,
+  { flags: { container }, selector: { serviceIds: idPrefixes }, tasks, what }: ShownLogs,
+): Promise<void> {
+  if (!container) return;
+  const specs = tasks.map(({ spec }) => spec);
+  if (idPrefixes.length > 0) {
+    const { services } = await client.call("ListServices", { filters: { idPrefixes } });
+    specs.push(...services.map(({ spec }) => spec.task));
+  }
+  const names = specs.flatMap(listPodContainers).map(({ name }) => name);
+  if (names.includes(container)) return;
+  if (!specs.flatMap(listMembers).some(({ name, runsOnce }) => runsOnce && name === container))
+    throw unknownContainer(container, what, names);
+  throw new CliError("not-found", {
+    what: `container ${container} not found in ${what}`,
+    why: "this step runs once for each version, in a pre-deploy hook",
+    remedy: "run 'swarmctl job logs SERVICE'",
+  });
 }
 
 /** Prefix of the final error that a SwarmKit manager sends when some logs were unavailable. */

@@ -2,6 +2,7 @@ import { posix } from "node:path";
 import { CliError, usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { type ContainerFlags, containerFlags } from "../../cli/flags/process-flags.ts";
 import type { EngineCall, EngineReply } from "../../client/engine-call.ts";
 import { toRefusal } from "../../operations/ask-engine.ts";
 import { findRunning } from "../../operations/task/find-running.ts";
@@ -20,12 +21,12 @@ type ArchiveCall = (
 /** The bits for a device, a named pipe and a socket in the engine's file mode, which is Go's `fs.FileMode`. */
 const specialFileBits = (1 << 26) | (1 << 25) | (1 << 24);
 
-export const taskCp: AnyCommand = defineCommand<object>({
+export const taskCp: AnyCommand = defineCommand<ContainerFlags>({
   summary: "Copy files between a task (TASK:PATH) and this machine (a path, or - for a tar stream)",
   argument: { name: "source" },
   moreArguments: [{ name: "destination" }],
-  flags: {},
-  async run(context, { names: [source], more: [destination = ""] }) {
+  flags: containerFlags,
+  async run(context, { names: [source], more: [destination = ""], flags }) {
     const [from, to] = [toTaskPath(source), toTaskPath(destination)];
     const remote = from ?? to;
     if (remote === undefined || (from && to) || destination === "") {
@@ -36,7 +37,7 @@ export const taskCp: AnyCommand = defineCommand<object>({
         "use a command such as 'swarmctl task cp db.1:/etc/hosts .'",
       );
     }
-    const { nodeId, containerId } = await findRunning(context, remote.task);
+    const { nodeId, containerId } = await findRunning(context, remote.task, flags.container);
     const call: ArchiveCall = (method, path, upload) =>
       context.client.callEngine({
         nodeId,

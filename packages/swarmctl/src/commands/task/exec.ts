@@ -1,14 +1,19 @@
 import { usageError } from "../../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
-import { processFlags } from "../../cli/flags/process-flags.ts";
+import {
+  type ContainerFlags,
+  containerFlags,
+  processFlags,
+} from "../../cli/flags/process-flags.ts";
 import { checkTerminal, type ExecOptions, execute } from "../../operations/task/exec.ts";
 import { findRunning } from "../../operations/task/find-running.ts";
 
-export const taskExec: AnyCommand = defineCommand<ExecOptions>({
+export const taskExec: AnyCommand = defineCommand<ExecOptions & ContainerFlags>({
   summary: "Run a command in a task's container, on any node",
   argument: { name: "task", completes: "task" },
   moreArguments: [{ name: "command", isVariadic: true, endsFlags: true }],
   flags: {
+    ...containerFlags,
     ...processFlags,
     detach: { kind: "switch", short: "d", summary: "run the command in the background" },
     privileged: { kind: "switch", summary: "give the command extended privileges" },
@@ -21,7 +26,7 @@ export const taskExec: AnyCommand = defineCommand<ExecOptions>({
         "add it after the task",
       );
     }
-    const container = await findRunning(context, name);
+    const container = await findRunning(context, name, flags.container);
     const isAttached = flags.detach !== true;
     const keyboard = isAttached ? await context.openKeyboard() : undefined;
     try {

@@ -1,4 +1,5 @@
-import { wantedTaskStates } from "@swarmkit/spec";
+import { taskName, wantedTaskStates } from "@swarmkit/spec";
+import { listLongRunning, toContainerName, withContainer } from "@swarmkit/spec/pods";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { type FormatFlags, formatFlags, writeList } from "../../cli/print/output-flags.ts";
@@ -63,19 +64,36 @@ async function readStats(
   names: readonly string[],
 ): Promise<readonly TaskStats[]> {
   const areNamed = names.length > 0;
-  const [items, nodeNames] = await Promise.all([
+  const [running, nodeNames] = await Promise.all([
     areNamed
       ? Promise.all(names.map((name) => findRunning(context, name)))
       : findAllRunning(context),
     loadNodeNames(context),
   ]);
-  return await askEngines(context, { items, areNamed }, async ({ task, nodeId, containerId }) => {
+  const items = running.flatMap(withSidecars);
+  // A sidecar that has completed may have been pruned.
+  const asked = { items, areNamed: areNamed && items.length === running.length };
+  return await askEngines(context, asked, async (item) => {
+    const { containerId, name, nodeId, task } = item;
     const path = `/containers/${containerId}/stats?stream=false`;
     const stats = await askEngine(context, { nodeId, method: "GET", path });
     const node = nodeNames.get(nodeId) ?? nodeId;
-    const known = { id: task.id, name: describeTask(task), node, containerId };
-    return toTaskStats(known, stats as EngineStats);
+    const known = { id: task.id, name, node, containerId };
+    // The shared network counts once, for the main container.
+    const isSidecar = containerId !== task.status.container?.containerId;
+    return toTaskStats(known, { ...(stats as EngineStats), ...(isSidecar && { networks: {} }) });
   });
+}
+
+/** Each container has its own limits, and so its own row. */
+function withSidecars(main: RunningContainer): readonly (RunningContainer & { name: string })[] {
+  const name = describeTask(main.task);
+  const [, ...sidecars] = listLongRunning(main.task.spec).map((member) => ({
+    ...main,
+    name: withContainer(name, member.name),
+    containerId: toContainerName(taskName(main.task), member),
+  }));
+  return [{ ...main, name }, ...sidecars];
 }
 
 async function findAllRunning(context: CommandContext): Promise<readonly RunningContainer[]> {

@@ -1,14 +1,17 @@
 import type { Task } from "@swarmkit/proto/types";
-import { isWanted } from "@swarmkit/spec";
+import { isWanted, taskName } from "@swarmkit/spec";
+import { listPodContainers, toContainerName } from "@swarmkit/spec/pods";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { nameSome } from "../../format/names.ts";
 import { findNamedService, findTask } from "../find-object.ts";
+import { unknownContainer } from "./unknown-container.ts";
 
 /** The container of a running task, and its node. */
 export interface RunningContainer {
   readonly task: Task;
   readonly nodeId: string;
+  /** Only the main container's ID is in the store. The others go by their name in the engine. */
   readonly containerId: string;
 }
 
@@ -16,15 +19,26 @@ export interface RunningContainer {
 export async function findRunning(
   context: CommandContext,
   wanted: string,
+  containerName?: string,
 ): Promise<RunningContainer> {
   const task = (await findOnlyTask(context, wanted)) ?? (await findTask(context, wanted));
-  const container = toRunning(task);
+  const container = containerName ? selectContainer(task, containerName) : toRunning(task);
   if (container !== undefined) return container;
   throw new CliError("failed", {
     what: `task ${wanted} has no running container`,
     why: `its state is ${task.status.state}`,
     remedy: `run 'swarmctl task why ${wanted}' for details`,
   });
+}
+
+/** A starting task counts, so that the user can look into an init container that hangs. */
+function selectContainer(task: Task, wanted: string): RunningContainer | undefined {
+  const members = listPodContainers(task.spec);
+  const names = members.map(({ name }) => name);
+  const member = members[names.indexOf(wanted)];
+  if (member === undefined) throw unknownContainer(wanted, describeTask(task), names);
+  if (task.status.state !== "RUNNING" && task.status.state !== "STARTING") return undefined;
+  return { task, nodeId: task.nodeId, containerId: toContainerName(taskName(task), member) };
 }
 
 /** Returns undefined if the task has no running container. */

@@ -2,6 +2,7 @@
 // manager that accepts them makes the only check.
 import type { Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
+import { listContainers, toContainerName } from "@swarmkit/spec/pods";
 import type { Field, Fields } from "../docker-api/create-fields.ts";
 import { readFields } from "../docker-api/read-fields.ts";
 import type { EngineAction } from "../engine-exchange/engine-request.ts";
@@ -119,15 +120,21 @@ export function findContainerTask(view: ReadView, nodeId: string, word: string):
   if (nodeId === "" || word === "") return undefined;
   return view
     .find("task", { by: "node", nodeId })
-    .find((task) => task.status.container?.containerId === word || taskName(task) === word);
+    .find((task) => task.status.container?.containerId === word || listNames(task).includes(word));
+}
+
+function listNames(task: Task): readonly string[] {
+  return listContainers(task.spec).map((member) => toContainerName(taskName(task), member));
 }
 
 /** Containers are matched by name, because an image can give a standalone container the labels of a task. */
 function keepOwnContainers(response: string, nodeId: string, scope: Scope): string {
   const tasks = scope.view.find("task", { by: "node", nodeId });
-  const names = new Set(tasks.flatMap((it) => (ownsTask(scope, it) ? [`/${taskName(it)}`] : [])));
+  const names = new Set(tasks.flatMap((it) => (ownsTask(scope, it) ? listNames(it) : [])));
   const listed = JSON.parse(response) as readonly { readonly Names?: readonly string[] | null }[];
-  return JSON.stringify(listed.filter(({ Names }) => Names?.some((name) => names.has(name))));
+  return JSON.stringify(
+    listed.filter(({ Names }) => Names?.some((name) => names.has(name.slice(1)))),
+  );
 }
 
 const text: Field = { kind: "text" };

@@ -16,7 +16,7 @@ import type {
   TaskSpec,
   Volume,
 } from "@swarmkit/proto/types";
-import { type Member, mapMembers } from "@swarmkit/spec/pods";
+import { containerOfLine, type Member, mapMembers, markLine } from "@swarmkit/spec/pods";
 import { type CommonFilters, matchesLabels } from "../control/select.ts";
 import { hideDigests, withoutDigests } from "../docker-api/content-digests.ts";
 import { hideDriverOptions } from "../model/masking/driver-options.ts";
@@ -54,7 +54,9 @@ const rules: { readonly [Type in MessageName]?: Rule<MessageTypes[Type]> } = {
   ListVolumesResponse: ({ volumes }) => ({ volumes: volumes.map(hideInVolume) }),
   // Attributes come from log options, and can hold environment variables (`--log-opt env=NAME`).
   SubscribeLogsMessage: ({ messages }) => ({
-    messages: messages.map((message) => ({ ...message, attrs: [] })),
+    messages: messages.map((message) =>
+      markLine({ ...message, attrs: [] }, containerOfLine(message)),
+    ),
   }),
   WatchMessage: ({ events, version }) => ({
     version,

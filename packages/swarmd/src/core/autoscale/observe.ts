@@ -4,6 +4,7 @@ import type { GetUsageResponse, Service, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import type { AutoscaleMetric } from "@swarmkit/spec/autoscale";
 import { isAvailable, isUnrouted } from "@swarmkit/spec/health";
+import { listLongRunning, withContainer } from "@swarmkit/spec/pods";
 import type { Millis } from "../lib/time.ts";
 import { statusTime } from "../model/task-time.ts";
 import type { ReadView } from "../store/types.ts";
@@ -11,6 +12,7 @@ import type { ReadView } from "../store/types.ts";
 type Amounts = Readonly<Record<AutoscaleMetric["resource"], number>>;
 
 export interface Usage {
+  /** By task ID, and by `TASK/NAME` for the containers of a pod. */
   readonly byTask: ReadonlyMap<string, Amounts>;
   /** Returns why a node's tasks are absent, if that is known. */
   explain(nodeId: string): string | undefined;
@@ -35,10 +37,15 @@ export function toUsage(result: UsageResult): Usage {
   if ("error" in result) return { byTask: new Map(), explain: () => result.error };
   const reasons = new Map(result.unavailable.map(({ nodeId, reason }) => [nodeId, reason]));
   const byTask = new Map(
-    result.tasks.map(({ latest, recentCpuCores, taskId }) => [
-      taskId,
-      { nanoCpus: recentCpuCores * 1e9, memoryBytes: latest.memoryBytes },
-    ]),
+    result.tasks.flatMap((row) =>
+      [{ ...row, name: "" }, ...row.containers].map(
+        ({ latest, name, recentCpuCores }) =>
+          [
+            withContainer(row.taskId, name),
+            { nanoCpus: recentCpuCores * 1e9, memoryBytes: latest.memoryBytes },
+          ] as const,
+      ),
+    ),
   );
   return { byTask, explain: (nodeId) => reasons.get(nodeId) };
 }
@@ -58,7 +65,7 @@ export function observe(
     if (task.nodeId === "") unscheduledCount += 1;
     if (task.status.state !== "RUNNING") continue;
     if (statusTime(task) > warmSince || isUnrouted(task)) warmingCount += 1;
-    else if (used !== undefined) measured.push(toShares(used, task, service));
+    else if (used !== undefined) measured.push(toShares(used, task, service, usage));
     else missing.push(usage.explain(task.nodeId) ?? explainAbsence(view, task));
   }
   return { measured, warmingCount, unscheduledCount, missing: missing.sort() };
@@ -77,12 +84,18 @@ function listSlotTasks(view: ReadView, { id: serviceId }: Service): Iterable<Tas
 }
 
 /** A task of an earlier version may have a different reservation, or none. */
-function toShares(used: Amounts, task: Task, { spec }: Service): Amounts {
+function toShares(used: Amounts, task: Task, { spec }: Service, { byTask }: Usage): Amounts {
+  const members = listLongRunning(task.spec);
   const share = (resource: keyof Amounts): number => {
     const reserved =
       task.spec.resources?.reservations?.[resource] ||
       spec.task.resources?.reservations?.[resource];
-    return reserved ? used[resource] / reserved : 0;
+    // A container that reserves nothing must not count against the reservations of the others.
+    const parts = members
+      .filter((member) => member.spec.resources?.reservations?.[resource])
+      .map(({ name }) => byTask.get(withContainer(task.id, name))?.[resource] ?? 0);
+    const total = parts.length === 0 ? used[resource] : parts.reduce((sum, part) => sum + part);
+    return reserved ? total / reserved : 0;
   };
   return { nanoCpus: share("nanoCpus"), memoryBytes: share("memoryBytes") };
 }

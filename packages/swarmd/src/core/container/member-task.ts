@@ -14,11 +14,13 @@ export function toMemberTask(task: Task, name: string): Task {
   const assignedGenericResources = task.assignedGenericResources.filter((one) =>
     reserved.includes(kindOf(one)),
   );
-  if (member === main) return { ...task, spec, assignedGenericResources };
-  const labels = { ...task.annotations.labels, [otherMarkers.member]: name };
+  const marker = member === main ? otherMarkers.mainMember : otherMarkers.member;
+  const labels = { ...task.annotations.labels, [marker]: member.name };
+  const annotations = { ...task.annotations, labels };
+  if (member === main) return { ...task, annotations, spec, assignedGenericResources };
   return {
     ...task,
-    annotations: { ...task.annotations, labels },
+    annotations,
     spec,
     assignedGenericResources,
     // Unless the main container has a driver of its own, the task has the swarm's default.

@@ -10,6 +10,7 @@ import type {
 } from "@swarmkit/proto/types";
 import { checkContainerChange, checkServiceSpec, isGlobal, isWanted } from "@swarmkit/spec";
 import { serviceMarkers } from "@swarmkit/spec/labels";
+import { listLongRunning, withContainer } from "@swarmkit/spec/pods";
 import { hasFeature, withTaskPolicies } from "@swarmkit/spec/policies";
 import { exclusiveOneOff, leaseRecords } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
@@ -58,7 +59,7 @@ export function debugTask(
   tx: WriteTransaction,
   { ids, now, signatures }: ControlContext,
 ): Outcome<OneOffResponse> {
-  const { process: wanted, taskId } = request;
+  const { container, process: wanted, taskId } = request;
   if (wanted === undefined) return invalidArgument;
   const found = getById(tx, "task", taskId);
   if (!found.ok) return found;
@@ -71,12 +72,16 @@ export function debugTask(
     const why = "it needs the Docker executor and a current version of swarmd";
     return refuse("failed-precondition", `node ${hostOf(node)} cannot debug tasks: ${why}`);
   }
+  const member = listLongRunning(found.value.spec).find(({ name }) => name === container);
+  if (container && member === undefined)
+    return refuse("failed-precondition", `task ${taskId} has no running container of that name`);
+  const target = withContainer(taskId, member?.kind === "SIDECAR" ? container : "");
   const signed = withSignatures(toDebugTemplate(request), undefined, tx, signatures);
   if (!signed.ok) return signed;
   const id = ids();
   const template = { ...owner, spec: withTaskPolicies(signed.value) };
   const job = toHookSpec(template, withNameSuffix(owner, `-debug-${id}`), nodeId);
-  const spec = toOneOffSpec(job, owner, wanted, { [serviceMarkers.debugs]: taskId });
+  const spec = toOneOffSpec(job, owner, wanted, { [serviceMarkers.debugs]: target });
   return checkContainerChange(spec, undefined) ?? create(tx, owner, id, spec, now);
 }
 

@@ -1,5 +1,6 @@
 import type { LogSelector, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, taskName } from "@swarmkit/spec";
+import { isPod } from "@swarmkit/spec/pods";
 import { isOneOff } from "@swarmkit/spec/records";
 import { isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
 import { listRuns } from "../records/runs.ts";
@@ -33,8 +34,9 @@ function hasSchedule(serviceId: string, view: ReadView): boolean {
  */
 export function selectTasks(subscription: Subscription, view: ReadView): readonly Task[] {
   const { selector, options } = subscription;
-  const hasOutput = ({ status }: Task): boolean =>
-    options.follow || compareTaskStates(status.state, "RUNNING") >= 0;
+  // A pod's init containers run while it is starting.
+  const hasOutput = ({ spec, status }: Task): boolean =>
+    options.follow || compareTaskStates(status.state, isPod(spec) ? "STARTING" : "RUNNING") >= 0;
   const tasks = selector.taskIds.flatMap((taskId) => {
     const task = view.get("task", taskId);
     if (task === undefined) subscription.miss(`task ${taskId} does not exist`);

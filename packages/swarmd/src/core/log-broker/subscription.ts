@@ -8,6 +8,7 @@ import type {
   Timestamp,
 } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
+import { containerOfLine, membersMax } from "@swarmkit/spec/pods";
 import { compareTimestamps } from "../lib/time.ts";
 import type { LogStreamId } from "./effects.ts";
 import {
@@ -21,6 +22,11 @@ import {
 interface SharedTask {
   readonly name: string;
   readonly serviceId: string;
+  /** By container. The logs of a pod's containers are not in order with each other. */
+  readonly positions: Map<string, Position>;
+}
+
+interface Position {
   /** The timestamp of the latest message received. */
   newest?: Timestamp | undefined;
   /** Messages up to this timestamp were received before the last retry. */
@@ -68,7 +74,7 @@ export class Share {
     if (known !== undefined) return known;
     const [oldest] = this.#tasks.keys();
     if (this.#tasks.size >= tasksPerNodeMax && oldest !== undefined) this.#tasks.delete(oldest);
-    const added = { name: taskName(task), serviceId: task.serviceId };
+    const added = { name: taskName(task), serviceId: task.serviceId, positions: new Map() };
     this.#tasks.set(task.id, added);
     return added;
   }
@@ -81,10 +87,12 @@ export class Share {
   take(task: SharedTask, message: LogMessage): LogMessage | undefined {
     const { timestamp } = message;
     if (timestamp !== undefined) {
-      if (task.known !== undefined && compareTimestamps(timestamp, task.known) <= 0)
-        return undefined;
-      if (task.newest === undefined || compareTimestamps(timestamp, task.newest) > 0)
-        task.newest = timestamp;
+      const container = containerOfLine(message);
+      const at = task.positions.get(container) ?? {};
+      if (task.positions.size < membersMax) task.positions.set(container, at);
+      if (at.known !== undefined && compareTimestamps(timestamp, at.known) <= 0) return undefined;
+      if (at.newest === undefined || compareTimestamps(timestamp, at.newest) > 0)
+        at.newest = timestamp;
     }
     // Take the service ID from the store rather than trusting the node.
     return { ...message, context: { ...message.context, serviceId: task.serviceId } };
@@ -94,7 +102,7 @@ export class Share {
   beginAnew(id: string): void {
     this.id = id;
     this.attempts += 1;
-    for (const task of this.#tasks.values()) task.known = task.newest;
+    for (const at of this.#positions()) at.known = at.newest;
   }
 
   /** Returns the subscription messages for the node. On a retry, the node resumes where its output was interrupted. */
@@ -120,9 +128,13 @@ export class Share {
     return [...names.slice(0, namedTasksMax), ...more].join("; ");
   }
 
+  #positions(): readonly Position[] {
+    return [...this.#tasks.values()].flatMap(({ positions }) => [...positions.values()]);
+  }
+
   #oldestKnown(): Timestamp | undefined {
     let oldest: Timestamp | undefined;
-    for (const { known } of this.#tasks.values()) {
+    for (const { known } of this.#positions()) {
       if (known !== undefined && (oldest === undefined || compareTimestamps(known, oldest) < 0))
         oldest = known;
     }

@@ -3,6 +3,7 @@
 import type { LogSource, SearchLogsRequest, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
 import { readLabel } from "@swarmkit/spec/labels";
+import { listPodContainers, withContainer } from "@swarmkit/spec/pods";
 import { isOneOff } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackLabel } from "@swarmkit/spec/stack";
@@ -18,13 +19,14 @@ export const logSearchFeature = "log-search";
 const runSuffix = /(?:(?:-pre-deploy)?-\d{8}-\d{6}|-[0-9a-z]{25})$/;
 const nameLengthMax = 63;
 
-export function toLogSource(task: Task): LogSource {
+export function toLogSource(task: Task, container = ""): LogSource {
   const { id, meta, nodeId, serviceAnnotations: annotations, serviceId, slot, spec } = task;
   const ownerId = ownerIdOf({ annotations }) ?? "";
   // A run has no stack label of its own.
   const labels = ownerId === "" ? annotations.labels : spec.container?.labels;
   return {
     taskId: id,
+    container,
     nodeId,
     serviceId,
     serviceName: annotations.name,
@@ -33,6 +35,17 @@ export function toLogSource(task: Task): LogSource {
     stack: readLabel(labels, stackLabel) ?? "",
     createdAtMs: meta.createdAt === undefined ? 0 : Math.floor(fromTimestamp(meta.createdAt)),
   };
+}
+
+/** Returns the names of the containers that have a log. If none has, reading the main one's explains why. */
+export function listLogNames({ spec }: Task): readonly string[] {
+  const logged = listPodContainers(spec).filter((one) => one.spec.logDriver?.name !== "none");
+  return logged.length === 0 ? [""] : logged.map(({ name }) => name);
+}
+
+/** Identifies a log, and names its files in the archive. */
+export function logIdOf({ container, taskId }: LogSource): string {
+  return container ? `${taskId}.${container}` : taskId;
 }
 
 /** A task that terminated before its container was created has no log. */
@@ -68,12 +81,12 @@ export function compareSources(left: LogSource, right: LogSource): number {
   return (
     left.createdAtMs - right.createdAtMs ||
     left.slot - right.slot ||
-    (left.taskId < right.taskId ? -1 : 1)
+    Number(left.taskId > right.taskId) - Number(left.taskId < right.taskId)
   );
 }
 
-export function describeSource({ serviceName, slot, taskId }: LogSource): string {
-  return `task ${serviceName}${slot === 0 ? "" : `.${slot}`}.${taskId}`;
+export function describeSource({ container, serviceName, slot, taskId }: LogSource): string {
+  return `task ${serviceName}${slot === 0 ? "" : `.${slot}`}.${withContainer(taskId, container)}`;
 }
 
 function belongsTo(

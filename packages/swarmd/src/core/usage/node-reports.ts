@@ -6,6 +6,7 @@ import type {
   ServiceUsage,
   UsageSample,
 } from "@swarmkit/proto/types";
+import { listLongRunning } from "@swarmkit/spec/pods";
 import { nameOf } from "../engine-exchange/refusals.ts";
 import type { Millis } from "../lib/time.ts";
 import type { ReadView } from "../store/types.ts";
@@ -35,6 +36,12 @@ export function acceptReport(report: GetUsageResponse, context: ReportContext): 
       recentCpuCores: clamp(row.recentCpuCores),
       hasDisk: row.hasDisk,
       hasNetwork: row.hasNetwork,
+      containers: listLongRunning(task.spec).flatMap(({ name }) => {
+        const own = row.containers.find((one) => one.name === name);
+        if (own === undefined) return [];
+        const latest = createSample(0, (figure) => own.latest[figure]);
+        return { name, latest, recentCpuCores: clamp(own.recentCpuCores) };
+      }),
       ...acceptSeries(row, context),
     };
   });

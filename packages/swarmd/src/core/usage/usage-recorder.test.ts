@@ -1,7 +1,10 @@
 import { getCodec } from "@swarmkit/proto";
 import type { GetUsageRequest, GetUsageResponse } from "@swarmkit/proto/types";
+import { joinMembers, mainRole } from "@swarmkit/spec/pods";
 import { beforeEach, expect, test } from "vitest";
-import { aTask } from "../../testing/builders.ts";
+import { aService, aTask } from "../../testing/builders.ts";
+import { createLedStore } from "../../testing/led-store.ts";
+import { observe, toUsage } from "../autoscale/observe.ts";
 import { roundsKept } from "./sample-ring.ts";
 import type { UsageCounters } from "./usage.ts";
 import { stoppedServicesMax, UsageRecorder } from "./usage-recorder.ts";
@@ -91,5 +94,60 @@ test("only the most recently stopped services are kept", () => {
   expect(report()?.services).toHaveLength(stoppedServicesMax + 1);
   expect(report({ serviceIds: ["job0", "job298"] })?.services).toMatchObject([
     { serviceId: "job298" },
+  ]);
+});
+
+test("a pod uses the sum of its running containers, and scales by those with a reservation", () => {
+  const member = (name: string, kind: "MAIN" | "SIDECAR", nanoCpus = 0) => ({
+    ...mainRole,
+    name,
+    kind,
+    spec: aTask({ spec: { container: { image: name }, resources: { reservations: { nanoCpus } } } })
+      .spec,
+  });
+  const spec = joinMembers([member("app", "MAIN", 2e9), member("side", "SIDECAR")]);
+  const service = aService();
+  const task = aTask({
+    id: "t",
+    serviceId: service.id,
+    nodeId: "n",
+    spec,
+    desiredState: "RUNNING",
+    status: { state: "RUNNING" },
+  });
+  const sample = (round: number, ...ids: string[]) => {
+    const total = round * 5;
+    const host = {
+      atMs: total * 1000,
+      cpuSeconds: total,
+      memoryBytes: 1,
+      disk: undefined,
+      network: [total, 0],
+    } as const;
+    recorder.record(round, {
+      host,
+      capacity,
+      tasks: [task],
+      counters: new Map(ids.map((id) => [id, host])),
+    });
+    return report()?.tasks ?? [];
+  };
+  sample(10, "t", "t/side");
+  const tasks = sample(11, "t", "t/side");
+  expect(tasks[0]?.latest).toMatchObject({
+    cpuCores: 2,
+    memoryBytes: 2,
+    networkReceiveBytesPerSecond: 1,
+  });
+  const { store } = createLedStore((transaction) => transaction.create("task", task));
+  const { measured } = observe(
+    store.view(),
+    service,
+    toUsage({ tasks, unavailable: [] }),
+    Infinity,
+  );
+  expect(measured).toMatchObject([{ nanoCpus: 0.5 }]);
+  expect(sample(12, "t")).toMatchObject([
+    { latest: { cpuCores: 1 }, containers: [{ name: "app" }] },
   ]);
 });

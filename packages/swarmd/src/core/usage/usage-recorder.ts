@@ -6,6 +6,7 @@ import type {
   Task,
   UsageSample,
 } from "@swarmkit/proto/types";
+import { listLongRunning, withContainer } from "@swarmkit/spec/pods";
 import { roundsKept, SampleRing } from "./sample-ring.ts";
 import { createSample, type Figure, figures, ratesBetween, sumSamples } from "./samples.ts";
 import { sampleSeconds, type UsageCounters } from "./usage.ts";
@@ -25,7 +26,7 @@ export interface Readings {
   readonly capacity: HostCapacity;
   /** All running tasks. */
   readonly tasks: readonly Task[];
-  /** By task ID. A task that could not be read gets a gap in its history. */
+  /** By task ID, or `TASK/NAME` for a sidecar. A task that could not be read gets a gap in its history. */
   readonly counters: ReadonlyMap<string, UsageCounters>;
 }
 
@@ -49,7 +50,11 @@ interface Series {
 }
 
 type Integrals = Partial<Record<Figure, number>>;
-type TaskSeries = Series & { readonly serviceId: string };
+type TaskSeries = Series & {
+  readonly serviceId: string;
+  /** Empty unless the task is a pod. The main container is first. */
+  readonly containers: readonly (Series & { readonly name: string })[];
+};
 type ServiceSeries = Series & { name: string; taskCount: number; readonly integrals: Integrals };
 
 export class UsageRecorder {
@@ -67,10 +72,14 @@ export class UsageRecorder {
     if (this.#host.latest) integrate(this.#hostIntegrals, this.#host.latest, seconds);
     const known = this.#tasks;
     this.#tasks = new Map();
-    for (const { id, serviceId } of tasks) {
+    for (const { id, serviceId, spec } of tasks) {
       if (!known.has(id) && !counters.has(id)) continue;
-      const series = known.get(id) ?? { ring: new SampleRing(), serviceId };
-      advance(series, round, counters.get(id));
+      const series = known.get(id) ?? {
+        ring: new SampleRing(),
+        serviceId,
+        containers: listLongRunning(spec).map(({ name }) => ({ name, ring: new SampleRing() })),
+      };
+      advance(series, round, counters.get(id), advanceContainers(series, round, id, counters));
       this.#tasks.set(id, series);
     }
     this.#recordServices(round, tasks, seconds);
@@ -87,6 +96,7 @@ export class UsageRecorder {
     const selected = new Set(request.serviceIds);
     const isSelected = (id: string): boolean => selected.size === 0 || selected.has(id);
     const recent = { from: hostRing.lastRound - recentRounds + 1, to: hostRing.lastRound };
+    const recentCpu = (of: SampleRing): number => of.sum("cpuCores", recent) / of.count(recent);
     const nodes = request.withNodes
       ? [{ ...this.#capacity, nodeId: "", latest, history: this.#history(request, hostRing) }]
       : [];
@@ -99,7 +109,8 @@ export class UsageRecorder {
         // Averaged over the whole step, or a task that moves within a step would count fully on both nodes.
         history: this.#history(request, series.ring, hostRing),
       }));
-    const tasks = [...this.#tasks].flatMap(([taskId, { counters, latest, ring, serviceId }]) => {
+    const tasks = [...this.#tasks].flatMap(([taskId, series]) => {
+      const { containers, counters, latest, ring, serviceId } = series;
       if (!request.withTasks || latest === undefined || !isSelected(serviceId)) return [];
       return {
         taskId,
@@ -107,9 +118,12 @@ export class UsageRecorder {
         nodeId: "",
         latest,
         history: this.#history(request, ring),
-        recentCpuCores: ring.sum("cpuCores", recent) / ring.count(recent),
+        recentCpuCores: recentCpu(ring),
         hasDisk: counters?.disk !== undefined,
         hasNetwork: counters?.network !== undefined,
+        containers: containers.flatMap(({ latest, name, ring }) =>
+          latest ? { name, latest, recentCpuCores: recentCpu(ring) } : [],
+        ),
       };
     });
     return { nodes, services, tasks, unavailable: [], stepSeconds: request.stepSeconds };
@@ -178,9 +192,30 @@ export class UsageRecorder {
   }
 }
 
-function advance(series: Series, round: number, counters: UsageCounters | undefined): void {
+/** Returns rates, because a sum of counters would fall when a sidecar exits. */
+function advanceContainers(
+  { containers }: TaskSeries,
+  round: number,
+  taskId: string,
+  counters: Readings["counters"],
+): readonly UsageSample[] {
+  return containers.flatMap((one, index) => {
+    const own = counters.get(withContainer(taskId, one.name));
+    // All containers see the same network interfaces.
+    advance(one, round, index === 0 ? counters.get(taskId) : own && { ...own, network: undefined });
+    return one.latest ?? [];
+  });
+}
+
+function advance(
+  series: Series,
+  round: number,
+  counters: UsageCounters | undefined,
+  parts: readonly UsageSample[] = [],
+): void {
   series.latest = series.counters && counters && ratesBetween(series.counters, counters);
   series.counters = counters;
+  if (parts.length > 1) series.latest &&= sumSamples(parts);
   if (series.latest !== undefined) series.ring.add(round, series.latest);
 }
 

@@ -1,12 +1,15 @@
 // Finds a container on any node by `NAME`, `NODE/NAME`, ID, ID prefix or task name.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
+import { otherMarkers } from "@swarmkit/spec/labels";
+import { isPod } from "@swarmkit/spec/pods";
 import { hostOf } from "../../../core/model/engine-support.ts";
 import { ApiProblem } from "../http/api-problem.ts";
 import { isDeployer } from "../http/route.ts";
 import { findObject } from "../swarm/find-object.ts";
 import type { Engines } from "./engines.ts";
 import type { ContainerPlace, InspectedContainer } from "./inspected-container.ts";
+import type { ListedContainer } from "./listed-container.ts";
 import { findRun, newestTask } from "./runs/run-services.ts";
 import { type ContainerRecord, findRecord } from "./standalone/container-records.ts";
 
@@ -53,6 +56,8 @@ async function findOwnContainer(
       if ((await containerIdOf(engines, task).catch(() => "")).startsWith(word)) matches.push(task);
   }
   const [task, ...others] = matches;
+  const member = task === undefined ? await findOwnMember(engines, tasks, word) : undefined;
+  if (member !== undefined) return member;
   if (task === undefined)
     engines.auditHidden((it) => isNamed(it) && (nodeId ?? it.nodeId) === it.nodeId);
   if (task === undefined || task.nodeId === "")
@@ -60,6 +65,25 @@ async function findOwnContainer(
   if (others.length > 0)
     throw new ApiProblem(400, `multiple IDs found with provided prefix: ${word}`);
   return { node: await engines.node(task.nodeId), name: storedId(task) || taskName(task) };
+}
+
+/** Finds a sidecar or an init container. Only the engine knows its ID, and the access rules know only its name. */
+async function findOwnMember(
+  engines: Engines,
+  tasks: readonly Task[],
+  word: string,
+): Promise<ContainerPlace | undefined> {
+  if (!tasks.some(({ spec }) => isPod(spec))) return undefined;
+  const { answers } = await engines.askAll<readonly ListedContainer[]>("/containers/json?all=1");
+  const [place, ...others] = answers
+    .filter(({ node }) => tasks.some(({ nodeId }) => nodeId === node.id))
+    .flatMap(({ node, value }) =>
+      value
+        .filter(({ Id, Names }) => Id.startsWith(word) || Names.includes(`/${word}`))
+        .map(({ Names: [name = ""] }) => ({ node, name: name.slice(1) })),
+    );
+  if (others.length === 0) return place;
+  throw new ApiProblem(400, `multiple IDs found with provided prefix: ${word}`);
 }
 
 /** Like `locateContainer`, but returns the current container of a run. */
@@ -93,11 +117,8 @@ export async function containerIdOf(
   if (known !== "" || status.state !== "STARTING") return known;
   const filters = JSON.stringify({ label: [`com.docker.swarm.task.id=${id}`] });
   const path = `/containers/json?${new URLSearchParams({ all: "1", filters })}`;
-  const [found] = await engines.ask<readonly { readonly Id: string }[]>(
-    await engines.node(nodeId),
-    path,
-  );
-  return found?.Id ?? "";
+  const all = await engines.ask<readonly ListedContainer[]>(await engines.node(nodeId), path);
+  return all.find(({ Labels }) => Labels?.[otherMarkers.member] === undefined)?.Id ?? "";
 }
 
 /** Task containers are named `SERVICE.SLOT.TASK`. */

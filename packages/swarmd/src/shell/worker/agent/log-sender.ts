@@ -2,18 +2,26 @@
 // session.
 
 import type { LogMessage, SubscriptionMessage, Task } from "@swarmkit/proto/types";
+import { isTerminal } from "@swarmkit/spec";
+import { listContainers, markLine } from "@swarmkit/spec/pods";
 import {
   type LogEffect,
   type LogInput,
   LogSubscriptions,
 } from "../../../core/agent/log-subscriptions.ts";
 import { missingOutput } from "../../../core/log-broker/missing-output.ts";
+import { listLogNames } from "../../../core/log-search/sources.ts";
 import { abortReason } from "../../base/abort-reason.ts";
 import type { Clock } from "../../base/clock.ts";
 import { followStream } from "../../base/follow-stream.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
-import type { Executor, OutputOptions, OutputStream } from "../executor/port.ts";
+import {
+  type Executor,
+  LogRemovedError,
+  type OutputOptions,
+  type OutputStream,
+} from "../executor/port.ts";
 import type { LogBrokerConnection, LogPublication } from "./log-broker-connection.ts";
 
 export interface LogSenderOptions {
@@ -34,6 +42,8 @@ export class LogSender {
   readonly #options: LogSenderOptions;
   readonly #subscriptions = new LogSubscriptions();
   readonly #sendings = new Map<string, Sending>();
+  /** The task ID of each log that is being read. */
+  readonly #terminations = new Map<AbortController, string>();
   #connection: LogBrokerConnection | undefined;
   #abort = new AbortController();
 
@@ -57,6 +67,8 @@ export class LogSender {
   /** Called when a task is added or changes state. */
   taskChanged(task: Task): void {
     this.#step({ type: "task", task });
+    if (!isTerminal(task.status.state)) return;
+    for (const [termination, id] of this.#terminations) if (id === task.id) termination.abort();
   }
 
   async #listen(connection: LogBrokerConnection, signal: AbortSignal): Promise<void> {
@@ -117,23 +129,40 @@ export class LogSender {
     const { id: subscriptionId } = message;
     const sending = this.#sendings.get(subscriptionId);
     if (sending === undefined) return;
-    const { publication, abort } = sending;
-    const { signal } = abort;
+    const send = (name: string): Promise<void> => this.#sendLog(message, task, name, sending);
+    if (message.options?.follow) await Promise.all(listLogNames(task).map(send));
+    else for (const name of listLogNames(task)) await send(name);
+    if (!sending.abort.signal.aborted) {
+      this.#step({ type: "output-ended", subscriptionId, taskId: task.id });
+    }
+  }
+
+  async #sendLog(
+    message: SubscriptionMessage,
+    task: Task,
+    container: string,
+    { publication, abort: { signal } }: Sending,
+  ): Promise<void> {
+    const { id: subscriptionId } = message;
+    const termination = new AbortController();
+    if (isTerminal(task.status.state)) termination.abort();
+    else this.#terminations.set(termination, task.id);
     try {
-      const wanted = toOutputOptions(message);
+      const wanted = { ...toOutputOptions(message), container, terminated: termination.signal };
       for await (const pieces of this.#options.executor.logs(task, wanted, signal)) {
         const context = contextOf(task);
-        const messages = pieces.map((piece) => ({ ...piece, context }));
+        const messages = pieces.map((piece) => markLine({ ...piece, context }, container));
         publication.send({ subscriptionId, messages, close: false });
         await publication.drained();
         if (signal.aborted) return;
       }
     } catch (error) {
-      const reason = messageOf(error);
-      if (!signal.aborted) this.#refuse(subscriptionId, task, reason);
-    }
-    if (!signal.aborted) {
-      this.#step({ type: "output-ended", subscriptionId, taskId: task.id });
+      // A running pod's init containers may have been pruned, and a rejected pod has only some containers.
+      const isMain = ["", listContainers(task.spec)[0].name].includes(container);
+      if (signal.aborted || (error instanceof LogRemovedError && !isMain)) return;
+      this.#refuse(subscriptionId, task, `${isMain ? "" : `${container}: `}${messageOf(error)}`);
+    } finally {
+      this.#terminations.delete(termination);
     }
   }
 

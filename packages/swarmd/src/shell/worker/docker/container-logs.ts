@@ -3,6 +3,7 @@
 
 import type { Task, Timestamp } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
+import { listPodContainers, mainRole, toContainerName } from "@swarmkit/spec/pods";
 import type { ContainerInspectInfo } from "dockerode";
 import { type LogRecords, toRecords } from "../../log-search/records.ts";
 import {
@@ -30,9 +31,14 @@ export async function* readContainerLogs(
   wanted: OutputOptions,
   { engine, events, signal }: ContainerLogsOptions & { readonly signal: AbortSignal },
 ): AsyncGenerator<readonly OutputPiece[], void, undefined> {
-  const reader = new ContainerLogs(() => inspectForLogs(engine, task, signal), wanted, engine);
+  const reader = new ContainerLogs(
+    () => inspectForLogs(engine, task, wanted, signal),
+    wanted,
+    engine,
+  );
   // Start watching before the first inspection, so that no event is missed.
   const watch = wanted.isFollowed ? events.watch(task.id) : undefined;
+  wanted.terminated?.addEventListener("abort", () => watch?.hint());
   try {
     yield* watch === undefined ? reader.read(signal) : reader.follow(watch, signal);
   } catch (error) {
@@ -73,9 +79,11 @@ export async function readLastLines(
 export async function inspectForLogs(
   engine: Engine,
   task: Task,
+  { container }: OutputOptions,
   signal: AbortSignal,
 ): Promise<ContainerInspectInfo> {
-  const info = await engine.findContainer(taskName(task), signal);
+  const member = listPodContainers(task.spec).find(({ name }) => name === container) ?? mainRole;
+  const info = await engine.findContainer(toContainerName(taskName(task), member), signal);
   if (info?.Config.Labels[taskLabels.taskId] === task.id) return info;
   throw new LogRemovedError("the task's container has been removed, along with its logs");
 }
@@ -117,9 +125,11 @@ class ContainerLogs {
   ): AsyncGenerator<readonly OutputPiece[], void, undefined> {
     for (;;) {
       try {
+        const mayStart = this.#wanted.terminated?.aborted !== true;
         // The engine closes the log stream immediately if the container has not started yet.
         const hasBegun = (await this.#inspect()).State.Status !== "created";
         if (hasBegun) yield* this.read(signal);
+        else if (!mayStart) return;
         const { Status } = (await this.#inspect()).State;
         if (hasBegun && (Status === "exited" || Status === "dead")) return;
         // If the stream ends while the container is running, the engine has lost track of it. Retry later.

@@ -1,6 +1,6 @@
 // Puts the container of `task debug` into the namespaces of the task that it debugs.
 import type { Task } from "@swarmkit/proto/types";
-import { readLabel, serviceMarkers } from "@swarmkit/spec/labels";
+import { otherMarkers, readLabel, serviceMarkers } from "@swarmkit/spec/labels";
 import type { Permission } from "@swarmkit/spec/policies";
 import type { HostConfig } from "dockerode";
 import { ExecutorError } from "../executor/port.ts";
@@ -14,13 +14,15 @@ export async function joinDebugTarget(
   allowed: readonly Permission[],
   signal: AbortSignal,
 ): Promise<HostConfig> {
-  const taskId = readLabel(serviceAnnotations.labels, serviceMarkers.debugs);
-  if (taskId === undefined) return {};
+  const wanted = readLabel(serviceAnnotations.labels, serviceMarkers.debugs);
+  if (wanted === undefined) return {};
+  const [taskId, sidecar] = wanted.split("/");
   const labels = [`${taskLabels.taskId}=${taskId}`, `${taskLabels.nodeId}=${nodeId}`];
-  const [listed] = await engine.listContainers(labels, signal);
+  const all = await engine.listContainers(labels, signal);
+  const listed = all.find(({ Labels }) => Labels[otherMarkers.member] === sidecar);
   const target = listed && (await engine.findContainer(listed.Id, signal));
   if (target?.State.Running !== true)
-    throw new ExecutorError("rejected", `task ${taskId} is no longer running on this node`);
+    throw new ExecutorError("rejected", `task ${wanted} is no longer running on this node`);
   // The target may have started before the node's owner withdrew a permission.
   const { PidMode, Privileged, UsernsMode } = target.HostConfig;
   const uses = { pid: PidMode === "host", privileged: Privileged, userns: UsernsMode === "host" };

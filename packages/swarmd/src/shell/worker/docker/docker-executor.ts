@@ -48,6 +48,7 @@ import { LogRetention } from "./log-retention.ts";
 import { reconnect } from "./lost-endpoints.ts";
 import { toDescription, withFeatures } from "./node-description.ts";
 import { SharedEngine } from "./shared-engine.ts";
+import { SidecarFinder } from "./sidecar-finder.ts";
 import { SocketMounts } from "./socket-mounts.ts";
 import { StandaloneController } from "./standalone-controller.ts";
 import { createTaskPorts } from "./task-ports.ts";
@@ -88,6 +89,7 @@ export class DockerExecutor implements Executor {
   readonly #socketMounts: SocketMounts;
   readonly #attachGate = new AttachGate();
   readonly #usage: ContainerUsage;
+  readonly #sidecars: SidecarFinder;
   readonly #allowed: readonly Permission[];
   readonly #signatureKeys: readonly string[];
   #cdi: CdiDevices | undefined;
@@ -118,6 +120,7 @@ export class DockerExecutor implements Executor {
     this.#log = log;
     this.#clock = clock;
     this.#usage = new ContainerUsage(socketPath, clock);
+    this.#sidecars = new SidecarFinder(this.#engine);
     this.#images = new ImagePuller(this.#engine);
     this.#logRetention = new LogRetention(this.#engine);
     this.#socketMounts = new SocketMounts({ engine: this.#engine, clock, log });
@@ -259,12 +262,12 @@ export class DockerExecutor implements Executor {
   }
 
   async *logRecords(task: Task, wanted: OutputOptions, signal: AbortSignal): LogRecords {
-    const info = await inspectForLogs(this.#engine, task, signal);
+    const info = await inspectForLogs(this.#engine, task, wanted, signal);
     yield* readContainerRecords(this.#engine, info, wanted, signal);
   }
 
-  readUsage(tasks: readonly Task[], isWatched: boolean): Promise<TaskReadings> {
-    return this.#usage.read(tasks, isWatched);
+  async readUsage(tasks: readonly Task[], isWatched: boolean): Promise<TaskReadings> {
+    return await this.#usage.read(await this.#sidecars.expand(tasks), isWatched);
   }
 
   async close(): Promise<void> {

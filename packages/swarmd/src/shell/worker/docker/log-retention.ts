@@ -1,5 +1,7 @@
 // Applies the swarm's log limits to containers: rotation when they are created, and archiving before they are removed.
 import type { LogSource, Task } from "@swarmkit/proto/types";
+import { otherMarkers } from "@swarmkit/spec/labels";
+import { isPod } from "@swarmkit/spec/pods";
 import { stackLabel } from "@swarmkit/spec/stack";
 import type { ContainerCreateOptions, ContainerInspectInfo, HostConfig } from "dockerode";
 import { toLogSource } from "../../../core/log-search/sources.ts";
@@ -53,8 +55,10 @@ export class LogRetention {
   async archive(info: ContainerInspectInfo, task?: Task, signal?: AbortSignal): Promise<void> {
     if (this.keeper === undefined) return;
     if (info.State.Status === "created" || info.HostConfig.LogConfig?.Type === "none") return;
+    const labels = task === undefined || isPod(task.spec) ? info.Config.Labels : {};
+    const container = labels[otherMarkers.member] ?? labels[otherMarkers.mainMember] ?? "";
     await this.keeper.save(
-      task === undefined ? describeOrphan(info) : toLogSource(task),
+      task === undefined ? describeOrphan(info, container) : toLogSource(task, container),
       (reading) => readContainerRecords(this.#engine, info, archivedPart, reading),
       signal,
     );
@@ -95,7 +99,10 @@ export class LogRetention {
   }
 }
 
-function describeOrphan({ Config: { Labels }, Created }: ContainerInspectInfo): LogSource {
+function describeOrphan(
+  { Config: { Labels }, Created }: ContainerInspectInfo,
+  container: string,
+): LogSource {
   const [, slot = 0] = /\.(\d{1,15})\.[^.]+$/.exec(Labels[taskLabels.taskName] ?? "") ?? [];
   return {
     taskId: Labels[taskLabels.taskId] ?? "",
@@ -103,6 +110,7 @@ function describeOrphan({ Config: { Labels }, Created }: ContainerInspectInfo): 
     serviceId: Labels[taskLabels.serviceId] ?? "",
     serviceName: Labels[taskLabels.serviceName] ?? "",
     slot: Number(slot),
+    container,
     ownerId: "",
     stack: Labels[stackLabel] ?? "",
     createdAtMs: Date.parse(Created),

@@ -74,6 +74,10 @@ export interface OutputOptions {
   readonly linesMax: number;
   /** Omit entries older than this. */
   readonly since: Timestamp | undefined;
+  /** The container of a pod. The main one by default. */
+  readonly container?: string;
+  /** Aborts when the task has terminated, so that a container that has not started never will. */
+  readonly terminated?: AbortSignal;
 }
 
 export type OutputStream = "LOG_STREAM_STDOUT" | "LOG_STREAM_STDERR";
@@ -147,7 +151,7 @@ export type FetchBlob = (
 
 /** The resource usage of running tasks. */
 export interface TaskReadings {
-  /** By task ID. A task that has just exited is missing. */
+  /** By task ID, or `TASK/NAME` for a sidecar. A task that has just exited is missing. */
   readonly counters: ReadonlyMap<string, UsageCounters>;
   /** Why other tasks are missing. Users see it after the node's name. */
   readonly problem?: string | undefined;

@@ -12,7 +12,7 @@ import {
   limitsInForce,
   type Retention,
 } from "../../../core/log-search/retention.ts";
-import { ownerNameOf } from "../../../core/log-search/sources.ts";
+import { logIdOf, ownerNameOf } from "../../../core/log-search/sources.ts";
 import { atomicWrite } from "../../base/atomic-file.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import { isFileName } from "../../base/file-name.ts";
@@ -127,10 +127,11 @@ export class LogArchive implements LogKeeper {
     canceled: AbortSignal = this.#closing.signal,
   ): Promise<void> {
     const { taskId } = source;
-    if (this.limits.archiveBytesMax === 0 || !isFileName(taskId)) return;
-    if ((await this.list((other) => other.taskId === taskId)).at(-1)?.isLast) return;
+    const id = logIdOf(source);
+    if (this.limits.archiveBytesMax === 0 || !isFileName(id)) return;
+    if ((await this.list((other) => logIdOf(other) === id)).at(-1)?.isLast) return;
     const signal = AbortSignal.any([canceled, this.#closing.signal]);
-    const losses = this.losses.filter((loss) => loss.source.taskId !== taskId);
+    const losses = this.losses.filter((loss) => logIdOf(loss.source) !== id);
     this.#state = { ...this.#state, losses };
     try {
       await orAborted(
@@ -174,7 +175,7 @@ export class LogArchive implements LogKeeper {
 
   async #add(header: SegmentHeader, data: Buffer): Promise<void> {
     const { directory } = this.#options;
-    const path = join(directory, `${header.source.taskId}.${header.number}${segmentSuffix}`);
+    const path = join(directory, `${logIdOf(header.source)}.${header.number}${segmentSuffix}`);
     await mkdir(directory, { recursive: true, mode: 0o700 });
     const { bavail, blocks, bsize } = await statfs(directory);
     const spare = bavail * bsize - Math.min(reservedBytes, blocks * bsize * reservedShareMax);

@@ -8,6 +8,8 @@ import {
   compareSources,
   isSearchable,
   isSelected,
+  listLogNames,
+  logIdOf,
   logSearchPath,
   ownerNameOf,
   toLogSource,
@@ -67,10 +69,14 @@ export function searchTarget(options: SearchTargetOptions): ExchangeTarget {
 async function* toFrames(search: Search): AsyncIterable<Buffer> {
   const { clock, signal } = search;
   let sentAtMs = -Infinity;
+  // The client tells a misspelled container from one without matches by the names that it has seen.
+  const names = new Set([""]);
   for await (const response of searchNode(search)) {
     signal.throwIfAborted();
     const isEmpty = response.messages.length === 0 && response.gap === undefined;
-    if (isEmpty && clock.now() < sentAtMs + progressIntervalMs) continue;
+    const name = response.source?.container ?? "";
+    if (isEmpty && names.has(name) && clock.now() < sentAtMs + progressIntervalMs) continue;
+    names.add(name);
     sentAtMs = clock.now();
     yield encodeFrame(response);
   }
@@ -82,10 +88,13 @@ async function* searchNode(search: Search): AsyncIterable<SearchLogsResponse> {
   const sinceMs = request.since === undefined ? 0 : fromTimestamp(request.since);
   // A log moves from its task to the archive, so this order misses none.
   const tasks = search.tasks().filter((task) => isSearchable(task) && isWanted(toLogSource(task)));
-  const archived = Map.groupBy(await archive.list(isWanted), ({ source }) => source.taskId);
-  for (const { id } of tasks) archived.delete(id);
+  const archived = Map.groupBy(await archive.list(isWanted), ({ source }) => logIdOf(source));
+  const current = tasks.flatMap((task) =>
+    listLogNames(task).map((name) => ({ task, source: toLogSource(task, name) })),
+  );
+  for (const { source } of current) archived.delete(logIdOf(source));
   const logs = [
-    ...tasks.map((task) => ({ source: toLogSource(task), records: readTask(task, search) })),
+    ...current.map(({ source, task }) => ({ source, records: readTask(task, source, search) })),
     ...[...archived.values()].flatMap((segments) => {
       const records = readSegments(segments.filter(({ savedAtMs }) => savedAtMs >= sinceMs));
       return segments.slice(0, 1).map(({ source }) => ({ source, records }));
@@ -103,15 +112,19 @@ async function* searchNode(search: Search): AsyncIterable<SearchLogsResponse> {
 }
 
 /** The task can be removed at any time. Its log is intact if it was opened before the archive had all of it. */
-async function* readTask(task: Task, { archive, executor, request, signal }: Search): LogRecords {
-  const wanted = { ...wholeLog, since: request.since };
+async function* readTask(
+  task: Task,
+  source: LogSource,
+  { archive, executor, request, signal }: Search,
+): LogRecords {
+  const wanted = { ...wholeLog, since: request.since, container: source.container };
   const records =
     executor.logRecords?.(task, wanted, signal) ?? toRecords(executor.logs(task, wanted, signal));
   const reader = records[Symbol.asyncIterator]();
   try {
     const first = reader.next();
     await first.catch(() => undefined);
-    const segments = await archive.list(({ taskId }) => taskId === task.id);
+    const segments = await archive.list((other) => logIdOf(other) === logIdOf(source));
     if (segments.at(-1)?.isLast) return yield* readSegments(segments);
     for (let next = await first; !next.done; next = await reader.next()) yield next.value;
   } finally {

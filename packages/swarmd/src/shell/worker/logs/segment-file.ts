@@ -1,5 +1,6 @@
 // The files of the log archive, version 1. A task's log is split into segments named TASK.NUMBER.json.gz, so that its
 // oldest part can be deleted alone. A segment is gzip: a header line of JSON, followed by whole records.
+// In a pod, each container has its own log: TASK.CONTAINER.NUMBER.json.gz.
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import { pipeline } from "node:stream";
