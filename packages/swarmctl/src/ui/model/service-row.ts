@@ -1,6 +1,7 @@
 import type { Service, ServiceSpec, UpdateStatusUpdateState } from "@swarmkit/proto/types";
 import { isGlobal, isJob } from "@swarmkit/spec";
 import { autoscaleOf } from "@swarmkit/spec/autoscale";
+import { listLongRunning } from "@swarmkit/spec/pods";
 import type { SlotCounts } from "@swarmkit/spec/problems";
 import { findHealth, toCounts } from "@swarmkit/spec/problems";
 import { findHoldReason, isCronJob, ownerIdOf } from "@swarmkit/spec/releases";
@@ -45,7 +46,7 @@ export function toServiceRow(
         `${publishedPort || "*"}:${targetPort}/${protocol.toLowerCase()}`,
     ),
     reservations: toResources(spec.task.resources?.reservations),
-    limits: toResources(spec.task.resources?.limits),
+    limits: sumLimits(spec.task),
     rollout: toRollout(service, slots),
     autoscale: autoscale && {
       min: autoscale.min,
@@ -96,4 +97,14 @@ function listActions(service: Service): readonly ServiceActionKind[] {
   if (previousSpec !== undefined) actions.push("rollback");
   if (findHoldReason(service) === "promotion") actions.push("promote");
   return actions;
+}
+
+/** A pod's usage is the sum of its containers, so it has a limit only if each of them has one. */
+function sumLimits(task: Service["spec"]["task"]): ServiceSummary["limits"] {
+  const [, ...sidecars] = listLongRunning(task).map(({ spec }) => spec);
+  const sum = (key: "memoryBytes" | "nanoCpus"): number =>
+    [task, ...sidecars]
+      .map(({ resources }) => resources?.limits?.[key] ?? 0)
+      .reduce((total, limit) => total && limit && total + limit);
+  return toResources({ memoryBytes: sum("memoryBytes"), nanoCpus: sum("nanoCpus") });
 }

@@ -58,6 +58,8 @@ export interface ActionPlan {
 export interface LogRequest {
   readonly kind: "service" | "task";
   readonly id: string;
+  /** One container of a pod. All by default. */
+  readonly container?: string | undefined;
   /** The number of earlier lines of each task. */
   readonly tail: number;
 }
@@ -80,7 +82,7 @@ export interface SearchReport {
 export interface LogLine {
   readonly at: number;
   readonly taskId: string;
-  /** Such as `web.1`. */
+  /** Such as `web.1`, or `web.1/nginx` in a pod. */
   readonly task: string;
   readonly stream: "stdout" | "stderr";
   /** Without the newline. It may contain escape sequences. */
@@ -105,6 +107,8 @@ export interface ConsoleSize {
 
 export interface ConsoleRequest extends ConsoleSize {
   readonly taskId: string;
+  /** The main container by default. */
+  readonly container?: string | undefined;
 }
 
 export interface TaskConsole {

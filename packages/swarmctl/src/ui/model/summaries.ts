@@ -101,6 +101,18 @@ export interface TaskSummary {
   readonly isOutdated: boolean;
   readonly error: string;
   readonly changedAt: number;
+  /** Set for a pod, in the order in which they start. */
+  readonly containers?: readonly ContainerSummary[];
+}
+
+export interface ContainerSummary {
+  /** `TASK/NAME`, which is also the key of its usage. */
+  readonly id: string;
+  readonly name: string;
+  readonly role: string;
+  readonly image: string;
+  /** False if it has exited by the time its task is running. */
+  readonly isLongRunning: boolean;
 }
 
 export interface NodeSummary {

@@ -1,4 +1,4 @@
-// Resource usage by node, service or task ID.
+// Resource usage by node, service, task or container ID.
 
 import type { GetUsageResponse, UsageSample } from "@swarmkit/proto/types";
 
@@ -18,7 +18,11 @@ export function indexUsage(response: GetUsageResponse | undefined): UsageById {
   const usage = new Map<string, Usage>();
   for (const row of response?.nodes ?? []) usage.set(row.nodeId, row);
   for (const row of response?.services ?? []) usage.set(row.serviceId, row);
-  for (const row of response?.tasks ?? []) usage.set(row.taskId, row);
+  for (const row of response?.tasks ?? []) {
+    usage.set(row.taskId, row);
+    for (const { latest, name } of row.containers)
+      usage.set(`${row.taskId}/${name}`, { latest, history: [] });
+  }
   return usage;
 }
 

@@ -55,7 +55,7 @@ export function openConsole(
     listener.onEnd(outcome);
   };
   const done = attempt("task exec", () =>
-    runShell(context, request.taskId, { keyboard, listener, cancel: over.signal }),
+    runShell(context, request, { keyboard, listener, cancel: over.signal }),
   ).then(finish);
   return {
     done,
@@ -86,10 +86,10 @@ interface Attachment {
 
 async function runShell(
   context: CommandContext,
-  taskId: string,
+  request: ConsoleRequest,
   { cancel, keyboard, listener }: Attachment,
 ): Promise<{ readonly exitCode: number }> {
-  const container = await findRunning(context, taskId);
+  const container = await findRunning(context, request.taskId, request.container);
   let pid: string | undefined;
   const write = async (bytes: Uint8Array): Promise<void> => {
     const text = Buffer.from(bytes).toString("latin1");

@@ -1,4 +1,5 @@
 import type { LogMessage, Timestamp } from "@swarmkit/proto/types";
+import { containerOfLine, withContainer } from "@swarmkit/spec/pods";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { interrupted } from "../../client/call-errors.ts";
 import { serviceName } from "../../format/names.ts";
@@ -25,7 +26,7 @@ const decoder = new TextDecoder();
 export function streamLogs(
   parent: CommandContext,
   store: ViewStore,
-  { id, kind, tail }: LogRequest,
+  { container, id, kind, tail }: LogRequest,
   listener: LogListener,
 ): () => void {
   const selector = {
@@ -38,8 +39,9 @@ export function streamLogs(
   return start(parent, `${kind} logs`, listener.onEnd, async (context) => {
     for await (const messages of followLogs(context, { selector, options })) {
       if (context.signal.aborted) break;
-      if (messages.length > 0)
-        await listener.onData(messages.flatMap((message) => toLines(message, store)));
+      const shown = messages.filter((line) => !container || containerOfLine(line) === container);
+      if (shown.length > 0)
+        await listener.onData(shown.flatMap((message) => toLines(message, store)));
     }
     return null;
   });
@@ -48,7 +50,7 @@ export function streamLogs(
 export function streamSearch(
   parent: CommandContext,
   store: ViewStore,
-  { id, kind, since, tail, text, until }: SearchRequest,
+  { container, id, kind, since, tail, text, until }: SearchRequest,
   listener: SearchListener,
 ): () => void {
   return start(parent, "the search", listener.onEnd, async (context) => {
@@ -71,6 +73,7 @@ export function streamSearch(
         gaps.add(gaps.size < gapsMax ? result.gap.reason : "more logs are missing");
       else if (result.messages.length > 0) {
         const { messages, source } = result;
+        if (container && source.container !== container) continue;
         const name = `${source.serviceName}.${source.slot || source.nodeId.slice(0, shownIdCharacters)}`;
         await listener.onData(messages.flatMap((message) => toLines(message, store, name)));
       }
@@ -100,11 +103,11 @@ function start<Result>(
 
 /** The parts of a line that the engine has split stay separate, which bounds the length of a line. */
 function toLines(
-  { context: { taskId }, data, stream, timestamp }: LogMessage,
+  { attrs, context: { taskId }, data, stream, timestamp }: LogMessage,
   store: ViewStore,
   removedName = taskId.slice(0, shownIdCharacters),
 ): readonly LogLine[] {
-  const task = store.nameTask(taskId) ?? removedName;
+  const task = withContainer(store.nameTask(taskId) ?? removedName, containerOfLine({ attrs }));
   return decoder
     .decode(data)
     .replace(/\r?\n$/, "")

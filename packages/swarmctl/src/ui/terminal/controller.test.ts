@@ -2,6 +2,7 @@
 
 import { EventEmitter, once } from "node:events";
 import { getCodec } from "@swarmkit/proto";
+import { joinMembers, mainRole } from "@swarmkit/spec/pods";
 import fc from "fast-check";
 import stringWidth from "string-width";
 import { expect, onTestFinished, test } from "vitest";
@@ -372,4 +373,19 @@ test("every screen fits the terminal and has no control characters, for any keys
     stop();
   });
   await fc.assert(property, { seed: 1, numRuns: 30 });
+});
+
+test("a pod lists its containers with their usage, and opens the log of one", async () => {
+  const main = { ...mainRole, name: "web", spec: getCodec("TaskSpec").create({ container: {} }) };
+  const spec = joinMembers([main, { ...main, name: "nginx", kind: "SIDECAR" }]);
+  const session = new FakeSession({ ...swarm, tasks: [aTask("web", 1, { spec })] });
+  const containers = [{ name: "nginx", latest: { cpuCores: 0.25 } }];
+  const usage = getCodec("GetUsageResponse").create({
+    tasks: [{ taskId: "taskweb1", containers }],
+  });
+  session.answers = { usage: ({ withTasks }) => (withTasks ? usage : { ...usage, tasks: [] }) };
+  const { press, see } = start({ session });
+  press("4 c");
+  expect(await see("25.0%")).toMatch(/web +main container.*\n.*nginx +sidecar +25\.0%/);
+  expect(press("j l")).toContain("logs(web.1/nginx)");
 });

@@ -26,7 +26,7 @@ export class Feed {
   readonly #page: Poll<QueryName>;
   readonly #usage: Readonly<Record<"totals" | "ranking" | "trends", Poll<"usage">>>;
   #data: TopData;
-  #log: { readonly id: string; readonly stop: () => void } | undefined;
+  #log: (LogRequest & { readonly stop: () => void }) | undefined;
 
   /** `isAwaited` marks the first data of a page, which the user is waiting for. */
   constructor(options: FeedOptions, onChange: (isAwaited: boolean) => void) {
@@ -97,12 +97,12 @@ export class Feed {
   }
 
   #followLogs(request: LogRequest | undefined): void {
-    if (request?.id === this.#log?.id) return;
+    if (request?.id === this.#log?.id && request?.container === this.#log?.container) return;
     this.#log?.stop();
     const logs: LogLine[] = [];
     this.#data = { ...this.#data, logs, logsEnd: undefined };
     this.#log = request && {
-      id: request.id,
+      ...request,
       stop: this.#options.session.followLogs(request, {
         onData: (lines) => {
           appendLogs(logs, lines);

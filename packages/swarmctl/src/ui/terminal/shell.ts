@@ -27,7 +27,7 @@ export async function runShell(
   const { promise, resolve } = Promise.withResolvers<Outcome<string>>();
   stdout.write(`Shell in ${toPrintable(task.name)}. Type 'exit' or press Ctrl-] to return.\n`);
   const remote = session.openConsole(
-    { taskId: task.id, ...sizeOf(stdout) },
+    { taskId: task.id, container: task.container, ...sizeOf(stdout) },
     {
       onData: (bytes) => new Promise((written) => stdout.write(bytes, () => written())),
       onEnd: (end) =>

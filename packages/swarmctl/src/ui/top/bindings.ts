@@ -101,7 +101,7 @@ function objectBindings(target: Target, { mirror }: TopData): readonly Binding[]
   const own =
     (service && serviceBindings(service)) ??
     (node && nodeBindings(node)) ??
-    (task && taskBindings(task));
+    (task && taskBindings(task, target));
   if (own === undefined) return [];
   const about = { ...pageStart, target: { ...target, kind } };
   return [
@@ -139,8 +139,10 @@ function nodeBindings({ id, name, actions }: NodeSummary): readonly Binding[] {
   ];
 }
 
-function taskBindings({ id, name, state: taskState }: TaskSummary): readonly Binding[] {
-  const task = { kind: "task", id, name } as const;
+function taskBindings(summary: TaskSummary, target: Target): readonly Binding[] {
+  const { containers, id, name, state: taskState } = summary;
+  const task = { id, name, ...(target.container && target), kind: "task" } as const;
+  const list = opening("c", "containers", tablePage("containers", task));
   const shell: Binding = {
     key: "s",
     label: "shell",
@@ -151,6 +153,7 @@ function taskBindings({ id, name, state: taskState }: TaskSummary): readonly Bin
     opening("enter", "logs", logPage(task)),
     opening("l", "logs", logPage(task)),
     ...(taskState === "RUNNING" ? [shell] : []),
+    ...(containers && !target.container ? [list] : []),
   ];
 }
 

@@ -21,6 +21,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     l: "logs of a service or task",
     e: "events of a service or node",
     h: "revision history of a service",
+    c: "containers of a task that has several",
     a: "show or hide tasks that have stopped",
     s: "open a shell in a task; ctrl-] disconnects",
   },

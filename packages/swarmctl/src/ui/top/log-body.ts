@@ -57,7 +57,9 @@ export function logBody(page: LogPage, data: TopData, size: ConsoleSize): Body {
 
 function formatLine({ at, task, text }: LogLine, page: LogPage, width: number): readonly Line[] {
   const time = page.showsTimes ? `${new Date(at).toJSON()} ` : "";
-  const label = span(` ${time}${page.target.kind === "service" ? `${task} | ` : ""}`, "accent");
+  const { container, kind } = page.target;
+  const isMixed = kind === "service" || (container === undefined && task.includes("/"));
+  const label = span(` ${time}${isMixed ? `${task} | ` : ""}`, "accent");
   if (!page.wraps) return [[label, span(text)]];
   return label.text.length > width / 2
     ? wrap(span(label.text + text), width)

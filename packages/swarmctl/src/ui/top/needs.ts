@@ -52,7 +52,7 @@ export function trendNeed(
         : { withServices: true, serviceIds: ids };
     return { name: "usage", request: { ...history, ...rows }, refreshMs: 1000 * trendStepSeconds };
   }
-  const tasks = visibleIds
+  const tasks = (page.scope?.kind === "task" ? [page.scope.id] : visibleIds)
     .flatMap((id) => mirror.tasks.rows.get(id) ?? [])
     .filter(({ state }) => state === "RUNNING");
   if (tasks.length === 0) return undefined;
@@ -68,9 +68,9 @@ export function trendNeed(
 export function logNeed({ page, parents }: TopState, { mirror }: TopData): LogRequest | undefined {
   const target = [page, ...parents].find((each) => each.kind === "logs")?.target;
   if (target === undefined) return undefined;
-  const { kind } = target;
+  const { container, kind } = target;
   const id = mirror.resolveRun(target.id);
-  return { kind, id, tail: chooseTail(mirror, id) };
+  return { kind, id, container, tail: chooseTail(mirror, id) };
 }
 
 function need<Name extends QueryName>(name: Name, request: QueryRequest<Name>): Need<Name> {

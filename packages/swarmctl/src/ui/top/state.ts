@@ -16,7 +16,7 @@ export const viewNames = [
   "events",
 ] as const;
 
-export type ViewName = (typeof viewNames)[number] | "history";
+export type ViewName = (typeof viewNames)[number] | "history" | "containers";
 
 /** The object that a row or a page stands for. */
 export interface Target<Kind = ObjectReference["kind"] | "stack"> {
@@ -24,6 +24,8 @@ export interface Target<Kind = ObjectReference["kind"] | "stack"> {
   readonly id: string;
   readonly name: string;
   readonly revision?: number;
+  /** Narrows a task to one of its containers. */
+  readonly container?: string;
 }
 
 interface PageBase {

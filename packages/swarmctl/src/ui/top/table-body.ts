@@ -7,7 +7,7 @@ import { layOut } from "./tables/layout.ts";
 import { nodeTable, problemTable, serviceTable, stackTable } from "./tables/live-tables.ts";
 import { isQueryView, queryTables } from "./tables/query-tables.ts";
 import { type Identified, listRows, type Table } from "./tables/table.ts";
-import { taskTable } from "./tables/task-table.ts";
+import { containerTable, taskTable } from "./tables/task-table.ts";
 import { type Line, type Span, span, toHeight, wrap } from "./text.ts";
 import { explanationLines } from "./text-body.ts";
 
@@ -16,6 +16,7 @@ export const tables: Readonly<Record<ViewName, Table>> = {
   stacks: stackTable,
   services: serviceTable,
   tasks: taskTable,
+  containers: containerTable,
   nodes: nodeTable,
   ...queryTables,
 };

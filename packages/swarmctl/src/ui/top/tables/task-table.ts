@@ -1,5 +1,5 @@
 import { compareTaskStates } from "@swarmkit/spec";
-import type { TaskPhase, TaskSummary } from "../../model/summaries.ts";
+import type { ContainerSummary, TaskPhase, TaskSummary } from "../../model/summaries.ts";
 import type { TopData } from "../data.ts";
 import type { TablePage } from "../state.ts";
 import type { Tone } from "../text.ts";
@@ -50,6 +50,19 @@ export const taskTable: Table<TaskSummary> = {
       hideOrder: 5,
     },
     { title: "ERROR", text: errorOf, tone: () => "bad", hideOrder: 2 },
+  ],
+};
+
+export const containerTable: Table<ContainerSummary> = {
+  empty: "The task has been removed.",
+  list: ({ mirror }, { scope }) => mirror.tasks.rows.get(scope?.id ?? "")?.containers ?? [],
+  target: ({ name }, { scope }) =>
+    scope && { ...scope, name: `${scope.name}/${name}`, container: name },
+  columns: [
+    nameColumn,
+    { title: "ROLE", text: ({ role }) => role.toLowerCase() },
+    ...usageColumns.filter(({ kind }) => kind !== "chart"),
+    { title: "IMAGE", text: ({ image }) => image },
   ],
 };
 

@@ -19,7 +19,8 @@ const objectIds = list(objectId);
 const stack = matching(/^.+$/);
 /** A bare name is invalid, because the command line would take its value from the server's own environment. */
 const edits = { set: list(matching(/^[^=]+=/)), remove: list(text) };
-const logSource = { kind: matching(/^(?:service|task)$/), id: objectId };
+const container = optional(objectId);
+const logSource = { kind: matching(/^(?:service|task)$/), id: objectId, container };
 const tail = integer(0, tailLinesMax);
 const time = optional(integer(0, Number.MAX_SAFE_INTEGER));
 const size = { columns: integer(1, terminalCellsMax), rows: integer(1, terminalCellsMax) };
@@ -84,7 +85,7 @@ const otherCall = union<Exclude<Call["method"], "query">>("method", {
   search: {
     request: object({ ...logSource, text, since: time, until: time, tail: optional(tail) }),
   },
-  console: { request: object({ taskId: objectId, ...size }) },
+  console: { request: object({ taskId: objectId, container, ...size }) },
 });
 
 const message = union<PageMessage["type"]>("type", {

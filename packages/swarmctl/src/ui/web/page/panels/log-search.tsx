@@ -10,11 +10,12 @@ import { useLive } from "../data/live.ts";
 import { LogBuffer, type NumberedLine } from "../data/log-buffer.ts";
 import { collectFile, rangeLabels, toTimeRange } from "../data/log-search.ts";
 import { setParameters, useLocation } from "../location.ts";
+import { LogContainerSelect } from "./containers.tsx";
 import { Lines } from "./log-lines.tsx";
 
 const textCharactersMax = 256;
 
-export function LogSearch({ kind, id }: Pick<SearchRequest, "kind" | "id">) {
+export function LogSearch(source: Pick<SearchRequest, "kind" | "id" | "container">) {
   const current = useLocation();
   const { query } = current;
   const [attempt, setAttempt] = useState(0);
@@ -22,21 +23,24 @@ export function LogSearch({ kind, id }: Pick<SearchRequest, "kind" | "id">) {
     setParameters(current, values);
     setAttempt(attempt + 1);
   };
-  const live = (
-    <button
-      type="button"
-      className="button"
-      onClick={() => search({ range: "", from: "", to: "" })}
-    >
-      Live log
-    </button>
+  const tools = (
+    <>
+      <LogContainerSelect id={source.id} />
+      <button
+        type="button"
+        className="button"
+        onClick={() => search({ range: "", from: "", to: "" })}
+      >
+        Live log
+      </button>
+    </>
   );
   return (
-    <Card title="Log search" tools={live}>
+    <Card title="Log search" tools={tools}>
       <SearchForm query={query} onSubmit={search} />
       <Results
         key={`${attempt} ${query}`}
-        initial={{ kind, id, text: query.get("q") ?? "", ...toTimeRange(query, Date.now()) }}
+        initial={{ ...source, text: query.get("q") ?? "", ...toTimeRange(query, Date.now()) }}
       />
     </Card>
   );

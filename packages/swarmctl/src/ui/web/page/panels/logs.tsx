@@ -9,6 +9,7 @@ import { useLive, useMirror } from "../data/live.ts";
 import { LogBuffer, type NumberedLine } from "../data/log-buffer.ts";
 import { filterRows } from "../data/order.ts";
 import { useLocation, useParameter } from "../location.ts";
+import { LogContainerSelect } from "./containers.tsx";
 import { Lines } from "./log-lines.tsx";
 import { LogSearch } from "./log-search.tsx";
 
@@ -17,10 +18,11 @@ type LogSource = Omit<LogRequest, "tail">;
 export const Logs = memo(function Logs({ kind, id }: LogSource) {
   const { query } = useLocation();
   const runId = useMirror((mirror) => mirror.resolveRun(id));
+  const container = query.get("container") || undefined;
   return query.has("range") ? (
-    <LogSearch kind={kind} id={id} />
+    <LogSearch kind={kind} id={id} container={container} />
   ) : (
-    <LiveLog key={runId} kind={kind} id={runId} />
+    <LiveLog key={`${runId} ${container}`} kind={kind} id={runId} container={container} />
   );
 });
 
@@ -37,6 +39,7 @@ function LiveLog(source: LogSource) {
   );
   const tools = (
     <>
+      <LogContainerSelect id={source.id} />
       <Search label="Filter lines" value={filter} onChange={setFilter} />
       <button
         type="button"
@@ -80,7 +83,7 @@ function LiveLog(source: LogSource) {
   );
 }
 
-function useLog({ kind, id }: LogSource) {
+function useLog({ kind, id, container }: LogSource) {
   const { session, mirror } = useLive();
   const isLive = useMirror(({ connection }) => connection.state === "live");
   const [lines, setLines] = useState<readonly NumberedLine[]>([]);
@@ -94,7 +97,7 @@ function useLog({ kind, id }: LogSource) {
     const tail = chooseTail(mirror, id);
     let frame = 0;
     const stop = session.followLogs(
-      { kind, id, tail },
+      { kind, id, container, tail },
       {
         onData: (added) => {
           buffer.add(added);
@@ -108,6 +111,6 @@ function useLog({ kind, id }: LogSource) {
       cancelAnimationFrame(frame);
       stop();
     };
-  }, [session, mirror, kind, id, isLive, attempt]);
+  }, [session, mirror, kind, id, container, isLive, attempt]);
   return { lines, end, reconnect: () => setAttempt(attempt + 1) };
 }

@@ -9,12 +9,13 @@ const scrollbackLinesMax = 5000;
 
 interface TerminalProps {
   readonly taskId: string;
+  readonly container: string | undefined;
   /** Receives the focus on Shift+Tab. The shell needs Tab and Escape. */
   readonly exit: RefObject<HTMLElement | null>;
   readonly onEnd: ConsoleListener["onEnd"];
 }
 
-export function Terminal({ taskId, exit, onEnd }: TerminalProps) {
+export function Terminal({ taskId, container, exit, onEnd }: TerminalProps) {
   const { session } = useLive();
   const element = useRef<HTMLDivElement>(null);
   const xterm = useRef<Xterm>(null);
@@ -41,7 +42,7 @@ export function Terminal({ taskId, exit, onEnd }: TerminalProps) {
     terminal.open(parent);
     fit.fit();
     const shell = session.openConsole(
-      { taskId, columns: terminal.cols, rows: terminal.rows },
+      { taskId, container, columns: terminal.cols, rows: terminal.rows },
       { onData: (bytes) => new Promise((done) => terminal.write(bytes, done)), onEnd },
     );
     terminal.onData((text) => shell.write(new TextEncoder().encode(text)));
@@ -61,7 +62,7 @@ export function Terminal({ taskId, exit, onEnd }: TerminalProps) {
       shell.close();
       terminal.dispose();
     };
-  }, [session, taskId, exit, onEnd]);
+  }, [session, taskId, container, exit, onEnd]);
   return (
     <>
       <div className="caption row console-help">

@@ -7,6 +7,7 @@ import { useMirror } from "../data/live.ts";
 import { useQuery } from "../data/query.ts";
 import { href } from "../location.ts";
 import { Console } from "../panels/console.tsx";
+import { Containers } from "../panels/containers.tsx";
 import { Logs } from "../panels/logs.tsx";
 import { Inspect } from "../panels/records.tsx";
 import { TaskBadge } from "../panels/task-table.tsx";
@@ -63,6 +64,7 @@ function Summary({ task }: { task: TaskSummary }) {
           />
         </Card>
       </div>
+      {task.containers && <Containers task={task} />}
       {phase === "running" && <UsageCharts kind="task" id={id} />}
     </>
   );
