@@ -34,6 +34,7 @@ import { measureScaleFailover } from "./bench/scale-failover.ts";
 import { measureScalePlan } from "./bench/scale-plan.ts";
 import { measureScaleUsage } from "./bench/scale-usage.ts";
 import { measureScheduling } from "./bench/scheduling.ts";
+import { measureServiceStart } from "./bench/service-start.ts";
 import { measureTopKeys } from "./bench/top-keys.ts";
 import { measureUsageSampling } from "./bench/usage-sampling.ts";
 import { measureUsers } from "./bench/users.ts";
@@ -95,6 +96,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   "scale-usage": measureScaleUsage,
   "event-history": measureEventHistory,
   scheduling: measureScheduling,
+  "service-start": paired(measureServiceStart),
   "top-keys": measureTopKeys,
   users: measureUsers,
   "volume-move": paired(measureVolumeMove),
@@ -110,6 +112,7 @@ const pairedNames: readonly string[] = [
   "networks",
   "replicated-writes",
   "scale",
+  "service-start",
   "volume-move",
 ];
 
