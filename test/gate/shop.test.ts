@@ -232,6 +232,18 @@ describe.runIf(isPossible)("the manager of that swarm", () => {
     expect(stdout).toBe(`${newImage}\n`);
   });
 
+  test("runs a pod, unroutes it while its sidecar is unhealthy, and searches its logs", async () => {
+    await lab.runStep(`swarmctl stack deploy pod --no-resolve-image -c - <<'EOF'\n${pod}\nEOF`);
+    expect(await ctl("task exec --container side pod_app wget -qO- localhost")).toBe(`${image}\n`);
+    expect(await ctl("stack logs pod --grep prepared")).toMatch(/app\.pre_start\.1.*prepared/);
+    const containers = await lab.listContainers();
+    await ctl("task exec pod_app rm /shared/ready");
+    await lab.hosts.local.untilOutput(["stack", "services", "pod"], / 0\/1/);
+    await ctl("task exec pod_app touch /shared/ready");
+    await lab.hosts.local.untilOutput(["stack", "services", "pod"], / 1\/1/);
+    expect(await lab.listContainers()).toEqual(expect.arrayContaining(containers));
+  });
+
   test("explains why a task cannot start", async () => {
     await create(`big --detach --reserve-memory 512t ${image}`);
     await lab.hosts.local.untilOutput(["task", "why", "big"], /insufficient resources on 3 nodes/);
@@ -269,6 +281,19 @@ describe.runIf(isPossible)("the manager of that swarm", () => {
     expect(events).toMatch(/service +create +shop_db .*node +update +host-3 .*DRAIN/s);
   });
 });
+
+const pod = `services:
+  app:
+    image: ${image}
+    volumes: [/shared]
+    pre_start: [{command: "sh -c 'touch /shared/ready; echo prepared'"}]
+    deploy: {labels: {swarmkit.ts.health-action: unroute}, update_config: {monitor: 1ms}}
+  side:
+    image: ${image}
+    command: sleep 9999
+    network_mode: service:app
+    volumes_from: [app]
+    healthcheck: {test: ls /shared/ready, interval: 1s, retries: 1}`;
 
 // Encrypted networks use port 789. Port 4789 is not counted: the unencrypted networks probe their paths periodically.
 const counters = `table inet observed {
