@@ -24,9 +24,9 @@ export function foldPods(
   const mainNames = new Map(
     services.map(({ key, name }) => [name, toServiceName(project.name, findMainKey(project, key))]),
   );
-  const groups = Map.groupBy(sources, ({ converted }) => mainNames.get(converted.name));
+  const groups = Map.groupBy(sources, ({ converted }) => findMainKey(project, converted.key));
   const pods = sources.flatMap((main) => {
-    const group = groups.get(main.converted.name);
+    const group = groups.get(main.converted.key);
     return group === undefined ? [] : [foldPod(project.name, orderGroup(main, group), mainNames)];
   });
   for (const source of sources) checkCycle(source, mainNames, pods);

@@ -1,4 +1,5 @@
 import type { DeepPartial, Node, Service, Task } from "@swarmkit/proto/types";
+import { joinMembers, mainRole } from "@swarmkit/spec/pods";
 import { dependenciesLabel, formatAwaited } from "@swarmkit/spec/stack";
 import { expect, test } from "vitest";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
@@ -158,4 +159,19 @@ test.each<[string, string, Scene]>([
   ],
 ])("a service waits while its dependency: %s", (_, expected, scene) => {
   expect(judge(scene)).toBe(expected);
+});
+
+test("a service with init containers has started only when its task is running", () => {
+  const { spec } = aTask();
+  const task = joinMembers([
+    { ...mainRole, name: "db", spec },
+    { ...mainRole, name: "init", kind: "PRE_START", parent: "db", spec },
+  ]);
+  const mayStart = (one) =>
+    judge({ needs: "db=started", db: { spec: { task } }, tasks: [one] }) === "";
+  expect([at("STARTING"), at("FAILED", ended), at("RUNNING")].map(mayStart)).toEqual([
+    false,
+    false,
+    true,
+  ]);
 });

@@ -7,6 +7,7 @@
 // - A service with 0 replicas or completions is ignored, because it was disabled deliberately.
 // - Services in a dependency cycle do not wait for each other.
 // - A service that has stopped permanently counts as started, but not necessarily as healthy.
+
 import type { Service, Task, TaskState } from "@swarmkit/proto/types";
 import {
   compareTaskStates,
@@ -21,6 +22,7 @@ import {
   replicasOf,
 } from "@swarmkit/spec";
 import { isUnhealthy } from "@swarmkit/spec/health";
+import { listContainers } from "@swarmkit/spec/pods";
 import {
   type AwaitedService,
   type DependencyCondition,
@@ -80,7 +82,12 @@ function findNeeds(view: ReadView, graph: DependencyGraph, service: Service): re
   for (const [name, condition] of dependenciesOf(service.spec)) {
     const [needed] = view.find("service", { by: "name", name }).map((it) => inForce(view, it));
     if (needed === undefined || !isAnythingToRun(view, needed)) continue;
-    if (!graph.isMutual(service, needed)) needs.push({ service: needed, condition });
+    if (graph.isMutual(service, needed)) continue;
+    // A task is already STARTING while its init containers run, and their failure must hold back its dependents.
+    const awaitsInit =
+      condition === "started" &&
+      listContainers(needed.spec.task).some(({ kind }) => kind === "PRE_START");
+    needs.push({ service: needed, condition: awaitsInit ? "healthy" : condition });
   }
   return needs;
 }
