@@ -80,13 +80,11 @@ describe.runIf(isPossible)(title, () => {
     expect((await hosts.local.ctl("image", "rm", "side:1")).stderr).toContain("pushed_app");
   });
 
-  test("a downgraded node loses the task, and the next upgrade stops its sidecar", async () => {
+  test("a downgraded node removes the whole pod, even while it is paused", async () => {
+    await ctl("node update two --availability pause");
     await hosts.local.nodes[1].upgrade(swarmd);
     await hosts.local.untilOutput(["task", "ls", "-a"], /pushed_app.* REJECTED/);
-    await hosts.until("only the sidecar", () => list("two", "-a=false"), /^\S+\.side\n$/);
-    await ctl("node update two --availability pause");
-    await hosts.local.nodes[1].upgrade();
-    await hosts.until("no container", () => list("two", "-a=false"), /^$/);
+    await hosts.until("no container", () => list("two"), /^$/);
   });
 });
 

@@ -6,6 +6,7 @@ import type {
   Task,
 } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
+import { isUnsupportedPod } from "../model/unsupported-pod.ts";
 import type { ReadView } from "../store/types.ts";
 import { Dependencies, referencesOf, secretsOf } from "./dependencies.ts";
 import { DriverSecrets } from "./driver-secrets.ts";
@@ -105,7 +106,11 @@ export class AssignmentSet {
     const updated: Assignment[] = [];
     const removed: Assignment[] = [];
     const released: Assignment[] = [];
-    const tasks = [...this.#noted].sort().map((id) => ({ id, task: view.get("task", id) }));
+    const node = view.get("node", this.#nodeId);
+    const tasks = [...this.#noted].sort().map((id) => {
+      const task = view.get("task", id);
+      return { id, task: task && isUnsupportedPod(task, node) ? undefined : task };
+    });
     this.#noted.clear();
     // Acquire dependencies before releasing any, so that one that moves between tasks is not removed.
     for (const { task } of tasks) {

@@ -6,6 +6,7 @@ import type { Node, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, meetsConstraints } from "@swarmkit/spec";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
 import { compareByCreation } from "../../model/task-time.ts";
+import { isUnsupportedPod } from "../../model/unsupported-pod.ts";
 import { findServiceOf } from "../../records/in-force.ts";
 import type { Component } from "../../store/component.ts";
 import type { Batch, Commit, ReadView } from "../../store/types.ts";
@@ -36,11 +37,15 @@ export class ConstraintEnforcer implements Component {
 
 function rejectMisplaced(store: Batch, nodeId: string, now: Millis): void {
   const node = store.get("node", nodeId);
-  if (node?.spec.availability !== "ACTIVE") return;
-  for (const task of findMisplaced(store, node)) {
+  if (node === undefined) return;
+  // The node is not told about these tasks, so it would never report that they have stopped.
+  const isWithheld = (task: Task): boolean => isOnNode(task) && isUnsupportedPod(task, node);
+  const withheld = store.find("task", { by: "node", nodeId }).filter(isWithheld);
+  const misplaced = node.spec.availability === "ACTIVE" ? findMisplaced(store, node) : [];
+  for (const task of new Set([...withheld, ...misplaced])) {
     store.update((transaction) => {
       const current = transaction.get("task", task.id);
-      if (current === undefined || !isEnforceable(current)) return;
+      if (current === undefined || !(isEnforceable(current) || isWithheld(current))) return;
       const status = {
         ...current.status,
         state: "REJECTED",
@@ -72,9 +77,12 @@ function isEnforceable({ desiredState, status }: Task): boolean {
   return (
     compareTaskStates(desiredState, "ASSIGNED") >= 0 &&
     compareTaskStates(desiredState, "COMPLETE") <= 0 &&
-    compareTaskStates(status.state, "ASSIGNED") >= 0 &&
-    !isTerminal(status.state)
+    isOnNode({ status })
   );
+}
+
+function isOnNode({ status }: Pick<Task, "status">): boolean {
+  return compareTaskStates(status.state, "ASSIGNED") >= 0 && !isTerminal(status.state);
 }
 
 /**

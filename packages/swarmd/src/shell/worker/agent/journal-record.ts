@@ -2,18 +2,22 @@
 // with its latest status.
 //
 //   0  "SKTJ"         magic
-//   4  1              version
+//   4  1 or 2         version
 //   5  0 or 1         1 while the task is assigned to this node
 //   6  0 0            reserved
 //   8  CRC-32 (LE)    of bytes 4..8 and everything from byte 12
 //   12 task           docker.swarmkit.v1.Task
+
 import { crc32 } from "node:zlib";
 import { DecodeError, getCodec } from "@swarmkit/proto";
+import { isPod } from "@swarmkit/spec/pods";
 import { withoutCredentials } from "../../../core/agent/registry-credentials.ts";
 import type { StoredTask } from "../../../core/agent/worker.ts";
 
 const magic = Buffer.from("SKTJ", "latin1");
 const version = 1;
+/** The layout is the same. A release that would resume only a pod's main container refuses the record. */
+const podVersion = 2;
 const checksumOffset = 8;
 const headerBytes = 12;
 const codec = getCodec("Task");
@@ -27,7 +31,7 @@ export function encodeJournalRecord({ task, isAssigned }: StoredTask): Uint8Arra
   const payload = codec.encode(withoutCredentials(task));
   const record = Buffer.alloc(headerBytes + payload.length);
   magic.copy(record);
-  record[4] = version;
+  record[4] = isPod(task.spec) ? podVersion : version;
   record[5] = isAssigned ? 1 : 0;
   record.set(payload, headerBytes);
   record.writeUInt32LE(checksum(record), checksumOffset);
@@ -44,10 +48,10 @@ export function decodeJournalRecord(content: Uint8Array): DecodedRecord {
   if (record.readUInt32LE(checksumOffset) !== checksum(record)) {
     return { ok: false, reason: "checksum mismatch" };
   }
-  if (record[4] !== version) {
+  if (record[4] !== version && record[4] !== podVersion) {
     return {
       ok: false,
-      reason: `unsupported version ${record[4]} (this swarmd reads version ${version})`,
+      reason: `unsupported version ${record[4]} (this swarmd reads versions ${version} and ${podVersion})`,
     };
   }
   try {
