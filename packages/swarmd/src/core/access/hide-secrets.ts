@@ -221,5 +221,11 @@ function hideInVolume(volume: Volume): Volume {
 
 export function hideInCluster(cluster: Cluster): Cluster {
   const joinTokens = { worker: "", manager: "" };
-  return { ...cluster, rootCa: { ...cluster.rootCa, joinTokens } };
+  const { logDriver } = cluster.spec.taskDefaults;
+  const taskDefaults = { logDriver: logDriver && withoutOptions(logDriver) };
+  return {
+    ...cluster,
+    spec: { ...cluster.spec, taskDefaults },
+    rootCa: { ...cluster.rootCa, joinTokens },
+  };
 }

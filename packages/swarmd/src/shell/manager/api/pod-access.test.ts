@@ -1,4 +1,5 @@
 // The rules that protect a container's image, credentials and values apply to the other containers of a pod too.
+
 import { getCodec } from "@swarmkit/proto";
 import { findUsers } from "@swarmkit/spec/images";
 import { otherMarkers, serviceMarkers } from "@swarmkit/spec/labels";
@@ -6,10 +7,11 @@ import { joinMembers, listMembers, mainRole } from "@swarmkit/spec/pods";
 import { formatImageUses } from "@swarmkit/spec/releases";
 import { expect, test } from "vitest";
 import { convertText } from "../../../../../spec/src/compose/testing/convert-text.ts";
+import { hideInCluster } from "../../../core/access/hide-secrets.ts";
 import { listDeployedDigests } from "../../../core/images/image-owners.ts";
 import { findRunningDigests } from "../../../core/images/remove-image.ts";
 import { AccessWorld, aStackService, aUser } from "../../../testing/access-world.ts";
-import { aNode, aTask } from "../../../testing/builders.ts";
+import { aCluster, aNode, aTask } from "../../../testing/builders.ts";
 import { completeService } from "../../docker-api/swarm/service-references.ts";
 import { findUnsupported } from "../../worker/process/unsupported.ts";
 
@@ -73,6 +75,12 @@ test("a viewer sees no container's variables, credentials or log options", async
   const members = [services[0].spec.task, tasks[0].spec].flatMap(listMembers);
   expect(members).toHaveLength(4);
   expect(JSON.stringify([services, tasks, members])).not.toContain("private");
+});
+
+test("the options of the swarm's default log driver are hidden", () => {
+  const logDriver = { name: "splunk", options: { token: "private" } };
+  const { spec } = hideInCluster(aCluster({ spec: { taskDefaults: { logDriver } } }));
+  expect(spec.taskDefaults.logDriver).toEqual({ name: "splunk", options: {} });
 });
 
 test("a sidecar's pushed image is in use", async () => {
