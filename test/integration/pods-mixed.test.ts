@@ -52,7 +52,7 @@ describe.runIf(isPossible)(title, () => {
     await deploy("workers", { placement: { constraints: ["node.role==worker"] } });
     await hosts.until("the pod", () => list("one", "-a=false"), /\.side/);
     const why = async () => (await hosts.local.ctl("task", "why", "workers_app.1")).stdout;
-    await hosts.until("the reason", why, /run a current swarmd .*\(docker, two\)/);
+    await hosts.until("the reason", why, /run a current swarmd .*\((docker, two|two, docker)\)/);
     expect([await list("two"), await list("docker")]).toEqual(["", ""]);
     expect(await hosts.local.list("service", "ps", "all_app")).toHaveLength(1);
   });
