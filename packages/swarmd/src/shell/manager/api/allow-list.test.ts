@@ -259,6 +259,8 @@ describe.each(["MAIN", "SIDECAR", "PRE_START", "POST_START", "PRE_STOP"])("a %s 
     const patches = [
       ...[...listLeaves("TaskSpec")]
         .filter(([path]) => /^(resources|logDriver|container(?!.secrets|.configs))\./.test(path))
+        // No user can give these to a sidecar.
+        .filter(([path]) => kind !== "SIDECAR" || !/^container\.(host|dnsConfig)/.test(path))
         .map(([, patch]) => patch),
       ...labels,
       {
