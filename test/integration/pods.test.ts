@@ -126,6 +126,18 @@ describe.runIf(isPossible)(title, () => {
   });
 });
 
+test.runIf(isPossible)(
+  "a completed sidecar that is started again can still fail its task",
+  async () => {
+    const side = sidecar("[ ! -e /ran ] && touch /ran", { restart: "no" });
+    await mustDeploy("again", { services: { app: container(stay, noRestart), side } });
+    const id = (await docker("ps", "-aqf", "name=^again_.*side")).trim();
+    await docker("wait", id);
+    await docker("start", id);
+    await hosts.local.untilOutput(["task", "why", "again_app"], /FAILED.*side: exited \(1\)/s);
+  },
+);
+
 describe.runIf(isPossible)("a pod's result", () => {
   const failing = "echo cannot use $(cat /run/secrets/a) >&2; exit 3";
 

@@ -65,10 +65,11 @@ test.each([
 test.each([
   [{}, {}, "UNEXPECTED"],
   [{}, { restart: "no" }, "ALLOWED"],
-  [{}, { restart: "on-failure" }, "ALLOWED"],
-  [{ restart: "unless-stopped" }, {}, "ALLOWED"],
+  [{}, { restart: "on-failure" }, "UNEXPECTED"],
+  [{ restart: "unless-stopped" }, {}, "UNEXPECTED", 1],
   [{ restart: "always" }, { restart: "always" }, "UNEXPECTED"],
-])("with %j and %j, a sidecar's completion is %s", (web, side, completion) => {
+])("with %j and %j, a sidecar's completion is %s", (web, side, completion, warnings = 0) => {
+  expect(convert(web, side).messages).toHaveLength(warnings);
   expect(convert(web, side).members[1].completion).toBe(completion);
 });
 

@@ -3,7 +3,6 @@ import { dependenciesLabel, formatDependencies } from "../../dependencies.ts";
 import { type MemberRole, mainRole } from "../../pods/members.ts";
 import { joinParts } from "../../pods/stack-parts.ts";
 import type { ComposeProject } from "../model/file.ts";
-import type { ComposeService } from "../model/service.ts";
 import type { Problems } from "../source/problems.ts";
 import { findMainKey, toServiceName } from "./names.ts";
 import { ServiceReport } from "./service-report.ts";
@@ -75,7 +74,7 @@ function conditionOf(
 
 function toRole(source: PodSource, group: Group): MemberRole {
   const [main] = group;
-  const { isAwaited, key: name } = source.converted;
+  const { key: name } = source.converted;
   const volumesFrom = convertVolumesFrom(source, group);
   if (source === main) return { ...mainRole, name };
   if (conditionOf(source, main) === "completed") {
@@ -85,16 +84,23 @@ function toRole(source: PodSource, group: Group): MemberRole {
   const afterHealthy = group
     .filter((other) => conditionOf(source, other) === "healthy")
     .map(({ converted }) => converted.key);
-  const unawaited = mayComplete(source.converted, main.written) ? "ALLOWED" : "UNEXPECTED";
-  const completion = isAwaited ? "AWAITED" : unawaited;
+  const completion = toCompletion(source, main);
   return { ...mainRole, name, kind: "SIDECAR", completion, afterHealthy, volumesFrom };
 }
 
-/** A file that has to ask for the main container's restarts relies on Compose's default for the sidecar, which is none. */
-function mayComplete({ spec }: StackService, { restart = "" }: ComposeService): boolean {
-  const condition = spec.task?.restart?.condition;
-  if (condition !== undefined) return condition !== "ANY";
-  return restart === "always" || restart === "unless-stopped";
+/** Only an explicit `no` allows an exit. A server that exits with 0 would leave a task that looks healthy. */
+function toCompletion({ converted, report }: PodSource, main: PodSource): MemberRole["completion"] {
+  const condition = converted.spec.task?.restart?.condition;
+  if (converted.isAwaited) return "AWAITED";
+  if (condition === "NONE") return "ALLOWED";
+  // Such a file probably relies on Compose, which leaves the container stopped.
+  if (condition !== "ANY" && main.converted.spec.task?.restart?.condition === "ANY") {
+    report.warn("restart", `differs from that of ${main.converted.key}`, [
+      "the whole task is replaced when this sidecar exits, even with 0",
+      'set restart: "no" if it is meant to exit, and otherwise restart: always',
+    ]);
+  }
+  return "UNEXPECTED";
 }
 
 function convertVolumesFrom({ report, written }: PodSource, group: Group): readonly string[] {

@@ -196,26 +196,27 @@ export class Pod {
     }
   }
 
-  /** Skips the containers that have completed, which `docker container prune` may have removed since. */
   async #inspect(signal: AbortSignal): Promise<readonly MemberState[]> {
     const states: MemberState[] = [];
     // The main container is inspected last, so that a sidecar that exits because of it is not taken for the cause.
-    for (const member of this.#containerMembers.toReversed()) {
-      if (this.#hasCompleted(member)) {
-        states.unshift(toCompleted(member));
-        continue;
-      }
-      const state = toMemberState(
-        member,
-        await this.#containerOf(member.name).inspector.inspect(signal),
-      );
-      const isDone = state.exit !== undefined && findFinalExit([state]) === undefined;
-      if (isDone && !(await this.#wasInterrupted(member, signal)))
-        writeProgress(this.#options.task(), `${member.name}.result`, "completed");
-      states.unshift(state);
-    }
+    for (const member of this.#containerMembers.toReversed())
+      states.unshift(await this.#inspectOne(member, signal));
     if (hasLostNetwork(states)) throw new ExecutorError("failed", restartedByHand);
     return states;
+  }
+
+  async #inspectOne(member: Member, signal: AbortSignal): Promise<MemberState> {
+    const { inspector } = this.#containerOf(member.name);
+    if (this.#hasCompleted(member)) {
+      // An operator may have pruned the container since, or started a sidecar again.
+      const info = member.kind === "SIDECAR" ? await inspector.find(signal) : undefined;
+      return info === undefined ? toCompleted(member) : toMemberState(member, info);
+    }
+    const state = toMemberState(member, await inspector.inspect(signal));
+    const isDone = state.exit !== undefined && findFinalExit([state]) === undefined;
+    if (isDone && !(await this.#wasInterrupted(member, signal)))
+      writeProgress(this.#options.task(), `${member.name}.result`, "completed");
+    return state;
   }
 
   #hasCompleted({ name }: Member): boolean {
