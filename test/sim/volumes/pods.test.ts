@@ -1,8 +1,10 @@
 // Tests containers that join and leave pods with their data. The world's oracle fails a task that starts without it.
 import { describe, expect, test } from "vitest";
+import { resumeUpdate } from "../../../packages/swarmd/src/core/control/releases.ts";
+import { findRollbackObstacle } from "../../../packages/swarmd/src/core/orchestrator/update/rollback-obstacle.ts";
 import { VolumeWorld } from "./volume-world.ts";
 
-const on = (host) => ({ deploy: { placement: { constraints: [`node.hostname == ${host}`] } } });
+const on = (host) => ({ deploy: { placement: { constraints: [`node.hostname==${host}`] } } });
 const web = { image: "web" };
 const db = { image: "box", volumes: ["data:/d"] };
 const inside = (main, more = {}) => ({ ...db, network_mode: `service:${main}`, ...more });
@@ -37,7 +39,13 @@ function start() {
     const { exitCode, stderr, writers } = await run(command, services);
     expect([exitCode, writers], stderr).toEqual([0, [`app_${writer} h3`]]);
   };
-  return { world, run, reach };
+  const service = async (command, refusal = "") => {
+    const { exitCode, stderr } = await world.run({ line: `--timeout 120s service ${command}` });
+    world.advance(20_000);
+    expect([exitCode, overlaps], stderr).toEqual([refusal === "" ? 0 : 1, []]);
+    expect(stderr).toContain(refusal);
+  };
+  return { world, run, reach, service };
 }
 
 const layouts = {
@@ -105,4 +113,95 @@ test("a hook runs beside the main container's bind mount, although only a sideca
   await reach("web", "deploy", { web: { ...main, image: "web:2", deploy }, db: inside("web") });
   const jobs = world.view.find("task", { by: "all" }).filter((task) => task.jobIteration);
   expect(jobs.map(({ nodeId }) => world.hostOf(nodeId).name)).toEqual(["h3"]);
+});
+
+test.each([
+  ["db", { image: "other" }],
+  ["pg", { image: "box:2" }],
+])("a former sidecar and its successor %s %j never run together", async (name, more) => {
+  const { reach, run, service } = start();
+  await reach("web", "deploy", { web: { ...web, ...on("h3") }, db: inside("web") });
+  await run("deploy", { web });
+  await reach(name, "deploy", { web, [name]: { ...db, ...more } });
+  for (const command of [
+    "rollback app_web",
+    "update --rollback app_web",
+    "rollback --to 1 app_web",
+  ])
+    await service(command, `service app_${name} already runs the same program on volume app_data`);
+  await service(`scale app_${name}=0`);
+  await service("rollback app_web");
+  for (const command of [`scale app_${name}=1`, `rollback app_${name}`])
+    await service(command, "sidecar db of service app_web already runs");
+});
+
+test("an automatic rollback does not bring back a sidecar beside its successor", async () => {
+  const { reach, run, world } = start();
+  await reach("web", "deploy", { web: { ...web, ...on("h3") }, db: inside("web") });
+  await run("deploy", { web });
+  await reach("db", "deploy", { web, db });
+  const { id, previousSpec } = world.view
+    .find("service", { by: "all" })
+    .find(({ spec }) => spec.annotations.name === "app_web");
+  expect(findRollbackObstacle(world.view, id, previousSpec)).toContain("two writers");
+});
+
+test.each([
+  { db, other: db },
+  { web, db: inside("web"), other: { ...db, image: "other" } },
+  { web, db: inside("web"), other: { ...db, command: ["cron"] } },
+  { web, db: inside("web"), other: { ...db, volumes: ["data:/d:ro"] } },
+])("a volume can be shared by %j", async (services) => {
+  const files = { "compose.yaml": JSON.stringify({ services, volumes: { data: {} } }) };
+  const { exitCode, stderr } = await start().world.run({ line: "stack deploy -d app", files });
+  expect(exitCode, stderr).toBe(0);
+});
+
+const owner = { ...web, volumes: ["own:/o"] };
+test.each([
+  [
+    "web",
+    "db",
+    { web: { ...web, ...on("h3") }, db: inside("web") },
+    { web, db: { ...db, ...on("h1") } },
+  ],
+  [
+    "db",
+    "web",
+    { web: { ...owner, ...on("h1") }, db: { ...db, ...on("h3") } },
+    { web: owner, db: inside("web") },
+  ],
+])(
+  "%s at 0 replicas hands distant data to %s only after the advised move",
+  async (from, to, before, after) => {
+    const { reach, run, service } = start();
+    await reach(from, "deploy", before);
+    for (const name of new Set([from, "web"])) {
+      await service(`scale app_${name}=0`);
+      const { exitCode, stderr } = await run("deploy --prune", after);
+      expect(exitCode).toBe(1);
+      expect(stderr).toMatch(new RegExp(`is on h3.*scale app_${from}=1.*constraint.*service move`));
+    }
+    await service(`scale app_${from}=1`);
+    await service(`update app_${from} --constraint-rm node.hostname==h3`);
+    await service(`move app_${from} h1`);
+    expect(await run("deploy --prune", after)).toMatchObject({
+      exitCode: 0,
+      writers: [`app_${to} h1`],
+    });
+  },
+);
+
+test("a staged sidecar is not released beside the service that it replaces", async () => {
+  const { reach, run, service, world } = start();
+  await reach("db", "deploy", { web, db: { ...db, ...on("h3") } });
+  const stuck = { image: "api", ...hook, ...on("h1") };
+  await world.run({ line: "node pause h1" });
+  await run("deploy --prune --lenient", { web: { ...web, ...hook }, db: inside("web"), stuck });
+  await service("resume app_web", "waits for the rest of its stack");
+  const { id: serviceId } = world.view
+    .find("service", { by: "all" })
+    .find(({ spec }) => spec.annotations.name === "app_web");
+  expect(resumeUpdate({ serviceId }, world.view, {}).message).toContain("two writers");
+  await service("update app_db --label-add a=b");
 });

@@ -33,3 +33,4 @@ export {
 export { joinParts, listParts } from "./stack-parts.ts";
 export { hasPreDeployHook, listSteps, toInitSpec } from "./steps.ts";
 export { findCounterpart, keepCredentials } from "./updates.ts";
+export { listWriters, programOf, type Writer } from "./writers.ts";

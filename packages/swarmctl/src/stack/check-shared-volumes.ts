@@ -2,9 +2,10 @@
 import { meetsConstraints } from "@swarmkit/spec";
 import type { Problems } from "@swarmkit/spec/compose";
 import { hasStickyVolumes, localVolumesOf, nameVolumes } from "@swarmkit/spec/local-data";
-import { listMembers } from "@swarmkit/spec/pods";
+import { listMembers, programOf } from "@swarmkit/spec/pods";
+import type { ControlClient } from "../client/control-client.ts";
 import { findSharingProblem, listSharedVolumes } from "../format/shared-volumes.ts";
-import { findHandoverObstacle, findHandovers, programOf } from "./handovers.ts";
+import { findHandoverObstacles, findHandovers } from "./handovers.ts";
 import type { StackPlan } from "./plan.ts";
 import { nameOf, ofStack, type Present } from "./present.ts";
 import { toPlannedSpec } from "./service-plan.ts";
@@ -61,12 +62,14 @@ export function checkSharedVolumes(
 }
 
 /** Checks the data of sidecars, and of the containers that join or leave a pod. */
-export function checkPodVolumes(
+export async function checkPodVolumes(
+  client: ControlClient,
   { stack, services: steps, removals }: StackPlan,
   present: Present,
   problems: Pick<Problems, "warn" | "refuse">,
-): void {
+): Promise<void> {
   const handovers = findHandovers(ofStack(present.services, stack), steps.map(toPlannedSpec));
+  const obstacles = await findHandoverObstacles(client, handovers, present);
   for (const step of steps) {
     const [{ key, place }, spec] = [step.wanted, toPlannedSpec(step)];
     for (const handover of handovers.filter(({ to }) => to === spec)) {
@@ -78,7 +81,7 @@ export function checkPodVolumes(
         why: `${name} would keep running, and two writers can corrupt the data`,
         remedy: `deploy with --prune, or remove service ${name} first`,
       };
-      const obstacle = findHandoverObstacle(handover, present) ?? (isRemoved ? undefined : rivalry);
+      const obstacle = obstacles.get(handover) ?? (isRemoved ? undefined : rivalry);
       const what = `services.${key} cannot take over ${handover.source} from ${name}`;
       if (obstacle !== undefined) problems.refuse(place, { what, ...obstacle });
     }

@@ -1,13 +1,14 @@
 // Finds the containers that join or leave a pod with their data. Such a container changes its swarm service, so no
 // update orders its stop and its start. The old service must be removed first.
-import type { Mount, Service, ServiceSpec } from "@swarmkit/proto/types";
+import type { Node, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isWanted, meetsConstraints } from "@swarmkit/spec";
-import { isSpread, isWritableBind, localVolumesOf } from "@swarmkit/spec/local-data";
-import { isPod, listContainers, listMounts } from "@swarmkit/spec/pods";
+import { isSpread, localVolumesOf, type VolumeIndex } from "@swarmkit/spec/local-data";
+import { isPod, listWriters, type Writer } from "@swarmkit/spec/pods";
 import { findHoldReason } from "@swarmkit/spec/releases";
-import { stackOf } from "@swarmkit/spec/stack";
+import type { ControlClient } from "../client/control-client.ts";
 import { nodeName } from "../format/names.ts";
 import { mountsOf } from "../format/shared-volumes.ts";
+import { loadVolumeIndex } from "../operations/volume/volume-index.ts";
 import { nameOf, type Present } from "./present.ts";
 
 export interface Handover {
@@ -17,12 +18,9 @@ export interface Handover {
   readonly source: string;
 }
 
-interface Writer {
-  /** The name that the container would have as a service. */
-  readonly name: string;
-  readonly program: string | undefined;
-  readonly source: string;
-  readonly isSidecar: boolean;
+interface Obstacle {
+  readonly why: string;
+  readonly remedy: string;
 }
 
 /** Compares a stack's services with all the specs that it should have. */
@@ -44,15 +42,26 @@ export function findHandovers(
     return arrivals
       .filter(({ to }) => to.annotations.name !== nameOf(from))
       .filter(({ writer }) => leaving.some((old) => succeeds(writer, old)))
-      .map(({ to, writer }) => ({ from, to, source: writer.source }));
+      .map(({ to, writer }) => ({ from, to, source: writer.mount.source }));
   });
 }
 
-/** Returns why the container would not find its data in the new service. */
-export function findHandoverObstacle(
+/** Returns why each container would not find its data in the new service. */
+export async function findHandoverObstacles(
+  client: ControlClient,
+  handovers: readonly Handover[],
+  present: Present,
+): Promise<ReadonlyMap<Handover, Obstacle | undefined>> {
+  if (handovers.length === 0) return new Map();
+  const { index } = await loadVolumeIndex(client);
+  return new Map(handovers.map((one) => [one, findObstacle(one, present, index)]));
+}
+
+function findObstacle(
   { from, source, to }: Handover,
-  { nodes, services, tasks }: Present,
-): { readonly why: string; readonly remedy: string } | undefined {
+  present: Present,
+  index: VolumeIndex,
+): Obstacle | undefined {
   const [old, mount] = [from.spec, to].map((it) => mountsOf(it).find((m) => m.source === source));
   if (old === undefined || mount === undefined) return undefined;
   const { name } = to.annotations;
@@ -63,37 +72,57 @@ export function findHandoverObstacle(
     const why = `several tasks of ${name} would write to volume ${source} or to an empty one`;
     return { why, remedy: "run one replica" };
   }
-  const findNode = (service: Service | undefined) => {
-    const task = tasks.find((it) => it.serviceId === service?.id && isWanted(it) && it.nodeId);
-    return nodes.find(({ id }) => id === task?.nodeId);
-  };
-  const home = findNode(from);
+  const homes = locate(mount.name, present, index, [from]);
+  const [home] = homes;
   if (home === undefined) return undefined;
   const where = `volume ${source} is on ${nodeName(home)}`;
-  const remedy = `first move ${nameOf(from)} with 'swarmctl service move'`;
-  if (!meetsConstraints(to.task, home))
-    return { why: `${where}, where ${name} cannot run`, remedy };
-  const needed = localVolumesOf(to.task).filter(
-    (it) => !localVolumesOf(from.spec.task).includes(it),
-  );
-  const distant = services
-    .filter(({ spec }) => spec.replicated?.replicas === 1)
-    .filter(({ spec }) => localVolumesOf(spec.task).some((it) => needed.includes(it)))
-    .map(findNode)
-    .find((node) => node !== undefined && node !== home);
+  const remedy = adviseMove(from, present);
+  if (!homes.some((node) => meetsConstraints(to.task, node)))
+    return {
+      why: `${where}, where ${name} cannot run`,
+      remedy: `let ${name} run on ${nodeName(home)}, or ${remedy}`,
+    };
+  const distant = mountsOf(to)
+    .filter(({ isWritable }) => isWritable)
+    .map((it) => locate(it.name, present, index, present.services))
+    .find((nodes) => nodes.length > 0 && !nodes.some((node) => homes.includes(node)))?.[0];
   return (
     distant && { why: `${where}, but ${name} also needs data on ${nodeName(distant)}`, remedy }
   );
 }
 
-/** The image without its tag and digest. */
-export function programOf({ container }: ServiceSpec["task"]): string | undefined {
-  return container?.image.replace(/(:[\w.-]+)?(@.*)?$/, "");
+/** Tasks stand in for a volume that the index does not have yet. */
+function locate(
+  volume: string,
+  { nodes, tasks }: Present,
+  index: VolumeIndex,
+  services: readonly Service[],
+): readonly Node[] {
+  const users = services.filter(({ spec }) => localVolumesOf(spec.task).includes(volume));
+  const copies = index.meantBy(volume).map(({ record }) => record);
+  const places =
+    copies.length > 0
+      ? copies
+      : tasks.filter((it) => isWanted(it) && users.some(({ id }) => id === it.serviceId));
+  return nodes.filter(({ id }) => places.some(({ nodeId }) => nodeId === id));
+}
+
+/** A move needs a task, and a target that the service's constraints allow. */
+function adviseMove(service: Service, { nodes }: Present): string {
+  const [name, { replicated, task }] = [nameOf(service), service.spec];
+  const steps = [
+    ...(replicated?.replicas === 0 ? [`run 'swarmctl service scale ${name}=1'`] : []),
+    ...(nodes.every((node) => meetsConstraints(task, node))
+      ? []
+      : [`remove any constraint that keeps ${name} off the other node`]),
+    `move ${name} with 'swarmctl service move ${name} NODE'`,
+  ];
+  return `first ${steps.join(", then ")}`;
 }
 
 function succeeds(next: Writer, old: Writer): boolean {
   const isSame = next.name === old.name || next.program === old.program;
-  return isSame && next.source === old.source && (next.isSidecar || old.isSidecar);
+  return isSame && next.mount.source === old.mount.source && (next.isSidecar || old.isSidecar);
 }
 
 function subtract(
@@ -102,25 +131,7 @@ function subtract(
 ): readonly Writer[] {
   const kept = listWriters(other);
   return listWriters(spec).filter(
-    ({ name, source }) => !kept.some((one) => one.name === name && one.source === source),
+    ({ name, mount }) =>
+      !kept.some((one) => one.name === name && one.mount.source === mount.source),
   );
-}
-
-function listWriters(spec: ServiceSpec | undefined): readonly Writer[] {
-  if (spec === undefined) return [];
-  return listContainers(spec.task).flatMap((member, _, members) => {
-    const mounts = listMounts(members, member.name).filter(isData);
-    const isSidecar = member.kind !== "MAIN";
-    const name = isSidecar ? `${stackOf({ spec })}_${member.name}` : nameOf({ spec });
-    return mounts.map(({ source }) => ({
-      name,
-      program: programOf(member.spec),
-      source,
-      isSidecar,
-    }));
-  });
-}
-
-function isData(mount: Mount): boolean {
-  return mount.type === "BIND" ? isWritableBind(mount) : !mount.readonly && mount.source !== "";
 }

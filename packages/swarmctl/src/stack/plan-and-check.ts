@@ -88,7 +88,7 @@ async function findProblems(
   checkHolds(plan.services, changes.services, problems);
   checkRouteMoves(plan.services, present, problems);
   checkVolumes(plan, stack, present, problems);
-  checkPodVolumes(plan, present, problems);
+  await checkPodVolumes(context.client, plan, present, problems);
   checkSharedVolumes(plan, present, problems);
   checkPorts(input, problems);
   checkAliases(stack, present, problems);

@@ -11,7 +11,7 @@ import { findLostImages } from "../operations/history/obstacles.ts";
 import { toRestoredSpec } from "../operations/history/restored-spec.ts";
 import { findOpenedRoutes } from "./check-routes.ts";
 import type { Line } from "./format-plan.ts";
-import { findHandoverObstacle, findHandovers } from "./handovers.ts";
+import { findHandoverObstacles, findHandovers } from "./handovers.ts";
 import { isSameRelease, specsOf } from "./judge-revisions.ts";
 import { competes } from "./list-changes.ts";
 import { byName, nameOf, ofStack, type Present } from "./present.ts";
@@ -102,7 +102,8 @@ export async function planRollback(
     ({ route, shorter }) =>
       `while the restricted route ${route} moves, route ${shorter} would serve its requests`,
   );
-  const stranded = handovers.flatMap((one) => findHandoverObstacle(one, present)?.why ?? []);
+  const obstacles = await findHandoverObstacles(context.client, handovers, present);
+  const stranded = [...obstacles.values()].flatMap((one) => one?.why ?? []);
   const reasons = [
     ...lost.values(),
     ...opened,

@@ -21,7 +21,7 @@ import { activeRunsMax, isRunActive, listRuns, startRun } from "../records/runs.
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
 import { getById } from "./find-objects.ts";
-import { createService, updateService } from "./services.ts";
+import { checkWriters, createService, updateService } from "./services.ts";
 
 const causeLengthMax = 100;
 
@@ -48,7 +48,7 @@ export function resumeUpdate(
   { now }: ControlContext,
 ): Outcome<ReleaseResponse> {
   return changeUpdate(tx, serviceId, (service, hold) => {
-    if (hold !== undefined) return resumeHold(tx, service, hold, now);
+    if (hold !== undefined) return checkWriters(service, tx) ?? resumeHold(tx, service, hold, now);
     if (!isUpdatePaused(service) && !isUpdateUnderWay(service))
       return refuseFor(service, "has no paused update");
     const state = service.updateStatus?.state;
@@ -99,7 +99,7 @@ export function promoteUpdate(
   for (const id of new Set([serviceId, ...otherServiceIds])) {
     const found = getById(tx, "service", id);
     if (!found.ok) return found;
-    const refusal = checkPromotion(tx, found.value, force);
+    const refusal = checkPromotion(tx, found.value, force) ?? checkWriters(found.value, tx);
     if (refusal !== undefined) return refusal;
     services.push(found.value);
   }
@@ -161,13 +161,15 @@ export function stageService(
   tx: WriteTransaction,
   context: ControlContext,
 ): Outcome<ReleaseResponse> {
+  const staging = { ...context, isStaged: true };
   const written =
     serviceId === ""
-      ? createService({ spec }, tx, context)
-      : updateService({ serviceId, serviceVersion, spec, rollback: "NONE" }, tx, context);
+      ? createService({ spec }, tx, staging)
+      : updateService({ serviceId, serviceVersion, spec, rollback: "NONE" }, tx, staging);
   if (!written.ok) return written;
   return changeUpdate(tx, written.value.service?.id ?? "", (service, hold) => {
-    if (hold?.stage === "hook") writeHold(tx, service, { ...hold, isStaged: true }, context.now);
+    if (hold?.stage !== "hook") return checkWriters(service, tx);
+    writeHold(tx, service, { ...hold, isStaged: true }, context.now);
     return undefined;
   });
 }

@@ -33,6 +33,7 @@ import { keepGatewaySettings } from "../records/gateway.ts";
 import { listOneOffIds, removeOneOff } from "../records/leases.ts";
 import { recordCreator, recordRevision, removeRevisions } from "../records/revisions.ts";
 import { listRuns } from "../records/runs.ts";
+import { findSecondWriter } from "../records/second-writers.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { checkServiceLabels } from "./check-policies.ts";
 import type { ControlContext } from "./context.ts";
@@ -72,10 +73,13 @@ export interface Restoration {
   readonly cause: string;
 }
 
+/** A staged version runs only its hook, so the service whose data it takes over may still be running. */
+type WriteContext = ControlContext & { readonly isStaged?: boolean };
+
 export function createService(
   { spec }: CreateServiceRequest,
   tx: WriteTransaction,
-  context: ControlContext,
+  context: WriteContext,
   restoration?: Restoration,
 ): Outcome<CreateServiceResponse> {
   if (spec === undefined) return invalidArgument;
@@ -98,7 +102,8 @@ export function createService(
     checkRoutes(service.id, service.spec, tx) ??
     checkServiceNetworks(spec, tx) ??
     checkPortConflicts(spec.endpoint, tx, undefined) ??
-    checkContainerFiles(service, tx);
+    checkContainerFiles(service, tx) ??
+    (context.isStaged ? undefined : checkWriters(service, tx));
   if (conflict !== undefined) return conflict;
   const held =
     restoration === undefined ? holdUpdate(tx, undefined, service, context.now) : service;
@@ -114,7 +119,7 @@ export function createService(
 export function updateService(
   request: UpdateServiceRequest,
   tx: WriteTransaction,
-  context: ControlContext,
+  context: WriteContext,
   restoration?: Restoration,
 ): Outcome<UpdateServiceResponse> {
   const { serviceId, serviceVersion, spec } = request;
@@ -153,7 +158,9 @@ export function updateService(
         moment,
       );
   const changed = isJob(next.spec) && restoration === undefined ? startAnew(next, context) : next;
-  const unusable = checkReferences(service, changed, tx);
+  const unusable =
+    checkReferences(service, changed, tx) ??
+    (context.isStaged ? undefined : checkWriters(changed, tx));
   if (unusable !== undefined) return unusable;
   const { now } = context;
   const isReturn = isRollback || restoration !== undefined;
@@ -174,6 +181,12 @@ function checkReferences(before: Service, service: Service, view: ReadView): Ref
     checkServiceNetworks(spec, view) ??
     checkContainerFiles(service, view)
   );
+}
+
+export function checkWriters({ id, spec }: Service, view: ReadView): Refusal | undefined {
+  const why = findSecondWriter(view, id, spec);
+  if (why === undefined) return undefined;
+  return refuse("failed-precondition", `${why}: remove it, or scale that service to 0`);
 }
 
 /** Deletes the service and its runs immediately. The orchestrator then stops and removes their tasks. */

@@ -7,6 +7,7 @@ import { routeKey } from "@swarmkit/spec/gateway";
 import { taskReferences } from "../../model/task-references.ts";
 import { clusterMounts, isGroup, sourcesOf } from "../../model/volume-sources.ts";
 import { findRouteConflict } from "../../records/gateway.ts";
+import { findSecondWriter } from "../../records/second-writers.ts";
 import { findIngress } from "../../store/find-ingress.ts";
 import { findPortConflict } from "../../store/find-port-conflict.ts";
 import type { ReadView } from "../../store/types.ts";
@@ -31,7 +32,7 @@ export function findRollbackObstacle(
     return `route ${routeKey(route)} belongs to service ${route.service.spec.annotations.name}`;
   }
   const conflict = findPortConflict(spec.endpoint, view, serviceId);
-  if (conflict === undefined) return undefined;
+  if (conflict === undefined) return findSecondWriter(view, serviceId, spec);
   const { port, owner } = conflict;
   return `port ${port.publishedPort} is in use by service ${owner.spec.annotations.name}`;
 }
