@@ -5,6 +5,8 @@ import {
   type CurrentCopy,
   chooseCopy,
   isHeldBy,
+  listVolumeMounts,
+  slotOfService,
   type VolumeIndex,
   withRivals,
 } from "@swarmkit/spec/local-data";
@@ -60,12 +62,43 @@ export const volumeChoose: AnyCommand = defineCommand<Flags>({
     const reachable = losers.filter(({ status }) => status.state === "READY");
     await Promise.allSettled(reachable.map((other) => inspectCopy(client, other, volume)));
     context.write(`${volume}\n`);
-    if (losers.length === 0) return;
-    context.tell(
-      `The discarded data stays on ${nameSome(losers.map(nodeName))}, and the tasks that use it are replaced on ${nodeName(node)}\n`,
-    );
+    const warnings = warnOfSplits(swarm, volume, node);
+    const outlook =
+      warnings.length > 0 ? "" : `, and the tasks that use it are replaced on ${nodeName(node)}`;
+    if (losers.length > 0)
+      context.tell(`The discarded data stays on ${nameSome(losers.map(nodeName))}${outlook}\n`);
+    for (const warning of warnings) context.tell(`Warning: ${warning}\n`);
   },
 });
+
+/** A task's volumes are chosen one at a time, so a choice that separates them cannot be refused. */
+function warnOfSplits(
+  { index, services }: SwarmVolumes,
+  volume: string,
+  node: Node,
+): readonly string[] {
+  const host = nodeName(node);
+  const isDistant = (name: string): boolean => {
+    const current = index.meantBy(name);
+    return name !== volume && current.length > 0 && !current.some((it) => isHeldBy(it, node.id));
+  };
+  // Scaling leaves gaps in the slot numbers, so the writers show which slots use the volume.
+  const written = index.copiesOf(volume).map(({ writer }) => writer);
+  return services
+    .filter(({ spec }) => spec.replicated !== undefined)
+    .flatMap((service) => {
+      const prefix = `${serviceName(service)}.`;
+      const key =
+        [index.find(volume, node.id)?.writer, ...written].find((it) => it?.startsWith(prefix)) ??
+        `${prefix}1`;
+      const user = slotOfService(service, Number(key.slice(prefix.length)));
+      const names = listVolumeMounts(user).map(({ name }) => name);
+      const distant = names.includes(volume) ? names.filter(isDistant) : [];
+      if (distant.length === 0) return [];
+      const what = `${key} cannot start on ${host} yet: it also needs volume ${distant.join(", ")}, whose current data is on another node`;
+      return `${what}; bring that data along with 'swarmctl service move ${key} ${host}', or give it up by choosing the copy on ${host} too`;
+    });
+}
 
 /** A choice leaves the copies of an existing service's other replicas alone. */
 function divide(
