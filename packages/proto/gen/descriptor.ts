@@ -1884,7 +1884,8 @@ export const messages: Readonly<Record<string, string>> = {
 3 node_id string
 4 command string
 5 copy_name string
-6 volumes string repeated`,
+6 volumes string repeated
+7 force bool`,
   RestoreBackupResponse: `swarmkit.extension.v1.RestoreBackupResponse
 1 restore_id string`,
   RestoreServiceRequest: `swarmkit.extension.v1.RestoreServiceRequest

@@ -3781,6 +3781,8 @@ export interface RestoreBackupRequest extends Message {
   readonly copyName: string;
   /** For a command's output: the volumes to replace, as named in the spec. Empty for the one that the load changes. */
   readonly volumes: readonly string[];
+  /** Accepts a backup that lacks some volumes. With a command's output, those on a lost node start empty. */
+  readonly force: boolean;
 }
 
 /** Identifies the queued restore. */

@@ -199,3 +199,42 @@ test.each([
     expect(log.match(/(?<=^db has ).*/gm)).toEqual([tasks, "1/1"]);
   },
 );
+
+const both = saved("db", "--volume data:/a --volume logs:/b");
+const parted = [...both, "service update db --mount-rm /b"];
+
+test("after a volume has changed its service, each service saves and restores its own", async () => {
+  const log = await run([
+    ...parted,
+    ...saved("app", "--volume logs:/b"),
+    "backup restore db --as drill",
+    "backup run db",
+    "backup restore app --from db",
+  ]);
+  expect(log.match(/Saved db/g), log).toHaveLength(2);
+  expect(log.match(/(?<=has replaced )\w+/g)).toEqual(["drill_data", "logs"]);
+  expect(log).toMatch(/drill: volume logs was skipped.*app: volume data was skipped/s);
+});
+
+test("a volume that no service has taken over counts as lost", async () => {
+  const log = await run([...parted, "backup run db", "backup restore db"]);
+  expect(log).toMatch(/volume logs was created again, unmounted.*has replaced data/s);
+});
+
+test("a volume that may have been renamed is skipped only with --force", async () => {
+  const added = "service update db --mount-add source=typo,target=/b";
+  const log = await run([...parted, added, "backup restore db", "backup restore db --force"]);
+  expect(log).toMatch(/lacks typo; add --force.*has replaced data/s);
+});
+
+test.each(["service move db.1 h1", "volume choose data --node h1"])(
+  "a choice that separates a task's volumes says so, and '%s' completes it",
+  async (step) => {
+    const split = ["backup restore db --node h2", "wait 9", "volume choose logs --node h1"];
+    const log = await run([...both, ...split, "wait 9", step, "wait 20", "service ps db"]);
+    expect(log.match(/Warning: db.1 cannot start.*/g), log).toEqual([
+      expect.stringMatching(/needs volume data.*service move db.1 h1/),
+    ]);
+    expect(log).toMatch(/db\.1 +RUNNING +RUNNING .* h1/);
+  },
+);

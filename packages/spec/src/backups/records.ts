@@ -115,6 +115,8 @@ export interface RestoreRecord {
   readonly command: string;
   /** Comma-separated volumes that a dump replaces, as named in the spec. Empty if the load must show that. */
   readonly chosenVolumes: string;
+  /** Whether the user has accepted that the backup lacks some volumes. */
+  readonly isForced: boolean;
   /** Precedes the names that the volumes have in the backup. */
   readonly volumePrefix: string;
   readonly isRecovery: boolean;
@@ -143,6 +145,7 @@ export const newRestore: RestoreRecord = {
   nodeId: "",
   command: "",
   chosenVolumes: "",
+  isForced: false,
   volumePrefix: "",
   isRecovery: false,
   phase: "waiting",

@@ -1,6 +1,7 @@
 import { findRecord } from "@swarmkit/proto/records";
 import type { BackupEntry } from "@swarmkit/proto/types";
 import { isRestoreActive, type RestoreRecord, restoreRecords } from "@swarmkit/spec/backups";
+import { localVolumesOf } from "@swarmkit/spec/local-data";
 import { describeBackupTime } from "@swarmkit/spec/problems";
 import { CliError, usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
@@ -29,6 +30,7 @@ interface Flags {
   readonly as: string;
   readonly command: string;
   readonly volume: readonly string[];
+  readonly force: boolean;
   readonly cancel: boolean;
   readonly detach: boolean;
 }
@@ -61,6 +63,10 @@ export const backupRestore: AnyCommand = defineCommand<Flags>({
       commas: noComma,
       parse: parseNames,
     },
+    force: {
+      kind: "switch",
+      summary: "accept a backup that lacks volumes; those on a lost node may start empty",
+    },
     cancel: { kind: "switch", summary: "give up an unfinished restore, and let the service start" },
     detach: { kind: "switch", short: "d", summary: "exit without waiting for the result" },
   },
@@ -77,17 +83,22 @@ export const backupRestore: AnyCommand = defineCommand<Flags>({
     const failed = await findRepeated(context, serviceName(service), flags);
     const backup = await (failed?.backupId
       ? chooseBackup(context, "", { id: failed.backupId })
-      : chooseBackup(context, flags.from ?? serviceName(service), flags));
+      : chooseBackup(
+          context,
+          flags.from ?? serviceName(service),
+          flags,
+          localVolumesOf(service.spec.task),
+        ));
     const nodeId = flags.node === undefined ? "" : (await findNode(context, flags.node)).id;
     const { as: copyName = "", command = failed?.command ?? "" } = flags;
-    const { volume: volumes = [] } = flags;
+    const { volume: volumes = [], force = false } = flags;
     if (volumes.length > 0 && backup.method !== "command")
       throw usageError(
         "cannot use --volume",
         "the backup is not a command's output",
         "remove the flag",
       );
-    const request = { serviceId, backupId: backup.id, nodeId, command, copyName, volumes };
+    const request = { serviceId, backupId: backup.id, nodeId, command, copyName, volumes, force };
     const { restoreId } = await client.call("RestoreBackup", request);
     const name = copyName || serviceName(service);
     tell(
@@ -121,14 +132,20 @@ async function findRepeated(
 async function chooseBackup(
   { client, nowMs }: CommandContext,
   service: string,
-  { at, id }: FlagValues<Flags>,
+  { at, from, id }: FlagValues<Flags>,
+  volumes: readonly string[] = [],
 ): Promise<BackupEntry> {
   const what = `cannot restore a backup${service && ` of ${service}`}`;
   if (at !== undefined && id !== undefined)
     throw usageError(what, "--at and --id exclude each other", "use one of them");
   const { backups } = await client.call("ListBackups", { service });
   const untilMs = at === undefined ? Infinity : toMs(toTimestamp(at, nowMs));
-  const backup = backups.findLast((it) => (id === undefined ? it.timeMs <= untilMs : it.id === id));
+  const eligible = backups.filter((it) => (id === undefined ? it.timeMs <= untilMs : it.id === id));
+  // After a volume has left the other service, its later backups have unrelated data, which would pass for a renamed volume.
+  const related = eligible.findLast(
+    ({ files }) => from !== undefined && files.some(({ source }) => volumes.includes(source)),
+  );
+  const backup = related ?? eligible.at(-1);
   if (backup !== undefined) return backup;
   const [oldest] = backups;
   const tooOld = oldest && `the oldest one is ${describeBackupTime(oldest.timeMs, nowMs)}`;

@@ -1,11 +1,14 @@
 import { findRecord } from "@swarmkit/proto/records";
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import {
+  backupCommandPolicy,
   backupPolicy,
   currentKey,
   lacksRestoreCommand,
   repositoryRecords,
 } from "@swarmkit/spec/backups";
+import { localVolumesOf } from "@swarmkit/spec/local-data";
+import { listMembers } from "@swarmkit/spec/pods";
 import { isPolicySet, showPolicy } from "@swarmkit/spec/policies";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { nameSome } from "../../format/names.ts";
@@ -36,9 +39,40 @@ export async function warnOfBackups(
     tell(
       `Warning: ${nameSome(dropped)} will no longer be backed up: this version has no label ${backupPolicy.label}; set the backup options again, in the Compose file if there is one\n`,
     );
+  for (const warning of warnOfUnsavedVolumes(specs, before)) tell(`Warning: ${warning}\n`);
   const unloadable = nameNew(lacksRestoreCommand);
   if (unloadable !== "")
     tell(
       `Warning: ${unloadable} cannot be restored automatically: no command loads the output of --backup-command; set --restore-command\n`,
     );
+}
+
+/** A volume loses its backups when it changes its service, as it does with a container that joins or leaves a pod. */
+export function warnOfUnsavedVolumes(
+  specs: readonly ServiceSpec[],
+  before: readonly ServiceSpec[],
+): readonly string[] {
+  // The end of a service's own schedule is either deliberate or has its own warning.
+  const unscheduled = specs
+    .filter((it) => !isPolicySet(backupPolicy, it))
+    .map((it) => it.annotations.name);
+  const previous = before
+    .filter((it) => !unscheduled.includes(it.annotations.name))
+    .flatMap(listSaved);
+  const saved = specs.flatMap(listSaved);
+  return [...new Set(previous)].flatMap((volume) => {
+    const writer = specs.find(({ task }) => localVolumesOf(task).includes(volume));
+    if (writer === undefined || saved.includes(volume)) return [];
+    const { name } = writer.annotations;
+    const why = isPolicySet(backupPolicy, writer)
+      ? `the backup command of ${name} omits the volumes of sidecars; use a backup method, or back it up through another service`
+      : `${name} writes to it and has no backup schedule; set the backup options on that service, in the Compose file if there is one`;
+    return `volume ${volume} will no longer be backed up: ${why}`;
+  });
+}
+
+function listSaved(spec: ServiceSpec): readonly string[] {
+  if (!isPolicySet(backupPolicy, spec)) return [];
+  const [main] = listMembers(spec.task);
+  return localVolumesOf(isPolicySet(backupCommandPolicy, spec) ? main.spec : spec.task);
 }

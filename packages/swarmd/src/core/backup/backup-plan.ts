@@ -27,7 +27,7 @@ import { RestoreHolds } from "../records/restore-holds.ts";
 import { VolumeLocator } from "../records/volume-locator.ts";
 import type { ReadView } from "../store/types.ts";
 import type { FileHead } from "./catalog.ts";
-import { checkDataIds, type DataIds } from "./data-checks.ts";
+import { checkDataIds, type DataIds, listHandedOver, omitVolumes } from "./data-checks.ts";
 
 export interface SlotSource {
   readonly nodeId: string;
@@ -87,10 +87,15 @@ export function planBackup(
         : { ...place, files },
     );
   }
-  const dataIds = listDataIds(locator, service);
+  const allIds = listDataIds(locator, service);
+  const unrelated =
+    method === "command"
+      ? listUndumped(view, service)
+      : listHandedOver(locator, previousIds, allIds);
+  const dataIds = omitVolumes(allIds, unrelated);
   const loss = checkDataIds(
     service.spec.annotations.name,
-    previousIds,
+    omitVolumes(previousIds, unrelated),
     dataIds,
     listSlots(view, service),
   );
@@ -106,6 +111,13 @@ function listDataIds(locator: VolumeLocator, service: Service): DataIds {
       .map(({ mount, current }) => [`${mount.name}/${slot}`, current.record.dataId]),
   );
   return Object.fromEntries(entries);
+}
+
+/** Returns the sidecars' volumes, unless the main container has none and so may be dumping a sidecar's data. */
+function listUndumped(view: ReadView, service: Service): readonly string[] {
+  const all = listSlots(view, service).flatMap((slot) => listWrittenVolumes(view, service, slot));
+  const others = all.filter(({ source }) => !isWrittenByMain(service, source));
+  return others.length === all.length ? [] : others.map(({ name }) => name);
 }
 
 function describeOmissions(view: ReadView, service: Service, method: BackupPlan["method"]): string {

@@ -32,7 +32,7 @@ export function checkDataIds(
   const keys = Object.keys(previous);
   const isKept = (key: string): boolean =>
     Object.entries(current).some(
-      ([other, id]) => id === previous[key] && other.split("/")[0] === key.split("/")[0],
+      ([other, id]) => id === previous[key] && volumeOf(other) === volumeOf(key),
     );
   const lost = keys.filter((key) => !isKept(key)).map((key) => key.split("/"));
   const [volume] =
@@ -40,6 +40,28 @@ export function checkDataIds(
   if (volume === undefined) return undefined;
   const what = `volume ${volume} was created again, unmounted or exchanged for another copy since the last backup`;
   return `${what}, so nothing was saved; look for its data with 'swarmctl volume ls --local'; ${adviseOnLoss(service)}`;
+}
+
+/** Returns the volumes that only other services write to now. They are no loss, unless a new volume may have taken their place. */
+export function listHandedOver(
+  locator: VolumeLocator,
+  previous: DataIds,
+  current: DataIds,
+): readonly string[] {
+  const before = Object.keys(previous).map(volumeOf);
+  const now = Object.keys(current).map(volumeOf);
+  if (now.some((name) => !before.includes(name))) return [];
+  return before.filter(
+    (name) => !now.includes(name) && locator.sharersOf(name).some(({ mount }) => mount.isWritable),
+  );
+}
+
+export function omitVolumes(ids: DataIds, names: readonly string[]): DataIds {
+  return Object.fromEntries(Object.entries(ids).filter(([key]) => !names.includes(volumeOf(key))));
+}
+
+function volumeOf(key: string): string {
+  return key.split("/")[0] ?? "";
 }
 
 /** `paths` have anonymous volumes inside the volume. One that a spec mounts is the user's own choice. */

@@ -12,7 +12,7 @@ import {
 import { nameSome } from "@swarmkit/spec/parse";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { copyRecords } from "@swarmkit/spec/records";
-import { type Outcome, succeed } from "../lib/outcome.ts";
+import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { findVersionFor } from "../records/in-force.ts";
 import { keyOfSlot } from "../records/slot-data.ts";
@@ -112,24 +112,63 @@ export function planRestore(request: Request, backup: BackupEntry): Outcome<Rest
     const target = { ...place.value, slot, volumes, load };
     slots.push(target);
     origins.set(target, first.hostname);
-    for (const mount of listWrittenVolumes(view, service, slot)) {
-      if (!names.includes(mount.name)) notes.push(`volume ${mount.name} is not in the backup`);
-    }
+    notes.push(...describeUnmatched(request, slot, load ? [] : files, matched.value));
   }
   slots.sort((left, right) => left.slot - right.slot);
   for (const slot of spare) notes.push(`${slotKey(name, slot)} is not in the backup`);
-  return findMove(view, listTargetNames({ slots, notes })) ?? succeed({ slots, notes });
+  return (
+    findMove(view, listTargetNames({ slots, notes })) ??
+    succeed({ slots, notes: [...new Set(notes)] })
+  );
 }
 
 export function listTargetNames({ slots }: RestorePlan): readonly string[] {
   return [...new Set(slots.flatMap(({ volumes }) => volumes.map(({ name }) => name)))];
 }
 
-function matchVolumes(
+/** A dump cannot fill the `unfilled` volumes, so those on a lost node would start empty, and their data would be given up. */
+export function checkStranded(
   { view, service, restore }: Request,
+  slot: number,
+  unfilled: readonly { readonly name: string }[],
+): Refusal | undefined {
+  if (acceptsGaps(restore)) return undefined;
+  const stranded = new VolumeLocator(view)
+    .locateAll(slotOfService(service, slot))
+    .filter(({ mount, node }) => isNodeLost(node) && unfilled.some((it) => it.name === mount.name))
+    .map(({ mount, current }) => `${mount.name} on ${current.record.hostname}`);
+  if (stranded.length === 0) return undefined;
+  const what = `the backup lacks volume ${stranded.join(", ")}, which is unavailable and would start empty`;
+  return obstacle(`${what}; bring its node back, or add --force to continue without that data`);
+}
+
+/** A recovery reports missing volumes at its end, and a drill has no data to lose. */
+function acceptsGaps({ isForced, isRecovery, volumePrefix }: RestoreRecord): boolean {
+  return isForced || isRecovery || volumePrefix !== "";
+}
+
+function describeUnmatched(
+  { view, service }: Request,
+  slot: number,
+  archives: readonly BackupFile[],
+  matched: readonly TargetVolume[],
+): readonly string[] {
+  return [
+    ...archives
+      .filter((file) => !matched.some(({ archive }) => archive === file))
+      .map(({ source }) => `volume ${source} was skipped: the service does not write to it`),
+    ...listWrittenVolumes(view, service, slot)
+      .filter(({ name }) => !matched.some((it) => it.name === name))
+      .map(({ name }) => `volume ${name} is not in the backup`),
+  ];
+}
+
+function matchVolumes(
+  request: Request,
   slot: number,
   files: readonly BackupFile[] | undefined,
 ): Outcome<readonly TargetVolume[]> {
+  const { view, service, restore } = request;
   const mounts = listWrittenVolumes(view, service, slot);
   if (files === undefined) {
     const version = findVersionFor(view, service, { slot, nodeId: "" });
@@ -139,25 +178,34 @@ function matchVolumes(
       (it) => others.length === mounts.length || chosen.includes(it.source),
     );
     if (unloadable === undefined)
-      return succeed(mounts.map((it) => ({ ...it, archive: undefined })));
+      return (
+        checkStranded(request, slot, others) ??
+        succeed(mounts.map((it) => ({ ...it, archive: undefined })))
+      );
     const why = `only a sidecar writes to volume ${unloadable.source}, and a dump is loaded without sidecars`;
     return obstacle(
       `${why}; restore a volume of the main container, or load the dump with 'swarmctl task exec'`,
     );
   }
   const volumes: TargetVolume[] = [];
+  const skipped: string[] = [];
   for (const archive of files) {
     const sources = [restore.volumePrefix + archive.source, archive.source];
     const named = mounts.find(({ source }) => sources.includes(source));
     // A service that was renamed with its stack has renamed volumes too.
     const mount = named ?? (mounts.length === 1 && files.length === 1 ? mounts[0] : undefined);
-    if (mount === undefined)
-      return obstacle(
-        `the backup has volume ${archive.source}, which the service does not write to`,
-      );
-    volumes.push({ ...mount, archive });
+    if (mount === undefined) skipped.push(archive.source);
+    else volumes.push({ ...mount, archive });
   }
-  return succeed(volumes);
+  if (skipped.length === 0) return succeed(volumes);
+  const what = `the backup has volume ${nameSome(skipped)}, which the service does not write to`;
+  if (volumes.length === 0) return obstacle(what);
+  // The skipped volume may have been renamed, and its data would then not match the restored volumes.
+  const lacking = mounts.find(({ name }) => !volumes.some((it) => it.name === name));
+  if (lacking === undefined || acceptsGaps(restore)) return succeed(volumes);
+  return obstacle(
+    `${what}, and lacks ${lacking.name}; add --force to restore only the other volumes`,
+  );
 }
 
 /** `rivals` get volumes of the same names. `placed` has the node of each slot of the service. */

@@ -32,7 +32,7 @@ import { isPlainVolume, listWrittenVolumes, obstacle } from "./backup-plan.ts";
 import { checkManagers, findKit } from "./repository.ts";
 
 export function restoreBackup(
-  { serviceId, backupId, nodeId, command, copyName, volumes }: RestoreBackupRequest,
+  { serviceId, backupId, nodeId, command, copyName, volumes, force }: RestoreBackupRequest,
   tx: WriteTransaction,
   { ids }: Pick<ControlContext, "ids">,
 ): Outcome<RestoreBackupResponse> {
@@ -65,6 +65,7 @@ export function restoreBackup(
     nodeId,
     command,
     chosenVolumes: volumes.join(),
+    isForced: force,
   };
   const { heldVolumes, isIncomplete, isRecovery, volumePrefix } = old ?? newRestore;
   const copy = copyName !== "" && {

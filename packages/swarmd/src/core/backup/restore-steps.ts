@@ -1,6 +1,6 @@
 // The store's part in each step of a restore. The shell moves the data in between.
 import type { Service, Task } from "@swarmkit/proto/types";
-import { type RestoreRecord, restoreRecords } from "@swarmkit/spec/backups";
+import { newRestore, type RestoreRecord, restoreRecords } from "@swarmkit/spec/backups";
 import {
   chooseCopy,
   isHeldBy,
@@ -25,7 +25,12 @@ import { findMount, VolumeLocator } from "../records/volume-locator.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { isWrittenByMain, obstacle } from "./backup-plan.ts";
 import { acceptData } from "./backup-status.ts";
-import { listTargetNames, type RestorePlan, type SlotTarget } from "./restore-plan.ts";
+import {
+  checkStranded,
+  listTargetNames,
+  type RestorePlan,
+  type SlotTarget,
+} from "./restore-plan.ts";
 import { withVolumes } from "./restore-requests.ts";
 
 /** Runs the service's own program on the staging volumes. `staged` has their names, by the volumes that they replace. */
@@ -78,8 +83,8 @@ export function selectLoaded(
   written: readonly string[],
 ): Outcome<SlotTarget> {
   if (written.length === 0) return obstacle("the restore command has not changed any volume");
-  const restore = findRecord(view, restoreRecords, service.spec.annotations.name);
-  const chosen = splitList(restore?.chosenVolumes ?? "");
+  const restore = findRecord(view, restoreRecords, service.spec.annotations.name) ?? newRestore;
+  const chosen = splitList(restore.chosenVolumes);
   const changed = target.volumes.filter(({ name, source }) =>
     chosen.length > 0 ? chosen.includes(source) : written.includes(name),
   );
@@ -90,7 +95,10 @@ export function selectLoaded(
         !isNodeLost(node) && target.volumes.some(({ name }) => name === mount.name),
     );
   const kept = located.filter(({ mount }) => !changed.some(({ name }) => name === mount.name));
-  if (chosen.length === 0 && changed.length > 1 && kept.length < located.length) {
+  const request = { view, service, restore };
+  const replacesData =
+    kept.length < located.length || checkStranded(request, target.slot, changed) !== undefined;
+  if (chosen.length === 0 && changed.length > 1 && replacesData) {
     const what = `the load has changed the volumes ${changed.map(({ source }) => source).join(", ")}`;
     return obstacle(`${what}; add --volume for each one that the backup should replace`);
   }
@@ -102,7 +110,8 @@ export function selectLoaded(
   const volumes = target.volumes
     .filter(({ name }) => !kept.some(({ mount }) => mount.name === name))
     .map((volume) => ({ ...volume, isUnfilled: !changed.includes(volume) }));
-  return succeed({ ...target, volumes });
+  const unfilled = volumes.filter(({ isUnfilled }) => isUnfilled);
+  return checkStranded(request, target.slot, unfilled) ?? succeed({ ...target, volumes });
 }
 
 /** Returns who else is affected by the restore, and the nodes on which replaced data stays. */
@@ -124,9 +133,18 @@ export function describeReplacement(
         ...(isHeldBy(current, nodeId)
           ? []
           : [`the previous data of volume ${name} stays on ${current.record.hostname}`]),
+        ...(volumes.some((it) => it.name === name && it.isUnfilled)
+          ? [describeEmptied(name, current.record.hostname)]
+          : []),
       ]),
   );
   return [...new Set(notes)];
+}
+
+function describeEmptied(name: string, host: string): string {
+  const save = `'swarmctl volume export ${name} --node ${host} --output FILE'`;
+  const load = `'swarmctl volume import ${name} FILE --replace'`;
+  return `volume ${name} starts empty; to get its data back when ${host} returns, run ${save}, stop the volume's users, and run ${load}`;
 }
 
 /** Makes the swarm stop the volumes' users. */
