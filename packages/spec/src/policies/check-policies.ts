@@ -12,6 +12,7 @@ import {
   serviceMarkers,
 } from "../labels.ts";
 import { suggest } from "../parse/suggest.ts";
+import { listMembers } from "../pods/members.ts";
 import { modeOf } from "../service-mode.ts";
 import { findAutoscaleProblem } from "./autoscale-policy.ts";
 import { findBackupProblem } from "./check-backup.ts";
@@ -143,6 +144,11 @@ function checkCombination(
 }
 
 function findHealthProblem(spec: ServiceSpec, before: ServiceSpec | undefined): string | undefined {
+  const hasUnusedAction = (one: ServiceSpec): boolean =>
+    isPolicySet(healthActionPolicy, one) &&
+    listMembers(one.task).every((member) => member.spec.container?.healthcheck?.test[0] === "NONE");
+  if (hasUnusedAction(spec) && !(before !== undefined && hasUnusedAction(before)))
+    return `${namePolicy(healthActionPolicy)} requires a health check, which is disabled: enable the check, or set the action to restart`;
   const hasUnusedLimit = (one: ServiceSpec): boolean =>
     isPolicySet(healthRestartAfterPolicy, one) && !isPolicySet(healthActionPolicy, one);
   if (!hasUnusedLimit(spec) || (before !== undefined && hasUnusedLimit(before))) return undefined;
