@@ -54,6 +54,7 @@ export interface Result extends Pick<Run, "stdout" | "stderr"> {
 export interface NodeParts {
   readonly id: string;
   readonly labels?: Readonly<Record<string, string>>;
+  readonly engineLabels?: Readonly<Record<string, string>>;
   readonly resources?: { readonly nanoCpus: number; readonly memoryBytes?: number };
 }
 
@@ -99,9 +100,9 @@ export class DeployWorld {
   }
 
   /** The node connects when time next advances. */
-  addNode({ id, labels = {}, resources = { nanoCpus: 1e9 } }: NodeParts): void {
+  addNode({ id, labels = {}, engineLabels = {}, resources = { nanoCpus: 1e9 } }: NodeParts): void {
     const plugins = ["overlay", "host", "bridge"].map((name) => ({ type: "Network", name }));
-    const description = { hostname: id, resources, engine: { plugins } };
+    const description = { hostname: id, resources, engine: { plugins, labels: engineLabels } };
     const node = aNode({
       id,
       spec: { annotations: { labels } },

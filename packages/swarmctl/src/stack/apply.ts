@@ -274,9 +274,7 @@ class Deployment {
     try {
       await this.#wait.until(names, isTolerated);
     } catch (error) {
-      // The failed service may belong to a newer deployment.
-      const isVerdict = error instanceof CliError && failureKinds.has(error.kind);
-      if (isVerdict && this.#hasClaimed) await this.#record.check();
+      if (this.#hasClaimed) await this.#record.checkAfter(error);
       throw error;
     }
     for (const name of names) this.#awaited.add(name);
@@ -323,8 +321,6 @@ class Deployment {
     });
   }
 }
-
-const failureKinds: ReadonlySet<string> = new Set(["not-converged", "rolled-back", "conflict"]);
 
 function count({ objects, volumes, services }: Changes): number {
   return objects.length + volumes.length + services.length;

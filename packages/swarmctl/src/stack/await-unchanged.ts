@@ -1,11 +1,16 @@
 import { isJob } from "@swarmkit/spec";
+import { CliError } from "../base/errors.ts";
 import type { CommandContext } from "../cli/command/context.ts";
-import type { RollbackStep } from "./plan-rollback.ts";
-import { nameOf, ofStack, type Present } from "./present.ts";
+import { isSameRelease, specsOf } from "./judge-revisions.ts";
+import { applySteps, type RollbackStep } from "./plan-rollback.ts";
+import { byName, loadPresent, nameOf, ofStack, type Present } from "./present.ts";
 import { StackWait } from "./stack-wait.ts";
 import type { WriteOptions } from "./write-changes.ts";
 
-/** Waits for the services that a rollback leaves alone, because success means that the whole stack is running. */
+/**
+ * Waits for the services that a rollback leaves alone, because success means that the whole stack is running. Throws
+ * CliError if another client has changed a service by then.
+ */
 export async function awaitUnchanged(
   context: CommandContext,
   {
@@ -27,4 +32,15 @@ export async function awaitUnchanged(
   const wait = new StackWait(context, isQuiet, context.timeoutMs);
   for (const service of services) wait.addUnchanged(service, tasks.get(service.id) ?? []);
   await wait.until(new Set(services.map(nameOf)), () => false);
+  const current = byName((await loadPresent(context, stack)).services);
+  for (const spec of applySteps(specsOf(present, stack), steps)) {
+    const name = nameOf({ spec });
+    const service = current.get(name);
+    if (service !== undefined && isSameRelease({ specs: [spec] }, [service.spec])) continue;
+    throw new CliError("conflict", {
+      what: `stack ${stack} does not match the revision`,
+      why: `service ${name} was changed by another client during the rollback`,
+      remedy: `check 'swarmctl stack history ${stack}', then roll back again with --to if necessary`,
+    });
+  }
 }

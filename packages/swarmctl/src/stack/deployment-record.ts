@@ -19,6 +19,8 @@ export function toIntent({ stack, data, present, prunes }: PlanInput): unknown {
   return [specs, stack.volumes, contents, prunes];
 }
 
+const failureKinds: ReadonlySet<string> = new Set(["not-converged", "rolled-back", "conflict"]);
+
 export class DeploymentRecord {
   readonly #context: CommandContext;
   readonly #stack: string;
@@ -45,6 +47,11 @@ export class DeploymentRecord {
     });
   }
 
+  /** Like `check`, after a failed wait. The failed service may belong to a newer deployment. */
+  async checkAfter(error: unknown): Promise<void> {
+    if (error instanceof CliError && failureKinds.has(error.kind)) await this.check();
+  }
+
   /** Throws CliError if a newer deployment or `stack rm` has superseded this one. */
   async check(): Promise<void> {
     const stored = await findRecord(this.#context.client, deploymentRecords, this.#stack);
@@ -54,7 +61,7 @@ export class DeploymentRecord {
       why: stored
         ? "it was superseded by another deployment with different files"
         : "the stack was removed",
-      remedy: "deploy again to apply your files",
+      remedy: `check 'swarmctl stack history ${this.#stack}', then deploy or roll back again if necessary`,
     });
   }
 }

@@ -71,9 +71,15 @@ export async function applyRollback(
   const restoring = steps.slice(0, steps.findLastIndex(({ kind }) => kind !== "remove") + 1);
   await withRevision(context, change, async () => {
     await record.claim();
-    await restoreAll(context, { steps: restoring, record, cause: `stack ${cause}` }, options);
-    // A service that an earlier attempt has restored may still need the services that are removed next.
-    await awaitUnchanged(context, rollback, options);
+    try {
+      await restoreAll(context, { steps: restoring, record, cause: `stack ${cause}` }, options);
+      // A service that an earlier attempt has restored may still need the services that are removed next.
+      await awaitUnchanged(context, rollback, options);
+    } catch (error) {
+      await record.checkAfter(error);
+      throw error;
+    }
+    await record.check();
     const removals = steps.slice(restoring.length).filter((step) => step.kind === "remove");
     for (const { service } of removals) {
       await record.check();

@@ -19,6 +19,7 @@ export class StackWait {
   readonly #added = new Map<string, Parameters<ServicesWatch["add"]>[0]>();
   /** Set if a rollback of this stack would undo the changes. */
   readonly #stack: string | undefined;
+  #hasWritten = false;
   #watch: ServicesWatch | undefined;
 
   constructor(
@@ -36,6 +37,7 @@ export class StackWait {
   /** A service that this deployment has just created or updated. */
   addWritten(service: Service): void {
     const sinceIndex = service.meta.version.index;
+    this.#hasWritten = true;
     this.#forget(nameOf(service));
     this.#added.set(nameOf(service), { service, sinceIndex, isRollback: false });
   }
@@ -67,9 +69,12 @@ export class StackWait {
       const failure = await this.#findFailure(names);
       if (failure === undefined) return;
       const { name, lastCrash } = failure.watched;
+      // Otherwise nothing points to a deployment as the cause, and a rollback could undo a good one.
+      const isUpdateSuspect =
+        this.#hasWritten || ["paused", "rolled-back"].includes(failure.verdict.kind);
       const error = endOf(failure.verdict, name, this.#timeoutMs, {
         update: "'swarmctl stack deploy'",
-        stack: this.#stack,
+        stack: isUpdateSuspect ? this.#stack : undefined,
       });
       if (!isTolerated(name) || error.kind !== "not-converged") {
         if (hasHookFailed(failure.verdict)) await showHookLog(this.#context, failure.watched.id);

@@ -65,10 +65,7 @@ export function judge(situation: Situation): Verdict {
     return { kind: hasAllTasks(view, service) ? "done" : "under-way" };
   if (hold === "hook") return { kind: "under-way" };
   if (hold === "staged") return { kind: "done" };
-  if (hold === "promotion") {
-    const hasTimer = Number.isFinite(readPolicy(promoteAfterPolicy, service.spec));
-    return { kind: !hasTimer && hasAllTasks(view, service) ? "done" : "under-way" };
-  }
+  if (hold === "promotion") return judgeCanaries(situation, service);
   if (state === "PAUSED" || state === "ROLLBACK_PAUSED") {
     const why = explain(view, message);
     return { kind: "paused", why, wayBack: findWayBack(service), ...(hold && { hold }) };
@@ -88,6 +85,18 @@ export function judge(situation: Situation): Verdict {
   const sinceMs = isEmpty ? situation.beganMs : (situation.lastStartMs ?? -Infinity);
   const checkAtMs = sinceMs + monitorMs(service);
   return situation.nowMs >= checkAtMs ? { kind: "done" } : { kind: "under-way", checkAtMs };
+}
+
+function judgeCanaries({ view, isScaling }: Situation, service: Service): Verdict {
+  if (!hasAllTasks(view, service)) return { kind: "under-way" };
+  if (!Number.isFinite(readPolicy(promoteAfterPolicy, service.spec))) return { kind: "done" };
+  const isCanary = (task: Task): boolean => task.desiredState !== "REMOVE" && view.isUpToDate(task);
+  if (service.spec.replicated === undefined || view.tasks.some(isCanary))
+    return { kind: "under-way" };
+  // Without a canary, the timer never starts.
+  if (isScaling === true) return { kind: "done" };
+  const why = "scaling down has removed its canaries, which return if you scale it up again";
+  return { kind: "paused", why, wayBack: findWayBack(service) };
 }
 
 export function hasHookFailed(verdict: Verdict): boolean {

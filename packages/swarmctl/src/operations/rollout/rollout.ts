@@ -46,8 +46,8 @@ export class Rollout {
     this.#options = options;
   }
 
-  /** Call after each change. */
-  look(view: ServiceView, nowMs: number): Progress {
+  /** Call after each change. With `awaitsOthers`, an unhealthy task has no deadline yet. */
+  look(view: ServiceView, nowMs: number, awaitsOthers = false): Progress {
     const { service, tasks } = view;
     this.#noteStarts(tasks, nowMs);
     const { state, message = "" } = service?.updateStatus ?? {};
@@ -64,7 +64,7 @@ export class Rollout {
       rolledBackWhy: this.#rolledBackWhy,
       isScaling: this.#options.isScaling,
     });
-    const verdict = this.#stranded.judge(view, judged, nowMs);
+    const verdict = this.#stranded.judge(view, judged, nowMs, awaitsOthers);
     const places = Map.groupBy(tasks, placeOf);
     return { verdict, instances, places, events: this.#takeEvents(view, places) };
   }

@@ -25,7 +25,7 @@ export class StrandedTasks {
   /** When the wait ends, by task ID. The empty ID stands for a global service. */
   #deadlines: ReadonlyMap<string, number> = new Map();
 
-  judge(view: ServiceView, verdict: Verdict, nowMs: number): Verdict {
+  judge(view: ServiceView, verdict: Verdict, nowMs: number, awaitsOthers: boolean): Verdict {
     const { service } = view;
     const known = this.#deadlines;
     const deadlines = new Map<string, number>();
@@ -51,7 +51,7 @@ export class StrandedTasks {
       const obstacle = findObstacle(view, task);
       // An update in progress reaches its own result.
       const isUnhealthy = isUnrouted(task) && view.isUpToDate(task) && !isUpdateUnderWay(service);
-      if (obstacle === undefined && !isUnhealthy) continue;
+      if (obstacle === undefined && (!isUnhealthy || awaitsOthers)) continue;
       const delayMs = obstacle ? findReplacementDelayMs(task, service) : findCheckIntervalMs(task);
       const deadlineMs = known.get(task.id) ?? nowMs + delayMs + graceMs;
       const why = `${placeName(task, isByNode)} ${obstacle ?? `stays unhealthy (${task.status.err})`}`;

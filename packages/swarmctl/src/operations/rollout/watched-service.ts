@@ -1,6 +1,6 @@
 // The state and latest verdict of one service that a command waits for. Does no I/O.
 import type { Service, Task } from "@swarmkit/proto/types";
-import { compareTaskStates } from "@swarmkit/spec";
+import { compareTaskStates, isUpdateUnderWay } from "@swarmkit/spec";
 import { CrashWatch } from "./crash-watch.ts";
 import type { Verdict } from "./judge.ts";
 import { type Progress, Rollout, type RolloutOptions } from "./rollout.ts";
@@ -17,6 +17,8 @@ export class WatchedService {
   isConcluded = false;
   /** The last line printed about a hold. */
   waiting: string | undefined;
+  /** Another service is rolling out, and this one's health check may depend on it. */
+  awaitsOthers = false;
   readonly #rollout: Rollout;
   readonly #crashes: CrashWatch | undefined;
   #progress: Progress = unknown({ kind: "under-way" });
@@ -51,6 +53,14 @@ export class WatchedService {
     );
   }
 
+  /** An update with an unscheduled task does not count, because that task may be waiting for an unhealthy dependency. */
+  get isRollingOut(): boolean {
+    if (this.isStarting) return true;
+    const service = this.view?.service;
+    if (service === undefined || !isUpdateUnderWay(service)) return false;
+    return !this.#progress.instances?.pending.some(({ status }) => status.state === "PENDING");
+  }
+
   /** Crashes before `excusedUntilMs` do not count toward a crash loop. */
   look(nowMs: number, excusedUntilMs: number): Progress {
     const { view } = this;
@@ -58,7 +68,7 @@ export class WatchedService {
     if (view === undefined) {
       this.#progress = unknown({ kind: "removed" });
     } else {
-      const progress = this.#rollout.look(view, nowMs);
+      const progress = this.#rollout.look(view, nowMs, this.awaitsOthers);
       const verdict = this.#crashes?.judge(view, progress, { nowMs, excusedUntilMs });
       this.#progress = { ...progress, verdict: verdict ?? progress.verdict };
     }

@@ -54,7 +54,8 @@ export function endOf(
       return error("not-converged", "has a task that cannot run", verdict.why, remedy);
     }
     case "unhealthy": {
-      const remedy = `${orBack("fix the cause")}; the task gets traffic again when its health check passes`;
+      const fix = `run 'swarmctl task why ${name}' and fix the cause`;
+      const remedy = `${orBack(fix)}; the task gets traffic again when its health check passes`;
       return error("not-converged", "has an unhealthy task", verdict.why, remedy);
     }
     case "crash-loop": {

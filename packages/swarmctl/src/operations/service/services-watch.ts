@@ -112,6 +112,7 @@ export class ServicesWatch {
     const all = [...this.#services.values()];
     for (;;) {
       this.#look(all, now() >= deadlineMs);
+      if (noteRollouts(all)) this.#look(all, false);
       const failed = all.find(({ progress: { verdict } }) => hasFailed(verdict));
       const watched =
         failed ?? all.find(({ name, progress }) => names.has(name) && !isDone(progress.verdict));
@@ -193,6 +194,17 @@ export class ServicesWatch {
       watched.hasChanged = true;
     }
   }
+}
+
+/** Tells each service whether another one is rolling out. Returns whether any service must be judged again. */
+function noteRollouts(all: readonly WatchedService[]): boolean {
+  const rolling = all.filter(({ isRollingOut }) => isRollingOut);
+  for (const watched of all) {
+    const awaitsOthers = rolling.some((other) => other !== watched);
+    watched.hasChanged ||= awaitsOthers !== watched.awaitsOthers;
+    watched.awaitsOthers = awaitsOthers;
+  }
+  return all.some(({ hasChanged }) => hasChanged);
 }
 
 function isDone(verdict: Verdict): verdict is { readonly kind: "done" } {
