@@ -109,6 +109,8 @@ export const policyChanges: Record<string, Change> = {
   "restore-command": "load",
   cgroupns: "host",
   devices: "/dev/null",
+  "health-action": "unroute",
+  "health-restart-after": { rejected: "1m" },
   ipc: "host",
   "loopback-ports": { rejected: "80" },
   "network-mode": { rejected: "none" },
