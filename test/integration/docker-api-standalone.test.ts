@@ -276,7 +276,8 @@ describe.runIf(isPossible)("placement", () => {
       "is outdated",
     );
     await hosts.local.mustCtl("service", "rm", "db");
-    await hosts.until("the task to go", () => hosts.countContainers("db"), /^0$/);
+    for (const engine of hosts.engines.values())
+      await hosts.until("no container", () => engine.docker("ps", "-aqf", "name=^db\\."), /^$/);
     await sh("docker rm reader");
     await expect(sh("docker volume rm moved")).rejects.toThrow("use --force");
     await sh(`docker volume rm --force ${source === "two" ? "three" : "two"}/moved`);
