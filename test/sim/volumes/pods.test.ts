@@ -160,12 +160,6 @@ test.each([
 const owner = { ...web, volumes: ["own:/o"] };
 test.each([
   [
-    "web",
-    "db",
-    { web: { ...web, ...on("h3") }, db: inside("web") },
-    { web, db: { ...db, ...on("h1") } },
-  ],
-  [
     "db",
     "web",
     { web: { ...owner, ...on("h1") }, db: { ...db, ...on("h3") } },
@@ -189,6 +183,28 @@ test.each([
       exitCode: 0,
       writers: [`app_${to} h1`],
     });
+  },
+);
+
+test.each([
+  ["db", 0],
+  ["db", 1],
+  ["web", 0],
+  ["web", 1],
+])(
+  "a split of a pod takes %s to another node only by a move (%i replicas)",
+  async (name, count) => {
+    const { reach, run, service } = start();
+    await reach("web", "deploy", { web: { ...owner, ...on("h3") }, db: inside("web") });
+    if (count === 0) await service("scale app_web=0");
+    const free = { web: owner, db };
+    const pinned = { ...free, [name]: { ...free[name], ...on("h1") } };
+    const { exitCode, stderr } = await run("deploy", pinned);
+    expect([exitCode, stderr]).toEqual([1, expect.stringContaining(`deploy app_${name} without`)]);
+    await reach("db", "deploy", free);
+    await service(`move app_${name} h1`);
+    const writers = [`app_db ${name === "db" ? "h1" : "h3"}`];
+    expect(await run("deploy", pinned)).toMatchObject({ exitCode: 0, writers });
   },
 );
 

@@ -14,6 +14,8 @@ import { nameOf, type Present } from "./present.ts";
 export interface Handover {
   readonly from: Service;
   readonly to: ServiceSpec;
+  /** What `from` is recreated as, unless it is removed. */
+  readonly remainder: ServiceSpec | undefined;
   /** The volume or host path. */
   readonly source: string;
 }
@@ -38,11 +40,12 @@ export function findHandovers(
   );
   return services.flatMap((from) => {
     const versions = [from.spec, running.get(nameOf(from))];
-    const leaving = versions.flatMap((spec) => subtract(spec, wanted.get(nameOf(from))));
+    const remainder = wanted.get(nameOf(from));
+    const leaving = versions.flatMap((spec) => subtract(spec, remainder));
     return arrivals
       .filter(({ to }) => to.annotations.name !== nameOf(from))
       .filter(({ writer }) => leaving.some((old) => succeeds(writer, old)))
-      .map(({ to, writer }) => ({ from, to, source: writer.mount.source }));
+      .map(({ to, writer }) => ({ from, to, remainder, source: writer.mount.source }));
   });
 }
 
@@ -54,7 +57,43 @@ export async function findHandoverObstacles(
 ): Promise<ReadonlyMap<Handover, Obstacle | undefined>> {
   if (handovers.length === 0) return new Map();
   const { index } = await loadVolumeIndex(client);
-  return new Map(handovers.map((one) => [one, findObstacle(one, present, index)]));
+  return new Map(
+    handovers.map((one) => [
+      one,
+      findObstacle(one, present, index) ?? findStranded(one, present, index),
+    ]),
+  );
+}
+
+/** The containers that stay must find their data too. */
+function findStranded(
+  { from, remainder }: Handover,
+  present: Present,
+  index: VolumeIndex,
+): Obstacle | undefined {
+  if (remainder === undefined) return undefined;
+  for (const mount of mountsOf(remainder)) {
+    if (isSpread(remainder, mount) || mount.isPerSlot) continue;
+    const homes = locate(mount.name, present, index, [from]);
+    const obstacle = checkConstraints(remainder, mount.name, homes);
+    if (obstacle !== undefined) return obstacle;
+  }
+  return undefined;
+}
+
+/** Moving the old service first would take the other containers' volumes along. */
+function checkConstraints(
+  spec: ServiceSpec,
+  volume: string,
+  homes: readonly Node[],
+): Obstacle | undefined {
+  const [[home], { name }] = [homes, spec.annotations];
+  if (home === undefined || homes.some((node) => meetsConstraints(spec.task, node)))
+    return undefined;
+  return {
+    why: `volume ${volume} is on ${nodeName(home)}, where ${name} cannot run`,
+    remedy: `deploy ${name} without its constraint, run 'swarmctl service move ${name} NODE', and then add the constraint`,
+  };
 }
 
 function findObstacle(
@@ -77,18 +116,12 @@ function findObstacle(
   if (home === undefined) return undefined;
   const where = `volume ${source} is on ${nodeName(home)}`;
   const remedy = adviseMove(from, present);
-  if (!homes.some((node) => meetsConstraints(to.task, node)))
-    return {
-      why: `${where}, where ${name} cannot run`,
-      remedy: `let ${name} run on ${nodeName(home)}, or ${remedy}`,
-    };
   const distant = mountsOf(to)
     .filter(({ isWritable }) => isWritable)
     .map((it) => locate(it.name, present, index, present.services))
     .find((nodes) => nodes.length > 0 && !nodes.some((node) => homes.includes(node)))?.[0];
-  return (
-    distant && { why: `${where}, but ${name} also needs data on ${nodeName(distant)}`, remedy }
-  );
+  if (distant === undefined) return checkConstraints(to, source, homes);
+  return { why: `${where}, but ${name} also needs data on ${nodeName(distant)}`, remedy };
 }
 
 /** Tasks stand in for a volume that the index does not have yet. */
