@@ -112,6 +112,9 @@ test("no command waits for a timed canary that scaling has removed", async () =>
     { exitCode: 7, stderr: expect.stringContaining("removed its canaries") },
     { exitCode: 0 },
   ]);
+  expect((await swarm.run({ line: "service promote shop_web" })).stderr).toContain(
+    "no canary left",
+  );
   await swarm.ctl("service scale shop_web=2");
   expect(swarm.images("shop_web")).toBe("web:2 web:2");
 });

@@ -132,6 +132,7 @@ function findDoubt(view: ReadView, service: Service, hold: HoldRecord): string |
   if (hold.failure !== "") return "has a failed canary";
   if (hold.stage === "canary") return "is still updating its canaries";
   const tasks = [...findCanaryTasks(view, service, hold).values()].flat();
+  if (tasks.length === 0) return "has no canary left, for example because it was scaled down";
   if (tasks.filter(isWanted).some(isUnrouted)) return "has a canary that is unhealthy";
   if (findHealthySince(view, service, hold) === undefined)
     return "has a canary that is not running";

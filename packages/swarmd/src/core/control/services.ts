@@ -186,7 +186,10 @@ function checkReferences(before: Service, service: Service, view: ReadView): Ref
 export function checkWriters({ id, spec }: Service, view: ReadView): Refusal | undefined {
   const why = findSecondWriter(view, id, spec);
   if (why === undefined) return undefined;
-  return refuse("failed-precondition", `${why}: remove it, or scale that service to 0`);
+  return refuse(
+    "failed-precondition",
+    `${why}: remove it, or scale that service to 0 and wait until it has stopped`,
+  );
 }
 
 /** Deletes the service and its runs immediately. The orchestrator then stops and removes their tasks. */
