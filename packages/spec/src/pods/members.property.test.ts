@@ -21,16 +21,14 @@ const spec = fc
       },
     }),
   );
-const members = fc
-  .array(spec, { minLength: 2, maxLength: 4 })
-  .map((specs) =>
-    specs.map((spec, at) => ({
-      ...mainRole,
-      name: "a".repeat(at + 1),
-      kind: at ? "SIDECAR" : "MAIN",
-      spec,
-    })),
-  );
+const members = fc.array(spec, { minLength: 2, maxLength: 4 }).map((specs) =>
+  specs.map((spec, at) => ({
+    ...mainRole,
+    name: "a".repeat(at + 1),
+    kind: at ? "SIDECAR" : "MAIN",
+    spec,
+  })),
+);
 
 test("each member gets back exactly its own settings, and the label has no values to hide", () => {
   const property = fc.property(members, (given) => {
