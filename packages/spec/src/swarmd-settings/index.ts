@@ -1,5 +1,11 @@
 // swarmd's settings file, which swarmd reads and `swarmctl up` writes.
 export {
+  type CloudInit,
+  findHostSetupFault,
+  formatCloudInit,
+  type HostSetup,
+} from "./cloud-init.ts";
+export {
   findSettingsConflict,
   findValueFault,
   swarmdSettings,
