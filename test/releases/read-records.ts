@@ -18,6 +18,7 @@ import { loadStackHistory } from "../../packages/swarmctl/src/stack/stack-histor
 import { listResources } from "../../packages/swarmd/src/core/control/resources.ts";
 import { readKeyPair } from "../../packages/swarmd/src/core/gateway/certificate-store.ts";
 import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
+import { joinTokenRecords } from "../../packages/swarmd/src/core/records/join-tokens.ts";
 import type { ReadView } from "../../packages/swarmd/src/core/store/types.ts";
 import { unwrap } from "../../packages/swarmd/src/shell/base/refusal-error.ts";
 import * as containers from "../../packages/swarmd/src/shell/docker-api/containers/standalone/container-records.ts";
@@ -61,6 +62,7 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     hold: await read(releases.holdRecords),
     image: await read(imageRecords, (record) => ({ blobs: parseBlobs(record) })),
     imageTag: await read(tagRecords),
+    joinToken: await read(joinTokenRecords),
     lease: await read(leaseRecords),
     loginRule: await read(access.loginRuleRecords),
     move: await read(stateful.moveRecords),

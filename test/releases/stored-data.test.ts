@@ -31,6 +31,7 @@ const unreleasedKinds: readonly string[] = [
   "swarmkit.ts.notification",
   "swarmkit.ts.open-problem",
   "swarmkit.ts.receiver",
+  "swarmkit.ts.join-token",
   "swarmkit.ts.lease",
   "swarmkit.ts.login-rule",
   "swarmkit.ts.user",

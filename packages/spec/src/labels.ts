@@ -123,6 +123,7 @@ export const resourceKinds = {
   revision: "swarmkit.ts.revision",
   revisionMessage: "swarmkit.ts.revision-message",
   stackRevision: "swarmkit.ts.stack-revision",
+  joinToken: "swarmkit.ts.join-token",
   retiredRoot: "swarmkit.ts.retired-root",
   user: "swarmkit.ts.user",
   userKey: "swarmkit.ts.user-key",

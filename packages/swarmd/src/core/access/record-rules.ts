@@ -83,6 +83,7 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   drain: forViewers,
   recovery: forViewers,
   volumeLocation: forViewers,
+  joinToken: forAdmins,
   loginRule: forAdmins,
   user: forAdmins,
   userKey: forAdmins,

@@ -37,6 +37,8 @@ function issue(
   const ids = ["taken", "fresh", "last"];
   const context = {
     caller,
+    hash: (text: string) => text,
+    wallNow: testEpoch,
     ids: () => ids.shift() ?? "last",
     isEqualSecret: (left: string, right: string) => left === right,
   };

@@ -5,17 +5,23 @@ import type {
   IssueNodeCertificateResponse,
   Node,
   NodeRole,
-  NodeSpecAvailability,
 } from "@swarmkit/proto/types";
+import type { Labels } from "@swarmkit/spec/labels";
 import { isEqual } from "../lib/equal.ts";
 import type { IdSource } from "../lib/ids.ts";
 import type { Outcome } from "../lib/outcome.ts";
 import { createNode } from "../model/new-node.ts";
 import { isPendingNode } from "../model/pending-node.ts";
+import {
+  consumeJoinToken,
+  findJoinToken,
+  type JoinTokenContext,
+  readNodeLabels,
+} from "../records/join-tokens.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { Caller, CertificateRole } from "./authorize.ts";
-import { signerStarting } from "./refusals.ts";
+import { refuseSpentToken, signerStarting } from "./refusals.ts";
 
 /** Maximum number of attempts to generate an unused node ID. */
 const idTriesMax = 3;
@@ -29,7 +35,7 @@ export const csrBytesMax = 8192;
 /** Compares two secrets in constant time. */
 export type SecretComparison = (left: string, right: string) => boolean;
 
-export interface IssueContext {
+export interface IssueContext extends JoinTokenContext {
   readonly caller: Caller;
   readonly ids: IdSource;
   readonly isEqualSecret: SecretComparison;
@@ -98,7 +104,8 @@ function admit(
 ): Outcome<IssueNodeCertificateResponse> {
   const cluster = findCluster(transaction);
   if (cluster === undefined) return signerStarting;
-  const role = roleOfToken(request.token, cluster, context.isEqualSecret);
+  const expiring = findJoinToken(transaction, context.hash(request.token));
+  const role = expiring?.role ?? roleOfToken(request.token, cluster, context.isEqualSecret);
   if (role === undefined) {
     const message = "A valid join token is necessary to join this cluster";
     return { ok: false, code: "invalid-argument", message };
@@ -110,9 +117,14 @@ function admit(
   }
   const known = findByRequest(request.csr, role, transaction);
   if (known !== undefined) return registered(known);
+  const refusal = expiring && refuseSpentToken(expiring, cluster, context);
+  if (refusal !== undefined) return refusal;
+  const labels = expiring === undefined ? {} : readNodeLabels(expiring);
   const id = freshId(transaction, context.ids);
-  const node = newNode({ id, role, request, availability: request.availability, cluster });
-  return written(transaction.create("node", node), node);
+  const node = newNode({ id, role, request, labels, cluster });
+  const created = transaction.create("node", node);
+  if (created.ok && expiring !== undefined) consumeJoinToken(transaction, expiring, id);
+  return written(created, node);
 }
 
 /**
@@ -155,12 +167,14 @@ function newNode(options: {
   readonly id: string;
   readonly role: NodeRole;
   readonly request: IssueNodeCertificateRequest;
-  readonly availability: NodeSpecAvailability;
+  readonly labels: Labels;
   readonly cluster: Cluster;
 }): Node {
-  const { id, role, request, availability, cluster } = options;
+  const { id, role, request, labels, cluster } = options;
+  const node = createNode({ id, desiredRole: role, availability: request.availability });
   return {
-    ...createNode({ id, desiredRole: role, availability }),
+    ...node,
+    spec: { ...node.spec, annotations: { ...node.spec.annotations, labels } },
     role,
     certificate: pendingCertificate(id, role, request.csr, "PENDING"),
     VXLANUDPPort: cluster.VXLANUDPPort,

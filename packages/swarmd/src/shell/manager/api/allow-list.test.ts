@@ -304,7 +304,9 @@ describe.each(["MAIN", "SIDECAR", "PRE_START", "POST_START", "PRE_STOP"])("a %s 
   });
 });
 
-const adminKinds = words("loginRule notification openProblem receiver retiredRoot user userKey");
+const adminKinds = words(
+  "joinToken loginRule notification openProblem receiver retiredRoot user userKey",
+);
 
 describe("records", () => {
   // By kind: the key of a record of the deployer's stack and of another, then who may read and write the first.

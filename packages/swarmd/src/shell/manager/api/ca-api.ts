@@ -21,6 +21,7 @@ import { unlockKeyOf } from "../../../core/model/unlock-key.ts";
 import { findCluster } from "../../../core/store/find-cluster.ts";
 import type { Commit } from "../../../core/store/types.ts";
 import { orAborted } from "../../base/or-aborted.ts";
+import { hashOf } from "../../identity/join/hash.ts";
 import type { StoreClient } from "../store/store-client.ts";
 
 /** Maximum number of clients waiting for a signature. */
@@ -98,7 +99,13 @@ export class CaApi {
   ): Promise<Outcome<IssueNodeCertificateResponse>> {
     const { ids, store } = this.#options;
     return store.write((transaction) =>
-      requestCertificate(request, transaction, { caller, ids, isEqualSecret }),
+      requestCertificate(request, transaction, {
+        caller,
+        ids,
+        isEqualSecret,
+        hash: hashOf,
+        wallNow: Date.now(),
+      }),
     );
   }
 
