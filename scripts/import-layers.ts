@@ -425,7 +425,7 @@ export const layers: readonly Layer[] = [
   feature("ui/session", ...remoteAccess, "cli/flags", "stack", "cli/service-settings"),
   feature("hosts/facts", "client/ssh"),
   feature("doctor", "client/ssh", "hosts/facts", "stack"),
-  feature("hosts", "client/ssh", "client/contexts", "stack", "hosts/facts", "doctor"),
+  feature("hosts", "local", "client/ssh", "client/contexts", "stack", "hosts/facts", "doctor"),
   feature(
     "commands",
     "local",

@@ -9,6 +9,13 @@ import { join } from "node:path";
 const { npm_package_resolved: packed, _PACOTE_NO_PREPARE_: isEarly } = process.env;
 if (packed !== undefined && isEarly === undefined) {
   removeLink();
+  if (process.platform !== "linux") {
+    const file = `dist/swarmkit-VERSION${process.platform === "win32" ? "-windows" : ""}.tgz`;
+    process.stderr.write(
+      `error: cannot install swarmkit from Git: the build requires Linux; run "npm run package -- --only npm" in a checkout on a Linux host or container, copy ${file} here, and run "npm install --global ./FILE"\n`,
+    );
+    process.exit(1);
+  }
   const words = ["scripts/bootstrap.mjs", "scripts/release/build-own-package.ts"];
   const { status } = spawnSync(process.execPath, words, { stdio: "inherit" });
   process.exitCode = status ?? 1;

@@ -12,10 +12,11 @@ import { compress } from "./release/compress.ts";
 import { makeContainerImage } from "./release/container-image.ts";
 import { makeDebianPackage } from "./release/debian-package.ts";
 import { makeExecutable } from "./release/executable.ts";
+import { readHostFiles } from "./release/host-files.ts";
 import { type Architecture, architectures } from "./release/install-tree.ts";
 import { buildLibrary, libraries } from "./release/libraries.ts";
 import { type Manifest, readManifest } from "./release/manifest.ts";
-import { makeProgramPackage, packForNpm } from "./release/npm-package.ts";
+import { makeProgramPackage, makeWindowsPackage, packForNpm } from "./release/npm-package.ts";
 import { ownArchitecture } from "./release/pinned-node.ts";
 import { readPrograms, readTree } from "./release/read-tree.ts";
 import { writeTree } from "./release/write-tree.ts";
@@ -66,8 +67,12 @@ async function release(order: Order): Promise<void> {
     write(`swarmkit-${version}-image-${architecture}.tar.gz`, image);
   }
   if (order.kinds.includes("npm")) {
-    const files = makeProgramPackage(readPrograms(bundled), source.manifest);
+    const programs = readPrograms(bundled);
+    const hostFiles = await readHostFiles(bundled, timeSeconds);
+    const files = makeProgramPackage([...programs, ...hostFiles], source.manifest);
     write(`swarmkit-${version}.tgz`, await packForNpm(files, timeSeconds));
+    const windows = makeWindowsPackage(programs, source.manifest);
+    write(`swarmkit-${version}-windows.tgz`, await packForNpm(windows, timeSeconds));
   }
   for (const name of order.kinds.includes("libraries") ? libraries : []) {
     const files = await buildLibrary(name);

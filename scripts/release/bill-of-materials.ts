@@ -1,8 +1,9 @@
 // Generates the software bill of materials (SBOM) in CycloneDX format.
 import type { BundledPackage } from "./bundled-packages.ts";
 import type { Manifest } from "./manifest.ts";
+import { macosNodes } from "./pinned-node.ts";
 
-/** Lists the release's version and date, the bundled packages, and the Node runtime. */
+/** Lists the release's version and date, the bundled packages, and the Node runtime of each platform. */
 export function makeBillOfMaterials(
   { version, license, toolchain }: Manifest,
   packages: readonly BundledPackage[],
@@ -15,13 +16,13 @@ export function makeBillOfMaterials(
     purl: `pkg:npm/${item.name.replace("@", "%40")}@${item.version}`,
     licenses: describeLicense(item.license),
   }));
-  const node = {
+  const nodes = [...new Set([toolchain.node, ...Object.values(macosNodes)])].map((release) => ({
     type: "platform",
     name: "node",
-    version: toolchain.node,
-    purl: `pkg:generic/node@${toolchain.node}`,
+    version: release,
+    purl: `pkg:generic/node@${release}`,
     licenses: describeLicense("MIT"),
-  };
+  }));
   const content = {
     bomFormat: "CycloneDX",
     specVersion: "1.6",
@@ -35,7 +36,7 @@ export function makeBillOfMaterials(
         licenses: describeLicense(license),
       },
     },
-    components: [node, ...libraries],
+    components: [...nodes, ...libraries],
   };
   return `${JSON.stringify(content, undefined, 2)}\n`;
 }

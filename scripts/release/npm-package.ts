@@ -5,12 +5,12 @@ import {
   type Architecture,
   architectures,
   programNames,
-  startOn,
   type TreeFile,
   textFile,
 } from "./install-tree.ts";
 import type { Manifest } from "./manifest.ts";
-import { nodePackage } from "./pinned-node.ts";
+import { makeShellLauncher, makeWindowsLauncher } from "./npm-launchers.ts";
+import { macosNodes, nodePackage, windowsNode } from "./pinned-node.ts";
 
 /** Packs the files, which must include a package.json, into a tarball. */
 export async function packForNpm(
@@ -27,42 +27,50 @@ export function manifestFile(content: object): TreeFile {
   return textFile("package.json", `${JSON.stringify(content, undefined, 2)}\n`);
 }
 
-/** Builds the `swarmkit` package: both programs, with Node as an optional dependency for each architecture. */
+/** Builds the `swarmkit` package for Linux and macOS, with Node as an optional dependency for each platform. */
 export function makeProgramPackage(
-  programs: readonly TreeFile[],
-  { version, description, license, toolchain }: Manifest,
+  files: readonly TreeFile[],
+  manifest: Manifest,
 ): readonly TreeFile[] {
-  // npm installs only the package that matches the machine. The "node" package is not used because it relies on an
-  // install script, and users can disable those.
-  const nodes = (Object.keys(architectures) as Architecture[]).map(nodePackage);
+  const linux = (Object.keys(architectures) as Architecture[]).map((name) => [
+    nodePackage(name),
+    manifest.toolchain.node,
+  ]);
+  const nodes = { ...Object.fromEntries(linux), ...macosNodes };
+  return [...makeEntryFiles(manifest, ["linux", "darwin"], nodes, makeShellLauncher), ...files];
+}
+
+/**
+ * Windows has its own package, because npm's shims run the interpreter that a launcher's first line names. Windows has
+ * no /bin/sh, and naming Node there would make Linux start two of them, one of which a host may not have.
+ */
+export function makeWindowsPackage(
+  files: readonly TreeFile[],
+  manifest: Manifest,
+): readonly TreeFile[] {
+  const nodes = { [windowsNode]: manifest.toolchain.node };
+  const client = files.filter(({ path }) => !path.endsWith("/swarmd.cjs"));
+  return [...makeEntryFiles(manifest, ["win32"], nodes, makeWindowsLauncher), ...client];
+}
+
+/** Returns package.json and the launchers. */
+function makeEntryFiles(
+  { version, description, license }: Manifest,
+  os: readonly string[],
+  nodes: Readonly<Record<string, string>>,
+  makeLauncher: typeof makeShellLauncher,
+): readonly TreeFile[] {
   const manifest = {
     name: "swarmkit",
     version,
     description,
     license,
-    os: ["linux"],
+    os,
     bin: Object.fromEntries(programNames.map((name) => [name, `bin/${name}`])),
-    optionalDependencies: Object.fromEntries(nodes.map((name) => [name, toolchain.node])),
+    // npm installs only the package that matches the machine. The "node" package is not used because it relies on an
+    // install script, and users can disable those.
+    optionalDependencies: nodes,
   };
   const launchers = programNames.map((name) => textFile(`bin/${name}`, makeLauncher(name), 0o755));
-  return [manifestFile(manifest), ...launchers, ...programs];
-}
-
-/** The launcher searches upward for Node, because npm may nest a dependency or hoist it to a parent directory. */
-function makeLauncher(program: (typeof programNames)[number]): string {
-  return `#!/bin/sh
-# Runs ${program} on the Node that npm installed with it, regardless of the system's Node.
-here=$(readlink -f -- "$0") || exit
-program=\${here%/bin/*}/lib/swarmkit/${program}.cjs
-dir=$here
-while [ -n "$dir" ]; do
-  dir=\${dir%/*}
-  for node in "$dir"/node_modules/node-linux-*/bin/node; do
-    [ -x "$node" ] || continue
-    ${startOn("$node", program)} "$program" "$@"
-  done
-done
-echo "${program}: error: the bundled Node is missing: reinstall swarmkit with its optional dependencies" >&2
-exit 1
-`;
+  return [manifestFile(manifest), ...launchers];
 }

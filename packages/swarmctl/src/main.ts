@@ -86,9 +86,9 @@ const world: World = {
       const { readPackage } = await import("./hosts/execute/host-package.ts");
       return await readPackage(path);
     },
-    findOwnPackage: async () => {
-      const { findOwnPackage } = await import("./hosts/execute/host-package.ts");
-      return await findOwnPackage(process.argv[1] ?? "");
+    findOwnPackages: async () => {
+      const { findOwnPackages } = await import("./hosts/execute/host-package.ts");
+      return await findOwnPackages(process.argv[1] ?? "");
     },
   },
   confirm: isInputTerminal && process.stderr.isTTY ? confirm : undefined,

@@ -36,7 +36,11 @@ async function up(flags: string, { version = "0.3.0", build = version, runs = ve
       load: async () => Buffer.from(name),
     });
   };
-  const hosts = { ...swarm.access, readPackage, findOwnPackage: () => readPackage("0.3.0.tar.gz") };
+  const hosts = {
+    ...swarm.access,
+    readPackage,
+    findOwnPackages: async () => [await readPackage("0.3.0.tar.gz")],
+  };
   const result = await runSwarmctl(`up m1 ${flags}`, { hosts });
   return { ...result, sent, cell: /^m1 .*READY +(.*)$/m.exec(result.stdout)?.[1] };
 }

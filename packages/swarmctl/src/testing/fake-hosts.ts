@@ -31,7 +31,7 @@ export const noHosts: HostAccess = {
     errors: `ssh: Could not resolve hostname ${host}: Name or service not known`,
   }),
   readPackage: async () => aPackage(),
-  findOwnPackage: async () => undefined,
+  findOwnPackages: async () => [],
 };
 
 /** The facts script's output, by key, for a fresh Debian installation. */

@@ -18,7 +18,7 @@ export interface HostPackage {
   readonly version: string | undefined;
   readonly files: ReleaseFiles;
   /** Returns the package file. Throws CliError. */
-  load(): Promise<Uint8Array>;
+  load(context: { readonly signal: AbortSignal; tell(text: string): void }): Promise<Uint8Array>;
 }
 
 /** Access to remote hosts, and to the release packages that can be installed on them. */
@@ -26,6 +26,6 @@ export interface HostAccess {
   readonly run: RunScript;
   /** Throws CliError if the file is not a release package. */
   readPackage(path: string): Promise<HostPackage>;
-  /** Returns undefined if this swarmctl was not installed from a release. */
-  findOwnPackage(): Promise<HostPackage | undefined>;
+  /** Returns at most one package per architecture, and none if this swarmctl was not installed from a release. */
+  findOwnPackages(): Promise<readonly HostPackage[]>;
 }

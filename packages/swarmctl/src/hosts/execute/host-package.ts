@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { createReadStream } from "node:fs";
+import { createReadStream, existsSync } from "node:fs";
 import { readFile, realpath, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { buffer } from "node:stream/consumers";
@@ -10,6 +10,7 @@ import { InputTooLarge, readWithinLimit } from "../../base/input-limits.ts";
 import { version } from "../../base/version.ts";
 import type { HostPackage, PackageFormat } from "../../cli/command/host-access.ts";
 import { fingerprint, isProgramFile } from "../up/release-files.ts";
+import { assemblePackages, hostManifestPath } from "./assemble-package.ts";
 import { readContents } from "./package-contents.ts";
 
 const architectures: Readonly<Record<string, string>> = { x64: "amd64", arm64: "arm64" };
@@ -50,17 +51,22 @@ export async function readPackage(path: string): Promise<HostPackage> {
 }
 
 /**
- * Describes this program's own installation, using its file list. Returns undefined if there is no list, as when it
- * runs from source or was installed by npm.
+ * Describes this program's own installation, using its file list or the npm package's host manifest. Returns no
+ * packages if it has neither, as when it runs from source.
  */
-export async function findOwnPackage(program: string): Promise<HostPackage | undefined> {
+export async function findOwnPackages(program: string): Promise<readonly HostPackage[]> {
   const architecture = architectures[process.arch];
   const directory = dirname(await realpath(program));
   const prefix = dirname(dirname(directory));
+  if (existsSync(join(prefix, hostManifestPath))) {
+    return await assemblePackages(prefix).catch((error: NodeJS.ErrnoException) => {
+      throw cannotPack(`${error.path ?? hostManifestPath}: ${describeFileTrouble(error)}`);
+    });
+  }
   const list = join(directory, "files.txt");
   const text = await readFile(list, "utf8").catch(() => undefined);
   if (text === undefined || process.platform !== "linux" || architecture === undefined) {
-    return undefined;
+    return [];
   }
   const files = new Map<string, string>();
   for (const path of text.split("\n").filter(isProgramFile)) {
@@ -70,7 +76,7 @@ export async function findOwnPackage(program: string): Promise<HostPackage | und
     });
     files.set(path, await fingerprint(path, size, () => readFile(file)));
   }
-  return { format: "tar.gz", architecture, version, files, load: () => pack(prefix, list) };
+  return [{ format: "tar.gz", architecture, version, files, load: () => pack(prefix, list) }];
 }
 
 async function pack(prefix: string, list: string): Promise<Uint8Array> {

@@ -38,7 +38,9 @@ async function readFiles(archive: Buffer | undefined, prefix: string): Promise<R
 }
 
 /** Returns the entries of a compressed archive by path. Throws if it is corrupt. */
-async function readTar(compressed: Buffer | undefined): Promise<ReadonlyMap<string, Buffer>> {
+export async function readTar(
+  compressed: Buffer | undefined,
+): Promise<ReadonlyMap<string, Buffer>> {
   const entries = new Map<string, Buffer>();
   if (compressed === undefined) return entries;
   const options = { maxOutputLength: unpackedBytesMax, chunkSize: 2 ** 20 };

@@ -94,7 +94,8 @@ export async function prepareUp(
   const busy = await findBusyExecutors(swarm, plan);
   progress.close();
   refuse(context, wanted, busy);
-  return { plan, releases, packages: await loadPackages(releases), swarm };
+  const packages = await loadPackages(context, releases).finally(() => checkInterruption(context));
+  return { plan, releases, packages, swarm };
 }
 
 async function findBusyExecutors(swarm: SwarmAccess, plan: UpPlan): Promise<readonly Obstacle[]> {
@@ -144,19 +145,20 @@ async function planReleases(
 ): Promise<ReadonlyMap<HostPlan, ReleasePlan>> {
   const isCovered = ({ host }: HostPlan): boolean =>
     input.given.some(({ architecture }) => architecture === host.facts.architecture);
-  const own = hosts.every(isCovered) ? undefined : await context.hosts.findOwnPackage();
+  const own = hosts.every(isCovered) ? [] : await context.hosts.findOwnPackages();
   return new Map(hosts.map((host) => [host, planRelease(host, { ...input, own })]));
 }
 
 /** Loads each package once, and only if a host needs its files. */
 async function loadPackages(
+  context: CommandContext,
   releases: ReadonlyMap<HostPlan, ReleasePlan>,
 ): Promise<ReadonlyMap<HostPlan, Release>> {
   const loaded = new Map<HostPackage, Uint8Array>();
   const packages = new Map<HostPlan, Release>();
   for (const [plan, { action, offered }] of releases) {
     if (offered === undefined || (action !== "install" && action !== "replace")) continue;
-    const bytes = loaded.get(offered) ?? (await offered.load());
+    const bytes = loaded.get(offered) ?? (await offered.load(context));
     loaded.set(offered, bytes);
     packages.set(plan, { format: offered.format, bytes });
   }

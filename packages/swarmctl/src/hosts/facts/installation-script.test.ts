@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 import { reportContainersScript } from "../down/down-steps.ts";
-import { findOwnPackage, readPackage } from "../execute/host-package.ts";
+import { findOwnPackages, readPackage } from "../execute/host-package.ts";
 import { settingsFile } from "../up/host-files.ts";
 import { readInstalledFiles, reportFilesScript } from "../up/release-files.ts";
 import { removeJoinSettingsStep, restartFunction } from "../up/swarmd-steps.ts";
@@ -44,7 +44,7 @@ test("a host, an archive and swarmctl's own installation agree on the files of a
   const archive = join(prefix, "swarmkit-1.2.0-rc.1-linux-amd64.tar.gz");
   sh({}, `tar -czf ${archive} ./bin lib share`);
   expect(await readPackage(archive)).toMatchObject({ files, version: "1.2.0-rc.1" });
-  expect((await findOwnPackage(join(prefix, "lib/swarmkit/swarmd.cjs")))?.files).toEqual(files);
+  expect((await findOwnPackages(join(prefix, "lib/swarmkit/swarmd.cjs")))[0]?.files).toEqual(files);
   sh({}, `truncate -s 100 ${archive}`);
   await expect(readPackage(archive)).rejects.toThrow("unexpected end of file");
 });

@@ -25,7 +25,7 @@ export interface ReleasePlan {
 export interface ReleaseInput {
   /** The packages from the command line, in order. */
   readonly given: readonly HostPackage[];
-  readonly own: HostPackage | undefined;
+  readonly own: readonly HostPackage[];
   readonly nodes: readonly Node[];
   readonly upgrades: boolean;
 }
@@ -68,7 +68,7 @@ function choosePackage(
   return (
     fitting.findLast(({ format }) => format === (usesDpkg ? "deb" : "tar.gz")) ??
     fitting.at(-1) ??
-    (own?.architecture === architecture ? own : undefined)
+    own.find((offered) => offered.architecture === architecture)
   );
 }
 

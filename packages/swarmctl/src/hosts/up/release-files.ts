@@ -4,7 +4,7 @@ import type { ReleaseFiles } from "../../cli/command/host-access.ts";
 import type { FindLines } from "../facts/fact-lines.ts";
 
 /** Node is identified by its size, because hashing it would take most of the time of a host check. */
-const nodePath = "lib/swarmkit/node";
+export const nodePath = "lib/swarmkit/node";
 
 /** Whether a file affects what runs. Documentation does not, and minimal systems do not install it. */
 export function isProgramFile(path: string): boolean {
