@@ -29,7 +29,7 @@ case "$1 $2" in
 esac
 `;
 
-const { PATH } = process.env;
+let PATH: string | undefined;
 let directory: string;
 
 beforeEach(() => {
@@ -40,6 +40,7 @@ beforeEach(() => {
   const files = { "old.json": "arm64", "tags/web:latest": "arm64", "new.json": "amd64" };
   for (const [name, architecture] of Object.entries(files))
     writeFileSync(join(directory, name), JSON.stringify({ architecture, os: "linux", rootfs: {} }));
+  ({ PATH } = process.env);
   process.env["PATH"] = `${directory}:${PATH}`;
 });
 

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { chmodSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
@@ -150,6 +150,17 @@ describe("unpack", () => {
 });
 
 describe("pack", () => {
+  test.each([..."~&,;\\@-*[ é", "\\1"])("names the top entry with '%s'", async (text) => {
+    shell("mkdir out dir; printf 1 >dir/.a; ln dir/.a dir/b; printf 2 >@file");
+    const [first, second] = [`dir${text}d`, `f${text}`];
+    for (const [path, name] of Object.entries({ dir: first, "@file": second })) {
+      const archive = await localFiles.pack(join(directory, path), name);
+      await localFiles.unpack(archive, join(directory, "out"), "entry");
+    }
+    const read = (path: string) => readFileSync(join(directory, "out", path), "utf8");
+    expect([`${first}/.a`, `${first}/b`, second].map(read)).toEqual(["1", "1", "2"]);
+  });
+
   test("reads the named file, and does not follow links", async () => {
     shell("mkdir out dir; printf right >'a\\tb'; ln -s ../out dir/link");
     for (const [path, name] of [

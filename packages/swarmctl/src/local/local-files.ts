@@ -20,6 +20,7 @@ import {
   removeTree,
 } from "./file-tree.ts";
 import { listTree, type Tree } from "./list-tree.ts";
+import { chooseTar, toRenameOptions } from "./tar-dialect.ts";
 
 type Bytes = AsyncIterable<Uint8Array>;
 
@@ -89,11 +90,7 @@ async function pack(path: string, name: string): Promise<Bytes> {
   const [directory, entry, pattern] = info.isDirectory()
     ? [path, ".", "^\\."]
     : [dirname(path), `./${basename(path)}`, ".*"];
-  // The S flag leaves the targets of symbolic links unchanged.
-  const rule = `,${pattern},${name.replace(/[\\&,~]/g, "\\$&")},S`;
-  // macOS and the BSDs have bsdtar.
-  const naming =
-    process.platform === "linux" ? ["--no-unquote", "--transform", `s${rule}`] : ["-s", rule];
+  const naming = toRenameOptions(pattern, name);
   // tar starts with the first read, because Node discards the unread output of a process that has exited.
   return (async function* (): Bytes {
     const tar = startTar([...naming, "-C", directory, "-cf-", entry]);
@@ -154,10 +151,8 @@ async function findTopEntry(root: Buffer): Promise<Buffer> {
 }
 
 function startTar(words: readonly string[]) {
-  // The user's default options could make tar follow links or accept absolute names.
-  const child = spawn("tar", ["--numeric-owner", "--xattrs", ...words], {
-    env: { ...process.env, TAR_OPTIONS: "" },
-  });
+  const { program, options, env } = chooseTar();
+  const child = spawn(program, ["--numeric-owner", ...options, ...words], { env });
   let errors = "";
   child.stderr.setEncoding("utf8").on("data", (text: string) => {
     errors ||= text;
