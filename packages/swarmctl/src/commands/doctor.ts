@@ -22,6 +22,13 @@ export const doctorCommand: AnyCommand = defineCommand<DoctorFlags>({
   },
   async run(context, { flags }) {
     const { address, ssh } = context.findPlace();
+    if (process.platform === "darwin") {
+      throw usageError(
+        "cannot check this host",
+        "doctor checks only the host that it runs on, and swarmd requires Linux",
+        "run 'ssh HOST swarmctl doctor', or 'swarmctl up HOST --dry-run' for a new host",
+      );
+    }
     if (address !== undefined) {
       throw usageError(
         `cannot check ${address} from here`,

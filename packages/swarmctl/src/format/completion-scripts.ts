@@ -10,7 +10,8 @@ _swarmctl() {
   # Without -r, so that the backslashes of an earlier completion are removed.
   read -a words <<<"$line"
   [[ $line == *[[:space:]] && $line != *\\\\[[:space:]] ]] && words+=("")
-  typed="\${words[-1]}"
+  # The Bash 3.2 of macOS has no negative subscripts.
+  typed="\${words[\${#words[@]}-1]}"
   # Strip the part of the word that bash treats as earlier words.
   for mark in = :; do
     [[ $COMP_WORDBREAKS == *$mark* ]] || continue

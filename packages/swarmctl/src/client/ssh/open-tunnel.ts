@@ -1,8 +1,7 @@
 // Forwards local sockets to a manager's swarmd with ssh. A single ssh process forwards all of them, so the user is
 // prompted only once and the remote host needs no extra program. Commands start the tunnel first, so this file imports
 // nothing slow.
-import type { ChildProcess } from "node:child_process";
-import { existsSync, type FSWatcher, readFileSync, watch } from "node:fs";
+import { existsSync, readFileSync, watch } from "node:fs";
 import { join } from "node:path";
 import type { ManagerPlace } from "./manager-place.ts";
 import { createSocketDirectory, toOptionArguments, unattendedOptions } from "./ssh-options.ts";
@@ -31,6 +30,8 @@ rm -rf "$dir"`;
 
 /** Suffixes of the sockets that swarmd creates next to its control socket. */
 const besides = [".status", ".node"];
+
+const pollMs = 10;
 
 export interface Tunnel {
   readonly place: FarPlace;
@@ -69,20 +70,29 @@ export function openTunnel(place: FarPlace, { mayAsk }: TunnelOptions): Tunnel {
     ...forwards.flatMap((forward) => ["-L", forward]),
     ...sshArguments(place.ssh),
   ];
-  const watcher = watch(dir);
+  const { promise: isOpen, resolve } = Promise.withResolvers<boolean>();
+  const settle = (): void => {
+    stopWatching();
+    resolve(existsSync(marker));
+  };
+  const stopWatching = watchSockets(dir, () => {
+    if (existsSync(marker)) settle();
+  });
   // Loaded synchronously but only when ssh is needed, because it takes as long to load as a short command's own
   // modules.
   const { spawn } = process.getBuiltinModule("node:child_process");
   const child = spawn("/bin/sh", ["-c", script, "swarmctl", dir, ...words], {
     stdio: ["pipe", "pipe", "inherit"],
   });
+  child.once("error", settle);
+  child.stdout?.once("end", settle).resume();
   return {
     place,
     socketPath,
-    isOpen: untilOpen(child, watcher, () => existsSync(marker)),
+    isOpen,
     readLog: () => readLog(join(dir, "log")),
     close: () => {
-      watcher.close();
+      stopWatching();
       child.stdin?.destroy();
       child.stdout?.destroy();
       child.unref();
@@ -90,22 +100,14 @@ export function openTunnel(place: FarPlace, { mayAsk }: TunnelOptions): Tunnel {
   };
 }
 
-function untilOpen(
-  child: ChildProcess,
-  watcher: FSWatcher,
-  isThere: () => boolean,
-): Promise<boolean> {
-  return new Promise((resolve) => {
-    const settle = (): void => {
-      watcher.close();
-      resolve(isThere());
-    };
-    watcher.on("change", () => {
-      if (isThere()) settle();
-    });
-    child.once("error", settle);
-    child.stdout?.once("end", settle).resume();
-  });
+/** Returns a function that stops watching. macOS reports no event for a new socket (nodejs/node#38014), so it polls. */
+function watchSockets(dir: string, check: () => void): () => void {
+  if (process.platform === "linux") {
+    const watcher = watch(dir, check);
+    return () => watcher.close();
+  }
+  const timer = setInterval(check, pollMs);
+  return () => clearInterval(timer);
 }
 
 function readLog(path: string): string {
