@@ -130,11 +130,11 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("client/oidc commands/login commands/login-rule commands/user"),
   ),
   client: area(
-    "exit-codes input-limits shell-completion swarmctl-* users-listener*",
+    "bsdtar exit-codes input-limits shell-completion swarmctl-* users-listener*",
     swarmctl("cli/command cli/completion cli/program client"),
   ),
   installation: area(
-    "ansible-inventory debian-* host-shutdown image quickstart release up*",
+    "ansible-inventory debian-* host-shutdown image npm-platforms quickstart release up*",
     swarmctl("client/ssh doctor hosts"),
     ["Dockerfile", "docs/tutorial.md", "scripts/build", "scripts/quickstart", "scripts/release"],
     ["scripts/start/"],
