@@ -88,6 +88,12 @@ describe("service move", () => {
     });
   });
 
+  test("does not take another client's move for its own", async () => {
+    const run = await move("db b", [{ phase: "starting" }, { phase: "done", targetId: "nodeaid" }]);
+    expect(run.exitCode).not.toBe(0);
+    expect(run.stderr).toContain("another client has moved it to a");
+  });
+
   test("never suggests removing the original after a failure", async () => {
     const run = await move("db b", [
       { phase: "failed", error: "the disk is full", copied: "data" },

@@ -76,6 +76,7 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
     if (flags.detach === true) return;
     await awaitMove(context, {
       key,
+      targetId: target.id,
       nodeNames: toNodeNames(context, nodes),
       isQuiet: flags.quiet === true,
     });
@@ -162,12 +163,13 @@ async function findEarlierMove(client: ControlClient, key: string): Promise<Reso
 
 interface Awaited {
   readonly key: string;
+  readonly targetId: string;
   readonly nodeNames: NamesById;
   readonly isQuiet: boolean;
 }
 
 async function awaitMove(context: CommandContext, awaited: Awaited): Promise<void> {
-  const { key, nodeNames, isQuiet } = awaited;
+  const { key, targetId, nodeNames, isQuiet } = awaited;
   const move = await poll<MoveRecord>(context, { operation: "the move", isQuiet }, async () => {
     const stored = await findRecord(context.client, moveRecords, key);
     const record = stored?.record ?? { ...newMove, phase: "failed", error: "it was canceled" };
@@ -179,6 +181,14 @@ async function awaitMove(context: CommandContext, awaited: Awaited): Promise<voi
   }).catch(async (error: unknown) => {
     throw context.signal.aborted ? await cancel(context, key) : error;
   });
+  // Another client can replace the finished record between two polls.
+  if (move.phase === "done" && move.targetId !== targetId) {
+    throw new CliError("conflict", {
+      what: `cannot move ${key}`,
+      why: `another client has moved it to ${nodeNames.get(move.targetId) ?? move.targetId}`,
+      remedy: "stop any external scheduler of the service, and try again",
+    });
+  }
   const lines = move.phase === "done" ? [describeMove(key, move, nodeNames).text] : [];
   if (!isQuiet)
     context.tell(
