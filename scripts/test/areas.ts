@@ -41,7 +41,7 @@ export const areas: Readonly<Record<string, Area>> = {
   ),
   orchestration: area(
     `application control-api cron-times in-force service-* shop* stack-failures stack-release
-     task-why`,
+     external-scheduler task-why`,
     core("access control dispatcher leader log-broker orchestrator plan scheduler"),
     shell("manager/api manager/leader manager/services"),
     spec("checks cron placement policies releases"),
