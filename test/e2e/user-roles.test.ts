@@ -39,6 +39,7 @@ const forAdmins = [
   ...forDeployers,
   ...words(`
     AddReceiver ListReceivers RemoveReceiver TestReceiver
+    CreateJoinToken ListJoinTokens RevokeJoinToken
     AddCertificate AddLoginRule AddUser AddUserKey AttachContainer CancelRestore ConfigureAcme CreateVolume
     DisableBackups EnableBackups GetExtension GetRecoveryKit GetUnlockKey ListAudit ListLoginRules ListUsers
     RemoveCertificate RemoveExtension RemoveLoginRule RemoveNode RemoveVolume RenewCertificate RestoreBackup

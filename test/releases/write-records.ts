@@ -46,6 +46,8 @@ export async function writeRecords(release: RunningRelease): Promise<void> {
   await writeImage(release);
   await writeDirectly(release);
   await writeBackupRecords(release);
+  const token = { role: "worker", ttl: { seconds: 3600 }, uses: 2, labels: { zone: "a" } };
+  await ask(release.control, services.ExpiringTokens.CreateJoinToken, token);
   await writeUsers(release);
   await writeNotifications(release);
 }

@@ -660,6 +660,14 @@ export const messages: Readonly<Record<string, string>> = {
 2 description string`,
   CreateExtensionResponse: `docker.swarmkit.v1.CreateExtensionResponse
 1 extension Extension`,
+  CreateJoinTokenRequest: `swarmkit.extension.v1.CreateJoinTokenRequest
+1 role string
+2 ttl Duration
+3 uses uint32
+4 labels string map`,
+  CreateJoinTokenResponse: `swarmkit.extension.v1.CreateJoinTokenResponse
+1 id string
+2 token string`,
   CreateLoginLinkRequest: `swarmkit.extension.v1.CreateLoginLinkRequest
 1 name string`,
   CreateLoginLinkResponse: `swarmkit.extension.v1.CreateLoginLinkResponse
@@ -1132,6 +1140,15 @@ export const messages: Readonly<Record<string, string>> = {
 1 raft_id uint64 decimal
 2 members RaftMember repeated
 3 removed_members uint64 unpacked decimal`,
+  JoinTokenStatus: `swarmkit.extension.v1.JoinTokenStatus
+1 id string
+2 role string
+3 state string
+4 expires_at Timestamp
+5 uses uint32
+6 used uint32
+7 labels string map
+8 node_id string`,
   JoinTokens: `docker.swarmkit.v1.JoinTokens
 1 worker string
 2 manager string`,
@@ -1205,6 +1222,9 @@ export const messages: Readonly<Record<string, string>> = {
 2 version uint64
 3 has_more bool
 4 gaps EventGap repeated`,
+  ListJoinTokensRequest: `swarmkit.extension.v1.ListJoinTokensRequest`,
+  ListJoinTokensResponse: `swarmkit.extension.v1.ListJoinTokensResponse
+1 tokens JoinTokenStatus repeated`,
   ListLoginRulesRequest: `swarmkit.extension.v1.ListLoginRulesRequest`,
   ListLoginRulesResponse: `swarmkit.extension.v1.ListLoginRulesResponse
 1 rules LoginRule repeated
@@ -1898,6 +1918,10 @@ export const messages: Readonly<Record<string, string>> = {
   ResumeRecoveryResponse: `swarmkit.extension.v1.ResumeRecoveryResponse`,
   ResumeUpdateRequest: `swarmkit.extension.v1.ResumeUpdateRequest
 1 service_id string`,
+  RevokeJoinTokenRequest: `swarmkit.extension.v1.RevokeJoinTokenRequest
+1 id string`,
+  RevokeJoinTokenResponse: `swarmkit.extension.v1.RevokeJoinTokenResponse
+1 id string`,
   RevokeUserRequest: `swarmkit.extension.v1.RevokeUserRequest
 1 name string
 2 key_id string`,

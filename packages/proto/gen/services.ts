@@ -310,6 +310,15 @@ export interface Services {
     /** Returns one page of the events that match all filters. */
     readonly ListEvents: Method<"ListEventsRequest", "ListEventsResponse", false, false>;
   };
+  /** Served by the leader, which stores only a hash of each token. */
+  readonly ExpiringTokens: {
+    /** Creates a token. Returns RESOURCE_EXHAUSTED if 1,000 tokens are active. */
+    readonly CreateJoinToken: Method<"CreateJoinTokenRequest", "CreateJoinTokenResponse", false, false>;
+    /** Lists the tokens in order of expiry. A token is deleted a day after it expires. */
+    readonly ListJoinTokens: Method<"ListJoinTokensRequest", "ListJoinTokensResponse", false, false>;
+    /** Revokes a token. Idempotent, and does not affect nodes that have joined. */
+    readonly RevokeJoinToken: Method<"RevokeJoinTokenRequest", "RevokeJoinTokenResponse", false, false>;
+  };
   /** Served by the leader. No response contains a private key. */
   readonly Gateway: {
     /** Returns the ACME settings, the routes and the certificates. */
@@ -672,6 +681,9 @@ export interface Rpcs {
   readonly RequestExchange: Services["EngineRelay"]["RequestExchange"];
   readonly CallEngine: Services["Engines"]["CallEngine"];
   readonly ListEvents: Services["Events"]["ListEvents"];
+  readonly CreateJoinToken: Services["ExpiringTokens"]["CreateJoinToken"];
+  readonly ListJoinTokens: Services["ExpiringTokens"]["ListJoinTokens"];
+  readonly RevokeJoinToken: Services["ExpiringTokens"]["RevokeJoinToken"];
   readonly GetGateway: Services["Gateway"]["GetGateway"];
   readonly ConfigureAcme: Services["Gateway"]["ConfigureAcme"];
   readonly AddCertificate: Services["Gateway"]["AddCertificate"];
@@ -1737,6 +1749,44 @@ export const services: Services = {
       path: "/swarmkit.extension.v1.Events/ListEvents",
       request: "ListEventsRequest",
       response: "ListEventsResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+  },
+  ExpiringTokens: {
+    CreateJoinToken: {
+      path: "/swarmkit.extension.v1.ExpiringTokens/CreateJoinToken",
+      request: "CreateJoinTokenRequest",
+      response: "CreateJoinTokenResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    ListJoinTokens: {
+      path: "/swarmkit.extension.v1.ExpiringTokens/ListJoinTokens",
+      request: "ListJoinTokensRequest",
+      response: "ListJoinTokensResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    RevokeJoinToken: {
+      path: "/swarmkit.extension.v1.ExpiringTokens/RevokeJoinToken",
+      request: "RevokeJoinTokenRequest",
+      response: "RevokeJoinTokenResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

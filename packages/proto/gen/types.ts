@@ -1092,6 +1092,24 @@ export interface CreateExtensionResponse extends Message {
   readonly extension?: Extension | undefined;
 }
 
+/** A new token. */
+export interface CreateJoinTokenRequest extends Message {
+  /** "worker" or "manager". */
+  readonly role: string;
+  /** From one second to 365 days, measured on the leader's wall clock. */
+  readonly ttl?: Duration | undefined;
+  /** The number of nodes that can join. At least 1. */
+  readonly uses: number;
+  /** The labels of those nodes. */
+  readonly labels: Readonly<Record<string, string>>;
+}
+
+/** The only message that contains the token. */
+export interface CreateJoinTokenResponse extends Message {
+  readonly id: string;
+  readonly token: string;
+}
+
 /** Identifies the user as whom a link logs in. */
 export interface CreateLoginLinkRequest extends Message {
   /** Empty for the caller. Only an administrator may name another user, who must be an added user. */
@@ -2148,6 +2166,21 @@ export interface JoinResponse extends Message {
   readonly removedMembers: readonly string[];
 }
 
+/** A token without its secret. */
+export interface JoinTokenStatus extends Message {
+  readonly id: string;
+  /** "worker" or "manager". */
+  readonly role: string;
+  /** "active", "used", "revoked" or "expired". */
+  readonly state: string;
+  readonly expiresAt?: Timestamp | undefined;
+  readonly uses: number;
+  readonly used: number;
+  readonly labels: Readonly<Record<string, string>>;
+  /** The node that last joined with the token. */
+  readonly nodeId: string;
+}
+
 /** The tokens that a host presents to join as a worker or manager. Sensitive. */
 export interface JoinTokens extends Message {
   readonly worker: string;
@@ -2305,6 +2338,14 @@ export interface ListEventsResponse extends Message {
   readonly hasMore: boolean;
   /** The gaps that may hide matching events. */
   readonly gaps: readonly EventGap[];
+}
+
+/** Selects all tokens. */
+export interface ListJoinTokensRequest extends Message {}
+
+/** The tokens, without the two permanent ones. */
+export interface ListJoinTokensResponse extends Message {
+  readonly tokens: readonly JoinTokenStatus[];
 }
 
 /** Has no parameters. */
@@ -3814,6 +3855,16 @@ export interface ResumeUpdateRequest extends Message {
   readonly serviceId: string;
 }
 
+/** Names a token by its complete ID. */
+export interface RevokeJoinTokenRequest extends Message {
+  readonly id: string;
+}
+
+/** The token that can no longer be used. */
+export interface RevokeJoinTokenResponse extends Message {
+  readonly id: string;
+}
+
 /** Identifies a user or one of its keys. */
 export interface RevokeUserRequest extends Message {
   /** The "#" and the digest may be omitted if the rest is unambiguous. */
@@ -4929,6 +4980,8 @@ export interface MessageTypes {
   readonly CreateConfigResponse: CreateConfigResponse;
   readonly CreateExtensionRequest: CreateExtensionRequest;
   readonly CreateExtensionResponse: CreateExtensionResponse;
+  readonly CreateJoinTokenRequest: CreateJoinTokenRequest;
+  readonly CreateJoinTokenResponse: CreateJoinTokenResponse;
   readonly CreateLoginLinkRequest: CreateLoginLinkRequest;
   readonly CreateLoginLinkResponse: CreateLoginLinkResponse;
   readonly CreateNetworkRequest: CreateNetworkRequest;
@@ -5084,6 +5137,7 @@ export interface MessageTypes {
   readonly JobStatus: JobStatus;
   readonly JoinRequest: JoinRequest;
   readonly JoinResponse: JoinResponse;
+  readonly JoinTokenStatus: JoinTokenStatus;
   readonly JoinTokens: JoinTokens;
   readonly JudgeLeftoversRequest: JudgeLeftoversRequest;
   readonly JudgeLeftoversResponse: JudgeLeftoversResponse;
@@ -5105,6 +5159,8 @@ export interface MessageTypes {
   readonly ListConfigsResponse: ListConfigsResponse;
   readonly ListEventsRequest: ListEventsRequest;
   readonly ListEventsResponse: ListEventsResponse;
+  readonly ListJoinTokensRequest: ListJoinTokensRequest;
+  readonly ListJoinTokensResponse: ListJoinTokensResponse;
   readonly ListLoginRulesRequest: ListLoginRulesRequest;
   readonly ListLoginRulesResponse: ListLoginRulesResponse;
   readonly ListManagersRequest: ListManagersRequest;
@@ -5296,6 +5352,8 @@ export interface MessageTypes {
   readonly ResumeRecoveryRequest: ResumeRecoveryRequest;
   readonly ResumeRecoveryResponse: ResumeRecoveryResponse;
   readonly ResumeUpdateRequest: ResumeUpdateRequest;
+  readonly RevokeJoinTokenRequest: RevokeJoinTokenRequest;
+  readonly RevokeJoinTokenResponse: RevokeJoinTokenResponse;
   readonly RevokeUserRequest: RevokeUserRequest;
   readonly RevokeUserResponse: RevokeUserResponse;
   readonly RootCA: RootCA;

@@ -17,6 +17,7 @@ export const leaderFeatures = [
   "backups",
   "users",
   "pods",
+  "join-tokens",
   "notifications",
   "readiness",
   "lan-networks",

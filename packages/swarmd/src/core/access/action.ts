@@ -29,6 +29,7 @@ export type ResourceType =
   | "event"
   | "gateway"
   | "image"
+  | "join-token"
   | "log"
   | "network"
   | "node"

@@ -12,12 +12,13 @@ export const signerStarting: Refusal = refuse("aborted", "CA signer is still sta
 
 const revocations = {
   user: "was revoked",
-  recovery: "was revoked when the swarm was recovered",
+  recovery: "was revoked when the swarm was restored from a backup",
   "": "was revoked by a rotation of the swarm's join token or root CA",
 } as const;
 
 /** Ends every refusal of a token that can never work again. A joining swarmd matches it and stops retrying. */
-export const spentTokenRemedy = "; create another with `swarmctl cluster join-token`";
+export const spentTokenRemedy =
+  "; create another with `swarmctl cluster join-token ROLE --ttl 30m`";
 
 /** Returns undefined if the token is active. */
 export function refuseSpentToken(

@@ -1,5 +1,6 @@
 import { Allocator, type AllocatorOptions } from "../allocator/allocator.ts";
 import { KeyManager } from "../allocator/key-manager.ts";
+import { JoinTokenReaper } from "../ca/join-token-reaper.ts";
 import { PendingNodeReaper } from "../ca/pending-node-reaper.ts";
 import { RootRotator, type RootRotatorOptions } from "../ca/root-rotator.ts";
 import { DownNodeReaper, type DownNodeReaperOptions } from "../control/down-node-reaper.ts";
@@ -41,6 +42,7 @@ export function createComponents(options: ComponentOptions): readonly Component[
     ...createTaskComponents(options),
     new KeyManager(options),
     new PendingNodeReaper(),
+    new JoinTokenReaper(options.wallNow),
     new RootRotator(options),
     new GatewayUpgrader(),
     new DownNodeReaper(options),

@@ -70,8 +70,9 @@ export function createJoinToken(
 ): Outcome<{ readonly id: string; readonly token: string }> {
   const cluster = findCluster(tx);
   if (cluster === undefined) return refuse("aborted", "the swarm is still initializing; try again");
-  const records = [...listRecords(tx, joinTokenRecords)];
-  if (records.length >= joinTokensMax) {
+  const prefix = joinTokenRecords.namePrefix;
+  if (tx.find("resource", { by: "name-prefix", prefix }).length >= joinTokensMax) {
+    const records = [...listRecords(tx, joinTokenRecords)];
     const spent = records.find(([, old]) => joinTokenState(old, cluster, context) !== "active");
     if (spent === undefined) {
       const message = `the swarm has ${joinTokensMax} active join tokens, which is the limit; revoke one, or wait until one expires`;

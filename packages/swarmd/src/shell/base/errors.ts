@@ -35,6 +35,8 @@ export type SwarmdErrorCode =
   | "join-refused"
   /** The join token is malformed. */
   | "join-token-invalid"
+  /** The join token is used, expired or revoked. */
+  | "join-token-refused"
   /** The node's key file is corrupt or incomplete. */
   | "key-file-invalid"
   /** Listening on a port or socket failed. */

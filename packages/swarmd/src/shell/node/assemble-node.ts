@@ -75,6 +75,8 @@ const prng = Math.random;
 export async function assembleNode(options: AssemblyOptions): Promise<NodeParts> {
   const { endTasks, executor, fatal, flags, log, paths, security } = options;
   const remotes = await Remotes.open(paths.stateFile, flags.join?.addresses);
+  // With a token, the addresses date from the join. Without one, they redirect the node.
+  if (flags.join?.token && options.entrance === undefined) await remotes.addStored();
   const storagePlugins = createStoragePlugins(flags, paths, log);
   const ownSocket = (): string | undefined =>
     supervisor.isServing ? flags.listenControlApi : undefined;

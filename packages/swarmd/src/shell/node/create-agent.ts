@@ -36,13 +36,18 @@ export interface NodeAgentOptions {
 export async function createAgent(parts: NodeParts, options: NodeAgentOptions): Promise<Agent> {
   const { executor, updates, paths, renewer, route, security, supervisor } = parts;
   const { condition, fatal, flags, gossip, log } = options;
-  // With --join-addr there are no other managers to try, so the node exits if these belong to another swarm. A
+  // With --join-addr there are no other managers to try, so the node exits if all of these belong to another swarm. A
   // manager can continue from its own log.
   let hasOtherWays = flags.join === undefined || security.identity.role === "swarm-manager";
+  const candidates = new Set(flags.join?.addresses);
   const recovery = {
     keeper: parts.keeper,
     log,
-    foreign: (error: SwarmdError) => (hasOtherWays ? log.warn(error.message) : fatal(error)),
+    foreign: (error: SwarmdError, address: string) => {
+      candidates.delete(address);
+      if (hasOtherWays || candidates.size > 0) log.warn(error.message);
+      else fatal(error);
+    },
   };
   const storage = new NodePlugins(parts.storagePlugins, log);
   const gauge = new PressureGauge(log);

@@ -22,6 +22,7 @@ const lasting: ReadonlySet<SwarmdErrorCode> = new Set<SwarmdErrorCode>([
   "fips-required",
   "flag-invalid",
   "join-token-invalid",
+  "join-token-refused",
   "key-file-invalid",
   "node-locked",
   "node-removed",

@@ -59,15 +59,14 @@ async function join(options: MembershipOptions, target: JoinFlags): Promise<Node
   const files =
     target.token === ""
       ? await askToJoin({ ...options, ...target, managers, mustBeManager, wallNow: Date.now })
-      : await joinSwarm({ ...target, managers, mustBeManager });
+      : await joinSwarm({ ...target, managers, mustBeManager, keyFile: paths.joinKey });
   let identity = toNodeIdentity(files, "the certificate issued by the manager");
   let unlockKey: UnlockKey | undefined;
   if (identity.role === "swarm-manager") {
     const manager = { kind: "remote", address: managers.current } as const;
     unlockKey = await fetchUnlockKey(manager, identity);
-    // While the node waited, its key was stored unencrypted. A locked manager must not use such a key.
-    const isTainted = target.token === "" && unlockKey.key !== undefined;
-    if (isTainted) identity = await renewIdentity(identity, manager, Date.now());
+    // During the join, the key was stored without the unlock key. A locked manager must not use such a key.
+    if (unlockKey.key !== undefined) identity = await renewIdentity(identity, manager, Date.now());
     await markJoining(paths);
   }
   const credentials = await createNodeCredentials(paths, identity, unlockKey);

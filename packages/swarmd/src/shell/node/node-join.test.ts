@@ -1,6 +1,16 @@
 // Complete nodes that join a real manager, or fail to.
-import { cpSync, existsSync, readFileSync, rmSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { afterAll, describe, expect, test } from "vitest";
+import { joinSwarm } from "../identity/join/join.ts";
+import { JoinAddresses } from "../identity/join/join-addresses.ts";
 import { statePaths } from "../identity/state-dir/state-paths.ts";
 import { TestNodes } from "./testing/test-node.ts";
 
@@ -38,7 +48,7 @@ describe("joining fails and leaves no certificate", () => {
     const foreign = tokens.worker.replace(/^SWMTKN-1-.{5}/, "SWMTKN-1-11111");
     expect(await failToJoin("wrong-root", foreign)).toBe(
       `the CA certificate of the manager at ${address} does not match the join token: ` +
-        "the token belongs to another swarm, or the connection is being intercepted; " +
+        "the token belongs to another swarm or predates a CA rotation, or the connection is being intercepted; " +
         "check --join-addr and --join-token [root-mismatch]",
     );
   });
@@ -84,6 +94,66 @@ test.each([
   const before = readFileSync(nodeCertificate, "utf8");
   expect(await nodes.create(name, "--join-addr", address).fail()).toContain(`[${code}]`);
   expect(readFileSync(nodeCertificate, "utf8")).toBe(before);
+});
+
+test.each(["worker", "manager"] as const)(
+  "a %s that crashed after spending its token resumes as the same node",
+  async (role) => {
+    const leader = await nodes.start(`locked-${role}`, "--autolock");
+    const { address } = await leader.readJoinInfo();
+    const token = await leader.createToken(role);
+    const { certificates, joinKey: keyFile } = pathsOf(`crashed-${role}`);
+    mkdirSync(certificates, { recursive: true });
+    // The certificate is issued, but never saved.
+    await joinSwarm({
+      managers: new JoinAddresses([address]),
+      token,
+      mustBeManager: false,
+      keyFile,
+    });
+    expect(readFileSync(keyFile, "utf8")).toContain("ENCRYPTED PRIVATE KEY");
+    const flags = ["--join-addr", address, "--join-token", token];
+    expect(await nodes.create("late", ...flags).fail()).toMatch(
+      /already been used.*join-token-refused/,
+    );
+    expect(readdirSync(pathsOf("late").certificates)).toEqual([]);
+    await (await nodes.start(`crashed-${role}`, ...flags)).untilLogged("registered with a manager");
+    expect(await leader.listNodes()).toHaveLength(2);
+    expect(existsSync(keyFile)).toBe(false);
+  },
+);
+
+test("a worker skips join addresses that are dead or belong to another swarm", async () => {
+  const foreign = await (await nodes.start("reused")).readJoinInfo();
+  const [own, dead] = [await nodes.start("own"), await nodes.start("dead")];
+  const addresses = [await dead.readJoinInfo(), foreign, await own.readJoinInfo()];
+  await dead.stop();
+  const flags = [
+    "--join-addr",
+    addresses.map((info) => info.address).join(),
+    "--join-token",
+    await own.createToken("worker"),
+  ];
+  const first = await nodes.start("skipping", ...flags);
+  await first.untilLogged("registered with a manager");
+  await first.stop();
+  // With its own manager down, the agent must reach the other swarm, which is not fatal.
+  await own.stop();
+  await (await nodes.start("skipping", ...flags)).untilLogged(
+    "did not issue this node's certificate",
+  );
+});
+
+test("a worker restarts although the manager in its join settings is gone", async () => {
+  const gone = await nodes.start("gone");
+  const stale = ["--join-addr", (await gone.readJoinInfo()).address];
+  await gone.stop();
+  const flags = joinFlags(await manager.createToken("worker"));
+  await (await nodes.start("outdated", ...flags)).stop();
+  writeFileSync(pathsOf("outdated").stateFile, JSON.stringify([{ node_id: "new", addr: address }]));
+  await (await nodes.start("outdated", ...flags, ...stale)).untilLogged(
+    "registered with a manager",
+  );
 });
 
 test("a clone of a worker is detected and reported", async () => {

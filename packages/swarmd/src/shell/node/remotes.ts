@@ -45,6 +45,16 @@ export class Remotes {
     return new Remotes(path, new Map(stored.map(({ node_id, addr }) => [node_id, addr])));
   }
 
+  /** Adds the stored managers behind the join addresses, whose managers may have been replaced since the node joined. */
+  async addStored(): Promise<void> {
+    // Join addresses are the remedy for a corrupt file.
+    const stored = await Remotes.open(this.#path).catch(() => undefined);
+    if (stored === undefined) return;
+    const others = [...stored.#addresses].filter(([, address]) => !this.#addresses.has(address));
+    this.#addresses = new Map([...this.#addresses, ...others]);
+    for (const [, address] of others) this.markFailed(address);
+  }
+
   /**
    * Returns all managers other than `except` in the order to try them: a weighted random order, followed by those that
    * failed recently, oldest failure first.

@@ -11,7 +11,7 @@ export interface RootRecoveryOptions {
   readonly keeper: Pick<IdentityKeeper, "adoptUnprovenRoot">;
   readonly log: Logger;
   /** Called when the manager's CA did not issue this node's certificate. */
-  foreign(error: SwarmdError): void;
+  foreign(error: SwarmdError, address: string): void;
 }
 
 /**
@@ -27,7 +27,7 @@ export async function recoverRoot(
   if (code !== "untrusted-manager") return;
   try {
     const isAdopted = await keeper.adoptUnprovenRoot((await fetchRoot(address)).pem);
-    if (!isAdopted) foreign(foreignSwarm(address));
+    if (!isAdopted) foreign(foreignSwarm(address), address);
   } catch (error) {
     const reason = messageOf(error);
     log.warn("cannot fetch the swarm's CA certificate", { address, reason });

@@ -23,19 +23,6 @@ export class JoinAddresses {
   advance(): void {
     this.#position = (this.#position + 1) % this.#addresses.length;
   }
-
-  /** Tries each manager once until one responds. Rejects with the last error. */
-  async ask<Answer>(ask: (address: string) => Promise<Answer>): Promise<Answer> {
-    for (let left = this.count; ; left -= 1) {
-      try {
-        return await ask(this.current);
-      } catch (error) {
-        if (!isSilence(error)) throw error;
-        this.advance();
-        if (left <= 1) throw error;
-      }
-    }
-  }
 }
 
 /** Whether a manager was rejected because its certificate is not valid at this host's current time. */

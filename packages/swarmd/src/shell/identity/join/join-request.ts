@@ -42,6 +42,7 @@ export async function loadJoinRequest(paths: StatePaths): Promise<JoinRequest | 
 
 export async function dropJoinRequest(paths: StatePaths): Promise<void> {
   await rm(paths.joinRequest, { force: true });
+  await rm(paths.joinKey, { force: true });
 }
 
 function parse(bytes: Uint8Array): JoinRequest | undefined {

@@ -1,23 +1,30 @@
 // Joins a swarm with a token: fetches the CA certificate, verifies it against the token's digest, and requests a
 // certificate for a key that never leaves this host.
 import { createHash } from "node:crypto";
+import { rm } from "node:fs/promises";
 import { services } from "@swarmkit/proto";
 import { formatRootDigest, parseJoinToken } from "../../../core/ca/join-token.ts";
+import { spentTokenRemedy } from "../../../core/ca/refusals.ts";
 import { SwarmdError } from "../../base/errors.ts";
 import { RpcClient } from "../../grpc/client/client.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
 import { isWrongTime, type JoinAddresses } from "./join-addresses.ts";
+import { openJoinKey } from "./join-key.ts";
 import { firstCallTimeoutMs, requestCertificate } from "./request-certificate.ts";
 import { JoinClient } from "./round-robin-client.ts";
 
-/** Obtains a certificate from any of the managers using a join token. */
-export async function joinSwarm(options: {
+interface JoinOptions {
   readonly managers: JoinAddresses;
   readonly token: string;
-  /** If true, the request is rejected unless the token is the manager token. */
+  /** If true, the request is rejected unless the token is a manager token. */
   readonly mustBeManager: boolean;
-}): Promise<ServerIdentity> {
+  /** Where to keep the key, so that the join can resume after a crash. */
+  readonly keyFile?: string;
+}
+
+/** Obtains a certificate from any of the managers using a join token. */
+export async function joinSwarm(options: JoinOptions): Promise<ServerIdentity> {
   const { managers, token } = options;
   const parsed = parseJoinToken(token);
   if (parsed === undefined) {
@@ -33,16 +40,29 @@ export async function joinSwarm(options: {
     throw new SwarmdError("fips-required", message);
   }
   try {
-    const root = await managers.ask(fetchRoot);
-    if (root.digest !== parsed.digest) {
-      const message = `the CA certificate of the manager at ${managers.current} does not match the join token: the token belongs to another swarm, or the connection is being intercepted; check --join-addr and --join-token`;
-      throw new SwarmdError("root-mismatch", message);
-    }
-    return await enter({ ...options, rootPem: root.pem });
+    return await enter(options, await findRoot(managers, parsed.digest));
   } catch (error) {
     if (!(error instanceof RpcError)) throw error;
     throw joinError(error, managers.current);
   }
+}
+
+/** Tries every address, because that of a former manager may now belong to another swarm or program. */
+async function findRoot(managers: JoinAddresses, digest: string): Promise<string> {
+  let failure: SwarmdError | undefined;
+  for (let left = managers.count; left > 0; left -= 1) {
+    try {
+      const root = await fetchRoot(managers.current);
+      if (root.digest === digest) return root.pem;
+      const message = `the CA certificate of the manager at ${managers.current} does not match the join token: the token belongs to another swarm or predates a CA rotation, or the connection is being intercepted; check --join-addr and --join-token`;
+      failure = new SwarmdError("root-mismatch", message);
+    } catch (error) {
+      if (!(error instanceof RpcError)) throw error;
+      failure ??= joinError(error, managers.current);
+    }
+    managers.advance();
+  }
+  throw failure;
 }
 
 /** A CA certificate that has not been verified yet. */
@@ -69,18 +89,19 @@ export async function fetchRoot(address: string): Promise<ClaimedRoot> {
   }
 }
 
-async function enter(options: {
-  readonly managers: JoinAddresses;
-  readonly token: string;
-  readonly mustBeManager: boolean;
-  readonly rootPem: string;
-}): Promise<ServerIdentity> {
-  const { managers, token, mustBeManager, rootPem } = options;
+async function enter(options: JoinOptions, rootPem: string): Promise<ServerIdentity> {
+  const { keyFile, managers, token, mustBeManager } = options;
+  const key = keyFile === undefined ? undefined : await openJoinKey(keyFile, token);
   const role = mustBeManager ? "MANAGER" : "WORKER";
   const client = new JoinClient(managers, { kind: "swarm", serverName: "swarm-ca", rootPem });
   try {
     const order = { client, token, role, availability: "ACTIVE" } as const;
-    return { ...(await requestCertificate(order)), rootPem };
+    return { ...(await requestCertificate(order, key)), rootPem };
+  } catch (error) {
+    // A refused join leaves the state directory unused.
+    const isRefused = error instanceof RpcError && error.code === "invalid-argument";
+    if (isRefused && keyFile !== undefined) await rm(keyFile, { force: true });
+    throw error;
   } finally {
     client.close();
   }
@@ -101,7 +122,9 @@ export function joinError(error: RpcError, address: string): SwarmdError {
   } else if (reason === badToken) {
     reason += "; run `swarmctl cluster inspect default` on a manager to see the current tokens";
   }
-  return new SwarmdError("join-failed", `cannot join the swarm at ${address}: ${reason}`, {
+  // An unknown token is not final: an older leader knows no expiring tokens, but the next leader may.
+  const code = reason.endsWith(spentTokenRemedy) ? "join-token-refused" : "join-failed";
+  return new SwarmdError(code, `cannot join the swarm at ${address}: ${reason}`, {
     cause: error,
   });
 }

@@ -1,6 +1,6 @@
 // The step shared by joining and renewal: generates a key, which never leaves this host, and obtains a certificate for
 // it from the leader.
-import { createPrivateKey as readPrivateKey } from "node:crypto";
+import { type KeyObject, createPrivateKey as readPrivateKey } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { services } from "@swarmkit/proto";
 import type { NodeSpecAvailability } from "@swarmkit/proto/types";
@@ -34,13 +34,23 @@ export interface CertificateOrder {
   readonly availability: NodeSpecAvailability;
 }
 
+export interface RequestKey {
+  readonly key: KeyObject;
+  readonly csr: string;
+}
+
+export function createRequestKey(): RequestKey {
+  const key = createPrivateKey();
+  return { key, csr: createCertificateRequest(key) };
+}
+
 /** Rejects with an `RpcError`, or with `join-refused` if the CA does not sign the certificate. */
 export async function requestCertificate(
   order: CertificateOrder,
+  { key, csr: csrPem }: RequestKey = createRequestKey(),
 ): Promise<{ readonly certificatePem: string; readonly keyPem: string }> {
   const { client, role, token, availability } = order;
-  const key = createPrivateKey();
-  const csr = Buffer.from(createCertificateRequest(key));
+  const csr = Buffer.from(csrPem);
   const request = { role, csr, token, availability };
   const { IssueNodeCertificate } = services.NodeCA;
   const issue = () => client.call(IssueNodeCertificate, request, { timeoutMs: firstCallTimeoutMs });

@@ -12,6 +12,8 @@ export interface StatePaths {
   readonly nodeKey: string;
   /** The join request, including the private key, of a node that is waiting to be accepted. */
   readonly joinRequest: string;
+  /** The key of an unfinished join with a token. */
+  readonly joinKey: string;
   readonly raft: string;
   readonly wal: string;
   readonly snapshots: string;
@@ -38,6 +40,7 @@ export function statePaths(root: string): StatePaths {
     rootCertificate: join(certificates, "swarm-root-ca.crt"),
     nodeCertificate: join(certificates, "swarm-node.crt"),
     nodeKey: join(certificates, "swarm-node.key"),
+    joinKey: join(certificates, "join-key.json"),
     joinRequest: join(certificates, "join-request.json"),
     raft,
     wal: join(raft, "wal-v3-encrypted"),

@@ -2,18 +2,22 @@
 // request a node certificate. Requests are stored in node objects, which the leader's signer watches
 // (certificate-signer.ts).
 
-import { timingSafeEqual } from "node:crypto";
+import { randomBytes, timingSafeEqual } from "node:crypto";
 import type {
+  CreateJoinTokenRequest,
+  CreateJoinTokenResponse,
   GetRootCACertificateResponse,
   GetUnlockKeyResponse,
   IssueNodeCertificateRequest,
   IssueNodeCertificateResponse,
+  ListJoinTokensResponse,
   NodeCertificateStatusRequest,
   NodeCertificateStatusResponse,
 } from "@swarmkit/proto/types";
 import type { Caller } from "../../../core/ca/authorize.ts";
 import { isIssuanceSettled, requestCertificate } from "../../../core/ca/certificates.ts";
 import { signerStarting } from "../../../core/ca/refusals.ts";
+import { issueJoinToken, listJoinTokens } from "../../../core/control/expiring-tokens.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../../../core/lib/outcome.ts";
@@ -90,6 +94,20 @@ export class CaApi {
     if (cluster === undefined) return signerStarting;
     const { key = new Uint8Array(), version } = unlockKeyOf(cluster);
     return succeed({ unlockKey: key, version: { index: version } });
+  }
+
+  createToken(
+    request: CreateJoinTokenRequest,
+    author: string,
+  ): Promise<Outcome<CreateJoinTokenResponse>> {
+    const context = { hash: hashOf, randomBytes, wallNow: Date.now() };
+    return this.#options.store.write((tx) => issueJoinToken(request, tx, context), author);
+  }
+
+  async listTokens(): Promise<Outcome<ListJoinTokensResponse>> {
+    const fresh = await this.#options.store.readFresh();
+    if (!fresh.ok) return fresh;
+    return succeed(listJoinTokens(fresh.value, { hash: hashOf, wallNow: Date.now() }));
   }
 
   /** Stores a certificate request. It is signed asynchronously; `getStatus` waits for the result. */

@@ -16,6 +16,7 @@ import {
 import { updateCluster } from "../../../core/control/cluster-update.ts";
 import { getCluster, listClusters } from "../../../core/control/clusters.ts";
 import type { Need } from "../../../core/control/context.ts";
+import { revokeJoinToken } from "../../../core/control/expiring-tokens.ts";
 import {
   createExtension,
   getExtension,
@@ -116,6 +117,11 @@ export const rpcTable: RpcTable = {
     request,
   })),
   GetUnlockKey: onLeader("reveal", "unlock-key", ({ ca }) => ca.getUnlockKey().then(unwrap)),
+  CreateJoinToken: onLeader("create", "join-token", ({ ca }, request, { caller }) =>
+    ca.createToken(request, authorOf(caller.principal)).then(unwrap),
+  ),
+  ListJoinTokens: onLeader("read", "join-token", ({ ca }) => ca.listTokens().then(unwrap)),
+  RevokeJoinToken: inTransaction("delete", "join-token", revokeJoinToken),
   SaveSnapshot: onLeader("reveal", "cluster", ({ backups }) => backups.save()),
   ListManagers: onAnyManager("identify", "node", ({ discovery }) => discovery.listManagers()),
   ListRootCertificates: onAnyManager("login", "cluster", ({ discovery }) =>

@@ -63,6 +63,10 @@ function begin({ audit }: Apis, action: Action, request: NamingFields, { caller 
           user,
           kind: idToken ? "id-token" : "link",
         });
+    } else if (action.resource === "join-token") {
+      // Only the response has the ID of a new token, and a request may have a pasted token in place of an ID.
+      const name = (response as { readonly id: string } | undefined)?.id;
+      audit.record(caller, { type, request: action.name, result, kind: action.resource, name });
     } else if (type === "refusal" || !isBookkeeping(action, request, before)) {
       const after = result === "ok" ? audit.view() : undefined;
       const { fields, kind, name, stack } = describeRequest(action, request, before, after);

@@ -12,6 +12,7 @@ import { join, resolve } from "node:path";
 import { getCodec } from "@swarmkit/proto";
 import type { Cluster } from "@swarmkit/proto/types";
 import { suspendRepositoryJobs } from "../../../core/backup/recovery.ts";
+import { revokeRestoredTokens } from "../../../core/ca/restored-tokens.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import { unlockKeyOf } from "../../../core/model/unlock-key.ts";
 import { withRestoreAnnounced } from "../../../core/notify/restore.ts";
@@ -182,7 +183,8 @@ async function writeLog(
   const stamp = { index: index + 1, now: nowMs };
   const suspended = isRecovery ? undefined : suspendRepositoryJobs(backup.store, stamp);
   const access = revokeLogins(suspended ?? backup.store, stamp);
-  const revoked = access?.snapshot ?? suspended;
+  const loggedOut = access?.snapshot ?? suspended;
+  const revoked = revokeRestoredTokens(loggedOut ?? backup.store, stamp) ?? loggedOut;
   const changed = withRestoreAnnounced(revoked ?? backup.store, stamp, options.ids) ?? revoked;
   await createRestoredLog({
     files: systemWalFiles,

@@ -109,6 +109,13 @@ export class TestNode {
     return { address: status.addr, tokens };
   }
 
+  /** Creates a single-use token. Requires a manager. */
+  async createToken(role: "worker" | "manager"): Promise<string> {
+    const { CreateJoinToken } = services.ExpiringTokens;
+    const request = { role, ttl: { seconds: 600, nanos: 0 }, uses: 1, labels: {} };
+    return (await this.#use((client) => client.call(CreateJoinToken, request, callOptions))).token;
+  }
+
   async #use<Value>(use: (client: RpcClient) => Promise<Value>): Promise<Value> {
     const client = new RpcClient(this.#socket, { kind: "local" });
     try {
