@@ -30,7 +30,8 @@ describe.runIf(isPossible)(title, () => {
     const place = (name: string) => lab.add(name);
     // Two tests wait for the node to be DOWN, which takes three periods.
     swarm = await TestSwarm.startMany(workload, { workers: 0, place, heartbeatSeconds: 2 });
-    await engine.joinSwarm(swarm.local.managerAddress, await swarm.local.joinToken("worker"));
+    const token = await swarm.local.mustCtl("cluster", "join-token", "worker", "-q", "--uses", "1");
+    await engine.joinSwarm(swarm.local.managerAddress, token.trim());
     nodeId = (await engine.swarmInfo()).NodeID;
   });
   afterEach(() => swarm.clear());

@@ -20,7 +20,7 @@ import { dirsIn } from "../../../scripts/lib/engine/engine-slot.ts";
 import { hasNetworkLabFor, NetworkLab } from "../../../scripts/lib/hosts/network-lab.ts";
 import { bootedUnit, bootScript, unwantedUnits } from "./debian-boot.ts";
 import { DebianHost, removeGroups } from "./debian-host.ts";
-import { ensureDebianRoot } from "./debian-root.ts";
+import { type DebianImage, ensureDebianRoot } from "./debian-root.ts";
 import { HostsSsh } from "./debian-ssh.ts";
 
 /** The number of hosts that boot concurrently. More would only compete for resources. */
@@ -32,11 +32,11 @@ const operator = "(operator)";
  * Whether Debian hosts can be created. Reports `what` as skipped if not, or throws when running as root in CI. The
  * first call builds the root file system, which takes minutes, so call it outside tests, where no timeout applies.
  */
-export async function hasDebianHostsFor(what: string): Promise<boolean> {
+export async function hasDebianHostsFor(what: string, image?: DebianImage): Promise<boolean> {
   if (!hasNetworkLabFor(what)) return false;
   if (!hasProgramsFor(what, ["debootstrap", "ssh-keygen"])) return false;
   try {
-    await ensureDebianRoot();
+    await ensureDebianRoot(image);
     return true;
   } catch (error) {
     if (process.env["CI"] === "true") throw error;
@@ -60,9 +60,13 @@ export class DebianHosts {
   }
 
   /** Resolves once all hosts have booted. The operator's address ends in `firstNumber`, and those of the hosts follow. */
-  static async start(names: readonly string[], firstNumber = 1): Promise<DebianHosts> {
+  static async start(
+    names: readonly string[],
+    firstNumber = 1,
+    image?: DebianImage,
+  ): Promise<DebianHosts> {
     await removeLeftHosts();
-    const root = await ensureDebianRoot();
+    const root = await ensureDebianRoot(image);
     const lab = await NetworkLab.create("dh", firstNumber);
     const { launcher } = await lab.add(operator);
     const dir = mkdtempSync(join(tmpdir(), `swarmkit-hosts-${process.pid}-`));

@@ -60,6 +60,18 @@ export const nouns: readonly Noun[] = [
           ),
         ],
       },
+      {
+        name: "token",
+        aliases: [],
+        summary: "Manage expiring join tokens",
+        verbs: [
+          verb("ls", async () => (await import("./cluster/token-ls.ts")).clusterTokenLs, "list"),
+          verb(
+            "revoke",
+            async () => (await import("./cluster/token-revoke.ts")).clusterTokenRevoke,
+          ),
+        ],
+      },
     ],
   },
   {

@@ -11,6 +11,7 @@ export const commandArguments: Readonly<Record<string, string>> = {
   "cluster join": "manager-1",
   "cluster join-token": "worker",
   "cluster snapshot save": "backup",
+  "cluster token revoke": "3f9a1c07be52",
   "cluster update": "--task-history-limit 3",
   completion: "fish",
   "config create": "new",

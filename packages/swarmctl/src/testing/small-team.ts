@@ -69,6 +69,21 @@ export const smallTeam: Handlers = {
   ListLoginRules: () => ({ rules: [ops, pipeline], audience }),
   RemoveLoginRule: () => ({}),
   ListNodes: () => ({ nodes: [{ role: "MANAGER", description: { hostname: "older" } }] }),
+  RevokeJoinToken: ({ id }) => ({ id }),
+  ListJoinTokens: () => ({
+    tokens: [
+      {
+        id: "3f9a1c07be52",
+        role: "worker",
+        state: "active",
+        expiresAt: { seconds: 2_000_000_000 },
+        uses: 3,
+        used: 1,
+        nodeId: "sjztx4q0f6opb1k2m9w7c5d3e",
+        labels: { zone: "a" },
+      },
+    ],
+  }),
   AddReceiver: () => ({}),
   RemoveReceiver: () => ({}),
   TestReceiver: () => ({}),

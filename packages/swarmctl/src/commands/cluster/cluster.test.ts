@@ -106,6 +106,32 @@ describe("joining", () => {
     );
   });
 
+  test("join-token creates an expiring token only if its flags are valid", async () => {
+    const nodes = (["UNREACHABLE", "REACHABLE"] as const).map((reachability, at) =>
+      aNode(`m${at}`, {
+        role: "MANAGER",
+        managerStatus: { addr: `10.0.0.${at + 1}:4242`, reachability },
+      }),
+    );
+    const lines = [
+      "--ttl 1h --uses 3 --label zone=a",
+      "--uses 1 -q",
+      "--uses 0",
+      "--ttl 1h --rotate",
+      "--setting executor=process",
+      "--format cloud-init",
+      "--format cloud-init --package-url https://example.com/a.deb --package-sha256 abc",
+    ].map((flags) => `cluster join-token worker ${flags}`);
+    const CreateJoinToken = () => ({ id: "3f9a1c07be52", token: "SWMTKN-1-digest-new" });
+    const options = { handlers: { ...fakeCluster({ nodes }), CreateJoinToken } };
+    await expect(
+      await transcribe(
+        [...lines, "cluster join-token ls", "cluster token revoke SWMTKN-1-digest-new"],
+        options,
+      ),
+    ).toMatchFileSnapshot(golden("expiring-token"));
+  });
+
   test("update sets which nodes may join and rejoin, and inspect shows the setting", async () => {
     const flags = "--auto-accept worker --certexpiry-grace 48h";
     const sent = await transcribe([`cluster update default ${flags}`], { handlers });

@@ -7,8 +7,9 @@ import { formatJoinToken, joinTokenOf, type TokenRole } from "../../format/join-
 import { checkNotHidden } from "../../operations/caller-rights.ts";
 import { findCluster } from "../../operations/find-object.ts";
 import { changeCluster } from "./change-cluster.ts";
+import { type CreateFlags, createFlags, createToken, wantsNewToken } from "./create-token.ts";
 
-interface Flags {
+interface Flags extends CreateFlags {
   readonly quiet: boolean;
   readonly rotate: boolean;
 }
@@ -17,15 +18,27 @@ const roles = { worker: "worker", manager: "manager" } as const;
 const rotationOf = { worker: "workerJoinToken", manager: "managerJoinToken" } as const;
 
 export const clusterJoinToken: AnyCommand = defineCommand<Flags>({
-  summary: "Show or rotate the join token for workers or managers",
+  summary: "Show or rotate a permanent join token, or create one that expires",
   argument: { name: "role", choices: Object.keys(roles) },
   flags: {
     quiet: { kind: "switch", short: "q", summary: "print only the token" },
-    rotate: { kind: "switch", summary: "rotate the token first; existing nodes are not affected" },
+    rotate: {
+      kind: "switch",
+      summary:
+        "rotate the token first, and revoke the role's expiring tokens; nodes are not affected",
+    },
+    ...createFlags,
   },
   async run(context, { names: [wanted], flags }) {
+    if (wanted === "ls" || wanted === "list")
+      throw usageError(
+        `invalid role "${wanted}"`,
+        "another command lists tokens",
+        "run 'swarmctl cluster token ls'",
+      );
     const role = parseChoice(roles)(wanted);
     if (!role.ok) throw usageError(`invalid role "${wanted}"`, role.why, role.remedy);
+    if (wantsNewToken(flags)) return await createToken(context, role.value, flags);
     const seen = await findCluster(context);
     const rotation = { [rotationOf[role.value]]: true };
     const cluster = flags.rotate === true ? await changeCluster(context, seen, { rotation }) : seen;

@@ -1,0 +1,142 @@
+// The flags with which `cluster join-token` creates an expiring token instead of showing a permanent one.
+import type { Duration } from "@swarmkit/proto/types";
+import { formatDuration, formatShellLine, parseDuration } from "@swarmkit/spec/parse";
+import { findUnawareManagers } from "@swarmkit/spec/policies";
+import {
+  findHostSetupFault,
+  formatCloudInit,
+  type HostSetup,
+} from "@swarmkit/spec/swarmd-settings";
+import { usageError } from "../../base/errors.ts";
+import type { CommandContext } from "../../cli/command/context.ts";
+import type { FlagRecords, FlagValues } from "../../cli/command/define-command.ts";
+import { choiceFlag } from "../../cli/flags/choice-flag.ts";
+import { beforeKeys, noComma } from "../../cli/parse/commas.ts";
+import { parseLabels } from "../../cli/parse/key-values.ts";
+import { parseText, parseTexts } from "../../cli/parse/text.ts";
+import { parseNumberWithin } from "../../cli/parse/whole-number.ts";
+import { formatJoinCommand, listJoinAddresses, type TokenRole } from "../../format/join-token.ts";
+import { withOwnRemedy } from "../user/own-remedy.ts";
+
+export interface CreateFlags {
+  readonly ttl: Duration;
+  readonly uses: number;
+  readonly label: Readonly<Record<string, string>>;
+  readonly format: string;
+  readonly packageUrl: string;
+  readonly packageSha256: string;
+  readonly setting: readonly string[];
+}
+
+type Flags = FlagValues<CreateFlags & { readonly quiet: boolean; readonly rotate: boolean }>;
+
+const usesMax = 1_000_000;
+const failed = "cannot create the join token";
+
+export const createFlags: FlagRecords<CreateFlags> = {
+  ttl: {
+    kind: "value",
+    placeholder: "duration",
+    summary: "create a token that expires after this time (default 30m for a new token)",
+    parse: parseDuration,
+  },
+  uses: {
+    kind: "value",
+    placeholder: "count",
+    summary: "create a token that admits this many nodes (default 1 for a new token)",
+    parse: parseNumberWithin(1, usesMax),
+  },
+  label: {
+    kind: "list",
+    placeholder: "key=value",
+    summary: "create a token that gives its nodes this label",
+    commas: beforeKeys,
+    parse: parseLabels,
+  },
+  format: choiceFlag("create a token, and print user data that installs swarmd and joins", {
+    "cloud-init": "cloud-init",
+  }),
+  // These are validated later, because a flag error would print the value, which may be a secret.
+  packageUrl: {
+    kind: "value",
+    placeholder: "url",
+    summary: "URL of the .deb or .tar.gz package that the user data installs",
+    parse: parseText,
+  },
+  packageSha256: {
+    kind: "value",
+    placeholder: "hash",
+    summary: "SHA-256 of that package",
+    parse: parseText,
+  },
+  setting: {
+    kind: "list",
+    placeholder: "name=value",
+    summary: "swarmd flag to set in the user data, for example executor=process",
+    commas: noComma,
+    parse: parseTexts,
+  },
+};
+
+export function wantsNewToken(flags: Flags): boolean {
+  return Object.entries(flags).some(([key, value]) => key in createFlags && value !== undefined);
+}
+
+export async function createToken(
+  context: CommandContext,
+  role: TokenRole,
+  flags: Flags,
+): Promise<void> {
+  if (flags.rotate === true)
+    throw usageError(
+      failed,
+      "--rotate replaces the permanent token",
+      "run it as a separate command",
+    );
+  const setup = readSetup(flags);
+  const { label: labels = {}, ttl = { seconds: 1800, nanos: 0 }, uses = 1 } = flags;
+  const { nodes } = await context.client.call("ListNodes", { filters: { roles: ["MANAGER"] } });
+  const { id, token } = await context.client
+    .call("CreateJoinToken", { role, ttl, uses, labels })
+    .catch(withOwnRemedy("cluster join-token", "expiring join tokens"));
+  const managers = listJoinAddresses(nodes);
+  if (setup !== undefined) context.write(formatCloudInit({ ...setup, token, managers }));
+  else if (flags.quiet === true) context.write(`${token}\n`);
+  else context.write(formatJoinCommand(token, role, formatShellLine([managers.join()])));
+  const admitted = `${uses} ${role}${uses === 1 ? "" : "s"}`;
+  if (flags.quiet !== true)
+    context.tell(
+      `Token ${id} admits ${admitted} within ${formatDuration(ttl)}. It cannot be shown again.\n`,
+    );
+  const older = findUnawareManagers(nodes, "join-tokens");
+  if (older.length > 0)
+    context.tell(
+      `Warning: the token is refused while a manager that runs Docker or an earlier release is the leader; upgrade ${older.join(", ")}\n`,
+    );
+}
+
+function readSetup({
+  format,
+  packageSha256,
+  packageUrl,
+  quiet,
+  setting,
+}: Flags): HostSetup | undefined {
+  if (format === undefined) {
+    if ((packageUrl ?? packageSha256 ?? setting) === undefined) return undefined;
+    const why = "--package-url, --package-sha256 and --setting apply only to user data";
+    throw usageError(failed, why, "add --format cloud-init");
+  }
+  if (quiet === true)
+    throw usageError(failed, "--quiet conflicts with --format", "omit one of them");
+  if (packageUrl === undefined || packageSha256 === undefined)
+    throw usageError(
+      failed,
+      "user data needs a package",
+      "pass --package-url and --package-sha256",
+    );
+  const setup = { packageUrl, packageSha256, settings: setting ?? [] };
+  const fault = findHostSetupFault(setup);
+  if (fault !== undefined) throw usageError(failed, fault, "correct the flag");
+  return setup;
+}
