@@ -5,6 +5,7 @@ import type { ComposeBuild } from "../model/build.ts";
 import type { ComposeProject } from "../model/file.ts";
 import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";
+import { isAbsolute, joinPath } from "../source/paths.ts";
 import type { ServiceReport } from "./service-report.ts";
 import type { ServiceInput, StackBuild } from "./types.ts";
 
@@ -48,9 +49,8 @@ export function convertBuild(input: ServiceInput, report: ServiceReport): StackB
     ]);
   }
   const image = imageOf(project, key);
-  const isRelative =
-    dockerfile !== undefined && !dockerfile.startsWith("/") && context.startsWith("/");
-  const file = inline === undefined ? (isRelative ? `${context}/${dockerfile}` : dockerfile) : "-";
+  const isLocal = dockerfile !== undefined && isAbsolute(context);
+  const file = inline === undefined ? (isLocal ? joinPath(context, dockerfile) : dockerfile) : "-";
   const contexts = [...(build.additional_contexts ?? [])];
   const needs = contexts.flatMap(([, source]) => /^service:(.+)/.exec(source)?.[1] ?? []);
   const secrets = convertSecrets(build, input, report);
@@ -83,7 +83,7 @@ export function convertBuild(input: ServiceInput, report: ServiceReport): StackB
 function toBuildContext(source: string, { folder, project }: ServiceInput): string {
   const other = /^service:(.+)/.exec(source)?.[1];
   if (other !== undefined) return `docker-image://${imageOf(project, other)}`;
-  return /^\/|:\/\/|^git@/.test(source) ? source : `${folder}/${source}`;
+  return /:\/\/|^git@/.test(source) ? source : joinPath(folder, source);
 }
 
 function toOptionFlags(build: ComposeBuild): readonly string[] {

@@ -4,13 +4,13 @@ import { parseBytes } from "../../parse/index.ts";
 import { formatTmpfsOptions } from "../../tmpfs-options.ts";
 import type { ComposeProject } from "../model/file.ts";
 import type { ComposeMount } from "../model/mounts.ts";
-import type { ComposeService } from "../model/service.ts";
+import { findBindDevice } from "../model/storage.ts";
 import { placeOf, writtenAs } from "../shape/origin.ts";
 import { isWindowsPath } from "../source/paths.ts";
 import type { Place } from "../source/place.ts";
 import { withStackLabel } from "./names.ts";
 import type { Reason, ServiceReport } from "./service-report.ts";
-import type { BindSource } from "./types.ts";
+import type { BindSource, ServiceInput } from "./types.ts";
 import { isClusterVolume } from "./volumes.ts";
 
 export interface ConvertedMounts {
@@ -21,8 +21,7 @@ export interface ConvertedMounts {
 const sharedMemory = "/dev/shm";
 
 export function convertMounts(
-  service: ComposeService,
-  project: ComposeProject,
+  { folder, project, service }: ServiceInput,
   report: ServiceReport,
 ): ConvertedMounts {
   const { volumes = [], tmpfs = [], shm_size } = service;
@@ -30,14 +29,20 @@ export function convertMounts(
   const binds: BindSource[] = [];
   for (const [index, mount] of volumes.entries()) {
     const place = placeOf(volumes, index);
-    const reason = findUnsupportedReason(mount);
+    const written = writtenAs(mount, "source") ?? mount.source ?? "";
+    // A relative source resolves to a Windows path on Windows, but it can still be uploaded.
+    const reason = findUnsupportedReason({ ...mount, source: written });
     if (reason !== undefined) {
       report.cannot("volumes", reason, place);
       continue;
     }
+    const device = findBindDevice(project.volumes.get(written) ?? {}) ?? "";
+    if (isWindowsPath(folder) && isWindowsPath(device)) {
+      const why = `the device of volume ${written} is the Windows path ${device}`;
+      report.refuse("volumes", [why, "use an absolute Linux path on the nodes"], place);
+    }
     mounts.push(convertMount(mount, project));
     if (mount.type === "bind" && mount.source !== undefined) {
-      const written = writtenAs(mount, "source") ?? mount.source;
       binds.push({
         path: mount.source,
         written,

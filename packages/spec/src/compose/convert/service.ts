@@ -48,7 +48,7 @@ export function convertService(input: ServiceInput): StackService | undefined {
     problems.refuse(place, { what: `services.${key} cannot be used`, why, remedy });
   }
   const dependencies = findDependencies(project.name, service);
-  const { mounts, binds } = convertMounts(service, project, report);
+  const { mounts, binds } = convertMounts(input, report);
   return {
     key,
     name,

@@ -1,5 +1,5 @@
 // Finds a project's Compose files when the user specifies none.
-import { folderOf } from "../source/paths.ts";
+import { folderOf, joinPath } from "../source/paths.ts";
 import type { Problems } from "../source/problems.ts";
 import type { Loading } from "./files.ts";
 
@@ -27,14 +27,14 @@ export function* discoverFiles(folder: string, problems: Problems): Loading<read
       const [override] = yield* findAll(place, overrides);
       return override === undefined ? [first] : [first, override];
     }
-    if (place === "/" || place === ".") return [];
+    if (place === folderOf(place)) return [];
   }
 }
 
 function* findAll(folder: string, candidates: readonly string[]): Loading<readonly string[]> {
   const found: string[] = [];
   for (const name of candidates) {
-    const path = `${folder === "/" ? "" : folder}/${name}`;
+    const path = joinPath(folder, name);
     const answer = yield path;
     if (answer.ok || !answer.isMissing) found.push(path);
   }

@@ -106,7 +106,7 @@ export class FileLoader {
       throw new LimitExceeded(document.place, `it has more than ${documentsMax} YAML documents`);
     }
     this.#scopes.set(this.#nameOf(path), variables);
-    const lookup = keepsVariables ? undefined : variables.lookup;
+    const lookup = keepsVariables ? undefined : variables.substitute;
     const tree = interpolateTree(document, { lookup, problems, budget });
     const reading = { problems, budget, home, folder, path: "", keepsVariables };
     return fileShape.read(tree, { ...reading, lookup: variables.lookup });

@@ -2,7 +2,7 @@
 import { toServiceName } from "../convert/names.ts";
 import type { ComposeProject } from "../model/file.ts";
 import { interpolate } from "../source/interpolate.ts";
-import { folderOf, lastPart, resolvePath } from "../source/paths.ts";
+import { folderOf, isWindowsPath, lastPart, resolvePath } from "../source/paths.ts";
 import type { Place } from "../source/place.ts";
 import type { Problems } from "../source/problems.ts";
 import { Budget, LimitExceeded } from "../source/size.ts";
@@ -18,7 +18,7 @@ import { readDotEnv, readVariableFiles, Variables } from "./variables.ts";
 export interface ProjectOptions {
   /** The paths as the user gave them; `-` is standard input. If empty, the files are discovered. */
   readonly files: readonly string[];
-  /** The working directory, as an absolute path. */
+  /** The working directory, as an absolute path. A Windows path selects Compose's rules for Windows. */
   readonly folder: string;
   readonly projectFolder?: string | undefined;
   readonly name?: string | undefined;
@@ -110,11 +110,10 @@ function* settle(
   budget: Budget,
 ): Loading<Settled | undefined> {
   const { folder: start, environment, keepsVariables = false } = options;
-  const home = environment["HOME"];
+  const isWindows = isWindowsPath(start);
+  const home = environment[isWindows ? "USERPROFILE" : "HOME"];
   const resolve = (path: string): string => (path === "-" ? path : resolvePath(start, path, home));
-  const shell = new Variables((name) =>
-    Object.hasOwn(environment, name) ? environment[name] : undefined,
-  );
+  const shell = Variables.fromEnvironment(environment, isWindows);
   const envFiles =
     (options.envFiles ?? []).length > 0
       ? options.envFiles
@@ -145,7 +144,7 @@ function* settle(
     );
   }
   const showPath = (path: string): string =>
-    path.startsWith(`${start}/`) ? path.slice(start.length + 1) : path;
+    path.startsWith(start + (isWindows ? "\\" : "/")) ? path.slice(start.length + 1) : path;
   return {
     files,
     origin,
@@ -166,7 +165,8 @@ function* findFiles(
 ): Loading<Pick<ProjectSources, "files" | "origin">> {
   const { variables, resolve, problems } = how;
   if (files.length > 0) return { files: files.map(resolve), origin: "options" };
-  const separator = variables.lookup("COMPOSE_PATH_SEPARATOR") ?? ":";
+  const separator =
+    variables.lookup("COMPOSE_PATH_SEPARATOR") ?? (isWindowsPath(folder) ? ";" : ":");
   const named = split(variables.lookup("COMPOSE_FILE"), separator);
   if (named.length > 0) return { files: named.map(resolve), origin: "COMPOSE_FILE" };
   const found = yield* discoverFiles(folder, problems);
@@ -196,7 +196,7 @@ function* findName(
     for (const document of yield* loader.readDocuments(file)) {
       const value = document.kind === "mapping" ? document.entries.get("name")?.value : undefined;
       if (value?.kind !== "text") continue;
-      const text = interpolate(value.text, variables.lookup);
+      const text = interpolate(value.text, variables.substitute);
       if (text.ok) inFiles = text.text;
       else problems.refuse(value.place, { what: "the project name cannot be used", ...text });
     }

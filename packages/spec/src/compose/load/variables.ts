@@ -2,6 +2,7 @@
 import { invalidEncoding } from "../source/encoding.ts";
 import { parseEnvFile } from "../source/env-file.ts";
 import type { Lookup } from "../source/interpolate.ts";
+import { joinPath } from "../source/paths.ts";
 import type { Problems } from "../source/problems.ts";
 import type { Budget } from "../source/size.ts";
 import type { Loading } from "./files.ts";
@@ -9,20 +10,52 @@ import { readIfThere, readNeeded } from "./files.ts";
 
 export class Variables {
   readonly lookup: Lookup;
+  /** Defined only on Windows. */
+  readonly lookupAnyCase: Lookup | undefined;
 
-  constructor(lookup: Lookup) {
+  constructor(lookup: Lookup, lookupAnyCase?: Lookup) {
     this.lookup = lookup;
+    this.lookupAnyCase = lookupAnyCase;
   }
 
+  static fromEnvironment(
+    environment: Readonly<Record<string, string | undefined>>,
+    isWindows: boolean,
+  ): Variables {
+    // `process.env` itself ignores case on Windows.
+    const values = new Map(Object.entries(environment));
+    const lookup: Lookup = (name) => values.get(name);
+    return new Variables(
+      lookup,
+      isWindows ? ignoreCase({ names: [...values.keys()], lookup }) : undefined,
+    );
+  }
+
+  /** As in Compose, only interpolation in YAML ignores case, and an exact match from any source comes first. */
+  readonly substitute: Lookup = (name) => this.lookup(name) ?? this.lookupAnyCase?.(name);
+
   /** Adds fallback variables. Existing variables take precedence. */
-  with(others: Lookup): Variables {
-    return new Variables((name) => this.lookup(name) ?? others(name));
+  with(others: VariableFile): Variables {
+    const anyCase = this.lookupAnyCase && either(this.lookupAnyCase, ignoreCase(others));
+    return new Variables(either(this.lookup, others.lookup), anyCase);
   }
 
   /** Sets one variable, overriding any existing value. */
   set(name: string, value: string): Variables {
-    return new Variables((wanted) => (wanted === name ? value : this.lookup(wanted)));
+    return new Variables(
+      (wanted) => (wanted === name ? value : this.lookup(wanted)),
+      this.lookupAnyCase,
+    );
   }
+}
+
+function either(first: Lookup, second: Lookup): Lookup {
+  return (name) => first(name) ?? second(name);
+}
+
+function ignoreCase({ names, lookup }: VariableFile): Lookup {
+  const spellings = new Map(names.map((name) => [name.toLowerCase(), name]));
+  return (name) => lookup(spellings.get(name.toLowerCase()) ?? name);
 }
 
 interface Context {
@@ -35,30 +68,30 @@ interface Context {
 export function* readVariableFiles(
   paths: readonly string[],
   { variables, problems, budget }: Context,
-): Loading<Lookup> {
+): Loading<VariableFile> {
   const files = new Map<string, VariableFile>();
   const found: Lookup = (name) => files.get(name)?.lookup(name);
   for (const path of paths) {
     const what = `${path} cannot be used as an env file`;
     const text = yield* readNeeded(path, { problems, what });
     if (text === undefined) continue;
-    const file = parseVariables({ path, text }, variables.with(found).lookup, problems);
+    const file = parseVariables({ path, text }, either(variables.lookup, found), problems);
     budget.spendVariables(file.names.length, path);
     for (const name of file.names) files.set(name, file);
   }
-  return found;
+  return { names: [...files.keys()], lookup: found };
 }
 
 /** Reads the `.env` file in a directory, if it exists. */
 export function* readDotEnv(
   folder: string,
   { variables, problems, budget }: Context,
-): Loading<Lookup> {
-  const path = `${folder === "/" ? "" : folder}/.env`;
+): Loading<VariableFile> {
+  const path = joinPath(folder, ".env");
   const text = (yield* readIfThere(path, problems)) ?? "";
   const { names, lookup } = parseVariables({ path, text }, variables.lookup, problems);
   budget.spendVariables(names.length, path);
-  return lookup;
+  return { names, lookup };
 }
 
 export interface VariableFile {

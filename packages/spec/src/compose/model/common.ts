@@ -1,13 +1,13 @@
 // Shapes shared by several sections of a Compose file.
 import { accept, refuse } from "../../parse/index.ts";
 import { type Reading, type Shape, scalar, takeLater } from "../shape/shape.ts";
-import { isAbsolute, resolvePath } from "../source/paths.ts";
+import { isAbsolute, isInOtherHome, resolvePath } from "../source/paths.ts";
 import type { Tree } from "../source/tree.ts";
 
 /** A path on the user's machine, resolved to an absolute path. */
 export const path: Shape<string> = scalar((written, reading) => {
   if (written === "") return refuse("it is empty", "specify a file or directory");
-  if (/^~[^/]/.test(written)) {
+  if (isInOtherHome(reading.folder, written)) {
     return refuse(`"${written}" is in another user's home directory`, "use an absolute path");
   }
   return accept(resolvePath(reading.folder, written, reading.home));

@@ -13,7 +13,7 @@ import { withWritten } from "../shape/origin.ts";
 import { record } from "../shape/record.ts";
 import { bytes, choice, text, truth } from "../shape/scalars.ts";
 import { type Reading, type Shape, take } from "../shape/shape.ts";
-import { cleanPath, isWindowsPath, resolvePath } from "../source/paths.ts";
+import { cleanPath, isInOtherHome, isWindowsPath, resolveMountSource } from "../source/paths.ts";
 import type { Tree } from "../source/tree.ts";
 import { modeNumber } from "./common.ts";
 
@@ -88,7 +88,7 @@ function finishMount(mount: ComposeMount, tree: Tree, reading: Reading): Compose
     reading.problems.refuse(tree.place, parts);
     return undefined;
   }
-  const resolved = resolvePath(reading.folder, source, reading.home);
+  const resolved = resolveMountSource(reading.folder, source, reading.home);
   return withWritten(mount, { ...mount, source: resolved, target }, ["source", source]);
 }
 
@@ -129,10 +129,10 @@ function isPath(source: string): boolean {
 type Source = Pick<ComposeMount, "type" | "source" | "bind" | "volume">;
 
 function parseBind(source: string, { folder, home }: Reading): Parsed<Source> {
-  if (/^~[^/]/.test(source)) {
+  if (isInOtherHome(folder, source)) {
     return refuse(`"${source}" is in another user's home directory`, "use an absolute path");
   }
-  return accept({ type: "bind", source: resolvePath(folder, source, home), bind: {} });
+  return accept({ type: "bind", source: resolveMountSource(folder, source, home), bind: {} });
 }
 
 /** Consistency options for Docker on macOS. They have no effect on Linux. */

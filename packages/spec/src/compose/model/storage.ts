@@ -3,7 +3,7 @@ import { type Pairs, pairs } from "../shape/dictionary.ts";
 import { record } from "../shape/record.ts";
 import { text } from "../shape/scalars.ts";
 import type { Reading, Shape } from "../shape/shape.ts";
-import { resolvePath } from "../source/paths.ts";
+import { resolveMountSource } from "../source/paths.ts";
 import type { Tree } from "../source/tree.ts";
 import { path } from "./common.ts";
 import { type External, external, finishExternal } from "./external.ts";
@@ -24,15 +24,24 @@ export const volume: Shape<ComposeVolume> = record<ComposeVolume>(
   },
 );
 
+export function findBindDevice({
+  driver = "local",
+  driver_opts: options,
+}: ComposeVolume): string | undefined {
+  const isBind = driver === "local" && options?.get("o")?.split(",").includes("bind") === true;
+  return isBind ? options.get("device") : undefined;
+}
+
 /** Resolves the `device` of a local-driver bind volume like any other path. */
 function resolveDevice(value: ComposeVolume, { folder, home }: Reading): ComposeVolume {
-  const { driver = "local", driver_opts: options } = value;
-  const device = options?.get("device");
-  const isBind = driver === "local" && options?.get("o")?.split(",").includes("bind") === true;
-  if (!isBind || device === undefined) return value;
+  const device = findBindDevice(value);
+  if (device === undefined) return value;
   return {
     ...value,
-    driver_opts: new Map([...options, ["device", resolvePath(folder, device, home)]]),
+    driver_opts: new Map([
+      ...(value.driver_opts ?? []),
+      ["device", resolveMountSource(folder, device, home)],
+    ]),
   };
 }
 

@@ -21,7 +21,7 @@ export function loadTexts(
 ): Loaded {
   const texts = new Map(
     Object.entries(files).map(([path, text]) => [
-      /^[/-]/.test(path) ? path : `/shop/${path}`,
+      /^(?:[/\\-]|\w:\\)/.test(path) ? path : `/shop/${path}`,
       text,
     ]),
   );
