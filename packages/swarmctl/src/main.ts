@@ -5,6 +5,7 @@ import { isatty } from "node:tty";
 import { isDeepStrictEqual } from "node:util";
 import type { ByteOutput } from "./base/byte-output.ts";
 import { CliError } from "./base/errors.ts";
+import { isWindows, refuseOnWindows } from "./base/windows.ts";
 import type { ShowTop, Terminal, World } from "./cli/command/world.ts";
 import { ContextStore, findSettingsDir } from "./client/contexts/context-store.ts";
 import { readHost } from "./client/contexts/find-place.ts";
@@ -15,9 +16,12 @@ import type { KnownSwarm, ManagerPlace } from "./client/ssh/manager-place.ts";
 import { openTunnel, type Tunnel } from "./client/ssh/open-tunnel.ts";
 import type { InputReader } from "./local/input-reader.ts";
 
+// Windows would otherwise prefer a git.exe or docker.exe in the working directory, which may come from someone else.
+if (isWindows) process.env["NoDefaultCurrentDirectoryInExePath"] = "1";
+
 const words: readonly string[] = process.argv.slice(2);
 const contexts = new ContextStore(findSettingsDir(process.env));
-let earlyTunnel = startEarly(words, process.env, contexts);
+let earlyTunnel = isWindows ? undefined : startEarly(words, process.env, contexts);
 
 /** Avoids process.stdin, which is slow to initialize and which few commands read. */
 const isInputTerminal = isatty(0);
@@ -148,6 +152,7 @@ async function confirm(question: string): Promise<boolean> {
 }
 
 async function connect({ place, ...options }: ConnectOptions): Promise<ControlClient> {
+  if (place.address === undefined) refuseOnWindows("cannot connect to a manager", "connection");
   hasConnected = true;
   const { context, swarm } = place;
   if (swarm === undefined) return await connectToOne(place, {}, options);

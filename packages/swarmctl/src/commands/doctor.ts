@@ -1,5 +1,6 @@
 import { formatShellLine } from "@swarmkit/spec/parse";
 import { CommandExit, exitCodes, usageError } from "../base/errors.ts";
+import { refuseOnWindows } from "../base/windows.ts";
 import { type AnyCommand, defineCommand } from "../cli/command/define-command.ts";
 import { type ReportFlags, reportFlags, writeReport } from "../cli/print/inspect-output.ts";
 import { sshArguments } from "../client/ssh/target.ts";
@@ -21,6 +22,7 @@ export const doctorCommand: AnyCommand = defineCommand<DoctorFlags>({
     },
   },
   async run(context, { flags }) {
+    refuseOnWindows("cannot check this host", "host");
     const { address, ssh } = context.findPlace();
     if (process.platform === "darwin") {
       throw usageError(

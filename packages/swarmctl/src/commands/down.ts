@@ -2,6 +2,7 @@ import { isWanted } from "@swarmkit/spec";
 import { localVolumesOf, nameVolumes } from "@swarmkit/spec/local-data";
 import { placeName } from "@swarmkit/spec/problems";
 import { CliError, usageError } from "../base/errors.ts";
+import { refuseOnWindows } from "../base/windows.ts";
 import type { CommandContext } from "../cli/command/context.ts";
 import { type AnyCommand, defineCommand, type FlagValues } from "../cli/command/define-command.ts";
 import { type YesFlag, yesFlag } from "../cli/flags/yes-flag.ts";
@@ -37,6 +38,7 @@ export const downCommand: AnyCommand = defineCommand<Flags>({
     },
   },
   async run(context, { more, flags }) {
+    refuseOnWindows("cannot remove hosts", "ssh");
     const { wanted, others } = await loadChosen(context, more, flags);
     const progress = new Progress(context, wanted.length);
     const { hosts, unreached } = await surveyHosts(context, wanted, progress);

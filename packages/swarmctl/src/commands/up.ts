@@ -1,4 +1,5 @@
 import { CliError } from "../base/errors.ts";
+import { refuseOnWindows } from "../base/windows.ts";
 import type { CommandContext } from "../cli/command/context.ts";
 import { type AnyCommand, defineCommand } from "../cli/command/define-command.ts";
 import { choiceFlag } from "../cli/flags/choice-flag.ts";
@@ -79,6 +80,7 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
     dryRun: { kind: "switch", summary: "show the plan without changing anything" },
   },
   async run(context, { more, flags }) {
+    refuseOnWindows("cannot set up hosts", "ssh");
     const { managers: managerCount, package: packages = [], role } = flags;
     const settings = readSettingFlags(flags.setting ?? [], flags.settingRm ?? []);
     const kit = flags.restore === undefined ? undefined : await loadKit(context, flags.restore);

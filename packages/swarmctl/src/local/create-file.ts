@@ -3,6 +3,7 @@ import { link, lstat, open, rename, unlink } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { CliError } from "../base/errors.ts";
 import { describeFileTrouble } from "../base/file-trouble.ts";
+import { isWindows } from "../base/windows.ts";
 import { describeIrreplaceable } from "./check-destination.ts";
 import { alreadyThere, type CreateFile, type NewFile } from "./new-file.ts";
 
@@ -24,7 +25,8 @@ export const createFile: CreateFile = async (path, { replaces }) => {
         isOver = true;
         await checkPath(path, replaces);
         await (replaces ? rename(temporary, path) : linkOnly(temporary, path));
-        await syncDirectory(dirname(path));
+        // Windows cannot sync a directory.
+        if (!isWindows) await syncDirectory(dirname(path));
       }),
     discard: async () => {
       if (!isOver) {

@@ -44,7 +44,8 @@ async function isClean(dir: string): Promise<boolean> {
   return status === "";
 }
 
-function git(dir: string, words: readonly string[]): Promise<string | undefined> {
+/** Returns the output, or undefined if Git fails or is not installed. */
+export function git(dir: string, words: readonly string[]): Promise<string | undefined> {
   // GIT_CONFIG would make `git config` list another file than the other commands read.
   const env = { ...process.env, ...safeVariables, GIT_CONFIG: undefined };
   return new Promise((resolve) => {

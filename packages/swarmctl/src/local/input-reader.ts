@@ -11,6 +11,7 @@ import {
   readWithinLimit,
   totalInputLimit,
 } from "../base/input-limits.ts";
+import { refuseOnWindows } from "../base/windows.ts";
 
 /** The contents of a file, or the reason it cannot be read. */
 export type FoundFile =
@@ -39,6 +40,7 @@ export class InputReader {
     const isStandardInput = path === "-";
     const name = isStandardInput ? "standard input" : path;
     if (isStandardInput && process.stdin.isTTY) {
+      refuseOnWindows("cannot read standard input", "console");
       process.stderr.write("Reading from standard input; press Ctrl-D on a new line to finish\n");
     }
     try {

@@ -8,6 +8,8 @@ export interface TreeFile {
   readonly path: string;
   readonly size: number;
   readonly isExecutable: boolean;
+  /** Whether the file has LF line endings in Git, but CRLF here. Set only on Windows. */
+  readonly hasAddedCrlf?: boolean;
 }
 
 export type Tree =

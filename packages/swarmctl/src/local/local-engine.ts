@@ -5,8 +5,11 @@ import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pipeline } from "node:stream";
 import { CliError } from "../base/errors.ts";
+import { isWindows } from "../base/windows.ts";
 import { readSavedImage, type SavedImage, type SavedPlatforms } from "./saved-image.ts";
+import { chooseTar } from "./tar-dialect.ts";
 
 export interface BuildCommand {
   /** The arguments of `docker build`. */
@@ -104,28 +107,32 @@ async function save(name: string, signal: AbortSignal): Promise<SavedPlatforms> 
   const directory = await mkdtemp(join(tmpdir(), "swarmctl-image-"));
   const discard = (): Promise<void> => rm(directory, { recursive: true, force: true });
   try {
-    const tar = spawn("tar", ["-C", directory, "-xf-"], {
+    const tar = spawn(chooseTar().program, ["-C", directory, "-xf-"], {
       stdio: ["pipe", "ignore", "pipe"],
       signal,
     });
     const docker = spawn("docker", ["image", "save", name], {
-      stdio: ["ignore", tar.stdin, "pipe"],
+      stdio: ["ignore", isWindows ? "pipe" : tar.stdin, "pipe"],
       signal,
     });
-    tar.stdin.destroy();
+    // On Windows, this end of tar's pipe is in overlapped mode, which other programs do not expect.
+    if (docker.stdout === null) tar.stdin.destroy();
+    else pipeline(docker.stdout, tar.stdin, () => undefined);
     const [saving, unpacking] = await Promise.all([
       findFailure(docker, signal),
       findFailure(tar, signal),
     ]);
     // If tar fails first, Docker reports only a broken pipe.
     const isTar =
-      unpacking !== undefined && (saving === undefined || /broken pipe|SIGPIPE/.test(saving));
+      unpacking !== undefined &&
+      (saving === undefined ||
+        /broken pipe|pipe (?:is being closed|has been ended)|SIGPIPE/.test(saving));
     if (isTar)
       throw cannotRead(
         "failed",
         name,
         unpacking,
-        `make room for the image in ${tmpdir()}, or set $TMPDIR`,
+        `make room for the image in ${tmpdir()}, or set ${isWindows ? "%TEMP%" : "$TMPDIR"}`,
       );
     if (saving === undefined) return await readSavedImage(directory, name, discard);
     const isMissing = /No such image|reference does not exist/i.test(saving);

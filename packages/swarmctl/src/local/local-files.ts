@@ -4,11 +4,12 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createReadStream } from "node:fs";
 import { lstat, mkdir, mkdtemp, stat } from "node:fs/promises";
-import { basename, dirname } from "node:path";
+import { basename, dirname, sep } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
 import { CliError } from "../base/errors.ts";
 import { fileError } from "../base/file-trouble.ts";
+import { isWindows } from "../base/windows.ts";
 import { describeIrreplaceable } from "./check-destination.ts";
 import {
   below,
@@ -21,6 +22,7 @@ import {
 } from "./file-tree.ts";
 import { listTree, type Tree } from "./list-tree.ts";
 import { chooseTar, toRenameOptions } from "./tar-dialect.ts";
+import { listWindowsTree, packWindowsTree } from "./windows-files.ts";
 
 type Bytes = AsyncIterable<Uint8Array>;
 
@@ -41,7 +43,12 @@ export interface LocalFiles {
   listTree(root: string, filesMax: number): Promise<Tree>;
 }
 
-export const localFiles: LocalFiles = { readArchive, pack, unpack, listTree };
+export const localFiles: LocalFiles = {
+  readArchive,
+  pack,
+  unpack,
+  listTree: isWindows ? listWindowsTree : listTree,
+};
 
 const gzipMagic = Buffer.of(0x1f, 0x8b);
 
@@ -87,6 +94,7 @@ async function* gunzip(compressed: Bytes, what: string): Bytes {
 async function pack(path: string, name: string): Promise<Bytes> {
   // tar would skip an unreadable file, and fail only after the receiver had extracted the others.
   const info = await checkReadable(Buffer.from(path));
+  if (isWindows) return explained(packWindowsTree(path, name), `cannot read ${path}`);
   const [directory, entry, pattern] = info.isDirectory()
     ? [path, ".", "^\\."]
     : [dirname(path), `./${basename(path)}`, ".*"];
@@ -115,7 +123,11 @@ async function unpack(archive: Bytes, destination: string, layout: ArchiveLayout
     await extract(archive, root.toString());
     const name = layout === "entry" ? await findTopEntry(root) : undefined;
     const from = name === undefined ? root : below(root, name);
-    if (!isInto && destination.endsWith("/") && !(await lstat(from)).isDirectory()) {
+    if (
+      !isInto &&
+      ["/", sep].includes(destination.slice(-1)) &&
+      !(await lstat(from)).isDirectory()
+    ) {
       throw fileError(what, new Error("no such directory"));
     }
     const target = isInto ? (name ?? Buffer.from(".")) : Buffer.from(basename(destination));

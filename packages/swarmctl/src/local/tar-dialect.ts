@@ -1,4 +1,4 @@
-// The differences between GNU tar and bsdtar, which is the tar of macOS and the BSDs.
+// The differences between GNU tar and bsdtar, which is the tar of macOS, Windows and the BSDs.
 
 export interface TarCommand {
   readonly program: string;
@@ -7,6 +7,11 @@ export interface TarCommand {
 }
 
 export function chooseTar(): TarCommand {
+  if (process.platform === "win32") {
+    // PATH may lead to the GNU tar of Git Bash, which does not understand Windows paths.
+    const program = `${process.env["SystemRoot"] ?? "C:\\Windows"}\\System32\\tar.exe`;
+    return { program, options: [], env: process.env };
+  }
   if (process.platform !== "darwin") {
     // The user's default options could make tar follow links or accept absolute names.
     return { program: "tar", options: ["--xattrs"], env: { ...process.env, TAR_OPTIONS: "" } };

@@ -15,7 +15,7 @@ const blockBytes = 512;
 export function packTar(entries: readonly TarEntry[], timeSeconds = 0): Uint8Array[] {
   const chunks = entries.flatMap((entry) => {
     const data = entry.type === "file" ? entry.data : new Uint8Array();
-    const padding = new Uint8Array((blockBytes - (data.length % blockBytes)) % blockBytes);
+    const padding = tarPadding(data.length);
     return [tarHeader(entry, data.length, timeSeconds), data, padding].filter(
       ({ length }) => length > 0,
     );
@@ -34,7 +34,39 @@ export function withDirs(entries: readonly TarEntry[]): TarEntry[] {
   return [...added.map((path): TarEntry => ({ type: "directory", path })), ...entries];
 }
 
-function tarHeader(entry: TarEntry, sizeBytes: number, timeSeconds: number): Uint8Array {
+/** Returns the headers of an entry whose content is streamed. PAX records lift the limits on names and sizes. */
+export function paxHeaders(entry: TarEntry, size: number, timeSeconds: number): Uint8Array[] {
+  const fields = {
+    path: entry.path,
+    size,
+    ...(entry.type === "link" && { linkpath: entry.target }),
+  };
+  const records = Object.entries(fields).map(([key, value]) => {
+    const text = ` ${key}=${value}\n`;
+    const bytes = Buffer.byteLength(text);
+    // The length includes its own digits.
+    return `${bytes + String(bytes + String(bytes).length).length}${text}`;
+  });
+  const data = Buffer.from(records.join(""));
+  const placeholder = { ...entry, path: "pax", target: "pax" };
+  return [
+    tarHeader({ type: "file", path: "pax", data }, data.length, 0, "x"),
+    data,
+    tarPadding(data.length),
+    tarHeader(placeholder, size < 8 ** 11 ? size : 0, timeSeconds),
+  ];
+}
+
+export function tarPadding(sizeBytes: number): Uint8Array {
+  return new Uint8Array((blockBytes - (sizeBytes % blockBytes)) % blockBytes);
+}
+
+function tarHeader(
+  entry: TarEntry,
+  sizeBytes: number,
+  timeSeconds: number,
+  flag?: string,
+): Uint8Array {
   const header = Buffer.alloc(blockBytes);
   const octal = (value: number, digits: number): string => value.toString(8).padStart(digits, "0");
   const kind = {
@@ -52,7 +84,7 @@ function tarHeader(entry: TarEntry, sizeBytes: number, timeSeconds: number): Uin
   header.write(`${octal(mode, 7)}\0${octal(0, 7)}\0${octal(0, 7)}\0`, 100);
   // The checksum is computed with its own field filled with spaces.
   header.write(`${octal(sizeBytes, 11)}\0${octal(timeSeconds, 11)}\0`, 124);
-  header.write(`${" ".repeat(8)}${kind.flag}`, 148);
+  header.write(`${" ".repeat(8)}${flag ?? kind.flag}`, 148);
   header.write(target, 157);
   header.write("ustar\u000000", 257);
   const sum = header.reduce((total, byte) => total + byte, 0);

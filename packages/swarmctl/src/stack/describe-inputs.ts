@@ -1,6 +1,6 @@
 // Says what a deployment takes from its surroundings and what it exposes, which neither the command line nor the plan
 // shows. All of it goes to stderr, because scripts read the plan.
-import { posix } from "node:path";
+import { relative } from "node:path";
 import type { PortConfig, Service, ServiceSpec } from "@swarmkit/proto/types";
 import type { LoadedProject } from "@swarmkit/spec/compose";
 import { loopbackPortsPolicy, readPolicy } from "@swarmkit/spec/policies";
@@ -11,7 +11,7 @@ import type { StackPlan } from "./plan.ts";
 
 export function describeFiles({ sources }: LoadedProject, directory: string): string {
   const show = (path: string): string =>
-    path === "-" ? "standard input" : posix.relative(directory, path);
+    path === "-" ? "standard input" : relative(directory, path);
   const files = sources.files.map((path, index) => {
     if (sources.origin === "COMPOSE_FILE") return `${show(path)} (from COMPOSE_FILE)`;
     return sources.origin === "discovery" && index > 0

@@ -1,10 +1,11 @@
 // `--upload-binds` and `x-upload-binds` turn read-only bind mounts of the project's files into configs, which travel with the stack and get
 // a new version when they change.
 import { createHash } from "node:crypto";
-import { posix } from "node:path";
+import { join, posix } from "node:path";
 import type { ConfigSpec, DeepPartial, Mount, Service } from "@swarmkit/proto/types";
 import type { BindSource, Problems, Stack, StackData, StackService } from "@swarmkit/spec/compose";
 import { stackLabel } from "@swarmkit/spec/stack";
+import { isWindows } from "../base/windows.ts";
 import type { CommandContext } from "../cli/command/context.ts";
 import type { TreeFile } from "../local/list-tree.ts";
 
@@ -30,7 +31,7 @@ interface Upload {
 export async function uploadBinds(
   context: CommandContext,
   stack: Stack,
-  problems: Pick<Problems, "refuse">,
+  problems: Pick<Problems, "refuse" | "warn">,
   uploadsAll: boolean,
 ): Promise<Stack> {
   const configs = new Map<string, StackData<ConfigSpec>>();
@@ -46,9 +47,26 @@ export async function uploadBinds(
       for (const { config } of uploads) configs.set(config.name, config);
       service = replaceBind(service, bind, uploads, files[0]?.path !== "");
     }
+    if (isWindows) refuseLocalBinds(service, problems);
     services.push(service);
   }
   return { ...stack, services, configs: [...stack.configs, ...configs.values()] };
+}
+
+/** Even a service that is pinned to one node cannot mount a Windows path. */
+function refuseLocalBinds(
+  { bindSources, key }: StackService,
+  problems: Pick<Problems, "refuse">,
+): void {
+  for (const { isReadOnly, path, place, written } of bindSources) {
+    if (path.startsWith("/")) continue;
+    const upload = `${isReadOnly ? "" : "add :ro and "}use --upload-binds to send it to the nodes, or `;
+    problems.refuse(place, {
+      what: `services.${key}.volumes: ${written} cannot be mounted`,
+      why: `the nodes do not have the Windows path ${path}`,
+      remedy: `${written.startsWith(".") ? upload : ""}use a volume or an absolute Linux path`,
+    });
+  }
 }
 
 /** Whether the deployed service has uploaded files where the bind would now mount a path of the node. */
@@ -95,7 +113,7 @@ async function listFiles(
   context: CommandContext,
   { key }: StackService,
   bind: BindSource,
-  problems: Pick<Problems, "refuse">,
+  problems: Pick<Problems, "refuse" | "warn">,
 ): Promise<readonly TreeFile[]> {
   const refuse = (why: string, remedy: string): readonly TreeFile[] => {
     problems.refuse(bind.place, {
@@ -107,6 +125,13 @@ async function listFiles(
   };
   const tree = await (await context.openLocalFiles()).listTree(bind.path, uploadedFilesMax);
   if (!tree.ok) return refuse(tree.why, "mount something else, or copy the files into the image");
+  if (tree.files.some(({ hasAddedCrlf }) => hasAddedCrlf)) {
+    problems.warn(bind.place, {
+      what: `services.${key}.volumes: ${bind.written} is uploaded with CRLF line endings`,
+      why: "it has LF in Git, so a deployment from Linux differs, and scripts may not run",
+      remedy: "add '* text=auto eol=lf' to .gitattributes, and convert the files to LF",
+    });
+  }
   const bytes = tree.files.reduce((total, { size }) => total + size, 0);
   return bytes <= uploadedBytesMax
     ? tree.files
@@ -138,9 +163,7 @@ function toUpload(
     isNamed: false,
     spec: { annotations: { name, labels: { [stackLabel]: stack } }, ...templating },
     source:
-      size === 0
-        ? { kind: "text", text: '{{""}}' }
-        : { kind: "file", path: posix.join(bind.path, path) },
+      size === 0 ? { kind: "text", text: '{{""}}' } : { kind: "file", path: join(bind.path, path) },
     place: bind.place,
   };
   return { config, file: { name: target, uid: "0", gid: "0", mode: isExecutable ? 0o555 : 0o444 } };

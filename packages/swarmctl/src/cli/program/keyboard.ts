@@ -1,5 +1,6 @@
 // Standard input and terminal handling for remote commands.
 
+import { isWindows } from "../../base/windows.ts";
 import { enterRawMode } from "../../local/raw-mode.ts";
 import type { Keyboard, Terminal } from "../command/world.ts";
 
@@ -16,7 +17,8 @@ export function openKeyboard(): Keyboard {
   const endBy = (signal: NodeJS.Signals): void => {
     restore();
     for (const each of endingSignals) process.off(each, endBy);
-    process.kill(process.pid, signal);
+    // Windows reports a closed console as SIGHUP, but cannot send that signal.
+    process.kill(process.pid, isWindows ? "SIGTERM" : signal);
   };
   return {
     isTerminal: stdin.isTTY === true,

@@ -49,13 +49,20 @@ export async function logInWithBrowser({
   }
 }
 
+const openers: Partial<Record<NodeJS.Platform, readonly string[]>> = {
+  darwin: ["open"],
+  // `start` needs cmd.exe, which would interpret the & and % in the URL.
+  win32: ["rundll32", "url.dll,FileProtocolHandler"],
+};
+
 /** Ignores failures, because the user can open the printed URL. */
 export function openBrowser(
   url: string,
   environment: Readonly<Record<string, string | undefined>>,
 ): void {
-  const program = environment["BROWSER"] || (process.platform === "darwin" ? "open" : "xdg-open");
-  spawn(program, [url], { stdio: "ignore", detached: true })
+  const { BROWSER } = environment;
+  const [program = "xdg-open", ...words] = BROWSER ? [BROWSER] : (openers[process.platform] ?? []);
+  spawn(program, [...words, url], { stdio: "ignore", detached: true })
     .on("error", () => {})
     .unref();
 }

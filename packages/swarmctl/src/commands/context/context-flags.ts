@@ -1,9 +1,11 @@
 import { accept, type Parsed, refuse } from "@swarmkit/spec/parse";
 import { usageError } from "../../base/errors.ts";
+import { refuseOnWindows } from "../../base/windows.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import type { FlagRecords, FlagValues } from "../../cli/command/define-command.ts";
 import { textFlag, value } from "../../cli/flags/flag-records.ts";
 import { noComma } from "../../cli/parse/commas.ts";
+import { decodeText } from "../../cli/parse/decode-text.ts";
 import { parseText } from "../../cli/parse/text.ts";
 import {
   type KnownSwarm,
@@ -43,6 +45,7 @@ export async function readSwarmFlags(
   const named =
     host === undefined ? undefined : { host, ...(hosts.length > 1 && { fallbackHosts }) };
   const isTls = /^tcp:/i.test(host ?? "tcp:");
+  if (!isTls) refuseOnWindows(`cannot use ${host}`, "connection");
   if (credentialFile === undefined) {
     if (named === undefined || !isTls) return named;
     if (old?.key !== undefined && old.ca !== undefined)
@@ -56,7 +59,9 @@ export async function readSwarmFlags(
     const why = "it takes the name of a file, because other users can see a command line";
     throw usageError("invalid --credential-file", why, "use - and standard input");
   }
-  const parsed = parseCredential(Buffer.from(await readInput(credentialFile, "pem")).toString());
+  // In Windows PowerShell, `>` writes UTF-16.
+  const bytes = await readInput(credentialFile, "pem");
+  const parsed = parseCredential(decodeText(bytes) ?? Buffer.from(bytes).toString());
   if (!parsed.ok) throw usageError("invalid credential", parsed.why, parsed.remedy);
   const { ca, key } = parsed.value;
   if (named !== undefined) return { ...named, ca, key };

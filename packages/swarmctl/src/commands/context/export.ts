@@ -3,6 +3,7 @@ import { join, resolve } from "node:path";
 import { formatShellLine } from "@swarmkit/spec/parse";
 import { CliError, usageError } from "../../base/errors.ts";
 import { describeFileTrouble } from "../../base/file-trouble.ts";
+import { isWindows } from "../../base/windows.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { textFlag } from "../../cli/flags/flag-records.ts";
 import { defaultContext } from "../../client/contexts/context-store.ts";
@@ -52,9 +53,14 @@ export const contextExport: AnyCommand = defineCommand<Flags>({
     const url = `tcp://${address.value}`;
     const variables = { DOCKER_HOST: url, DOCKER_TLS_VERIFY: "1", DOCKER_CERT_PATH: target };
     for (const [variable, text] of Object.entries(variables))
-      write(`export ${variable}=${formatShellLine([text])}\n`);
+      write(`${isWindows ? "$env:" : "export "}${variable}=${quote(text)}\n`);
     const endpoint = [`host=${url}`, ...texts.map(([file]) => `${file}=${pathOf(file)}`)].join();
-    const line = formatShellLine(["docker", "context", "create", name, "--docker", endpoint]);
+    const line = `docker context create ${name} --docker ${quote(endpoint)}`;
     tell(`Set these variables, or create a Docker context:\n  ${line}\n`);
   },
 });
+
+/** On Windows, quotes for PowerShell, which also treats typographic quotation marks as quotes. */
+function quote(text: string): string {
+  return isWindows ? `'${text.replace(/['\u2018-\u201b]/g, "$&$&")}'` : formatShellLine([text]);
+}

@@ -7,6 +7,7 @@ import { CliError, usageError } from "../../base/errors.ts";
 import { readWithinLimit } from "../../base/input-limits.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import type { FlagValues } from "../../cli/command/define-command.ts";
+import { decodeText } from "../../cli/parse/decode-text.ts";
 import { interrupted } from "../../client/call-errors.ts";
 import { logInWithBrowser, openBrowser } from "../../client/oidc/browser-login.ts";
 
@@ -150,7 +151,7 @@ async function runCommand(
 }
 
 function toToken(bytes: Uint8Array): string {
-  const token = Buffer.from(bytes).toString().trim();
+  const token = (decodeText(bytes) ?? Buffer.from(bytes).toString()).trim();
   if (token !== "") return token;
   throw usageError("login failed", "the token is empty", "check that the job requests an ID token");
 }

@@ -4,6 +4,7 @@ import { findUnawareManagers } from "@swarmkit/spec/policies";
 import { usageError } from "../../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { choiceFlag } from "../../cli/flags/choice-flag.ts";
+import { decodeText } from "../../cli/parse/decode-text.ts";
 import { parseName } from "../../cli/parse/text.ts";
 import { withOwnRemedy } from "../user/own-remedy.ts";
 
@@ -52,7 +53,8 @@ export const notifyAdd: AnyCommand = defineCommand<AddFlags>({
         "the URL is a secret",
         "pass it on standard input, or in the file that --url-file names",
       );
-    const url = new TextDecoder().decode(await context.readInput(urlFile, "secret")).trim();
+    const bytes = await context.readInput(urlFile, "secret");
+    const url = (decodeText(bytes) ?? new TextDecoder().decode(bytes)).trim();
     const { nodes } = await context.client.call("ListNodes", {});
     await context.client
       .call("AddReceiver", { name, format, url, delay, interval })

@@ -1,5 +1,6 @@
-import { posix } from "node:path";
+import { basename, posix, resolve } from "node:path";
 import { CliError, usageError } from "../../base/errors.ts";
+import { isWindows } from "../../base/windows.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { type ContainerFlags, containerFlags } from "../../cli/flags/process-flags.ts";
@@ -52,8 +53,9 @@ export const taskCp: AnyCommand = defineCommand<ContainerFlags>({
   },
 });
 
-/** As in Docker, a local path that contains a colon must start with `/` or `.`. */
+/** As in Docker, a local path that contains a colon must start with `/` or `.`, or with a drive on Windows. */
 function toTaskPath(text: string): TaskPath | undefined {
+  if (isWindows && /^(?:[a-z]:[\\/]|\\)/i.test(text)) return undefined;
   const [, task, path] = /^([^/.:][^/:]*):(.+)$/s.exec(text) ?? [];
   return task === undefined || path === undefined ? undefined : { task, path };
 }
@@ -102,8 +104,8 @@ async function copyToTask(
 
 /** The name `..` would put the copy outside the destination. */
 function nameSource({ dir }: CommandContext, source: string): string {
-  const name = posix.basename(source);
-  return name === ".." ? posix.basename(posix.resolve(dir, source)) : name;
+  const name = basename(source);
+  return name === ".." ? basename(resolve(dir, source)) : name;
 }
 
 /** The engine would replace it with a regular file. */
