@@ -133,6 +133,10 @@ export const areas: Readonly<Record<string, Area>> = {
     "bsdtar exit-codes input-limits shell-completion swarmctl-* users-listener*",
     swarmctl("cli/command cli/completion cli/program client"),
   ),
+  Windows: area("windows", spec("compose"), swarmctl("base client local stack"), [
+    "scripts/release/npm-",
+    "scripts/wine.ts",
+  ]),
   installation: area(
     "ansible-inventory debian-* host-shutdown image npm-platforms quickstart release up*",
     swarmctl("client/ssh doctor hosts"),
