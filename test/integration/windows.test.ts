@@ -152,6 +152,7 @@ describe.runIf(isPossible)(title, () => {
     ["context create other --host ssh://127.0.0.1", "--credential-file"],
     ["up 127.0.0.1", "WSL"],
     ["down 127.0.0.1", "WSL"],
+    ["cluster snapshot save NUL", "regular file"],
     ["doctor", "on a node"],
     ["stack deploy other --lenient --no-resolve-image", "--upload-binds"],
   ])("%s is refused with advice", async (line, advice) => {

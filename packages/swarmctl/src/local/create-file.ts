@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { link, lstat, open, rename, unlink } from "node:fs/promises";
-import { basename, dirname } from "node:path";
+import { basename, dirname, resolve } from "node:path";
 import { CliError } from "../base/errors.ts";
 import { describeFileTrouble } from "../base/file-trouble.ts";
 import { isWindows } from "../base/windows.ts";
@@ -13,7 +13,8 @@ const ownerOnly = 0o600;
 export const createFile: CreateFile = async (path, { replaces }) => {
   await checkPath(path, replaces);
   const suffix = randomBytes(6).toString("hex");
-  const temporary = `${dirname(path)}/.${basename(path)}.${suffix}.tmp`;
+  // `C:name` is in the working directory, but `C:/name` is not.
+  const temporary = `${dirname(isWindows ? resolve(path) : path)}/.${basename(path)}.${suffix}.tmp`;
   const handle = await guard(path, () => open(temporary, "wx", ownerOnly));
   let isOver = false;
   const file: NewFile = {
