@@ -1,4 +1,5 @@
 // Turns the backup of a lost swarm into the state of a new one, in which nothing runs until its data is back.
+
 import type { BackupEntry, ClusterSpec, Service, StoreSnapshot } from "@swarmkit/proto/types";
 import { isJob, isTerminal, isWanted } from "@swarmkit/spec";
 import {
@@ -29,6 +30,7 @@ import { type Outcome, succeed } from "../lib/outcome.ts";
 import { newTask } from "../model/new-task.ts";
 import { findVersionFor, inForce } from "../records/in-force.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
+import { changeSnapshot } from "../store/change-snapshot.ts";
 import { Draft, type Stamp } from "../store/draft.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import { createRoot } from "../store/root.ts";
@@ -99,11 +101,9 @@ export function suspendRepositoryJobs(
   stamp: Stamp,
 ): StoreSnapshot | undefined {
   const kinds = [restoreRecords.kind, statusRecords.kind];
-  if (!snapshot.resources.some(({ kind }) => kinds.includes(kind))) return undefined;
-  const draft = new Draft(fromSnapshot(snapshot, createRoot()).root, stamp);
   const error =
     "the swarm was restored from a snapshot, so this restore may have finished; check the data first";
-  draft.run((tx) => {
+  return changeSnapshot(snapshot, stamp, kinds, (tx) => {
     for (const [key, restore] of listRecords(tx, restoreRecords))
       if (isRestoreActive(restore)) finishRestore(tx, key, error);
     for (const [key, { requested }] of listRecords(tx, statusRecords))
@@ -114,7 +114,6 @@ export function suspendRepositoryJobs(
         served: requested,
       });
   });
-  return toSnapshot(draft.root);
 }
 
 /** The first call says that all hosts have joined. Later ones repeat what has failed. */

@@ -1,12 +1,12 @@
 // A backup does not know what the receivers were told after it was saved. A restore therefore announces itself and
 // closes every problem, and the leader opens those that still exist again.
+
 import type { StoreSnapshot } from "@swarmkit/proto/types";
 import { swarmKey } from "@swarmkit/spec/backups";
 import type { IdSource } from "../lib/ids.ts";
 import { listRecords, removeRecord } from "../records/records.ts";
-import { Draft, type Stamp } from "../store/draft.ts";
-import { createRoot } from "../store/root.ts";
-import { fromSnapshot, toSnapshot } from "../store/snapshot.ts";
+import { changeSnapshot } from "../store/change-snapshot.ts";
+import type { Stamp } from "../store/draft.ts";
 import type { WriteTransaction } from "../store/types.ts";
 import { noticesPerMessageMax, queueMessage, toClosed } from "./announcer.ts";
 import { type Finding, type Notice, openProblemRecords, receiverRecords } from "./records.ts";
@@ -30,10 +30,9 @@ export function withRestoreAnnounced(
   stamp: Stamp,
   ids: IdSource,
 ): StoreSnapshot | undefined {
-  if (!snapshot.resources.some(({ kind }) => kind === receiverRecords.kind)) return undefined;
-  const draft = new Draft(fromSnapshot(snapshot, createRoot()).root, stamp);
-  draft.run((tx) => announceRestore(tx, ids, Math.floor(stamp.now)));
-  return toSnapshot(draft.root);
+  return changeSnapshot(snapshot, stamp, [receiverRecords.kind], (tx) =>
+    announceRestore(tx, ids, Math.floor(stamp.now)),
+  );
 }
 
 export function announceRestore(tx: WriteTransaction, ids: IdSource, wallNow: number): void {

@@ -1,13 +1,13 @@
 // A backup does not know what was revoked after it was saved. Logins can be repeated, so a restore revokes their keys.
 // Added keys and rules must keep working, so the operator is told to review them.
+
 import type { StoreSnapshot } from "@swarmkit/proto/types";
 import { keyRecords, loginRuleRecords } from "@swarmkit/spec/access";
 import { nameSome } from "@swarmkit/spec/parse";
 import type { Millis } from "../lib/time.ts";
 import { listRecords } from "../records/records.ts";
-import { Draft, type Stamp } from "../store/draft.ts";
-import { createRoot } from "../store/root.ts";
-import { fromSnapshot, toSnapshot } from "../store/snapshot.ts";
+import { changeSnapshot } from "../store/change-snapshot.ts";
+import type { Stamp } from "../store/draft.ts";
 import type { ReadView } from "../store/types.ts";
 import { isShortLived, isValid, listKeys, revokeKey } from "./keys.ts";
 
@@ -26,15 +26,13 @@ export function revokeLogins(
   stamp: Stamp,
 ): (RestoredAccess & { readonly snapshot: StoreSnapshot }) | undefined {
   const kinds = [keyRecords.kind, loginRuleRecords.kind];
-  if (!snapshot.resources.some(({ kind }) => kinds.includes(kind))) return undefined;
-  const draft = new Draft(fromSnapshot(snapshot, createRoot()).root, stamp);
   let access: RestoredAccess = { keys: [], rules: [] };
-  draft.run((tx) => {
+  const changed = changeSnapshot(snapshot, stamp, kinds, (tx) => {
     for (const [id, key] of listKeys(tx))
       if (isShortLived(key) && !key.isRevoked) revokeKey(tx, id, Math.floor(stamp.now));
     access = listAccess(tx, stamp.now);
   });
-  return { ...access, snapshot: toSnapshot(draft.root) };
+  return changed && { ...access, snapshot: changed };
 }
 
 /** Returns the notes for the report of a recovery. */
