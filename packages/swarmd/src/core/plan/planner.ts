@@ -62,6 +62,10 @@ export class Planner {
     return this.#now;
   }
 
+  get view(): ReadView {
+    return this.#store.view();
+  }
+
   /** The components start in the past, because the running leader no longer doubts the stored task statuses. */
   *start(): Generator<void> {
     for (const component of this.#components) {
@@ -91,12 +95,14 @@ export class Planner {
     return done.value;
   }
 
-  /** Lets time pass until nothing more happens. */
-  *run(): Generator<void> {
+  /** Lets time pass until nothing more happens, for at most `spanMs`. */
+  *run(spanMs: Millis = Number.POSITIVE_INFINITY): Generator<void> {
+    const until = this.#now + spanMs;
     for (;;) {
       const next = earliest(this.#components.map((component) => component.nextDeadline()));
       if (
         next === undefined ||
+        next > until ||
         next - this.#changedAt > (this.#changes.hasWaiting ? blockedMsMax : idleMsMax)
       )
         return;

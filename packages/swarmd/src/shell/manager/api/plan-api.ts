@@ -60,15 +60,24 @@ export class PlanApi {
       steps,
       () => clock.now() >= deadline,
     );
-    while (!signal.aborted) {
-      const begunAt = clock.now();
-      let step = work.next();
-      while (!step.done && clock.now() - begunAt < sliceMs) step = work.next();
-      if (step.done) return step.value;
-      const tookMs = clock.now() - begunAt;
-      // One turn of the event loop would not make up for a step that has scanned all tasks.
-      await (tookMs > 5 * sliceMs ? pause(clock, tookMs, signal) : setImmediate());
-    }
-    return refuse("aborted", "the plan was canceled");
+    return (await runInSlices(work, clock, signal)) ?? refuse("aborted", "the plan was canceled");
   }
+}
+
+/** Returns undefined if the signal is aborted first. */
+export async function runInSlices<T>(
+  work: Generator<void, T>,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<T | undefined> {
+  while (!signal.aborted) {
+    const begunAt = clock.now();
+    let step = work.next();
+    while (!step.done && clock.now() - begunAt < sliceMs) step = work.next();
+    if (step.done) return step.value;
+    const tookMs = clock.now() - begunAt;
+    // One turn of the event loop would not make up for a step that has scanned all tasks.
+    await (tookMs > 5 * sliceMs ? pause(clock, tookMs, signal) : setImmediate());
+  }
+  return undefined;
 }
