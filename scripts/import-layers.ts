@@ -154,6 +154,8 @@ export const layers: readonly Layer[] = [
     `${core}/scheduler`,
     `${core}/volume-copy`,
   ),
+  // Removes nodes as the Control API does, and predicts drains.
+  component("node-groups", `${core}/control`, `${core}/orchestrator`, `${core}/plan`),
   component("replica", "@swarmkit/raft"),
   // The Watch API returns the same objects as the Control API, in the same format.
   component("watch", `${core}/control`, `${core}/replica`),

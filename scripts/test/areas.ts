@@ -115,6 +115,12 @@ export const areas: Readonly<Record<string, Area>> = {
     spec("autoscale events"),
     swarmctl("commands/web ui"),
   ),
+  nodeGroups: area(
+    "node-groups node-group-hosts",
+    core("node-groups"),
+    shell("manager/node-groups"),
+    swarmctl("commands/node-group"),
+  ),
   notifications: area(
     "notifications",
     core("notify"),

@@ -45,6 +45,7 @@ export const gateTests: readonly string[] = [
   "test/gate/up.test.ts",
   "test/e2e/images-docker.test.ts",
   "test/e2e/managers-chaos.test.ts",
+  "test/e2e/node-groups.test.ts",
   "test/e2e/release.test.ts",
   "test/e2e/restore.test.ts",
   "test/e2e/signed-images.test.ts",

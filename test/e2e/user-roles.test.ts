@@ -39,6 +39,7 @@ const forAdmins = [
   ...forDeployers,
   ...words(`
     AddReceiver ListReceivers RemoveReceiver TestReceiver
+    CreateNodeGroup ListNodeGroups RemoveNodeGroup ScaleNodeGroup
     CreateJoinToken ListJoinTokens RevokeJoinToken
     AddCertificate AddLoginRule AddUser AddUserKey AttachContainer CancelRestore ConfigureAcme CreateVolume
     DisableBackups EnableBackups GetExtension GetRecoveryKit GetUnlockKey ListAudit ListLoginRules ListUsers

@@ -19,6 +19,10 @@ import { listResources } from "../../packages/swarmd/src/core/control/resources.
 import { readKeyPair } from "../../packages/swarmd/src/core/gateway/certificate-store.ts";
 import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
 import { joinTokenRecords } from "../../packages/swarmd/src/core/records/join-tokens.ts";
+import {
+  groupRecords,
+  machineRecords,
+} from "../../packages/swarmd/src/core/records/node-groups.ts";
 import type { ReadView } from "../../packages/swarmd/src/core/store/types.ts";
 import { unwrap } from "../../packages/swarmd/src/shell/base/refusal-error.ts";
 import * as containers from "../../packages/swarmd/src/shell/docker-api/containers/standalone/container-records.ts";
@@ -65,6 +69,8 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     joinToken: await read(joinTokenRecords),
     lease: await read(leaseRecords),
     loginRule: await read(access.loginRuleRecords),
+    machine: await read(machineRecords),
+    nodeGroup: await read(groupRecords),
     move: await read(stateful.moveRecords),
     notification: await read(notify.notificationRecords, (record) => ({
       notices: notify.readNotices(record),

@@ -32,6 +32,8 @@ const unreleasedKinds: readonly string[] = [
   "swarmkit.ts.open-problem",
   "swarmkit.ts.receiver",
   "swarmkit.ts.join-token",
+  "swarmkit.ts.machine",
+  "swarmkit.ts.node-group",
   "swarmkit.ts.lease",
   "swarmkit.ts.login-rule",
   "swarmkit.ts.user",

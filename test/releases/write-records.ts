@@ -22,6 +22,12 @@ import { planCopyRecord } from "../../packages/spec/src/local-data/index.ts";
 import { copyKey, copyRecords, leaseRecords } from "../../packages/spec/src/records/index.ts";
 import { DeploymentRecord } from "../../packages/swarmctl/src/stack/deployment-record.ts";
 import * as notify from "../../packages/swarmd/src/core/notify/records.ts";
+import {
+  groupRecords,
+  machineRecords,
+  newGroup,
+  newMachine,
+} from "../../packages/swarmd/src/core/records/node-groups.ts";
 import * as containers from "../../packages/swarmd/src/shell/docker-api/containers/standalone/container-records.ts";
 import { recordVolumes } from "../../packages/swarmd/src/shell/docker-api/containers/standalone/volume-locations.ts";
 import { statePaths } from "../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";
@@ -192,6 +198,13 @@ async function writeDirectly({ control }: RunningRelease): Promise<void> {
     from: 2,
     to: 1,
     reason: "test reason",
+  });
+  const group = { ...newGroup, id: "test-group", name: "pool", provider: "absent", max: 1 };
+  await createRecord(client, groupRecords, group.id, { ...group, state: "paused" });
+  await createRecord(client, machineRecords, "pool-1", {
+    ...newMachine,
+    name: "pool-1",
+    groupId: group.id,
   });
   await createRecord(client, leaseRecords, "test-job", { ownerId: "test-service", renewals: 3 });
   await createRecord(client, stateful.drainRecords, nodeId, { startedAt: 1_700_000_000_000 });

@@ -679,6 +679,20 @@ export const messages: Readonly<Record<string, string>> = {
 1 spec NetworkSpec`,
   CreateNetworkResponse: `docker.swarmkit.v1.CreateNetworkResponse
 1 network Network`,
+  CreateNodeGroupRequest: `swarmkit.extension.v1.CreateNodeGroupRequest
+1 name string
+2 provider string
+3 min uint32
+4 max uint32
+5 labels string map
+6 options string map
+7 package_url string
+8 package_sha256 string
+9 settings string repeated
+10 replace_after Duration
+11 join_timeout Duration
+12 shrink_after Duration`,
+  CreateNodeGroupResponse: `swarmkit.extension.v1.CreateNodeGroupResponse`,
   CreateResourceRequest: `docker.swarmkit.v1.CreateResourceRequest
 1 annotations Annotations
 2 kind string
@@ -1245,6 +1259,9 @@ export const messages: Readonly<Record<string, string>> = {
 4 name_prefixes string repeated`,
   ListNetworksResponse: `docker.swarmkit.v1.ListNetworksResponse
 1 networks Network repeated`,
+  ListNodeGroupsRequest: `swarmkit.extension.v1.ListNodeGroupsRequest`,
+  ListNodeGroupsResponse: `swarmkit.extension.v1.ListNodeGroupsResponse
+1 groups NodeGroupStatus repeated`,
   ListNodesRequest: `docker.swarmkit.v1.ListNodesRequest
 1 filters ListNodesRequestFilters`,
   ListNodesRequestFilters: `docker.swarmkit.v1.ListNodesRequest.Filters
@@ -1409,6 +1426,11 @@ export const messages: Readonly<Record<string, string>> = {
 2 audience string`,
   LogoutRequest: `swarmkit.extension.v1.LogoutRequest`,
   LogoutResponse: `swarmkit.extension.v1.LogoutResponse`,
+  MachineStatus: `swarmkit.extension.v1.MachineStatus
+1 name string
+2 node_id string
+3 state string
+4 note string`,
   ManagerAddresses: `swarmkit.extension.v1.ManagerAddresses
 1 node_id string
 2 hostname string
@@ -1521,6 +1543,17 @@ export const messages: Readonly<Record<string, string>> = {
 5 tls_info NodeTLSInfo
 6 fips bool
 7 csi_info NodeCSIInfo repeated`,
+  NodeGroupStatus: `swarmkit.extension.v1.NodeGroupStatus
+1 name string
+2 provider string
+3 min uint32
+4 max uint32
+5 state string
+6 error string
+7 warning string
+8 machines MachineStatus repeated
+9 labels string map
+10 options string map`,
   NodeSpec: `docker.swarmkit.v1.NodeSpec
 1 annotations Annotations non-nullable
 2 desired_role NodeRole
@@ -1814,6 +1847,10 @@ export const messages: Readonly<Record<string, string>> = {
 1 name string
 2 network_id string`,
   RemoveNetworkResponse: `docker.swarmkit.v1.RemoveNetworkResponse`,
+  RemoveNodeGroupRequest: `swarmkit.extension.v1.RemoveNodeGroupRequest
+1 name string
+2 keep_machines bool`,
+  RemoveNodeGroupResponse: `swarmkit.extension.v1.RemoveNodeGroupResponse`,
   RemoveNodeRequest: `docker.swarmkit.v1.RemoveNodeRequest
 1 node_id string
 2 force bool`,
@@ -1964,6 +2001,11 @@ export const messages: Readonly<Record<string, string>> = {
 2 process OneOffProcess`,
   RuntimeTarget: `docker.swarmkit.v1.RuntimeTarget`,
   SaveSnapshotRequest: `swarmkit.extension.v1.SaveSnapshotRequest`,
+  ScaleNodeGroupRequest: `swarmkit.extension.v1.ScaleNodeGroupRequest
+1 name string
+2 min uint32
+3 max uint32`,
+  ScaleNodeGroupResponse: `swarmkit.extension.v1.ScaleNodeGroupResponse`,
   SearchLogsRequest: `swarmkit.extension.v1.SearchLogsRequest
 1 service_ids string repeated
 2 service_names string repeated

@@ -422,6 +422,17 @@ export interface Services {
     /** Blocks until the certificate has been issued or the request has been rejected. */
     readonly NodeCertificateStatus: Method<"NodeCertificateStatusRequest", "NodeCertificateStatusResponse", false, false>;
   };
+  /** Served by the leader. Changes take effect in the background, and ListNodeGroups shows their progress. */
+  readonly NodeGroups: {
+    /** Returns FAILED_PRECONDITION unless the provider can list the group's machines on the leader. */
+    readonly CreateNodeGroup: Method<"CreateNodeGroupRequest", "CreateNodeGroupResponse", false, false>;
+    /** Sets a group's size. Also resumes a paused group, cancels a removal, and retries a failure at once. */
+    readonly ScaleNodeGroup: Method<"ScaleNodeGroupRequest", "ScaleNodeGroupResponse", false, false>;
+    /** Lists the groups by name. */
+    readonly ListNodeGroups: Method<"ListNodeGroupsRequest", "ListNodeGroupsResponse", false, false>;
+    /** Drains and deletes a group's machines. The group stays listed until the provider has none left. */
+    readonly RemoveNodeGroup: Method<"RemoveNodeGroupRequest", "RemoveNodeGroupResponse", false, false>;
+  };
   /** Served by the leader. No response or error contains any part of a URL. */
   readonly Notifications: {
     /** Adds a receiver without contacting it. Returns ALREADY_EXISTS if the name is taken. */
@@ -703,6 +714,10 @@ export interface Rpcs {
   readonly SubscribeLogs: Services["Logs"]["SubscribeLogs"];
   readonly IssueNodeCertificate: Services["NodeCA"]["IssueNodeCertificate"];
   readonly NodeCertificateStatus: Services["NodeCA"]["NodeCertificateStatus"];
+  readonly CreateNodeGroup: Services["NodeGroups"]["CreateNodeGroup"];
+  readonly ScaleNodeGroup: Services["NodeGroups"]["ScaleNodeGroup"];
+  readonly ListNodeGroups: Services["NodeGroups"]["ListNodeGroups"];
+  readonly RemoveNodeGroup: Services["NodeGroups"]["RemoveNodeGroup"];
   readonly AddReceiver: Services["Notifications"]["AddReceiver"];
   readonly ListReceivers: Services["Notifications"]["ListReceivers"];
   readonly RemoveReceiver: Services["Notifications"]["RemoveReceiver"];
@@ -2043,6 +2058,56 @@ export const services: Services = {
       authorization: {
         roles: [],
         insecure: true,
+      },
+    },
+  },
+  NodeGroups: {
+    CreateNodeGroup: {
+      path: "/swarmkit.extension.v1.NodeGroups/CreateNodeGroup",
+      request: "CreateNodeGroupRequest",
+      response: "CreateNodeGroupResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    ScaleNodeGroup: {
+      path: "/swarmkit.extension.v1.NodeGroups/ScaleNodeGroup",
+      request: "ScaleNodeGroupRequest",
+      response: "ScaleNodeGroupResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    ListNodeGroups: {
+      path: "/swarmkit.extension.v1.NodeGroups/ListNodeGroups",
+      request: "ListNodeGroupsRequest",
+      response: "ListNodeGroupsResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    RemoveNodeGroup: {
+      path: "/swarmkit.extension.v1.NodeGroups/RemoveNodeGroup",
+      request: "RemoveNodeGroupRequest",
+      response: "RemoveNodeGroupResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
       },
     },
   },

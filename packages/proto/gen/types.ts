@@ -1137,6 +1137,34 @@ export interface CreateNetworkResponse extends Message {
   readonly network?: Network | undefined;
 }
 
+/** A new group. */
+export interface CreateNodeGroupRequest extends Message {
+  readonly name: string;
+  /** A file name in the managers' provider directory. */
+  readonly provider: string;
+  readonly min: number;
+  /** The group autoscales if this is greater than the minimum. */
+  readonly max: number;
+  /** The labels of new nodes. */
+  readonly labels: Readonly<Record<string, string>>;
+  /** Passed to the provider. */
+  readonly options: Readonly<Record<string, string>>;
+  /** Empty if the provider needs no cloud-init user data. */
+  readonly packageUrl: string;
+  readonly packageSha256: string;
+  /** swarmd settings for the user data, each as NAME=VALUE. */
+  readonly settings: readonly string[];
+  /** How long a node must be down before it is replaced. Absent for the default. */
+  readonly replaceAfter?: Duration | undefined;
+  /** How long a new machine has to join. Absent for the default. */
+  readonly joinTimeout?: Duration | undefined;
+  /** How long the group must have a spare node before it shrinks. Absent for the default. */
+  readonly shrinkAfter?: Duration | undefined;
+}
+
+/** Empty. */
+export interface CreateNodeGroupResponse extends Message {}
+
 /** Specifies the resource to create. */
 export interface CreateResourceRequest extends Message {
   readonly annotations?: Annotations | undefined;
@@ -2391,6 +2419,14 @@ export interface ListNetworksResponse extends Message {
   readonly networks: readonly Network[];
 }
 
+/** Empty. */
+export interface ListNodeGroupsRequest extends Message {}
+
+/** The groups. */
+export interface ListNodeGroupsResponse extends Message {
+  readonly groups: readonly NodeGroupStatus[];
+}
+
 /** Requests a list of nodes, optionally filtered. */
 export interface ListNodesRequest extends Message {
   readonly filters?: ListNodesRequestFilters | undefined;
@@ -2738,6 +2774,17 @@ export interface LogoutRequest extends Message {}
 /** Has no fields. */
 export interface LogoutResponse extends Message {}
 
+/** One machine of a group. */
+export interface MachineStatus extends Message {
+  readonly name: string;
+  /** Empty until the machine has joined. */
+  readonly nodeId: string;
+  /** "joining", "ready", "maintenance", "down", "draining", "kept" or "deleting". */
+  readonly state: string;
+  /** Why the group would not remove the machine. */
+  readonly note: string;
+}
+
 /** A member of the Raft group. */
 export interface ManagerAddresses extends Message {
   readonly nodeId: string;
@@ -2961,6 +3008,23 @@ export interface NodeDescription extends Message {
   /** True if the node runs in FIPS mode, which allows only approved cryptography. */
   readonly fips: boolean;
   readonly csiInfo: readonly NodeCSIInfo[];
+}
+
+/** A group and its machines. */
+export interface NodeGroupStatus extends Message {
+  readonly name: string;
+  readonly provider: string;
+  readonly min: number;
+  readonly max: number;
+  /** "stable", "changing", "paused" or "removing". */
+  readonly state: string;
+  /** What keeps the group from reaching its size, followed by a remedy. */
+  readonly error: string;
+  /** Names machines that the group leaves to the user, followed by a remedy. */
+  readonly warning: string;
+  readonly machines: readonly MachineStatus[];
+  readonly labels: Readonly<Record<string, string>>;
+  readonly options: Readonly<Record<string, string>>;
 }
 
 /** The user-configurable settings of a node. */
@@ -3603,6 +3667,16 @@ export interface RemoveNetworkRequest extends Message {
 /** An empty response. */
 export interface RemoveNetworkResponse extends Message {}
 
+/** Names the group. */
+export interface RemoveNodeGroupRequest extends Message {
+  readonly name: string;
+  /** Leaves the machines running, as ordinary nodes. */
+  readonly keepMachines: boolean;
+}
+
+/** Empty. */
+export interface RemoveNodeGroupResponse extends Message {}
+
 /** Identifies the node to delete. */
 export interface RemoveNodeRequest extends Message {
   readonly nodeId: string;
@@ -3963,6 +4037,16 @@ export interface RuntimeTarget extends Message {}
 
 /** Empty. */
 export interface SaveSnapshotRequest extends Message {}
+
+/** A group's new limits. */
+export interface ScaleNodeGroupRequest extends Message {
+  readonly name: string;
+  readonly min: number;
+  readonly max: number;
+}
+
+/** Empty. */
+export interface ScaleNodeGroupResponse extends Message {}
 
 /** Selects the union of its lists. A service includes its cron runs and hooks. */
 export interface SearchLogsRequest extends Message {
@@ -4986,6 +5070,8 @@ export interface MessageTypes {
   readonly CreateLoginLinkResponse: CreateLoginLinkResponse;
   readonly CreateNetworkRequest: CreateNetworkRequest;
   readonly CreateNetworkResponse: CreateNetworkResponse;
+  readonly CreateNodeGroupRequest: CreateNodeGroupRequest;
+  readonly CreateNodeGroupResponse: CreateNodeGroupResponse;
   readonly CreateResourceRequest: CreateResourceRequest;
   readonly CreateResourceResponse: CreateResourceResponse;
   readonly CreateSecretRequest: CreateSecretRequest;
@@ -5168,6 +5254,8 @@ export interface MessageTypes {
   readonly ListNetworksRequest: ListNetworksRequest;
   readonly ListNetworksRequestFilters: ListNetworksRequestFilters;
   readonly ListNetworksResponse: ListNetworksResponse;
+  readonly ListNodeGroupsRequest: ListNodeGroupsRequest;
+  readonly ListNodeGroupsResponse: ListNodeGroupsResponse;
   readonly ListNodesRequest: ListNodesRequest;
   readonly ListNodesRequestFilters: ListNodesRequestFilters;
   readonly ListNodesResponse: ListNodesResponse;
@@ -5215,6 +5303,7 @@ export interface MessageTypes {
   readonly LoginRuleResponse: LoginRuleResponse;
   readonly LogoutRequest: LogoutRequest;
   readonly LogoutResponse: LogoutResponse;
+  readonly MachineStatus: MachineStatus;
   readonly ManagerAddresses: ManagerAddresses;
   readonly ManagerStatus: ManagerStatus;
   readonly MarkerChange: MarkerChange;
@@ -5237,6 +5326,7 @@ export interface MessageTypes {
   readonly NodeCertificateStatusRequest: NodeCertificateStatusRequest;
   readonly NodeCertificateStatusResponse: NodeCertificateStatusResponse;
   readonly NodeDescription: NodeDescription;
+  readonly NodeGroupStatus: NodeGroupStatus;
   readonly NodeSpec: NodeSpec;
   readonly NodeStatus: NodeStatus;
   readonly NodeTLSInfo: NodeTLSInfo;
@@ -5309,6 +5399,8 @@ export interface MessageTypes {
   readonly RemoveLoginRuleResponse: RemoveLoginRuleResponse;
   readonly RemoveNetworkRequest: RemoveNetworkRequest;
   readonly RemoveNetworkResponse: RemoveNetworkResponse;
+  readonly RemoveNodeGroupRequest: RemoveNodeGroupRequest;
+  readonly RemoveNodeGroupResponse: RemoveNodeGroupResponse;
   readonly RemoveNodeRequest: RemoveNodeRequest;
   readonly RemoveNodeResponse: RemoveNodeResponse;
   readonly RemoveReceiverRequest: RemoveReceiverRequest;
@@ -5365,6 +5457,8 @@ export interface MessageTypes {
   readonly RunOneOffRequest: RunOneOffRequest;
   readonly RuntimeTarget: RuntimeTarget;
   readonly SaveSnapshotRequest: SaveSnapshotRequest;
+  readonly ScaleNodeGroupRequest: ScaleNodeGroupRequest;
+  readonly ScaleNodeGroupResponse: ScaleNodeGroupResponse;
   readonly SearchLogsRequest: SearchLogsRequest;
   readonly SearchLogsResponse: SearchLogsResponse;
   readonly Secret: Secret;

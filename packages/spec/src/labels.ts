@@ -60,8 +60,13 @@ export const serviceMarkers = {
   pod: "swarmkit.ts.pod",
 } as const;
 
-/** Node labels that apply to a single request. */
-export const nodeMarkers = { forceDemotion: "swarmkit.ts.force-demotion" } as const;
+/** Node labels that swarmctl and the leader write. */
+export const nodeMarkers = {
+  /** Applies to a single request. */
+  forceDemotion: "swarmkit.ts.force-demotion",
+  nodeGroup: "swarmkit.ts.node-group",
+  machine: "swarmkit.ts.machine",
+} as const;
 
 /** Labels that the leader writes on a task. Engines copy them to its container. */
 export const taskMarkers = {
@@ -103,6 +108,8 @@ export const resourceKinds = {
   volumeLocation: "swarmkit.ts.volume-location",
   volumeCopy: "swarmkit.ts.volume-copy",
   slot: "swarmkit.ts.slot",
+  nodeGroup: "swarmkit.ts.node-group",
+  machine: "swarmkit.ts.machine",
   move: "swarmkit.ts.move",
   drain: "swarmkit.ts.drain",
   autoscale: "swarmkit.ts.autoscale",

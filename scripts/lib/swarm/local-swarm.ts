@@ -125,10 +125,10 @@ export class LocalSwarm {
   }
 
   /** Starts a worker without waiting for it to join. */
-  async startWorker(name: string): Promise<LocalNode> {
+  async startWorker(name: string, join?: readonly string[]): Promise<LocalNode> {
     const place = this.#options.place;
     const listen = place === undefined ? ["--listen-remote-api", "127.0.0.1:0"] : [];
-    const flags = [...listen, ...(await this.joinFlags("worker"))];
+    const flags = [...listen, ...(join ?? (await this.joinFlags("worker")))];
     const node = this.addNode(name, flags, await place?.(name));
     node.start();
     return node;

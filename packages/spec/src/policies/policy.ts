@@ -22,6 +22,7 @@ export const leaderFeatures = [
   "readiness",
   "lan-networks",
   "encrypt-networks",
+  "node-groups",
 ] as const;
 
 export type LeaderFeature = (typeof leaderFeatures)[number];

@@ -158,6 +158,7 @@ const definitions: readonly Definition[] = [
   { name: "allow", kind: "values", rule: allowed },
   { name: "signature-keys", kind: "values" },
   { name: "csi-dir", kind: "value" },
+  { name: "provider-dir", kind: "value" },
   { name: "listen-docker-api", kind: "values", rule: dockerApiAddress },
   { name: "listen-docker-api-readonly", kind: "values", rule: dockerApiAddress },
   { name: "docker-api-authorization", kind: "values" },

@@ -24,7 +24,7 @@ interface Flags extends FormatFlags {
 const types = ["change", "refusal", "login", "reveal", "exec"];
 const kinds = (
   "audit backup cluster config container engine event gateway id-token image join-token link log login-rule network node " +
-  "record registry secret service stack task unlock-key usage user volume"
+  "node-group receiver record registry secret service stack task unlock-key usage user volume"
 ).split(" ");
 
 export const auditCommand: AnyCommand = defineCommand<Flags>({

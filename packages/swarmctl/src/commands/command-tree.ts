@@ -195,6 +195,17 @@ export const nouns: readonly Noun[] = [
     ],
   },
   {
+    name: "node-group",
+    aliases: [],
+    summary: "Manage groups of workers that heal and scale",
+    verbs: [
+      verb("create", async () => (await import("./node-group/create.ts")).nodeGroupCreate),
+      verb("ls", async () => (await import("./node-group/ls.ts")).nodeGroupLs, "list"),
+      verb("remove", async () => (await import("./node-group/remove.ts")).nodeGroupRemove, "rm"),
+      verb("scale", async () => (await import("./node-group/scale.ts")).nodeGroupScale),
+    ],
+  },
+  {
     name: "notify",
     aliases: [],
     summary: "Manage notifications of problems",

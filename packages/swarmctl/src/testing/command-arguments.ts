@@ -25,6 +25,9 @@ export const commandArguments: Readonly<Record<string, string>> = {
   "login-rule add":
     "shop-ci --kind gitlab --claim project_id=4711 --claim environment=live --allow-bearer-tokens --role viewer",
   "login-rule remove": "ops",
+  "node-group create": "web --provider cloud --min 1 --max 3",
+  "node-group remove": "web --detach",
+  "node-group scale": "web --max 3",
   "notify add": "--url-file /shop/own.pem team",
   "notify remove": "team",
   "notify test": "team",

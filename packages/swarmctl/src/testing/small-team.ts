@@ -84,6 +84,21 @@ export const smallTeam: Handlers = {
       },
     ],
   }),
+  CreateNodeGroup: () => ({}),
+  ScaleNodeGroup: () => ({}),
+  RemoveNodeGroup: () => ({}),
+  ListNodeGroups: () => ({
+    groups: [
+      {
+        name: "web",
+        provider: "cloud",
+        min: 1,
+        max: 3,
+        state: "stable",
+        machines: [{ name: "web-k2m9w7c5", state: "ready" }],
+      },
+    ],
+  }),
   AddReceiver: () => ({}),
   RemoveReceiver: () => ({}),
   TestReceiver: () => ({}),

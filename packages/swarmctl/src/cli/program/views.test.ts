@@ -33,7 +33,8 @@ const views: readonly (readonly [string, string, RunOptions])[] = [
 
 function chooseHandlers(words) {
   if (words.startsWith("backup ")) return smallBackups();
-  if (/^(?:cluster token |user |login-rule |notify |web link|whoami)/.test(words)) return smallTeam;
+  if (/^(?:cluster token |user |login-rule |node-group |notify |web link|whoami)/.test(words))
+    return smallTeam;
   if (words === "service run" || words === "task debug") return smallOneOffs();
   if (words === "stack promote") return smallCanaries;
   return releaseCommands.test(words) ? smallReleases : smallSwarm;

@@ -11,21 +11,18 @@ import { usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import type { FlagRecords, FlagValues } from "../../cli/command/define-command.ts";
 import { choiceFlag } from "../../cli/flags/choice-flag.ts";
-import { beforeKeys, noComma } from "../../cli/parse/commas.ts";
+import { type HostSetupFlags, hostSetupFlags } from "../../cli/flags/host-setup-flags.ts";
+import { beforeKeys } from "../../cli/parse/commas.ts";
 import { parseLabels } from "../../cli/parse/key-values.ts";
-import { parseText, parseTexts } from "../../cli/parse/text.ts";
 import { parseNumberWithin } from "../../cli/parse/whole-number.ts";
 import { formatJoinCommand, listJoinAddresses, type TokenRole } from "../../format/join-token.ts";
 import { withOwnRemedy } from "../user/own-remedy.ts";
 
-export interface CreateFlags {
+export interface CreateFlags extends HostSetupFlags {
   readonly ttl: Duration;
   readonly uses: number;
   readonly label: Readonly<Record<string, string>>;
   readonly format: string;
-  readonly packageUrl: string;
-  readonly packageSha256: string;
-  readonly setting: readonly string[];
 }
 
 type Flags = FlagValues<CreateFlags & { readonly quiet: boolean; readonly rotate: boolean }>;
@@ -56,26 +53,7 @@ export const createFlags: FlagRecords<CreateFlags> = {
   format: choiceFlag("create a token, and print user data that installs swarmd and joins", {
     "cloud-init": "cloud-init",
   }),
-  // These are validated later, because a flag error would print the value, which may be a secret.
-  packageUrl: {
-    kind: "value",
-    placeholder: "url",
-    summary: "URL of the .deb or .tar.gz package that the user data installs",
-    parse: parseText,
-  },
-  packageSha256: {
-    kind: "value",
-    placeholder: "hash",
-    summary: "SHA-256 of that package",
-    parse: parseText,
-  },
-  setting: {
-    kind: "list",
-    placeholder: "name=value",
-    summary: "swarmd flag to set in the user data, for example executor=process",
-    commas: noComma,
-    parse: parseTexts,
-  },
+  ...hostSetupFlags,
 };
 
 export function wantsNewToken(flags: Flags): boolean {

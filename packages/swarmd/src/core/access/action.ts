@@ -33,6 +33,7 @@ export type ResourceType =
   | "log"
   | "network"
   | "node"
+  | "node-group"
   /** A receiver of notifications. */
   | "receiver"
   /** The store's `Resource` objects, and the extensions that define their kinds. */

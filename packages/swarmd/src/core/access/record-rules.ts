@@ -87,6 +87,8 @@ const rules: { readonly [Kind in keyof typeof resourceKinds]: RecordRule } = {
   loginRule: forAdmins,
   user: forAdmins,
   userKey: forAdmins,
+  nodeGroup: forAdmins,
+  machine: forAdmins,
   retiredRoot: forAdmins,
   receiver: forAdmins,
   openProblem: forAdmins,

@@ -1,4 +1,5 @@
 // Finds the nodes that the `remove-down-nodes-after` policy removes.
+
 import type { Node, Service } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
 import { moveMarkerOf, slotRecords } from "@swarmkit/spec/local-data";
@@ -6,6 +7,7 @@ import { readPolicy, removeDownNodesPolicy } from "@swarmkit/spec/policies";
 import { copyRecords } from "@swarmkit/spec/records";
 import type { Millis } from "../lib/time.ts";
 import { downSince } from "../model/down-since.ts";
+import { machineRecords } from "../records/node-groups.ts";
 import { findDataNode, findReplaceAfterMs, isSticky } from "../records/slot-data.ts";
 import { listRecordsOn } from "../records/volume-copies.ts";
 import { findCluster } from "../store/find-cluster.ts";
@@ -22,7 +24,21 @@ export function findDownNodes(view: ReadView, now: Millis): readonly Node[] {
 }
 
 function isAwaited(view: ReadView, { id: nodeId }: Node): boolean {
-  const hasTask = view.find("task", { by: "node", nodeId }).some((task) => {
+  return (
+    hasAwaitedTask(view, nodeId) ||
+    findStickyUser(view, nodeId) !== undefined ||
+    listRecordsOn(view, copyRecords, nodeId).some(
+      ({ state, presence, serviceId }) =>
+        state === "current" && presence !== "missing" && findSticky(view, serviceId) !== undefined,
+    ) ||
+    // A node group removes its own nodes, together with their machines.
+    listRecordsOn(view, machineRecords, nodeId).length > 0
+  );
+}
+
+/** Whether a task is not replaced yet because its node may return. */
+export function hasAwaitedTask(view: ReadView, nodeId: string): boolean {
+  return view.find("task", { by: "node", nodeId }).some((task) => {
     const service = view.get("service", task.serviceId);
     if (service === undefined || isTerminal(task.status.state)) return false;
     const afterMs = findReplaceAfterMs(view, service);
@@ -30,17 +46,15 @@ function isAwaited(view: ReadView, { id: nodeId }: Node): boolean {
       ? afterMs > 0
       : !Number.isFinite(afterMs) && moveMarkerOf(task) !== "abandoned";
   });
-  return (
-    hasTask ||
-    listRecordsOn(view, slotRecords, nodeId).some(({ serviceId, slot }) => {
-      const service = findSticky(view, serviceId);
-      return service !== undefined && findDataNode(view, service, slot) === nodeId;
-    }) ||
-    listRecordsOn(view, copyRecords, nodeId).some(
-      ({ state, presence, serviceId }) =>
-        state === "current" && presence !== "missing" && findSticky(view, serviceId) !== undefined,
-    )
-  );
+}
+
+/** Returns a service with sticky volumes that has a slot's data on the node. */
+export function findStickyUser(view: ReadView, nodeId: string): Service | undefined {
+  for (const { serviceId, slot } of listRecordsOn(view, slotRecords, nodeId)) {
+    const service = findSticky(view, serviceId);
+    if (service !== undefined && findDataNode(view, service, slot) === nodeId) return service;
+  }
+  return undefined;
 }
 
 function findSticky(view: ReadView, serviceId: string): Service | undefined {

@@ -1,4 +1,5 @@
 // Chooses the problems to report, and their keys. The words come from `@swarmkit/spec/problems`, as in the UIs.
+
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isTerminal, isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
 import { autoscaleRecords } from "@swarmkit/spec/autoscale";
@@ -41,6 +42,7 @@ import {
 import { nameSome, newestFirst, toMs } from "@swarmkit/spec/text";
 import { describeGateway } from "../gateway/gateway-status.ts";
 import type { Millis } from "../lib/time.ts";
+import { groupRecords } from "../records/node-groups.ts";
 import { findRecord, listRecords } from "../records/records.ts";
 import { listRuns } from "../records/runs.ts";
 import { findCluster } from "../store/find-cluster.ts";
@@ -124,6 +126,23 @@ export class ProblemFinder {
     if (error && cluster && Number.isFinite(readPolicy(backupIntervalPolicy, cluster.spec))) {
       const title = "The leader cannot save the swarm's state";
       verdicts["snapshot"] = warn("backup", swarmKey, title, explainMissedSnapshot(error));
+    }
+    return verdicts;
+  }
+
+  ofNodeGroups(): Verdicts {
+    const verdicts: Record<string, Verdict> = {};
+    for (const group of listRecords(this.#view, groupRecords).values()) {
+      const { id, name } = group;
+      for (const severity of ["error", "warning"] as const) {
+        const [why, ...rest] = group[severity].split("; ");
+        if (!why) continue;
+        const finding = warn("node-group", name, `Node group ${name} needs attention`, {
+          why,
+          remedy: rest.join("; "),
+        });
+        verdicts[`node-group-${severity}/${id}`] = { ...finding, severity };
+      }
     }
     return verdicts;
   }

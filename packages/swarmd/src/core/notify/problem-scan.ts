@@ -23,7 +23,7 @@ const backupKinds: ReadonlySet<string> = new Set([
 ]);
 
 export class ProblemScan {
-  /** By subject: `node/ID`, `service/ID`, `backups` or `certificates`. Healthy subjects have no entry. */
+  /** By subject: `node/ID`, `service/ID`, `node-groups`, `backups` or `certificates`. Healthy subjects have no entry. */
   readonly #verdicts = new Map<string, Verdicts>();
   readonly #marked = new Set<string>();
   /** The subjects that the current round has yet to examine. */
@@ -51,6 +51,7 @@ export class ProblemScan {
     } else if (event.table === "resource") {
       if (backupKinds.has(event.object.kind)) this.#marked.add("backups");
       if (event.object.kind === resourceKinds.certificate) this.#marked.add("certificates");
+      if (event.object.kind === resourceKinds.nodeGroup) this.#marked.add("node-groups");
       if (event.object.kind === moveRecords.kind) {
         const { serviceId, sourceId } = moveRecords.read(event.object);
         this.#marked.add(`node/${sourceId}`);
@@ -85,7 +86,7 @@ export class ProblemScan {
   #startRound(view: ReadView, now: Millis): void {
     if (now >= this.#refreshAt) {
       this.#refreshAt = now + refreshIntervalMs;
-      for (const subject of ["backups", "certificates", ...this.#verdicts.keys()])
+      for (const subject of ["node-groups", "backups", "certificates", ...this.#verdicts.keys()])
         this.#marked.add(subject);
     }
     for (const table of this.#areAllMarked ? (["node", "service"] as const) : [])
@@ -100,5 +101,6 @@ function examine(finder: ProblemFinder, subject: string): Verdicts {
   const [kind, id = ""] = subject.split("/");
   if (kind === "node") return finder.ofNode(id);
   if (kind === "service") return finder.ofService(id);
+  if (kind === "node-groups") return finder.ofNodeGroups();
   return kind === "backups" ? finder.ofBackups() : finder.ofCertificates();
 }

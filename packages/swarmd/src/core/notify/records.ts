@@ -47,6 +47,7 @@ export interface Finding {
     | "release"
     | "cron"
     | "node"
+    | "node-group"
     | "backup"
     | "certificate"
     | "restore"

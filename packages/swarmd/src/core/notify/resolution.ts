@@ -1,9 +1,11 @@
 // Tells a recovery from the other ways in which a problem can disappear.
+
 import { statusRecords } from "@swarmkit/spec/backups";
 import { backupKey, backupRecords } from "@swarmkit/spec/local-data";
 import { isCronJob } from "@swarmkit/spec/releases";
 import { describeGateway } from "../gateway/gateway-status.ts";
 import type { Millis } from "../lib/time.ts";
+import { groupRecords } from "../records/node-groups.ts";
 import { findRecord } from "../records/records.ts";
 import { listRuns } from "../records/runs.ts";
 import type { ReadView } from "../store/types.ts";
@@ -22,6 +24,9 @@ export function findResolution(
     case "node":
     case "node-warning":
       return view.get("node", id) ? "recovered" : "removed";
+    case "node-group-error":
+    case "node-group-warning":
+      return findRecord(view, groupRecords, id)?.state === "active" ? "recovered" : "removed";
     case "service":
     case "release":
     case "cron":

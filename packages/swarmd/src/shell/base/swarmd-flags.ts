@@ -78,6 +78,7 @@ export interface SwarmdFlags {
   readonly externalCas: readonly ExternalCA[];
   /** Directory that contains the sockets of storage plugins. */
   readonly csiDir: string;
+  readonly providerDir: string;
   /** Makes this node the only manager, keeping its data. */
   readonly forceNewCluster: boolean;
   /** The backup file to restore the swarm from. */

@@ -205,6 +205,8 @@ function createLeaderServices(
     managers: () => core.members(),
     facts: createServiceFacts({ core, store, clock, ids, security }),
     backupDirectory: options.paths.backups,
+    providerDirectory: options.flags.providerDir,
+    isRecovered: options.flags.forceNewCluster,
   });
 }
 

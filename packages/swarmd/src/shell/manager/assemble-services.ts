@@ -52,6 +52,7 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
     backups,
     repository: leaderServices.repository,
     notify: leaderServices.notify,
+    nodeGroups: leaderServices.nodeGroups,
     control,
     plans: new PlanApi({ store, control, ids, clock }),
     engines: new EngineApi({

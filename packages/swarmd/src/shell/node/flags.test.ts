@@ -42,6 +42,7 @@ describe("defaults", () => {
       genericResources: [],
       mustBeManager: false,
       csiDir: "/var/run/swarmd/csi",
+      providerDir: "/etc/swarmkit/providers",
       autolock: false,
       autoAcceptsWorkers: false,
       externalCas: [],

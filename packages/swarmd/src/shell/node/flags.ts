@@ -64,6 +64,7 @@ interface RawFlags extends RawDockerApiFlags, RawTaskPolicyFlags {
   readonly electionTick: string;
   readonly genericNodeResources: string;
   readonly csiDir: string;
+  readonly providerDir: string;
   readonly manager?: boolean;
   readonly autolock?: boolean;
   readonly autoAccept?: "worker";
@@ -275,6 +276,11 @@ function defineTuningFlags(command: Command): void {
       "--csi-dir <path>",
       "directory of CSI plugin sockets, named NAME.sock",
       "/var/run/swarmd/csi",
+    )
+    .option(
+      "--provider-dir <path>",
+      "directory of node group providers",
+      "/etc/swarmkit/providers",
     );
 }
 
@@ -318,6 +324,7 @@ function check(command: Command, environment: Environment): SwarmdFlags {
     genericResources: checkGenericResources(raw.genericNodeResources),
     ...readTaskPolicyFlags(raw),
     csiDir: resolve(raw.csiDir),
+    providerDir: resolve(raw.providerDir),
     mustBeManager: raw.manager === true,
     autolock: raw.autolock === true,
     autoAcceptsWorkers: raw.autoAccept === "worker",

@@ -20,7 +20,7 @@ export interface Headroom {
   readonly changesAt: Millis | undefined;
 }
 
-function budgetOf(service: Service): number {
+export function budgetOf(service: Service): number {
   const budget = readPolicy(maxUnavailablePolicy, service.spec);
   if (budget === "auto") return planUpdate(service).parallelism;
   if (!budget.isPercent) return budget.amount;

@@ -8,6 +8,7 @@ import type { ReadView } from "../../../core/store/types.ts";
 import type { AuditLog } from "../audit/audit-log.ts";
 import type { GatewayApi } from "../gateway/gateway-api.ts";
 import type { GatewayStreams } from "../gateway/gateway-streams.ts";
+import type { NodeGroupApi } from "../node-groups/node-group-api.ts";
 import type { NotifyApi } from "../notify/notify-api.ts";
 import type { RepositoryApi } from "../repository/repository-api.ts";
 import type { AdmissionApi } from "./admission-api.ts";
@@ -57,6 +58,7 @@ export interface Apis {
   readonly logs: LogApi;
   readonly logSearch: LogSearchApi;
   readonly members: MembershipApi;
+  readonly nodeGroups: NodeGroupApi;
   readonly notify: NotifyApi;
   readonly plans: PlanApi;
   readonly repository: RepositoryApi;

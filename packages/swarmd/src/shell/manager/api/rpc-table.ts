@@ -79,6 +79,11 @@ import {
 import { judgeLeftovers } from "../../../core/dispatcher/leftovers.ts";
 import { removeImage } from "../../../core/images/pushed-images.ts";
 import { authorOf } from "../../../core/model/author.ts";
+import {
+  listNodeGroups,
+  removeNodeGroup,
+  scaleNodeGroup,
+} from "../../../core/node-groups/requests.ts";
 import { listReceivers, removeReceiver } from "../../../core/notify/receivers.ts";
 import { toDebugTemplate } from "../../../core/records/one-off-spec.ts";
 import { logOut } from "../../../core/users/login.ts";
@@ -248,6 +253,14 @@ export const rpcTable: RpcTable = {
   RestoreBackup: inTransaction("update", "backup", restoreBackup),
   CancelRestore: inTransaction("update", "backup", cancelRestore),
   ResumeRecovery: inTransaction("update", "backup", resumeRecovery),
+
+  // Node groups.
+  CreateNodeGroup: onLeader("create", "node-group", ({ nodeGroups }, request, { caller, signal }) =>
+    nodeGroups.create(request, authorOf(caller.principal), signal).then(unwrap),
+  ),
+  ScaleNodeGroup: inTransaction("update", "node-group", scaleNodeGroup),
+  ListNodeGroups: inView("read", "node-group", listNodeGroups),
+  RemoveNodeGroup: inTransaction("delete", "node-group", removeNodeGroup),
 
   // Notifications.
   AddReceiver: onLeader("create", "receiver", ({ notify }, request, { caller }) =>

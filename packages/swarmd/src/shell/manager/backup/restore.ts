@@ -6,6 +6,7 @@
  * A record in the directory tracks progress. A restore interrupted by a crash must be repeated from the start, with any
  * backup, before a node can start in that directory.
  */
+
 import { createPublicKey } from "node:crypto";
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
@@ -15,7 +16,10 @@ import { suspendRepositoryJobs } from "../../../core/backup/recovery.ts";
 import { revokeRestoredTokens } from "../../../core/ca/restored-tokens.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import { unlockKeyOf } from "../../../core/model/unlock-key.ts";
+import { pauseGroups } from "../../../core/node-groups/transitions.ts";
 import { withRestoreAnnounced } from "../../../core/notify/restore.ts";
+import { groupRecords } from "../../../core/records/node-groups.ts";
+import { changeSnapshot } from "../../../core/store/change-snapshot.ts";
 import { restoredRootNote, revokeLogins } from "../../../core/users/restore.ts";
 import { toDiskError } from "../../base/disk-error.ts";
 import { SwarmdError } from "../../base/errors.ts";
@@ -185,7 +189,9 @@ async function writeLog(
   const access = revokeLogins(suspended ?? backup.store, stamp);
   const loggedOut = access?.snapshot ?? suspended;
   const revoked = revokeRestoredTokens(loggedOut ?? backup.store, stamp) ?? loggedOut;
-  const changed = withRestoreAnnounced(revoked ?? backup.store, stamp, options.ids) ?? revoked;
+  const paused =
+    changeSnapshot(revoked ?? backup.store, stamp, [groupRecords.kind], pauseGroups) ?? revoked;
+  const changed = withRestoreAnnounced(paused ?? backup.store, stamp, options.ids) ?? paused;
   await createRestoredLog({
     files: systemWalFiles,
     directories: { wal: paths.wal, snapshots: paths.snapshots },

@@ -1,6 +1,7 @@
 // The services that only the leader provides, such as the dispatcher, the log broker and the CA. Each one
 // performs I/O. Logic that needs only the store and a timer is a component (core/leader/components.ts).
 
+import { randomBytes } from "node:crypto";
 import { Autoscaler } from "../../../core/autoscale/autoscaler.ts";
 import { BackupSchedule } from "../../../core/backup/backup-schedule.ts";
 import { RepositoryPlanner } from "../../../core/backup/repository-planner.ts";
@@ -9,11 +10,14 @@ import { CertificateOrders } from "../../../core/gateway/certificate-orders.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Prng } from "../../../core/lib/prng.ts";
+import { NodeGroupPlanner } from "../../../core/node-groups/node-group-planner.ts";
 import { Notifier } from "../../../core/notify/notifier.ts";
 import type { Commit } from "../../../core/store/types.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
+import { hashOf } from "../../identity/join/hash.ts";
+import { findCertificateExpiry } from "../../identity/node-identity.ts";
 import type { SecurityConfig } from "../../identity/security-config.ts";
 import type { StoragePlugins } from "../../plugins/csi/storage-plugins.ts";
 import { exportKey } from "../../tls/export-key.ts";
@@ -31,6 +35,7 @@ import { createBackupSaver } from "../backup/scheduled-backups.ts";
 import { CertificateSigner } from "../ca/certificate-signer.ts";
 import { AcmeClient } from "../gateway/acme-client.ts";
 import { CopyService } from "../local-data/copy-service.ts";
+import { NodeGroupApi } from "../node-groups/node-group-api.ts";
 import { NotifyApi } from "../notify/notify-api.ts";
 import type { RepositoryServices } from "../repository/job-context.ts";
 import { RepositoryApi } from "../repository/repository-api.ts";
@@ -59,6 +64,9 @@ export interface LeaderServicesOptions extends Pick<RepositoryServices, "blobs" 
   readonly storagePlugins: StoragePlugins;
   readonly facts: ServiceFacts;
   readonly backupDirectory: string;
+  readonly providerDirectory: string;
+  /** Whether this manager has just recovered from quorum loss. */
+  readonly isRecovered: boolean;
 }
 
 export class LeaderServices implements LeaderService {
@@ -72,6 +80,7 @@ export class LeaderServices implements LeaderService {
   readonly backups: BackupApi;
   readonly repository: RepositoryApi;
   readonly notify: NotifyApi;
+  readonly nodeGroups: NodeGroupApi;
   readonly #all: readonly LeaderService[];
 
   constructor(options: LeaderServicesOptions) {
@@ -103,6 +112,7 @@ export class LeaderServices implements LeaderService {
     const saveState = (): AsyncIterable<Uint8Array> => this.backups.saveUnlocked();
     this.repository = new RepositoryApi({ ...options, callNode: callOverExchange, saveState }, log);
     this.notify = new NotifyApi({ store, ids, log });
+    this.nodeGroups = new NodeGroupApi({ ...options, callNode: callOverExchange });
     const services = [dispatcher, logs, copies, this.usage, exchanges, signer, ca, drains];
     this.#all = [...services, ...this.#createRunners(options)];
   }
@@ -112,7 +122,20 @@ export class LeaderServices implements LeaderService {
     const { nodeId } = security.identity;
     const acme = new AcmeClient({ store, clock, log, wallNow: Date.now, environment: process.env });
     const createKey = (): string => exportKey(createPrivateKey());
+    const groupOptions = {
+      ids,
+      randomBytes,
+      findCertificateExpiry,
+      hash: hashOf,
+      wallNow: Date.now,
+    };
+    let termsCount = 0;
     return [
+      new JobRunner(
+        options,
+        () => new NodeGroupPlanner(groupOptions, options.isRecovered && termsCount++ === 0),
+        (job, signal) => this.nodeGroups.perform(job, signal),
+      ),
       new JobRunner(
         options,
         () => new RepositoryPlanner({ ids, wallNow: Date.now }),
