@@ -15,6 +15,7 @@ export const autoscaling: Partial<RunConfig> = {
   hasServices: false,
   hasAutoscaling: true,
   hasMaintenance: false,
+  hasNodeGroups: false,
   faultsMs: loadMs,
 };
 

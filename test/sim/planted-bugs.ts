@@ -24,6 +24,7 @@ import { VolumeSet } from "../../packages/swarmd/src/core/scheduler/volume-set.t
 import { agentBugs } from "./agent-bugs.ts";
 import { autoscaleBugs } from "./autoscale-bugs.ts";
 import type { Random } from "./engine/random.ts";
+import { groupBugs } from "./group-bugs.ts";
 import type { MakeManager } from "./machine/cluster.ts";
 import { type Recovered, SimDisk } from "./machine/disk.ts";
 import { SimManager } from "./machine/manager.ts";
@@ -201,6 +202,7 @@ const bugs: readonly PlantedBug[] = [
   ...releaseBugs,
   ...placementBugs,
   ...autoscaleBugs,
+  ...groupBugs,
   {
     title: "a new leader gives out addresses without looking at those in use",
     breaks: ["one owner"],

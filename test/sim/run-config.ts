@@ -59,6 +59,8 @@ export interface RunConfig {
   readonly hasAutoscaling: boolean;
   /** Whether the run ends with the phase in maintenance.ts. */
   readonly hasMaintenance: boolean;
+  /** Whether a run without a maintenance phase ends with a node group. */
+  readonly hasNodeGroups: boolean;
   /** The number of root CA rotations during the fault phase. */
   readonly rotationsCount: number;
   readonly snapshotIntervalEntries: number;
@@ -123,6 +125,7 @@ export function drawConfig(seed: number, forced: Partial<RunConfig> = {}): RunCo
     hasPlacements: new Random(seed, "has placements").chance(0.3),
     hasAutoscaling: false,
     hasMaintenance: new Random(seed, "has maintenance").chance(0.25),
+    hasNodeGroups: new Random(seed, "has node groups").chance(0.08),
     rotationsCount: new Random(seed, "rotations").pick([0, 0, 1, 2]),
     snapshotIntervalEntries: random.pick([10, 20, 50, 200]),
     keptEntries: random.pick([0, 0, 5, 20, 100]),

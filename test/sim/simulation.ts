@@ -22,6 +22,7 @@ import { findRootTrouble } from "./machine/roots.ts";
 import { findServiceTrouble } from "./machine/services.ts";
 import { findVolumeTrouble } from "./machine/volumes.ts";
 import { Maintenance } from "./maintenance.ts";
+import { NodeGroups } from "./node-groups.ts";
 import { RunFailure } from "./report.ts";
 import { drawConfig, healingMsMax, type RunConfig } from "./run-config.ts";
 
@@ -111,7 +112,8 @@ class Simulation {
       this.#suffer();
       const healingMs = this.#heal();
       this.#finish();
-      if (this.#config.hasMaintenance) this.#maintain();
+      if (this.#config.hasMaintenance) this.#runPhase(Maintenance);
+      else if (this.#config.hasNodeGroups) this.#runPhase(NodeGroups);
       return this.#result(healingMs);
     } catch (error) {
       const { nowMs, steps, trace } = this.#world;
@@ -203,8 +205,8 @@ class Simulation {
     if (this.#config.hasServices || this.#config.hasAutoscaling) this.#removeAll();
   }
 
-  #maintain(): void {
-    new Maintenance({
+  #runPhase(Phase: typeof Maintenance | typeof NodeGroups): void {
+    new Phase({
       world: this.#world,
       cluster: this.#cluster,
       checks: this.#checks,

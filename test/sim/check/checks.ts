@@ -11,6 +11,7 @@ import { BackupCheck } from "./backup-check.ts";
 import { checkBudgets } from "./budget-check.ts";
 import { CronCheck } from "./cron-check.ts";
 import { DownNodeCheck } from "./down-node-check.ts";
+import { GroupCheck } from "./group-check.ts";
 import { checkImages } from "./image-check.ts";
 import { LogCheck } from "./log-check.ts";
 import { checkPlacement } from "./placement-check.ts";
@@ -28,6 +29,7 @@ export class Checks {
   readonly releases: ReleaseCheck = new ReleaseCheck();
   readonly backups: BackupCheck = new BackupCheck();
   readonly downNodes: DownNodeCheck = new DownNodeCheck();
+  readonly groups: GroupCheck = new GroupCheck();
   readonly #crons = new CronCheck();
 
   /** The index of the newest commit on any manager. */
@@ -71,6 +73,7 @@ export class Checks {
     checkImages(commit, manager.view());
     this.backups.take(commit);
     this.downNodes.take(commit);
+    this.groups.take(commit);
     this.#crons.take(commit);
     this.releases.take(commit);
     for (const { object, table } of commit.events) {

@@ -1,7 +1,9 @@
 // Checks that only workers that have stayed down for the whole period are removed. The simulated operator removes none.
+
 import { fromTimestamp } from "../../../packages/swarmd/src/core/lib/time.ts";
 import type { Commit } from "../../../packages/swarmd/src/core/store/types.ts";
 import { Violation } from "../engine/world.ts";
+import { machineOf } from "./group-check.ts";
 
 export const downNodeMs = 2 * 60_000;
 
@@ -12,7 +14,7 @@ export class DownNodeCheck {
 
   take({ events }: Commit): void {
     for (const { kind, object, table } of events) {
-      if (table !== "node") continue;
+      if (table !== "node" || machineOf(object) !== "") continue;
       const { id, meta, status } = object;
       const sinceMs = this.#downSince.get(id) ?? Infinity;
       if (kind === "remove") {

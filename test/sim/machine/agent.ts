@@ -64,6 +64,7 @@ export class SimAgent implements Endpoint {
   /** The root CA that issued the node's certificate. Survives crashes. */
   #root = firstRoot;
   #isRenewing = false;
+  #isDestroyed = false;
   #room: Room = "all";
   #labels: Readonly<Record<string, string>> = {};
   readonly #link: AgentLink;
@@ -110,7 +111,14 @@ export class SimAgent implements Endpoint {
     this.#core = new AgentCore({ prng: this.#random.next });
   }
 
+  /** Powers the machine off for good. */
+  destroy(): void {
+    this.crash("power");
+    this.#isDestroyed = true;
+  }
+
   start(): void {
+    if (this.#isDestroyed) return;
     this.isUp = true;
     this.pausedUntilMs = 0;
     this.epoch += 1;

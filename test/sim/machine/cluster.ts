@@ -1,4 +1,5 @@
 // Creates and tracks the machines of a run, and initializes the swarm.
+
 import type { ClusterInit } from "../../../packages/swarmd/src/core/model/new-cluster.ts";
 import { testEpoch } from "../../../packages/swarmd/src/testing/builders.ts";
 import type { Checks } from "../check/checks.ts";
@@ -10,6 +11,7 @@ import type { RunConfig } from "../run-config.ts";
 import { SimAgent } from "./agent.ts";
 import { Authority } from "./authority.ts";
 import { SimClient } from "./client.ts";
+import { Cloud } from "./cloud.ts";
 import type { SimManager, SimManagerOptions } from "./manager.ts";
 import { Operator } from "./operator.ts";
 import { firstRoot } from "./roots.ts";
@@ -39,6 +41,7 @@ export class Cluster {
   readonly network: Network;
   readonly storage: Storage;
   readonly authority: Authority;
+  readonly cloud: Cloud;
   readonly managers: SimManager[] = [];
   readonly agents: SimAgent[] = [];
   readonly clients: SimClient[] = [];
@@ -57,6 +60,7 @@ export class Cluster {
     this.storage = new Storage(world, new Random(config.seed, "storage"));
     const now = (): number => testEpoch + world.nowMs + this.#skippedMs;
     this.authority = new Authority(world, new Random(config.seed, "authority"), now);
+    this.cloud = new Cloud(world, this, options.checks.groups, new Random(config.seed, "cloud"));
     this.operator = new Operator(this, world, config, this.#takeAddress());
     this.#makeManager(clusterInit).start();
   }
@@ -147,6 +151,7 @@ export class Cluster {
       network: this.network,
       storage: this.storage,
       authority: this.authority,
+      cloud: this.cloud,
       checks,
       seed: config.seed,
       address: this.#takeAddress(),

@@ -84,7 +84,8 @@ export class DispatcherHost {
     input: { nodeId: string; sessionId: string; description: NodeDescription | undefined },
   ): void {
     const streamId = this.#add(stream);
-    this.#perform(this.#dispatcher.openSession({ ...input, streamId, address: "10.0.0.1" }));
+    const address = `10.0.0.${input.nodeId.split("-").at(-1)}`;
+    this.#perform(this.#dispatcher.openSession({ ...input, streamId, address }));
   }
 
   openAssignments(stream: AgentStream, input: { nodeId: string; sessionId: string }): void {

@@ -1,4 +1,5 @@
 // The leader's job planners, each with the simulated counterpart of its I/O.
+
 import { Autoscaler } from "../../../packages/swarmd/src/core/autoscale/autoscaler.ts";
 import { BackupSchedule } from "../../../packages/swarmd/src/core/backup/backup-schedule.ts";
 import {
@@ -6,7 +7,11 @@ import {
   VolumeManager,
 } from "../../../packages/swarmd/src/core/csi/volume-manager.ts";
 import { CertificateOrders } from "../../../packages/swarmd/src/core/gateway/certificate-orders.ts";
+import { planCapacity } from "../../../packages/swarmd/src/core/node-groups/capacity-plan.ts";
+import { NodeGroupPlanner } from "../../../packages/swarmd/src/core/node-groups/node-group-planner.ts";
+import { Planner } from "../../../packages/swarmd/src/core/plan/planner.ts";
 import { Random } from "../engine/random.ts";
+import { hashText } from "./cloud.ts";
 import { type AnyJobHost, JobHost } from "./job-host.ts";
 import { demandAt, elastic, hasMetricsAt, spreadLoad } from "./load.ts";
 import type { SimManager } from "./manager.ts";
@@ -27,6 +32,7 @@ export function createJobHosts(manager: SimManager): readonly AnyJobHost[] {
     ),
     createUsageHost(manager),
     createBackupHost(manager),
+    createGroupHost(manager),
     new JobHost(
       manager,
       "certificates",
@@ -71,6 +77,45 @@ function createBackupHost(manager: SimManager): AnyJobHost {
         backups.sawSaved(path);
         return { nodeId, path };
       });
+    },
+  );
+}
+
+function createGroupHost(manager: SimManager): AnyJobHost {
+  const { cloud, seed } = manager.options;
+  const random = new Random(seed, `${manager.name} groups ${manager.epoch}`);
+  const ids = (): string => hashText(manager.ids());
+  const options = {
+    ids,
+    hash: hashText,
+    wallNow: () => manager.now(),
+    findCertificateExpiry: () => undefined,
+    randomBytes: (length: number) => Uint8Array.from({ length }, () => random.whole(0, 255)),
+  };
+  return new JobHost(
+    manager,
+    "node groups",
+    () => new NodeGroupPlanner(options),
+    (job, run) => {
+      const { store } = manager.core;
+      if (job.kind === "report") {
+        manager.later(random.between(1, 500), "volume report", () =>
+          store.write(
+            manager.now(),
+            (tx) => cloud.report(tx, job.node.id),
+            (outcome) => run.finish(1, () => (outcome.ok ? {} : { error: outcome.message })),
+          ),
+        );
+      } else if (job.kind === "grow" || job.kind === "shrink") {
+        const work = planCapacity(
+          new Planner(store.fork(), { ids, now: manager.now(), serviceIds: [] }),
+          job,
+        );
+        let step = work.next();
+        while (!step.done) step = work.next();
+        const names = step.value;
+        run.finish(random.between(1, 2000), () => ({ names }));
+      } else cloud.ask(job, run);
     },
   );
 }

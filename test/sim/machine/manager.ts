@@ -27,6 +27,7 @@ import { Violation, type World } from "../engine/world.ts";
 import type { Authority } from "./authority.ts";
 import { BlobHost } from "./blob-host.ts";
 import type { Call, Reply } from "./calls.ts";
+import type { Cloud } from "./cloud.ts";
 import { codec } from "./codec.ts";
 import { CopyHost, type RunningCopy } from "./copy-host.ts";
 import { SimDisk } from "./disk.ts";
@@ -47,6 +48,7 @@ export interface SimManagerOptions {
   readonly checks: Checks;
   readonly storage: Storage;
   readonly authority: Authority;
+  readonly cloud: Cloud;
   readonly seed: number;
   readonly address: number;
   readonly raftId: string;

@@ -1,0 +1,99 @@
+// A node group of real hosts heals, follows an autoscaled service, and keeps data.
+import { availableParallelism } from "node:os";
+import { beforeAll, describe, expect, test } from "vitest";
+import { ContainerHosts, productionHeartbeat } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { makeTestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { SteadyCaller } from "../lib/apps/steady-caller.ts";
+import { LabProvider } from "../lib/hosts/lab-provider.ts";
+
+const isPossible = hasGoEngine("node-group-hosts.test.ts") && hasNetworkLabFor("node groups");
+const image = "swarmkit-test:latest";
+const inGroup = "--constraint node.labels.swarmkit.ts.node-group==pool";
+const waitMs = 300_000;
+
+describe.runIf(isPossible)("a node group", { timeout: 2 * waitMs }, () => {
+  let hosts: ContainerHosts;
+  let provider: LabProvider;
+  const ctl = (line: string) => hosts.local.mustCtl(...line.split(" "));
+  const until = (line: string, wanted: RegExp) =>
+    hosts.until(line, () => ctl(line), wanted, waitMs);
+
+  beforeAll(async () => {
+    const dir = makeTestDir();
+    hosts = await ContainerHosts.start("ng", ["manager"], {
+      ...productionHeartbeat,
+      flags: ["--provider-dir", dir.path],
+    });
+    provider = new LabProvider(hosts);
+    await provider.install(dir.path);
+    await ctl(
+      "node-group create pool --provider lab --size 1 --replace-after 10s --shrink-after 10s",
+    );
+    // Two replicas fit on a node.
+    const resources = `--reserve-cpu ${(0.4 * availableParallelism()).toFixed(1)} --reserve-memory 20M`;
+    await ctl(
+      `service create --name web --replicas 2 --publish 8080:80 ${inGroup} ${resources} ${image}`,
+    );
+    return async () => {
+      await provider.close();
+      await hosts.destroy();
+      dir.remove();
+    };
+  });
+
+  test("replaces a worker that is destroyed", async () => {
+    const [victim] = provider.machines;
+    await provider.destroy(victim);
+    await until("node-group ls --machines", new RegExp(`^(?!${victim})pool-.* ready`, "m"));
+    await hosts.until("the tasks to return", () => hosts.countContainers("web"), /^2$/);
+    await until("service ls", /2\/2/);
+    expect(await ctl("node ls")).not.toContain(victim);
+    expect(provider.machines.size).toBe(1);
+  });
+
+  test("grows and shrinks with an autoscaled service, and no request fails", async ({
+    annotate,
+  }) => {
+    const url = `http://${hosts.engine("manager").address}:8080/`;
+    await hosts.until(
+      "the route",
+      () => hosts.runOutside("curl", "-fsw", "%{http_code}", url),
+      /200$/,
+    );
+    const caller = new SteadyCaller(await hosts.launcherOutside(), [url]);
+    await ctl("node-group scale pool --min 1 --max 4");
+    await ctl("service update web --autoscale min=2,max=5,memory=50,stabilization=1m,warmup=30s");
+    await hosts.exec("web.1", "dd", "if=/dev/zero", "of=/dev/shm/load", "bs=1M", "count=60");
+    await until("service ls", /5\/5/);
+    expect(provider.machines.size).toBe(3);
+
+    await hosts.exec("web.1", "rm", "/dev/shm/load");
+    await until("node-group ls", /1-4 +1 +stable/);
+    const { done, failures } = await caller.stop();
+    expect(failures).toEqual([]);
+    expect(done).toBeGreaterThan(1000);
+    expect(provider.machines.size).toBe(1);
+    expect(await hosts.countContainers("web")).toBe("2");
+    await annotate(`${done} requests`);
+  });
+
+  test("keeps a machine with data, even if its node has not reported that yet", async () => {
+    await ctl("service rm web");
+    const [name] = provider.machines;
+    const engine = hosts.engine(name);
+    await engine.docker("run", "-d", "--name", "writer", "-v", "notes:/notes", image);
+    await hosts.until("the tasks to stop", () => hosts.countContainers("web"), /^0$/);
+    await engine.docker("exec", "writer", "touch", "/notes/only-copy");
+    const refused = await hosts.local.ctl("node-group", "rm", "pool");
+    expect(refused).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("has the data of volume notes"),
+    });
+    await engine.docker("rm", "--force", "writer");
+    await engine.docker("volume", "rm", "notes");
+    await until("node-group ls --quiet", /^$/);
+    expect(provider.machines.size).toBe(0);
+  });
+});
