@@ -52,6 +52,13 @@ export class ContextStore {
     }
   }
 
+  /** Returns the name as it was saved, which can differ on a case-insensitive file system. */
+  findSavedName(name: string): string {
+    if (name === defaultContext || !existsSync(join(this.#dir, name + suffix))) return name;
+    const similar = this.list().filter((it) => it.toLowerCase() === name.toLowerCase());
+    return similar.includes(name) ? name : (similar[0] ?? name);
+  }
+
   /** Throws CliError if the context does not exist or its file is corrupt. */
   read(name: string): StoredContext {
     const path = this.#find(name);
@@ -114,7 +121,7 @@ export class ContextStore {
   async use(name: string): Promise<void> {
     if (name === defaultContext) return rmSync(this.#current, { force: true });
     this.read(name);
-    await write(this.#current, `${name}\n`, { replaces: true });
+    await write(this.#current, `${this.findSavedName(name)}\n`, { replaces: true });
   }
 
   /** Throws CliError if the context does not exist. A corrupt context can be removed. */

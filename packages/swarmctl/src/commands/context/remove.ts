@@ -23,7 +23,8 @@ export const contextRemove: AnyCommand = defineCommand<Flags>({
       if (name === defaultContext) {
         throw usageError("cannot remove context default", "it is built in", "omit it");
       }
-      const isUsed = name === contexts.findCurrent();
+      const isUsed =
+        contexts.findSavedName(name) === contexts.findSavedName(contexts.findCurrent());
       if (isUsed && flags.force !== true) throw inUse(name);
       contexts.remove(name);
       if (isUsed) await contexts.use(defaultContext);

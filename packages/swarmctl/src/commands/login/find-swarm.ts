@@ -54,7 +54,9 @@ export async function findSwarm(
       "it is reserved or has other characters than letters, digits and _.+-",
       "set another with --name",
     );
-  const old = contexts.list().includes(name) ? contexts.read(name) : undefined;
+  const old = contexts.list().includes(contexts.findSavedName(name))
+    ? contexts.read(name)
+    : undefined;
   if (old !== undefined && !addressesOf(old).includes(first))
     throw nameTaken(name, "it is for another address");
   if (flags.caHash !== undefined)
