@@ -113,7 +113,9 @@ function* settle(
   const isWindows = isWindowsPath(start);
   const home = environment[isWindows ? "USERPROFILE" : "HOME"];
   const resolve = (path: string): string => (path === "-" ? path : resolvePath(start, path, home));
-  const shell = Variables.fromEnvironment(environment, isWindows);
+  const exported = Variables.fromEnvironment(environment, isWindows);
+  // Windows shells do not export PWD, so Compose sets it.
+  const shell = isWindows ? exported.set("PWD", exported.substitute("PWD") ?? start) : exported;
   const envFiles =
     (options.envFiles ?? []).length > 0
       ? options.envFiles

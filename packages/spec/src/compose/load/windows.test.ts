@@ -54,7 +54,17 @@ test("interpolation ignores case only on Windows, and prefers an exact match", (
   expect(loadTexts(files, { environment }).messages).toHaveLength(2);
 });
 
-test.each(["C:\\data", "c:/data", "\\\\server\\share", "data"])(
+test("PWD defaults to the working directory, and the environment overrides .env", () => {
+  const files = {
+    "../compose.yaml": "services: {a: {image: a, command: [$PWD, $OS]}}",
+    ".env": "PWD=/file\nOS=alpine",
+  };
+  expect(convert(files).containers).toMatchObject([{ args: ["C:\\proj\\Shop", "alpine"] }]);
+  const { containers } = convert(files, { PWD: "/srv", OS: "NT" });
+  expect(containers).toMatchObject([{ args: ["/srv", "NT"] }]);
+});
+
+test.each(["$PWD/conf", "C:\\data", "c:/data", "\\\\server\\share", "data"])(
   "%s cannot be mounted on a node",
   (source) => {
     const text = `services: {a: {image: a, volumes: ['${source}:/data']}}

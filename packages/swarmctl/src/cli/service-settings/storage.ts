@@ -1,6 +1,7 @@
 import type { Mount } from "@swarmkit/proto/types";
 import { accept } from "@swarmkit/spec/parse";
 import { usageError } from "../../base/errors.ts";
+import { isWindows } from "../../base/windows.ts";
 import { mountDetails } from "../../format/inspect-container.ts";
 import type { ListFlag } from "../command/define-command.ts";
 import { each, list } from "../flags/flag-records.ts";
@@ -78,6 +79,7 @@ const mounts: Setting = partListSetting(containerPart, "mounts", {
   place: "task",
   toDetails: mountDetails,
   check: (added) => {
+    if (isWindows) added.forEach(refuseLocalBind);
     const targets = added.map(({ target }) => tidyPath(target));
     const twice = targets.find((target, index) => targets.indexOf(target) !== index);
     if (twice === undefined) return;
@@ -86,6 +88,13 @@ const mounts: Setting = partListSetting(containerPart, "mounts", {
   },
   replaces: (added, old) => tidyPath(added.target) === tidyPath(old.target),
 });
+
+/** A mount whose target is a Windows path too is meant for a Docker node that runs Windows. */
+function refuseLocalBind({ type, source, target }: Mount): void {
+  if (type !== "BIND" || !/^(?:[a-z]:|\\)/i.test(source) || !target.startsWith("/")) return;
+  const why = "Linux nodes do not have this Windows path";
+  throw usageError(`cannot mount ${source}`, why, "use a volume or an absolute Linux path");
+}
 
 function tidyPath(path: string): string {
   return path.length > 1 ? path.replace(/\/+$/, "") : path;
