@@ -153,12 +153,43 @@ describe.runIf(isPossible)(title, () => {
     ["up 127.0.0.1", "WSL"],
     ["down 127.0.0.1", "WSL"],
     ["cluster snapshot save NUL", "regular file"],
+    ["service create -d --name n --volume C:\\n:/n swarmkit-test", "Linux path"],
+    ["service update -d shop_web --mount-add type=bind,src=C:/n,dst=/n", "Linux path"],
     ["doctor", "on a node"],
     ["stack deploy other --lenient --no-resolve-image", "--upload-binds"],
   ])("%s is refused with advice", async (line, advice) => {
     const { status, stderr } = await tryWindows(line);
     expect(stderr).toMatch(new RegExp(`Windows.*${advice}`, "s"));
     expect(status).toBeGreaterThan(0);
+  });
+});
+
+describe.runIf(isPossible)("file names on Windows", () => {
+  test("task cp refuses entries that would be lost, and its advice works", async () => {
+    const script =
+      "mkdir /tmp/odd; cd /tmp/odd; for f in A a a:b 'a?b' 'c\\d'; do echo $f >\"$f\"; done; ln -s a link";
+    await hosts.local.mustCtl("task", "exec", "shop_web.1", "sh", "-c", script);
+    const { status, stderr } = await tryWindows("task cp shop_web.1:/tmp/odd .");
+    for (const name of ["a", "a:b", "a?b", "c\\d", "link"])
+      expect(stderr.toLowerCase()).toContain(JSON.stringify(`odd/${name}`));
+    expect([status, existsSync(inShop("odd"))]).toEqual([1, false]);
+    await windows("task cp shop_web.1:/tmp/odd - > files.tar");
+    await runOrThrow("tar", ["-tf", inShop("files.tar"), "odd/A", "odd/a", "odd/link"]);
+    write("to-日本/new", "old");
+    await windows(
+      'task cp shop_web.1:/tmp/odd/a:b "%TO%\\new"',
+      "for /d %%q in (to-*) do set TO=%%q",
+    );
+    expect(readFileSync(inShop("to-日本/new"), "utf8")).toBe("a:b\n");
+  });
+
+  test("context rm recognizes the current context in any case", async () => {
+    const before = "set XDG_CONFIG_HOME=C:\\case";
+    await windows("context create p --credential-file C:\\proj\\credential", before);
+    await windows("context use p", before);
+    expect((await tryWindows("context rm P", before)).stderr).toContain("is the current context");
+    await windows("context rm --force P", before);
+    expect(await windows("context show", before)).toBe("default\n");
   });
 });
 

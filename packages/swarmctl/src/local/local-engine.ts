@@ -107,7 +107,8 @@ async function save(name: string, signal: AbortSignal): Promise<SavedPlatforms> 
   const directory = await mkdtemp(join(tmpdir(), "swarmctl-image-"));
   const discard = (): Promise<void> => rm(directory, { recursive: true, force: true });
   try {
-    const tar = spawn(chooseTar().program, ["-C", directory, "-xf-"], {
+    const tar = spawn(chooseTar().program, ["-xf-"], {
+      cwd: directory,
       stdio: ["pipe", "ignore", "pipe"],
       signal,
     });

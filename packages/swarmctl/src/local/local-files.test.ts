@@ -149,6 +149,24 @@ describe("unpack", () => {
   });
 });
 
+test("reports every entry that tar rejects", async () => {
+  const entries = ["../first", "../second"].map((path): Entry => ["file", path, "x".repeat(1e6)]);
+  await expect(unpack(entries, ".")).rejects.toThrow(/first.*second.*files\.tar/);
+});
+
+test("an extracted directory keeps a mode that forbids listing it", () => {
+  const copy = `await localFiles.unpack(process.stdin, ".", "entry")`;
+  expect(runUnprivileged(copy, toArchive(app, "111"))).toBe("");
+  expect(statSync(join(directory, "app")).mode & 0o777).toBe(0o111);
+});
+
+test("copies from and to a directory whose name resembles an escape sequence", async () => {
+  shell("mkdir 'a\\n'; printf 1 >'a\\n/f'");
+  const path = join(directory, "a\\n");
+  await localFiles.unpack(await localFiles.pack(`${path}/f`, "g"), path, "entry");
+  expect(readTree(path)).toEqual({ f: "1", g: "1" });
+});
+
 describe("pack", () => {
   test.each([..."~&,;\\@-*[ é", "\\1"])("names the top entry with '%s'", async (text) => {
     shell("mkdir out dir; printf 1 >dir/.a; ln dir/.a dir/b; printf 2 >@file");

@@ -10,7 +10,9 @@ import { createGunzip } from "node:zlib";
 import { CliError } from "../base/errors.ts";
 import { fileError } from "../base/file-trouble.ts";
 import { isWindows } from "../base/windows.ts";
+import { type NameTree, recordNames } from "./archive-names.ts";
 import { describeIrreplaceable } from "./check-destination.ts";
+import { archiveRemedy, checkExtracted } from "./check-extracted.ts";
 import {
   below,
   checkReadable,
@@ -37,7 +39,7 @@ export interface LocalFiles {
   pack(path: string, name: string): Promise<Bytes>;
   /**
    * Extracts a tar stream, following the rules of `docker cp`. The only link that is followed is a destination that
-   * links to a directory. A damaged archive or a conflict of file types changes nothing.
+   * links to a directory. A damaged archive, a conflict of file types or an entry that cannot be stored changes nothing.
    */
   unpack(archive: Bytes, destination: string, layout: ArchiveLayout): Promise<void>;
   listTree(root: string, filesMax: number): Promise<Tree>;
@@ -51,6 +53,7 @@ export const localFiles: LocalFiles = {
 };
 
 const gzipMagic = Buffer.of(0x1f, 0x8b);
+const errorCharactersMax = 2000;
 
 async function readArchive(path: string): Promise<Bytes> {
   const stream = path === "-" ? process.stdin : createReadStream(path);
@@ -101,7 +104,7 @@ async function pack(path: string, name: string): Promise<Bytes> {
   const naming = toRenameOptions(pattern, name);
   // tar starts with the first read, because Node discards the unread output of a process that has exited.
   return (async function* (): Bytes {
-    const tar = startTar([...naming, "-C", directory, "-cf-", entry]);
+    const tar = startTar(directory, [...naming, "-cf-", entry], "fix the problem and try again");
     tar.input.end();
     yield* tar.output;
     await tar.finished;
@@ -120,7 +123,9 @@ async function unpack(archive: Bytes, destination: string, layout: ArchiveLayout
     // The archive can set the mode of this directory, but the one around it stays private.
     const root = Buffer.from(`${scratch}/root`);
     await guard(what, () => mkdir(root));
-    await extract(archive, root.toString());
+    const names: NameTree = new Map();
+    await extract(recordNames(archive, names), root.toString());
+    await guard(what, () => checkExtracted(root, names, layout === "entry" && !isInto));
     const name = layout === "entry" ? await findTopEntry(root) : undefined;
     const from = name === undefined ? root : below(root, name);
     if (
@@ -138,7 +143,8 @@ async function unpack(archive: Bytes, destination: string, layout: ArchiveLayout
 }
 
 async function extract(archive: Bytes, directory: string): Promise<void> {
-  const tar = startTar(["-C", directory, "-xpf-"]);
+  const remedy = `nothing was copied; fix the problem and try again, or ${archiveRemedy}`;
+  const tar = startTar(directory, ["-xpf-"], remedy);
   try {
     // tar may exit at the end marker, before it has read the padding. Only its exit status counts.
     for await (const chunk of archive) {
@@ -162,25 +168,24 @@ async function findTopEntry(root: Buffer): Promise<Buffer> {
   });
 }
 
-function startTar(words: readonly string[]) {
+/** Avoids -C, whose argument GNU tar unescapes and the tar of Windows converts to the ANSI code page. */
+function startTar(cwd: string, words: readonly string[], remedy: string) {
   const { program, options, env } = chooseTar();
-  const child = spawn(program, ["--numeric-owner", ...options, ...words], { env });
+  const child = spawn(program, ["--numeric-owner", ...options, ...words], { cwd, env });
   let errors = "";
   child.stderr.setEncoding("utf8").on("data", (text: string) => {
-    errors ||= text;
+    errors = (errors + text).slice(0, errorCharactersMax);
   });
   child.stdin.on("error", () => undefined);
   const fail = (why: string): never => {
-    throw new CliError("failed", {
-      what: "tar failed",
-      why,
-      remedy: "fix the problem and try again",
-    });
+    throw new CliError("failed", { what: "tar failed", why, remedy });
   };
   const finished = Promise.all([once(child, "exit"), once(child.stderr, "close")]).then(
     ([[status]]) =>
-      status === 0 ? undefined : fail(errors.split("\n")[0] || `exit status ${status}`),
-    () => fail("it is not installed on this machine"),
+      status === 0
+        ? undefined
+        : fail(errors.trim().replace(/\r?\n/g, "; ") || `exit status ${status}`),
+    () => fail(`it is not installed on this machine, or cannot start in ${cwd}`),
   );
   finished.catch(() => undefined);
   return { input: child.stdin, output: child.stdout, finished };

@@ -13,8 +13,10 @@ export function chooseTar(): TarCommand {
     return { program, options: [], env: process.env };
   }
   if (process.platform !== "darwin") {
-    // The user's default options could make tar follow links or accept absolute names.
-    return { program: "tar", options: ["--xattrs"], env: { ...process.env, TAR_OPTIONS: "" } };
+    // The user's default options could make tar follow links or accept absolute names, and a legacy locale would
+    // make it convert names.
+    const env = { ...process.env, TAR_OPTIONS: "", LC_ALL: "C.UTF-8" };
+    return { program: "tar", options: ["--xattrs"], env };
   }
   return {
     // Homebrew users often put GNU tar first in PATH.

@@ -80,8 +80,8 @@ export async function findOwnPackages(program: string): Promise<readonly HostPac
 }
 
 async function pack(prefix: string, list: string): Promise<Uint8Array> {
-  const words = ["-cf", "-", "--owner=0", "--group=0", "-C", prefix, "--files-from", list];
-  const tar = spawn("tar", words, { stdio: ["ignore", "pipe", "pipe"] });
+  const words = ["-cf", "-", "--owner=0", "--group=0", "--files-from", list];
+  const tar = spawn("tar", words, { cwd: prefix, stdio: ["ignore", "pipe", "pipe"] });
   let errors = "";
   tar.stderr.on("data", (chunk: Buffer) => {
     errors = (errors + chunk.toString()).slice(0, 1000);
