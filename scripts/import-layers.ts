@@ -163,6 +163,7 @@ export const layers: readonly Layer[] = [
   component(
     "manager",
     `${core}/leader`,
+    `${core}/node-groups`,
     `${core}/replica`,
     `${core}/role-manager`,
     "@swarmkit/raft",

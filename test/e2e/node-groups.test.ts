@@ -76,11 +76,13 @@ test("a group scales, and its nodes have its labels", async () => {
   expect(await provider("list")).toEqual([other]);
 });
 
-test("a quorum recovery pauses the group", async () => {
+test("a quorum recovery pauses the group, and revokes expiring tokens", async () => {
+  await ctl("cluster join-token worker --ttl 1h");
   await local.manager.stop();
   local.manager.start(["--force-new-cluster"]);
   await local.waitUntilServing();
   expect(await ctl("node-group ls")).toContain("paused");
+  expect(await ctl("cluster token ls")).toContain("revoked");
   await ctl("node-group scale pool");
 });
 

@@ -12,7 +12,7 @@ export const signerStarting: Refusal = refuse("aborted", "CA signer is still sta
 
 const revocations = {
   user: "was revoked",
-  recovery: "was revoked when the swarm was restored from a backup",
+  recovery: "was revoked when the swarm was restored from a backup or recovered from quorum loss",
   "": "was revoked by a rotation of the swarm's join token or root CA",
 } as const;
 

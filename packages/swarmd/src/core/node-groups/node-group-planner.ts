@@ -7,22 +7,19 @@ import type { Commit, StoreEvent } from "../store/types.ts";
 import { Census } from "./census.ts";
 import { GroupController } from "./group-controller.ts";
 import type { GroupJob, GroupResult } from "./jobs.ts";
-import { type GroupOptions, pauseGroups, releaseMachine } from "./transitions.ts";
+import { type GroupOptions, releaseMachine } from "./transitions.ts";
 
 /** Machines take minutes to boot, so polling the nodes is simpler than following their events, and as good. */
 const passIntervalMs: Millis = 2000;
 
 export class NodeGroupPlanner implements JobPlanner<GroupJob, GroupResult> {
   readonly #options: GroupOptions;
-  readonly #isRecovered: boolean;
   readonly #controllers = new Map<string, GroupController>();
   /** One dry run at a time, so that two groups do not both grow for the same tasks. */
   #dryRun: GroupJob | undefined;
   #dueAt: Millis | undefined;
 
-  /** `isRecovered` is true for the first leader after a quorum recovery, whose log may have been outdated. */
-  constructor(options: GroupOptions, isRecovered = false) {
-    this.#isRecovered = isRecovered;
+  constructor(options: GroupOptions) {
     this.#options = options;
   }
 
@@ -31,7 +28,6 @@ export class NodeGroupPlanner implements JobPlanner<GroupJob, GroupResult> {
   }
 
   start(world: JobWorld): readonly GroupJob[] {
-    if (this.#isRecovered) world.store.update(pauseGroups);
     const hasGroups = listRecords(world.store, groupRecords).size > 0;
     this.#dueAt = hasGroups ? world.now + passIntervalMs : undefined;
     return [];

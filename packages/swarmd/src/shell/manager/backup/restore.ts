@@ -13,12 +13,10 @@ import { join, resolve } from "node:path";
 import { getCodec } from "@swarmkit/proto";
 import type { Cluster } from "@swarmkit/proto/types";
 import { suspendRepositoryJobs } from "../../../core/backup/recovery.ts";
-import { revokeRestoredTokens } from "../../../core/ca/restored-tokens.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
+import { distrustedKinds, distrustMachines } from "../../../core/manager/distrust-machines.ts";
 import { unlockKeyOf } from "../../../core/model/unlock-key.ts";
-import { pauseGroups } from "../../../core/node-groups/transitions.ts";
 import { withRestoreAnnounced } from "../../../core/notify/restore.ts";
-import { groupRecords } from "../../../core/records/node-groups.ts";
 import { changeSnapshot } from "../../../core/store/change-snapshot.ts";
 import { restoredRootNote, revokeLogins } from "../../../core/users/restore.ts";
 import { toDiskError } from "../../base/disk-error.ts";
@@ -188,10 +186,10 @@ async function writeLog(
   const suspended = isRecovery ? undefined : suspendRepositoryJobs(backup.store, stamp);
   const access = revokeLogins(suspended ?? backup.store, stamp);
   const loggedOut = access?.snapshot ?? suspended;
-  const revoked = revokeRestoredTokens(loggedOut ?? backup.store, stamp) ?? loggedOut;
-  const paused =
-    changeSnapshot(revoked ?? backup.store, stamp, [groupRecords.kind], pauseGroups) ?? revoked;
-  const changed = withRestoreAnnounced(paused ?? backup.store, stamp, options.ids) ?? paused;
+  const revoked =
+    changeSnapshot(loggedOut ?? backup.store, stamp, distrustedKinds, distrustMachines) ??
+    loggedOut;
+  const changed = withRestoreAnnounced(revoked ?? backup.store, stamp, options.ids) ?? revoked;
   await createRestoredLog({
     files: systemWalFiles,
     directories: { wal: paths.wal, snapshots: paths.snapshots },

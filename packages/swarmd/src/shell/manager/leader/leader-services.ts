@@ -10,6 +10,7 @@ import { CertificateOrders } from "../../../core/gateway/certificate-orders.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Prng } from "../../../core/lib/prng.ts";
+import { distrustMachines } from "../../../core/manager/distrust-machines.ts";
 import { NodeGroupPlanner } from "../../../core/node-groups/node-group-planner.ts";
 import { Notifier } from "../../../core/notify/notifier.ts";
 import type { Commit } from "../../../core/store/types.ts";
@@ -81,11 +82,15 @@ export class LeaderServices implements LeaderService {
   readonly repository: RepositoryApi;
   readonly notify: NotifyApi;
   readonly nodeGroups: NodeGroupApi;
+  readonly #store: StoreClient;
+  #isRecovered: boolean;
   readonly #all: readonly LeaderService[];
 
   constructor(options: LeaderServicesOptions) {
     const { store, security, clock, ids, log } = options;
     const { nodeId } = security.identity;
+    this.#store = store;
+    this.#isRecovered = options.isRecovered;
     this.dispatcher = new DispatcherApi({ ...options, nodeId });
     this.logs = new LogApi({ store, clock, ids });
     this.ca = new CaApi({ store, ids });
@@ -129,11 +134,10 @@ export class LeaderServices implements LeaderService {
       hash: hashOf,
       wallNow: Date.now,
     };
-    let termsCount = 0;
     return [
       new JobRunner(
         options,
-        () => new NodeGroupPlanner(groupOptions, options.isRecovered && termsCount++ === 0),
+        () => new NodeGroupPlanner(groupOptions),
         (job, signal) => this.nodeGroups.perform(job, signal),
       ),
       new JobRunner(
@@ -184,6 +188,8 @@ export class LeaderServices implements LeaderService {
   }
 
   start(): void {
+    if (this.#isRecovered) this.#store.batch((store) => store.update(distrustMachines));
+    this.#isRecovered = false;
     for (const service of this.#all) service.start();
   }
 
