@@ -30,7 +30,7 @@ function plant(title: string, property: string, [{ prototype }, method], patch):
   return {
     title,
     breaks: [property],
-    seedsMax: 30,
+    seedsMax: 60,
     config: { ...withNodeGroups, ...noFaults },
     spoil: () => replace(prototype, method, { value }),
   };

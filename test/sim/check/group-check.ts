@@ -65,10 +65,10 @@ export class GroupCheck {
     const { id, status } = node;
     if (isManager(node)) throw new Violation("no manager deleted", `${id} is a manager`);
     if (node.description === undefined) return;
-    if (status.state !== "DOWN" && this.withData.has(id))
-      throw new Violation("no data deleted", `${id} was not asked for its volumes`);
     if (status.state !== "DOWN" && this.#withOrphans.has(id))
       throw new Violation("drain first", `${id} is removed with running tasks`);
+    if (status.state !== "DOWN" && this.withData.has(id))
+      throw new Violation("no data deleted", `${id} was not asked for its volumes`);
     const workers = [...this.nodes.values()].filter((one) => one.description && !isManager(one));
     const down = workers.filter(
       (one) => one.status.state === "DOWN" && one.spec.availability !== "DRAIN",
