@@ -16,7 +16,9 @@ const backoffs = new Map<string, { readonly delayMs: number; readonly until: num
 let dueAt = 0;
 
 function swarmctl(...args: string[]): Promise<{ stdout: string; stderr: string }> {
-  return promisify(execFile)("swarmctl", args, { signal, maxBuffer: outputBytesMax });
+  signal.throwIfAborted();
+  // Ctrl-C reaches swarmctl too. A second signal would keep it from canceling its move.
+  return promisify(execFile)("swarmctl", args, { maxBuffer: outputBytesMax });
 }
 
 async function list<Row>(...args: string[]): Promise<Row[]> {
@@ -43,7 +45,19 @@ function* proposeMoves(tasks: Task[], nodes: Node[]): Generator<[Task, Node]> {
 function isPortable({ type, source, readonly }: Mount, others: Service[]): boolean {
   if (type !== "VOLUME") return type !== "BIND" || readonly;
   if (readonly || source === "" || /\.Task\.(ID|Name)/.test(source)) return false;
-  return !others.some(({ spec }) => spec.task.container?.mounts.some((it) => it.source === source));
+  const own = toPattern(source, name);
+  return !others.some(({ spec }) =>
+    spec.task.container?.mounts.some((it) => {
+      const other = it.type === "VOLUME" && toPattern(it.source, spec.annotations.name);
+      return other && (own.source === other.source || own.test(it.source) || other.test(source));
+    }),
+  );
+}
+
+/** Matches the volume names to which a service's template can expand. */
+function toPattern(source: string, service: string): RegExp {
+  const named = source.replaceAll(/{{\s*\.Service\.Name\s*}}/g, service);
+  return new RegExp(`^${named.replaceAll(/{{.*?}}|[^\w-]/g, ".+")}$`);
 }
 
 function findObstacle(service: Service, others: Service[], tasks: Task[], nodes: Node[]): string {
@@ -56,6 +70,8 @@ function findObstacle(service: Service, others: Service[], tasks: Task[], nodes:
   if (updateStatus && !updateStatus.state.endsWith("COMPLETED")) return "an update is unfinished";
   if (tasks.some(({ nodeId }) => nodeId !== "" && !nodes.some(({ id }) => id === nodeId)))
     return "a task's node is drained, paused or down";
+  if (tasks.some(({ annotations }) => "swarmkit.ts.data-left-on" in annotations.labels))
+    return "a task runs without its newest data; see 'swarmctl volume ls --local'";
   // A move in progress shows as an extra or starting task, also after a restart of this program.
   const isRunning = tasks.every(({ status }) => status.state === "RUNNING");
   return isRunning && tasks.length === spec.replicated.replicas ? "" : "tasks are changing";

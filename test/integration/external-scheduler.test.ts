@@ -63,6 +63,13 @@ describe.runIf(isPossible)(what, () => {
     await ctl(`service rm ${name}`);
   });
 
+  test("does not move a volume that another service mounts by its expanded name", async () => {
+    await createOnFirstHost("owner", "--volume {{.Service.Name}}-{{.Task.Slot}}:/data");
+    await createOnFirstHost("sharer", "--volume owner-1:/data");
+    await (await start("owner")).until(/cannot move safely/);
+    await ctl("service rm owner sharer");
+  });
+
   test("keeps the data if it and the leader are killed during a move", testCrashes);
 });
 
@@ -96,11 +103,11 @@ async function start(service: string) {
       output += chunk;
     });
   }
-  const kill = (): void => {
+  const kill = (signal = "SIGKILL"): void => {
     if (child.pid && child.exitCode === null && child.signalCode === null)
-      process.kill(-child.pid, "SIGKILL");
+      process.kill(-child.pid, signal);
   };
-  onTestFinished(kill);
+  onTestFinished(() => kill());
   /** Returns the output since the previous call. */
   const until = async (wanted: RegExp): Promise<string> => {
     const seen = await hosts.until(`the output ${wanted}`, async () => output, wanted);
@@ -155,9 +162,13 @@ async function testCrashes(): Promise<void> {
   writeFileSync(join(volumesOn("host-1"), "data/_data/payload"), payload);
   // The copy then takes over a minute, so both crashes happen during it.
   await limit("add dev eth0 root tbf rate 2mbit burst 32kb latency 100ms");
-  const first = await start("db");
+  const interrupted = await start("db");
   const listCopies = async () => globSync("data*", { cwd: volumesOn("host-3") }).join();
   await hosts.until("the copy to begin", listCopies, /incoming/);
+  interrupted.kill("SIGINT");
+  await hosts.until("the move to be canceled", listCopies, /^$/);
+  const first = await start("db");
+  await hosts.until("the copy to begin again", listCopies, /incoming/);
   first.kill();
   const second = await start("db");
   expect(await second.until(/\n/)).toBe("waiting: tasks are changing\n");
