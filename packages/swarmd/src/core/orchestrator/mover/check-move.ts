@@ -11,7 +11,9 @@ import {
 import {
   hasStickyVolumes,
   isWritableBind,
+  localVolumesOf,
   type MoveRecord,
+  nameVolumes,
   slotOfService,
   splitList,
 } from "@swarmkit/spec/local-data";
@@ -123,6 +125,8 @@ function checkNodes(
   const bind = findReason(world, move, move.skipsCopy ? [] : members, ({ service: { spec } }) => {
     const mount = hasStickyVolumes(spec) && spec.task.container?.mounts.find(isWritableBind);
     if (!mount) return undefined;
+    if (localVolumesOf(spec.task).length > 0)
+      return `bind mount ${mount.source} cannot be copied, and --no-copy would leave ${nameVolumes(spec)} behind too; copy the directory's files into a volume, remove the bind mount, and try again`;
     return `bind mount ${mount.source} cannot be copied; copy it yourself and use --no-copy`;
   });
   const problem = bind ?? (copiesVolumes(move) ? checkSource(world, move) : undefined);
