@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, renameSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { runOrThrow } from "../../scripts/lib/base/run.ts";
+import { runOrThrow, waitUntil } from "../../scripts/lib/base/run.ts";
 import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
 import { makeTestDir } from "../../scripts/lib/swarm/swarmd-run.ts";
 
@@ -66,6 +66,23 @@ test("a failing provider fails the command, and the group can be removed", async
   await ctl("node-group rm pool");
 });
 
+test("a machine that has joined with another token is kept, even after its node is gone", async () => {
+  await ctl(`${create.replace(/swarmd=.*/, "swarmd=true")} --size 1 --detach`);
+  const name = await waitUntil(async () => (await provider("list"))[0], {
+    what: "a machine",
+    timeoutMs: 10_000,
+  });
+  const node = await local.startWorker(name);
+  const message = /^1 .*has joined without its own token/s;
+  expect(await fail("node-group scale pool")).toMatch(message);
+  await node.stop();
+  await ctl(`node rm --force ${name}`);
+  expect(await fail("node-group rm pool")).toMatch(message);
+  expect(await provider("list")).toEqual([name]);
+  await provider("delete", name);
+  await ctl("node-group rm --keep-machines pool");
+});
+
 test("a group scales, and its nodes have its labels", async () => {
   await ctl(`${create} --size 2 --label zone=a`);
   const names = await ctl("node ls --filter node.label=zone=a --format {{.Hostname}}");
@@ -89,6 +106,7 @@ test("a quorum recovery pauses the group, and revokes expiring tokens", async ()
 test("a restored swarm pauses the group, and leaves newer machines to the user", async () => {
   const { directory, manager } = local;
   const [older] = await provider("list");
+  await ctl(`node update --label-rm swarmkit.ts.keep ${older}`);
   await ctl(`cluster snapshot save ${directory}/backup`);
   await ctl("node-group scale pool --size 2");
   const newer = (await provider("list")).filter((name) => name !== older);
@@ -97,6 +115,8 @@ test("a restored swarm pauses the group, and leaves newer machines to the user",
   manager.start(["--restore", `${directory}/backup`]);
   await local.waitUntilServing();
   expect(await ctl("node-group ls")).toContain("paused");
+  expect(await fail("node-group scale pool --size 0")).toMatch(/^1 .*--label-rm swarmkit.ts.keep/s);
+  await ctl(`node update --label-rm swarmkit.ts.keep ${older}`);
   expect(await fail("node-group rm pool")).toMatch(
     new RegExp(`^1 .*lists ${newer}, which the group does not manage`, "s"),
   );

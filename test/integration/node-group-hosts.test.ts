@@ -13,36 +13,36 @@ const image = "swarmkit-test:latest";
 const inGroup = "--constraint node.labels.swarmkit.ts.node-group==pool";
 const waitMs = 300_000;
 
-describe.runIf(isPossible)("a node group", { timeout: 2 * waitMs }, () => {
-  let hosts: ContainerHosts;
-  let provider: LabProvider;
-  const ctl = (line: string) => hosts.local.mustCtl(...line.split(" "));
-  const until = (line: string, wanted: RegExp) =>
-    hosts.until(line, () => ctl(line), wanted, waitMs);
+let hosts: ContainerHosts;
+let provider: LabProvider;
+const ctl = (line: string) => hosts.local.mustCtl(...line.split(" "));
+const until = (line: string, wanted: RegExp) => hosts.until(line, () => ctl(line), wanted, waitMs);
 
-  beforeAll(async () => {
-    const dir = makeTestDir();
-    hosts = await ContainerHosts.start("ng", ["manager"], {
-      ...productionHeartbeat,
-      flags: ["--provider-dir", dir.path],
-    });
-    provider = new LabProvider(hosts);
-    await provider.install(dir.path);
-    await ctl(
-      "node-group create pool --provider lab --size 1 --replace-after 10s --shrink-after 10s",
-    );
-    // Two replicas fit on a node.
-    const resources = `--reserve-cpu ${(0.4 * availableParallelism()).toFixed(1)} --reserve-memory 20M`;
-    await ctl(
-      `service create --name web --replicas 2 --publish 8080:80 ${inGroup} ${resources} ${image}`,
-    );
-    return async () => {
-      await provider.close();
-      await hosts.destroy();
-      dir.remove();
-    };
+beforeAll(async () => {
+  if (!isPossible) return;
+  const dir = makeTestDir();
+  hosts = await ContainerHosts.start("ng", ["manager"], {
+    ...productionHeartbeat,
+    flags: ["--provider-dir", dir.path],
   });
+  provider = new LabProvider(hosts);
+  await provider.install(dir.path);
+  await ctl(
+    "node-group create pool --provider lab --size 1 --replace-after 10s --shrink-after 10s",
+  );
+  // Two replicas fit on a node.
+  const resources = `--reserve-cpu ${(0.4 * availableParallelism()).toFixed(1)} --reserve-memory 20M`;
+  await ctl(
+    `service create --name web --replicas 2 --publish 8080:80 ${inGroup} ${resources} ${image}`,
+  );
+  return async () => {
+    await provider.close();
+    await hosts.destroy();
+    dir.remove();
+  };
+});
 
+describe.runIf(isPossible)("a node group", { timeout: 2 * waitMs }, () => {
   test("replaces a worker that is destroyed", async () => {
     const [victim] = provider.machines;
     await provider.destroy(victim);
@@ -79,12 +79,45 @@ describe.runIf(isPossible)("a node group", { timeout: 2 * waitMs }, () => {
     await annotate(`${done} requests`);
   });
 
-  test("keeps a machine with data, even if its node has not reported that yet", async () => {
+  test("cancels an optional drain if the tasks cannot start elsewhere", async () => {
     await ctl("service rm web");
+    const [name] = provider.machines;
+    await hosts.engine(name).docker("tag", image, "only-here");
+    await ctl("node pause manager");
+    await ctl("service create --name rare --pull never --update-order start-first only-here");
+    await ctl("node activate manager");
+    await ctl("node-group scale pool --min 0 --max 1");
+    await until("service ps rare", /REJECTED/);
+    await until("node-group ls", /0-1 +1 +stable/);
+    await ctl("node-group scale pool --size 1");
+    await ctl("service rm rare");
+  });
+});
+
+describe.runIf(isPossible)("a node group that must shrink", () => {
+  test("keeps the host directory of a removed service with sticky volumes", async () => {
+    const [name] = provider.machines;
+    const mounts = `--sticky-volumes --bind ${hosts.local.directory}:/host --volume mixed:/v`;
+    await ctl(`service create --name files ${inGroup} ${mounts} ${image}`);
+    await expect(ctl("service move files manager")).rejects.toThrow(
+      "would leave volume mixed behind",
+    );
+    await expect(ctl("node-group scale pool --size 0")).rejects.toThrow("has the data");
+    await ctl("service rm files");
+    await hosts.until(
+      "the volume to be unused",
+      () => hosts.engine(name).docker("volume", "rm", "mixed"),
+      /^mixed/,
+    );
+    await until("node-group ls --machines", /ready .*files has written to/);
+    await ctl("node-group scale pool --size 1");
+    await ctl(`node update --label-rm swarmkit.ts.keep ${name}`);
+  });
+
+  test("keeps a machine with data, even if its node has not reported that yet", async () => {
     const [name] = provider.machines;
     const engine = hosts.engine(name);
     await engine.docker("run", "-d", "--name", "writer", "-v", "notes:/notes", image);
-    await hosts.until("the tasks to stop", () => hosts.countContainers("web"), /^0$/);
     await engine.docker("exec", "writer", "touch", "/notes/only-copy");
     const refused = await hosts.local.ctl("node-group", "rm", "pool");
     expect(refused).toMatchObject({

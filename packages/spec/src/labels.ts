@@ -66,6 +66,8 @@ export const nodeMarkers = {
   forceDemotion: "swarmkit.ts.force-demotion",
   nodeGroup: "swarmkit.ts.node-group",
   machine: "swarmkit.ts.machine",
+  /** Keeps a node group from deleting the node's machine. The value says why. Users can set it too. */
+  keep: "swarmkit.ts.keep",
 } as const;
 
 /** Labels that the leader writes on a task. Engines copy them to its container. */

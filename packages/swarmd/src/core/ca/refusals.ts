@@ -1,10 +1,13 @@
 // Errors shared by several parts of the CA.
+
 import type { Cluster } from "@swarmkit/proto/types";
+import { nodeMarkers } from "@swarmkit/spec/labels";
 import { type Refusal, refuse } from "../lib/outcome.ts";
 import {
   type JoinTokenContext,
   type JoinTokenRecord,
   joinTokenState,
+  readNodeLabels,
 } from "../records/join-tokens.ts";
 
 /** The cluster object does not exist. The wording is SwarmKit's. */
@@ -16,7 +19,7 @@ const revocations = {
   "": "was revoked by a rotation of the swarm's join token or root CA",
 } as const;
 
-/** Ends every refusal of a token that can never work again. A joining swarmd matches it and stops retrying. */
+/** Ends the refusal of a user's token that can never work again. A joining swarmd matches it and stops retrying. */
 export const spentTokenRemedy =
   "; create another with `swarmctl cluster join-token ROLE --ttl 30m`";
 
@@ -34,5 +37,7 @@ export function refuseSpentToken(
     expired: "has expired",
     revoked: revocations[record.revokedBy],
   };
-  return refuse("invalid-argument", `the join token ${causes[state]}${spentTokenRemedy}`);
+  const isOfGroup = nodeMarkers.machine in readNodeLabels(record);
+  const remedy = isOfGroup ? "; its node group will replace this machine" : spentTokenRemedy;
+  return refuse("invalid-argument", `the join token ${causes[state]}${remedy}`);
 }

@@ -8,8 +8,8 @@ import type { Planner } from "../plan/planner.ts";
 import { type GroupRecord, groupRecords } from "../records/node-groups.ts";
 import { listRecords } from "../records/records.ts";
 import { Census, isReady } from "./census.ts";
+import { listLiveTasks } from "./drain-progress.ts";
 import type { CapacityJob } from "./jobs.ts";
-import { listLiveTasks } from "./protection.ts";
 import { labelsOf, setAvailability, toTemplate } from "./transitions.ts";
 
 /** Enough to schedule a task, but too short for an update to give up on it. */

@@ -16,10 +16,11 @@ import {
   type Machine,
   type Member,
 } from "./census.ts";
+import { isVacant, judgeReplacements, listLiveTasks } from "./drain-progress.ts";
 import { explainJoin, findError, findWarning, listUnmanaged } from "./group-problems.ts";
 import { GroupScaler, listShrinkable } from "./group-scaler.ts";
 import type { GroupJob, GroupResult, ReportJob } from "./jobs.ts";
-import { isVacant, listLiveTasks, Protection } from "./protection.ts";
+import { findHostData, Protection } from "./protection.ts";
 import { callsMax, ProviderCalls } from "./provider-calls.ts";
 import { Stopwatch } from "./stopwatch.ts";
 import {
@@ -27,6 +28,7 @@ import {
   admitMachine,
   drainMachine,
   type GroupOptions,
+  markToKeep,
   releaseMachine,
   retireMachine,
   setPhase,
@@ -108,6 +110,8 @@ export class GroupController {
     const { census, store } = pass;
     for (const machine of census.inPhase("joining", "member", "draining", "kept")) {
       const { node, nodeId, phase } = machine;
+      const hostData = node && findHostData(store, nodeId);
+      if (hostData) store.update((tx) => markToKeep(tx, nodeId, hostData));
       if (node === undefined) {
         if (nodeId === "") continue;
         // A user has removed the node, so the swarm no longer knows what is on the machine.
@@ -120,17 +124,31 @@ export class GroupController {
       } else if (
         phase === "kept"
           ? isReady(node)
-          : phase === "draining" && isDrainOff(pass, { ...machine, node })
+          : phase === "draining" && this.#isDrainCanceled(pass, { ...machine, node })
       )
         store.update((tx) => setPhase(tx, machine, "member"));
     }
+  }
+
+  #isDrainCanceled({ census, now, store }: Pass, machine: Member): boolean {
+    const { name, node } = machine;
+    if (node.spec.availability !== "DRAIN" || new Protection(store).explain(machine)) return true;
+    if (!isOptionalDrain(census, machine)) return false;
+    const limitMs = drainDeadlineShare * readPolicy(drainDeadlinePolicy, node.spec);
+    const hasFailed =
+      this.#watch.hasHeld(`optional ${name}`, limitMs) ||
+      // An earlier leader may have begun the drain.
+      now - (findRecord(store, drainRecords, node.id)?.startedAt ?? now) > limitMs ||
+      judgeReplacements(store, node) === "failed";
+    if (hasFailed) this.#scaler.drainFailed(now);
+    return hasFailed;
   }
 
   #requestReports({ census, now, store }: Pass): readonly ReportJob[] {
     const due = census
       .withNodes("member", "draining", "kept")
       .filter(({ node }) => isReady(node))
-      .filter((it) => it.isInDoubt || (it.phase === "draining" && isVacant(store, it.nodeId)));
+      .filter((it) => it.isInDoubt || (it.phase === "draining" && isDrained(census, it)));
     for (const { isInDoubt, name } of due)
       if (isInDoubt && this.#reports.take(name))
         store.update((tx) => changeRecord(tx, machineRecords, name, { isInDoubt: false }));
@@ -169,6 +187,8 @@ export class GroupController {
       else if (isReplacing) continue;
       if (this.#retire(pass, machine)) isReplacing = true;
       else if (!isJoining) store.update((tx) => setPhase(tx, machine, "kept"));
+      else if (!this.#provider.isListed(machine.name))
+        store.update((tx) => releaseMachine(tx, machine));
     }
   }
 
@@ -287,17 +307,27 @@ function toPass(group: GroupRecord, world: JobWorld): Pass {
 /** A machine's token labels its node. Neither the host nor the provider has a say in that. */
 function bindNodes({ census, store }: Pass): void {
   const unbound = census.inPhase("joining").filter(({ nodeId }) => nodeId === "");
-  for (const { id, spec } of unbound.length > 0 ? store.find("node", { by: "all" }) : []) {
+  for (const { description, id, spec } of unbound.length > 0
+    ? store.find("node", { by: "all" })
+    : []) {
     const name = readLabel(spec.annotations.labels, nodeMarkers.machine) ?? "";
     if (unbound.some((machine) => machine.name === name))
       store.update((tx) => changeRecord(tx, machineRecords, name, { nodeId: id }));
+    // The node may be renamed later.
+    else
+      for (const machine of unbound.filter((it) => it.name === description?.hostname))
+        store.update((tx) => changeRecord(tx, machineRecords, machine.name, { isInDoubt: true }));
   }
 }
 
-function isDrainOff({ census, now, store }: Pass, machine: Member): boolean {
-  const { id, spec } = machine.node;
-  if (spec.availability !== "DRAIN" || new Protection(store).explain(machine)) return true;
-  const drainMs = now - (findRecord(store, drainRecords, id)?.startedAt ?? now);
-  const isOptional = machine.wasActive && census.size < census.group.max;
-  return isOptional && drainMs > drainDeadlineShare * readPolicy(drainDeadlinePolicy, spec);
+/** Whether the group's limits would allow it to keep the node. */
+function isOptionalDrain({ group, size }: Census, { wasActive }: Member): boolean {
+  return wasActive && size < group.max;
+}
+
+function isDrained(census: Census, machine: Member): boolean {
+  if (!isVacant(census.view, machine.nodeId)) return false;
+  return (
+    !isOptionalDrain(census, machine) || judgeReplacements(census.view, machine.node) === "running"
+  );
 }

@@ -41,6 +41,8 @@ export function findError(census: Census, facts: GroupFacts): string {
     return `the provider still lists the deleted machine ${stuck.name}; check the provider`;
   if (stuck !== undefined)
     return `machine ${stuck.name} still has tasks, attached containers or cluster volumes; see 'swarmctl node ps ${stuck.nodeId}'`;
+  const stranger = census.inPhase("joining").find(({ isInDoubt, node }) => isInDoubt && !node);
+  if (stranger !== undefined) return explainJoin(census.view, stranger, true);
   if (census.inPhase("joining", "draining", "deleting").length > 0) return failure;
   if (state !== "removing")
     return (
@@ -69,10 +71,10 @@ export function explainJoin(view: ReadView, machine: Machine, isListed: boolean)
   const { name } = machine;
   const reason = new Protection(view).explain(machine);
   if (reason !== undefined)
-    return `machine ${name} ${reason}; make the provider use SWARMKIT_JOIN_TOKEN, and start over with 'swarmctl node-group rm --keep-machines'`;
+    return `machine ${name} ${reason}; the group cannot manage it, so remove it from the provider's list, for example by removing its tag, and check that the provider uses SWARMKIT_JOIN_TOKEN`;
   return isListed
     ? `machine ${name} did not join in time; check that new machines start swarmd and can reach the managers`
-    : `machine ${name} has neither joined nor been listed by the provider; if this repeats, check the provider`;
+    : `machine ${name} has neither joined nor been listed by the provider; a leader change can cause that, but if it repeats, check the provider`;
 }
 
 /** Names one protected machine if there are more than `toleratedCount`. */
@@ -85,11 +87,8 @@ function explainKept(view: ReadView, machines: readonly Member[], toleratedCount
   if (machine === undefined) return "";
   const { name, node } = machine;
   const why = `machine ${name} is not deleted because it ${protection.explain(machine)}`;
-  if (isManager(node))
-    return `${why}; run 'swarmctl node demote ${node.id}' if the swarm has enough other managers`;
-  return isReady(node)
-    ? `${why}; move the data with 'swarmctl node drain --move-volumes ${node.id}', and remove what is no longer needed`
-    : `${why}; bring its node back, or run 'swarmctl node rm ${node.id}' if that node will never return`;
+  if (isManager(node) || isReady(node)) return why;
+  return `${why.split("; ")[0]}; bring its node back, or run 'swarmctl node rm ${node.id}' if that node will never return`;
 }
 
 function explainUnmanaged(names: readonly string[]): string {

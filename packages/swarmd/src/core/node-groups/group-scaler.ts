@@ -4,8 +4,9 @@ import type { Millis } from "../lib/time.ts";
 import { machineRecords } from "../records/node-groups.ts";
 import { listRecords } from "../records/records.ts";
 import { type Census, isInMaintenance, isReady, type Member } from "./census.ts";
+import { listLiveTasks } from "./drain-progress.ts";
 import type { CapacityJob, GroupResult } from "./jobs.ts";
-import { listLiveTasks, Protection } from "./protection.ts";
+import { Protection } from "./protection.ts";
 import { callsMax } from "./provider-calls.ts";
 
 /** A task counts as waiting once two checks have seen it. */
@@ -14,6 +15,7 @@ const checkIntervalMs: Millis = 5000;
 const futileMs: Millis = 60_000;
 const shrinkChecksPerPeriod = 4;
 const candidatesMax = 10;
+const failedDrainPauseMs: Millis = 3_600_000;
 
 export interface Advice {
   readonly growBy: number;
@@ -35,6 +37,10 @@ export class GroupScaler {
     const advice = this.#advice;
     this.#advice = { growBy: 0 };
     return advice;
+  }
+
+  drainFailed(now: Millis): void {
+    this.#shrinkCheckAt = now + failedDrainPauseMs;
   }
 
   plan(census: Census, now: Millis): readonly CapacityJob[] {

@@ -31,7 +31,8 @@ function ask(fill, question) {
 const copies =
   (...all) =>
   (tx) => {
-    for (const [nodeId, state, generation, presence = "reported"] of all)
+    for (const [nodeId, state, generation, presence = "reported"] of all) {
+      tx.create("node", aNode({ id: nodeId, description: { hostname: nodeId } }));
       putRecord(tx, copyRecords, `db/${nodeId}`, {
         ...blankMarker,
         name: "db",
@@ -41,6 +42,7 @@ const copies =
         generation,
         presence,
       });
+    }
   };
 const otherNode = (fields) => (tx) => tx.create("node", aNode({ id: "n2", ...fields }));
 const dataReason = "has the data of volume db";
@@ -50,6 +52,7 @@ test.each([
   ["a reserved copy", copies(["n1", "blank", 1, "reserved"]), dataReason],
   ["an outdated copy", copies(["n1", "outdated", 1], ["n2", "current", 2]), undefined],
   ["the last, outdated copy", copies(["n1", "outdated", 1]), dataReason],
+  ["a discarded copy", copies(["n1", "discarded", 1], ["n2", "current", 2]), dataReason],
   ["a removed volume", copies(["n1", "current", 1, "missing"]), undefined],
   ["an NFS volume", copies(["n1", "remote", 0]), undefined],
   [
@@ -67,7 +70,7 @@ test.each([
   ["an unrelated newer node", otherNode({ status: { addr: "10.0.0.2" } }), undefined],
 ])("a lost node with %s", (_, fill, reason) => {
   const machine = { ...newMachine, node: { ...node, meta: {} } };
-  expect(ask(fill, (protection) => protection.explain(machine))).toBe(reason);
+  expect(ask(fill, (protection) => protection.explain(machine))?.split(";")[0]).toBe(reason);
 });
 
 test("a machine that has joined with another token is not deleted as one that never joined", () => {

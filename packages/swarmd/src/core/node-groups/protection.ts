@@ -1,32 +1,35 @@
-// Why a machine must not be deleted. Every reason completes a sentence that starts with the machine's name.
-import type { Node, Task } from "@swarmkit/proto/types";
+// Why a machine must not be deleted. Every reason completes a sentence that starts with the machine's name, and
+// has a remedy after a semicolon if it can apply to a running node.
+
+import type { Node } from "@swarmkit/proto/types";
+import { isGlobal, isJob, isUpdatePaused, isUpdateUnderWay, replicasOf } from "@swarmkit/spec";
+import { nodeMarkers, readLabel } from "@swarmkit/spec/labels";
 import {
-  isGlobal,
-  isJob,
-  isTerminal,
-  isUpdatePaused,
-  isUpdateUnderWay,
-  replicasOf,
-} from "@swarmkit/spec";
-import { isGateway } from "@swarmkit/spec/gateway";
-import {
-  isHeldBy,
   isMoveOver,
   isWritableBind,
   moveRecords,
+  slotRecords,
   splitList,
   withRivals,
 } from "@swarmkit/spec/local-data";
-import { containerRecords, copyRecords, escapeKey, locationRecords } from "@swarmkit/spec/records";
+import {
+  type CopyRecord,
+  containerRecords,
+  copyRecords,
+  escapeKey,
+  locationRecords,
+} from "@swarmkit/spec/records";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { findStickyUser, hasAwaitedTask } from "../control/down-nodes.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { budgetOf, startsFirst } from "../orchestrator/mover/budget.ts";
 import { machineRecords } from "../records/node-groups.ts";
 import { listRecords } from "../records/records.ts";
+import { isSticky } from "../records/slot-data.ts";
 import { findCurrent, listCopies, listRecordsOn } from "../records/volume-copies.ts";
 import type { ReadView } from "../store/types.ts";
 import { isManager, isReady, type Machine } from "./census.ts";
+import { listLiveTasks } from "./drain-progress.ts";
 
 export class Protection {
   readonly #view: ReadView;
@@ -37,14 +40,19 @@ export class Protection {
 
   explain({ isInDoubt, name, node }: Machine): string | undefined {
     if (node === undefined) {
-      const hasJoined = this.#view.find("node", { by: "name", name }).length > 0;
+      const hasJoined = isInDoubt || this.#view.find("node", { by: "name", name }).length > 0;
       return hasJoined ? "has joined without its own token" : undefined;
     }
-    if (isManager(node)) return "is a manager";
+    if (isManager(node))
+      return `is a manager; run 'swarmctl node demote ${node.id}' if the swarm has enough other managers`;
     if (isInDoubt) return "has not reported its volumes since the swarm was recovered";
     if (node.description !== undefined && swarmdVersionOf(node) === "")
-      return "runs Docker's agent, which does not report its volumes";
-    return this.#explainData(node.id) ?? (isReady(node) ? undefined : this.#explainLost(node));
+      return `runs Docker's agent, which does not report its volumes; drain its node, and run 'swarmctl node rm --force ${node.id}'`;
+    return (
+      this.#explainData(node.id) ??
+      explainKeepLabel(node) ??
+      (isReady(node) ? undefined : this.#explainLost(node))
+    );
   }
 
   /** Why autoscaling leaves a node alone that a user could still have drained. */
@@ -67,22 +75,19 @@ export class Protection {
 
   #explainData(nodeId: string): string | undefined {
     const view = this.#view;
-    const copy = listRecordsOn(view, copyRecords, nodeId).find(
-      ({ name, presence }) =>
-        presence !== "missing" &&
-        findCurrent(view, listCopies(view, name))
-          .flatMap(withRivals)
-          // An outdated copy is the best one left if its successor is gone.
-          .some((it) => isHeldBy(it, nodeId) || it.holders.length === 0),
-    );
-    if (copy !== undefined) return `has the data of volume ${copy.name}`;
+    const moveAway = `run 'swarmctl node drain --move-volumes ${nodeId}' to move the data of running services`;
+    const copy = listRecordsOn(view, copyRecords, nodeId).find((it) => hasUniqueData(view, it));
+    if (copy !== undefined)
+      return `has the data of volume ${copy.name}; ${moveAway}, and export and remove any volume that stays (see 'swarmctl volume ls --local')`;
     const service = findStickyUser(view, nodeId);
-    if (service !== undefined) return `has the data of service ${service.spec.annotations.name}`;
+    if (service !== undefined)
+      return `has the data of service ${service.spec.annotations.name}; ${moveAway}`;
     for (const move of listRecords(view, moveRecords).values())
       if (!isMoveOver(move) && [move.sourceId, move.targetId].includes(nodeId))
-        return "is part of a volume move";
+        return "is part of a volume move; wait until the move has finished";
     for (const { name, node } of listRecords(view, containerRecords).values())
-      if (node === nodeId) return `has the standalone container ${name}`;
+      if (node === nodeId)
+        return `has the standalone container ${name}; create it again on another node if you need it, and remove this one`;
     return undefined;
   }
 
@@ -104,25 +109,37 @@ export class Protection {
   }
 }
 
+/** Includes a discarded copy, which is the only way back from a wrong choice. */
+function hasUniqueData(view: ReadView, { dataId, name, presence, state }: CopyRecord): boolean {
+  if (presence === "missing" || state === "remote") return false;
+  if (state !== "outdated") return true;
+  // An outdated copy is the best one left if its successor is gone.
+  return !findCurrent(view, listCopies(view, name))
+    .flatMap(withRivals)
+    .some(({ holders }) =>
+      holders.some((it) => it.dataId === dataId && view.get("node", it.nodeId)),
+    );
+}
+
+function explainKeepLabel({ id, spec }: Node): string | undefined {
+  const why = readLabel(spec.annotations.labels, nodeMarkers.keep)?.replaceAll(";", ",");
+  if (why === undefined) return undefined;
+  return `is marked to be kept (${why}); once it has no containers or files that you need, run 'swarmctl node update --label-rm ${nodeMarkers.keep} ${id}'`;
+}
+
+/** Describes a host directory in which a service with sticky volumes keeps data on the node. */
+export function findHostData(view: ReadView, nodeId: string): string | undefined {
+  for (const { serviceId } of listRecordsOn(view, slotRecords, nodeId)) {
+    const service = view.get("service", serviceId);
+    const bind = service?.spec.task.container?.mounts.find(isWritableBind);
+    if (service && bind && isSticky(view, service))
+      return `${service.spec.annotations.name} has written to ${bind.source}`;
+  }
+  return undefined;
+}
+
 function mayBeSameHost(old: Node, other: Node): boolean {
   if ((other.meta.createdAt?.seconds ?? 0) < (old.meta.createdAt?.seconds ?? 0)) return false;
   const { addr } = old.status;
   return hostOf(other) === hostOf(old) || (addr !== "" && addr === other.status.addr);
-}
-
-/** Omits the gateway's proxy, which a drain does not stop. */
-export function listLiveTasks(view: ReadView, nodeId: string): readonly Task[] {
-  return view
-    .find("task", { by: "node", nodeId })
-    .filter((task) => !isTerminal(task.status.state) && !isGateway(task.serviceAnnotations));
-}
-
-/** Whether the node has neither tasks nor attached cluster volumes. */
-export function isVacant(view: ReadView, nodeId: string): boolean {
-  return (
-    listLiveTasks(view, nodeId).length === 0 &&
-    !view
-      .find("volume", { by: "all" })
-      .some(({ publishStatus }) => publishStatus.some((status) => status.nodeId === nodeId))
-  );
 }

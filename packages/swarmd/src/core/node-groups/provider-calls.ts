@@ -55,7 +55,8 @@ export class ProviderCalls {
     const jobs: ProviderJob[] = [];
     for (const name of this.#tokens.keys())
       if (findRecord(store, machineRecords, name)?.phase !== "joining") this.#tokens.delete(name);
-    const pending = new Census(committed, group).inPhase("joining", "deleting");
+    const census = new Census(committed, group);
+    const pending = census.inPhase("joining", "deleting");
     for (const { name, phase } of pending) {
       if (this.#busy.has(name) || this.#busy.size >= callsMax) continue;
       if (findRecord(store, machineRecords, name)?.phase !== phase) continue;
@@ -70,7 +71,8 @@ export class ProviderCalls {
       this.#tokens.delete(name);
       this.#busy.add(name);
     }
-    if (pending.length > 0 || group.error !== "" || group.warning !== "")
+    const mayAppear = census.inPhase("deleted").some(({ nodeId }) => nodeId === "");
+    if (mayAppear || pending.length > 0 || group.error !== "" || group.warning !== "")
       this.#listAt = Math.min(this.#listAt, now + retryDelayMs);
     if (this.#confirmable !== undefined || now < this.#listAt) return jobs;
     this.#confirmable = [...this.#deletions].flatMap(([name, { error }]) => (error ? [] : name));

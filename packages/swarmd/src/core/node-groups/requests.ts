@@ -143,7 +143,7 @@ function toStatus(census: Census): NodeGroupStatus {
       nodeId: machine.nodeId,
       state: stateOf(machine),
       note:
-        protection.explain(machine) ??
+        protection.explain(machine)?.split("; ")[0] ??
         (min < max && machine.node ? protection.explainDisruption(machine.node) : "") ??
         "",
     }));

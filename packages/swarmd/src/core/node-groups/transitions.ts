@@ -104,7 +104,17 @@ export function pauseGroups(tx: WriteTransaction): void {
   for (const machine of listRecords(tx, machineRecords).values()) {
     if (machine.phase === "joining") releaseMachine(tx, machine);
     else changeRecord(tx, machineRecords, machine.name, { isInDoubt: true });
+    markToKeep(tx, machine.nodeId, "it may have data that the recovered swarm does not know of");
   }
+}
+
+/** Nodes report only their volumes, so only a user can tell when any other data is no longer needed. */
+export function markToKeep(tx: WriteTransaction, nodeId: string, why: string): void {
+  const node = tx.get("node", nodeId);
+  if (node === undefined || nodeMarkers.keep in node.spec.annotations.labels) return;
+  const labels = { ...node.spec.annotations.labels, [nodeMarkers.keep]: why };
+  const annotations = { ...node.spec.annotations, labels };
+  tx.update("node", { ...node, spec: { ...node.spec, annotations } });
 }
 
 export function setAvailability(

@@ -71,7 +71,7 @@ export interface MachineRecord {
   readonly nodeId: string;
   /** Whether the group has drained an active node, which it must activate if it cancels the drain. */
   readonly wasActive: boolean;
-  /** Set by a recovery, until the node has reported its volumes again. */
+  /** Set by a recovery, until the node has reported its volumes again, and on a machine that joins with another token. */
   readonly isInDoubt: boolean;
 }
 

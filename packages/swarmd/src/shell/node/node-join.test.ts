@@ -40,7 +40,7 @@ describe("joining fails and leaves no certificate", () => {
     const wrong = tokens.worker.replace(/.$/, (last) => (last === "a" ? "b" : "a"));
     expect(await failToJoin("wrong-secret", wrong)).toBe(
       `cannot join the swarm at ${address}: A valid join token is necessary to join this cluster; ` +
-        "run `swarmctl cluster inspect default` on a manager to see the current tokens [join-failed]",
+        "run `swarmctl cluster inspect default` on a manager to see the current tokens. An expiring token also fails while the leader runs Docker or an earlier release [join-failed]",
     );
   });
 

@@ -120,7 +120,8 @@ export function joinError(error: RpcError, address: string): SwarmdError {
   } else if (error.code === "unavailable") {
     reason = `the manager is unreachable (${reason}): check --join-addr and that the manager is running`;
   } else if (reason === badToken) {
-    reason += "; run `swarmctl cluster inspect default` on a manager to see the current tokens";
+    reason +=
+      "; run `swarmctl cluster inspect default` on a manager to see the current tokens. An expiring token also fails while the leader runs Docker or an earlier release";
   }
   // An unknown token is not final: an older leader knows no expiring tokens, but the next leader may.
   const code = reason.endsWith(spentTokenRemedy) ? "join-token-refused" : "join-failed";
