@@ -15,7 +15,17 @@ export function findStopped(before: ReadView, after: ReadView): readonly Task[] 
   const gone = running.filter((task) => stateNow(task) !== "RUNNING");
   const hasEnded = (task: Task): boolean => ["COMPLETE", "FAILED"].includes(stateNow(task));
   const isRoomFree = gone.some(hasEnded);
-  return gone.filter((task) => !hasEnded(task) && !(isRoomFree && isBeingUpdated(before, task)));
+  const mayResume = (task: Task): boolean =>
+    isBeingUpdated(before, task) && (isRoomFree || awaitsAbsentNode(before, task));
+  return gone.filter((task) => !hasEnded(task) && !mayResume(task));
+}
+
+/** A demoted manager has no agent. A global update waits for its task there, whereas a new leader goes on. */
+function awaitsAbsentNode(view: ReadView, { serviceId }: Task): boolean {
+  return view
+    .find("task", { by: "service", serviceId })
+    .filter((task) => isWanted(task) && task.status.state === "PENDING")
+    .some(({ nodeId }) => nodeId.startsWith("manager-"));
 }
 
 function isBeingUpdated(view: ReadView, { serviceId }: Task): boolean {
