@@ -126,7 +126,7 @@ function checkNodes(
     const mount = hasStickyVolumes(spec) && spec.task.container?.mounts.find(isWritableBind);
     if (!mount) return undefined;
     if (localVolumesOf(spec.task).length > 0)
-      return `bind mount ${mount.source} cannot be copied, and --no-copy would leave ${nameVolumes(spec)} behind too; copy the directory's files into a volume, remove the bind mount, and try again`;
+      return `bind mount ${mount.source} cannot be copied, and --no-copy would leave ${nameVolumes(spec)} behind too; activate the task's node if it is drained, copy the directory's files into a volume, remove the bind mount, and try again`;
     return `bind mount ${mount.source} cannot be copied; copy it yourself and use --no-copy`;
   });
   const problem = bind ?? (copiesVolumes(move) ? checkSource(world, move) : undefined);
