@@ -89,6 +89,7 @@ describe.runIf(isPossible)("a node group", { timeout: 2 * waitMs }, () => {
     await ctl("node-group scale pool --min 0 --max 1");
     await until("service ps rare", /REJECTED/);
     await until("node-group ls", /0-1 +1 +stable/);
+    expect(await ctl("node-group ls --format json")).toContain("does not shrink for an hour");
     await ctl("node-group scale pool --size 1");
     await ctl("service rm rare");
   });

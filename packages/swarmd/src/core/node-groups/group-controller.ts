@@ -71,6 +71,7 @@ export class GroupController {
     if (group.revision !== this.#revision) {
       this.#revision = group.revision;
       this.#createAt = 0;
+      this.#scaler.resume();
       this.#provider.refresh();
     }
     bindNodes(next());
@@ -293,7 +294,7 @@ export class GroupController {
         state: group.state === "removing" && isEmpty ? "removed" : group.state,
         failure: isFailureOver ? "" : group.failure,
         error: findError(census, facts),
-        warning: findWarning(census, unmanaged),
+        warning: findWarning(census, unmanaged, this.#scaler.isPaused(now)),
       }),
     );
   }

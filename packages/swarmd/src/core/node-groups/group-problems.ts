@@ -59,10 +59,17 @@ export function findError(census: Census, facts: GroupFacts): string {
   );
 }
 
-/** Returns which machines the group leaves to the user, or an empty string. */
-export function findWarning(census: Census, unmanaged: readonly string[]): string {
+/** Returns what the group leaves to the user, or an empty string. */
+export function findWarning(
+  census: Census,
+  unmanaged: readonly string[],
+  hasDrainFailed: boolean,
+): string {
+  const pause =
+    hasDrainFailed &&
+    `the group does not shrink for an hour, because a drain was too slow or its tasks failed elsewhere; check 'swarmctl task ls', and retry with 'swarmctl node-group scale ${census.group.name}'`;
   const lost = census.withNodes("kept").filter(({ node }) => !isManager(node));
-  return [explainKept(census.view, lost), explainUnmanaged(unmanaged)]
+  return [explainKept(census.view, lost), explainUnmanaged(unmanaged), pause]
     .filter(Boolean)
     .join(". Also, ");
 }

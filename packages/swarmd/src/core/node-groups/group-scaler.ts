@@ -28,6 +28,7 @@ export class GroupScaler {
   #pendingIds: ReadonlySet<string> = new Set();
   #futile = { taskIds: new Set<string>(), until: 0 };
   #shrinkCheckAt: Millis = 0;
+  #pausedUntil: Millis = 0;
   /** The nodes that the current round has found to be needed. */
   readonly #needed = new Set<string>();
   /** Since when every round has found a spare node. */
@@ -40,7 +41,15 @@ export class GroupScaler {
   }
 
   drainFailed(now: Millis): void {
-    this.#shrinkCheckAt = now + failedDrainPauseMs;
+    this.#pausedUntil = now + failedDrainPauseMs;
+  }
+
+  isPaused(now: Millis): boolean {
+    return now < this.#pausedUntil;
+  }
+
+  resume(): void {
+    this.#pausedUntil = 0;
   }
 
   plan(census: Census, now: Millis): readonly CapacityJob[] {
@@ -81,7 +90,8 @@ export class GroupScaler {
 
   #planShrinking(census: Census, now: Millis): CapacityJob | undefined {
     const { group, view } = census;
-    if (now < this.#shrinkCheckAt || census.size <= census.min) return undefined;
+    if (now < this.#shrinkCheckAt || this.isPaused(now) || census.size <= census.min)
+      return undefined;
     // Two drains, even in different groups, would count on the same free capacity.
     const isBusy =
       census.inPhase("joining", "deleting").length > 0 ||
