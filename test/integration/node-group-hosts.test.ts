@@ -90,7 +90,8 @@ describe.runIf(isPossible)("a node group", { timeout: 2 * waitMs }, () => {
     await until("service ps rare", /REJECTED/);
     await until("node-group ls", /0-1 +1 +stable/);
     expect(await ctl("node-group ls --format json")).toContain("does not shrink for an hour");
-    await ctl("node-group scale pool --size 1");
+    const resumed = await hosts.local.ctl("node-group", "scale", "pool", "--size", "1", "--quiet");
+    expect(resumed).toMatchObject({ status: 0, stderr: "" });
     await ctl("service rm rare");
   });
 });

@@ -293,6 +293,7 @@ export class GroupController {
       changeRecord(tx, groupRecords, group.id, {
         state: group.state === "removing" && isEmpty ? "removed" : group.state,
         failure: isFailureOver ? "" : group.failure,
+        observedRevision: group.revision,
         error: findError(census, facts),
         warning: findWarning(census, unmanaged, this.#scaler.isPaused(now)),
       }),

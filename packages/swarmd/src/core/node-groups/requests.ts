@@ -148,6 +148,7 @@ function toStatus(census: Census): NodeGroupStatus {
         "",
     }));
   const isStable =
+    census.group.observedRevision === census.group.revision &&
     census.size >= census.min &&
     census.size <= max &&
     machines.every((machine) => ["ready", "maintenance", "kept"].includes(machine.state));

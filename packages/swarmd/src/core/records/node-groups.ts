@@ -23,6 +23,8 @@ export interface GroupRecord {
   readonly state: "active" | "paused" | "removing" | "removed" | "disbanded";
   /** Counts the user's requests. */
   readonly revision: number;
+  /** The revision that the error and the warning describe. */
+  readonly observedRevision: number;
   /** A node's description as JSON, so that an empty group knows what it could add. */
   readonly template: string;
   /** Why the latest new machine failed. */
@@ -48,6 +50,7 @@ export const newGroup: GroupRecord = {
   shrinkAfterMs: 10 * 60_000,
   state: "active",
   revision: 0,
+  observedRevision: 0,
   template: "",
   failure: "",
   error: "",
