@@ -20,7 +20,7 @@ const compose = `services:
     image: swarmkit-test:latest
     stop_grace_period: 1s
     env_file: ../web.env
-    environment: [COLOR=$COLOR]
+    environment: [TINT=$TINT]
     secrets: [token]
     volumes: [./conf:/conf:ro, /etc/passwd:/host-passwd:ro]
     deploy: {update_config: {monitor: 1s}}
@@ -32,12 +32,12 @@ const files = {
   "backslashes.yaml": compose
     .replace(/\.\/[\w/]+/g, (path) => path.replaceAll("/", "\\"))
     .replaceAll("\n", "\r\n"),
-  ".env": "COLOR=blue\r\n",
+  ".env": "TINT=blue\r\n",
   "../web.env": "GREETING=hello\r\n",
   "secrets/token": "s3cret\n",
   "conf/Zé 日本.txt": "text\n",
   "conf/empty": "",
-  "conf/bin/show": "#!/bin/sh\necho $GREETING $COLOR; cat /run/secrets/token /conf/Z*\n",
+  "conf/bin/show": "#!/bin/sh\necho $GREETING $TINT; cat /run/secrets/token /conf/Z*\n",
 };
 const deploy = "stack deploy --upload-binds --no-resolve-image";
 
