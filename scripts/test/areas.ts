@@ -139,7 +139,8 @@ export const areas: Readonly<Record<string, Area>> = {
     "bsdtar exit-codes input-limits shell-completion swarmctl-* users-listener*",
     swarmctl("cli/command cli/completion cli/program client"),
   ),
-  Windows: area("windows", spec("compose"), swarmctl("base client local stack"), [
+  Windows: area("windows", spec("compose"), swarmctl("client stack"), [
+    "packages/swarmctl/src/local/windows-",
     "scripts/release/npm-",
     "scripts/wine.ts",
   ]),

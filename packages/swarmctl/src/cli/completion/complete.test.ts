@@ -38,6 +38,7 @@ const firstWords: readonly string[] = [
   "login-rule",
   "network",
   "node",
+  "node-group",
   "notify",
   "secret",
   "service",
