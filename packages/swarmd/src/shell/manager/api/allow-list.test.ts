@@ -305,7 +305,7 @@ describe.each(["MAIN", "SIDECAR", "PRE_START", "POST_START", "PRE_STOP"])("a %s 
 });
 
 const adminKinds = words(
-  "joinToken loginRule notification openProblem receiver retiredRoot user userKey",
+  "joinToken loginRule machine nodeGroup notification openProblem receiver retiredRoot user userKey",
 );
 
 describe("records", () => {
