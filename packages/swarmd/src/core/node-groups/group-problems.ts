@@ -41,8 +41,8 @@ export function findError(census: Census, facts: GroupFacts): string {
     return `the provider still lists the deleted machine ${stuck.name}; check the provider`;
   if (stuck !== undefined)
     return `machine ${stuck.name} still has tasks, attached containers or cluster volumes; see 'swarmctl node ps ${stuck.nodeId}'`;
-  const stranger = census.inPhase("joining").find(({ isInDoubt, node }) => isInDoubt && !node);
-  if (stranger !== undefined) return explainJoin(census.view, stranger, true);
+  const unbound = census.inPhase("joining").find(({ isInDoubt, node }) => isInDoubt && !node);
+  if (unbound !== undefined) return explainJoin(census.view, unbound, true);
   if (census.inPhase("joining", "draining", "deleting").length > 0) return failure;
   if (state !== "removing")
     return (
