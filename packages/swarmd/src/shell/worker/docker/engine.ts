@@ -70,9 +70,11 @@ export class Engine {
   }
 
   /** Creates a container and returns its ID. Throws the engine's original error if the name is in use. */
-  async createContainer(config: Docker.ContainerCreateOptions): Promise<string> {
+  async createContainer({ name, ...config }: Docker.ContainerCreateOptions): Promise<string> {
+    // By default, dockerode repeats the body in the URL, and an engine's debug log would show the environment.
+    const request = { _query: { name }, _body: config };
     const container = await this.#api.call({ tolerated: [409] }, (abortSignal) =>
-      this.#api.heavy.createContainer({ ...config, abortSignal }),
+      this.#api.heavy.createContainer({ ...request, abortSignal }),
     );
     return container.id;
   }
