@@ -11,6 +11,7 @@ import type { SwarmDns } from "./dns/swarm-dns.ts";
 import type { JoinedPort, NetworkPorts } from "./engine-plugin.ts";
 import type { KernelNetworks } from "./kernel-networks.ts";
 import { changeLinks } from "./kernel-tools.ts";
+import { hasHostInterface } from "./namespaces.ts";
 import type { Port } from "./network-namespace.ts";
 
 /** How long to wait for an endpoint record. A task can arrive before the manager has sent it. */
@@ -100,13 +101,8 @@ export class ContainerPorts implements NetworkPorts {
     const serverAddress = bare(namespace.plan.address);
     await removeInterface(iface);
     await namespace.addPort(port);
-    await this.#options.dns.join(sandbox, {
-      endpointId,
-      networkId,
-      address,
-      serverAddress,
-      hasVersion4,
-    });
+    const endpoint = { endpointId, networkId, address, serverAddress, hasVersion4 };
+    await this.#options.dns.join(sandbox, endpoint, iface);
     this.#options.attached.joined(endpointId, name);
     // Queries to 127.0.0.11 are IPv4 in any network.
     return { iface, isInternal, routes: hasVersion4 ? [] : [`${serverAddress}/32`] };
@@ -153,7 +149,7 @@ function interfaceOf(endpointId: string): string {
 }
 
 async function removeInterface(iface: string): Promise<void> {
-  await changeLinks([`link del ${iface}`], { isForced: true });
+  if (hasHostInterface(iface)) await changeLinks([`link del ${iface}`], { isForced: true });
 }
 
 /** Returns the IPv4 address that managers track. On an IPv6-only network, the engine knows only the IPv6 address. */

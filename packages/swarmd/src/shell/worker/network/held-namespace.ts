@@ -17,26 +17,24 @@ export class HeldNamespace {
     this.#name = name;
   }
 
-  /** Creates the namespace if necessary and returns its interfaces. */
-  async open(): Promise<readonly ShownLink[]> {
+  /** Returns the interfaces of an existing namespace, or creates the namespace and returns undefined. */
+  async open(): Promise<readonly ShownLink[] | undefined> {
     const path = join(namespacesDirectory, this.#name);
     const named = await stat(path).catch(() => undefined);
     const held = await this.#handle?.stat();
     if (held !== undefined && (named?.ino !== held.ino || named.dev !== held.dev)) {
       await this.#nameAgain(path);
-    } else if (named === undefined) await changeLinks([`netns add ${this.#name}`]);
-    let links: readonly ShownLink[];
+    } else if (named === undefined) return await this.#create(path);
     try {
-      links = await listLinks(this.#name);
+      const links = await listLinks(this.#name);
+      this.#handle ??= await open(path);
+      return links;
     } catch (error) {
       // The name may exist without a namespace behind it. A real one may have containers and sockets, so it stays.
       if (inspectSandbox(path) === "visible") throw error;
       await removeNamespace(this.#name);
-      await changeLinks([`netns add ${this.#name}`]);
-      links = await listLinks(this.#name);
+      return await this.#create(path);
     }
-    this.#handle ??= await open(path);
-    return links;
   }
 
   /** Releases the namespace. The kernel destroys it if it also has no name. */
@@ -44,6 +42,11 @@ export class HeldNamespace {
     const handle = this.#handle;
     this.#handle = undefined;
     await handle?.close();
+  }
+
+  async #create(path: string): Promise<undefined> {
+    await changeLinks([`netns add ${this.#name}`]);
+    this.#handle ??= await open(path);
   }
 
   async #nameAgain(path: string): Promise<void> {

@@ -82,7 +82,7 @@ export async function changeSettings(
   settings: readonly string[],
   target: NamespaceOption = {},
 ): Promise<void> {
-  await run(...within(target, "sysctl", ["-qw", ...settings]), []);
+  await change(...within(target, "sysctl", ["-qw", ...settings]), []);
 }
 
 /** Like `changeSettings`, but ignores settings that the kernel lacks. */
@@ -90,7 +90,7 @@ export async function changeKnownSettings(
   settings: readonly string[],
   target: NamespaceOption = {},
 ): Promise<void> {
-  await run(...within(target, "sysctl", ["-qew", ...settings]), []);
+  await change(...within(target, "sysctl", ["-qew", ...settings]), []);
 }
 
 /** Returns the parsed output of `ip -json` or `bridge -json`. */

@@ -1,4 +1,5 @@
 // Lists and removes this host's overlay network namespaces and container interfaces.
+import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { tunnelPrefix } from "../../../core/network/network-plan.ts";
 import { changeLinks, namespacesDirectory, readKernel } from "./kernel-tools.ts";
@@ -45,6 +46,11 @@ export async function listInterfaces(namespace: string): Promise<readonly string
 export async function readLinkMtu(address: string): Promise<number | undefined> {
   const links = await readKernel<ShownAddresses>("ip", ["address"]);
   return links.find((link) => link.addr_info.some(({ local }) => local === address))?.mtu;
+}
+
+/** Unlike sysfs, this directory always shows the reader's network namespace. */
+export function hasHostInterface(iface: string): boolean {
+  return existsSync(`/proc/sys/net/ipv4/conf/${iface}`);
 }
 
 export function isPort({ ifname }: ShownLink): boolean {

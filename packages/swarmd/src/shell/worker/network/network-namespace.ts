@@ -32,6 +32,8 @@ export interface Port {
   readonly mac: string;
 }
 
+const emptyNetwork: KernelNetwork = { neighbors: new Map(), serviceAddresses: new Set() };
+
 export class NetworkNamespace {
   readonly #held: HeldNamespace;
   readonly #udp: FlowCleaner;
@@ -41,7 +43,7 @@ export class NetworkNamespace {
   #plan: NetworkPlan | undefined;
   #pathMtu: number | undefined;
   /** The part of the applied state that depends on endpoints. */
-  #last: KernelNetwork | undefined;
+  #last = emptyNetwork;
   /** Whether the kernel may differ from the last applied plan. */
   #isInvalidated = true;
   #absentAddresses: readonly string[] = [];
@@ -78,9 +80,7 @@ export class NetworkNamespace {
     // Reset this first, so that an invalidation during the update applies to the next call.
     this.#isInvalidated = false;
     try {
-      if (known === undefined) await this.#setUp(plan);
-      const last = known === undefined ? undefined : this.#last;
-      const before = last ?? (await readBack(plan));
+      const before = known === undefined ? await this.#setUp(plan) : this.#last;
       await this.#change(before, known, plan, pathMtu);
       this.#plan = plan;
       this.#pathMtu = pathMtu;
@@ -128,10 +128,15 @@ export class NetworkNamespace {
     await attachPorts([{ iface: peer, mac }], { mtu, namespace });
   }
 
-  async #setUp(plan: NetworkPlan): Promise<void> {
+  /** Returns the state that the namespace already has. */
+  async #setUp(plan: NetworkPlan): Promise<KernelNetwork> {
     const links = await this.#held.open();
-    await setUpInterfaces(plan, links);
-    this.#absentAddresses = absentOf(plan, links);
+    await setUpInterfaces(plan, links ?? []);
+    this.#absentAddresses = absentOf(plan, links ?? []);
+    if (links !== undefined) return await readBack(plan);
+    this.#udp.assumeEmpty();
+    this.#tcp.assumeEmpty();
+    return emptyNetwork;
   }
 
   async #change(

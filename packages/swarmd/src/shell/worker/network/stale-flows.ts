@@ -43,6 +43,11 @@ export class FlowCleaner {
     this.#isInvalidated = true;
   }
 
+  /** Declares that the namespace is new, so that no flows are left from an earlier swarmd. */
+  assumeEmpty(): void {
+    this.#last = { frontends: [] };
+  }
+
   /** Call it after the rules are in place, or the next packet recreates the stale entry. */
   async follow(translations: Translations): Promise<void> {
     const last = this.#last;

@@ -49,7 +49,7 @@ export class ContainerRedirects {
   }
 
   /** If the namespace already exists, the container's queries are redirected by the time this resolves. */
-  async join(sandbox: string, endpoint: ContainerEndpoint): Promise<void> {
+  async join(sandbox: string, endpoint: ContainerEndpoint, iface: string): Promise<void> {
     // An engine that was killed never reported that the address's previous owner left.
     this.#remove(({ address }) => address === endpoint.address);
     const known = this.#bySandbox.get(sandbox);
@@ -57,13 +57,15 @@ export class ContainerRedirects {
     container.endpoints = [...container.endpoints, endpoint];
     this.#update();
     if (known !== undefined) return;
+    const isApplied = inspectSandbox(sandbox) === "visible";
     try {
-      if (inspectSandbox(sandbox) === "visible") await container.apply();
+      if (isApplied) await container.apply();
     } catch (error) {
       await this.leave(endpoint.endpointId);
       throw error;
     }
-    this.#complete(container);
+    const { completed } = this.#options;
+    container.complete(iface, { isApplied }).then(() => completed(undefined), completed);
   }
 
   /** Resolves when the container may join again. */
@@ -125,11 +127,6 @@ export class ContainerRedirects {
     // The container may keep running without this network.
     if (container.endpoints[0] !== primary) container.apply().catch(this.#options.completed);
     return container;
-  }
-
-  #complete(container: RedirectedContainer): void {
-    const { completed } = this.#options;
-    container.complete().then(() => completed(undefined), completed);
   }
 
   #update(): void {

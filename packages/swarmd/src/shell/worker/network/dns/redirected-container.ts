@@ -3,12 +3,13 @@ import type { Millis } from "../../../../core/lib/time.ts";
 import type { Clock } from "../../../base/clock.ts";
 import { pause } from "../../../base/pause.ts";
 import { KernelError } from "../kernel-tools.ts";
-import { inspectSandbox, redirectQueries, removeRedirect } from "./sandbox.ts";
+import { hasHostInterface } from "../namespaces.ts";
+import { awaitSandboxPath, inspectSandbox, redirectQueries, removeRedirect } from "./sandbox.ts";
 
 /**
- * Engines before Docker 28 create the namespace after calling the driver, without a further notification. They must
- * still start their resolver and move the interfaces before the container's process runs, which takes much longer than
- * this interval.
+ * Engines before Docker 28 create the namespace after calling the driver, and inotify does not report its mount. They
+ * must still start their resolver and move the interfaces before the container's process runs, which takes much longer
+ * than this interval.
  */
 const sandboxPollMs: Millis = 4;
 const resolverPollMs: Millis = 40;
@@ -72,14 +73,21 @@ export class RedirectedContainer {
     return this.#enqueueRequired(() => this.#write());
   }
 
-  /** Writes the rules as soon as the namespace exists, and again once the engine's resolver does. */
-  complete(): Promise<void> {
+  /**
+   * Writes the rules as soon as the namespace exists, unless `isApplied`, and again once the engine's resolver does. The
+   * engine starts the resolver before it takes `iface` from the host, which is far cheaper to poll than the resolver.
+   */
+  complete(iface: string, { isApplied }: { readonly isApplied: boolean }): Promise<void> {
     return this.#enqueueRequired(async () => {
       const { signal } = this.#closing;
       const endAt = this.#clock.now() + startTimeoutMs;
       await this.#awaitSandbox(endAt);
-      while (!signal.aborted && !(await this.#write()) && this.#clock.now() < endAt) {
+      let isDue = !isApplied;
+      while (!signal.aborted) {
+        if (isDue && (await this.#write())) return;
+        if (this.#clock.now() > endAt) return;
         await pause(this.#clock, resolverPollMs, signal);
+        isDue = !hasHostInterface(iface);
       }
     });
   }
@@ -91,6 +99,7 @@ export class RedirectedContainer {
 
   async #awaitSandbox(endAt: Millis): Promise<void> {
     const { signal } = this.#closing;
+    await awaitSandboxPath(this.sandbox, this.#clock, startTimeoutMs, signal);
     let giveUpAt = endAt;
     while (!signal.aborted) {
       const state = inspectSandbox(this.sandbox);

@@ -1,11 +1,17 @@
 // A container's network namespace, which the engine calls a sandbox and identifies by a path.
-import { existsSync, statfsSync } from "node:fs";
+
+import { existsSync, type FSWatcher, statfsSync, watch } from "node:fs";
+import { basename, dirname } from "node:path";
+import { formatShellLine } from "@swarmkit/spec/parse";
+import type { Millis } from "../../../../core/lib/time.ts";
 import {
   type DnsRedirect,
   engineResolverAddress,
   redirectScript,
   removeRedirectScript,
 } from "../../../../core/network/dns-redirect-rules.ts";
+import type { Clock } from "../../../base/clock.ts";
+import { waitAtMost } from "../../../base/pause.ts";
 import { notYetStatus, runInside } from "../kernel-tools.ts";
 
 /** NSFS_MAGIC. */
@@ -22,11 +28,30 @@ export function inspectSandbox(path: string): "absent" | "hidden" | "visible" {
   }
 }
 
+/** Waits until the engine creates the path. Returns early if inotify cannot watch its directory, so callers must poll next. */
+export async function awaitSandboxPath(
+  path: string,
+  clock: Clock,
+  timeoutMs: Millis,
+  signal: AbortSignal,
+): Promise<void> {
+  const { promise, resolve } = Promise.withResolvers<unknown>();
+  let watcher: FSWatcher;
+  try {
+    watcher = watch(dirname(path), (_, name) => name === basename(path) && resolve(name));
+  } catch {
+    return;
+  }
+  watcher.on("error", resolve);
+  if (!existsSync(path)) await waitAtMost(clock, timeoutMs, promise, signal);
+  watcher.close();
+}
+
 /**
  * Finds the ports of the engine's resolver with ss, because reading /proc/net/udp skips lines while other sockets are
  * being closed. Routing of loopback addresses is turned on only after the rules that guard it.
  */
-const program = `
+const toProgram = (redirect: DnsRedirect): string => `
 sockets=$(ss -Hlntu src ${engineResolverAddress})
 udp=0 tcp=0
 while read -r protocol _ _ _ address _; do
@@ -34,7 +59,7 @@ while read -r protocol _ _ _ address _; do
 done << END
 $sockets
 END
-{ echo "define udp_port = $udp"; echo "define tcp_port = $tcp"; cat; } | nft -f -
+printf '%s\\n' "define udp_port = $udp" "define tcp_port = $tcp" ${formatShellLine([redirectScript(redirect)])} | nft -f -
 echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet
 [ $udp != 0 ] && [ $tcp != 0 ] || exit ${notYetStatus}
 `;
@@ -50,7 +75,7 @@ export async function redirectQueries(
 ): Promise<boolean> {
   // In a network without IPv4 the container must still answer ARP for its address.
   const addAddress = `ip address replace ${redirect.containerAddress}/32 dev lo scope host`;
-  return await runInside(path, (hasAddress ? "" : addAddress) + program, redirectScript(redirect));
+  return await runInside(path, (hasAddress ? "" : addAddress) + toProgram(redirect), "");
 }
 
 export async function removeRedirect(path: string): Promise<void> {

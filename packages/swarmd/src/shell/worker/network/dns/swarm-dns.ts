@@ -167,8 +167,8 @@ export class SwarmDns {
     this.#profiles.delete(taskId);
   }
 
-  async join(sandbox: string, endpoint: ContainerEndpoint): Promise<void> {
-    if (this.canRedirect) await this.#containers.join(sandbox, endpoint);
+  async join(sandbox: string, endpoint: ContainerEndpoint, iface: string): Promise<void> {
+    if (this.canRedirect) await this.#containers.join(sandbox, endpoint, iface);
   }
 
   /** Also covers endpoints that joined under the previous swarmd process. */
