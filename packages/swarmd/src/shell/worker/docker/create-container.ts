@@ -100,7 +100,8 @@ async function createWithNetworks(
   config: ContainerCreateOptions,
   signal: AbortSignal,
 ): Promise<void> {
-  const endpoints = await networks.endpoints(task, signal);
+  // The engine creates the container while swarmd configures the kernel.
+  const endpoints = await networks.endpoints(task, signal, "planned");
   const hasAllNetworks = endpoints.length < 2 || (await engine.hasApi(manyNetworksApi));
   const initial = hasAllNetworks ? endpoints : endpoints.slice(0, 1);
   const EndpointsConfig = Object.fromEntries(initial.map(({ name, settings }) => [name, settings]));
@@ -108,6 +109,7 @@ async function createWithNetworks(
   const HostConfig = { ...config.HostConfig, ...(Dns.length > 0 && { Dns }) };
   const connected = { ...config, HostConfig, NetworkingConfig: { EndpointsConfig } };
   await container.create(connected, { hasAllNetworks }, signal);
+  await networks.awaitOverlays(task, "applied", signal);
 }
 
 const hiddenFiles =

@@ -3,6 +3,7 @@
 // Before Docker 25, concurrent requests create several networks with the same name, and the name then becomes
 // ambiguous. Networks are therefore created one at a time, duplicates are removed, and IDs are used wherever the engine
 // accepts them. A lookup by name can also match another network whose ID starts with that name.
+
 import { createHash } from "node:crypto";
 import { stat } from "node:fs/promises";
 import type { Task } from "@swarmkit/proto/types";
@@ -16,6 +17,7 @@ import { orAborted } from "../../base/or-aborted.ts";
 import { ExecutorError } from "../executor/port.ts";
 import { driverName } from "../network/engine-plugin.ts";
 import type { OverlayNetworks } from "../network/overlay-networks.ts";
+import type { NetworkStage } from "../network/wait-for-network.ts";
 import { taskLabels } from "./container-config.ts";
 import type { Engine } from "./engine.ts";
 import {
@@ -65,16 +67,16 @@ export class LocalNetworks {
   }
 
   /** Returns the endpoints of a task's container, in the task's order. Creates any missing networks. */
-  async endpoints(task: Task, signal: AbortSignal): Promise<readonly Endpoint[]> {
+  async endpoints(
+    task: Task,
+    signal: AbortSignal,
+    stage: NetworkStage = "applied",
+  ): Promise<readonly Endpoint[]> {
+    await this.awaitOverlays(task, stage, signal);
     const endpoints: Endpoint[] = [];
     for (const network of attachedNetworks(task)) {
       const settings = toEndpointSettings(network);
-      const id = network.attachment.network?.id ?? "";
-      const [address = ""] = network.attachment.addresses;
-      const isShared = isStandby(task) && isFixed(task, network.attachment);
-      if (network.isOverlay)
-        await this.#overlays?.ready(id, isShared ? undefined : address, signal);
-      else checkHasAddress(network);
+      if (!network.isOverlay) checkHasAddress(network);
       // Predefined networks get a new ID on every engine start, so they are referenced by name.
       const NetworkID = network.isPredefined ? undefined : await this.#ensure(network, signal);
       const { name } = network;
@@ -83,11 +85,21 @@ export class LocalNetworks {
     return endpoints;
   }
 
+  async awaitOverlays(task: Task, stage: NetworkStage, signal: AbortSignal): Promise<void> {
+    for (const { attachment, isOverlay } of attachedNetworks(task)) {
+      if (!isOverlay) continue;
+      const isShared = isStandby(task) && isFixed(task, attachment);
+      const address = isShared ? undefined : (attachment.addresses[0] ?? "");
+      await this.#overlays?.ready(attachment.network?.id ?? "", address, stage, signal);
+    }
+  }
+
   /** Waits until the task's fixed addresses are routed to this node. A move prepares the task before they are. */
   async awaitFixedAddresses(task: Task, signal: AbortSignal): Promise<void> {
     for (const { attachment, isOverlay } of attachedNetworks(task)) {
       if (!isOverlay || !isFixed(task, attachment)) continue;
-      await this.#overlays?.ready(attachment.network?.id ?? "", attachment.addresses[0], signal);
+      const { addresses, network } = attachment;
+      await this.#overlays?.ready(network?.id ?? "", addresses[0], "applied", signal);
     }
   }
 

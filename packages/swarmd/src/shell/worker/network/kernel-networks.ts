@@ -79,6 +79,7 @@ export class KernelNetworks {
   #tried = 0;
   /** Settles after each round. */
   #round = Promise.withResolvers<void>();
+  #change = Promise.withResolvers<void>();
 
   constructor(options: KernelNetworksOptions) {
     this.#options = options;
@@ -103,6 +104,8 @@ export class KernelNetworks {
 
   /** Schedules a round. The kernel is not modified before the first call. */
   changed(): void {
+    this.#change.resolve();
+    this.#change = Promise.withResolvers();
     this.#drift.invalidate();
     this.#schedule();
   }
@@ -139,6 +142,11 @@ export class KernelNetworks {
   /** The errors of the last round, by network name. */
   get failures(): ReadonlyMap<string, string> {
     return this.#failures;
+  }
+
+  /** Resolves when the desired state next changes. */
+  nextChange(): Promise<void> {
+    return this.#change.promise;
   }
 
   /** Resolves when the next round is done. */

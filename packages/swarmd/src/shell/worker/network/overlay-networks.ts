@@ -34,7 +34,7 @@ import { PathProbes } from "./path-probes.ts";
 import { ProblemReports } from "./problem-reports.ts";
 import { PublishedPorts } from "./published-ports.ts";
 import { noConntrack } from "./stale-flows.ts";
-import { waitForNetwork } from "./wait-for-network.ts";
+import { type NetworkStage, waitForNetwork } from "./wait-for-network.ts";
 
 /** How long the node description waits for the engine to find the network driver. */
 const openingMsMax: Millis = 10_000;
@@ -222,10 +222,16 @@ export class OverlayNetworks implements HostNetworks {
   }
 
   /**
-   * Resolves when the task with this address can join the network. Until then, the node's own address in it may change.
+   * Resolves when the network includes the task with this address. Until then, the node's own address in it may change.
    */
-  async ready(networkId: string, address: string | undefined, signal: AbortSignal): Promise<void> {
+  async ready(
+    networkId: string,
+    address: string | undefined,
+    stage: NetworkStage,
+    signal: AbortSignal,
+  ): Promise<void> {
     await waitForNetwork(networkId, address, {
+      stage,
       clock: this.#options.clock,
       signal,
       endpoints: this.#endpoints,
@@ -237,7 +243,7 @@ export class OverlayNetworks implements HostNetworks {
   /** Returns the DNS server to configure for a task on this network, or undefined if its queries are redirected. */
   nameServerOf(networkId: string): string | undefined {
     if (this.#dns.canRedirect) return undefined;
-    const plan = this.#kernel.find(networkId)?.plan;
+    const plan = this.#endpoints.plans().find(({ id }) => id === networkId);
     const address = plan?.hasVersion4 === false ? plan.version6Address : plan?.address;
     return address && bare(address);
   }
@@ -247,7 +253,7 @@ export class OverlayNetworks implements HostNetworks {
    * subnet.
    */
   engineRangeOf(networkId: string): string | undefined {
-    const plan = this.#kernel.find(networkId)?.plan;
+    const plan = this.#endpoints.plans().find(({ id }) => id === networkId);
     return plan?.isAttachable ? chooseEngineRange(plan) : undefined;
   }
 

@@ -4,6 +4,7 @@ import {
   aCarriedNetwork,
   aMapOf,
   aNodePlace,
+  aTaskPlace,
   planNetworks,
 } from "../../../testing/endpoint-world.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
@@ -15,16 +16,18 @@ const own = aNodePlace("here", "10.0.1.2/24", "192.0.2.1");
 function wait(
   networks: CarriedNetwork[],
   endpoints: CarriedEndpoint[],
-  signal = new AbortController().signal,
+  { signal = new AbortController().signal, stage = "applied" } = {},
 ) {
   const map = aMapOf({ networks, endpoints });
   return waitForNetwork("x1", "10.0.1.5/24", {
     clock: new ManualClock({ isEager: true }),
     signal,
+    stage,
     endpoints: { map, plans: () => planNetworks(map, "here") },
     kernel: {
       failures: new Map([["back", "nft: refused"]]),
       find: () => undefined,
+      nextChange: () => new Promise(() => undefined),
       nextRound: () => new Promise(() => undefined),
     },
     whyNoIpsec: () => "no IPsec",
@@ -45,7 +48,17 @@ test.each([
 
 test("a canceled task stops waiting for its network", async () => {
   const canceling = new AbortController();
-  const waiting = wait([aCarriedNetwork()], [own], canceling.signal);
+  const waiting = wait([aCarriedNetwork()], [own], { signal: canceling.signal });
   canceling.abort(new Error("canceled"));
   await expect(waiting).rejects.toThrow("canceled");
+});
+
+test("a plan with the task's address is enough to create its container, but not to start it", async () => {
+  const places = [own, aTaskPlace({ taskId: "t1", nodeId: "here", address: "10.0.1.5/24" })];
+  const planned = { stage: "planned" };
+  await wait([aCarriedNetwork()], places, planned);
+  await expect(wait([aCarriedNetwork()], places)).rejects.toThrow("nft: refused");
+  await expect(wait([aCarriedNetwork()], [own], planned)).rejects.toThrow("nft: refused");
+  const encrypted = aCarriedNetwork({ options: { encrypted: "" } });
+  await expect(wait([encrypted], places, planned)).rejects.toThrow("no IPsec");
 });

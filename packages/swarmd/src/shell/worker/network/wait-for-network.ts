@@ -4,6 +4,7 @@ import { isEncrypted } from "@swarmkit/spec/overlay";
 import { formatFullNetworks } from "@swarmkit/spec/placement";
 import type { Millis } from "../../../core/lib/time.ts";
 import { bare } from "../../../core/network/addresses.ts";
+import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import type { Clock } from "../../base/clock.ts";
 import { waitAtMost } from "../../base/pause.ts";
 import { ExecutorError } from "../executor/port.ts";
@@ -14,17 +15,21 @@ import type { NodeEndpoints } from "./node-endpoints.ts";
 const readyMsMax: Millis = 60_000;
 const retryDelayMs: Millis = 1000;
 
+/** A container can be created once its network is planned, but started only after the plan is applied to the kernel. */
+export type NetworkStage = "planned" | "applied";
+
 export interface WaitOptions {
+  readonly stage: NetworkStage;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly endpoints: Pick<NodeEndpoints, "map" | "plans">;
-  readonly kernel: Pick<KernelNetworks, "failures" | "find" | "nextRound">;
+  readonly kernel: Pick<KernelNetworks, "failures" | "find" | "nextChange" | "nextRound">;
   /** Returns the reason why this node cannot share encrypted networks with Docker Engine nodes, if there is one. */
   readonly whyNoIpsec: () => string | undefined;
 }
 
 /**
- * Resolves when the task with this address can join the network or, without an address, when the network is set up.
+ * Resolves when the network has reached the stage, and includes the task's address if one is given.
  * Throws an `ExecutorError` if that does not happen.
  */
 export async function waitForNetwork(
@@ -32,18 +37,22 @@ export async function waitForNetwork(
   address: string | undefined,
   options: WaitOptions,
 ): Promise<void> {
-  const { clock, endpoints, kernel, signal, whyNoIpsec } = options;
+  const { clock, endpoints, kernel, signal, stage, whyNoIpsec } = options;
   const endAt = clock.now() + readyMsMax;
+  const hasTask = (plan: NetworkPlan | undefined): boolean =>
+    plan?.id === networkId &&
+    (address === undefined || plan.localAddresses.includes(bare(address)));
   for (;;) {
-    const local = kernel.find(networkId)?.plan?.localAddresses;
-    if (local !== undefined && (address === undefined || local.includes(bare(address)))) return;
+    if (hasTask(kernel.find(networkId)?.plan)) return;
     signal.throwIfAborted();
     // Docker Engine managers do not know about this limitation. Rejecting the task lets them try another node.
     const network = endpoints.map.networks.get(networkId);
     const reason = isEncrypted(network?.options ?? {}) ? whyNoIpsec() : undefined;
     if (reason !== undefined) throw new ExecutorError("rejected", reason);
+    if (stage === "planned" && endpoints.plans().some(hasTask)) return;
     if (clock.now() > endAt) throw new ExecutorError("unavailable", whyMissing(networkId, options));
-    await waitAtMost(clock, retryDelayMs, kernel.nextRound(), signal);
+    const progress = stage === "planned" ? kernel.nextChange() : kernel.nextRound();
+    await waitAtMost(clock, retryDelayMs, progress, signal);
   }
 }
 
