@@ -6,7 +6,7 @@ import { skip } from "../lib/base/skip.ts";
 import { isOnPath } from "../lib/debian/debian-packages.ts";
 import { hasNetworkLabFor } from "../lib/hosts/network-lab.ts";
 import { ensureTestImage } from "../lib/images/test-image.ts";
-import { type Cluster, roles } from "./everyday/cluster.ts";
+import { type Cluster, roles, type Workload } from "./everyday/cluster.ts";
 import { readMemoryMib, watchCpu } from "./everyday/footprint.ts";
 import { hasNomadFor, startNomad } from "./everyday/nomad-cluster.ts";
 import { Operations } from "./everyday/operations.ts";
@@ -17,6 +17,9 @@ import { ratios, summarize } from "./statistics.ts";
 
 const fewTasks = 10;
 const manyTasks = 100;
+const heartbeatMs = 5000;
+/** Each round needs a new host, and takes most of a minute. */
+const powerLossRoundsMax = 5;
 /** Garbage collection and the checks that follow a change continue for more than a minute. */
 const settleMs = 90_000;
 /** One period of swarmd's check of the kernel's network state, so that every sample includes one check. */
@@ -60,6 +63,8 @@ export async function measureEveryday(
     await measureIdle(subjects, fewTasks, signal);
     await Promise.all(few.map((operations) => operations.remove()));
     await timeOperations(subjects, rounds, signal);
+    const bridged = subjects.filter(({ network }) => network === "bridge");
+    await timePowerLoss(bridged, Math.min(rounds, powerLossRoundsMax), signal);
     await fill(subjects, manyTasks, signal);
     await measureIdle(subjects, manyTasks, signal);
     return toFigures(subjects);
@@ -76,7 +81,7 @@ async function fill(
   const deployed: Operations[] = [];
   for (const subject of subjects) {
     say(`everyday: ${subject.program}, ${subject.network}: starting ${tasks} tasks`);
-    const operations = await prepare(subject, `idle-${tasks}`, tasks, signal);
+    const operations = await prepare(subject, { name: `idle-${tasks}`, replicas: tasks }, signal);
     await operations.deploy();
     deployed.push(operations);
   }
@@ -91,7 +96,8 @@ async function timeOperations(
   for (let round = 0; round < rounds; round += 1) {
     const first = round % subjects.length;
     for (const subject of [...subjects.slice(first), ...subjects.slice(0, first)]) {
-      const operations = await prepare(subject, `round-${round}`, fewTasks, signal);
+      const workload = { name: `round-${round}`, replicas: fewTasks };
+      const operations = await prepare(subject, workload, signal);
       record(subject, `deploy ${fewTasks} tasks`, "ms", await operations.deploy());
       record(subject, `update ${fewTasks} tasks`, "ms", await operations.update());
       record(subject, "replace a crashed task", "ms", await operations.crashTask());
@@ -100,14 +106,38 @@ async function timeOperations(
   }
 }
 
+/** The clusters recover at the same time, because they spend most of it waiting for a heartbeat to time out. */
+async function timePowerLoss(
+  subjects: readonly Subject[],
+  rounds: number,
+  signal: AbortSignal,
+): Promise<void> {
+  for (let round = 0; round < rounds; round += 1) {
+    const name = `lost-${round}`;
+    const deployments = subjects.map(async (subject) => {
+      const workload = { name, replicas: fewTasks, hasDefaultRestart: true };
+      const operations = await prepare(subject, workload, signal);
+      await operations.deployWith(name);
+      return { subject, operations };
+    });
+    const deployed = await Promise.all(deployments);
+    // The rounds cover different phases of the heartbeat.
+    await pause((heartbeatMs * round) / rounds, undefined, { signal });
+    const recoveries = deployed.map(async ({ subject, operations }) =>
+      record(subject, "recover from a power loss", "ms", await operations.loseHost(name)),
+    );
+    await Promise.all(recoveries);
+    await Promise.all(deployed.map(({ operations }) => operations.remove()));
+  }
+}
+
 async function prepare(
   { cluster }: Subject,
-  name: string,
-  replicas: number,
+  workload: Omit<Workload, "image" | "revision">,
   signal: AbortSignal,
 ): Promise<Operations> {
   const image = await ensureTestImage(cluster.hosts.engine("worker").socketPath);
-  return new Operations(cluster, { name, image, replicas, revision: name }, signal);
+  return new Operations(cluster, { ...workload, image, revision: workload.name }, signal);
 }
 
 async function measureIdle(

@@ -1,6 +1,8 @@
 // The interface and the settings that all orchestrators share in the everyday benchmark.
+
 import { waitUntil } from "../../lib/base/run.ts";
 import type { ContainerHosts } from "../../lib/hosts/container-hosts.ts";
+import type { GoEngine } from "../../lib/hosts/go-engine.ts";
 
 export const roles = ["manager", "worker"] as const;
 /** Also the name of the host that has the role. */
@@ -20,6 +22,8 @@ export interface Workload {
   readonly replicas: number;
   /** A new value replaces every task. */
   readonly revision: string;
+  /** Keeps the orchestrator's default restart policy, instead of restarting without a delay. */
+  readonly hasDefaultRestart?: boolean;
 }
 
 /** A manager that runs no tasks, and a worker. Methods that change a workload return once the change is accepted. */
@@ -27,6 +31,8 @@ export interface Cluster {
   readonly hosts: ContainerHosts;
   /** The PIDs of the orchestrator, the engine and their helpers on a host. */
   listProcesses(role: Role): readonly string[];
+  /** Starts a second worker, and waits until it accepts tasks. */
+  addWorker(name: string): Promise<void>;
   create(workload: Workload): Promise<void>;
   update(workload: Workload): Promise<void>;
   /** Whether the manager reports all tasks as running and no update as in progress. */
@@ -42,4 +48,8 @@ export async function until(
 ): Promise<void> {
   const options = { what, signal, timeoutMs: waitTimeoutMs };
   await waitUntil(async () => (await check()) || undefined, options);
+}
+
+export function listRunningHosts(hosts: ContainerHosts): readonly GoEngine[] {
+  return [...hosts.engines.values()].filter(({ pid }) => pid > 0);
 }

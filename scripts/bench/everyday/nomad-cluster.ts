@@ -27,23 +27,12 @@ export async function startNomad(): Promise<Cluster> {
   const program = await ensureCondaProgram("nomad");
   const hosts = await ContainerHosts.start("en", []);
   const cluster = toCluster(hosts, program);
-  const waitFor = async (host: GoEngine, path: string, wanted: RegExp): Promise<void> => {
-    await hosts
-      .until(`Nomad on the ${host.name}`, () => call(hosts, "GET", path), wanted)
-      .catch((cause) => {
-        const log = lastLines(readFileSync(logFileOf(host), "utf8"), 10);
-        throw new Error(`${describeError(cause)}\n${log}`, { cause });
-      });
-  };
   try {
     const server = await hosts.startEngine("manager");
-    const client = await hosts.startEngine("worker");
     startAgent(program, server, toServerConfig(server));
     // A client that registers before the server has a keyring backs off for many seconds.
-    await waitFor(server, "operator/keyring/keys", /"State":"active"/);
-    startAgent(program, client, toClientConfig(client, server));
-    await waitFor(client, "nodes", /"Status":"ready"/);
-    checkFingerprinters(client);
+    await waitFor(hosts, server, "operator/keyring/keys", /"State":"active"/);
+    await cluster.addWorker("worker");
     return cluster;
   } catch (error) {
     await cluster.destroy();
@@ -62,6 +51,13 @@ function toCluster(hosts: ContainerHosts, program: string): Cluster {
       listHostProcesses(hosts.engine(role)).filter(
         (pid) => role === "worker" || executableOf(pid) === program,
       ),
+    addWorker: async (name) => {
+      const client = await hosts.startEngine(name);
+      startAgent(program, client, toClientConfig(client, hosts.engine("manager")));
+      const filter = encodeURIComponent(`Name == "${name}"`);
+      await waitFor(hosts, client, `nodes?filter=${filter}`, /"Status":"ready"/);
+      checkFingerprinters(client);
+    },
     create: register,
     update: register,
     hasConverged: async ({ name }) =>
@@ -75,6 +71,20 @@ function toCluster(hosts: ContainerHosts, program: string): Cluster {
       await waitUntil(() => removeCgroups(listCgroups()), { what, timeoutMs: cleanupTimeoutMs });
     },
   };
+}
+
+async function waitFor(
+  hosts: ContainerHosts,
+  host: GoEngine,
+  path: string,
+  wanted: RegExp,
+): Promise<void> {
+  await hosts
+    .until(`Nomad on the ${host.name}`, () => call(hosts, "GET", path), wanted)
+    .catch((cause) => {
+      const log = lastLines(readFileSync(logFileOf(host), "utf8"), 10);
+      throw new Error(`${describeError(cause)}\n${log}`, { cause });
+    });
 }
 
 /** The agent runs in the host's PID namespace, so it and its helpers are killed with the host. */

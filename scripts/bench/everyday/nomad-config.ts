@@ -60,7 +60,7 @@ consul {
 }
 
 /** Nomad requires reservations. These are small enough for 100 tasks to fit on one client. */
-export function toJob({ name, image, replicas, revision }: Workload): object {
+export function toJob({ name, image, replicas, revision, hasDefaultRestart }: Workload): object {
   const task = {
     Name: name,
     Driver: "docker",
@@ -73,7 +73,9 @@ export function toJob({ name, image, replicas, revision }: Workload): object {
     Count: replicas,
     Tasks: [task],
     EphemeralDisk: { SizeMB: 10 },
-    RestartPolicy: { Attempts: 2, Delay: 0, Interval: restartIntervalNanos, Mode: "delay" },
+    ...(!hasDefaultRestart && {
+      RestartPolicy: { Attempts: 2, Delay: 0, Interval: restartIntervalNanos, Mode: "delay" },
+    }),
     Update: {
       MaxParallel: updateParallelism,
       HealthCheck: "task_states",

@@ -1,5 +1,6 @@
 // Times operations on a cluster. Each ends at a start time that the worker's engine recorded, so that neither the
 // polling interval nor the way in which an orchestrator reports its status affects the result.
+import { join } from "node:path";
 import { callEngine } from "../../lib/engine/engine-api.ts";
 import { type Cluster, revisionLabel, until, type Workload } from "./cluster.ts";
 
@@ -29,6 +30,24 @@ export class Operations {
     return await this.#time(() => this.#call("POST", `/containers/${victim}/kill`), victim);
   }
 
+  /** Deploys on the worker and on a new host, for `loseHost`. */
+  async deployWith(host: string): Promise<void> {
+    const { hosts } = this.#cluster;
+    await this.#cluster.addWorker(host);
+    // Importing the same files again would produce another image ID.
+    const archive = join(hosts.engine(host).path, "image.tar");
+    await hosts.engine("worker").docker("save", "--output", archive, this.#workload.image);
+    await hosts.engine(host).docker("load", "--input", archive);
+    await this.#cluster.create(this.#workload);
+    await this.#awaitConvergence();
+    if ((await this.#listRunning()).length === this.#workload.replicas)
+      throw new Error(`${host} received no task of ${this.#workload.name}`);
+  }
+
+  async loseHost(host: string): Promise<number> {
+    return await this.#time(() => this.#cluster.hosts.lose(host));
+  }
+
   /** Waits until the containers are deleted, so that their cleanup does not slow down the next measurement. */
   async remove(): Promise<void> {
     await this.#cluster.remove(this.#workload);
@@ -45,9 +64,7 @@ export class Operations {
       ids = (await this.#listRunning()).filter((id) => id !== victim);
       return ids.length === replicas;
     });
-    await until(`${name} to converge`, this.#signal, () =>
-      this.#cluster.hasConverged(this.#workload),
-    );
+    await this.#awaitConvergence();
     const startTimes: number[] = [];
     for (const id of ids) {
       const { State: state } = JSON.parse(await this.#call("GET", `/containers/${id}/json`));
@@ -56,6 +73,12 @@ export class Operations {
       startTimes.push(Date.parse(state.StartedAt));
     }
     return Math.max(...startTimes) - startMs;
+  }
+
+  async #awaitConvergence(): Promise<void> {
+    await until(`${this.#workload.name} to converge`, this.#signal, () =>
+      this.#cluster.hasConverged(this.#workload),
+    );
   }
 
   async #listRunning(): Promise<readonly string[]> {

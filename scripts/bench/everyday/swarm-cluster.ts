@@ -5,9 +5,9 @@ import { Control } from "../control.ts";
 import { connectWithTls } from "../docker-manager.ts";
 import {
   type Cluster,
+  listRunningHosts,
   monitorNanos,
   revisionLabel,
-  roles,
   until,
   updateParallelism,
   type Workload,
@@ -25,24 +25,24 @@ export async function startSwarm(
   const isDocker = program === "Docker";
   const hosts = isDocker
     ? await ContainerHosts.startDocker(tag, ["manager"])
-    : await ContainerHosts.start(tag, roles, productionHeartbeat);
+    : await ContainerHosts.start(tag, ["manager"], productionHeartbeat);
   const manager = hosts.engine("manager");
   const control = new Control(
     isDocker ? connectWithTls(manager.controlSocketPath) : hosts.local.manager.controlSocket,
   );
-  try {
+  const addWorker = async (name: string): Promise<void> => {
     if (isDocker) {
-      const worker = await hosts.startEngine("worker");
+      const worker = await hosts.startEngine(name);
       await worker.joinSwarm(`${manager.address}:2377`, await manager.joinToken("worker"));
-    }
+    } else await hosts.local.startWorker(name);
     const areReady = async (): Promise<boolean> =>
-      (await control.countReadyNodes()) === roles.length;
+      (await control.countReadyNodes()) === listRunningHosts(hosts).length;
     await until(`the nodes of ${program} to be READY`, signal, areReady);
-    return toCluster(
-      hosts,
-      control,
-      network === "overlay" ? [await control.createOverlay("back")] : [],
-    );
+  };
+  try {
+    await addWorker("worker");
+    const networkIds = network === "overlay" ? [await control.createOverlay("back")] : [];
+    return { ...toCluster(hosts, control, networkIds), addWorker };
   } catch (error) {
     control.close();
     await hosts.destroy();
@@ -54,7 +54,7 @@ function toCluster(
   hosts: ContainerHosts,
   control: Control,
   networkIds: readonly string[],
-): Cluster {
+): Omit<Cluster, "addWorker"> {
   return {
     hosts,
     listProcesses: (role) => listHostProcesses(hosts.engine(role)),
@@ -79,7 +79,7 @@ function toCluster(
 }
 
 function toSpec(
-  { name, image, replicas, revision }: Workload,
+  { name, image, replicas, revision, hasDefaultRestart }: Workload,
   networkIds: readonly string[],
 ): DeepPartial<ServiceSpec> {
   return {
@@ -88,7 +88,7 @@ function toSpec(
       container: { image, labels: { [revisionLabel]: revision } },
       networks: networkIds.map((target) => ({ target })),
       placement: { constraints: ["node.role==worker"] },
-      restart: { condition: "ANY", delay: { seconds: 0, nanos: 0 } },
+      ...(!hasDefaultRestart && { restart: { condition: "ANY", delay: { seconds: 0, nanos: 0 } } }),
     },
     replicated: { replicas },
     update: {
