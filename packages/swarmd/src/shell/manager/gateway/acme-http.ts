@@ -1,13 +1,10 @@
 // Sends HTTPS requests to an ACME server, and reads its directory and its errors (RFC 8555, sections 6.7 and 7.1.1).
-import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
-import { request } from "node:https";
-import type { Socket } from "node:net";
+import type { IncomingHttpHeaders } from "node:http";
 import type { AcmeRecord } from "@swarmkit/spec/gateway";
 import type { OrderFailure } from "../../../core/gateway/explain-failure.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { readBody } from "../../base/read-body.ts";
-import { getSystemContext } from "../../tls/system-roots.ts";
-import { type Environment, findProxy, openTunnel } from "./outbound-proxy.ts";
+import { type Environment, findProxy, sendRequest } from "./outbound-proxy.ts";
 
 const requestTimeoutMs: Millis = 30_000;
 const responseBytesMax = 256 * 1024;
@@ -142,21 +139,12 @@ export async function send(
   const timeout = AbortSignal.timeout(requestTimeoutMs);
   const either = AbortSignal.any([signal, timeout]);
   let proxy: URL | undefined;
-  let socket: Socket | undefined;
   try {
     const target = new URL(url);
-    const { rootsPem: ca } = acme;
-    const trust = ca === "" ? { secureContext: await getSystemContext() } : { ca };
     proxy = findProxy(environment, target);
-    socket = proxy && (await openTunnel(proxy, target, either));
-    const headers = {
-      "user-agent": "swarmd",
-      ...(body && { "content-type": "application/jose+json" }),
-    };
-    const options = { method, agent: false, signal: either, headers, socket, ...trust };
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      request(target, options, resolve).on("error", reject).end(body);
-    });
+    const headers = body ? { "content-type": "application/jose+json" } : {};
+    const request = { method, headers, body, ca: acme.rootsPem, proxy, signal: either };
+    const response = await sendRequest(target, request);
     const text = (await readBody(response, responseBytesMax)).toString();
     return { status: response.statusCode ?? 0, headers: response.headers, text };
   } catch (error) {
@@ -166,7 +154,5 @@ export async function send(
     const reason = message.replace(/;[^;]*--use-system-ca.*/s, "") || String(code);
     const route = proxy === undefined ? "" : `, through the proxy ${proxy.host}`;
     throw unreachable((timeout.aborted ? "the request timed out" : reason) + route);
-  } finally {
-    socket?.destroy();
   }
 }

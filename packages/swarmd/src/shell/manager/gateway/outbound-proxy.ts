@@ -1,9 +1,9 @@
-// Connects through the proxy that `HTTPS_PROXY` names. No error contains the proxy's credentials.
+// Sends requests, through the proxy that `HTTPS_PROXY` names if any. No error contains the proxy's credentials.
 //
 // The `proxyEnv` option of Node.js 24 is not safe in a daemon: after a refused CONNECT it leaves the socket without an
 // error listener, so that a reset ends the process, and an abort signal does not reach a tunnel that is being set up.
 import { once } from "node:events";
-import { request as requestHttp } from "node:http";
+import { type IncomingMessage, type RequestOptions, request as requestHttp } from "node:http";
 import { request as requestHttps } from "node:https";
 import { BlockList, isIP, type Socket } from "node:net";
 import { unescape as decodePercent } from "node:querystring";
@@ -11,8 +11,43 @@ import { getSystemContext } from "../../tls/system-roots.ts";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
+interface OutboundRequest extends Pick<RequestOptions, "headers" | "method"> {
+  readonly body?: string | undefined;
+  /** Replaces the system's roots unless it is empty. */
+  readonly ca?: string;
+  readonly allowsHttp?: boolean;
+  readonly proxy: URL | undefined;
+  readonly signal: AbortSignal;
+}
+
+/** Does not follow redirects. The connection closes when the response has been read or destroyed. */
+export async function sendRequest(
+  target: URL,
+  { allowsHttp, body, ca, headers, method, proxy, signal }: OutboundRequest,
+): Promise<IncomingMessage> {
+  const isPlain = allowsHttp && target.protocol === "http:";
+  const trust = !isPlain && (ca ? { ca } : { secureContext: await getSystemContext() });
+  const socket = proxy && (await openTunnel(proxy, target, signal));
+  const options = { method, headers, agent: false, signal, socket, ...trust };
+  try {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      const call = (isPlain ? requestHttp : requestHttps)(target, options, resolve);
+      // A response that switches protocols only closes the request.
+      call.on("close", () =>
+        reject(Object.assign(new Error("socket hang up"), { code: "ECONNRESET" })),
+      );
+      call.on("error", reject).setHeader("user-agent", "swarmd").end(body);
+    });
+    return response.once("close", () => socket?.destroy());
+  } catch (error) {
+    socket?.destroy();
+    throw error;
+  }
+}
+
 /** Returns undefined if the connection is direct. Throws if the variable is invalid. */
 export function findProxy(environment: Environment, target: URL): URL | undefined {
+  if (target.protocol !== "https:") return undefined;
   const read = (name: string): string =>
     environment[name.toLowerCase()]?.trim() || environment[name]?.trim() || "";
   const text = read("HTTPS_PROXY");
@@ -48,7 +83,7 @@ function isInRange(host: string, range: string): boolean {
 }
 
 /** Returns a connection to the target, on which the caller starts TLS. */
-export async function openTunnel(proxy: URL, target: URL, signal: AbortSignal): Promise<Socket> {
+async function openTunnel(proxy: URL, target: URL, signal: AbortSignal): Promise<Socket> {
   const { password, username } = proxy;
   const login = Buffer.from(decodePercent(`${username}:${password}`)).toString("base64");
   const path = endpointOf(target);

@@ -1,10 +1,5 @@
-// Sends one request to a receiver. Redirects are not followed, and no result quotes the URL or the response.
-import { type IncomingMessage, request as requestHttp } from "node:http";
-import { request as requestHttps } from "node:https";
-import type { Socket } from "node:net";
 import type { DeliveryResult } from "../../../core/notify/courier.ts";
-import { getSystemContext } from "../../tls/system-roots.ts";
-import { type Environment, findProxy, openTunnel } from "../gateway/outbound-proxy.ts";
+import { type Environment, findProxy, sendRequest } from "../gateway/outbound-proxy.ts";
 import type { WebRequest } from "./formats.ts";
 
 const timeoutMs = 10_000;
@@ -18,35 +13,16 @@ const causes: Readonly<Record<string, string>> = {
 
 export async function send(
   url: string,
-  { body, headers, method }: WebRequest,
+  request: WebRequest,
   environment: Environment,
   canceled: AbortSignal,
 ): Promise<DeliveryResult> {
   const timeout = AbortSignal.timeout(timeoutMs);
   const signal = AbortSignal.any([canceled, timeout]);
-  let socket: Socket | undefined;
   try {
     const target = new URL(url);
-    const isTls = target.protocol === "https:";
-    const proxy = isTls ? findProxy(environment, target) : undefined;
-    socket = proxy && (await openTunnel(proxy, target, signal));
-    const trust = isTls && { secureContext: await getSystemContext() };
-    const options = {
-      method,
-      headers: { ...headers, "user-agent": "swarmd" },
-      agent: false,
-      signal,
-      socket,
-      ...trust,
-    };
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const call = (isTls ? requestHttps : requestHttp)(target, options, resolve);
-      // A response that switches protocols only closes the request.
-      call
-        .on("error", reject)
-        .on("close", () => reject({ code: "ECONNRESET" }))
-        .end(body);
-    });
+    const proxy = findProxy(environment, target);
+    const response = await sendRequest(target, { ...request, allowsHttp: true, proxy, signal });
     const { statusCode = 0 } = response.destroy();
     if (statusCode >= 200 && statusCode < 300) return { error: "" };
     const note = statusCode >= 300 && statusCode < 400 ? " (redirects are not followed)" : "";
@@ -56,8 +32,6 @@ export async function send(
     };
   } catch (error) {
     return { error: timeout.aborted ? `no response within ${timeoutMs / 1000}s` : describe(error) };
-  } finally {
-    socket?.destroy();
   }
 }
 
