@@ -1,12 +1,12 @@
 // Reads JSON of unknown shape from other programs.
 
 /**
- * Returns undefined unless the bytes are a JSON object or array. The parser's error is dropped because it could quote a
+ * Returns undefined unless the body is a JSON object or array. The parser's error is dropped because it could quote a
  * token.
  */
-export function parseObject(body: Buffer): object | undefined {
+export function parseObject(body: Buffer | string): object | undefined {
   try {
-    const value: unknown = JSON.parse(body.toString("utf8"));
+    const value: unknown = JSON.parse(body.toString());
     return typeof value === "object" && value !== null ? value : undefined;
   } catch {
     return undefined;

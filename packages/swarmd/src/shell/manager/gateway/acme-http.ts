@@ -3,6 +3,7 @@ import type { IncomingHttpHeaders } from "node:http";
 import type { AcmeRecord } from "@swarmkit/spec/gateway";
 import type { OrderFailure } from "../../../core/gateway/explain-failure.ts";
 import type { Millis } from "../../../core/lib/time.ts";
+import { parseObject } from "../../base/json-fields.ts";
 import { readBody } from "../../base/read-body.ts";
 import { type Environment, findProxy, sendRequest } from "./outbound-proxy.ts";
 
@@ -64,15 +65,6 @@ export function readJson<T extends object>(response: AcmeResponse): T {
   const value = parseObject(response.text);
   if (value !== undefined) return value as T;
   throw unreachable(`the response with HTTP status ${response.status} is not a JSON object`);
-}
-
-function parseObject(text: string): object | undefined {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === "object" && value !== null ? value : undefined;
-  } catch {
-    return undefined;
-  }
 }
 
 export function locationOf({ headers }: AcmeResponse): string {
