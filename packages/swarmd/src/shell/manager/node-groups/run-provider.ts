@@ -10,6 +10,7 @@ import { providerNamePattern } from "../../../core/node-groups/requests.ts";
 import { parsePairs } from "../../../core/records/node-groups.ts";
 import type { Clock } from "../../base/clock.ts";
 import { waitAtMost } from "../../base/pause.ts";
+import { signalGroup } from "../../base/signal-group.ts";
 
 const timeoutsMs = { list: 20_000, delete: 10 * 60_000 } as const;
 const killDelayMs: Millis = 5000;
@@ -113,14 +114,6 @@ async function run(
     ?.replaceAll(/[\p{Cc};]/gu, " ")
     .slice(0, errorCharactersMax);
   throw new Error(cause || lastLine || `it exited with ${signalName ?? `code ${code}`}`);
-}
-
-function signalGroup(pid: number | undefined, name: NodeJS.Signals): void {
-  try {
-    if (pid !== undefined) process.kill(-pid, name);
-  } catch {
-    // All of its processes have exited.
-  }
 }
 
 function toEnvironment(

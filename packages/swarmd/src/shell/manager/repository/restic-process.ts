@@ -4,6 +4,7 @@ import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
 import type { Millis } from "../../../core/lib/time.ts";
 import { startAsUsual } from "../../base/priority.ts";
+import { signalGroup } from "../../base/signal-group.ts";
 
 /** restic retries a failed request for a quarter of an hour, and all other backups would wait. */
 const retryMsMax: Millis = 45_000;
@@ -60,7 +61,7 @@ export async function* runRestic(
   // The exit status tells why restic has stopped reading.
   for (const stream of [stdin, lifeline]) stream.on("error", () => undefined);
   const exited = Promise.all([once(child, "exit"), once(stderr, "close")]);
-  const kill = (): void => killGroup(child.pid);
+  const kill = (): void => signalGroup(child.pid, "SIGKILL");
   signal.addEventListener("abort", kill, { once: true });
   if (signal.aborted) kill();
   const watch = new ErrorWatch(stderr, idleMs, (error) => failure.abort(error));
@@ -145,13 +146,5 @@ class ErrorWatch {
     ];
     const text = fallback === notInstalled ? "" : [...new Set(causes.filter(Boolean))].join("; ");
     return new ResticError(text.replace(/Fatal: |, retrying after [\w.]+/g, "") || fallback);
-  }
-}
-
-function killGroup(pid: number | undefined): void {
-  try {
-    if (pid !== undefined) process.kill(-pid, "SIGKILL");
-  } catch {
-    // The group has exited.
   }
 }
