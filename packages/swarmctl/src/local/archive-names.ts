@@ -13,7 +13,7 @@ export async function* recordNames(
   archive: AsyncIterable<Uint8Array>,
   names: NameTree,
 ): AsyncIterable<Uint8Array> {
-  const parser = parseHeaders(names);
+  const parser = parseHeaders((path, type) => addPath(names, path, type === "5"));
   let step = parser.next();
   let [position, text] = [0, ""];
   for await (const chunk of archive) {
@@ -30,8 +30,10 @@ export async function* recordNames(
   }
 }
 
-/** Yields each range of the archive that it needs, and receives its bytes. */
-function* parseHeaders(names: NameTree): Generator<[start: number, end: number], void, string> {
+/** Yields each range of the archive that it needs, and receives its bytes as Latin-1. */
+export function* parseHeaders(
+  onEntry: (path: string, type: string, start: number, end: number) => void,
+): Generator<[start: number, end: number], void, string> {
   let extended = new Map<string, string>();
   for (let at = 0; ; ) {
     const header = yield [at, at + blockBytes];
@@ -47,7 +49,7 @@ function* parseHeaders(names: NameTree): Generator<[start: number, end: number],
       if (type === "L") extended.set("path", untilNul(text));
     } else {
       const prefix = field(257, 263) === "ustar" ? field(345, 500) : "";
-      addPath(names, extended.get("path") ?? `${prefix}/${field(0, 100)}`, type === "5");
+      onEntry(extended.get("path") ?? `${prefix}/${field(0, 100)}`, type, at, at + size);
       extended.clear();
     }
     at += size + tarPadding(size).length;

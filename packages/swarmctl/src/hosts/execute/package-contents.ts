@@ -2,11 +2,11 @@
 import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
 import type { PackageFormat, ReleaseFiles } from "../../cli/command/host-access.ts";
+import { parseHeaders } from "../../local/archive-names.ts";
 import { fingerprint, isProgramFile } from "../up/release-files.ts";
 
 /** An unpacked release is about 130 MiB. */
 const unpackedBytesMax = 512 * 2 ** 20;
-const tarBlockBytes = 512;
 const arMagicBytes = 8;
 const arHeaderBytes = 60;
 
@@ -45,15 +45,12 @@ export async function readTar(
   if (compressed === undefined) return entries;
   const options = { maxOutputLength: unpackedBytesMax, chunkSize: 2 ** 20 };
   const tar = await promisify(gunzip)(compressed, options);
-  for (let offset = 0; offset < tar.length; ) {
-    const name = tar.toString("utf8", offset, offset + 100).replace(/^\.\/|\0.*/gs, "");
-    const size = Number.parseInt(tar.toString("latin1", offset + 124, offset + 136), 8);
-    // Blocks of zeros end the archive.
-    if (!(size >= 0)) break;
-    offset += tarBlockBytes;
-    entries.set(name, tar.subarray(offset, offset + size));
-    offset += Math.ceil(size / tarBlockBytes) * tarBlockBytes;
-  }
+  const parser = parseHeaders((path, _type, start, end) => {
+    const name = Buffer.from(path, "latin1").toString();
+    entries.set(name.replace(/^(\.?\/)+/, ""), tar.subarray(start, end));
+  });
+  let step = parser.next();
+  while (!step.done) step = parser.next(tar.toString("latin1", ...step.value));
   return entries;
 }
 
