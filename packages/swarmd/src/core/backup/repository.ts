@@ -1,7 +1,6 @@
 // The repository's settings in the store.
 import type { RecoveryKit } from "@swarmkit/proto/types";
 import {
-  backupsFeature,
   currentKey,
   isRestoreActive,
   type KitVariables,
@@ -11,7 +10,6 @@ import {
   restoreRecords,
   statusRecords,
 } from "@swarmkit/spec/backups";
-import { findUnawareManagers } from "@swarmkit/spec/policies";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import {
@@ -89,14 +87,6 @@ export function checkNoRestore(view: ReadView): Refusal | undefined {
   if (name === undefined) return undefined;
   const remedy = `wait, or run 'swarmctl backup restore ${name} --cancel'`;
   return refuse("failed-precondition", `service ${name} is being restored; ${remedy}`);
-}
-
-/** Another leader would start tasks on volumes that a restore holds. */
-export function checkManagers(view: ReadView): Refusal | undefined {
-  const unaware = findUnawareManagers(view.find("node", { by: "all" }), backupsFeature);
-  if (unaware.length === 0) return undefined;
-  const what = `these managers do not support backups: ${unaware.join(", ")}`;
-  return refuse("failed-precondition", `${what}; upgrade or demote them`);
 }
 
 /** Whether the feature has ever been used. Until then, it needs no timer. */

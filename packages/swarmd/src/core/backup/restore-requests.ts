@@ -24,12 +24,13 @@ import { notFound } from "../control/refusals.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { emptyMeta } from "../model/empty.ts";
 import { inForce } from "../records/in-force.ts";
+import { checkManagers } from "../records/manager-support.ts";
 import { changeRecord, findRecord, putRecord } from "../records/records.ts";
 import { listCopies } from "../records/volume-copies.ts";
 import { VolumeLocator } from "../records/volume-locator.ts";
 import type { WriteTransaction } from "../store/types.ts";
 import { isPlainVolume, listWrittenVolumes, obstacle } from "./backup-plan.ts";
-import { checkManagers, findKit } from "./repository.ts";
+import { findKit } from "./repository.ts";
 
 export function restoreBackup(
   { serviceId, backupId, nodeId, command, copyName, volumes, force }: RestoreBackupRequest,
@@ -40,7 +41,7 @@ export function restoreBackup(
   if (stored === undefined) return notFound("service", serviceId);
   if (nodeId !== "" && tx.get("node", nodeId) === undefined) return notFound("node", nodeId);
   const kit = findKit(tx);
-  const refusal = kit.ok ? checkManagers(tx) : kit;
+  const refusal = kit.ok ? checkManagers(tx, "backups") : kit;
   if (refusal !== undefined) return refusal;
   const parsed = restoreCommandPolicy.type.parse(command);
   if (!parsed.ok)

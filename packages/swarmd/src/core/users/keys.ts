@@ -8,11 +8,10 @@ import {
   readGrant,
   userRecords,
 } from "@swarmkit/spec/access";
-import { findUnawareManagers } from "@swarmkit/spec/policies";
 import { authenticate } from "../access/authenticate.ts";
 import { assert } from "../lib/assert.ts";
 import type { IdSource } from "../lib/ids.ts";
-import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
+import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import type { Principal } from "../model/principal.ts";
 import { changeRecord, findRecord, putRecord, removeRecord } from "../records/records.ts";
@@ -62,14 +61,6 @@ export function findHolder(
   const holder =
     rule === "" ? findRecord(view, userRecords, user) : findRecord(view, loginRuleRecords, rule);
   return holder?.id === holderId ? holder : undefined;
-}
-
-/** Another leader would refuse every user, and `--allow-mixed-managers` does not change that. */
-export function checkManagers(view: ReadView): Refusal | undefined {
-  const unaware = findUnawareManagers(view.find("node", { by: "all" }), "users");
-  if (unaware.length === 0) return undefined;
-  const what = `these managers do not support users: ${unaware.join(", ")}`;
-  return refuse("failed-precondition", `${what}; upgrade or demote them`);
 }
 
 /** Removes some records that are no longer needed, and returns the others, oldest first. */

@@ -19,6 +19,7 @@ import {
 } from "@swarmkit/spec/access";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
+import { checkManagers } from "../records/manager-support.ts";
 import {
   findRecord,
   findResource,
@@ -28,7 +29,7 @@ import {
 } from "../records/records.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { checkManagers, sweepKeys, type UserContext } from "./keys.ts";
+import { sweepKeys, type UserContext } from "./keys.ts";
 
 const rulesMax = 500;
 
@@ -48,7 +49,7 @@ export function addLoginRule(
       "resource-exhausted",
       `the swarm has ${rulesMax} login rules, which is the limit; remove some`,
     );
-  return checkManagers(tx) ?? putRule(rule, tx, context);
+  return checkManagers(tx, "users") ?? putRule(rule, tx, context);
 }
 
 export function updateLoginRule(

@@ -9,14 +9,10 @@ import type {
 } from "@swarmkit/proto/types";
 import { checkVariables, type KitVariables, swarmKey } from "@swarmkit/spec/backups";
 import { enableBackups, findStatus } from "../../../core/backup/backup-status.ts";
-import {
-  checkManagers,
-  checkNoRestore,
-  ensurePassword,
-  findKit,
-} from "../../../core/backup/repository.ts";
+import { checkNoRestore, ensurePassword, findKit } from "../../../core/backup/repository.ts";
 import type { RepositoryJob, RepositoryResult } from "../../../core/backup/repository-planner.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
+import { checkManagers } from "../../../core/records/manager-support.ts";
 import { findCluster } from "../../../core/store/find-cluster.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
@@ -59,7 +55,7 @@ export class RepositoryApi {
     const given = await store.write((tx) => {
       const defaults = { RESTIC_PASSWORD: ensurePassword(tx, location, fresh) };
       const kit = { ...defaults, ...variables, SWARM_ID: findCluster(tx)?.id ?? "" };
-      return checkManagers(tx) ?? checkNoRestore(tx) ?? succeed(kit);
+      return checkManagers(tx, "backups") ?? checkNoRestore(tx) ?? succeed(kit);
     }, author);
     const { kit, id } = await this.#serve(unwrap(given), signal, (restic) => restic.prepare());
     unwrap(await store.write((tx) => enableBackups(tx, kit, Date.now(), id), author));
