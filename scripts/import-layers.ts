@@ -151,6 +151,7 @@ export const layers: readonly Layer[] = [
     "plan",
     `${core}/control`,
     `${core}/leader`,
+    `${core}/orchestrator`,
     `${core}/scheduler`,
     `${core}/volume-copy`,
   ),

@@ -2,14 +2,12 @@
 import type { PlannedAction, PlannedTask, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, compareText, isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
 import { hostOf } from "../model/engine-support.ts";
+import { findInstanceTasks, type Instance } from "../orchestrator/instance.ts";
+import { isPlaced } from "../orchestrator/update/task-places.ts";
 import type { Commit, ReadView } from "../store/types.ts";
 
-/** A slot, or a node of a global service. */
-interface Place {
-  readonly serviceId: string;
+interface Place extends Instance {
   readonly serviceName: string;
-  readonly slot: number;
-  readonly nodeId: string;
 }
 
 export interface TaskChange extends PlannedTask {
@@ -81,8 +79,8 @@ export class TaskChanges {
   }
 
   #compare(place: Place, after: ReadView): TaskChange | undefined {
-    const earlier = findTasks(this.#before, place);
-    const later = findTasks(after, place).filter(isWanted);
+    const earlier = findInstanceTasks(this.#before, place);
+    const later = findInstanceTasks(after, place).filter(isWanted);
     const old = earlier.find(
       (task) => isWanted(task) && isPlaced(task) && !isTerminal(task.status.state),
     );
@@ -120,15 +118,6 @@ function findAction(old: Task | undefined, placed: Task | undefined): PlannedAct
   if (old === undefined) return "START";
   if (placed === undefined) return "STOP";
   return old.nodeId === placed.nodeId ? "REPLACE" : "MOVE";
-}
-
-function findTasks(view: ReadView, { nodeId, serviceId, slot }: Place): readonly Task[] {
-  if (nodeId === "") return view.find("task", { by: "slot", serviceId, slot });
-  return view.find("task", { by: "node", nodeId }).filter((task) => task.serviceId === serviceId);
-}
-
-function isPlaced({ nodeId, status }: Task): boolean {
-  return nodeId !== "" && compareTaskStates(status.state, "ASSIGNED") >= 0;
 }
 
 function isWaiting(task: Task): boolean {
