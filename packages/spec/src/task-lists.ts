@@ -1,8 +1,9 @@
 // Counting and ordering tasks for lists.
-import type { Node, Service, Task, Timestamp } from "@swarmkit/proto/types";
+import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isAvailable } from "./health.ts";
 import { isOfThisRun, isWanted } from "./liveness.ts";
 import { isGlobal } from "./service-mode.ts";
+import { newestFirst } from "./text/time.ts";
 
 /** The number of a service's running tasks, and of completed slots in a job's current iteration. */
 export interface TaskCounts {
@@ -66,13 +67,5 @@ export function compareText(left: string, right: string): number {
 
 /** Orders the tasks of one service by slot, with the newest task of each slot first. */
 export function compareSlots(left: Task, right: Task): number {
-  return (
-    left.slot - right.slot ||
-    toMs(right.meta.createdAt) - toMs(left.meta.createdAt) ||
-    compareText(left.id, right.id)
-  );
-}
-
-function toMs(timestamp: Timestamp | undefined): number {
-  return timestamp === undefined ? 0 : timestamp.seconds * 1000 + timestamp.nanos / 1e6;
+  return left.slot - right.slot || newestFirst(left, right) || compareText(left.id, right.id);
 }

@@ -3,7 +3,7 @@ import type { AuditEntry, AuditSource } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
 import { toPrintable } from "./printable.ts";
 import { shortenId, type Table } from "./table.ts";
-import { formatTimestamp } from "./time.ts";
+import { formatSecond } from "./time.ts";
 
 export function toAuditTable(entries: readonly AuditEntry[], showsWholeKeys: boolean): Table {
   return {
@@ -63,8 +63,4 @@ export function formatCoverage(
     return `Warning: ${manager} lost ${what} up to ${time}, because of too many requests, a full disk or a crash`;
   });
   return [...notes, ...warnings].map((line) => `${toPrintable(line)}\n`).join("");
-}
-
-function formatSecond(timeMs: number): string {
-  return formatTimestamp({ seconds: Math.floor(timeMs / 1000), nanos: 0 });
 }

@@ -13,7 +13,7 @@ import { readAuthor } from "@swarmkit/spec/releases";
 import { formatJsonLine } from "./json.ts";
 import type { NamesById } from "./names.ts";
 import { toPrintable } from "./printable.ts";
-import { formatTimestamp } from "./time.ts";
+import { formatSecond, formatTimestamp } from "./time.ts";
 
 const actions: Readonly<Record<string, string>> = {
   WATCH_ACTION_CREATE: "create",
@@ -80,10 +80,6 @@ export function formatGaps(gaps: readonly EventGap[]): string {
 function formatLine(time: string, kind: string, cells: readonly string[], author: string): string {
   const line = toPrintable([time, kind.padEnd(kindWidth), ...cells].join("  ")).trimEnd();
   return `${line}${author && `  (by ${toPrintable(author)})`}\n`;
-}
-
-function formatSecond(timeMs: number): string {
-  return formatTimestamp({ seconds: Math.floor(timeMs / 1000), nanos: 0 });
 }
 
 function actionName({ action }: WatchMessageEvent): string {

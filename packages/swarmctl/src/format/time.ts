@@ -18,3 +18,7 @@ export function formatTimestamp(timestamp: Timestamp | undefined): string {
   const nanos = String(timestamp.nanos).padStart(9, "0").replace(/0+$/, "");
   return date.toISOString().replace(/\.000Z$/, nanos === "" ? "Z" : `.${nanos}Z`);
 }
+
+export function formatSecond(timeMs: number): string {
+  return formatTimestamp({ seconds: Math.floor(timeMs / 1000), nanos: 0 });
+}
