@@ -27,11 +27,13 @@ export async function readBoundedFile(
 export function readBoundedFileSync(path: string, bytesMax: number = hostFileBytesMax): Buffer {
   const descriptor = openSync(path, "r");
   try {
-    // Only the pages that are filled take memory.
-    const bytes = Buffer.alloc(bytesMax + 1);
+    // A buffer as large as the limit would trigger a full garbage collection every few calls.
+    const chunk = Buffer.alloc(64 * 1024);
+    const parts: Buffer[] = [];
     for (let length = 0; length <= bytesMax; ) {
-      const count = readSync(descriptor, bytes, length, bytes.length - length, null);
-      if (count === 0) return Buffer.from(bytes.subarray(0, length));
+      const count = readSync(descriptor, chunk);
+      if (count === 0) return Buffer.concat(parts);
+      parts.push(Buffer.from(chunk.subarray(0, count)));
       length += count;
     }
     throw new FileTooLarge(bytesMax);
