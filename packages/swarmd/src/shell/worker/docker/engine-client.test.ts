@@ -31,6 +31,15 @@ afterEach(() => {
   rmSync(directory, { recursive: true, force: true });
 });
 
+test("a container's environment is not in the URL, which the engine may log", async () => {
+  const urls = [];
+  given.on("request", ({ method, url }) => method === "POST" && urls.push(url));
+  const engine = new Engine(join(directory, "docker.sock"));
+  await engine.createContainer({ name: "web.1", Env: ["PASSWORD=secret"] });
+  expect(urls).toEqual([expect.stringMatching(/\/containers\/create\?name=web\.1$/)]);
+  engine.close();
+});
+
 test.each([
   ["another engine", { DOCKER_HOST: "tcp://OTHER" }],
   ["another engine without a scheme", { DOCKER_HOST: "OTHER" }],
