@@ -10,12 +10,8 @@ import {
 } from "@swarmkit/spec/backups";
 import { usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
-import {
-  type AnyCommand,
-  defineCommand,
-  type ValueFlag,
-} from "../../cli/command/define-command.ts";
-import { parseName } from "../../cli/parse/text.ts";
+import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { textFlag } from "../../cli/flags/flag-records.ts";
 import { awaitBackup } from "../../operations/backup/await-backup.ts";
 import { readPem } from "../../operations/gateway/read-pem.ts";
 import { type KitFlags, kitFlags, saveKit } from "./kit.ts";
@@ -30,8 +26,8 @@ export const backupEnable: AnyCommand = defineCommand<Flags>({
   argument: { name: "location" },
   flags: {
     ...kitFlags,
-    sshKey: fileFlag("private key for an sftp: location, without a passphrase"),
-    caCert: fileFlag("CA certificate of a server that the managers do not trust"),
+    sshKey: textFlag("file", "private key for an sftp: location, without a passphrase"),
+    caCert: textFlag("file", "CA certificate of a server that the managers do not trust"),
   },
   async run(context, { names: [location], flags }) {
     const { client } = context;
@@ -60,10 +56,6 @@ export const backupEnable: AnyCommand = defineCommand<Flags>({
     );
   },
 });
-
-function fileFlag(summary: string): ValueFlag<string> {
-  return { kind: "value", placeholder: "file", summary, parse: parseName };
-}
 
 /** ssh rejects a key with Windows line endings, or without the last line break. */
 async function readFile(context: CommandContext, path: string): Promise<string> {

@@ -9,11 +9,11 @@ import {
   type AnyCommand,
   defineCommand,
   type FlagValues,
-  type ValueFlag,
 } from "../../cli/command/define-command.ts";
+import { textFlag, value } from "../../cli/flags/flag-records.ts";
 import { noComma } from "../../cli/parse/commas.ts";
 import { parseSince, type Since, toTimestamp } from "../../cli/parse/since.ts";
-import { parseName, parseNames } from "../../cli/parse/text.ts";
+import { parseNames } from "../../cli/parse/text.ts";
 import { describeRestore, formatNotes } from "../../format/backup-tables.ts";
 import { serviceName } from "../../format/names.ts";
 import { toMs } from "../../format/time.ts";
@@ -39,12 +39,11 @@ export const backupRestore: AnyCommand = defineCommand<Flags>({
   summary: "Replace a service's data with a backup, and keep the data that it had",
   argument: { name: "service", completes: "service" },
   flags: {
-    at: {
-      kind: "value",
-      placeholder: "time",
-      summary: "use the last backup up to a time (2026-01-02T15:04) or a duration ago (8h, 7d)",
-      parse: parseSince,
-    },
+    at: value(
+      "time",
+      "use the last backup up to a time (2026-01-02T15:04) or a duration ago (8h, 7d)",
+      parseSince,
+    ),
     id: textFlag("backup", "use this backup from 'backup ls' (default: the latest)"),
     from: textFlag("name", "use the backups of another service, such as the service's former name"),
     node: {
@@ -113,10 +112,6 @@ export const backupRestore: AnyCommand = defineCommand<Flags>({
     context.write(`${name}\n`);
   },
 });
-
-function textFlag(placeholder: string, summary: string): ValueFlag<string> {
-  return { kind: "value", placeholder, summary, parse: parseName };
-}
 
 /** Without a choice of backup, the command repeats a restore that has failed and keeps the service stopped. */
 async function findRepeated(

@@ -1,6 +1,6 @@
 // The flags with which `cluster join-token` creates an expiring token instead of showing a permanent one.
 import type { Duration } from "@swarmkit/proto/types";
-import { formatDuration, formatShellLine, parseDuration } from "@swarmkit/spec/parse";
+import { formatDuration, formatShellLine } from "@swarmkit/spec/parse";
 import { findUnawareManagers } from "@swarmkit/spec/policies";
 import {
   findHostSetupFault,
@@ -11,9 +11,9 @@ import { usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import type { FlagRecords, FlagValues } from "../../cli/command/define-command.ts";
 import { choiceFlag } from "../../cli/flags/choice-flag.ts";
+import { durationFlag, value } from "../../cli/flags/flag-records.ts";
 import { type HostSetupFlags, hostSetupFlags } from "../../cli/flags/host-setup-flags.ts";
-import { beforeKeys } from "../../cli/parse/commas.ts";
-import { parseLabels } from "../../cli/parse/key-values.ts";
+import { keyValueFlag } from "../../cli/flags/key-value-flag.ts";
 import { parseNumberWithin } from "../../cli/parse/whole-number.ts";
 import { formatJoinCommand, listJoinAddresses, type TokenRole } from "../../format/join-token.ts";
 import { withOwnRemedy } from "../user/own-remedy.ts";
@@ -31,25 +31,13 @@ const usesMax = 1_000_000;
 const failed = "cannot create the join token";
 
 export const createFlags: FlagRecords<CreateFlags> = {
-  ttl: {
-    kind: "value",
-    placeholder: "duration",
-    summary: "create a token that expires after this time (default 30m for a new token)",
-    parse: parseDuration,
-  },
-  uses: {
-    kind: "value",
-    placeholder: "count",
-    summary: "create a token that admits this many nodes (default 1 for a new token)",
-    parse: parseNumberWithin(1, usesMax),
-  },
-  label: {
-    kind: "list",
-    placeholder: "key=value",
-    summary: "create a token that gives its nodes this label",
-    commas: beforeKeys,
-    parse: parseLabels,
-  },
+  ttl: durationFlag("create a token that expires after this time (default 30m for a new token)"),
+  uses: value(
+    "count",
+    "create a token that admits this many nodes (default 1 for a new token)",
+    parseNumberWithin(1, usesMax),
+  ),
+  label: keyValueFlag("create a token that gives its nodes this label"),
   format: choiceFlag("create a token, and print user data that installs swarmd and joins", {
     "cloud-init": "cloud-init",
   }),

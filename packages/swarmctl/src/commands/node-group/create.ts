@@ -1,11 +1,10 @@
 import type { Duration } from "@swarmkit/proto/types";
-import { parseDuration } from "@swarmkit/spec/parse";
 import { usageError } from "../../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { durationFlag, textFlag } from "../../cli/flags/flag-records.ts";
 import { type HostSetupFlags, hostSetupFlags } from "../../cli/flags/host-setup-flags.ts";
 import { type KeyValues, keyValueFlag } from "../../cli/flags/key-value-flag.ts";
 import type { WaitFlags } from "../../cli/flags/wait-flags.ts";
-import { parseName } from "../../cli/parse/text.ts";
 import { awaitGroup, explainFailure, groupWaitFlags } from "./await-group.ts";
 import { type SizeFlags, sizeFlags, toLimits } from "./size-flags.ts";
 
@@ -18,34 +17,18 @@ interface Flags extends HostSetupFlags, SizeFlags, WaitFlags {
   readonly shrinkAfter: Duration;
 }
 
-const duration = { kind: "value", placeholder: "duration", parse: parseDuration } as const;
-
 export const nodeGroupCreate: AnyCommand = defineCommand<Flags>({
   summary: "Create a group of workers that a provider keeps alive",
   argument: { name: "name" },
   flags: {
-    provider: {
-      kind: "value",
-      placeholder: "name",
-      summary: "executable in the managers' provider directory",
-      parse: parseName,
-    },
+    provider: textFlag("name", "executable in the managers' provider directory"),
     opt: keyValueFlag("option for the provider"),
     label: keyValueFlag("label for the group's nodes"),
     ...sizeFlags,
     ...hostSetupFlags,
-    replaceAfter: {
-      ...duration,
-      summary: "replace a node that is down for this long (default 5m)",
-    },
-    joinTimeout: {
-      ...duration,
-      summary: "replace a machine that takes longer to join (default 15m)",
-    },
-    shrinkAfter: {
-      ...duration,
-      summary: "remove a node that is spare for this long (default 10m)",
-    },
+    replaceAfter: durationFlag("replace a node that is down for this long (default 5m)"),
+    joinTimeout: durationFlag("replace a machine that takes longer to join (default 15m)"),
+    shrinkAfter: durationFlag("remove a node that is spare for this long (default 10m)"),
     ...groupWaitFlags,
   },
   async run(context, { flags, names: [name] }) {

@@ -1,11 +1,10 @@
 import type { Duration } from "@swarmkit/proto/types";
-import { parseDuration } from "@swarmkit/spec/parse";
 import { findUnawareManagers } from "@swarmkit/spec/policies";
 import { usageError } from "../../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
 import { choiceFlag } from "../../cli/flags/choice-flag.ts";
+import { durationFlag, textFlag } from "../../cli/flags/flag-records.ts";
 import { decodeText } from "../../cli/parse/decode-text.ts";
-import { parseName } from "../../cli/parse/text.ts";
 import { withOwnRemedy } from "../user/own-remedy.ts";
 
 interface AddFlags {
@@ -25,24 +24,9 @@ export const notifyAdd: AnyCommand = defineCommand<AddFlags>({
       "what to send (default json)",
       Object.fromEntries(formats.map((format) => [format, format])),
     ),
-    urlFile: {
-      kind: "value",
-      placeholder: "file",
-      summary: "file that contains the URL (default standard input)",
-      parse: parseName,
-    },
-    delay: {
-      kind: "value",
-      placeholder: "duration",
-      summary: "how long a problem must last before it is reported (default 30s)",
-      parse: parseDuration,
-    },
-    interval: {
-      kind: "value",
-      placeholder: "duration",
-      summary: "time between the requests of a heartbeat (default 1m)",
-      parse: parseDuration,
-    },
+    urlFile: textFlag("file", "file that contains the URL (default standard input)"),
+    delay: durationFlag("how long a problem must last before it is reported (default 30s)"),
+    interval: durationFlag("time between the requests of a heartbeat (default 1m)"),
   },
   async run(context, { flags, names: [name] }) {
     const { delay, format = "json", interval, urlFile = "-" } = flags;

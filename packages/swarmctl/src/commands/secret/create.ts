@@ -1,5 +1,6 @@
 import { usageError } from "../../base/errors.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { textFlag } from "../../cli/flags/flag-records.ts";
 import {
   describePayload,
   findPayloadFile,
@@ -7,7 +8,6 @@ import {
   payloadArguments,
   payloadFlags,
 } from "../../cli/flags/payload-flags.ts";
-import { parseName } from "../../cli/parse/text.ts";
 
 interface Flags extends PayloadFlags {
   readonly driver: string;
@@ -20,11 +20,8 @@ export const secretCreate: AnyCommand = defineCommand<Flags>({
   flags: {
     ...payloadFlags,
     driver: {
-      kind: "value",
+      ...textFlag("driver", "secret driver that supplies the data to each task"),
       short: "d",
-      placeholder: "driver",
-      summary: "secret driver that supplies the data to each task",
-      parse: parseName,
     },
   },
   async run(context, input) {

@@ -7,6 +7,7 @@ import {
   flagName,
 } from "../../cli/command/define-command.ts";
 import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../cli/flags/dry-run.ts";
+import { textFlag } from "../../cli/flags/flag-records.ts";
 import { type WaitFlags, waitAsFlagged, waitFlags } from "../../cli/flags/wait-flags.ts";
 import { parseName } from "../../cli/parse/text.ts";
 import { findContainerChange } from "../../cli/service-settings/container-change.ts";
@@ -29,12 +30,7 @@ interface OwnFlags extends MessageFlag {
 
 const ownFlags: FlagRecords<OwnFlags> = {
   rollback: { kind: "switch", summary: "roll back to the previous configuration" },
-  container: {
-    kind: "value",
-    placeholder: "name",
-    summary: "change this sidecar instead of the main container",
-    parse: parseName,
-  },
+  container: textFlag("name", "change this sidecar instead of the main container"),
   ...messageFlag,
   // Services cannot be renamed. The flag exists for scripts that pass the current name.
   name: {

@@ -12,7 +12,6 @@ import { keyValueFlag } from "../../cli/flags/key-value-flag.ts";
 import { findNewName, type NameFlags, nameArguments, nameFlag } from "../../cli/flags/new-name.ts";
 import { parseTopologies } from "../../cli/parse/cluster-volume.ts";
 import { parseKeyValues } from "../../cli/parse/key-values.ts";
-import { parseName } from "../../cli/parse/text.ts";
 import { findSecret } from "../../operations/find-object.ts";
 import { type AccessFlags, accessFlags, toAccessMode } from "./access-flags.ts";
 import { type AvailabilityFlags, availabilityFlags } from "./availability-flags.ts";
@@ -30,13 +29,7 @@ interface Flags extends AccessFlags, AvailabilityFlags, NameFlags {
 
 const flags: FlagRecords<Flags> = {
   name: nameFlag,
-  driver: {
-    kind: "value",
-    short: "d",
-    placeholder: "plugin",
-    summary: "CSI plugin that provides the volume",
-    parse: parseName,
-  },
+  driver: { ...textFlag("plugin", "CSI plugin that provides the volume"), short: "d" },
   opt: { ...keyValueFlag("plugin options"), short: "o", otherNames: ["opts"] },
   group: textFlag("group", "volume group; a service can request any volume in a group"),
   ...accessFlags,

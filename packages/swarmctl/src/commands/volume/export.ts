@@ -4,7 +4,7 @@ import { placeName } from "@swarmkit/spec/problems";
 import { usageError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
-import { parseName } from "../../cli/parse/text.ts";
+import { textFlag } from "../../cli/flags/flag-records.ts";
 import { nameSome } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { warnOfOmittedVolumes } from "../../operations/task/check-image-volumes.ts";
@@ -21,13 +21,7 @@ export const volumeExport: AnyCommand = defineCommand<Flags>({
   argument: { name: "volume" },
   flags: {
     node: nodeFlag("node that has the volume (default: the one with its current data)"),
-    output: {
-      kind: "value",
-      short: "o",
-      placeholder: "file",
-      summary: "write to a file instead of standard output",
-      parse: parseName,
-    },
+    output: { ...textFlag("file", "write to a file instead of standard output"), short: "o" },
     force: { kind: "switch", short: "f", summary: "overwrite the file if it exists" },
   },
   async run(context, { names: [volume], flags }) {
