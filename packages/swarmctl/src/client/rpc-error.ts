@@ -1,5 +1,5 @@
 // Maps gRPC statuses to user-facing errors.
-import { CliError, type ErrorKind } from "../base/errors.ts";
+import { CliError, type ErrorKind, type ErrorParts } from "../base/errors.ts";
 
 /** An error status returned by a manager. */
 export class RpcError extends Error {
@@ -154,5 +154,12 @@ export function hasStatus(error: unknown, ...wanted: readonly GrpcStatus[]): boo
 export function ignoring(status: GrpcStatus): (error: unknown) => undefined {
   return (error) => {
     if (!hasStatus(error, status)) throw error;
+  };
+}
+
+/** A `catch` handler that explains a call that the manager does not implement. */
+export function ifUnsupported(parts: ErrorParts): (cause: unknown) => never {
+  return (cause) => {
+    throw isUnknownCall(cause) ? new CliError("failed", parts, { cause }) : cause;
   };
 }

@@ -7,7 +7,7 @@ import { parseChoice } from "../cli/parse/choice.ts";
 import { parseSince, type Since, toTimestamp } from "../cli/parse/since.ts";
 import { parseName } from "../cli/parse/text.ts";
 import { type FormatFlags, formatFlags, writeList } from "../cli/print/output-flags.ts";
-import { isUnknownCall } from "../client/rpc-error.ts";
+import { ifUnsupported } from "../client/rpc-error.ts";
 import { formatCoverage, toAuditTable } from "../format/audit.ts";
 import { toMs } from "../format/time.ts";
 
@@ -126,12 +126,8 @@ async function readLog(
   }
 }
 
-function explainUnknownCall(cause: unknown): never {
-  if (!isUnknownCall(cause)) throw cause;
-  const parts = {
-    what: "cannot read the audit log",
-    why: "this manager runs Docker or an earlier release",
-    remedy: "connect to a manager that runs a newer swarmd",
-  };
-  throw new CliError("failed", parts, { cause });
-}
+const explainUnknownCall = ifUnsupported({
+  what: "cannot read the audit log",
+  why: "this manager runs Docker or an earlier release",
+  remedy: "connect to a manager that runs a newer swarmd",
+});

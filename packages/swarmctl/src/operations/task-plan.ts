@@ -5,9 +5,8 @@ import type {
   Service,
   ServiceSpec,
 } from "@swarmkit/proto/types";
-import { CliError } from "../base/errors.ts";
 import type { CommandContext } from "../cli/command/context.ts";
-import { isUnknownCall } from "../client/rpc-error.ts";
+import { ifUnsupported } from "../client/rpc-error.ts";
 
 /** The plan lists the waiting tasks of the changed services and of `others`. Throws CliError if the leader cannot compute plans. */
 export async function loadTaskPlan(
@@ -21,17 +20,13 @@ export async function loadTaskPlan(
       (change.updateService ?? change.restoreService)?.serviceId ??
       [],
   );
-  return await client
-    .call("PlanChanges", { changes, serviceIds: [...changed, ...others] })
-    .catch((cause: unknown) => {
-      if (!isUnknownCall(cause)) throw cause;
-      const parts = {
-        what: "cannot show what would happen to the tasks",
-        why: "the leader cannot compute plans",
-        remedy: "upgrade the managers",
-      };
-      throw new CliError("failed", parts, { cause });
-    });
+  return await client.call("PlanChanges", { changes, serviceIds: [...changed, ...others] }).catch(
+    ifUnsupported({
+      what: "cannot show what would happen to the tasks",
+      why: "the leader cannot compute plans",
+      remedy: "upgrade the managers",
+    }),
+  );
 }
 
 export function toUpdate(

@@ -8,8 +8,7 @@ import type {
   Task,
   TaskUsage,
 } from "@swarmkit/proto/types";
-import { CliError } from "../../base/errors.ts";
-import { isUnknownCall } from "../../client/rpc-error.ts";
+import { ifUnsupported } from "../../client/rpc-error.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { tableToRows } from "../../format/rows/row.ts";
 import { nodeUsageColumns, taskUsageColumns, type UsageColumn } from "../../format/usage.ts";
@@ -71,14 +70,13 @@ async function loadUsage(
 ): Promise<GetUsageResponse | undefined> {
   // An empty filter would select all nodes.
   if (request.nodeIds?.length === 0) return undefined;
-  const response = await client.call("GetUsage", request).catch((error: unknown) => {
-    if (!isUnknownCall(error)) throw error;
-    throw new CliError("failed", {
+  const response = await client.call("GetUsage", request).catch(
+    ifUnsupported({
       what: "cannot show resource usage",
       why: "this manager or the leader runs Docker or an older version of swarmd",
       remedy: "upgrade swarmd on the managers, or omit --usage",
-    });
-  });
+    }),
+  );
   const { unavailable } = response;
   for (const { reason } of unavailable.slice(0, reasonsMax))
     tell(`Usage is missing: ${toPrintable(reason)}\n`);

@@ -6,7 +6,13 @@ import { CliError, CommandExit, type ErrorKind } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import type { FlagValues } from "../../cli/command/define-command.ts";
 import type { Keyboard } from "../../cli/command/world.ts";
-import { describeRpcError, hasStatus, isUnknownCall, RpcError } from "../../client/rpc-error.ts";
+import {
+  describeRpcError,
+  hasStatus,
+  ifUnsupported,
+  isUnknownCall,
+  RpcError,
+} from "../../client/rpc-error.ts";
 import { toRefusal } from "../ask-engine.ts";
 import { checkTerminal, inputOf, type ProcessOptions, relay, toVariables } from "./exec.ts";
 
@@ -154,14 +160,11 @@ async function end(context: CommandContext, serviceId: string): Promise<void> {
   if (client !== context.client) client.close();
 }
 
-function explainOldLeader(error: unknown): never {
-  if (!isUnknownCall(error)) throw error;
-  throw new CliError("failed", {
-    what: "cannot start a one-off task",
-    why: "a manager runs Docker or an earlier version of swarmd",
-    remedy: "upgrade the managers, or use 'swarmctl task exec'",
-  });
-}
+const explainOldLeader = ifUnsupported({
+  what: "cannot start a one-off task",
+  why: "a manager runs Docker or an earlier version of swarmd",
+  remedy: "upgrade the managers, or use 'swarmctl task exec'",
+});
 
 /** The usual advice is to try again, which is unsafe for a command that may have run in part. */
 function explainLostSession(error: unknown): never {

@@ -9,10 +9,9 @@ import { routeKey } from "@swarmkit/spec/gateway";
 import { describeProblems, nameTask } from "@swarmkit/spec/problems";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
-import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { variableName } from "../../cli/parse/environment.ts";
-import { isUnknownCall } from "../../client/rpc-error.ts";
+import { ifUnsupported, isUnknownCall } from "../../client/rpc-error.ts";
 import { describeTrouble } from "../../client/trouble.ts";
 import { stateOf } from "../../format/gateway.ts";
 import { describeLastUse, type LocalVolume, toLocalVolumes } from "../../format/local-volumes.ts";
@@ -309,12 +308,9 @@ async function listIndexedVolumes({ client }: CommandContext): Promise<readonly 
 }
 
 function explainMissing(feature: string): (error: unknown) => never {
-  return (error) => {
-    if (!isUnknownCall(error)) throw error;
-    throw new CliError("failed", {
-      what: `cannot show ${feature}`,
-      why: "the manager runs Go SwarmKit or an older swarmd",
-      remedy: "upgrade the managers",
-    });
-  };
+  return ifUnsupported({
+    what: `cannot show ${feature}`,
+    why: "the manager runs Go SwarmKit or an older swarmd",
+    remedy: "upgrade the managers",
+  });
 }
