@@ -26,12 +26,6 @@ const sizeAttemptsMax = 100;
 /** Delay between those attempts, in milliseconds. */
 const sizeAgainDelayMs = 100;
 
-/** Identifies an exec instance on a node's engine. */
-interface Execution {
-  readonly nodeId: string;
-  readonly id: string;
-}
-
 /** An exec instance or a container, by its path in the API of a node's engine. */
 interface Remote {
   readonly nodeId: string;
@@ -41,27 +35,13 @@ interface Remote {
 /** Runs a command in a container, in the background if there is no keyboard. Throws CommandExit for a non-zero exit code. */
 export async function execute(
   context: CommandContext,
-  container: RunningContainer,
-  command: readonly string[],
-  {
-    keyboard,
-    options,
-  }: { readonly keyboard: Keyboard | undefined; readonly options: FlagValues<ExecOptions> },
-): Promise<void> {
-  const execution = await create(context, container, command, { keyboard, options });
-  if (keyboard === undefined) await startDetached(context, execution);
-  else await attach(context, execution, keyboard, options);
-}
-
-async function create(
-  context: CommandContext,
   { nodeId, containerId }: RunningContainer,
   command: readonly string[],
   {
     keyboard,
     options,
   }: { readonly keyboard: Keyboard | undefined; readonly options: FlagValues<ExecOptions> },
-): Promise<Execution> {
+): Promise<void> {
   const isAttached = options.detach !== true;
   const answer = await askEngine(context, {
     nodeId,
@@ -80,35 +60,35 @@ async function create(
       ...sizeOf(keyboard, options),
     },
   });
-  return { nodeId, id: (answer as { readonly Id: string }).Id };
-}
-
-async function startDetached(context: CommandContext, { nodeId, id }: Execution): Promise<void> {
-  const path = `/exec/${id}/start`;
-  await askEngine(context, { nodeId, method: "POST", path, content: { Detach: true } });
+  const path = `/exec/${(answer as { readonly Id: string }).Id}`;
+  if (keyboard !== undefined) return await attach(context, { nodeId, path }, keyboard, options);
+  await askEngine(context, {
+    nodeId,
+    method: "POST",
+    path: `${path}/start`,
+    content: { Detach: true },
+  });
 }
 
 /** Streams the command's output until it exits. Throws CommandExit for a non-zero exit code. */
 async function attach(
   context: CommandContext,
-  execution: Execution,
+  { nodeId, path }: Remote,
   keyboard: Keyboard,
   options: FlagValues<ExecOptions>,
 ): Promise<void> {
-  const { nodeId, id } = execution;
   const { client } = context;
   const hasTerminal = options.tty === true;
   const reply = await client.callEngine({
     nodeId,
     method: "POST",
-    path: `/exec/${id}/start`,
+    path: `${path}/start`,
     content: { Detach: false, Tty: hasTerminal, ...sizeOf(keyboard, options) },
     input: inputOf(keyboard, options),
   });
   if (reply.status >= 400) throw await toRefusal(reply);
-  await relay(context, reply, { nodeId, path: `/exec/${id}` }, keyboard, options);
-  const path = `/exec/${id}/json`;
-  const ended = await askEngine(context, { nodeId, method: "GET", path });
+  await relay(context, reply, { nodeId, path }, keyboard, options);
+  const ended = await askEngine(context, { nodeId, method: "GET", path: `${path}/json` });
   // Detaching with Ctrl-P Ctrl-Q leaves the command running, so there is no exit code.
   const { ExitCode: exitCode } = ended as { readonly ExitCode: number | null };
   if (exitCode !== null && exitCode !== 0) throw new CommandExit(exitCode);
