@@ -238,7 +238,7 @@ class Deployment {
   async #writeObject(change: ObjectChange): Promise<void> {
     await this.#record.check();
     try {
-      await writeObject(this.#context, change);
+      await writeObject(this.#context, change.request);
     } catch (error) {
       // Without a dry run, this rejection is the only way to learn that a secret's data differs.
       const secretId = change.request.updateSecret?.secretId;

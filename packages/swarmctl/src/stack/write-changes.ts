@@ -24,18 +24,22 @@ export interface WriteOptions {
   readonly isQuiet: boolean;
 }
 
+/** Returns the ID of a new secret or config. */
 export async function writeObject(
   { client }: CommandContext,
-  { request }: ObjectChange,
-): Promise<void> {
+  request: ObjectChange["request"],
+): Promise<string | undefined> {
   if (request.removeNetwork) await client.call("RemoveNetwork", request.removeNetwork);
   if (request.createNetwork) await client.call("CreateNetwork", request.createNetwork);
-  if (request.createSecret) await client.call("CreateSecret", request.createSecret);
+  if (request.createSecret)
+    return (await client.call("CreateSecret", request.createSecret)).secret?.id;
   if (request.updateSecret) await client.call("UpdateSecret", request.updateSecret);
-  if (request.createConfig) await client.call("CreateConfig", request.createConfig);
+  if (request.createConfig)
+    return (await client.call("CreateConfig", request.createConfig)).config?.id;
   if (request.updateConfig) await client.call("UpdateConfig", request.updateConfig);
   if (request.createVolume) await client.call("CreateVolume", request.createVolume);
   if (request.updateVolume) await client.call("UpdateVolume", request.updateVolume);
+  return undefined;
 }
 
 /** Returns the service as stored, or undefined after a removal. A staged update stays held after its hook. */

@@ -27,6 +27,7 @@ import { removeParts } from "../../stack/remove-parts.ts";
 import { findNewest } from "../../stack/series.ts";
 import type { FileObject } from "../../stack/service-plan.ts";
 import { compareSecrets } from "../../stack/validate-changes.ts";
+import { writeObject } from "../../stack/write-changes.ts";
 import { changeNewest } from "../change-newest.ts";
 import { warnIfRouted } from "../down-proxies.ts";
 import { findConfig, findSecret, findService } from "../find-object.ts";
@@ -141,7 +142,8 @@ async function update(
     context.tell(
       `Note: ${kind} ${name} belongs to stack ${stack}, so its next deployment restores the data from its files\n`,
     );
-  const target = { name: planned.name, id: (await write(context, planned)) ?? planned.id };
+  const createdId = planned.request && (await writeObject(context, planned.request));
+  const target = { name: planned.name, id: createdId ?? planned.id };
   const written: Service[] = [];
   const skipped = users.filter(({ exemption }) => exemption !== undefined);
   for (const service of updated) {
@@ -253,18 +255,4 @@ async function validate(
         : `service ${user} cannot use the new version (${refusal.message})`,
     remedy: "fix the problem and try again",
   });
-}
-
-/** Returns the ID of a created object. */
-async function write(
-  { client }: CommandContext,
-  { request = {} }: Target,
-): Promise<string | undefined> {
-  if (request.createSecret)
-    return (await client.call("CreateSecret", request.createSecret)).secret?.id;
-  if (request.createConfig)
-    return (await client.call("CreateConfig", request.createConfig)).config?.id;
-  if (request.updateSecret) await client.call("UpdateSecret", request.updateSecret);
-  if (request.updateConfig) await client.call("UpdateConfig", request.updateConfig);
-  return undefined;
 }
