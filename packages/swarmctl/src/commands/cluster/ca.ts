@@ -35,7 +35,11 @@ export const clusterCa: AnyCommand = defineCommand<Flags>({
   },
   async run(context, { flags }) {
     const { rotate = false, detach = false, quiet: isQuiet = false, ...changes } = flags;
-    const cluster = await findRoot(context, rotate, Object.keys(changes));
+    if (!rotate && Object.keys(changes).length > 0) {
+      const why = "the other flags apply only to a rotation";
+      throw usageError("--rotate is missing", why, "add --rotate, or remove the other flags");
+    }
+    const cluster = await findCluster(context);
     if (!rotate) return context.write(formatRoot(cluster));
     const rotated = await replaceRoot(context, cluster, changes);
     if (detach) return;
@@ -44,18 +48,6 @@ export const clusterCa: AnyCommand = defineCommand<Flags>({
     if (!isQuiet) context.write(formatRoot(finished));
   },
 });
-
-async function findRoot(
-  context: CommandContext,
-  isRotation: boolean,
-  changes: readonly string[],
-): Promise<Cluster> {
-  if (!isRotation && changes.length > 0) {
-    const why = "the other flags apply only to a rotation";
-    throw usageError("--rotate is missing", why, "add --rotate, or remove the other flags");
-  }
-  return await findCluster(context);
-}
 
 async function replaceRoot(
   context: CommandContext,

@@ -36,7 +36,7 @@ export const nodeUpdate: AnyCommand = defineCommand<Flags>({
     }
     for (const wanted of names) {
       const node = await findNode(context, wanted);
-      const isDone = isAsFlagged(node, flags);
+      const isDone = isEqual(applyFlags(node.spec, flags), node.spec);
       // Go SwarmKit's --label fails when nothing changes. Docker's flags are idempotent, and scripts rely on that.
       if (isDone && flags.label !== undefined) throw noChange(`no change for node ${wanted}`);
       if (!isDone) {
@@ -54,28 +54,18 @@ async function warnOfDataLoss(
   node: Node,
   flags: FlagValues<Flags>,
 ): Promise<void> {
-  const updateNode = { nodeId: node.id, spec: { ...node.spec, ...applyFlags(node.spec, flags) } };
+  const updateNode = { nodeId: node.id, spec: applyFlags(node.spec, flags) };
   await loadCheckedPlan(context, [{ updateNode }]).catch((error: unknown) => {
     if (context.signal.aborted) throw error;
   });
 }
 
-function applyFlags(
-  { annotations, availability, desiredRole }: NodeSpec,
-  flags: FlagValues<Flags>,
-): Pick<NodeSpec, "annotations" | "availability" | "desiredRole"> {
+function applyFlags(spec: NodeSpec, flags: FlagValues<Flags>): NodeSpec {
+  const { annotations, availability, desiredRole } = spec;
   return {
+    ...spec,
     annotations: { ...annotations, labels: applyLabelFlags(annotations.labels, flags) },
     availability: flags.availability ?? availability,
     desiredRole: flags.role ?? desiredRole,
   };
-}
-
-function isAsFlagged({ spec }: Node, flags: FlagValues<Flags>): boolean {
-  const { annotations, availability, desiredRole } = applyFlags(spec, flags);
-  return (
-    availability === spec.availability &&
-    desiredRole === spec.desiredRole &&
-    isEqual(annotations.labels, spec.annotations.labels)
-  );
 }

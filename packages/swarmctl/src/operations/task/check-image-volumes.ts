@@ -52,11 +52,9 @@ export async function warnOfNestedVolumes(
     .map(({ annotations }) => annotations.name);
   if (names.length === 0) return;
   const tasks = await findOneTaskEach(context, names).catch(() => []);
+  const byNode = [...Map.groupBy(tasks, ({ nodeId }) => nodeId).values()];
   const found = await Promise.all(
-    [...new Set(tasks.map(({ nodeId }) => nodeId))].map((id) => {
-      const onNode = tasks.filter(({ nodeId }) => nodeId === id);
-      return findImageVolumes(context, onNode).catch(() => []);
-    }),
+    byNode.map((onNode) => findImageVolumes(context, onNode).catch(() => [])),
   );
   for (const volume of found.flat()) {
     if (volume.outerVolume === undefined) continue;
