@@ -1,4 +1,4 @@
-// Sets and counts by key. An empty entry is deleted, so that a map does not grow with keys that are no longer used.
+// Maps that do not grow with keys that are no longer used. An empty set or a count of zero is deleted.
 
 export function addTo<Item>(groups: Map<string, Set<Item>>, key: string, item: Item): void {
   const group = groups.get(key);
@@ -16,4 +16,11 @@ export function addCount(counts: Map<string, number>, key: string, amount: numbe
   const sum = (counts.get(key) ?? 0) + amount;
   if (sum === 0) counts.delete(key);
   else counts.set(key, sum);
+}
+
+/** Makes the entry the newest, and evicts the oldest if the map then exceeds `sizeMax`. */
+export function setNewest<T>(map: Map<string, T>, key: string, value: T, sizeMax: number): void {
+  map.delete(key);
+  map.set(key, value);
+  if (map.size > sizeMax) map.delete(map.keys().next().value ?? "");
 }

@@ -9,6 +9,7 @@ import type {
 } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import { containerOfLine, membersMax } from "@swarmkit/spec/pods";
+import { setNewest } from "../lib/keyed.ts";
 import { compareTimestamps } from "../lib/time.ts";
 import type { LogStreamId } from "./effects.ts";
 import {
@@ -72,10 +73,8 @@ export class Share {
   addTask(task: Task): SharedTask {
     const known = this.#tasks.get(task.id);
     if (known !== undefined) return known;
-    const [oldest] = this.#tasks.keys();
-    if (this.#tasks.size >= tasksPerNodeMax && oldest !== undefined) this.#tasks.delete(oldest);
     const added = { name: taskName(task), serviceId: task.serviceId, positions: new Map() };
-    this.#tasks.set(task.id, added);
+    setNewest(this.#tasks, task.id, added, tasksPerNodeMax);
     return added;
   }
 

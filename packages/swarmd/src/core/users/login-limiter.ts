@@ -1,4 +1,6 @@
 // Limits failed logins by source IP. An attempt counts from its start, so that parallel attempts gain nothing.
+
+import { setNewest } from "../lib/keyed.ts";
 import type { Millis } from "../lib/time.ts";
 
 const burstMax = 30;
@@ -14,10 +16,7 @@ export class LoginLimiter {
     const source = sourceOf(address);
     const fullAt = Math.max(now, this.#fullAt.get(source) ?? 0) + refillMs;
     if (fullAt - now > burstMax * refillMs) return false;
-    this.#fullAt.delete(source);
-    if (this.#fullAt.size >= sourcesMax)
-      this.#fullAt.delete(this.#fullAt.keys().next().value ?? "");
-    this.#fullAt.set(source, fullAt);
+    setNewest(this.#fullAt, source, fullAt, sourcesMax);
     return true;
   }
 

@@ -1,3 +1,4 @@
+import { setNewest } from "../../../core/lib/keyed.ts";
 import { Semaphore } from "../../base/semaphore.ts";
 
 /** Cache size. The least recently used entries are evicted, and looked up again when needed. */
@@ -14,10 +15,7 @@ export class EngineMemory {
   readonly #places = new Map<string, string>();
 
   remember(id: string, nodeId: string): void {
-    this.#places.delete(id);
-    this.#places.set(id, nodeId);
-    const [oldest] = this.#places.keys();
-    if (this.#places.size > placesMax && oldest !== undefined) this.#places.delete(oldest);
+    setNewest(this.#places, id, nodeId, placesMax);
   }
 
   findNode(id: string): string | undefined {

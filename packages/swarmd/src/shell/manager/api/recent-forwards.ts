@@ -1,4 +1,6 @@
 // A connection pool or a browser opens thousands of forwarded connections, which must not displace the audit log.
+
+import { setNewest } from "../../../core/lib/keyed.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 
 const repeatAfterMs: Millis = 10 * 60_000;
@@ -11,10 +13,7 @@ export class RecentForwards {
   /** Whether to record a connection. `key` identifies the client, the container and the port. */
   isDue(key: string, nowMs: Millis): boolean {
     if (nowMs - (this.#recordedMs.get(key) ?? -Infinity) < repeatAfterMs) return false;
-    this.#recordedMs.delete(key);
-    this.#recordedMs.set(key, nowMs);
-    const [oldest = ""] = this.#recordedMs.keys();
-    if (this.#recordedMs.size > rememberedMax) this.#recordedMs.delete(oldest);
+    setNewest(this.#recordedMs, key, nowMs, rememberedMax);
     return true;
   }
 }

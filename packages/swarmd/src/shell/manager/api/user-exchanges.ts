@@ -3,6 +3,7 @@ import type { EngineAnswer, EngineRequest, EngineRequestHead } from "@swarmkit/p
 import { decideEngineRequest, type EnginePermit } from "../../../core/access/engine-rules.ts";
 import { pieceBytesMax } from "../../../core/engine-exchange/engine-limits.ts";
 import type { EngineAction } from "../../../core/engine-exchange/engine-request.ts";
+import { setNewest } from "../../../core/lib/keyed.ts";
 import type { UserPrincipal } from "../../../core/model/principal.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 import { readBody } from "../../base/read-body.ts";
@@ -49,9 +50,8 @@ export class UserExchanges {
     if (rebuild === undefined) return show ? { show: (answers) => rewrite(answers, show) } : {};
     const body = Buffer.from(unwrap(rebuild(await readRequestBody(rest))));
     const remember = (response: string): string => {
-      this.#execs.set(keyOf((JSON.parse(response) as { readonly Id: string }).Id), action.target);
-      const [oldest = ""] = this.#execs.keys();
-      if (this.#execs.size > execsMax) this.#execs.delete(oldest);
+      const { Id } = JSON.parse(response) as { readonly Id: string };
+      setNewest(this.#execs, keyOf(Id), action.target, execsMax);
       return response;
     };
     return { requests: toJsonRequest(head, body), show: (answers) => rewrite(answers, remember) };

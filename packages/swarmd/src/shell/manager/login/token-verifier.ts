@@ -8,6 +8,7 @@ import {
   type JWTVerifyGetKey,
   jwtVerify,
 } from "jose";
+import { setNewest } from "../../../core/lib/keyed.ts";
 import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Claims } from "../../../core/users/login.ts";
@@ -95,10 +96,7 @@ export class TokenVerifier {
   async #getKeys(url: string, ca: string, ageMsMax: Millis): Promise<Outcome<JWTVerifyGetKey>> {
     const name = `${url} ${ca}`;
     const issuer = this.#issuers.get(name) ?? {};
-    this.#issuers.delete(name);
-    if (this.#issuers.size >= issuersMax)
-      this.#issuers.delete(this.#issuers.keys().next().value ?? "");
-    this.#issuers.set(name, issuer);
+    setNewest(this.#issuers, name, issuer, issuersMax);
     const now = this.#wallNow();
     if (issuer.known && Math.abs(now - issuer.known.at) < ageMsMax)
       return succeed(issuer.known.keys);

@@ -5,6 +5,7 @@ import { constants, createPrivateKey as readPrivateKey } from "node:crypto";
 import { createSecureContext, type SecureContext } from "node:tls";
 import { usersServerRole } from "@swarmkit/spec/access";
 import { listRetiredRoots } from "../../../core/ca/retired-roots.ts";
+import { setNewest } from "../../../core/lib/keyed.ts";
 import { signingRootOf } from "../../../core/model/root-certificate.ts";
 import { findCluster } from "../../../core/store/find-cluster.ts";
 import type { ReadView } from "../../../core/store/types.ts";
@@ -47,10 +48,7 @@ export class ServerCertificates {
     const asked = /^[\w.:-]{1,253}$/.test(name) && !nodeNames.test(name) ? [name] : [];
     const key = asked.join();
     const context = this.#contexts.get(key) ?? this.#create([...asked, ...this.#ownNames]);
-    this.#contexts.delete(key);
-    this.#contexts.set(key, context);
-    const [oldest = ""] = this.#contexts.keys();
-    if (this.#contexts.size > cachedMax) this.#contexts.delete(oldest);
+    setNewest(this.#contexts, key, context, cachedMax);
     return context;
   }
 
