@@ -147,3 +147,13 @@ export class RpcClient {
     });
   }
 }
+
+/** Makes one call on a connection of its own. */
+export async function callOnce<Q extends MessageName, R extends MessageName>(
+  method: Method<Q, R>,
+  request: MessageTypes[Q],
+  options: { readonly address: string; readonly trust: Trust; readonly timeoutMs: number },
+): Promise<MessageTypes[R]> {
+  const client = new RpcClient(options.address, options.trust);
+  return await client.call(method, request, options).finally(() => client.close());
+}

@@ -6,7 +6,7 @@ import { services } from "@swarmkit/proto";
 import { formatRootDigest, parseJoinToken } from "../../../core/ca/join-token.ts";
 import { spentTokenRemedy } from "../../../core/ca/refusals.ts";
 import { SwarmdError } from "../../base/errors.ts";
-import { RpcClient } from "../../grpc/client/client.ts";
+import { callOnce } from "../../grpc/client/client.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
 import { isWrongTime, type JoinAddresses } from "./join-addresses.ts";
@@ -74,19 +74,11 @@ export interface ClaimedRoot {
 
 /** The server is not verified, so the digest must be checked against a known value or trusted on first use. */
 export async function fetchRoot(address: string): Promise<ClaimedRoot> {
-  const client = new RpcClient(address, { kind: "unverified" });
-  try {
-    const { GetRootCACertificate } = services.CA;
-    const { certificate } = await client.call(
-      GetRootCACertificate,
-      {},
-      { timeoutMs: firstCallTimeoutMs },
-    );
-    const digest = formatRootDigest(createHash("sha256").update(certificate).digest());
-    return { pem: Buffer.from(certificate).toString("utf8"), digest };
-  } finally {
-    client.close();
-  }
+  const trust = { kind: "unverified" } as const;
+  const options = { address, trust, timeoutMs: firstCallTimeoutMs };
+  const { certificate } = await callOnce(services.CA.GetRootCACertificate, {}, options);
+  const digest = formatRootDigest(createHash("sha256").update(certificate).digest());
+  return { pem: Buffer.from(certificate).toString("utf8"), digest };
 }
 
 async function enter(options: JoinOptions, rootPem: string): Promise<ServerIdentity> {

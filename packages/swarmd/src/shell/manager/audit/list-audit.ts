@@ -4,7 +4,7 @@ import type { ListAuditRequest, ListAuditResponse } from "@swarmkit/proto/types"
 import type { ClusterMember } from "../../../core/model/cluster-member.ts";
 import { hostOf } from "../../../core/model/engine-support.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
-import { RpcClient, type Trust } from "../../grpc/client/client.ts";
+import { callOnce, type Trust } from "../../grpc/client/client.ts";
 import type { AuditLog } from "./audit-log.ts";
 import { AuditPage } from "./audit-page.ts";
 
@@ -65,11 +65,6 @@ async function searchPeer(
   trust: Trust,
   request: ListAuditRequest,
 ): Promise<ListAuditResponse> {
-  const client = new RpcClient(address, trust);
-  try {
-    const options = { timeoutMs: peerTimeoutMs };
-    return await client.call(services.Audit.ListAudit, { ...request, isLocal: true }, options);
-  } finally {
-    client.close();
-  }
+  const options = { address, trust, timeoutMs: peerTimeoutMs };
+  return await callOnce(services.Audit.ListAudit, { ...request, isLocal: true }, options);
 }

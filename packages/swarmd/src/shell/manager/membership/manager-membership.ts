@@ -10,7 +10,7 @@ import type { CancelTimer, Clock } from "../../base/clock.ts";
 import { SwarmdError } from "../../base/errors.ts";
 import type { Logger } from "../../base/log.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
-import { RpcClient, type Trust } from "../../grpc/client/client.ts";
+import { callOnce, RpcClient, type Trust } from "../../grpc/client/client.ts";
 import type { MemberChange, RaftMembershipControl } from "../api/membership-api.ts";
 import type { RaftDriver } from "../raft/raft-driver.ts";
 import type { RaftInbox } from "../transport/raft-service.ts";
@@ -254,13 +254,8 @@ export class ManagerMembership implements RaftMembershipControl, RaftInbox {
     const { raftId } = this;
     const others = this.members().filter((member) => member.raftId !== raftId);
     const answers = others.map(async ({ addr }) => {
-      const client = new RpcClient(addr, this.#options.trust());
-      try {
-        const options = { timeoutMs: callTimeoutMs };
-        return (await client.call(services.Raft.ResolveAddress, { raftId }, options)).addr;
-      } finally {
-        client.close();
-      }
+      const options = { address: addr, trust: this.#options.trust(), timeoutMs: callTimeoutMs };
+      return (await callOnce(services.Raft.ResolveAddress, { raftId }, options)).addr;
     });
     return (await Promise.allSettled(answers)).some(
       (answer) => answer.status === "fulfilled" && answer.value !== ownAddress,

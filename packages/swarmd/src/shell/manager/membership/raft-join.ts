@@ -4,7 +4,7 @@ import type { JoinResponse } from "@swarmkit/proto/types";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
-import { RpcClient, type Trust } from "../../grpc/client/client.ts";
+import { callOnce, type Trust } from "../../grpc/client/client.ts";
 
 /** Timeout of one join attempt, in milliseconds. The leader checks this manager's health and commits the change. */
 const tryTimeoutMs: Millis = 15_000;
@@ -18,19 +18,12 @@ export async function checkRaftHealth(options: {
   readonly trust: Trust;
   readonly timeoutMs: Millis;
 }): Promise<void> {
-  const { address, trust, timeoutMs } = options;
-  const client = new RpcClient(address, trust);
-  try {
-    const request = { service: "Raft" };
-    const { status } = await client.call(services.Health.Check, request, { timeoutMs });
-    if (status !== "SERVING") {
-      throw new RefusalError(
-        "unavailable",
-        `the manager at ${address} is not serving Raft yet: ${status}`,
-      );
-    }
-  } finally {
-    client.close();
+  const { status } = await callOnce(services.Health.Check, { service: "Raft" }, options);
+  if (status !== "SERVING") {
+    throw new RefusalError(
+      "unavailable",
+      `the manager at ${options.address} is not serving Raft yet: ${status}`,
+    );
   }
 }
 
@@ -76,15 +69,10 @@ async function tryJoin(options: {
   readonly deadlineMs: Millis;
 }): Promise<JoinResponse> {
   const { address, trust, ownAddress, clock, deadlineMs } = options;
-  const client = new RpcClient(address, trust);
-  try {
-    const leftMs = Math.max(1, Math.ceil(deadlineMs - clock.now()));
-    const timeoutMs = Math.min(tryTimeoutMs, leftMs);
-    const request = { addr: ownAddress };
-    return await client.call(services.RaftMembership.Join, request, { timeoutMs });
-  } finally {
-    client.close();
-  }
+  const leftMs = Math.max(1, Math.ceil(deadlineMs - clock.now()));
+  const timeoutMs = Math.min(tryTimeoutMs, leftMs);
+  const request = { addr: ownAddress };
+  return await callOnce(services.RaftMembership.Join, request, { address, trust, timeoutMs });
 }
 
 /** Whether a retry may succeed soon, for example after an election. */
