@@ -10,6 +10,7 @@ import {
   stackRecords,
   toRevisionPayload,
 } from "@swarmkit/spec/releases";
+import { findResources } from "../records/records.ts";
 import type { ReadView } from "../store/types.ts";
 import { describeForeignStack } from "./field-rules.ts";
 import { hideInServiceSpec } from "./hide-secrets.ts";
@@ -170,10 +171,7 @@ function hideInRevision(resource: Resource, { view }: Scope): Resource {
 }
 
 function findHiddenDigest(view: ReadView, serviceId: string, digest: string | undefined): string {
-  const stored = view.find("resource", {
-    by: "name-prefix",
-    prefix: `${revisionRecords.namePrefix}${serviceId}/`,
-  });
+  const stored = findResources(view, revisionRecords, `${serviceId}/`);
   const specs = [view.get("service", serviceId)?.spec, ...stored.map(readRevisionSpec)];
   const spec = specs.find((candidate) => candidate && digestRevision(candidate) === digest);
   return spec === undefined ? "" : digestRevision(hideInServiceSpec(spec));

@@ -17,7 +17,13 @@ import {
   readInternalSecret,
   removeInternalSecret,
 } from "../records/internal-secrets.ts";
-import { findRecord, listRecords, putRecord, removeRecord } from "../records/records.ts";
+import {
+  findRecord,
+  findResources,
+  listRecords,
+  putRecord,
+  removeRecord,
+} from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 
 const kitSecret = "backup/kit";
@@ -92,6 +98,6 @@ export function checkNoRestore(view: ReadView): Refusal | undefined {
 /** Whether the feature has ever been used. Until then, it needs no timer. */
 export function hasBackupRecords(view: ReadView): boolean {
   return [repositoryRecords, restoreRecords, statusRecords].some(
-    ({ namePrefix: prefix }) => view.find("resource", { by: "name-prefix", prefix }).length > 0,
+    (kind) => findResources(view, kind).length > 0,
   );
 }

@@ -12,12 +12,8 @@ import type { IdSource } from "../lib/ids.ts";
 import type { Outcome } from "../lib/outcome.ts";
 import { createNode } from "../model/new-node.ts";
 import { isPendingNode } from "../model/pending-node.ts";
-import {
-  consumeJoinToken,
-  findJoinToken,
-  type JoinTokenContext,
-  readNodeLabels,
-} from "../records/join-tokens.ts";
+import { consumeJoinToken, findJoinToken, type JoinTokenContext } from "../records/join-tokens.ts";
+import { parseStringMap } from "../records/records.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { Caller, CertificateRole } from "./authorize.ts";
@@ -119,7 +115,7 @@ function admit(
   if (known !== undefined) return registered(known);
   const refusal = expiring && refuseSpentToken(expiring, cluster, context);
   if (refusal !== undefined) return refusal;
-  const labels = expiring === undefined ? {} : readNodeLabels(expiring);
+  const labels = expiring === undefined ? {} : parseStringMap(expiring.labels);
   const id = freshId(transaction, context.ids);
   const node = newNode({ id, role, request, labels, cluster });
   const created = transaction.create("node", node);

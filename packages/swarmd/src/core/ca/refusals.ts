@@ -7,8 +7,8 @@ import {
   type JoinTokenContext,
   type JoinTokenRecord,
   joinTokenState,
-  readNodeLabels,
 } from "../records/join-tokens.ts";
+import { parseStringMap } from "../records/records.ts";
 
 /** The cluster object does not exist. The wording is SwarmKit's. */
 export const signerStarting: Refusal = refuse("aborted", "CA signer is still starting");
@@ -37,7 +37,7 @@ export function refuseSpentToken(
     expired: "has expired",
     revoked: revocations[record.revokedBy],
   };
-  const isOfGroup = nodeMarkers.machine in readNodeLabels(record);
+  const isOfGroup = nodeMarkers.machine in parseStringMap(record.labels);
   const remedy = isOfGroup ? "; its node group will replace this machine" : spentTokenRemedy;
   return refuse("invalid-argument", `the join token ${causes[state]}${remedy}`);
 }

@@ -16,9 +16,8 @@ import {
   type JoinTokenContext,
   joinTokenRecords,
   joinTokenState,
-  readNodeLabels,
 } from "../records/join-tokens.ts";
-import { changeRecord, findRecord, listRecords } from "../records/records.ts";
+import { changeRecord, findRecord, listRecords, parseStringMap } from "../records/records.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { checkNodeLabels } from "./check-policies.ts";
@@ -71,7 +70,7 @@ export function listJoinTokens(view: ReadView, context: JoinTokenContext): ListJ
       expiresAt: toTimestamp(record.expiresAt),
       uses: record.uses,
       used: record.used,
-      labels: readNodeLabels(record),
+      labels: parseStringMap(record.labels),
       nodeId: record.nodeId,
     }));
   return { tokens };

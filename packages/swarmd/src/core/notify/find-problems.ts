@@ -43,7 +43,7 @@ import { nameSome, newestFirst, toMs } from "@swarmkit/spec/text";
 import { describeGateway } from "../gateway/gateway-status.ts";
 import type { Millis } from "../lib/time.ts";
 import { groupRecords } from "../records/node-groups.ts";
-import { findRecord, listRecords } from "../records/records.ts";
+import { findRecord, findResources, listRecords } from "../records/records.ts";
 import { listRuns } from "../records/runs.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView } from "../store/types.ts";
@@ -292,11 +292,7 @@ export class ProblemFinder {
   }
 
   #readBackups(): ReturnType<typeof readBackupRecords> {
-    return readBackupRecords(
-      backupRecordKinds.flatMap(({ namePrefix: prefix }) =>
-        this.#view.find("resource", { by: "name-prefix", prefix }),
-      ),
-    );
+    return readBackupRecords(backupRecordKinds.flatMap((kind) => findResources(this.#view, kind)));
   }
 
   get #surroundings(): Surroundings {

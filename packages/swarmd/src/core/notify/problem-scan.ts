@@ -2,6 +2,7 @@
 
 import { isEqual } from "@swarmkit/spec";
 import { autoscaleRecords } from "@swarmkit/spec/autoscale";
+import { backupRecordKinds } from "@swarmkit/spec/backups";
 import { resourceKinds } from "@swarmkit/spec/labels";
 import { moveRecords } from "@swarmkit/spec/local-data";
 import { cronRecords, ownerIdOf, runRecords } from "@swarmkit/spec/releases";
@@ -16,10 +17,7 @@ const refreshIntervalMs = 30_000;
 const tasksPerStepMax = 2000;
 const backupKinds: ReadonlySet<string> = new Set([
   resourceKinds.backup,
-  resourceKinds.backupRepository,
-  resourceKinds.backupStatus,
-  resourceKinds.recovery,
-  resourceKinds.restore,
+  ...backupRecordKinds.map(({ kind }) => kind),
 ]);
 
 export class ProblemScan {

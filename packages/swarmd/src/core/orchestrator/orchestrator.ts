@@ -13,6 +13,7 @@ import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isOfThisRun, isTerminal, isWanted } from "@swarmkit/spec";
 import type { IdSource } from "../lib/ids.ts";
 import { earliest, type Millis } from "../lib/time.ts";
+import { isNodeInvalid } from "../records/task-liveness.ts";
 import type { Component } from "../store/component.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
 import { isSlotDirty } from "./dirty-slots.ts";
@@ -33,7 +34,7 @@ import {
   type ServicePlan,
 } from "./service-plan.ts";
 import { StepwisePlans } from "./stepwise-plans.ts";
-import { isNodeInvalid, needsRestart } from "./task-health.ts";
+import { needsRestart } from "./task-health.ts";
 import { chooseCanaries } from "./update/choose-canaries.ts";
 import { UpdateSupervisor } from "./update/update-supervisor.ts";
 import { addTaskAsItIs } from "./writes.ts";

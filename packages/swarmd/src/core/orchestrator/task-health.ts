@@ -1,6 +1,6 @@
 // Predicates on tasks and their nodes, shared by the orchestrator's parts.
 
-import type { Node, Task, TaskState } from "@swarmkit/proto/types";
+import type { Task, TaskState } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import { isUnhealthy } from "@swarmkit/spec/health";
 import { isNodeLost, mayRun, replaceAfterMsOf } from "../records/task-liveness.ts";
@@ -12,14 +12,6 @@ export { isNodeLost, isWrittenOff, mayRun, mustConfirmStop } from "../records/ta
 /** Whether the task is a job task that has completed. */
 export function isDone(task: Task): boolean {
   return task.jobIteration !== undefined && task.status.state === "COMPLETE";
-}
-
-/**
- * Whether the node's tasks must be moved, because it is removed, DOWN or drained. UNKNOWN and DISCONNECTED nodes may
- * return soon, so they keep their tasks.
- */
-export function isNodeInvalid(node: Node | undefined): boolean {
-  return node === undefined || isNodeLost(node) || node.spec.availability === "DRAIN";
 }
 
 /** Whether a task that is meant to run has terminated, or is on a node that can no longer run it. */

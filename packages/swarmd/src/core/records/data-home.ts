@@ -1,5 +1,5 @@
 // Combines the locations of a task's volumes into the one node on which it belongs.
-import type { Node, Service, Task } from "@swarmkit/proto/types";
+import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isTerminal } from "@swarmkit/spec";
 import {
   formatDoubt,
@@ -17,6 +17,7 @@ import { hostOf } from "../model/engine-support.ts";
 import type { ReadView } from "../store/types.ts";
 import { findServiceOf } from "./in-force.ts";
 import { findDataNode, isSticky } from "./slot-data.ts";
+import { isNodeInvalid } from "./task-liveness.ts";
 import type { Location, VolumeLocator } from "./volume-locator.ts";
 
 export interface DataHome {
@@ -37,7 +38,7 @@ export function findDataHome(locator: VolumeLocator, user: VolumeUser): DataHome
   const all = untracked === undefined ? homes : [...homes, untracked];
   const binding = all.filter(
     ({ doubt, isRequired, nodeId }) =>
-      isRequired || (doubt === undefined && !isGone(locator.view.get("node", nodeId))),
+      isRequired || (doubt === undefined && !isNodeInvalid(locator.view.get("node", nodeId))),
   );
   const [first = all[0]] = binding;
   if (first === undefined) return undefined;
@@ -97,7 +98,7 @@ function mustWait(locator: VolumeLocator, user: VolumeUser, location: Location):
   const isHook = !isReplica && (owner?.spec.replicated?.replicas ?? 0) > 0;
   if (!isReplica) return isHook || !mount.isWritable || others.length > 0;
   if (!mount.isWritable) return others.length > 0;
-  if (node === undefined || isGone(node) || current.record.isPerNode) return false;
+  if (node === undefined || isNodeInvalid(node) || current.record.isPerNode) return false;
   return locator.usersOn(node.id, mount.name).some(({ serviceId }) => {
     const service = view.get("service", serviceId);
     return serviceId !== user.serviceId && service !== undefined && !isGlobal(service.spec);
@@ -122,10 +123,6 @@ function findUntrackedHome(
   // A host that has rejoined with the slot's volumes has the rest of its data too.
   if (located.length > 0 && (!hasUntracked || node === undefined)) return undefined;
   return { nodeId, hostname: node === undefined ? nodeId : hostOf(node), isRequired };
-}
-
-function isGone(node: Node | undefined): boolean {
-  return node === undefined || node.status.state === "DOWN" || node.spec.availability === "DRAIN";
 }
 
 /** Returns the tasks of removed services on the node that may be writing to the user's data. */

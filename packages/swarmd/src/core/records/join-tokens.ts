@@ -8,7 +8,7 @@ import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { findRecord, listRecords, putRecord, removeRecord } from "./records.ts";
+import { findRecord, findResources, listRecords, putRecord, removeRecord } from "./records.ts";
 
 export const joinTokensMax = 1000;
 const idLength = 12;
@@ -70,8 +70,7 @@ export function createJoinToken(
 ): Outcome<{ readonly id: string; readonly token: string }> {
   const cluster = findCluster(tx);
   if (cluster === undefined) return refuse("aborted", "the swarm is still initializing; try again");
-  const prefix = joinTokenRecords.namePrefix;
-  if (tx.find("resource", { by: "name-prefix", prefix }).length >= joinTokensMax) {
+  if (findResources(tx, joinTokenRecords).length >= joinTokensMax) {
     const records = [...listRecords(tx, joinTokenRecords)];
     const spent = records.find(([, old]) => joinTokenState(old, cluster, context) !== "active");
     if (spent === undefined) {
@@ -122,16 +121,6 @@ export function joinTokenState(
   if (record.revokedBy !== "") return "revoked";
   if (record.expiresAt <= wallNow) return "expired";
   return record.parentHash === hash(permanentToken(cluster, record.role)) ? "active" : "revoked";
-}
-
-/** Tolerates any text, because an administrator can edit records through the resource API. */
-export function readNodeLabels({ labels }: JoinTokenRecord): Labels {
-  try {
-    const entries = Object.entries(JSON.parse(labels));
-    return Object.fromEntries(entries.map(([key, value]) => [key, String(value)]));
-  } catch {
-    return {};
-  }
 }
 
 /** Keeps the token's version and root CA digest. */

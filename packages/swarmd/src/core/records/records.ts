@@ -19,14 +19,22 @@ export function findRecord<T>(view: ReadView, kind: RecordKind<T>, key: string):
   return resource && kind.read(resource);
 }
 
+/** Like `listRecords`, but without parsing them. */
+export function findResources(
+  view: ReadView,
+  { namePrefix }: { readonly namePrefix: string },
+  keyPrefix = "",
+): readonly Resource[] {
+  return view.find("resource", { by: "name-prefix", prefix: namePrefix + keyPrefix });
+}
+
 /** Returns the records of a kind whose keys start with `keyPrefix`, by key. */
 export function listRecords<T>(
   view: ReadView,
   kind: RecordKind<T>,
   keyPrefix = "",
 ): ReadonlyMap<string, T> {
-  const prefix = kind.namePrefix + keyPrefix;
-  const resources = view.find("resource", { by: "name-prefix", prefix });
+  const resources = findResources(view, kind, keyPrefix);
   return new Map(resources.map((resource) => [keyOf(kind, resource), kind.read(resource)]));
 }
 
@@ -80,6 +88,16 @@ export function removeRecord<T>(
 ): void {
   const resource = findResource(transaction, kind, key);
   if (resource !== undefined) transaction.remove("resource", resource.id);
+}
+
+/** Parses a field that holds a JSON object. Tolerates any text, because an administrator can edit records. */
+export function parseStringMap(json: string): Readonly<Record<string, string>> {
+  try {
+    const entries = Object.entries(JSON.parse(json));
+    return Object.fromEntries(entries.map(([key, value]) => [key, String(value)]));
+  } catch {
+    return {};
+  }
 }
 
 function registerKind<T>(

@@ -13,6 +13,14 @@ export function isNodeLost(node: Node | undefined): boolean {
   return node === undefined || node.status.state === "DOWN";
 }
 
+/**
+ * Whether the node's tasks must be moved, because it is removed, DOWN or drained. UNKNOWN and DISCONNECTED nodes may
+ * return soon, so they keep their tasks.
+ */
+export function isNodeInvalid(node: Node | undefined): boolean {
+  return node === undefined || isNodeLost(node) || node.spec.availability === "DRAIN";
+}
+
 /** Whether the task's replacement must wait until the task is known to have stopped, even if its node is down. */
 export function mustConfirmStop(view: ReadView, task: Task): boolean {
   return replaceAfterMsOf(view, task) === Number.POSITIVE_INFINITY;

@@ -5,14 +5,13 @@ import type { RecordKind } from "@swarmkit/spec/records";
 import { type CopyRecord, copyKey, copyKeyPrefix, copyRecords } from "@swarmkit/spec/records";
 import { hostOf } from "../model/engine-support.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
-import { putRecord, removeRecord } from "./records.ts";
+import { findResources, putRecord, removeRecord } from "./records.ts";
 
 /** The scheduler reads all records of a name for each task, and a name can have one on every node. */
 const decoded = new WeakMap<Resource, CopyRecord>();
 
 export function listCopies(view: ReadView, name: string): readonly CopyRecord[] {
-  const prefix = copyRecords.namePrefix + copyKeyPrefix(name);
-  return view.find("resource", { by: "name-prefix", prefix }).map((resource) => {
+  return findResources(view, copyRecords, copyKeyPrefix(name)).map((resource) => {
     const copy = decoded.get(resource) ?? copyRecords.read(resource);
     decoded.set(resource, copy);
     return copy;

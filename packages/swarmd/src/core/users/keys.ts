@@ -14,7 +14,13 @@ import type { IdSource } from "../lib/ids.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import type { Principal } from "../model/principal.ts";
-import { changeRecord, findRecord, putRecord, removeRecord } from "../records/records.ts";
+import {
+  changeRecord,
+  findRecord,
+  findResources,
+  putRecord,
+  removeRecord,
+} from "../records/records.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 
 export interface UserContext {
@@ -65,7 +71,7 @@ export function findHolder(
 
 /** Removes some records that are no longer needed, and returns the others, oldest first. */
 export function sweepKeys(tx: WriteTransaction, wallNow: Millis): Keys {
-  const users = tx.find("resource", { by: "name-prefix", prefix: userRecords.namePrefix });
+  const users = findResources(tx, userRecords);
   const userIds = new Set(users.map(({ annotations }) => annotations.labels["id"]));
   const isObsolete = (key: KeyRecord): boolean =>
     key.expiresAt === 0
@@ -78,10 +84,9 @@ export function sweepKeys(tx: WriteTransaction, wallNow: Millis): Keys {
 }
 
 export function listKeys(view: ReadView): Keys {
-  const { namePrefix: prefix } = keyRecords;
-  const entries = view.find("resource", { by: "name-prefix", prefix }).map((resource) => {
+  const entries = findResources(view, keyRecords).map((resource) => {
     const entry = parsed.get(resource) ?? [
-      resource.annotations.name.slice(prefix.length),
+      resource.annotations.name.slice(keyRecords.namePrefix.length),
       keyRecords.read(resource),
     ];
     parsed.set(resource, entry);

@@ -24,6 +24,7 @@ import {
   findRecord,
   findResource,
   listRecords,
+  parseStringMap,
   putRecord,
   removeRecord,
 } from "../records/records.ts";
@@ -132,23 +133,13 @@ function describeRule(view: ReadView, name: string, record: LoginRuleRecord): Lo
     issuer,
     clientId,
     scopes: record.scopes.split(" ").filter((scope) => scope !== ""),
-    claims: readClaims(record.claims),
+    // A damaged record has no claims, and therefore matches nothing.
+    claims: parseStringMap(record.claims),
     caCertificates,
     allowBearerTokens,
     grant: readGrant(record),
     version: findResource(view, loginRuleRecords, name)?.meta.version?.index ?? 0,
   };
-}
-
-/** A record that was damaged through the resource API has no claims, and therefore matches nothing. */
-function readClaims(json: string): LoginRule["claims"] {
-  try {
-    return Object.fromEntries(
-      Object.entries(JSON.parse(json)).map(([name, value]) => [name, String(value)]),
-    );
-  } catch {
-    return {};
-  }
 }
 
 function notFound(name: string): Refusal {

@@ -29,6 +29,7 @@ import {
   changeRecord,
   findRecord,
   findResource,
+  findResources,
   listRecords,
   putRecord,
   removeRecord,
@@ -65,7 +66,7 @@ export function addUser(
     const remedy = `change it with 'swarmctl user update ${name}', or give it another key with 'swarmctl user add-key ${name}'`;
     return refuse("already-exists", `user ${name} already exists; ${remedy}`);
   }
-  if (tx.find("resource", { by: "name-prefix", prefix: userRecords.namePrefix }).length >= usersMax)
+  if (findResources(tx, userRecords).length >= usersMax)
     return refuse(
       "resource-exhausted",
       `the swarm has ${usersMax} users, which is the limit; revoke some, or use login rules`,

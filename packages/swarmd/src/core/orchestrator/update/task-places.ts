@@ -5,10 +5,10 @@ import { compareTaskStates, isTerminal, isWanted, meetsConstraints } from "@swar
 import { isHeld, localVolumesOf } from "@swarmkit/spec/local-data";
 import { hostPorts } from "../../model/host-ports.ts";
 import { compareByCreation } from "../../model/task-time.ts";
+import { isNodeInvalid } from "../../records/task-liveness.ts";
 import type { ReadView } from "../../store/types.ts";
 import { NodeAllowance } from "../constraint-enforcer/node-allowance.ts";
 import { findInstanceTasks, instanceOf } from "../instance.ts";
-import { isNodeInvalid } from "../task-health.ts";
 import type { TaskChange } from "./watched-tasks.ts";
 
 /**

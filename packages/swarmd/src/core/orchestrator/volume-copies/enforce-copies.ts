@@ -14,10 +14,10 @@ import {
 import type { CopyRecord } from "@swarmkit/spec/records";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
 import { findServiceOf } from "../../records/in-force.ts";
+import { isNodeInvalid } from "../../records/task-liveness.ts";
 import { findCurrent, listCopies } from "../../records/volume-copies.ts";
 import { findMount, type VolumeLocator } from "../../records/volume-locator.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
-import { isNodeInvalid } from "../task-health.ts";
 import { isPlaced } from "../update/task-places.ts";
 import { mustWrite } from "../writes.ts";
 

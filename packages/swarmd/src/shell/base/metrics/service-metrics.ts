@@ -14,7 +14,7 @@ import { serviceMarkers } from "@swarmkit/spec/labels";
 import { describeCurrent, isCronJob } from "@swarmkit/spec/releases";
 import { Counter, Gauge, type Registry } from "prom-client";
 import { inForce } from "../../../core/records/in-force.ts";
-import { findRecord } from "../../../core/records/records.ts";
+import { findRecord, findResources } from "../../../core/records/records.ts";
 import type { Commit, ReadView } from "../../../core/store/types.ts";
 
 const exportedServicesMax = 2000;
@@ -108,9 +108,7 @@ export class ServiceMetrics {
 
   #showBackups(view: ReadView): void {
     const records = readBackupRecords(
-      backupRecordKinds.flatMap(({ namePrefix: prefix }) =>
-        view.find("resource", { by: "name-prefix", prefix }),
-      ),
+      backupRecordKinds.flatMap((kind) => findResources(view, kind)),
     );
     const problems = findBackupProblems(records, Date.now());
     const failing = new Set(
