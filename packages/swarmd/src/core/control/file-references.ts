@@ -9,6 +9,7 @@ import { newTask } from "../model/new-task.ts";
 import { findUserSecret } from "../records/internal-secrets.ts";
 import type { ReadView } from "../store/types.ts";
 import { getById } from "./find-objects.ts";
+import { refuseMissing } from "./refusals.ts";
 
 /** A placeholder node for trial template expansion. */
 const someNode: Pick<NodeDescription, "hostname" | "platform"> = {
@@ -78,10 +79,4 @@ function checkExistence({ secrets, configs }: ContainerSpec, view: ReadView): Re
       missingConfigs.map(({ configName }) => configName),
     )
   );
-}
-
-function refuseMissing(kind: string, names: readonly string[]): Refusal | undefined {
-  if (names.length === 0) return undefined;
-  const plural = names.length === 1 ? "" : "s";
-  return refuse("invalid-argument", `${kind}${plural} not found: ${names.join(", ")}`);
 }

@@ -1,7 +1,7 @@
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { findUserSecret } from "../records/internal-secrets.ts";
-import type { ReadView, TableName, Tables } from "../store/types.ts";
-import { invalidArgument, notFound } from "./refusals.ts";
+import type { ReadView, TableName, Tables, WriteTransaction } from "../store/types.ts";
+import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 import type { Traits } from "./select.ts";
 
 /** Tables whose objects keep their name and labels in a spec. */
@@ -37,4 +37,16 @@ function refuseNoId(table: TableName): Refusal {
 
 export function mapValue<A, B>(outcome: Outcome<A>, map: (value: A) => B): Outcome<B> {
   return outcome.ok ? succeed(map(outcome.value)) : outcome;
+}
+
+export function createNamed<K extends SpecTable>(
+  kind: K,
+  object: Tables[K],
+  tx: WriteTransaction,
+): Outcome<Tables[K]> {
+  const created = tx.create(kind, object);
+  if (!created.ok && created.reason === "name-conflict") {
+    return refuse("already-exists", `${kind} ${object.spec.annotations.name} already exists`);
+  }
+  return toOutcome(created, () => tx.get(kind, object.id) ?? object);
 }

@@ -32,7 +32,7 @@ import { inForce } from "../records/in-force.ts";
 import { findIngress } from "../store/find-ingress.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
-import { getById, mapValue, traitsOf } from "./find-objects.ts";
+import { createNamed, getById, mapValue, traitsOf } from "./find-objects.ts";
 import { checkFreeSubnets } from "./free-subnets.ts";
 import { checkNetworkPlugin } from "./network-plugins.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
@@ -79,11 +79,7 @@ export function createNetwork(
     return refuse("already-exists", `ingress network (${holder}) is already present`);
   }
   const network: Network = { id: context.ids(), meta: emptyMeta, spec, pendingDelete: false };
-  const created = tx.create("network", network);
-  if (!created.ok && created.reason === "name-conflict") {
-    return refuse("already-exists", `network ${name} already exists`);
-  }
-  return toOutcome(created, () => ({ network: tx.get("network", network.id) }));
+  return mapValue(createNamed("network", network, tx), (created) => ({ network: created }));
 }
 
 function checkLanSupport(spec: NetworkSpec, view: ReadView): Refusal | undefined {

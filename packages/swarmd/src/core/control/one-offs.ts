@@ -27,7 +27,7 @@ import type { ControlContext } from "./context.ts";
 import { checkContainerFiles } from "./file-references.ts";
 import { getById } from "./find-objects.ts";
 import { withSignatures } from "./image-signatures.ts";
-import { invalidArgument, notFound } from "./refusals.ts";
+import { invalidArgument, notFound, refuseFor } from "./refusals.ts";
 import { checkServiceNetworks } from "./service-networks.ts";
 
 export function runOneOff(
@@ -135,8 +135,4 @@ function create(
   createJob(tx, id, spec, now);
   putRecord(tx, leaseRecords, id, { ownerId: owner.id, renewals: 0 });
   return succeed({ serviceId: id });
-}
-
-function refuseFor({ spec }: Service, problem: string): Outcome<never> {
-  return refuse("failed-precondition", `service ${spec.annotations.name} ${problem}`);
 }

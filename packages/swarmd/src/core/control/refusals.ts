@@ -1,3 +1,4 @@
+import type { Service } from "@swarmkit/proto/types";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import type { WriteResult } from "../store/types.ts";
 
@@ -14,4 +15,14 @@ export function notFound(kind: string, id: string): Refusal {
  */
 export function toOutcome<T>(result: WriteResult, value: () => T): Outcome<T> {
   return result.ok ? succeed(value()) : refuse("unknown", result.message);
+}
+
+export function refuseMissing(kind: string, names: readonly string[]): Refusal | undefined {
+  if (names.length === 0) return undefined;
+  const plural = names.length === 1 ? "" : "s";
+  return refuse("invalid-argument", `${kind}${plural} not found: ${names.join(", ")}`);
+}
+
+export function refuseFor({ spec }: Service, problem: string): Refusal {
+  return refuse("failed-precondition", `service ${spec.annotations.name} ${problem}`);
 }

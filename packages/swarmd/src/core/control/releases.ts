@@ -21,6 +21,7 @@ import { activeRunsMax, isRunActive, listRuns, startRun } from "../records/runs.
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
 import { getById } from "./find-objects.ts";
+import { refuseFor } from "./refusals.ts";
 import { checkWriters, createService, updateService } from "./services.ts";
 
 const causeLengthMax = 100;
@@ -226,8 +227,4 @@ function refuseFailedHook(service: Service): Refusal {
   const remedy =
     "run it again with 'swarmctl service update --force', or skip it with 'swarmctl service promote --force'";
   return refuseFor(service, `has a failed pre-deploy hook: ${remedy}`);
-}
-
-function refuseFor({ spec }: Service, problem: string): Refusal {
-  return refuse("failed-precondition", `service ${spec.annotations.name} ${problem}`);
 }

@@ -35,7 +35,7 @@ import { emptyMeta } from "../model/empty.ts";
 import type { ReadView, Tables, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
 import { findFileUsers } from "./file-users.ts";
-import { getById, mapValue, traitsOf } from "./find-objects.ts";
+import { createNamed, getById, mapValue, traitsOf } from "./find-objects.ts";
 import { invalidArgument, toOutcome } from "./refusals.ts";
 import { selectAny } from "./select.ts";
 
@@ -62,11 +62,11 @@ export function createSecret(
   tx: WriteTransaction,
   context: ControlContext,
 ): Outcome<CreateSecretResponse> {
-  const refusal = spec === undefined ? invalidArgument : checkSecretSpec(spec);
-  if (refusal !== undefined || spec === undefined) return refusal ?? invalidArgument;
-  if (context.driverRefusal !== undefined) return context.driverRefusal;
+  if (spec === undefined) return invalidArgument;
+  const refusal = checkSecretSpec(spec) ?? context.driverRefusal;
+  if (refusal !== undefined) return refusal;
   const secret: Secret = { id: context.ids(), meta: emptyMeta, spec, internal: false };
-  return mapValue(create("secret", secret, tx), withoutData);
+  return mapValue(createNamed("secret", secret, tx), withoutData);
 }
 
 export function updateSecret(
@@ -117,10 +117,11 @@ export function createConfig(
   tx: WriteTransaction,
   context: ControlContext,
 ): Outcome<CreateConfigResponse> {
-  const refusal = spec === undefined ? invalidArgument : checkConfigSpec(spec);
-  if (refusal !== undefined || spec === undefined) return refusal ?? invalidArgument;
+  if (spec === undefined) return invalidArgument;
+  const refusal = checkConfigSpec(spec);
+  if (refusal !== undefined) return refusal;
   const config: Config = { id: context.ids(), meta: emptyMeta, spec };
-  return mapValue(create("config", config, tx), (created) => ({ config: created }));
+  return mapValue(createNamed("config", config, tx), (created) => ({ config: created }));
 }
 
 export function updateConfig(
@@ -147,18 +148,6 @@ export function redactSecret(secret: Secret): Secret {
 
 function withoutData(secret: Secret): { readonly secret: Secret } {
   return { secret: redactSecret(secret) };
-}
-
-function create<K extends Kind>(
-  kind: K,
-  object: Tables[K],
-  tx: WriteTransaction,
-): Outcome<Tables[K]> {
-  const created = tx.create(kind, object);
-  if (!created.ok && created.reason === "name-conflict") {
-    return refuse("already-exists", `${kind} ${object.spec.annotations.name} already exists`);
-  }
-  return toOutcome(created, () => tx.get(kind, object.id) ?? object);
 }
 
 interface LabelChange {

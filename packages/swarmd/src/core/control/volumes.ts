@@ -22,8 +22,8 @@ import { emptyMeta } from "../model/empty.ts";
 import { findUserSecret } from "../records/internal-secrets.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
-import { getById, mapValue, traitsOf } from "./find-objects.ts";
-import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
+import { createNamed, getById, mapValue, traitsOf } from "./find-objects.ts";
+import { invalidArgument, notFound, refuseMissing, toOutcome } from "./refusals.ts";
 import { passes, selectAll } from "./select.ts";
 
 /** The immutable fields of a spec, in addition to the name. */
@@ -66,11 +66,7 @@ export function createVolume(
   if (refusal !== undefined) return refusal;
   const id = context.ids();
   const volume: Volume = { id, meta: emptyMeta, spec, publishStatus: [], pendingDelete: false };
-  const created = tx.create("volume", volume);
-  if (!created.ok && created.reason === "name-conflict") {
-    return refuse("already-exists", `volume ${spec.annotations.name} already exists`);
-  }
-  return toOutcome(created, () => ({ volume: tx.get("volume", id) }));
+  return mapValue(createNamed("volume", volume, tx), (created) => ({ volume: created }));
 }
 
 export function updateVolume(
@@ -120,10 +116,7 @@ export function removeVolume(
 function checkSecrets({ secrets }: VolumeSpec, view: ReadView): Refusal | undefined {
   const found = secrets.map(({ secret: id }) => ({ id, secret: findUserSecret(view, id) }));
   const missing = found.filter(({ secret }) => secret === undefined).map(({ id }) => id);
-  if (missing.length > 0) {
-    const plural = missing.length === 1 ? "" : "s";
-    return refuse("invalid-argument", `secret${plural} not found: ${missing.join(", ")}`);
-  }
+  if (missing.length > 0) return refuseMissing("secret", missing);
   // Secret drivers supply values only for tasks. SwarmKit accepts such a secret, and the plugin then receives no value.
   const driven = found.find(({ secret }) => secret?.spec.driver !== undefined)?.id;
   if (driven === undefined) return undefined;
