@@ -189,19 +189,11 @@ function createLeaderServices(
   options: ManagerOptions,
   parts: Pick<ManagerParts, "blobs" | "core" | "store" | "secrets">,
 ): LeaderServices {
-  const { clock, ids, log, prng, security, storagePlugins } = options;
-  const { blobs, core, secrets, store } = parts;
+  const { clock, ids, security } = options;
+  const { core, store } = parts;
   return new LeaderServices({
-    blobs,
-    paths: options.paths,
-    store,
-    secrets,
-    security,
-    clock,
-    ids,
-    prng,
-    log,
-    storagePlugins,
+    ...options,
+    ...parts,
     managers: () => core.members(),
     facts: createServiceFacts({ core, store, clock, ids, security }),
     backupDirectory: options.paths.backups,

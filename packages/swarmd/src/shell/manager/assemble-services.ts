@@ -27,16 +27,15 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
   const { authorization, controlContext: context } = facts;
   const mayHaveEngine = flags.executor === "auto" || flags.executor === "docker";
   const wallNow = Date.now;
+  const view = () => store.view();
   const counter = new TaskCounter();
   core.store.onCommit((commit) => counter.observe(commit, core.store.view()));
-  const images = new ImageApi(
-    () => store.view(),
-    mayHaveEngine ? engineSocketOf(flags) : undefined,
-  );
-  const blobs = new BlobApi({ ...parts.blobs, view: () => store.view() });
+  const images = new ImageApi(view, mayHaveEngine ? engineSocketOf(flags) : undefined);
+  const blobs = new BlobApi({ ...parts.blobs, view });
   const control = new ControlApi({ store, roots, secrets, images, context });
-  const { backups, ca, dispatcher, drains, exchanges, logs, usage } = leaderServices;
+  const { exchanges } = leaderServices;
   const apis: Apis = {
+    ...leaderServices,
     audit: parts.audit,
     listAudit: (request) =>
       listAudit(request, {
@@ -49,10 +48,6 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
     commitImage: (request, call) =>
       commitImage(request, call, { store, blobs, peers: parts.blobs.peers, wallNow }),
     admission: new AdmissionApi({ store, log, context, wallNow }),
-    backups,
-    repository: leaderServices.repository,
-    notify: leaderServices.notify,
-    nodeGroups: leaderServices.nodeGroups,
     control,
     plans: new PlanApi({ store, control, ids, clock }),
     engines: new EngineApi({
@@ -60,30 +55,18 @@ export function assembleServices(options: ManagerOptions, parts: ManagerParts): 
       leader,
       authorization,
       audit: parts.audit,
-      view: () => store.view(),
+      view,
       clock,
       log,
     }),
     gateway: new GatewayApi(store, wallNow),
     gatewayStreams: parts.gatewayStreams,
     images,
-    ca,
     discovery: parts.discovery,
-    dispatcher,
-    drains,
-    exchanges,
-    logs,
-    logSearch: leaderServices.logSearch,
-    usage,
     users: new UserApi({ store, ids, clock, wallNow }),
     lists: new ListApi(store, counter),
-    members: new MembershipApi({
-      control: membership,
-      log,
-      prng,
-      trust: () => trustOf(options),
-    }),
-    view: () => store.view(),
+    members: new MembershipApi({ control: membership, log, prng, trust: () => trustOf(options) }),
+    view,
     watches: parts.watches,
     events: parts.events,
     endpoints,

@@ -4,7 +4,7 @@ import type { SnapshotChunk, SnapshotInfo, StoreSnapshot } from "@swarmkit/proto
 import type { Outcome } from "../../../core/lib/outcome.ts";
 import { toTimestamp } from "../../../core/lib/time.ts";
 import { unlockKeyOf } from "../../../core/model/unlock-key.ts";
-import { type SnapshotField, schemas, tableNames } from "../../../core/store/schema.ts";
+import { schemas, tableNames } from "../../../core/store/schema.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import { type BackupSource, writeBackup } from "../backup/backup-writer.ts";
 
@@ -86,11 +86,7 @@ function describe(source: BackupSource): SnapshotInfo {
     locked: unlockKey !== undefined,
     counts: tableNames.map((kind) => ({
       kind,
-      count: countOf(store, schemas[kind].snapshotField),
+      count: store[schemas[kind].snapshotField].length,
     })),
   };
-}
-
-function countOf(store: StoreSnapshot, field: SnapshotField): number {
-  return store[field].length;
 }

@@ -164,8 +164,7 @@ export class ExchangeApi {
   }
 
   #leading(): ExchangeBroker {
-    if (this.#broker !== undefined) return this.#broker;
-    return unwrap(notLeading);
+    return this.#broker ?? unwrap(notLeading);
   }
 
   #now(): number {

@@ -174,8 +174,7 @@ export class LogApi {
   }
 
   #leading(): LogBroker {
-    if (this.#broker !== undefined) return this.#broker;
-    throw new RefusalError(brokerStopped.code, brokerStopped.message);
+    return this.#broker ?? unwrap(brokerStopped);
   }
 
   #nextStreamId(): LogStreamId {

@@ -8,7 +8,7 @@ import type {
   UserResponse,
 } from "@swarmkit/proto/types";
 import type { IdSource } from "../../../core/lib/ids.ts";
-import { type Outcome, refuse } from "../../../core/lib/outcome.ts";
+import type { Outcome } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { ReadView, WriteTransaction } from "../../../core/store/types.ts";
 import type { UserContext } from "../../../core/users/keys.ts";
@@ -17,7 +17,7 @@ import { certificatesOf, describeLogins, logInWithToken } from "../../../core/us
 import { LoginLimiter } from "../../../core/users/login-limiter.ts";
 import { readRules } from "../../../core/users/login-rules.ts";
 import type { Clock } from "../../base/clock.ts";
-import { unwrap } from "../../base/refusal-error.ts";
+import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import type { TokenVerifier } from "../login/token-verifier.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import type { Call } from "./call.ts";
@@ -79,11 +79,9 @@ export class UserApi {
     // logins, which share one address.
     const isLimited = request.idToken !== "";
     if (isLimited && !this.#limiter.begin(address, clock.now()))
-      return unwrap(
-        refuse(
-          "resource-exhausted",
-          "too many logins from this address have failed; try again in a minute",
-        ),
+      throw new RefusalError(
+        "resource-exhausted",
+        "too many logins from this address have failed; try again in a minute",
       );
     const { user } = await this.#exchange(request, call);
     if (isLimited) this.#limiter.succeed(address);
@@ -94,11 +92,9 @@ export class UserApi {
     const { principal } = call.caller;
     const keyId = principal.kind === "guest" || principal.kind === "user" ? principal.keyId : "";
     if (keyId === "" || (idToken !== "" && linkToken !== ""))
-      return unwrap(
-        refuse(
-          "invalid-argument",
-          "a login needs one token, and a client certificate on the users' port",
-        ),
+      throw new RefusalError(
+        "invalid-argument",
+        "a login needs one token, and a client certificate on the users' port",
       );
     if (linkToken !== "")
       return await this.write(useLink, { digest: digest(linkToken), keyId }, call);

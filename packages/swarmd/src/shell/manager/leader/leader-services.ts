@@ -27,7 +27,7 @@ import { BackupApi } from "../api/backup-api.ts";
 import { CaApi } from "../api/ca-api.ts";
 import { DispatcherApi, type DispatcherApiOptions } from "../api/dispatcher-api.ts";
 import { DrainApi } from "../api/drain-api.ts";
-import { callNode, type EngineCall, type EngineReply } from "../api/engine-api.ts";
+import { callNode } from "../api/engine-api.ts";
 import { ExchangeApi } from "../api/exchange-api.ts";
 import { LogApi } from "../api/log-api.ts";
 import { LogSearchApi } from "../api/log-search-api.ts";
@@ -36,6 +36,7 @@ import { createBackupSaver } from "../backup/scheduled-backups.ts";
 import { CertificateSigner } from "../ca/certificate-signer.ts";
 import { AcmeClient } from "../gateway/acme-client.ts";
 import { CopyService } from "../local-data/copy-service.ts";
+import type { CallNode } from "../local-data/node-volumes.ts";
 import { NodeGroupApi } from "../node-groups/node-group-api.ts";
 import { NotifyApi } from "../notify/notify-api.ts";
 import type { RepositoryServices } from "../repository/job-context.ts";
@@ -96,11 +97,7 @@ export class LeaderServices implements LeaderService {
     this.ca = new CaApi({ store, ids });
     this.drains = new DrainApi(store);
     this.exchanges = new ExchangeApi({ store, clock, ids });
-    const callOverExchange = (
-      id: string,
-      call: EngineCall,
-      signal: AbortSignal,
-    ): Promise<EngineReply> =>
+    const callOverExchange: CallNode = (id, call, signal) =>
       callNode(id, call, (requests) => this.exchanges.request(requests, signal));
     this.usage = new UsageApi({ store, clock, callNode: callOverExchange });
     const signer = new CertificateSigner({

@@ -1,14 +1,13 @@
 // The parts of notifications that need I/O or a URL parser.
 import type { AddReceiverRequest } from "@swarmkit/proto/types";
 import type { IdSource } from "../../../core/lib/ids.ts";
-import { refuse } from "../../../core/lib/outcome.ts";
 import type { Delivery, DeliveryResult } from "../../../core/notify/courier.ts";
 import { addReceiver, findReceiver } from "../../../core/notify/receivers.ts";
 import { type Notice, urlSecretOf } from "../../../core/notify/records.ts";
 import { readInternalSecret } from "../../../core/records/internal-secrets.ts";
 import { findCluster } from "../../../core/store/find-cluster.ts";
 import type { Logger } from "../../base/log.ts";
-import { unwrap } from "../../base/refusal-error.ts";
+import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import { toRequest } from "./formats.ts";
 import { send } from "./send.ts";
@@ -34,18 +33,14 @@ export class NotifyApi {
     // The parser would silently join several lines.
     const target = url.length > urlLengthMax || /\s/.test(url) ? null : URL.parse(url);
     if (target === null || !/^https?:$/.test(target.protocol))
-      return unwrap(
-        refuse(
-          "invalid-argument",
-          `the URL is invalid; give one http:// or https:// URL of at most ${urlLengthMax} characters`,
-        ),
+      throw new RefusalError(
+        "invalid-argument",
+        `the URL is invalid; give one http:// or https:// URL of at most ${urlLengthMax} characters`,
       );
     if (!hasValidCredentials(target))
-      return unwrap(
-        refuse(
-          "invalid-argument",
-          "the URL's user name or password has invalid percent-encoding; write a literal % as %25",
-        ),
+      throw new RefusalError(
+        "invalid-argument",
+        "the URL's user name or password has invalid percent-encoding; write a literal % as %25",
       );
     if (format === "alertmanager" && target.pathname === "/") target.pathname = "/api/v2/alerts";
     const complete = { ...request, url: target.href };
@@ -75,11 +70,9 @@ export class NotifyApi {
     const { error } = await this.deliver({ receiver, messageId: ids(), notices: [sample] }, signal);
     if (error === "") return {};
     const remedy = "check the URL and the format, and that the leader can reach the receiver";
-    return unwrap(
-      refuse(
-        "failed-precondition",
-        `receiver ${name} did not accept the sample: ${error}; ${remedy}`,
-      ),
+    throw new RefusalError(
+      "failed-precondition",
+      `receiver ${name} did not accept the sample: ${error}; ${remedy}`,
     );
   }
 

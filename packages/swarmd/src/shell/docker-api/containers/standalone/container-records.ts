@@ -62,7 +62,7 @@ export async function findRecord(
   const isSought = exact === undefined && !isFullId && idPrefix.test(word);
   const similar = isSought ? await listRecords(swarm) : [];
   const record = exact ?? similar.find((it) => it.containerId.startsWith(word));
-  return record && (await nodeOf(engines, record)) && record;
+  return record && (await engines.findNode(record.nodeId)) && record;
 }
 
 /** Reserves the container's name. Throws Docker's conflict error if another container has it. */
@@ -102,7 +102,7 @@ export async function removeRecord(swarm: SwarmClient, record: ContainerRecord):
 export async function ensureNameIsFree(engines: Engines, name: string): Promise<void> {
   const record = await findByName(engines.swarm, name);
   if (record === undefined) return;
-  const node = await nodeOf(engines, record);
+  const node = await engines.findNode(record.nodeId);
   if (node !== undefined && !hasEngine(node)) {
     // A host that has rejoined has two nodes with one name.
     const remedy = `start ${hostOf(node)}, or remove it with 'docker node rm ${node.id}'`;
@@ -148,10 +148,6 @@ function isReserved(record: ContainerRecord): boolean {
 export function isRecent({ resource: { meta } }: ContainerRecord): boolean {
   const createdAt = meta.createdAt === undefined ? 0 : fromTimestamp(meta.createdAt);
   return Date.now() < createdAt + reservationMs;
-}
-
-async function nodeOf(engines: Engines, { nodeId }: ContainerRecord): Promise<Node | undefined> {
-  return await engines.findNode(nodeId);
 }
 
 function toRecord(resource: Resource): ContainerRecord {
