@@ -1,5 +1,5 @@
 // Removes a name of a pushed image or a stack's share in it, and the image once nobody has it.
-import type { RemoveImageRequest, Service } from "@swarmkit/proto/types";
+import type { RemoveImageRequest } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import {
   findPushedDigest,
@@ -102,18 +102,9 @@ function describeUse(
   { digest, stacks, tags }: Selection,
   granted: readonly string[] | undefined,
 ): string | undefined {
-  const [services, records] = [
-    view.find("service", { by: "all" }),
-    listRecords(view, stackRecords),
-  ];
-  const byStack = new Map<string, Service[]>();
-  for (const service of services) {
-    const stack = stackOf(service) ?? "";
-    byStack
-      .set(stack, byStack.get(stack) ?? [])
-      .get(stack)
-      ?.push(service);
-  }
+  const services = view.find("service", { by: "all" });
+  const records = listRecords(view, stackRecords);
+  const byStack = Map.groupBy(services, (service) => stackOf(service) ?? "");
   const users = [...byStack].flatMap(([stack, members]) => {
     // Without the name, the next deployment would look for the image in a public registry.
     const isLost = (image: string): boolean =>
