@@ -85,15 +85,14 @@ if (isPossible) {
 }
 
 describe.runIf(isPossible)("the gateway's clients", () => {
-  test("an upgrade gives the gateway a read timeout and a limit for each client", async () => {
+  test("an upgrade limits each client of a running proxy, and enable sets the read timeout", async () => {
     await expect(
       ctl("service", "update", "shop", "--route", `${shop}:8080 allow=${allowed}`),
     ).rejects.toThrow("invalid value");
     expect(await ctl("gateway", "status")).toContain("read timeout never");
     await lab.hosts.local.nodes[0].upgrade();
-    const inspect = () => ctl("service", "inspect", "swarmkit-gateway", "--format", "json");
-    await lab.hosts.until("the update", inspect, /readTimeout=10m.*update completed/s);
-    expect(await holdConnections(1100, 10)).toEqual([1000, 1000]);
+    const hold = async () => String(await holdConnections(1100, 10));
+    await lab.hosts.until("the limit", hold, /^1000,1000$/);
     await enable("--read-timeout", "5s", "--client-connections", "20", "--access-log");
     expect(await holdConnections(30, 60)).toEqual([20, 0]);
   });

@@ -11,8 +11,13 @@ const both = { package: "installed 0.3.0", hidden: "/usr/bin/swarmd" };
 const deb = "--upgrade --package 0.3.0.deb";
 
 /** Runs `up` with the own release 0.3.0 against one host. Packages are named `VERSION.FORMAT`. */
-async function up(flags: string, { version = "0.3.0", build = version, runs = version, ...facts }) {
+async function up(
+  flags: string,
+  { version = "0.3.0", build = version, runs = version, ...facts },
+  clusterLabels = {},
+) {
   const swarm = new FakeSwarmHosts(1, 0);
+  swarm.clusterLabels = clusterLabels;
   const member = swarm.member("m1");
   member.version = runs;
   member.facts = {
@@ -115,6 +120,20 @@ test("only --upgrade restarts swarmd into another release", async () => {
   expect(await up(flags, host)).toMatchObject({ exitCode: 1, sent: [], stderr });
   const upgraded = await up(`${flags} --upgrade`, host);
   expect(upgraded).toMatchObject({ exitCode: 0, sent: ["tar.gz", "restart"] });
+});
+
+test.each(["encrypt-networks", "sticky-volumes"])("no downgrade ignores --%s", async (name) => {
+  const downgrade = (to, value) =>
+    up(
+      `--upgrade --package ${to}.tar.gz`,
+      { version: "0.5.0" },
+      { [`swarmkit.ts.${name}`]: value },
+    );
+  const stderr = expect.stringContaining(`cluster update --${name}=false`);
+  expect(await downgrade("0.3.0", "true")).toMatchObject({ exitCode: 1, sent: [], stderr });
+  const warned = { exitCode: 0, stderr: expect.stringContaining("Warning: an older release") };
+  expect(await downgrade("0.3.0", "false")).toMatchObject(warned);
+  expect(await downgrade("0.4.0", "true")).toMatchObject(warned);
 });
 
 test("every earlier version in a sorted list counts as a downgrade", () => {

@@ -12,6 +12,7 @@ import { type InventoryFlag, inventoryFlag, loadHosts } from "../hosts/execute/l
 import { type PreparedUp, prepareUp } from "../hosts/execute/prepare-up.ts";
 import { Progress } from "../hosts/execute/progress.ts";
 import { loadKit, recoverSwarm } from "../hosts/execute/recover-swarm.ts";
+import { findFollowUp } from "../hosts/execute/release-checks.ts";
 import { UpRun } from "../hosts/execute/up-run.ts";
 import type { Role } from "../hosts/up/desired-host.ts";
 import { formatPlan, formatResults, formatSettingChanges } from "../hosts/up/format-up.ts";
@@ -115,6 +116,7 @@ async function carryOut(
   const run = new UpRun(runner, prepared);
   const unrestored = await run.run();
   const results = await checkResults(runner, plan, swarm);
+  const followUp = run.upgraded.size > 0 ? await findFollowUp(context, prepared) : undefined;
   runner.progress.close();
   context.write(formatResults(results, { releases, upgraded: run.upgraded }, context.widthMax));
   if (runner.hasFailed) {
@@ -127,6 +129,7 @@ async function carryOut(
       remedy: "fix the errors above, then run the command again",
     });
   }
+  if (followUp !== undefined) context.tell(`Warning: ${followUp}\n`);
   if (plan.kit !== undefined) await recoverSwarm(context, plan);
   const seconds = Math.round((context.now() - context.nowMs) / 1000);
   const count = plan.hosts.length === 1 ? "1 host" : `${plan.hosts.length} hosts`;

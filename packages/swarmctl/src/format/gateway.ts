@@ -1,7 +1,7 @@
 // Formats the gateway's routes and certificates.
 
-import type { CertificateStatus, RouteStatus } from "@swarmkit/proto/types";
-import { routeKey } from "@swarmkit/spec/gateway";
+import type { CertificateStatus, RouteStatus, Service } from "@swarmkit/proto/types";
+import { routeKey, upgradeArguments } from "@swarmkit/spec/gateway";
 import { formatMoment } from "@swarmkit/spec/problems";
 import type { Table } from "./table.ts";
 
@@ -60,4 +60,11 @@ export function describeExplanations(
 
 export function stateOf({ problem, state }: CertificateStatus): string {
   return state === "PENDING" && problem !== "" ? "failed" : state.toLowerCase();
+}
+
+/** An upgrade keeps an earlier release's defaults, because applying the new ones interrupts traffic. */
+export function describeOutdatedSettings(gateway: Service | undefined): string | undefined {
+  const args = gateway?.spec.task.container?.args ?? [];
+  if (upgradeArguments(args) === args) return undefined;
+  return "the gateway has no read timeout, so silent clients can hold connections forever: run 'swarmctl gateway enable' to apply the new default; each node refuses connections while its proxy restarts";
 }

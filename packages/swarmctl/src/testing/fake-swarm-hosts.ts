@@ -7,7 +7,7 @@ import type { HostAccess } from "../cli/command/host-access.ts";
 import type { SshAnswer } from "../client/ssh/run-script.ts";
 import { factMark } from "../hosts/facts/facts-script.ts";
 import type { Role } from "../hosts/up/desired-host.ts";
-import { nodesStep, type Step } from "../hosts/up/steps.ts";
+import { clusterStep, nodesStep, type Step } from "../hosts/up/steps.ts";
 import { surveyScript } from "../hosts/up/survey.ts";
 import { statusStep } from "../hosts/up/swarmd-steps.ts";
 import { noHosts, tellFacts } from "./fake-hosts.ts";
@@ -69,6 +69,7 @@ export class FakeSwarmHosts {
   onRestart: (member: FakeMember, settings: string) => SshAnswer | undefined = () => undefined;
   /** The tasks that the managers list. */
   tasks: readonly Task[] = [];
+  clusterLabels: Readonly<Record<string, string>> = {};
   canListNodes: () => boolean = () => true;
   readonly access: HostAccess = {
     ...noHosts,
@@ -99,6 +100,8 @@ export class FakeSwarmHosts {
     if (step.script.endsWith(surveyScript)) return succeed(tellSurvey(member));
     if (step === statusStep) return succeed(tellStatus(member));
     if (step === nodesStep) return this.#listNodes(member);
+    if (step === clusterStep)
+      return succeed(JSON.stringify({ spec: { annotations: { labels: this.clusterLabels } } }));
     if (step.script.includes("node ps"))
       return succeed(this.tasks.map((task) => `${JSON.stringify(task)}\n`).join(""));
     if (step.script.includes("restart_swarmd")) return this.#restart(member, step);

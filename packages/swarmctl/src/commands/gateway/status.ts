@@ -1,7 +1,11 @@
 import { gatewayPortsOf } from "@swarmkit/spec/gateway";
 import { describeProblems } from "@swarmkit/spec/problems";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
-import { describeExplanations, toCertificateTable } from "../../format/gateway.ts";
+import {
+  describeExplanations,
+  describeOutdatedSettings,
+  toCertificateTable,
+} from "../../format/gateway.ts";
 import { formatTable } from "../../format/table.ts";
 import { checkNotHidden } from "../../operations/caller-rights.ts";
 import { warnOfDownProxies } from "../../operations/down-proxies.ts";
@@ -35,8 +39,8 @@ export const gatewayStatus: AnyCommand = defineCommand<object>({
       ...(service ? describeSite(service.spec, await hasIpv6(client, service.spec)) : []),
     ];
     write(`${lines.join("\n")}\n`);
-    const gap = await describeOlderProxies(client);
-    if (gap !== undefined) write(`\nWarning: ${gap}\n`);
+    const warnings = [await describeOlderProxies(client), describeOutdatedSettings(service)];
+    for (const warning of warnings.filter(Boolean)) write(`\nWarning: ${warning}\n`);
     if (certificates.length > 0) {
       write(`\n${formatTable(toCertificateTable(certificates, nowMs), widthMax)}`);
     }

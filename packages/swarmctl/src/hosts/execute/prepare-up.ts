@@ -31,6 +31,7 @@ import { findSwarm } from "./find-swarm.ts";
 import { HostError } from "./host-error.ts";
 import type { HostRunner } from "./host-runner.ts";
 import type { Progress } from "./progress.ts";
+import { checkDowngrade } from "./release-checks.ts";
 import { checkInterruption, hostsAtOnceMax, surveyHosts } from "./survey-hosts.ts";
 import { ManagerHosts, type SwarmAccess } from "./swarm-access.ts";
 import type { UpRunOptions } from "./up-run.ts";
@@ -91,9 +92,10 @@ export async function prepareUp(
   refuse(context, wanted, obstacles);
   checkCount(managerCount, request.managerCount);
   const swarm = found.context?.manager ?? toAccess(runner, plan);
+  const unsafe = await checkDowngrade(context, { releases, swarm });
   const busy = await findBusyExecutors(swarm, plan);
   progress.close();
-  refuse(context, wanted, busy);
+  refuse(context, wanted, [...unsafe, ...busy]);
   const packages = await loadPackages(context, releases).finally(() => checkInterruption(context));
   return { plan, releases, packages, swarm };
 }

@@ -1,5 +1,6 @@
 // How `up` talks to the swarm: through a manager among its hosts, or through the manager of the current context.
-import type { Node, Task } from "@swarmkit/proto/types";
+import type { Cluster, Node, Service, Task } from "@swarmkit/proto/types";
+import { gatewayName, isGateway } from "@swarmkit/spec/gateway";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
@@ -7,8 +8,15 @@ import { findNode } from "../../operations/find-object.ts";
 import { changeNode } from "../../operations/node/change-node.ts";
 import { readTasks, tasksStep } from "../down/down-steps.ts";
 import type { DesiredHost, Role } from "../up/desired-host.ts";
-import { changeNodesStep, type NodeChange, nodesStep, tokenStep } from "../up/steps.ts";
-import { readNodes } from "../up/swarm-node.ts";
+import {
+  changeNodesStep,
+  clusterStep,
+  gatewayStep,
+  type NodeChange,
+  nodesStep,
+  tokenStep,
+} from "../up/steps.ts";
+import { readNodes, readObjects } from "../up/swarm-node.ts";
 import { HostError } from "./host-error.ts";
 import type { HostRunner } from "./host-runner.ts";
 
@@ -21,6 +29,8 @@ export interface SwarmAccess {
   readonly name: string;
   loadNodes(): Promise<readonly Node[]>;
   loadTasks(nodeIds: readonly string[]): Promise<readonly Task[]>;
+  loadCluster(): Promise<Pick<Cluster, "spec"> | undefined>;
+  loadGateway(): Promise<Service | undefined>;
   loadToken(role: Role): Promise<string>;
   changeNodes(changes: readonly NodeChange[]): Promise<void>;
 }
@@ -66,6 +76,16 @@ export class ManagerHosts implements SwarmAccess {
     return readTasks(await this.#runner.run(this.#current, "list tasks", tasksStep(nodeIds)));
   }
 
+  async loadCluster(): Promise<Pick<Cluster, "spec"> | undefined> {
+    await this.loadNodes();
+    return readObjects<Cluster>(await this.#runner.run(this.#current, "check", clusterStep))[0];
+  }
+
+  async loadGateway(): Promise<Service | undefined> {
+    const output = await this.#runner.run(this.#current, "check", gatewayStep);
+    return readObjects<Service>(output).find(({ spec }) => isGateway(spec.annotations));
+  }
+
   async loadToken(role: Role): Promise<string> {
     const output = await this.#runner.run(this.#current, "read the join token", tokenStep(role));
     return /^SWMTKN-.*$/m.exec(output)?.[0] ?? "";
@@ -90,8 +110,16 @@ export class ContextManager implements SwarmAccess {
   }
 
   async loadSwarmId(): Promise<string> {
-    const { clusters } = await toHostError(this.#context.client.call("ListClusters", {}));
-    return clusters[0]?.id ?? "";
+    return (await this.loadCluster())?.id ?? "";
+  }
+
+  async loadCluster(): Promise<Cluster | undefined> {
+    return (await toHostError(this.#context.client.call("ListClusters", {}))).clusters[0];
+  }
+
+  async loadGateway(): Promise<Service | undefined> {
+    const call = this.#context.client.call("ListServices", { filters: { names: [gatewayName] } });
+    return (await toHostError(call)).services.find(({ spec }) => isGateway(spec.annotations));
   }
 
   async loadNodes(): Promise<readonly Node[]> {
@@ -104,8 +132,7 @@ export class ContextManager implements SwarmAccess {
   }
 
   async loadToken(role: Role): Promise<string> {
-    const { clusters } = await toHostError(this.#context.client.call("ListClusters", {}));
-    return clusters[0]?.rootCa.joinTokens[role] ?? "";
+    return (await this.loadCluster())?.rootCa.joinTokens[role] ?? "";
   }
 
   async changeNodes(changes: readonly NodeChange[]): Promise<void> {

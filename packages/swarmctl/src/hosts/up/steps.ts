@@ -1,6 +1,7 @@
 // The steps that run on a host, each a root `sh` script with optional input. Every step is idempotent, so it can resume
 // after an interrupted run.
 
+import { gatewayName } from "@swarmkit/spec/gateway";
 import { formatShellLine } from "@swarmkit/spec/parse";
 import type { Release } from "../../cli/command/host-access.ts";
 import { systemPath } from "../facts/installation-script.ts";
@@ -95,6 +96,12 @@ export function tokenStep(role: Role): Step {
 }
 
 export const nodesStep: Step = { script: `${beginScript}swarmctl node ls --format json\n` };
+
+export const clusterStep: Step = { script: `${beginScript}swarmctl cluster ls --format json\n` };
+
+export const gatewayStep: Step = {
+  script: `${beginScript}swarmctl service ls --filter name=${gatewayName} --format json\n`,
+};
 
 export interface NodeChange {
   readonly nodeId: string;

@@ -2,10 +2,15 @@ import type { Node } from "@swarmkit/proto/types";
 
 /** Parses the output of `node ls --format json`, which has one object per line. */
 export function readNodes(output: string): readonly Node[] {
+  return readObjects(output);
+}
+
+/** Parses the output of a list command with `--format json`. */
+export function readObjects<T>(output: string): readonly T[] {
   return output
     .split("\n")
     .filter((line) => line.startsWith("{"))
-    .map((line) => JSON.parse(line) as Node);
+    .map((line) => JSON.parse(line) as T);
 }
 
 export function isManager({ spec }: Node): boolean {

@@ -4,7 +4,6 @@ import { JoinTokenReaper } from "../ca/join-token-reaper.ts";
 import { PendingNodeReaper } from "../ca/pending-node-reaper.ts";
 import { RootRotator, type RootRotatorOptions } from "../ca/root-rotator.ts";
 import { DownNodeReaper, type DownNodeReaperOptions } from "../control/down-node-reaper.ts";
-import { GatewayUpgrader } from "../gateway/gateway-upgrader.ts";
 import { ImageCollector } from "../images/image-collector.ts";
 import type { IdSource } from "../lib/ids.ts";
 import { ConstraintEnforcer } from "../orchestrator/constraint-enforcer/constraint-enforcer.ts";
@@ -44,7 +43,6 @@ export function createComponents(options: ComponentOptions): readonly Component[
     new PendingNodeReaper(),
     new JoinTokenReaper(options.wallNow),
     new RootRotator(options),
-    new GatewayUpgrader(),
     new DownNodeReaper(options),
     new ImageCollector(),
     new LeaseReaper(),
