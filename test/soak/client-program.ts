@@ -7,7 +7,7 @@ import { text } from "node:stream/consumers";
 import { describeError } from "../../scripts/lib/base/run.ts";
 import type { RequestKind, RequestResult } from "./requests.ts";
 
-const intervalMs = 200;
+const intervalMs = 150;
 const timeoutMs = 5000;
 
 const [host = "", caFile = "", ...addresses] = process.argv.slice(2);
@@ -17,9 +17,11 @@ const routes: readonly (readonly [RequestKind, string, RequestOptions])[] = [
   ["health", "https://ADDRESS/health", keepAlive],
   ["order", "https://ADDRESS/orders", { method: "POST", agent: new Agent(tls) }],
   ["health", "http://ADDRESS:8000/health", { agent: false }],
+  ["file", "http://ADDRESS:8001/cgi-bin/save?FILE", { agent: false }],
   ["health", "https://ADDRESS/health", keepAlive],
   ["status", "http://ADDRESS:8000/", { agent: false }],
   ["health", "http://ADDRESS:8000/health", { agent: false }],
+  ["file", "http://ADDRESS:8002/cgi-bin/save?FILE", { agent: false }],
 ];
 
 function send(url: string, options: RequestOptions): Promise<string> {
@@ -44,8 +46,13 @@ function send(url: string, options: RequestOptions): Promise<string> {
 async function call(kind: RequestKind, url: string, options: RequestOptions): Promise<void> {
   const startMs = Date.now();
   const signal = AbortSignal.timeout(timeoutMs);
-  const outcome = await send(url, { ...options, headers: { host }, signal })
-    .then((body) => ({ order: JSON.parse(body).order }))
+  const outcome = await send(url.replace("FILE", `${count}=${startMs}`), {
+    ...options,
+    headers: { host },
+    signal,
+  })
+    .then((body) => JSON.parse(body))
+    .then(({ order, file }) => ({ order, file }))
     .catch((error: unknown) => ({ error: signal.aborted ? "timed out" : describeError(error) }));
   const result: RequestResult = { kind, url, startMs, endMs: Date.now(), ...outcome };
   process.stdout.write(`${JSON.stringify(result)}\n`);

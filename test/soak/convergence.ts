@@ -3,12 +3,14 @@ import { setTimeout } from "node:timers/promises";
 import { describeError } from "../../scripts/lib/base/run.ts";
 import { isRunning, type Lab } from "./lab.ts";
 
-const timeoutMs = 180_000;
 /** Longer than the interval of `waitUntil`, whose checks would be a considerable part of the managers' load. */
 const intervalMs = 1000;
 
 /** Waits until `find` reports no problem. A timeout error lists the remaining ones. */
-export async function untilNone(find: () => Promise<readonly string[]>): Promise<void> {
+export async function untilNone(
+  find: () => Promise<readonly string[]>,
+  timeoutMs = 180_000,
+): Promise<void> {
   const deadline = performance.now() + timeoutMs;
   for (;;) {
     const problems = await find().catch((error: unknown) => [describeError(error)]);

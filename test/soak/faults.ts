@@ -1,13 +1,34 @@
-// Injected faults. Requests may fail until the swarm has recovered, which it must do without an operator.
+// Injected faults. Requests may fail until the swarm has recovered, which it must do without an operator, except in `rejoin`.
 import { setTimeout } from "node:timers/promises";
 import { waitUntil } from "../../scripts/lib/base/run.ts";
-import { untilConverged } from "./convergence.ts";
-import type { Operation } from "./operation.ts";
+import { untilConverged, untilNone } from "./convergence.ts";
+import type { Host } from "./host.ts";
+import type { Operation, World } from "./operation.ts";
 import { requestKinds } from "./requests.ts";
+import type { Choose } from "./schedule.ts";
+import { stores } from "./stores.ts";
 
-/** One is too short for the managers to mark a node as down, and the other is long enough. */
-const outageSeconds: readonly number[] = [4, 35];
-const lasting = (seconds: number) => (): Promise<void> => setTimeout(seconds * 1000);
+/** Too short for the managers to mark a node as down. */
+const briefMs = 4000;
+const lastingMsMin = 35_000;
+/** A heartbeat that a majority has confirmed just before an outage arrives within this time. */
+const heartbeatInFlightMs = 3000;
+const outages = ["whilePartitioned", "whilePoweredOff", "whileSwarmdIsDown"] as const;
+
+const lasting = (untilReported: () => Promise<void>) => (): Promise<unknown> =>
+  Promise.all([setTimeout(lastingMsMin), untilReported()]);
+
+async function interruptHost(
+  { webhook }: World,
+  host: Host,
+  how: (typeof outages)[number],
+  choose: Choose,
+): Promise<string> {
+  const length = choose(["brief", "lasting"]);
+  if (length === "brief") await host[how](() => setTimeout(briefMs));
+  else await webhook.expectProblem(host, "recovered", (reported) => host[how](lasting(reported)));
+  return `${host.name}, ${length}`;
+}
 
 function fault(inject: Operation): Operation {
   return async (world, choose) => {
@@ -28,37 +49,59 @@ export const faults: Readonly<Record<string, Operation>> = {
     return `${service} on ${host.name}`;
   }),
 
-  "kill-swarmd": fault(async ({ lab }, choose) => {
-    const [host, seconds] = [choose(lab.restartable), choose(outageSeconds)];
-    await host.whileSwarmdIsDown(lasting(seconds));
-    return `${host.name} for ${seconds} s`;
-  }),
-
-  "lose-quorum": fault(async ({ lab }, choose) => {
-    const seconds = choose(outageSeconds);
-    const managers = lab.restartable.filter(({ node }) =>
-      lab.machines.local.managers.includes(node),
+  "kill-sidecar": fault(async ({ lab }) => {
+    const { host, container: main } = await lab.findReplica("shop_uploads");
+    await host.engine.docker("kill", ...(await host.engine.findContainers("\\.proxy$")));
+    await untilNone(async () =>
+      (await lab.findReplica("shop_uploads")).container === main
+        ? ["the task runs without its sidecar"]
+        : [],
     );
-    await Promise.all(managers.map((host) => host.whileSwarmdIsDown(lasting(seconds))));
-    return `for ${seconds} s`;
+    return host.name;
   }),
 
-  reboot: fault(async ({ lab }, choose) => {
-    const [host, seconds] = [choose(lab.restartable), choose(outageSeconds)];
-    await host.whilePoweredOff(lasting(seconds));
-    return `${host.name}, off for ${seconds} s`;
+  "kill-swarmd": fault((world, choose) =>
+    interruptHost(world, choose(world.lab.restartable), "whileSwarmdIsDown", choose),
+  ),
+
+  "lose-quorum": fault(async ({ lab, webhook }, choose) => {
+    const [startMs, lengthMs] = [Date.now(), choose([briefMs, lastingMsMin])];
+    const managers = lab.restartable.filter(({ isManager }) => isManager);
+    await Promise.all(managers.map((host) => host.whileSwarmdIsDown(() => setTimeout(lengthMs))));
+    await webhook.expectHeartbeatGap(startMs + heartbeatInFlightMs, startMs + lengthMs);
+    return `for ${lengthMs / 1000} s`;
   }),
 
-  partition: fault(async ({ lab }, choose) => {
-    const [host, seconds] = [
-      choose([await lab.findLeader(), choose(lab.hosts)]),
-      choose(outageSeconds),
-    ];
-    await host.whilePartitioned(lasting(seconds));
-    return `${host.name} for ${seconds} s`;
+  reboot: fault((world, choose) =>
+    interruptHost(world, choose(world.lab.restartable), "whilePoweredOff", choose),
+  ),
+
+  partition: fault(async (world, choose) => {
+    const host = choose([await world.lab.findLeader(), choose(world.lab.hosts)]);
+    return await interruptHost(world, host, "whilePartitioned", choose);
   }),
 
-  "full-disk": fault(async ({ lab }, choose) => {
+  "change-address": fault(({ lab }) => lab.changeRouterAddress()),
+
+  rejoin: fault(async ({ lab, webhook }, choose) => {
+    const [host, { service }] = [choose(lab.restartable), choose(stores)];
+    const how = choose(["whilePoweredOff", "whileSwarmdIsDown"] as const);
+    if ((await lab.findReplica(service)).host !== host)
+      await lab.ctl(`service move ${service} ${host.name}`);
+    await webhook.expectProblem(host, "removed", async (untilReported) => {
+      await host[how](async () => {
+        await untilReported();
+        if (host.isManager) await lab.ctl(`node demote ${host.name}`);
+        await lab.ctl(`node remove --force ${host.name}`);
+        host.clearStateDirectory();
+      });
+      await host.node.waitUntilReady();
+      await lab.register(host);
+    });
+    return `${host.name} with ${service} (${how}), now ${host.id}`;
+  }),
+
+  "full-disk": fault(async ({ lab, webhook }, choose) => {
     const { host: database } = await lab.findReplica("shop_db");
     const other = choose(lab.restartable);
     const host = database === lab.witness ? other : choose([database, other]);
@@ -72,33 +115,37 @@ export const faults: Readonly<Record<string, Operation>> = {
       if (host.node.process !== undefined && !host.node.isRunning) host.node.start();
     }, 3000);
     try {
-      await host.whileDiskIsFull(async () => {
-        if (victim !== undefined) await host.engine.docker("kill", victim.container);
-        await setTimeout(10_000);
-        await host.whileSwarmdIsDown(lasting(1));
-        await setTimeout(20_000);
-      });
-      await untilConverged(lab);
+      await webhook.expectProblem(host, "recovered", (untilReported) =>
+        host.whileDiskIsFull(async () => {
+          if (victim !== undefined) await host.engine.docker("kill", victim.container);
+          await setTimeout(10_000);
+          await host.whileSwarmdIsDown(() => setTimeout(1000));
+          await Promise.all([setTimeout(20_000), untilReported()]);
+        }),
+      );
     } finally {
       clearInterval(supervisor);
     }
     return host === database ? `${host.name}, with the database` : host.name;
   }),
 
-  "interrupt-move": fault(async ({ lab }, choose) => {
-    const { host: source } = await lab.findReplica("shop_db");
+  "interrupt-move": fault(async ({ lab, webhook }, choose) => {
+    const { service } = choose(stores);
+    const { host: source } = await lab.findReplica(service);
     const target = choose(lab.restartable.filter((host) => host !== source));
-    const how = choose(["whilePartitioned", "whilePoweredOff", "whileSwarmdIsDown"] as const);
-    const interrupt = async (): Promise<void> => {
-      const findCopy = async (): Promise<string | undefined> =>
-        (await target.listVolumes()).find((name) => name.includes(".incoming-"));
-      await waitUntil(findCopy, { what: "the copy to begin", timeoutMs: 60_000 });
-      await target[how](lasting(35));
-    };
-    const [{ status }] = await Promise.all([
-      lab.tryCtl(`service move shop_db ${target.name}`),
-      interrupt(),
-    ]);
-    return `${source.name} to ${target.name} (${how}), exit code ${status}`;
+    const how = choose(outages);
+    const findCopy = async (): Promise<string | undefined> =>
+      (await target.listVolumes()).find((name) => name.includes(".incoming-"));
+    let description = `${service} from ${source.name} to ${target.name} (${how})`;
+    await webhook.expectProblem(target, "recovered", async (untilReported) => {
+      const [{ status }] = await Promise.all([
+        lab.tryCtl(`service move ${service} ${target.name}`),
+        waitUntil(findCopy, { what: "the copy to begin", timeoutMs: 60_000 }).then(() =>
+          target[how](lasting(untilReported)),
+        ),
+      ]);
+      description += `, exit code ${status}`;
+    });
+    return description;
   }),
 };

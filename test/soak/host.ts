@@ -27,8 +27,8 @@ export class Host {
   readonly node: LocalNode;
   readonly engine: GoEngine;
   readonly dataDirectory: string;
-  /** The node ID, once the host has joined. */
-  id = "";
+  /** The node IDs that the host has had, oldest first. */
+  readonly ids: string[] = [];
   readonly #hosts: ContainerHosts;
   readonly #disk: string;
   readonly #mounts: string[] = [];
@@ -44,8 +44,16 @@ export class Host {
     this.#disk = join(this.engine.path, "disk");
   }
 
-  get memoryDirectory(): string {
-    return `/dev/shm/swarmkit-${this.id}`;
+  get id(): string {
+    return this.ids.at(-1) ?? "";
+  }
+
+  get isManager(): boolean {
+    return this.#hosts.local.managers.includes(this.node);
+  }
+
+  get memoryDirectories(): readonly string[] {
+    return this.ids.map((id) => `/dev/shm/swarmkit-${id}`);
   }
 
   /** Moves the host's data to a new disk, and boots from it. */
@@ -73,7 +81,7 @@ export class Host {
     await this.engine.kill();
     await this.node.stop("SIGKILL");
     for (const target of this.#mounts.toReversed()) await runOrThrow("umount", ["--lazy", target]);
-    rmSync(this.memoryDirectory, { recursive: true, force: true });
+    this.#clearMemory();
     copyFileSync(this.engine.logFile, join(logDirectory, `${this.name}-dockerd.log`));
     copyFileSync(this.node.logFile, join(logDirectory, `${this.name}-swarmd.log`));
   }
@@ -102,6 +110,13 @@ export class Host {
     return pid === undefined ? [] : listFrom(pid);
   }
 
+  /** Keeps the directory itself, which is a mount point. */
+  clearStateDirectory(): void {
+    const { stateDirectory } = this.node;
+    for (const name of listDirectory(stateDirectory))
+      rmSync(join(stateDirectory, name), { recursive: true });
+  }
+
   async whileSwarmdIsDown(action: () => Promise<unknown>): Promise<void> {
     await this.node.stop("SIGKILL");
     await action().finally(() => this.node.start());
@@ -109,8 +124,9 @@ export class Host {
 
   async whilePoweredOff(action: () => Promise<unknown>): Promise<void> {
     const links = (await this.run("ip", "-brief", "link")).match(/^veth\w+/gm) ?? [];
+    const gateway = /via (\S+)/.exec(await this.run("ip", "route", "show", "default"))?.[1];
     await this.#hosts.lose(this.name);
-    rmSync(this.memoryDirectory, { recursive: true, force: true });
+    this.#clearMemory();
     try {
       await action();
     } finally {
@@ -118,6 +134,7 @@ export class Host {
       // Unlike in a real reboot, unclosed connections can keep a dead container's interface and address in use.
       await this.run("sh", "-c", 'for link; do ip link delete "$link" || :; done', "sh", ...links);
       await this.run("ip", "link", "set", "eth0", "up");
+      if (gateway) await this.run("ip", "route", "replace", "default", "via", gateway);
     }
   }
 
@@ -148,6 +165,10 @@ export class Host {
       clearInterval(refill);
       truncateSync(filler);
     }
+  }
+
+  #clearMemory(): void {
+    for (const path of this.memoryDirectories) rmSync(path, { recursive: true, force: true });
   }
 
   async #mount(options: string, source: string, target: string): Promise<void> {

@@ -1,4 +1,4 @@
-// The swarm of the soak test: three managers and a worker, and the workstation from which they are operated.
+// The swarm of the soak test: three managers and a worker behind NAT, and the workstation from which they are operated.
 import { appendFileSync, cpSync } from "node:fs";
 import { join } from "node:path";
 import type { Service, Task } from "../../packages/proto/gen/types.ts";
@@ -13,6 +13,7 @@ import { Host } from "./host.ts";
 
 export const debugAddress = "127.0.0.1:6060";
 const commandTimeoutMs = 300_000;
+const routerName = "office";
 
 interface LabParts {
   readonly machines: ContainerHosts;
@@ -54,7 +55,8 @@ export class Lab {
       cpSync(`packages/${name}/dist`, programs, { recursive: true });
     const machines = await ContainerHosts.start("sok", [], {
       swarmd: join(programs, "swarmd.cjs"),
-      flags: ["--listen-debug", debugAddress],
+      flags: ["--listen-debug", debugAddress, "--listen-users", "0.0.0.0:4243"],
+      routers: { "host-4": routerName },
     });
     cleanUp(() => machines.destroy());
     const hosts: Host[] = [];
@@ -73,9 +75,32 @@ export class Lab {
     cleanUp(() => workstation.engine.destroy());
     const lab = new Lab({ machines, hosts, workstation, programs, output });
     cleanUp(() => lab.control.close());
-    for (const host of hosts)
-      host.id = JSON.parse(await lab.ctl(`node inspect ${host.name} --format json`)).id;
+    for (const host of hosts) await lab.register(host);
+    await lab.#routeClientToLan();
     return lab;
+  }
+
+  /** Records the node ID of a host that has joined, and lets it run the database. */
+  async register(host: Host): Promise<void> {
+    host.ids.push((await this.ctl(`node inspect ${host.name} --format {{.ID}}`)).trim());
+    await this.ctl(`node update ${host.name} --label-add shop-db=true`);
+  }
+
+  /** Returns the new address. */
+  async changeRouterAddress(): Promise<string> {
+    const router = await this.machines.router(routerName);
+    const address = router.address.replace(/\d+$/, (last) =>
+      String(200 + ((Number(last) + 1) % 50)),
+    );
+    await router.changeAddress(address);
+    await this.#routeClientToLan();
+    return address;
+  }
+
+  /** Lets the client test every host. The managers have no such route. */
+  async #routeClientToLan(): Promise<void> {
+    const { lan, address } = await this.machines.router(routerName);
+    await this.machines.runOutside("ip", "route", "replace", `${lan}.0/24`, "via", address);
   }
 
   /** The hosts whose daemons may be restarted. */
@@ -83,19 +108,29 @@ export class Lab {
     return this.hosts.filter((host) => host !== this.witness);
   }
 
-  /** Runs swarmctl in the workstation's project directory. */
+  /** Runs swarmctl in the workstation's project directory. With `SWARM_CREDENTIAL`, it connects from outside, over TLS. */
   async tryCtl(line: string, variables: NodeJS.ProcessEnv = {}): Promise<RunResult> {
     const program = [...swarmctlOptions, join(this.#programs, "swarmctl.cjs")];
-    const flags = ["--socket", this.control.socketPath, "--timeout", `${commandTimeoutMs}ms`];
+    const isUser = "SWARM_CREDENTIAL" in variables;
+    const [first = "", ...rest] = isUser
+      ? [...(await this.machines.launcherOutside()), process.execPath, ...program]
+      : [process.execPath, ...program, "--socket", this.control.socketPath];
+    const flags = ["--timeout", `${commandTimeoutMs}ms`];
+    const XDG_CONFIG_HOME = join(this.workstation.engine.path, "config");
     const DOCKER_HOST = `unix://${this.workstation.engine.socketPath}`;
     const log = join(this.output, "commands.log");
     appendFileSync(log, `${new Date().toISOString()} swarmctl ${line}\n`);
-    const result = await run(process.execPath, [...program, ...flags, ...line.split(" ")], {
+    const result = await run(first, [...rest, ...flags, ...line.split(" ")], {
       cwd: this.workstation.project,
-      environment: { ...toSwarmctlCommand([]).environment, DOCKER_HOST, ...variables },
+      environment: {
+        ...toSwarmctlCommand([]).environment,
+        DOCKER_HOST,
+        XDG_CONFIG_HOME,
+        ...variables,
+      },
       timeoutMs: 2 * commandTimeoutMs,
     });
-    appendFileSync(log, result.stderr + result.stdout);
+    appendFileSync(log, result.stderr + result.stdout.replace(/SWMCRED\S+/, "(credential)"));
     return result;
   }
 

@@ -49,7 +49,7 @@ async function findInEngine(host: Host, tasks: readonly Task[]): Promise<readonl
     }
   }
   const mounted = containers.flatMap(({ Mounts }) => Mounts.map(({ Name }) => Name));
-  const expected = new Set([...mounted, "shop_db-data", "shop_db-dumps"]);
+  const expected = new Set([...mounted, "shop_db-data", "shop_db-dumps", "shop_files"]);
   const volumes = (await host.listVolumes()).filter((name) => !expected.has(name));
   return [...found, ...volumes.map((name) => `volume ${name}`)];
 }
@@ -68,7 +68,7 @@ async function findNetworks(host: Host, networks: readonly Network[]): Promise<r
   ];
 }
 
-function findFiles({ memoryDirectory, node }: Host, tasks: readonly Task[]): readonly string[] {
+function findFiles({ memoryDirectories, node }: Host, tasks: readonly Task[]): readonly string[] {
   // A task's files are named TASK or TASK.EXTENSION.
   const isOrphan = (name: string): boolean => !tasks.some(({ id }) => id === name.split(".")[0]);
   const find = (directory: string, isLeft: (name: string) => boolean): readonly string[] =>
@@ -76,7 +76,7 @@ function findFiles({ memoryDirectory, node }: Host, tasks: readonly Task[]): rea
       .filter(isLeft)
       .map((name) => `${directory}/${name}`);
   return [
-    ...find(memoryDirectory, isOrphan),
+    ...memoryDirectories.flatMap((directory) => find(directory, isOrphan)),
     ...find(`${node.stateDirectory}/worker/tasks`, isOrphan),
     ...find(`${node.stateDirectory}/blobs`, (name) => name.endsWith(".partial")),
   ];

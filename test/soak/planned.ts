@@ -1,29 +1,30 @@
 // What an operator does on purpose. Every command must succeed, and so must every request that does not need a
-// single-replica store while that store moves.
+// single-replica store while that store is moved or restored.
 import { untilConverged, untilNone } from "./convergence.ts";
 import type { Lab } from "./lab.ts";
 import type { Operation } from "./operation.ts";
 import type { RequestKind } from "./requests.ts";
+import { restore } from "./restore.ts";
 import { shopHost } from "./shop.ts";
+import { database, type Store, sharedVolume, stores } from "./stores.ts";
 
 const webReplicas = 3;
-const needDatabase: readonly RequestKind[] = ["order", "status"];
 
 export const planned: Readonly<Record<string, Operation>> = {
   async deploy({ lab, shop }) {
     const release = await shop.deploy();
     await shop.checkRelease(release, webReplicas);
-    await lab.ctl("image prune --yes");
+    await shop.asDeployer("image prune --yes");
     await lab.ctl("node prune --yes");
     return `release ${release}`;
   },
 
-  async canary({ lab, shop }, choose) {
+  async canary({ shop }, choose) {
     const release = await shop.deploy(1);
     await shop.checkRelease(release, 1);
-    await lab.ctl("service update shop_web --update-canary-weight 20%");
+    await shop.asDeployer("service update shop_web --update-canary-weight 20%");
     const decision = choose(["promote", "rollback"]);
-    await lab.ctl(`service ${decision} shop_web`);
+    await shop.asDeployer(`service ${decision} shop_web`);
     await shop.checkRelease(release, decision === "promote" ? webReplicas : 0);
     return `release ${release}, ${decision}`;
   },
@@ -31,7 +32,8 @@ export const planned: Readonly<Record<string, Operation>> = {
   async drain({ lab, traffic }, choose) {
     const host = choose(lab.hosts);
     const kinds: RequestKind[] = [];
-    if ((await lab.findReplica("shop_db")).host === host) kinds.push(...needDatabase);
+    for (const { service, neededBy } of stores)
+      if ((await lab.findReplica(service)).host === host) kinds.push(...neededBy);
     if ((await lab.findReplica("shop_redis")).host === host) kinds.push("status");
     await traffic
       .excuse(kinds, () => lab.ctl(`node drain ${host.name} --move-volumes --wait`))
@@ -41,14 +43,10 @@ export const planned: Readonly<Record<string, Operation>> = {
     return host.name;
   },
 
-  async move({ lab, traffic }, choose) {
-    const { host: source } = await lab.findReplica("shop_db");
-    const target = choose(lab.hosts.filter((host) => host !== source));
-    await traffic.excuse(needDatabase, () => lab.ctl(`service move shop_db ${target.name}`));
-    const { host } = await lab.findReplica("shop_db");
-    if (host !== target) throw new Error(`the database is on ${host.name}, not ${target.name}`);
-    return `${source.name} to ${target.name}`;
-  },
+  move: move(database),
+  "move-shared": move(sharedVolume),
+  restore: restore(database),
+  "restore-shared": restore(sharedVolume),
 
   /** The service scales down again during the following operations. */
   async autoscale({ lab }) {
@@ -94,6 +92,19 @@ export const planned: Readonly<Record<string, Operation>> = {
     return "deployed and removed";
   },
 };
+
+function move({ service, sharedWith, neededBy }: Store): Operation {
+  return async ({ lab, traffic }, choose) => {
+    const { host: source } = await lab.findReplica(service);
+    const target = choose(lab.hosts.filter((host) => host !== source));
+    await traffic.excuse(neededBy, () => lab.ctl(`service move ${service} ${target.name}`));
+    for (const name of [service, ...sharedWith]) {
+      const { host } = await lab.findReplica(name);
+      if (host !== target) throw new Error(`${name} is on ${host.name}, not ${target.name}`);
+    }
+    return `${source.name} to ${target.name}`;
+  };
+}
 
 export function untilWorkers(lab: Lab, wanted: number): Promise<void> {
   return untilNone(async () => {

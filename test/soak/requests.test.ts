@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { findLostOrders, isExcused } from "./requests.ts";
+import { isExcused } from "./requests.ts";
 
 test.each([
   ["order", 12, 13, true],
@@ -15,8 +15,3 @@ test.each([
     expect(isExcused({ kind, url: "", startMs, endMs }, [outage])).toBe(expected);
   },
 );
-
-test("an order is lost if its row is missing or its ID was reused", () => {
-  expect(findLostOrders([1, 3], [1, 2, 3])).toEqual([]);
-  expect(findLostOrders([1, 2, 3, 3], [1, 3])).toEqual([2, 3]);
-});

@@ -1,8 +1,9 @@
-// Decides which failed requests are violations, and whether the database has kept every confirmed order.
+// Decides which failed requests are violations.
 
-/** `health` needs only a web task, `order` also needs PostgreSQL, and `status` needs Redis as well. */
-export const requestKinds = ["health", "order", "status"] as const;
+/** `health` needs only a web task, `order` also needs PostgreSQL, and `status` needs Redis as well. `file` needs the shared volume. */
+export const requestKinds = ["health", "order", "status", "file"] as const;
 export type RequestKind = (typeof requestKinds)[number];
+export type WriteKind = "order" | "file";
 
 export interface RequestResult {
   readonly kind: RequestKind;
@@ -12,6 +13,8 @@ export interface RequestResult {
   readonly error?: string;
   /** The ID of the row that an `order` request committed. */
   readonly order?: number;
+  /** The name of the file that a `file` request wrote. */
+  readonly file?: number;
 }
 
 /** A period in which some kinds of requests may fail. */
@@ -26,13 +29,4 @@ export function isExcused(request: RequestResult, outages: readonly Outage[]): b
     ({ kinds, startMs, endMs }) =>
       kinds.includes(request.kind) && request.endMs >= startMs && request.startMs <= endMs,
   );
-}
-
-/** An ID that was confirmed twice counts as lost: the database has returned to an earlier state and reused it. */
-export function findLostOrders(
-  confirmed: readonly number[],
-  stored: readonly number[],
-): readonly number[] {
-  const unclaimed = new Set(stored);
-  return confirmed.filter((id) => !unclaimed.delete(id));
 }

@@ -1,5 +1,5 @@
 // Installs examples/shop behind the gateway, and builds and deploys its releases.
-import { cpSync, readFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildPostgresImage } from "../../scripts/lib/images/postgres-image.ts";
 import { importImage } from "../../scripts/lib/images/test-image.ts";
@@ -7,7 +7,6 @@ import { buildTraefikImage } from "../../scripts/lib/images/traefik-image.ts";
 import type { Pebble } from "../lib/apps/pebble.ts";
 import { buildBaseImage, buildRedisImage } from "../lib/apps/shop-images.ts";
 import type { Lab } from "./lab.ts";
-import { findLostOrders } from "./requests.ts";
 
 export const shopHost = "shop.example.com";
 
@@ -15,6 +14,7 @@ export class Shop {
   readonly #lab: Lab;
   readonly #pebble: Pebble;
   #releaseCount = 0;
+  #credential = "";
 
   constructor(lab: Lab, pebble: Pebble) {
     this.#lab = lab;
@@ -34,11 +34,20 @@ export class Shop {
     workstation.write({ "db-password.txt": "soak" });
     // With the defaults, the Raft log and the task history would still be filling at the end of the run.
     await lab.ctl(
-      "cluster update --snapshot-interval 200 --log-entries-for-slow-followers 20 --task-history-limit 2",
+      "cluster update --snapshot-interval 200 --log-entries-for-slow-followers 20 --task-history-limit 2 --sticky-volumes --encrypt-networks",
     );
-    for (const { name } of hosts) await lab.ctl(`node update ${name} --label-add shop-db=true`);
+    // Every host sees this directory, like a network file system.
+    const repository = join(lab.machines.local.directory, "repository");
+    mkdirSync(repository);
+    await lab.ctl(`backup enable ${repository}`);
     await lab.ctl(`gateway enable --email ops@example.com ${this.#pebble.gatewayFlags.join(" ")}`);
+    const grants = `--stack shop --route ${shopHost} --port 8000 --port 8001 --port 8002`;
+    this.#credential = (await lab.ctl(`user add ci --role deployer ${grants}`)).trim();
     await this.deploy();
+  }
+
+  asDeployer(line: string, variables: NodeJS.ProcessEnv = {}): Promise<string> {
+    return this.#lab.ctl(line, { ...variables, SWARM_CREDENTIAL: this.#credential });
   }
 
   /** Builds, pushes and deploys a new release, and returns its name. */
@@ -48,8 +57,8 @@ export class Shop {
     const release = String(this.#releaseCount);
     const source = readFileSync(join(workstation.project, "web/app.py"), "utf8");
     workstation.write({ "web/app.py": source.replace(/^RELEASE = .*/m, `RELEASE = "${release}"`) });
-    await this.#lab.ctl(
-      "stack deploy --resolve-image never -f compose.yaml -f https.yaml -f soak.yaml shop",
+    await this.asDeployer(
+      "stack deploy --resolve-image never -f compose.yaml -f https.yaml -f backup.yaml -f soak.yaml shop",
       {
         SHOP_HOST: shopHost,
         CANARIES: String(canaries),
@@ -68,23 +77,6 @@ export class Shop {
     if (found !== count) throw new Error(`${found} tasks run release ${release}, not ${count}`);
   }
 
-  async checkOrders(confirmed: readonly number[]): Promise<void> {
-    const { host, container } = await this.#lab.findReplica("shop_db");
-    const rows = await host.engine.docker(
-      "exec",
-      container,
-      "psql",
-      "-qAt",
-      "-U",
-      "shop",
-      "-c",
-      "SELECT id FROM orders",
-    );
-    const lost = findLostOrders(confirmed, rows.match(/\d+/g)?.map(Number) ?? []);
-    if (lost.length > 0)
-      throw new Error(`${lost.length} orders were lost, starting with ${lost[0]}`);
-  }
-
   /** The certificate chain that each host serves. */
   readCertificates(): Promise<readonly string[]> {
     return Promise.all(
@@ -92,16 +84,16 @@ export class Shop {
     );
   }
 
-  /** A move deletes no data, so the operator removes the old copies. Partial copies are the swarm's responsibility. */
+  /** Moves and restores delete no data, so the operator removes the old copies. Partial copies are the swarm's responsibility. */
   async removeOldCopies(): Promise<void> {
-    const { host: current } = await this.#lab.findReplica("shop_db");
-    for (const host of this.#lab.hosts) {
-      const old = (await host.listVolumes()).filter(
-        (name) =>
-          name.startsWith("shop_db-data.replaced-") ||
-          (name === "shop_db-data" && host !== current),
-      );
-      if (old.length > 0) await this.#lab.ctl(`volume rm --node ${host.name} ${old.join(" ")}`);
+    const listed = await this.#lab.ctl("volume ls --local --format {{.Node}},{{.Name}},{{.State}}");
+    for (const line of listed.trim().split("\n")) {
+      const [node, name = "", state] = line.split(",");
+      if (state === "diverged" || state === "separate")
+        throw new Error(`${name} on ${node} is ${state}`);
+      if (state === "outdated") await this.#lab.ctl(`volume rm --node ${node} ${name}`);
+      else if (name.includes(".replaced-"))
+        await this.#lab.ctl(`volume rm --force --node ${node} ${name}`);
     }
   }
 }

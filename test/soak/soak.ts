@@ -11,7 +11,9 @@ import { untilWorkers } from "./planned.ts";
 import { Samples } from "./samples.ts";
 import { deal } from "./schedule.ts";
 import { Shop, shopHost } from "./shop.ts";
+import { checkWrites, stores } from "./stores.ts";
 import { Traffic } from "./traffic.ts";
+import { Webhook } from "./webhook.ts";
 
 export interface SoakPlan {
   readonly seed: number;
@@ -44,12 +46,14 @@ export async function startWorld(
     join(output, "failed-requests.log"),
   );
   cleanUp(() => traffic.stop());
-  return { lab, shop, traffic, page };
+  const webhook = new Webhook(lab, pebble.address);
+  await webhook.start(cleanUp);
+  return { lab, shop, traffic, page, webhook };
 }
 
 /** Returns the number of violations. Throws if the swarm does not recover, because nothing more could be learned. */
 export async function soak(world: World, plan: SoakPlan): Promise<number> {
-  const { lab, shop, traffic, page } = world;
+  const { lab, shop, traffic, page, webhook } = world;
   const samples = new Samples(world);
   const endMs = performance.now() + plan.minutes * 60_000;
   let violations = 0;
@@ -65,8 +69,7 @@ export async function soak(world: World, plan: SoakPlan): Promise<number> {
       }
     }
   };
-  // Orders that are confirmed during the query may be missing from its result, so the list is copied first.
-  const checkOrders = (): Promise<void> => shop.checkOrders([...traffic.confirmedOrders]);
+  const writeChecks = stores.map((store) => () => checkWrites(world, store));
   for (const { card, deck, choose } of deal(plan.operations, plan.seed)) {
     if (deck > 1 && performance.now() >= endMs) break;
     const [name, operation] = card;
@@ -76,7 +79,7 @@ export async function soak(world: World, plan: SoakPlan): Promise<number> {
     await verify(async () => say(`  ${await operation(world, choose)}`));
     await untilConverged(lab);
     await verify(
-      checkOrders,
+      ...writeChecks,
       () => shop.removeOldCopies(),
       () => untilNone(() => findLeftovers(lab)),
       () => page.check(),
@@ -87,15 +90,19 @@ export async function soak(world: World, plan: SoakPlan): Promise<number> {
       `  ${traffic.requestCount - requestCount} requests, ${traffic.excusedCount - excusedCount} excused failures`,
     );
   }
-  await verify(() => untilWorkers(lab, 1));
+  await verify(
+    () => untilWorkers(lab, 1),
+    () => webhook.untilHealthy(),
+  );
   await traffic.stop();
   await verify(
-    checkOrders,
+    ...writeChecks,
     () => traffic.check(),
+    () => webhook.checkOrder(),
     () => samples.check(),
   );
   say(
-    `${count} operations, ${traffic.requestCount} requests, ${traffic.excusedCount} excused failures, ${traffic.confirmedOrders.length} confirmed orders, ${violations} violations`,
+    `${count} operations, ${traffic.requestCount} requests, ${traffic.excusedCount} excused failures, ${traffic.writes.order.size} orders, ${traffic.writes.file.size} files, ${violations} violations`,
   );
   return violations;
 }

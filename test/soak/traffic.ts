@@ -5,14 +5,22 @@ import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { waitUntil } from "../../scripts/lib/base/run.ts";
-import { isExcused, type Outage, type RequestKind, type RequestResult } from "./requests.ts";
+import {
+  isExcused,
+  type Outage,
+  type RequestKind,
+  type RequestResult,
+  type WriteKind,
+} from "./requests.ts";
+import type { Write } from "./writes.ts";
 
 /** Two rounds over all routes and hosts. They take longer than a request's timeout, so no failure is still to come. */
-const steadyRequestsMin = 48;
+const steadyRequestsMin = 64;
 const steadyTimeoutMs = 90_000;
 
 export class Traffic {
-  readonly confirmedOrders: number[] = [];
+  /** The acknowledged writes that no restore has undone. */
+  readonly writes: Readonly<Record<WriteKind, Set<Write>>> = { order: new Set(), file: new Set() };
   requestCount = 0;
   excusedCount = 0;
   readonly #child: ChildProcess;
@@ -66,7 +74,9 @@ export class Traffic {
   #record(result: RequestResult, logFile: string): void {
     this.requestCount += 1;
     this.#successesInARow += 1;
-    if (result.order !== undefined) this.confirmedOrders.push(result.order);
+    const { order, file, startMs, endMs } = result;
+    if (order !== undefined) this.writes.order.add({ id: order, startMs, endMs });
+    if (file !== undefined) this.writes.file.add({ id: file, startMs, endMs });
     if (result.error === undefined) return;
     this.#successesInARow = 0;
     const hasExcuse = isExcused(result, this.#outages);

@@ -1,0 +1,70 @@
+// Judges the requests that one notification receiver has got. Each function returns what is wrong or still missing.
+
+export interface Notice {
+  readonly id: string;
+  readonly kind: string;
+  readonly name: string;
+  readonly state: "open" | "closed";
+  readonly resolution?: string;
+}
+
+export interface Delivery {
+  readonly receiver: string;
+  readonly atMs: number;
+  /** The message's ID. A heartbeat has neither an ID nor problems. */
+  readonly id: string;
+  readonly problems: readonly Notice[];
+}
+
+/** A leader may repeat its predecessor's message, with the same ID. */
+export function listNotices(deliveries: readonly Delivery[]): readonly Notice[] {
+  return [...new Map(deliveries.map(({ id, problems }) => [id, problems])).values()].flat();
+}
+
+/** A problem opens once, and then closes at most once. */
+export function findOutOfOrder(notices: readonly Notice[]): readonly string[] {
+  const states = new Map<string, string>();
+  return notices.flatMap(({ id, kind, name, state }) => {
+    const before = states.get(id) ?? "unknown";
+    states.set(id, state);
+    return before === (state === "open" ? "unknown" : "open")
+      ? []
+      : `the problem of ${kind} ${name} went from ${before} to ${state}`;
+  });
+}
+
+export function findOpen(notices: readonly Notice[]): readonly string[] {
+  return [...new Map(notices.map((notice) => [notice.id, notice])).values()]
+    .filter(({ state }) => state === "open")
+    .map(({ kind, name }) => `the problem of ${kind} ${name} is still open`);
+}
+
+export function findUnreported(notices: readonly Notice[], node: string): readonly string[] {
+  return findOpen(ofNode(notices, node)).length > 0 ? [] : [`no notification reports ${node}`];
+}
+
+export function findUnresolved(
+  notices: readonly Notice[],
+  node: string,
+  resolution: string,
+): readonly string[] {
+  const own = ofNode(notices, node);
+  return own.some((notice) => notice.resolution === resolution)
+    ? findOpen(own)
+    : [`no notification reports ${node} as ${resolution}`];
+}
+
+/** Heartbeats must stop during an outage, and resume after it. */
+export function findHeartbeatErrors(
+  deliveries: readonly Delivery[],
+  startMs: number,
+  endMs: number,
+): readonly string[] {
+  const next = deliveries.find(({ atMs }) => atMs > startMs);
+  if (next === undefined) return ["heartbeats have not resumed"];
+  return next.atMs < endMs ? ["a heartbeat was sent without a quorum"] : [];
+}
+
+function ofNode(notices: readonly Notice[], node: string): readonly Notice[] {
+  return notices.filter(({ kind, name }) => kind === "node" && name === node);
+}
