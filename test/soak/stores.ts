@@ -1,4 +1,5 @@
 // The shop's database and its shared volume, and the comparison of their contents with the acknowledged writes.
+import { describeError, waitUntil } from "../../scripts/lib/base/run.ts";
 import type { Lab } from "./lab.ts";
 import type { World } from "./operation.ts";
 import type { RequestKind, WriteKind } from "./requests.ts";
@@ -15,6 +16,7 @@ export interface Store {
   readonly listCommand: readonly string[];
 }
 
+const pauseMsMax = 30_000;
 const ordersQuery = "SELECT id, floor(extract(epoch FROM created_at) * 1000) FROM orders";
 
 export const database: Store = {
@@ -41,7 +43,13 @@ export async function readStore(
   service: string = store.service,
 ): Promise<Stored> {
   const { host, container } = await lab.findReplica(service);
-  return parseStored(await host.engine.docker("exec", container, ...store.listCommand));
+  const list = (): Promise<string | undefined> =>
+    host.engine.docker("exec", container, ...store.listCommand).catch((error: unknown) => {
+      if (describeError(error).includes("paused")) return undefined;
+      throw error;
+    });
+  const what = `a backup to unpause ${service}`;
+  return parseStored(await waitUntil(list, { what, timeoutMs: pauseMsMax }));
 }
 
 /** Throws unless every service of the store sees every acknowledged write. */
