@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers/promises";
 import { beforeEach, expect, test } from "vitest";
 import { ManualClock } from "../../../testing/manual-clock.ts";
 import { silentLogger } from "../../base/log.ts";
@@ -48,6 +49,19 @@ test("a task starts only after a removed node's orphaned containers are gone", a
   sweeper.follow(manager);
   await sweeper.settled();
   expect(left()).toBe("b");
+});
+
+test("a failed removal does not let tasks start while another orphan is still stopping", async () => {
+  removed = ["node-a", "node-b"];
+  const remove = async (trace: ForeignTrace): Promise<void> => {
+    if (trace.taskId === "a") throw new Error("the device is busy");
+    await setImmediate();
+    await host.remove(trace);
+  };
+  sweeper = new LeftoverSweeper({ host: { ...host, remove }, clock, log: silentLogger });
+  sweeper.follow(manager);
+  await sweeper.settled();
+  expect(left()).toBe("a");
 });
 
 test("a later node removal is detected at the next task start, or else periodically", async () => {

@@ -103,11 +103,15 @@ export class LeftoverSweeper {
     const tasks = traces.map(({ nodeId, taskId }) => ({ nodeId, taskId }));
     const { endedTaskIds, unknownNodeIds } = await ask(judge, tasks);
     const ended = traces.filter(({ taskId }) => endedTaskIds.includes(taskId));
+    // New tasks start when the scan ends, so one failure must not end it while other orphans are still stopping.
     await Promise.all(
       ended.map(async (trace) => {
         const { nodeId: node, taskId } = trace;
         log.warn("removing an orphaned task that another node left on this host", { taskId, node });
-        await host.remove(trace);
+        await host.remove(trace).catch((error: unknown) => {
+          const reason = messageOf(error);
+          log.warn("cannot remove an orphaned task; retrying", { taskId, node, reason });
+        });
       }),
     );
     for (const nodeId of unknownNodeIds) {

@@ -5,8 +5,18 @@ import {
   withAttachment,
 } from "../../../core/docker-api/endpoint-config.ts";
 import { aTask } from "../../../testing/builders.ts";
+import { taskLabels } from "./container-config.ts";
 import type { Engine } from "./engine.ts";
 import { SharedEngine } from "./shared-engine.ts";
+
+test("a task with sidecars is listed once, and runs if any of its containers does", async () => {
+  const Labels = { [taskLabels.mark]: "", [taskLabels.taskId]: "pod", [taskLabels.nodeId]: "old" };
+  const containers = ["exited", "running", "exited"].map((State) => ({ Labels, State }));
+  const engine = { listContainers: async () => containers, info: async () => ({}) };
+  expect(await new SharedEngine(engine as unknown as Engine, () => "new").list()).toEqual([
+    { nodeId: "old", taskId: "pod", isRunning: true },
+  ]);
+});
 
 test("a rejoined node finds and disconnects the LAN endpoint of a standalone container", async () => {
   const driver = { name: "macvlan" };

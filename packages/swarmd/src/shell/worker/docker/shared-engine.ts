@@ -40,7 +40,11 @@ export class SharedEngine implements SharedHost {
     const others = traces.filter(({ nodeId, taskId }) => ![own, ""].includes(nodeId) && taskId);
     if (others.length === 0) return [];
     const { Swarm } = await this.#engine.info();
-    return others.filter(({ nodeId }) => nodeId !== Swarm?.NodeID);
+    // A task with sidecars has several containers, and concurrent removals of one task would conflict.
+    const byTask = new Map<string, ForeignTrace>();
+    for (const trace of others)
+      if (!byTask.get(trace.taskId)?.isRunning) byTask.set(trace.taskId, trace);
+    return [...byTask.values()].filter(({ nodeId }) => nodeId !== Swarm?.NodeID);
   }
 
   async remove({ nodeId, taskId }: ForeignTrace): Promise<void> {
