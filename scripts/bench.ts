@@ -36,6 +36,7 @@ import { measureScalePlan } from "./bench/scale-plan.ts";
 import { measureScaleUsage } from "./bench/scale-usage.ts";
 import { measureScheduling } from "./bench/scheduling.ts";
 import { measureServiceStart } from "./bench/service-start.ts";
+import { compareIdle, compareNodeLs, withBothVersions } from "./bench/side-by-side.ts";
 import { measureTopKeys } from "./bench/top-keys.ts";
 import { measureUsageSampling } from "./bench/usage-sampling.ts";
 import { measureUsers } from "./bench/users.ts";
@@ -111,7 +112,9 @@ const onlyWhenNamed = "churn";
 /** The benchmarks that support --baseline. */
 const pairedNames: readonly string[] = [
   "failover",
+  "idle-memory",
   "networks",
+  "node-ls",
   "replicated-writes",
   "scale",
   "service-start",
@@ -192,7 +195,12 @@ async function bench(options: Options, signal: AbortSignal): Promise<void> {
   const wantsEngine = ["create-to-running", "idle-memory", "image-lookups", "usage-sampling"].some(
     (name) => names.includes(name),
   );
-  if (names.some((name) => Object.hasOwn(shared, name))) {
+  const hasShared = names.some((name) => Object.hasOwn(shared, name));
+  if (hasShared && baseline !== undefined) {
+    await withBothVersions(baseline, signal, (both) =>
+      measure({ "idle-memory": compareIdle, "node-ls": compareNodeLs }, both),
+    );
+  } else if (hasShared) {
     await withWorld({ parent, wantsEngine, install, signal }, async (world) => {
       conditions = await describeConditions(world.engine, world.directory);
       await measure(shared, world);

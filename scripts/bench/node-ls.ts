@@ -30,7 +30,7 @@ export async function measureNodeLs(world: World, rounds: number): Promise<reado
   ];
 }
 
-async function time(run: () => Promise<unknown>): Promise<number> {
+export async function time(run: () => Promise<unknown>): Promise<number> {
   const start = performance.now();
   await run();
   return performance.now() - start;
