@@ -98,6 +98,14 @@ export class Replica {
     return this.#applier.isLeader;
   }
 
+  /** Whether this member leads a group that has no other member. */
+  get isSoleLeader(): boolean {
+    const { learners = [], voters, votersOutgoing = [] } = this.confState;
+    return (
+      this.isLeader && [...voters, ...votersOutgoing, ...learners].every((id) => id === this.raftId)
+    );
+  }
+
   /** The current leader, if known. */
   get leader(): RaftId | undefined {
     return this.#applier.softState.leader;

@@ -86,7 +86,7 @@ function frame(
 }
 
 test("an idle client is pinged, and an active one is not", async () => {
-  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "performance"] });
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
   const silent = connectHttp2(`http://127.0.0.1:${port}`);
   const speaking = connectHttp2(`http://127.0.0.1:${port}`);
   const pinged: string[] = [];
@@ -114,7 +114,7 @@ test("an idle client is pinged, and an active one is not", async () => {
 });
 
 test("a caller that does not answer a ping loses its connection", async () => {
-  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "performance"] });
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
   const socket = connect(port, "127.0.0.1");
   socket.write(preface);
   await once(socket, "data");

@@ -8,7 +8,7 @@ import type { Millis } from "../../../core/lib/time.ts";
  * respond.
  */
 export const quietMs: Millis = 20_000;
-/** Connections that are due are checked in batches at this interval. */
+/** Connections that are due are checked in batches, at least this far apart. */
 const stepMs: Millis = 1000;
 
 interface Look {
@@ -26,13 +26,27 @@ export class QuietPings {
   /** Monitors the session until it closes. */
   add(session: Http2Session): void {
     this.#looks.set(session, { atMs: performance.now(), bytesRead: 0 });
-    this.#timer ??= setInterval(() => this.#lookAtDue(), stepMs).unref();
+    if (this.#timer === undefined) this.#arm();
     session.once("close", () => {
       this.#looks.delete(session);
       if (this.#looks.size > 0) return;
-      clearInterval(this.#timer);
+      clearTimeout(this.#timer);
       this.#timer = undefined;
     });
+  }
+
+  #arm(): void {
+    const [oldest] = this.#looks.values();
+    const look = (): void => {
+      this.#lookAtDue();
+      this.#arm();
+    };
+    this.#timer =
+      oldest &&
+      setTimeout(
+        look,
+        Math.max(stepMs, Math.ceil(oldest.atMs + quietMs - performance.now())),
+      ).unref();
   }
 
   #lookAtDue(): void {

@@ -17,7 +17,7 @@ class GatedDisk extends MemoryDisk {
   }
 }
 
-test("the log reports progress while idle, but not while a write hangs", async () => {
+test("a sole leader rests while idle, and ticks without progress while a write hangs", async () => {
   const files = new GatedDisk();
   let ticked = (): void => undefined;
   const ticks = async (count: number): Promise<void> => {
@@ -29,19 +29,19 @@ test("the log reports progress while idle, but not while a write hangs", async (
   };
   const pace = { tickMs: 5, ticked: () => ticked() };
   const { driver, host } = await openLeader("/raft", { files, segmentBytes: 16_384, ...pace });
-  const idle = driver.progress;
   await ticks(3);
-  expect(driver.progress).toBeGreaterThan(idle);
+  expect(driver.progress).toBeUndefined();
   const opened = Promise.withResolvers<void>();
   files.gate = opened.promise;
   driver.replica.propose(Buffer.from("a"));
   await ticks(3);
   const hanging = driver.progress;
+  expect(hanging).toBeGreaterThan(0);
   await ticks(3);
   expect(driver.progress).toBe(hanging);
   opened.resolve();
   await host.until(() => host.applied.length === 1);
   await ticks(3);
-  expect(driver.progress).toBeGreaterThan(hanging);
+  expect(driver.progress).toBeUndefined();
   await driver.stop();
 });

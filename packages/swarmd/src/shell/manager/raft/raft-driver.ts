@@ -71,6 +71,8 @@ type SnapshotOver = Extract<LogEffect, { readonly type: "snapshot-over" }>;
 const turnMsMax: Millis = 10;
 /** Maximum time that a write is delayed for batching. */
 const gatherMsMax: Millis = 10;
+/** An idle leader without peers has nothing to time out, so its ticks are this many times as far apart. */
+const restingSlowdown = 50;
 
 /** One member of the raft group. */
 export class RaftDriver {
@@ -85,6 +87,7 @@ export class RaftDriver {
   #isFailed = false;
   #isScheduled = false;
   #isSaving = false;
+  #isResting = false;
   #progress = 0;
   /** Counts the wakeups that may have brought something to write. */
   #wakeCount = 0;
@@ -172,9 +175,9 @@ export class RaftDriver {
     }
   }
 
-  /** A counter that increases while ticks occur and writes complete. */
-  get progress(): number {
-    return this.#progress;
+  /** A counter that increases while ticks occur and writes complete. Undefined while there is nothing to do. */
+  get progress(): number | undefined {
+    return this.#isResting ? undefined : this.#progress;
   }
 
   /** Whether a data key rotation is in progress. */
@@ -209,8 +212,12 @@ export class RaftDriver {
   #armTick(previousMs: Millis): void {
     const { clock, tickMs = 100 } = this.#options;
     // Ticks missed while the process was paused are skipped, because no peer could have responded between them.
-    const atMs = Math.max(previousMs + tickMs, clock.now());
+    const atMs = Math.max(
+      previousMs + tickMs * (this.#isResting ? restingSlowdown : 1),
+      clock.now(),
+    );
     this.#cancelTick = clock.setTimer(atMs, () => {
+      this.#isResting = this.#machine.isIdle && this.replica.isSoleLeader;
       this.#armTick(atMs);
       if (!this.#isSaving) this.#progress += 1;
       this.replica.setTimeoutFactor(this.#options.patience?.() ?? 1);
@@ -218,6 +225,14 @@ export class RaftDriver {
       this.#options.ticked?.();
       this.#step({ type: "tick" });
     });
+  }
+
+  /** Every change, including a new member, starts with a save. */
+  #stopResting(): void {
+    if (!this.#isResting || this.#isStopped) return;
+    this.#isResting = false;
+    this.#cancelTick();
+    this.#armTick(this.#options.clock.now());
   }
 
   #step(input: LogInput): void {
@@ -230,6 +245,7 @@ export class RaftDriver {
         this.#send(effect.messages);
         return;
       case "save":
+        this.#stopResting();
         this.#track(this.#save(effect));
         return;
       case "flush":
