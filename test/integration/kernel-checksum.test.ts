@@ -10,10 +10,10 @@ const source = new URL(
 /** Prints the checksum after each of its arguments has run. */
 const program = `
 import { execFileSync } from "node:child_process";
-import { readKernelChecksum } from "${source}";
+import { readFirewallChecksum as firewall, readKernelChecksum } from "${source}";
 for (const script of process.argv.slice(1)) {
   execFileSync("sh", ["-ec", script]);
-  console.log(await readKernelChecksum({ namespaces: ["net"], hasTunnel: false, hasIpsec: false }) ?? "none");
+  console.log(await readKernelChecksum({ namespaces: ["net"], hasTunnel: false, hasIpsec: false, firewall }) ?? "none");
 }`;
 
 const inside = "nsenter --net=/run/netns/net";

@@ -1,9 +1,9 @@
 // Describes the engine's config-only networks, and the plugins that can be used with them.
 import type { EngineDescription } from "@swarmkit/proto/types";
 import { reportedLabels } from "@swarmkit/spec/labels";
+import type { NetworkInspectInfo } from "dockerode";
 import { findNetworkPlugins } from "../../plugins/network-plugins.ts";
 import type { PluginFinderOptions } from "../../plugins/plugin-finder.ts";
-import type { Engine } from "./engine.ts";
 
 /** The engine gives every config-only network this driver. */
 export const configOnlyDriver = "null";
@@ -13,11 +13,11 @@ const builtInIpamDrivers: ReadonlySet<string> = new Set(["default", "null"]);
 export type ConfigNetworkFacts = Pick<EngineDescription, "labels" | "plugins">;
 
 export async function describeConfigNetworks(
-  engine: Engine,
+  networks: readonly NetworkInspectInfo[],
   options: PluginFinderOptions,
 ): Promise<ConfigNetworkFacts> {
   const labels: Record<string, string> = {};
-  for (const { ConfigOnly, IPAM, Name } of await engine.listNetworksOf(configOnlyDriver)) {
+  for (const { ConfigOnly, IPAM, Name } of networks) {
     const ipam = IPAM?.Driver ?? "";
     if (ConfigOnly)
       labels[reportedLabels.configNetwork + Name] = builtInIpamDrivers.has(ipam) ? "" : ipam;

@@ -1,11 +1,13 @@
+import { hostname, totalmem } from "node:os";
 import type { GenericResource, Node, Task } from "@swarmkit/proto/types";
 import { withMeshCallers } from "@swarmkit/spec";
 import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
 import { isGatewayTask } from "@swarmkit/spec/gateway";
 import type { Permission } from "@swarmkit/spec/policies";
-import type { ContainerInfo } from "dockerode";
+import type { ContainerInfo, NetworkInspectInfo } from "dockerode";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
+import { RevisionCache } from "../../base/revision-cache.ts";
 import type { LogRecords } from "../../log-search/records.ts";
 import { listTasksWithFiles, removeFiles } from "../executor/memory-files.ts";
 import type {
@@ -26,7 +28,7 @@ import type { OverlayNetworks } from "../network/overlay-networks.ts";
 import { AttachGate } from "./attach-gate.ts";
 import { AttachmentController } from "./attachment-controller.ts";
 import type { CdiDevices } from "./cdi-devices.ts";
-import { describeConfigNetworks } from "./config-networks.ts";
+import { configOnlyDriver, describeConfigNetworks } from "./config-networks.ts";
 import { taskLabels } from "./container-config.ts";
 import { inspectForLogs, readContainerLogs, readContainerRecords } from "./container-logs.ts";
 import { listSandboxes, readContainerNames } from "./container-names.ts";
@@ -69,6 +71,8 @@ export interface DockerExecutorOptions {
   readonly overlays?: (engine: NetworkedEngine) => OverlayNetworks;
 }
 
+type EngineFacts = readonly [info: DockerInfo, configNetworks: readonly NetworkInspectInfo[]];
+
 /** Runs tasks as containers on this host's Docker Engine. */
 export class DockerExecutor implements Executor {
   readonly kind = "docker";
@@ -94,6 +98,8 @@ export class DockerExecutor implements Executor {
   readonly #sidecars: SidecarFinder;
   readonly #allowed: readonly Permission[];
   readonly #signatureKeys: readonly string[];
+  readonly #facts = new RevisionCache<EngineFacts>();
+  readonly #cleanup = new RevisionCache<true | undefined>();
   #cdi: CdiDevices | undefined;
   #nodeId: string | undefined;
 
@@ -128,7 +134,7 @@ export class DockerExecutor implements Executor {
     this.#socketMounts = new SocketMounts({ engine: this.#engine, clock, log });
     const networks = overlays?.({
       findDriver: (name) => this.#engine.findNetworkDriver(name),
-      removeUnused: (driver) => this.#localNetworks.removeUnused(driver),
+      removeUnused: (driver) => this.#removeUnusedNetworks(driver),
       reconnect: (endpoints) => reconnect(this.#engine, endpoints),
       readHostAddresses: () => readHostAddresses(this.#engine),
       listSandboxes: () => listSandboxes(this.#engine),
@@ -140,11 +146,15 @@ export class DockerExecutor implements Executor {
   }
 
   async describe(): Promise<ExecutorDescription> {
-    const [info, plugins] = await Promise.all([this.#engine.info(), this.#engine.plugins()]);
+    // The plugins are never cached, because that request shows whether the engine responds.
+    const [[info, networks], plugins] = await Promise.all([
+      this.#readFacts(),
+      this.#engine.plugins(),
+    ]);
     this.dataDirectory = info.DockerRootDir;
     const hasOverlays = (await this.networks?.isOffered()) ?? false;
     const finder = { clock: this.#clock, managed: async () => plugins };
-    const configured = await describeConfigNetworks(this.#engine, finder);
+    const configured = await describeConfigNetworks(networks, finder);
     const overlays = {
       hasOverlays,
       hindrance: this.networks?.unavailableReason,
@@ -158,6 +168,23 @@ export class DockerExecutor implements Executor {
     const features = [...this.#allowed, ...markers];
     const description = withFeatures(plain, features, await this.#findCdiDevices(info));
     return this.networks?.preservesSourceIps ? withMeshCallers(description) : description;
+  }
+
+  /** The engine runs several programs to answer `/info`. It sends no event for a new host name or memory size. */
+  async #readFacts(): Promise<EngineFacts> {
+    const { revision } = this.#resourceEvents;
+    return await this.#facts.get(revision && `${revision} ${hostname()} ${totalmem()}`, () =>
+      Promise.all([this.#engine.info(), this.#engine.listNetworksOf(configOnlyDriver)]),
+    );
+  }
+
+  /** Once all networks are in use, that holds until a container or a network changes. */
+  async #removeUnusedNetworks(driver: string): Promise<void> {
+    const revisions = [this.#events.revision, this.#resourceEvents.revision];
+    await this.#cleanup.get(
+      revisions.includes(undefined) ? undefined : revisions.join(),
+      async () => (await this.#localNetworks.removeUnused(driver)) === 0 || undefined,
+    );
   }
 
   async #findCdiDevices({ CDISpecDirs }: DockerInfo): Promise<readonly GenericResource[]> {

@@ -2,7 +2,8 @@ import { PassThrough } from "node:stream";
 import { expect, test } from "vitest";
 import { ManualClock } from "../../../testing/manual-clock.ts";
 import { silentLogger } from "../../base/log.ts";
-import { EngineEvents, unaskedLookMs } from "./engine-events.ts";
+import { RevisionCache } from "../../base/revision-cache.ts";
+import { EngineEvents, resourceEvents, unaskedLookMs } from "./engine-events.ts";
 
 test("a container without engine events is still inspected", async () => {
   const clock = new ManualClock();
@@ -20,6 +21,30 @@ test("a container without engine events is still inspected", async () => {
   stream.end();
   await events.close();
   expect(clock.nextTimer()).toBeUndefined();
+});
+
+test("a cached read is repeated after an event, after a long silence, and without a connection", async () => {
+  const clock = new ManualClock();
+  const stream = new PassThrough();
+  const engine = { events: async () => stream, connectionLost() {} };
+  const events = new EngineEvents({ subject: resourceEvents, engine, clock, log: silentLogger });
+  const cache = new RevisionCache<number>();
+  const countReads = async (): Promise<number> => {
+    await new Promise(setImmediate);
+    let count = 0;
+    for (const _ of [1, 2]) await cache.get(events.revision, async () => ++count);
+    return count;
+  };
+  expect(await countReads()).toBe(2);
+  events.watchAll(() => undefined);
+  expect([await countReads(), await countReads()]).toEqual([1, 0]);
+  stream.write('{"Type":"daemon","Action":"reload"}\n');
+  expect(await countReads()).toBe(1);
+  clock.advance(unaskedLookMs);
+  expect(await countReads()).toBe(1);
+  stream.end();
+  expect(await countReads()).toBe(2);
+  await events.close();
 });
 
 test("an engine outage is logged once, and again after a recovery", async () => {

@@ -7,6 +7,7 @@ import { backOffDelayMs } from "@swarmkit/spec";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
+import type { Revision } from "../../base/revision-cache.ts";
 import { configOnlyDriver } from "./config-networks.ts";
 import { taskLabels } from "./container-config.ts";
 import type { Engine, EventFilters } from "./engine.ts";
@@ -43,11 +44,14 @@ export const containerNameEvents: EventSubject = {
 /** No volume has an empty name. */
 export const configNetworksKey = "";
 
-/** Volumes by name, and config-only networks, which change too rarely to deserve their own connection. */
+/**
+ * Volumes by name, and config-only networks, which change too rarely to deserve their own connection. Reloads of the
+ * engine and changes of its plugins only advance the revision.
+ */
 export const resourceEvents: EventSubject = {
-  filters: { type: ["volume", "network"] },
+  filters: { type: ["volume", "network", "daemon", "plugin"] },
   keyOf: ({ Actor, Type }) => {
-    if (Type !== "network") return Actor?.ID;
+    if (Type !== "network") return Type === "volume" ? Actor?.ID : undefined;
     const { name, type } = Actor?.Attributes ?? {};
     return type === configOnlyDriver && name !== "none" ? configNetworksKey : undefined;
   },
@@ -69,6 +73,8 @@ export class EngineEvents {
   #startListener: (() => void) | undefined;
   readonly #anyListeners: ((key: string | undefined) => void)[] = [];
   #cancelLook: CancelTimer | undefined;
+  #revision = 0;
+  #isConnected = false;
   #failures = 0;
   /** True once the outage has been logged. */
   #isAway = false;
@@ -103,6 +109,11 @@ export class EngineEvents {
     this.#begin();
   }
 
+  /** Changes with every event, and when events may have been missed. */
+  get revision(): Revision {
+    return this.#isConnected ? this.#revision : undefined;
+  }
+
   async close(): Promise<void> {
     this.#abort.abort();
     this.#cancelLook?.();
@@ -128,6 +139,7 @@ export class EngineEvents {
   }
 
   #hintAll(): void {
+    this.#revision += 1;
     for (const watches of this.#watches.values()) for (const watch of watches) watch.hint();
     this.#startListener?.();
     for (const listener of this.#anyListeners) listener(undefined);
@@ -144,6 +156,7 @@ export class EngineEvents {
         if (signal.aborted) return;
         this.#tellOnce("cannot read the Docker Engine's event stream", { error: String(error) });
       }
+      this.#isConnected = false;
       engine.connectionLost();
       await pause(clock, backOffDelayMs(reconnectDelays, this.#failures), signal);
       this.#failures += 1;
@@ -159,11 +172,13 @@ export class EngineEvents {
   }
 
   async #read(stream: NodeJS.ReadableStream): Promise<void> {
+    this.#isConnected = true;
     this.#isAway = false;
     this.#failures = 0;
     this.#hintAll();
     // A chunk can hold part of a line or several lines.
     for await (const line of createInterface({ input: stream })) {
+      this.#revision += 1;
       const event = parseEvent(line, this.#subject);
       if (event === undefined) continue;
       for (const listener of this.#anyListeners) listener(event.key);

@@ -159,9 +159,9 @@ export class LocalNetworks {
 
   /**
    * Removes networks of swarmd's driver that had no containers in this call and the previous one. Such networks are
-   * left over from a crash, whereas a new network gets its container quickly.
+   * left over from a crash, whereas a new network gets its container quickly. Returns the number that had no containers.
    */
-  async removeUnused(driver: string): Promise<void> {
+  async removeUnused(driver: string): Promise<number> {
     const containers = await this.#engine.listContainers([taskLabels.mark]);
     const used = new Set(
       containers.flatMap(({ NetworkSettings }) => Object.keys(NetworkSettings.Networks)),
@@ -171,6 +171,7 @@ export class LocalNetworks {
     const again = unused.filter(({ Id }) => this.#seenUnused.has(Id));
     this.#seenUnused = new Set(unused.map(({ Id }) => Id));
     for (const { Id, Name } of again) await this.#remove(Name, (network) => network.Id === Id);
+    return unused.length;
   }
 
   async #ensure(network: AttachedNetwork, signal: AbortSignal): Promise<string> {

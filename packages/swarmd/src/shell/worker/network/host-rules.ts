@@ -15,6 +15,8 @@ import {
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
+import { type Revision, RevisionCache } from "../../base/revision-cache.ts";
+import { readFirewallChecksum } from "./kernel-checksum.ts";
 import {
   changeFirewall,
   changeIpv6Rules,
@@ -46,6 +48,8 @@ export class HostRules {
   readonly #options: HostRulesOptions;
   /** The last applied rules, or undefined if the host's state is unknown. */
   #last: WantedHostRules | undefined;
+  #revision: Revision;
+  readonly #firewall = new RevisionCache<string | undefined>();
 
   constructor(options: HostRulesOptions) {
     this.#options = options;
@@ -77,7 +81,15 @@ export class HostRules {
       readChecksum: readHostRulesChecksum,
       awaitChange: awaitRuleChange,
       changed,
+      monitored: (revision) => {
+        this.#revision = revision;
+      },
     });
+  }
+
+  /** Runs no programs while the monitor reports no change. */
+  async readFirewallChecksum(): Promise<string | undefined> {
+    return await this.#firewall.get(this.#revision, readFirewallChecksum);
   }
 
   /** A failure does not block network setup, because a host that forwards by default does not need the rules. */

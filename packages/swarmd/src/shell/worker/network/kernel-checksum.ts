@@ -9,6 +9,8 @@ export interface ChecksumScope {
   readonly namespaces: readonly string[];
   readonly hasTunnel: boolean;
   readonly hasIpsec: boolean;
+  /** `readFirewallChecksum`, or a cache of it. */
+  readonly firewall: () => Promise<string | undefined>;
 }
 
 const ipv4Settings = [
@@ -27,7 +29,16 @@ export async function readKernelChecksum(scope: ChecksumScope): Promise<string |
   const inside = scope.namespaces.map(
     (name) => `nsenter --net=${namespacesDirectory}/${name} -- sh -ec '${namespaceScript}'`,
   );
-  return await readChecksum([hostScript(scope), ...inside].join("\n"));
+  const rest = await readChecksum([hostScript(scope), ...inside].join("\n"));
+  const firewall = await scope.firewall();
+  return rest && firewall && `${rest} ${firewall}`;
+}
+
+/** Includes the rules of other programs, which can block source IP preservation, but not their set elements. */
+export async function readFirewallChecksum(): Promise<string | undefined> {
+  return await readChecksum(`nft --stateless --terse list ruleset
+nft list table ip swarmkit-mesh || :
+iptables -w -S || :`);
 }
 
 const namespaceScript = [
@@ -41,10 +52,7 @@ const namespaceScript = [
   ]),
 ].join("\n");
 
-/**
- * Includes the rules of other programs, which can block source IP preservation, but not their set elements and routes, of
- * which a host can have millions.
- */
+/** Omits the routes of other programs, of which a host can have millions. */
 function hostScript({ hasIpsec, hasTunnel }: ChecksumScope): string {
   const routes = Object.values(routeTables).map((table) => `route show table ${table}`);
   const tunnel = [
@@ -54,9 +62,6 @@ function hostScript({ hasIpsec, hasTunnel }: ChecksumScope): string {
   return [
     // A routing table does not exist until it has had a route.
     showByIp(["address", "rule", ...routes], "|| :"),
-    "nft --stateless --terse list ruleset",
-    "nft list table ip swarmkit-mesh || :",
-    "iptables -w -S || :",
     showSettings(ipv4SettingsOf(["all", meshLink.host.iface, tunnelInterface])),
     ...(hasTunnel ? tunnel : []),
     ...(hasIpsec ? [showByIp(["xfrm policy list", "xfrm state list nokeys"])] : []),

@@ -323,6 +323,7 @@ export class KernelNetworks {
       namespaces: plans.map(({ namespace }) => namespace),
       hasTunnel: encryption !== undefined,
       hasIpsec: ipsec !== undefined,
+      firewall: () => this.#hostRules.readFirewallChecksum(),
     });
   }
 

@@ -10,6 +10,7 @@ async function watch() {
   const events: string[] = [];
   const host = {
     rules: "good",
+    revision: undefined as unknown,
     endMonitor: (_: MonitorResult): void => undefined,
     /** Returns what happened during this number of poll intervals. */
     async pass(count: number): Promise<readonly string[]> {
@@ -35,6 +36,9 @@ async function watch() {
       });
     },
     changed: () => events.push("changed"),
+    monitored: (revision) => {
+      host.revision = revision;
+    },
   });
   expect((await host.pass(quietPollsMin.changed + 1)).at(-1)).toBe("monitor");
   return host;
@@ -46,6 +50,19 @@ test("stops polling until the kernel announces a change", async () => {
   host.rules = "flushed";
   host.endMonitor("changed");
   expect(await host.pass(1)).toEqual(["poll", "changed", "poll", "changed"]);
+});
+
+test("has a revision only while a monitor listens, and a new one for each monitor", async () => {
+  const host = await watch();
+  expect(host.revision).toBeUndefined();
+  await host.pass(1);
+  const first = host.revision;
+  expect(first).toBeDefined();
+  host.endMonitor("changed");
+  await host.pass(0);
+  expect(host.revision).toBeUndefined();
+  await host.pass(100);
+  expect([undefined, first]).not.toContain(host.revision);
 });
 
 test("notices a change that was made before the monitor listened", async () => {

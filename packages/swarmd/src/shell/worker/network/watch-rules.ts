@@ -2,6 +2,7 @@
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";
+import type { Revision } from "../../base/revision-cache.ts";
 import type { MonitorResult } from "./rule-monitor.ts";
 
 /** An engine restart, a firewall reload or a VPN that starts can cut off published ports until the next poll. */
@@ -18,11 +19,13 @@ export interface WatchRulesOptions {
   readonly readChecksum: () => Promise<string>;
   readonly awaitChange: (signal: AbortSignal) => Promise<MonitorResult>;
   readonly changed: () => void;
+  /** Called with a new revision when the monitor takes over from polling, and with undefined when it ends. */
+  readonly monitored: (revision: Revision) => void;
 }
 
 /** Runs until the signal is aborted. */
 export async function watchRules(options: WatchRulesOptions): Promise<void> {
-  const { awaitChange, changed, clock, readChecksum, signal } = options;
+  const { awaitChange, changed, clock, monitored, readChecksum, signal } = options;
   // Compare with the last two polls, because a second reload can undo a repair before a poll has seen it.
   let [older, last] = ["", ""];
   let quietPolls = 0;
@@ -38,7 +41,9 @@ export async function watchRules(options: WatchRulesOptions): Promise<void> {
     }
     if (isQuiet && monitor !== undefined) {
       // The poll above has covered the time that the monitor took to start.
+      monitored(clock.now());
       result = await monitor;
+      monitored(undefined);
       monitor = undefined;
       quietPolls = 0;
       continue;
