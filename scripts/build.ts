@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { chmodSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { type BuildOptions, build, type Metafile, type Plugin } from "esbuild";
+import { bypassBarrels } from "./build/bypass-barrels.ts";
 import { deferLibraries } from "./build/defer-libraries.ts";
 import { buildPage } from "./build/page.ts";
 import { keepCompiled, swarmctlOptions, swarmdOptions } from "./lib/base/node-options.ts";
@@ -93,11 +94,6 @@ interface ProgramRecord {
    * creation.
    */
   readonly keepNames: boolean;
-  /**
-   * Whether to put the program in parentheses, so that V8 compiles it without preparsing it. Preparsing swarmd takes 30 MiB,
-   * which malloc often cannot return to the host. A short command gains more from a smaller cache file.
-   */
-  readonly isEager: boolean;
 }
 
 const programs: readonly ProgramRecord[] = [
@@ -107,7 +103,6 @@ const programs: readonly ProgramRecord[] = [
     nodeOptions: swarmdOptions,
     // Keeps stack traces and profiles readable.
     keepNames: true,
-    isEager: true,
   },
   {
     name: "swarmctl",
@@ -115,7 +110,6 @@ const programs: readonly ProgramRecord[] = [
     nodeOptions: swarmctlOptions,
     // Every command reads the whole bundle, and identifiers make up a sixteenth of its size.
     keepNames: false,
-    isEager: false,
   },
 ];
 
@@ -193,7 +187,6 @@ async function buildProgram(program: ProgramRecord): Promise<readonly string[]> 
   const output = outputOf(program);
   const head = [startByShell(program), refuseOldNode(program), await buildStarter()].join("\n");
   const place = `{ path: __filename, line: ${head.split("\n").length}, digest: "${noDigest}" }`;
-  const [open, close] = program.isEager ? ["(", ")"] : ["", ""];
   const { metafile } = await build({
     ...common,
     minifyIdentifiers: !program.keepNames,
@@ -201,12 +194,12 @@ async function buildProgram(program: ProgramRecord): Promise<readonly string[]> 
     outfile: output,
     format: "cjs",
     banner: {
-      js: `${head}\nvar program = ${open}function () { return (function (require, module, __dirname, Import, keepCompiled) {`,
+      js: `${head}\nvar program = function () { return (function (require, module, __dirname, Import, keepCompiled) {`,
     },
     footer: {
-      js: `})}${close};\nstarter.start(program, ${place}, require, module, __dirname, (name) => import(name));`,
+      js: `})};\nstarter.start(program, ${place}, require, module, __dirname, (name) => import(name));`,
     },
-    plugins: [leaveOut, deferLibraries, partsBeside],
+    plugins: [leaveOut, deferLibraries, bypassBarrels, partsBeside],
   });
   finishText(output);
   chmodSync(output, 0o755);

@@ -36,6 +36,9 @@ export function loadProgram<T>({ text, path, line, keptPath }: ProgramText): Loa
     ...(cachedData !== undefined && { cachedData }),
   });
   const isUsed = cachedData !== undefined && script.cachedDataRejected === false;
+  // Free these megabytes now, so that startup reuses them. Small buffers share their memory with others.
+  if (cachedData !== undefined && cachedData.length > Buffer.poolSize)
+    cachedData.buffer.transfer(0);
   return {
     value: script.runInThisContext(),
     keep: isUsed ? undefined : () => write(keptPath, script.createCachedData()),
@@ -43,7 +46,7 @@ export function loadProgram<T>({ text, path, line, keptPath }: ProgramText): Loa
 }
 
 /** Reads a cache file and verifies its trailing checksum, because Node.js would crash on corrupt data. */
-function readKept(path: string): Uint8Array | undefined {
+function readKept(path: string): Uint8Array<ArrayBuffer> | undefined {
   try {
     const file = readFileSync(path);
     const end = file.length - checksumBytes;
@@ -63,12 +66,13 @@ async function write(path: string, bytes: Uint8Array): Promise<void> {
   const dir = dirname(path);
   const unfinished = `${path}.${process.pid}`;
   try {
+    // Node.js caches the enclosing file, but by default saves that cache only at a clean exit.
+    process.getBuiltinModule("node:module").flushCompileCache();
     await mkdir(dir, { recursive: true, mode: 0o700 });
     try {
       const end = Buffer.alloc(checksumBytes);
       end.writeUInt32LE(crc32(bytes));
-      const file = Buffer.concat([bytes, end]);
-      await writeFile(unfinished, file, { flag: "wx", mode: 0o600, flush: true });
+      await writeFile(unfinished, [bytes, end], { flag: "wx", mode: 0o600, flush: true });
       await rename(unfinished, path);
     } finally {
       await rm(unfinished, { force: true });

@@ -58,7 +58,7 @@ export function getCodec<Name extends MessageName>(name: Name): Codec<MessageTyp
 }
 
 function createCodec(name: string): Codec<unknown> {
-  const compiled = getCompiled(name);
+  const compiled = getCompiled(getLayout(name).name);
   const isRelayed = relayedFields.has(`${name}.data`);
   return {
     name,
@@ -73,16 +73,15 @@ function createCodec(name: string): Codec<unknown> {
 function getCompiled(name: string): Compiled {
   const known = compiledByName.get(name);
   if (known !== undefined) return known;
-  const layout = getLayout(name);
   // Each stub replaces itself with the compiled function on its first call.
   const compiled: Compiled = {
     encode: (writer, message) => {
-      const encode = compileEncoder(layout, getCompiled);
+      const encode = compileEncoder(getLayout(name), getCompiled);
       compiled.encode = sharedMessages.has(name) ? rememberEncoded(encode) : encode;
       compiled.encode(writer, message);
     },
     decode: (reader, earlier) => {
-      const decode = compileDecoder(layout, getCompiled);
+      const decode = compileDecoder(getLayout(name), getCompiled);
       compiled.decode = sharedMessages.has(name) ? rememberDecoded(decode) : decode;
       return compiled.decode(reader, earlier);
     },

@@ -32,11 +32,13 @@ export const relayedFields: ReadonlySet<string> = new Set([
 export function compileDecoder(layout: MessageLayout, decoderOf: DecoderOf): Decode {
   const empty = { EMPTY_ARRAY, EMPTY_BYTES, EMPTY_MAP, SafeMap };
   const refuseWireType = makeRefuse(layout);
-  const parts: Record<string, unknown> = { ...read, ...empty, refuseWireType };
-  for (const { kind, type } of layout.fields) {
+  const parts: Record<string, unknown> = { __proto__: null, ...read, ...empty, refuseWireType };
+  for (const field of layout.fields) {
+    const { kind, shape, type } = field;
+    const hasDefault = shape === "map" || (shape === "singular" && !isOptional(field));
     if (kind === "enum") parts[`names_${type}`] = getEnum(type).names;
     if (kind === "message") parts[`codec_${type}`] = decoderOf(type);
-    if (kind === "message") parts[`default_${type}`] = defaultMessage(type);
+    if (kind === "message" && hasDefault) parts[`default_${type}`] = defaultMessage(type);
   }
   const make = new Function(...Object.keys(parts), decoderSource(layout));
   return make(...Object.values(parts)) as Decode;

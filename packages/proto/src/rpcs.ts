@@ -5,7 +5,8 @@ import type { Method } from "./method.ts";
 
 export type RpcName = keyof Rpcs;
 
-export const rpcs: Rpcs = Object.assign({}, ...Object.values(services));
+/** Without a prototype, V8 does not create a hidden class for each added property. */
+export const rpcs: Rpcs = Object.assign(Object.create(null), ...Object.values(services));
 
 export type RpcRequest<Name extends RpcName> = MessageTypes[Rpcs[Name]["request"]];
 export type RpcResponse<Name extends RpcName> = MessageTypes[Rpcs[Name]["response"]];
