@@ -5,6 +5,7 @@ import { countingIds } from "../../../testing/orchestration-world.ts";
 import { ReleaseWorld } from "../../../testing/release-world.ts";
 import { removeService } from "../../control/services.ts";
 import { findRecord, putRecord } from "../../records/records.ts";
+import { skipRunsBeforeRestore } from "./cron.ts";
 import { ReleaseManager } from "./release-manager.ts";
 
 const minuteMs = 60_000;
@@ -70,6 +71,31 @@ test("a leader change repeats no run, and forbids overlap across it", () => {
   ]);
   expect(() => world.request("run")).toThrow("is still running as web-");
 });
+
+test.each([
+  ["lost", 0],
+  ["running", 1],
+])(
+  "a restore repeats no run, and one from the backup is %s with %i tasks left",
+  (result, count) => {
+    const world = aCronWorld({ "cron-overlap": "allow" }, "runs");
+    world.harness.advance(11 * minuteMs);
+    const { id, serviceId } = world.runTask();
+    world.harness.changeLeader([], 0);
+    world.harness.advance(24 * minuteMs);
+    world.harness.change((tx) => {
+      if (count === 0) tx.remove("task", id);
+      skipRunsBeforeRestore(tx, world.harness.now);
+    });
+    world.changeLeader();
+    world.harness.advance(10 * minuteMs);
+    expect(describeRuns(world)).toEqual([`00:10 ${result}`, "00:40 running"]);
+    expect([world.tasks(serviceId).length, timeOf(recordOf(world).skippedAt)]).toEqual([
+      count,
+      "00:30",
+    ]);
+  },
+);
 
 test("allowed overlap has a limit", () => {
   const world = aCronWorld({ "cron-overlap": "allow" }, "runs");

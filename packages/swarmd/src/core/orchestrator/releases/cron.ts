@@ -19,8 +19,8 @@ import { fromTimestamp, type Millis } from "../../lib/time.ts";
 import { findRecord, putRecord, removeRecord } from "../../records/records.ts";
 import { isRecovering } from "../../records/restore-holds.ts";
 import { activeRunsMax, isRunActive, listRuns, startRun } from "../../records/runs.ts";
-import type { Batch } from "../../store/types.ts";
-import { finishRun } from "./tend-runs.ts";
+import type { Batch, WriteTransaction } from "../../store/types.ts";
+import { finishRun, retireRun } from "./tend-runs.ts";
 
 /** A clock that goes back further than this was wrong before, and waiting for it would suspend the job. */
 const correctionMsMin: Millis = 24 * 3_600_000;
@@ -43,17 +43,43 @@ export function tendCron(moment: CronMoment, service: Service): Millis | undefin
     store.update((transaction) => removeRecord(transaction, cronRecords, service.id));
     return undefined;
   }
-  const record = ensureRecord(moment, service);
+  const old = findRecord(store, cronRecords, service.id) ?? newCron;
+  const record = followSchedule(old, service, moment);
+  if (record !== old)
+    store.update((transaction) => putRecord(transaction, cronRecords, service.id, record));
   if (record.nextAt === 0) return undefined;
   if (record.nextAt > wallNow) return record.nextAt;
   return isRecovering(store) ? wallNow + recoveryCheckMs : fire(moment, service, record);
 }
 
+/** A backup does not know what ran after it was saved, so its restore starts nothing that was due by `now`, the time of day. */
+export function skipRunsBeforeRestore(tx: WriteTransaction, now: Millis): void {
+  const why = "it may have run before the swarm was restored from a backup";
+  for (const service of tx.find("service", { by: "all" }).filter(({ spec }) => isCronJob(spec))) {
+    for (const run of listRuns(tx, service.id).filter(({ result }) => result === "running")) {
+      // A node that has survived reports the outcome of a task that it had started.
+      const tasks = tx.find("task", { by: "service", serviceId: run.serviceId });
+      if (!tasks.some(({ status }) => status.state === "RUNNING"))
+        retireRun(tx, run, { result: "lost", error: why }, now);
+    }
+    const old = findRecord(tx, cronRecords, service.id) ?? newCron;
+    const record = followSchedule(old, service, { now, wallNow: now });
+    if (record.nextAt === 0 || record.nextAt > now) continue;
+    const lastAt = findLatestTime(record, record.nextAt, now);
+    const nextAt = findNextTime(record, lastAt) ?? 0;
+    const skipped = { ...record, lastAt, nextAt, skippedAt: lastAt, skipReason: why };
+    putRecord(tx, cronRecords, service.id, skipped);
+  }
+}
+
 /** A changed schedule counts from the change. */
-function ensureRecord({ now, store, wallNow }: CronMoment, service: Service): CronRecord {
+function followSchedule(
+  old: CronRecord,
+  service: Service,
+  { now, wallNow }: Pick<CronMoment, "now" | "wallNow">,
+): CronRecord {
   // An earlier release evaluates a record that equals the labels without validating it, and would throw on `0/15`.
   const { expression, zone } = readSchedule(service.spec);
-  const old = findRecord(store, cronRecords, service.id) ?? newCron;
   const isCorrected = Math.max(old.lastAt, old.setAt) > wallNow + correctionMsMin;
   const isSame = old.expression === expression && old.zone === zone && !isCorrected;
   if (isSame && old.rules === rules) return old;
@@ -63,9 +89,7 @@ function ensureRecord({ now, store, wallNow }: CronMoment, service: Service): Cr
   const setAt = isSame ? old.setAt : Math.floor(wallNow - ageMs);
   const lastAt = isCorrected ? 0 : old.lastAt;
   const nextAt = findNextRun(service.spec, Math.max(setAt, lastAt)) ?? 0;
-  const record = { ...old, expression, zone, rules, setAt, lastAt, nextAt };
-  store.update((transaction) => putRecord(transaction, cronRecords, service.id, record));
-  return record;
+  return { ...old, expression, zone, rules, setAt, lastAt, nextAt };
 }
 
 function fire(moment: CronMoment, service: Service, old: CronRecord): Millis | undefined {

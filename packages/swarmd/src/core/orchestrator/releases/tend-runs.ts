@@ -15,7 +15,7 @@ import { earliest, type Millis } from "../../lib/time.ts";
 import { putRecord, removeRecord } from "../../records/records.ts";
 import { toRetiredSpec } from "../../records/run-spec.ts";
 import { isRunActive, listRuns } from "../../records/runs.ts";
-import type { Batch } from "../../store/types.ts";
+import type { Batch, WriteTransaction } from "../../store/types.ts";
 import { isDone } from "../task-health.ts";
 import { setDesiredState, updateService } from "../writes.ts";
 import { findObstacle, judgeRun, type RunVerdict } from "./judge-run.ts";
@@ -29,16 +29,19 @@ export function tendRuns(store: Batch, owner: Service, now: Millis): Millis | un
 
 /** Stops the run's tasks, and makes sure that it gets no more. */
 export function finishRun(store: Batch, run: RunRecord, verdict: RunVerdict, now: Millis): void {
-  store.update((transaction) => {
-    const job = transaction.get("service", run.serviceId);
-    if (job !== undefined) updateService(transaction, job, { spec: toRetiredSpec(job.spec) });
-    putRecord(transaction, runRecords, runKey(run), {
-      ...run,
-      ...verdict,
-      endedAt: Math.floor(now),
-    });
-  });
+  store.update((transaction) => retireRun(transaction, run, verdict, now));
   stopTasks(store, run);
+}
+
+export function retireRun(
+  tx: WriteTransaction,
+  run: RunRecord,
+  verdict: RunVerdict,
+  now: Millis,
+): void {
+  const job = tx.get("service", run.serviceId);
+  if (job !== undefined) updateService(tx, job, { spec: toRetiredSpec(job.spec) });
+  putRecord(tx, runRecords, runKey(run), { ...run, ...verdict, endedAt: Math.floor(now) });
 }
 
 export function removeRun(store: Batch, run: RunRecord): void {

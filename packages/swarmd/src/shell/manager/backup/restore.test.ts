@@ -11,9 +11,12 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { type Cluster, getCodec, type StoreSnapshot } from "@swarmkit/proto";
+import { cronRecords, newCron } from "@swarmkit/spec/releases";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { formatId, idEntropyBytes } from "../../../core/lib/ids.ts";
 import { createCluster } from "../../../core/model/new-cluster.ts";
+import { findRecord } from "../../../core/records/records.ts";
+import type { ReadView } from "../../../core/store/types.ts";
 import { silentLogger } from "../../base/log.ts";
 import { bootstrapSwarm } from "../../identity/bootstrap.ts";
 import { loadNodeCredentials } from "../../identity/node-identity.ts";
@@ -97,11 +100,14 @@ async function openLog(key?: Uint8Array): Promise<RaftLog> {
 }
 
 async function readCluster(): Promise<Cluster | undefined> {
+  return (await readState()).get("cluster", cluster.id);
+}
+
+async function readState(): Promise<ReadView> {
   const store = await openKeyStore(state.paths.nodeKey);
   const keys = new LogKeys(await store.loadDataKeys({ create: false }));
   const where = { files: systemWalFiles, directories: directories(), segmentBytes };
-  const view = await readStoredState({ ...where, keys });
-  return view.get("cluster", cluster.id);
+  return await readStoredState({ ...where, keys });
 }
 
 test("a backup restores the same swarm with one manager, which is a new node", async () => {
@@ -129,6 +135,25 @@ test("a backup restores the same swarm with one manager, which is a new node", a
   expect(membership.removed).toEqual([]);
   expect(store).toEqual(storeOf([cluster]));
   await wal.close();
+});
+
+test("a restore skips the cron times that have passed since the backup", async () => {
+  const { kind, write } = cronRecords;
+  const record = { ...newCron, expression: "* * * * *", zone: "UTC", setAt: nowMs - 600_000 };
+  const annotations = { name: "bill", labels: { "swarmkit.ts.cron": record.expression } };
+  const store = getCodec("StoreSnapshot").create({
+    clusters: [cluster],
+    services: [{ id: "bill", spec: { annotations, replicated: {} } }],
+    extensions: [{ id: "kind", annotations: { name: kind } }],
+    resources: [{ id: "record", kind, annotations: write("bill", record) }],
+  });
+  await writeFile(options.file, store);
+  await prepareRestore(options);
+  const skippedAt = nowMs - (nowMs % 60_000);
+  expect(findRecord(await readState(), cronRecords, "bill")).toMatchObject({
+    skippedAt,
+    nextAt: skippedAt + 60_000,
+  });
 });
 
 test("restored files are readable only by their owner", async () => {

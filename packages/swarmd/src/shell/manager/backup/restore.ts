@@ -12,11 +12,13 @@ import { mkdir, readdir, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { getCodec } from "@swarmkit/proto";
 import type { Cluster } from "@swarmkit/proto/types";
+import { cronRecords } from "@swarmkit/spec/releases";
 import { suspendRepositoryJobs } from "../../../core/backup/recovery.ts";
 import type { IdSource } from "../../../core/lib/ids.ts";
 import { distrustedKinds, distrustMachines } from "../../../core/manager/distrust-machines.ts";
 import { unlockKeyOf } from "../../../core/model/unlock-key.ts";
 import { withRestoreAnnounced } from "../../../core/notify/restore.ts";
+import { skipRunsBeforeRestore } from "../../../core/orchestrator/releases/cron.ts";
 import { changeSnapshot } from "../../../core/store/change-snapshot.ts";
 import { restoredRootNote, revokeLogins } from "../../../core/users/restore.ts";
 import { toDiskError } from "../../base/disk-error.ts";
@@ -187,8 +189,15 @@ async function writeLog(
   const access = revokeLogins(suspended ?? backup.store, stamp);
   const loggedOut = access?.snapshot ?? suspended;
   const revoked =
-    changeSnapshot(loggedOut ?? backup.store, stamp, distrustedKinds, distrustMachines) ??
-    loggedOut;
+    changeSnapshot(
+      loggedOut ?? backup.store,
+      stamp,
+      [...distrustedKinds, cronRecords.kind],
+      (tx) => {
+        distrustMachines(tx);
+        skipRunsBeforeRestore(tx, nowMs);
+      },
+    ) ?? loggedOut;
   const changed = withRestoreAnnounced(revoked ?? backup.store, stamp, options.ids) ?? revoked;
   await createRestoredLog({
     files: systemWalFiles,
