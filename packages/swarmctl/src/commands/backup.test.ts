@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { RpcError } from "../client/rpc-error.ts";
 import type { Handlers } from "../testing/fake-client.ts";
 import { runSwarmctl, transcribe } from "../testing/run-swarmctl.ts";
-import { aRecovery, aRestore, aStatus, smallBackups } from "../testing/small-backups.ts";
+import { aRecovery, aRestore, aSkip, aStatus, smallBackups } from "../testing/small-backups.ts";
 import { smallSwarm } from "../testing/small-swarm.ts";
 
 const keys = { AWS_ACCESS_KEY_ID: "id", AWS_SECRET_ACCESS_KEY: "key" };
@@ -90,6 +90,18 @@ const cases: Readonly<Record<string, readonly [Handlers, ...string[]]>> = {
       aRecovery({ notes: "autolock is off now" }),
       aRestore("web", { isRecovery: true }),
     ),
+    "backup recover",
+  ],
+  "The recovered swarm has skipped a cron run, and does not listen for its users": [
+    { ...smallBackups(aSkip(60_000)), ListUsers: () => ({ users: [{ name: "ci" }] }) },
+    "backup recover",
+  ],
+  "The skip is older than the backup, and a manager listens for users": [
+    {
+      ...smallBackups(aSkip(-60_000)),
+      ListUsers: () => ({ users: [{ name: "ci" }] }),
+      ListManagers: () => ({ managers: [{}, { usersAddress: "10.0.0.1:4243" }] }),
+    },
     "backup recover",
   ],
   "The recovery is incomplete": [

@@ -3,6 +3,7 @@ import { getCodec } from "@swarmkit/proto";
 import type { RecordKind } from "@swarmkit/proto/records";
 import type { Resource } from "@swarmkit/proto/types";
 import * as backups from "@swarmkit/spec/backups";
+import { cronRecords, newCron } from "@swarmkit/spec/releases";
 import { testNowMs } from "./builders.ts";
 import type { Handlers } from "./fake-client.ts";
 import { smallSwarm } from "./small-swarm.ts";
@@ -49,6 +50,11 @@ export function aRecovery(parts: Partial<backups.RecoveryRecord> = {}): Resource
   return toResource(backups.recoveryRecords, backups.currentKey, record);
 }
 
+export function aSkip(afterBackupMs: number): Resource {
+  const skip = { skippedAt: savedAt + afterBackupMs, skipReason: "it may have run" };
+  return toResource(cronRecords, serviceId, { ...newCron, ...skip, nextAt: testNowMs });
+}
+
 export function listing(resources: readonly Resource[]): Pick<Handlers, "ListResources"> {
   return {
     ListResources: ({ filters }) => {
@@ -90,6 +96,9 @@ export function smallBackups(...changed: readonly Resource[]): Handlers {
     RestoreBackup: () => ({ restoreId: "restore1" }),
     CancelRestore: () => ({}),
     ResumeRecovery: () => ({}),
+    ListManagers: () => ({ managers: [{ hostname: "manager-1" }] }),
+    ListUsers: () => ({}),
+    ListLoginRules: () => ({}),
     ListServiceStatuses: () => ({ statuses: [{ serviceId, desiredTasks: 2, runningTasks: 2 }] }),
   };
 }

@@ -11,10 +11,13 @@ import {
 } from "@swarmkit/spec/backups";
 import { nameSome } from "@swarmkit/spec/parse";
 import { describeBackupTime } from "@swarmkit/spec/problems";
+import { cronRecords } from "@swarmkit/spec/releases";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
+import { ignoring } from "../../client/rpc-error.ts";
 import { describeRestore, formatNotes } from "../../format/backup-tables.ts";
+import { describeSkip } from "../../format/jobs.ts";
 import { serviceName } from "../../format/names.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { poll } from "../../operations/poll.ts";
@@ -46,9 +49,13 @@ export const backupRecover: AnyCommand = defineCommand<object>({
           `restored from its backup ${describeBackupTime(record.savedAt, nowMs)}\n${record.notes}`,
         ),
       );
-    write(
-      formatNotes("Note", `${swarm.notes}\nif this is a drill, run 'swarmctl backup disable' now`),
-    );
+    const notes = [
+      swarm.notes,
+      ...(await describeLockout(context)),
+      ...(await describeSkips(context, swarm)),
+      "if this is a drill, run 'swarmctl backup disable' now",
+    ];
+    write(formatNotes("Note", notes.join("\n")));
     const problems = [
       ...(swarm.imagesError === "" ? [] : [`pushed images: ${swarm.imagesError}`]),
       ...failed.map(
@@ -68,6 +75,33 @@ export const backupRecover: AnyCommand = defineCommand<object>({
     });
   },
 });
+
+async function describeLockout({ client }: CommandContext): Promise<readonly string[]> {
+  const responses = await Promise.all([
+    client.call("ListManagers", {}),
+    client.call("ListUsers", {}),
+    client.call("ListLoginRules", {}),
+  ]).catch(ignoring("UNIMPLEMENTED"));
+  if (responses === undefined) return [];
+  const [{ managers }, { users }, { rules }] = responses;
+  if (users.length + rules.length === 0 || managers.some((it) => it.usersAddress !== "")) return [];
+  const hosts = managers.map(({ hostname }) => hostname).join(" ");
+  return [
+    `users cannot connect, because no manager listens for them and a backup has no swarmd settings; run 'swarmctl up ${hosts} --setting listen-users=0.0.0.0:4243', with the hosts as you reach them over SSH`,
+  ];
+}
+
+async function describeSkips(
+  { client, now }: CommandContext,
+  { savedAt }: RecoveryRecord,
+): Promise<readonly string[]> {
+  const { services } = await client.call("ListServices", {});
+  return (await listRecords(client, cronRecords)).flatMap(({ key, record }) => {
+    const job = services.find(({ id }) => id === key);
+    if (job === undefined || record.skippedAt < savedAt) return [];
+    return describeSkip(serviceName(job), record, now()) ?? [];
+  });
+}
 
 function awaitData(context: CommandContext): Promise<Recovery> {
   const { client } = context;
