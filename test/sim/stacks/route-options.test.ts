@@ -1,5 +1,5 @@
-// Deploys Compose files with restricted routes against a real leader.
-import { expect, test } from "vitest";
+// Deploys Compose files with routes against a real leader.
+import { describe, expect, test } from "vitest";
 import { succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { aService } from "../../../packages/swarmd/src/testing/builders.ts";
 import { Swarm } from "./user-swarm.ts";
@@ -58,5 +58,67 @@ test("a restricted path moves only while its host's shorter route is as restrict
     exitCode: 1,
     writes: [],
     stderr: expect.stringContaining("restricted route a.test/admin moves"),
+  });
+});
+
+const claims = {
+  route: { labels: { "swarmkit.ts.routes": "a.test:80" } },
+  port: { ports: ["80:80"] },
+  address: { networks: { default: { ipv4_address: "10.9.0.220" } } },
+  alias: { networks: { default: { aliases: ["app"] } } },
+};
+
+describe.each(
+  Object.keys(claims).flatMap((name) => [
+    [name, 0],
+    [name, 1],
+  ]),
+)("a hook runs once if its service takes over one %s, with %i canaries,", (name, canaries) => {
+  const app = (version, { labels, ...more } = {}) => ({
+    image: `app:${version}`,
+    "x-pre_deploy": { command: ["migrate"] },
+    deploy: { labels: { ...labels, "swarmkit.ts.update-canary": String(canaries) } },
+    ...more,
+  });
+  const [old, next] = [app(1, claims[name]), app(2, claims[name])];
+
+  // A canary's old version keeps what it has, and an address needs its owner's update first.
+  const moves = [
+    ["from a service that stays", { old }, { next, old: app(1) }],
+    ["from a service that is updated", { old }, { old: app(2), next }],
+  ].slice(name === "address" ? 1 : 0);
+
+  test.each([
+    ["in a rename", { old }, { next }],
+    ["from a pruned service", { old, next: app(1) }, { next }],
+    ...(canaries === 0 ? moves : []),
+    ["before another hook", { old }, { next, api: { ...app(2), depends_on: ["next"] } }],
+  ])("%s", async (_, before, after) => {
+    const swarm = await GatewaySwarm.start();
+    const networks = { default: { ipam: { config: [{ subnet: "10.9.0.0/24" }] } } };
+    const run = (line, services) =>
+      swarm.ctl(`stack ${line} shop`, { "compose.yaml": JSON.stringify({ services, networks }) });
+    await run("deploy", before);
+    const servingByHook = new Map();
+    swarm.onStep = () => {
+      const tasks = swarm.view.find("task", { by: "all" });
+      const isServing = tasks.some(
+        (it) => it.serviceAnnotations.name === "shop_old" && it.desiredState === "RUNNING",
+      );
+      for (const { id, serviceAnnotations, spec } of tasks)
+        if (
+          serviceAnnotations.name.startsWith("shop_next-") &&
+          spec.container.image === "app:2" &&
+          !servingByHook.has(id)
+        )
+          servingByHook.set(id, isServing);
+    };
+    await run("deploy --prune", after);
+    expect(swarm.images("shop_next")).toBe("app:2");
+    // A service that another hook needs is deployed completely, which removes its competitor first.
+    expect([...servingByHook.values()]).toEqual([after.api === undefined || name === "alias"]);
+    await run("diff --prune", after);
+    await run("rollback -y");
+    expect([swarm.images("shop_old"), servingByHook.size]).toEqual(["app:1", 1]);
   });
 });

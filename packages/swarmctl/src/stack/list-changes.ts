@@ -156,6 +156,16 @@ export function withoutContested(spec: ServiceSpec, { services }: Present): Serv
   return keepClaims(spec, (key) => !held.has(key));
 }
 
+/** Leaves out the fixed addresses while another service has one of them. A hook does not use them. */
+export function withoutTakenAddresses(spec: ServiceSpec, { services }: Present): ServiceSpec {
+  const taken = services
+    .filter((service) => nameOf(service) !== spec.annotations.name)
+    .flatMap((service) => addressKeys(service.spec));
+  if (!addressKeys(spec).some((key) => taken.includes(key))) return spec;
+  const networks = spec.task.networks.map((network) => ({ ...network, addresses: [] }));
+  return { ...spec, task: { ...spec.task, networks } };
+}
+
 function keepClaims(spec: ServiceSpec, isKept: (key: string) => boolean): ServiceSpec {
   const routes = routesOf(spec).filter((route) => isKept(routeKey(route)));
   const routed = withPolicy(spec, routesPolicy, routes);

@@ -9,7 +9,7 @@ import { affinityPolicy, isMatched } from "@swarmkit/spec/placement";
 import { hasPreDeployHook, listMembers, listParts, type MemberRole } from "@swarmkit/spec/pods";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { awaitsHook, findHoldReason, isSameVersion } from "@swarmkit/spec/releases";
-import { type ServiceChange, withoutContested } from "./list-changes.ts";
+import { type ServiceChange, withoutContested, withoutTakenAddresses } from "./list-changes.ts";
 import { nameOf, type Present } from "./present.ts";
 import type { ServiceStep } from "./service-plan.ts";
 
@@ -65,7 +65,7 @@ function findFollowed(step: ServiceStep, steps: readonly ServiceStep[]): readonl
 
 /**
  * Returns the part of a change that is made before the hooks have passed, or undefined. Other services keep their ports,
- * routes and peers until then, and a renamed service keeps running while its successor's hook runs.
+ * routes, addresses and peers until then, and a renamed service keeps running while its successor's hook runs.
  */
 export function toEarlyChange(
   change: ServiceChange,
@@ -80,7 +80,8 @@ export function toEarlyChange(
     const hasSameName = nameOf(change.service).toLowerCase() === name.toLowerCase();
     return role === "start" || hasSameName ? change : undefined;
   }
-  const uncontested = withoutContested(change.spec, present);
+  const addressed = role === "hook" ? withoutTakenAddresses(change.spec, present) : change.spec;
+  const uncontested = withoutContested(addressed, present);
   const isMoving = change.kind === "update" && role === "start" && !isJob(change.spec);
   const spec = isMoving ? withUsedNetworks(uncontested, change.service, present) : uncontested;
   return spec === change.spec ? change : { ...change, spec };

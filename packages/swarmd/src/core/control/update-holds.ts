@@ -1,6 +1,6 @@
 // Decides whether a new spec must pass a pre-deploy hook or canaries, in the transaction that stores it.
 
-import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import type { Service, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { isJob } from "@swarmkit/spec";
 import { hasPreDeployHook } from "@swarmkit/spec/pods";
 import { readPolicy } from "@swarmkit/spec/policies";
@@ -14,6 +14,7 @@ import {
 } from "@swarmkit/spec/releases";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { addNetworks, networksOf, repeatChanges, withoutExposure } from "../model/merge-specs.ts";
+import { findGatewayNetwork } from "../records/gateway.ts";
 import { applyHold, findBaseSettings, findHold, findHoldAfterHook } from "../records/holds.ts";
 import { inForce } from "../records/in-force.ts";
 import { removeRecord } from "../records/records.ts";
@@ -34,9 +35,9 @@ export function holdUpdate(
     ? { ...given, previousSpec: undefined, previousSpecVersion: undefined }
     : given;
   const isSame = before !== undefined && isSameVersion(before.spec.task, service.spec.task);
-  const isNewHook =
-    old?.stage === "hook" && before !== undefined && hookOf(before) !== hookOf(service);
-  const hold = isSame && !isNewHook ? old : findFirstHold(service, now);
+  const isSameHook = before !== undefined && sharesHook(tx, before, service, old);
+  const keepsHold = old?.stage === "hook" ? isSameHook : isSame;
+  const hold = keepsHold ? old : findFirstHold(service, isSameHook, now);
   if (hold === undefined) {
     const unheld = old === undefined ? service : { ...service, updateStatus: undefined };
     return skipHold(tx, keepNetworks(unheld, now));
@@ -70,12 +71,32 @@ export function skipHold(tx: WriteTransaction, service: Service): Service {
   return service;
 }
 
-function findFirstHold(service: Service, now: Millis): HoldRecord | undefined {
+function findFirstHold(service: Service, hasHookRun: boolean, now: Millis): HoldRecord | undefined {
   const { previousSpec, spec } = service;
   // Deploying the proven version again is a rollback.
   if (previousSpec !== undefined && isSameVersion(previousSpec.task, spec.task)) return undefined;
-  if (!hasPreDeployHook(spec)) return findHoldAfterHook(service, now);
+  if (hasHookRun || !hasPreDeployHook(spec)) return findHoldAfterHook(service, now);
   return { ...newHold, stage: "hook", since: now };
+}
+
+/**
+ * Whether one run of the hook serves both specs. A stack hands over routes and fixed addresses after its hooks, and both
+ * change the task spec: the gateway's network comes with the first route, and goes with the last.
+ */
+function sharesHook(
+  tx: WriteTransaction,
+  before: Service,
+  after: Service,
+  hold: HoldRecord | undefined,
+): boolean {
+  const gatewayId = findGatewayNetwork(tx)?.id;
+  const versionOf = ({ spec }: Service): TaskSpec => ({
+    ...spec.task,
+    networks: spec.task.networks
+      .filter(({ target }) => target !== gatewayId)
+      .map((network) => (hold?.isStaged ? { ...network, addresses: [] } : network)),
+  });
+  return hookOf(before) === hookOf(after) && isSameVersion(versionOf(before), versionOf(after));
 }
 
 function hookOf({ spec }: Service): string {
