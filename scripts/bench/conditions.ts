@@ -20,7 +20,7 @@ export async function describeConditions(
     `Linux ${release()}`,
     `Node ${process.versions.node}`,
     `state on ${fileSystemOf(directory)}`,
-    engine === undefined ? "no Docker engine" : await describeEngine(engine),
+    ...(engine === undefined ? [] : [await describeEngine(engine)]),
   ];
   return parts.join("; ");
 }
