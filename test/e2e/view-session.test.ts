@@ -165,3 +165,20 @@ test("the session survives a restart of the manager, and drains its node", async
   await act({ kind: "activate", nodeId });
   await session.until(({ nodes }) => nodes.rows.get(nodeId)?.availability === "active");
 });
+
+test("scaling to the count of a held version scales the version in force", async () => {
+  const serviceId = await create("held", script, "--replicas=4", "--update-canary=1", ...quick);
+  await untilHealthy(serviceId, 4);
+  await swarm.local.mustCtl("service", "update", "--replicas=3", "--env-add=A=1", "held");
+  const { title } = await act({ kind: "scale", serviceId, replicas: 3 });
+  expect(title).toBe("Scale held from 4 to 3 replicas");
+  await untilService(serviceId, ({ counts }) => counts.running === 3);
+});
+
+test("a rollback warns that it ends the backup schedule", async () => {
+  const serviceId = await create("saved", script, "--replicas=0");
+  const schedule = ["--backup=@daily", "--backup-command=true"];
+  await swarm.local.mustCtl("service", "update", "-d", ...schedule, "saved");
+  const { warnings } = await mustSucceed(session.plan({ kind: "rollback", serviceId }));
+  expect(warnings.join()).toContain("will no longer be backed up");
+});

@@ -17,19 +17,25 @@ export function isChange({ service, replicas }: Resizing): boolean {
   return !isUpdatePaused(service) || service.spec.replicated?.replicas !== replicas;
 }
 
-/**
- * A held version can have the wanted count already, while another is in force. The manager applies only a count that
- * changes, so this first sets the one in force.
- */
+/** Returns the count in force, if only a held version has the wanted count. */
+export async function findCountInForce(
+  { client }: CommandContext,
+  { service, replicas }: Resizing,
+): Promise<number | undefined> {
+  if (!isUpdateHeld(service) || service.spec.replicated?.replicas !== replicas) return undefined;
+  const { statuses } = await client.call("ListServiceStatuses", { services: [service.id] });
+  const current = statuses[0]?.desiredTasks;
+  return current === replicas ? undefined : current;
+}
+
+/** The manager applies only a count that changes, so this first gives a held version the count in force. */
 export async function alignHeldCount(
   context: CommandContext,
   service: Service,
   replicas: number,
 ): Promise<Service> {
-  if (!isUpdateHeld(service) || service.spec.replicated?.replicas !== replicas) return service;
-  const { statuses } = await context.client.call("ListServiceStatuses", { services: [service.id] });
-  const current = statuses[0]?.desiredTasks ?? replicas;
-  if (current === replicas) return service;
+  const current = await findCountInForce(context, { service, replicas });
+  if (current === undefined) return service;
   return (
     (await changeService(context, service, (spec) => resize(spec, current))).service ?? service
   );

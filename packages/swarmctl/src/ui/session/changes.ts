@@ -13,6 +13,7 @@ import type { FindItems, FindRemoval } from "../../cli/service-settings/list-set
 import type { Values } from "../../cli/service-settings/setting.ts";
 import { findChange } from "../../cli/service-settings/table.ts";
 import { serviceName } from "../../format/names.ts";
+import { warnOfBackups } from "../../operations/backup/warn-of-backups.ts";
 import { findChanges } from "../../operations/diff/find-changes.ts";
 import { isPlainJob } from "../../operations/job/find-runs.ts";
 import { type CheckedPlan, loadCheckedPlan } from "../../operations/plan-data-loss.ts";
@@ -27,7 +28,12 @@ import {
   toRestore,
   toRollback,
 } from "../../operations/service/rollback.ts";
-import { isChange, resize } from "../../operations/service/scale.ts";
+import {
+  alignHeldCount,
+  findCountInForce,
+  isChange,
+  resize,
+} from "../../operations/service/scale.ts";
 import { warnOfVolumes } from "../../operations/service/warn-of-volumes.ts";
 import { toUpdate } from "../../operations/task-plan.ts";
 import type { Action, Edits } from "../model/session.ts";
@@ -72,7 +78,7 @@ export async function prepareServiceChange(
     await warnOfDeployment(context, service);
   switch (action.kind) {
     case "scale":
-      return scale(context, service, action.replicas);
+      return await scale(context, service, action.replicas);
     case "rollback":
       return action.revision === undefined
         ? await rollBack(context, service)
@@ -243,7 +249,7 @@ async function warnOfDeployment({ client, tell }: CommandContext, service: Servi
     );
 }
 
-function scale(context: CommandContext, service: Service, replicas: number): Change {
+async function scale(context: CommandContext, service: Service, replicas: number): Promise<Change> {
   const name = serviceName(service);
   if (!Number.isSafeInteger(replicas) || replicas < 0) {
     throw usageError(
@@ -254,20 +260,28 @@ function scale(context: CommandContext, service: Service, replicas: number): Cha
   }
   const { replicated, replicatedJob } = service.spec;
   const target = `${replicas} ${replicas === 1 ? "replica" : "replicas"}`;
-  const nothing: Steps = { plan: () => loadCheckedPlan(context, []), apply: async () => undefined };
+  await warnOfVolumes(context, resize(service.spec, replicas), service.spec);
+  const inForce = await findCountInForce(context, { service, replicas });
+  const stepsFrom = (current: Service): Steps =>
+    isChange({ service: current, replicas })
+      ? update(context, current, (spec) => resize(spec, replicas))
+      : { plan: () => loadCheckedPlan(context, []), apply: async () => undefined };
+  const aligning: Steps = {
+    plan: async () => `The running version is scaled to ${target}`,
+    apply: async () => await stepsFrom(await alignHeldCount(context, service, replicas)).apply(),
+  };
   return {
-    title: `Scale ${name} from ${replicated?.replicas ?? replicatedJob?.totalCompletions} to ${target}`,
+    title: `Scale ${name} from ${inForce ?? replicated?.replicas ?? replicatedJob?.totalCompletions} to ${target}`,
     message: `Scaling ${name} to ${target}`,
     words: ["service", "scale", `${name}=${replicas}`],
     ...(findHoldReason(service) === "promotion" && { hold: canaryHold }),
-    ...(isChange({ service, replicas })
-      ? update(context, service, (spec) => resize(spec, replicas))
-      : nothing),
+    ...(inForce === undefined ? stepsFrom(service) : aligning),
   };
 }
 
 async function rollBack(context: CommandContext, service: Service): Promise<Change> {
   await checkPreviousImage(context, service);
+  await warnOfBackups(context, [service.previousSpec ?? service.spec], [service.spec]);
   const name = serviceName(service);
   return {
     title: `Roll back ${name}`,
@@ -287,6 +301,7 @@ async function restore(
   const name = serviceName(service);
   const target = await findTarget(context, service, revision);
   const request = toRestore(service, target);
+  await warnOfBackups(context, [request.spec ?? service.spec], [service.spec]);
   return {
     title: `Roll back ${name} to revision ${revision}`,
     message: `Rolling back ${name} to revision ${revision}`,
