@@ -11,6 +11,7 @@ import { choiceFlag } from "../../cli/flags/choice-flag.ts";
 import { applyLabelFlags, type LabelFlags, labelFlags } from "../../cli/flags/label-flags.ts";
 import { findNode } from "../../operations/find-object.ts";
 import { changeNode, noChange } from "../../operations/node/change-node.ts";
+import { warnOfLockout } from "../../operations/node/check-roles.ts";
 import { loadCheckedPlan } from "../../operations/plan-data-loss.ts";
 
 interface Flags extends LabelFlags {
@@ -42,6 +43,7 @@ export const nodeUpdate: AnyCommand = defineCommand<Flags>({
       if (!isDone) {
         await warnOfDataLoss(context, node, flags);
         await changeNode(context, node, (spec) => applyFlags(spec, flags));
+        if (flags.role === "MANAGER") await warnOfLockout(context, node);
       }
       context.write(`${wanted}\n`);
     }
