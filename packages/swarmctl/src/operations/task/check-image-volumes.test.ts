@@ -77,6 +77,12 @@ test("a move is refused if a sidecar has data in an image's volume inside a name
   expect([exitCode, requests.at(-1)]).toEqual([1, expect.stringContaining("/c2/archive")]);
 });
 
+test("an export warns of an image's volume inside a volume with a templated name", async () => {
+  const mounts = [{ ...named, source: "{{.Service.Name}}" }];
+  const { stderr } = await run("volume export db --node a", { mounts });
+  expect(stderr).toContain("the archive is incomplete: the data in /srv/db/data");
+});
+
 const warning = (path: string) =>
   `Warning: db.1 moves without the data in the anonymous volume at ${path}\n`;
 

@@ -69,7 +69,9 @@ export async function warnOfOmittedVolumes(
   { id }: Node,
 ): Promise<void> {
   const { tasks } = await context.client.call("ListTasks", { filters: { nodeIds: [id] } });
-  const users = tasks.filter(({ spec }) => localVolumesOf(spec).includes(name));
+  const users = tasks.filter(({ spec }) =>
+    localVolumesOf(spec).some((it) => it === name || it.includes("{{")),
+  );
   for (const volume of await findImageVolumes(context, users).catch(() => [])) {
     if (volume.outerVolume === name)
       warn(context, `the archive is incomplete: ${explain(volume)}; ${advise(volume)}`);

@@ -67,7 +67,11 @@ function findInTask(main: RunningContainer, listed: readonly ListedContainer[]):
       .map(({ Destination }) => normalize(Destination))
       .filter((path) => !mounts.some(({ target }) => normalize(target) === path))
       .sort()
-      .map((path) => ({ ...place, path, outerVolume: findOuterVolume(task, mounts, path) }));
+      .map((path) => ({
+        ...place,
+        path,
+        outerVolume: findOuterVolume(task, container, mounts, path),
+      }));
   });
 }
 
@@ -86,15 +90,18 @@ function isAnonymous({ id, nodeId }: Task, name: string): boolean {
 
 function findOuterVolume(
   { spec }: Task,
+  { Mounts }: ListedContainer,
   mounts: readonly Mount[],
   path: string,
 ): string | undefined {
   const [nearest] = mounts
     .filter(({ target }) => path.startsWith(`${normalize(target)}/`))
     .sort((left, right) => normalize(right.target).length - normalize(left.target).length);
-  return [...localVolumesOf(spec), ...readOnlyVolumesOf(spec)].find(
-    (name) => name === nearest?.source,
-  );
+  const named = [...localVolumesOf(spec), ...readOnlyVolumesOf(spec)];
+  if (nearest === undefined || !named.includes(nearest.source)) return undefined;
+  // The source in the spec can be a template.
+  const mounted = Mounts?.find((it) => normalize(it.Destination) === normalize(nearest.target));
+  return mounted?.Name ?? nearest.source;
 }
 
 function normalize(path: string): string {
