@@ -99,7 +99,7 @@ describe.runIf(isPossible)("the database", () => {
     await mark("production");
     const task = await findTask();
     const times = (await ctl("backup ls db --format {{.Time}}")).trim().split("\n");
-    await ctl("backup restore db --as drill --at", times.at(-2) ?? "");
+    await ctl("backup restore db --as drill --at", times.at(-3) ?? "");
     expect([await readMark("drill"), await readMark()]).toEqual([
       "conda-forge command",
       "production",

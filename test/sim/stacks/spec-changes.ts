@@ -105,6 +105,7 @@ export const policyChanges: Record<string, Change> = {
   backup: { rejected: "@daily" },
   "backup-command": "dump",
   "backup-keep": "1",
+  "backup-may-shrink": "true",
   "backup-method": "pause",
   "restore-command": "load",
   cgroupns: "host",

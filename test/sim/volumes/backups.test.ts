@@ -249,3 +249,31 @@ test.each(["service move db.1 h1", "volume choose data --node h1"])(
     expect(log).toMatch(/db\.1 +RUNNING +RUNNING .* h1/);
   },
 );
+
+test.each(["", "--backup @daily"])(
+  "a restore, but no drill, is followed by backups of its volumes that displace none: %j",
+  async (schedule) => {
+    const list = ["wait 20", "backup ls --format 'has {{.Service}}'"];
+    const log = await run([
+      ...saved("db", `--volume data:/a --backup-keep 1 ${schedule}`),
+      ...saved("sharer", "--volume data:/a"),
+      ...app,
+      ...["restore db --as drill", "restore db", "run db"].flatMap((it) => [
+        `backup ${it}`,
+        ...list,
+      ]),
+    ]);
+    const lists = log.split("has {{.Service}}").slice(1);
+    const counts = (name: string) => lists.map((it) => it.split(`has ${name}`).length - 1).join();
+    expect(["db", "sharer", "app"].map(counts), log).toEqual(["1,2,1", "1,2,2", "1,1,1"]);
+  },
+);
+
+test("the advice on restoring one volume creates the volume to export, and replaces no data", async () => {
+  const world = await runSequence(toBackupSequence(1, both));
+  const advice = await world.do("backup restore db --volume logs");
+  const [restore = "", , save = ""] = advice.match(/(?<='swarmctl )[^']+/g) ?? [];
+  await world.do(restore);
+  const replaced = world.log.join("\n").match(/(?<=has replaced )[\w-]+/g);
+  expect(replaced).toEqual([expect.stringMatching(/^copy-.*_data$/), save.split(" ")[2]]);
+});

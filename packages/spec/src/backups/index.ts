@@ -1,6 +1,7 @@
 // Backups to a restic repository, for the leader and the clients alike.
 export {
   backupCommandPolicy,
+  backupMayShrinkPolicy,
   backupMethodPolicy,
   backupPolicy,
   backupRetentionPolicy,

@@ -46,6 +46,8 @@ export interface BackupStatus {
   readonly isForced: boolean;
   /** Set by the restore of a snapshot file, after which the repository may have newer data than the swarm. */
   readonly needsForce: boolean;
+  /** Whether a restore has replaced the data since the latest backup. */
+  readonly isOutdated: boolean;
   readonly isRunning: boolean;
   /** Set until the running backup, or its repetition by a new leader, has stopped. */
   readonly isCanceled: boolean;
@@ -78,6 +80,7 @@ export const newBackupStatus: BackupStatus = {
   served: 0,
   isForced: false,
   needsForce: false,
+  isOutdated: false,
   isRunning: false,
   isCanceled: false,
   backupId: "",

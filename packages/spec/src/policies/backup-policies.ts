@@ -3,7 +3,7 @@ import { accept, refuse } from "../parse/parsed.ts";
 import { expressionType, noSchedule } from "./cron-policies.ts";
 import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
 import { commandType } from "./release-policies.ts";
-import { choiceType, parseCount } from "./types.ts";
+import { booleanType, choiceType, parseCount } from "./types.ts";
 
 const periods = ["last", "hourly", "daily", "weekly", "monthly", "yearly"] as const;
 const keptMax = 10_000;
@@ -71,6 +71,15 @@ export const backupRetentionPolicy: Policy<Retention> = definePolicy<Retention>(
   modes: ["replicated"],
 });
 
+export const backupMayShrinkPolicy: Policy<boolean> = definePolicy({
+  name: "backup-may-shrink",
+  title: "Backup May Shrink",
+  summary: "back up data even if it has shrunk or become empty, as a queue does",
+  type: booleanType,
+  default: false,
+  modes: ["replicated"],
+});
+
 export const restoreCommandPolicy: Policy<string> = definePolicy({
   name: "restore-command",
   title: "Restore Command",
@@ -85,5 +94,6 @@ export const backupPolicies: readonly Policy[] = [
   backupCommandPolicy,
   backupMethodPolicy,
   backupRetentionPolicy,
+  backupMayShrinkPolicy,
   restoreCommandPolicy,
 ];

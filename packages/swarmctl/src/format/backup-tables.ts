@@ -58,7 +58,7 @@ export function toListedStatus(
     overdue: status.isOverdue,
     "schedule removed": hasLostSchedule(status),
     "not scheduled": schedule === "",
-    pending: backupId === "",
+    pending: backupId === "" || status.isOutdated,
   };
   const [state = "ok"] = Object.entries(states).find(([, applies]) => applies) ?? [];
   const restoreError =

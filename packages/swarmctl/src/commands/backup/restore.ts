@@ -17,7 +17,7 @@ import { parseNames } from "../../cli/parse/text.ts";
 import { describeRestore, formatNotes } from "../../format/backup-tables.ts";
 import { serviceName } from "../../format/names.ts";
 import { toMs } from "../../format/time.ts";
-import { describeRunningJob } from "../../operations/backup/await-backup.ts";
+import { awaitBackupOfRestored, describeRunningJob } from "../../operations/backup/await-backup.ts";
 import { findNode, findService } from "../../operations/find-object.ts";
 import { poll } from "../../operations/poll.ts";
 import { awaitService } from "../../operations/service/await-service.ts";
@@ -94,8 +94,8 @@ export const backupRestore: AnyCommand = defineCommand<Flags>({
     if (volumes.length > 0 && backup.method !== "command")
       throw usageError(
         "cannot use --volume",
-        "the backup is not a command's output",
-        "remove the flag",
+        "this backup's volumes can only be restored together",
+        adviseOnVolumes(serviceName(service), backup, volumes),
       );
     const request = { serviceId, backupId: backup.id, nodeId, command, copyName, volumes, force };
     const { restoreId } = await client.call("RestoreBackup", request);
@@ -109,9 +109,24 @@ export const backupRestore: AnyCommand = defineCommand<Flags>({
     if (restore.phase !== "done") throw toFailure(name, restore);
     const restored = await findService(context, restore.serviceId);
     await awaitService(context, { service: restored, isScaling: true });
+    await awaitBackupOfRestored(context, name);
     context.write(`${name}\n`);
   },
 });
+
+function adviseOnVolumes(name: string, backup: BackupEntry, volumes: readonly string[]): string {
+  const copy = `copy-${backup.id}`;
+  const from = backup.service === name ? "" : ` --from ${backup.service}`;
+  const quote = (commands: readonly string[]): string =>
+    commands.map((it) => `'swarmctl ${it}'`).join(", ");
+  const save = quote([
+    `backup restore ${name}${from} --id ${backup.id} --as ${copy}`,
+    `service rm ${copy}`,
+    ...volumes.map((it) => `volume export ${copy}_${it} --output ${it}.tar`),
+  ]);
+  const load = quote(volumes.map((it) => `volume import ${it} ${it}.tar --replace`));
+  return `to replace only ${volumes.join(", ")}, run ${save}; scale the services that use the data to 0, and run ${load}; then scale them back, and run 'swarmctl backup run --force ${name}'`;
+}
 
 /** Without a choice of backup, the command repeats a restore that has failed and keeps the service stopped. */
 async function findRepeated(

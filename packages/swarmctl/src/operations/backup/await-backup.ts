@@ -37,6 +37,21 @@ export async function awaitBackup(
   return status;
 }
 
+/** Waits for the first attempt to back up restored data. The restore has succeeded either way. */
+export async function awaitBackupOfRestored(context: CommandContext, key: string): Promise<void> {
+  const options = { operation: "the backup", isQuiet: false, statusCommand: "backup status" };
+  const { isOutdated } = await poll(context, options, async () => {
+    const { record = newBackupStatus } =
+      (await findRecord(context.client, statusRecords, key)) ?? {};
+    const isDue = record.isOutdated && record.failures === 0 && record.nextAt === record.plannedAt;
+    return isDue ? { lines: [{ text: `Backing up ${key}` }] } : { result: record };
+  });
+  if (isOutdated)
+    context.tell(
+      "Warning: the restored data has no backup yet, so a recovery would undo the restore; see 'swarmctl backup status'\n",
+    );
+}
+
 /** The leader runs one job at a time. It may have begun the caller's `own` since the caller has looked. */
 export async function describeRunningJob(
   { client }: CommandContext,

@@ -33,7 +33,8 @@ const harmless: readonly string[] = [
     "cron-window",
     "cron-zone",
   ],
-  ...["backup", "backup-command", "backup-keep", "backup-method", "restore-command"],
+  ...["backup", "backup-command", "backup-keep", "backup-may-shrink", "backup-method"],
+  "restore-command",
 ];
 
 function byValue<T>({ label, type }: Policy<T>, rule: FieldRule<T>): Entry {

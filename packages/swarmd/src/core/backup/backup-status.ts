@@ -3,16 +3,20 @@ import type { RunBackupRequest, RunBackupResponse } from "@swarmkit/proto/types"
 import { backOffDelayMs } from "@swarmkit/spec";
 import {
   type BackupStatus,
+  backupCommandPolicy,
+  backupMethodPolicy,
   backupPolicy,
   currentKey,
   type KitVariables,
   newBackupStatus,
   overdueMs,
+  type RestoreRecord,
   repositoryRecords,
   statusRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
 import { readLabel } from "@swarmkit/spec/labels";
+import { splitList } from "@swarmkit/spec/local-data";
 import { isPolicySet, readPolicy } from "@swarmkit/spec/policies";
 import { findNextTime } from "@swarmkit/spec/releases";
 import { notFound } from "../control/refusals.ts";
@@ -22,13 +26,15 @@ import { inForce } from "../records/in-force.ts";
 import { changeRecord, findRecord, listRecords, putRecord } from "../records/records.ts";
 import { isRecovering } from "../records/restore-holds.ts";
 import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
-import { obstacle } from "./backup-plan.ts";
+import { listSlots, listWrittenVolumes, obstacle } from "./backup-plan.ts";
 import { findKit, putKit } from "./repository.ts";
 
 const swarmSchedule = "@hourly";
 /** A longer wait after a recovery comes from a clock that was wrong. */
 const resumeDelayMsMax: Millis = 90 * 60_000;
 const retryDelays = { firstMs: 60_000, maxMs: 15 * 60_000 };
+/** For the backup that follows a restore, if the service has no schedule. */
+const unscheduledRetriesMax = 3;
 
 export type BackupOutcome =
   | Pick<BackupStatus, "backupId" | "savedAt" | "bytes" | "sizes" | "warning">
@@ -143,7 +149,8 @@ export function recordOutcome(
   };
   if ("error" in outcome) {
     const retryAt = wallNow + backOffDelayMs(retryDelays, old.failures);
-    const nextAt = Math.min(old.nextAt, wallNow);
+    const givesUp = old.schedule === "" && old.failures >= unscheduledRetriesMax;
+    const nextAt = givesUp ? 0 : Math.min(old.nextAt, wallNow);
     putRecord(tx, statusRecords, key, {
       ...served,
       // A request that was queued would start the canceled backup again at once.
@@ -169,6 +176,29 @@ export function acceptData(
   for (const [key, { dataIds }] of listRecords(tx, statusRecords)) {
     if (key === service || volumes.some((name) => dataIds.includes(`"${name}/`)))
       changeRecord(tx, statusRecords, key, { sizes: "{}", dataIds: "{}", needsForce: false });
+  }
+}
+
+/**
+ * Makes the backups of the restored volumes due, or a recovery would bring the discarded data back. Unlike a requested
+ * backup, a due one waits for its task to start, and for `resumeAt`, which protects the original from a drill.
+ */
+export function backUpRestored(
+  tx: WriteTransaction,
+  restore: RestoreRecord,
+  wallNow: Millis,
+): void {
+  if (restore.isRecovery && restore.backupId === "") return;
+  const restored = splitList(restore.heldVolumes);
+  const due = { isOutdated: true, nextAt: wallNow, plannedAt: wallNow, retryAt: 0, failures: 0 };
+  for (const [key, { serviceId }] of listRecords(tx, statusRecords)) {
+    const stored = tx.get("service", serviceId);
+    if (stored === undefined) continue;
+    const { spec } = inForce(tx, stored);
+    if (!isPolicySet(backupCommandPolicy, spec) && !isPolicySet(backupMethodPolicy, spec)) continue;
+    const volumes = listSlots(tx, stored).flatMap((slot) => listWrittenVolumes(tx, stored, slot));
+    if (volumes.some(({ name }) => restored.includes(name)))
+      changeRecord(tx, statusRecords, key, due);
   }
 }
 

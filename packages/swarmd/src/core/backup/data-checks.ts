@@ -1,6 +1,7 @@
 // Recognizes data that must not be saved, because it would become the latest backup and push a good one out. Each check
 // returns the error.
 
+import { backupMayShrinkPolicy } from "@swarmkit/spec/backups";
 import { splitMark } from "@swarmkit/spec/pods";
 import { VolumeLocator } from "../records/volume-locator.ts";
 import type { ReadView } from "../store/types.ts";
@@ -19,7 +20,8 @@ export function checkSize(
 ): string | undefined {
   if (bytes * shrinkFactorMax >= previous) return undefined;
   const what = bytes === 0 ? "has become empty" : `has shrunk from ${previous} to ${bytes} bytes`;
-  return `${path.slice(1)} ${what}, so it was not saved; ${adviseOnLoss(service)}`;
+  const optOut = `if it shrinks routinely, as a queue does, run 'swarmctl service update ${service} --backup-may-shrink', or in a stack add ${backupMayShrinkPolicy.label}: "true" to deploy.labels`;
+  return `${path.slice(1)} ${what}, so it was not saved; ${adviseOnLoss(service)}; ${optOut}`;
 }
 
 /** Scaling down is no loss, as long as some of the data remains. */

@@ -78,6 +78,7 @@ export function prepareRecovery(snapshot: StoreSnapshot, context: RecoveryContex
         isForced: false,
         isCanceled: false,
         needsForce: false,
+        isOutdated: false,
         error: "",
       });
     putKit(tx, kit, Math.floor(now));

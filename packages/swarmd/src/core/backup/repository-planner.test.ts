@@ -80,8 +80,12 @@ class PlannerWorld {
   }
 
   /** Replaces the service, which has no task unless it `runs`. Without a schedule, only removes it. */
-  deploy(id: string, backup: string | undefined, runs = true): void {
-    const labels = toPolicyLabels({ "backup-command": "dump", ...(backup && { backup }) });
+  deploy(id: string, backup: string | undefined, runs = true, policies = {}): void {
+    const labels = toPolicyLabels({
+      "backup-command": "dump",
+      ...(backup && { backup }),
+      ...policies,
+    });
     const mounts = [{ type: "VOLUME", source: `${id}-data`, target: "/a" } as const];
     const spec = { annotations: { name: id, labels }, task: { container: { mounts } } };
     const place = { id, serviceId: id, slot: 1, nodeId: "node", desiredState: "RUNNING" } as const;
@@ -305,4 +309,20 @@ test("after the restore of a snapshot file, each backup waits until it has been 
   harness.change((tx) => runBackup({ serviceId: "a", force: true, cancel: false }, tx));
   harness.advance(hourMs);
   expect(begun.map(({ key }) => key)).toEqual(["a", "a"]);
+});
+
+test.each([
+  ["false", { "/a.1.dump": 5000 }],
+  ["true", {}],
+])("with backup-may-shrink=%s, a backup is compared with the sizes %j", (value, sizes) => {
+  const world = new PlannerWorld(1);
+  world.enable();
+  world.deploy("a", "@hourly", true, { "backup-may-shrink": value });
+  pass(world, 20 * minuteMs);
+  world.harness.change((tx) =>
+    changeRecord(tx, statusRecords, "a", { sizes: '{"/a.1.dump":5000}' }),
+  );
+  world.begun.length = 0;
+  pass(world, hourMs);
+  expect(world.begun.find(({ key }) => key === "a")).toHaveProperty("sizes", sizes);
 });

@@ -25,7 +25,13 @@ import { isPendingNode } from "../model/pending-node.ts";
 import { changeRecord, findRecord, listRecords, removeRecord } from "../records/records.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
 import type { Batch, Commit, ReadView, StoreEvent } from "../store/types.ts";
-import { type BackupOutcome, dueAtOf, planNext, syncStatuses } from "./backup-status.ts";
+import {
+  type BackupOutcome,
+  backUpRestored,
+  dueAtOf,
+  planNext,
+  syncStatuses,
+} from "./backup-status.ts";
 import { findKit, findRepository, hasBackupRecords } from "./repository.ts";
 import { finishRestore, removeLoader } from "./restore-steps.ts";
 import { beginSave, finishSave, recheckMs, type SaveJob } from "./save-job.ts";
@@ -116,8 +122,9 @@ export class RepositoryPlanner implements JobPlanner<RepositoryJob, RepositoryRe
         return changeRecord(tx, recoveryRecords, currentKey, { phase: "data", imagesError: error });
       if (job.kind === "save") return finishSave(tx, job, result, wallNow);
       const restore = findRecord(tx, restoreRecords, job.key);
-      if (restore?.id === job.restore.id && isRestoreActive(restore))
-        finishRestore(tx, job.key, error);
+      if (restore?.id !== job.restore.id || !isRestoreActive(restore)) return;
+      finishRestore(tx, job.key, error);
+      if (error === "") backUpRestored(tx, restore, wallNow);
     });
     return [];
   }

@@ -1,6 +1,7 @@
 // Begins and finishes the job that saves one backup.
 import {
   type BackupStatus,
+  backupMayShrinkPolicy,
   backupRetentionPolicy,
   currentKey,
   type KitVariables,
@@ -71,6 +72,10 @@ export function beginSave(
   // restic stores whole seconds, and they order the backups.
   const timeMs = wallNow - (wallNow % 1000);
   const method = plan.value?.method ?? "swarm";
+  const mayShrink = service !== undefined && readPolicy(backupMayShrinkPolicy, service.spec);
+  const retention = service
+    ? readPolicy(backupRetentionPolicy, service.spec)
+    : backupRetentionPolicy.default;
   return {
     kind: "save",
     kit: kit.value,
@@ -78,11 +83,10 @@ export function beginSave(
     ticket,
     head: { id: ids().slice(0, 12), service: key, timeMs, epoch, method },
     plan: plan.value,
-    sizes: parseTable(previous.sizes),
+    sizes: mayShrink ? {} : parseTable(previous.sizes),
     repositoryId,
-    retention: service
-      ? readPolicy(backupRetentionPolicy, service.spec)
-      : backupRetentionPolicy.default,
+    // The user may have restored the wrong backup, and still need any of the others.
+    retention: status.isOutdated ? { last: Infinity } : retention,
     prunes: key === swarmKey && Math.abs(wallNow - prunedAt) >= pruneIntervalMs,
   };
 }
@@ -98,7 +102,12 @@ export function finishSave(
   if (prunes) changeRecord(tx, repositoryRecords, currentKey, { prunedAt: wallNow });
   const dataIds = JSON.stringify(plan?.dataIds ?? {});
   if (!("error" in outcome))
-    changeRecord(tx, statusRecords, key, { dataIds, repositoryId, needsForce: false });
+    changeRecord(tx, statusRecords, key, {
+      dataIds,
+      repositoryId,
+      needsForce: false,
+      isOutdated: false,
+    });
   recordOutcome(tx, job, outcome, wallNow);
 }
 

@@ -94,14 +94,21 @@ export class LocalVolumes {
     return await hasFiles(await this.locate(name, signal));
   }
 
+  /** Returns the containers, in any state, that mount any of the volumes with write access. */
+  async listAllWriters(
+    names: readonly string[],
+    signal: AbortSignal,
+  ): Promise<readonly VolumeUser[]> {
+    const containers = await this.#engine.listContainers([], signal);
+    return containers.filter(({ Mounts }) =>
+      Mounts.some(({ Name = "", RW }) => RW && names.includes(Name)),
+    );
+  }
+
   /** Returns the running and paused containers that can write to any of the volumes. */
   async listWriters(names: readonly string[], signal: AbortSignal): Promise<readonly VolumeUser[]> {
-    const containers = await this.#engine.listContainers([], signal);
-    return containers.filter(
-      ({ Mounts, State }) =>
-        (State === "running" || State === "paused") &&
-        Mounts.some(({ Name = "", RW }) => RW && names.includes(Name)),
-    );
+    const writers = await this.listAllWriters(names, signal);
+    return writers.filter(({ State }) => State === "running" || State === "paused");
   }
 
   async setPaused(containers: readonly VolumeUser[], isPaused: boolean): Promise<void> {

@@ -1,9 +1,11 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { text } from "node:stream/consumers";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { DirectoryEngine } from "../../../testing/directory-engine.ts";
 import { LocalVolumes } from "./local-volumes.ts";
 import { VolumeConnection } from "./volume-connection.ts";
+
+vi.mock("node:timers/promises", () => ({ setTimeout: async () => undefined }));
 
 const canCopy =
   spawnSync("unshare", ["--mount", "--pid", "--fork", "rsync", "--version"]).status === 0;
@@ -13,9 +15,20 @@ const files = `mkdir a b; echo 1 > a/f; echo 2 > b/f; echo 3 > c; ln c d; touch 
 /** Runs a script at the last moment before the container is paused. */
 class WritingEngine extends DirectoryEngine {
   lastWrite = (): void => undefined;
+  resumeFailures = 0;
+  /** Returns another writer's state, given how often the containers have been listed during a pause. */
+  stateOfJob = (_count: number): string => "created";
+  #listCount = 0;
+
+  override async listContainers() {
+    const State = this.isPaused ? this.stateOfJob(++this.#listCount) : "created";
+    return (await super.listContainers()).flatMap((it) => [it, { ...it, Id: "job", State }]);
+  }
 
   override async setPaused(id: string, isPaused: boolean): Promise<void> {
     if (isPaused) this.lastWrite();
+    if (this.mounted.size === 0) throw new Error("the container has stopped");
+    if (!isPaused && this.resumeFailures-- > 0) throw new Error("the engine is busy");
     await super.setPaused(id, isPaused);
   }
 }
@@ -71,8 +84,34 @@ describe.runIf(canCopy)("a snapshot", () => {
     expect([engine.isPaused, Object.keys(engine.contents())]).toEqual([false, ["data", "logs"]]);
   });
 
-  test("fails if the container stops meanwhile, because it may have written again", async () => {
+  test("ignores a container that exits just before the pause", async () => {
     engine.lastWrite = () => engine.mounted.clear();
+    expect(await snapshot()).toHaveProperty("stagings");
+  });
+
+  test("resumes the container although the engine refuses at first", async () => {
+    engine.resumeFailures = 2;
+    expect(await snapshot()).toHaveProperty("stagings");
+    expect(engine.isPaused).toBe(false);
+  });
+
+  test.each([
+    ["created", "running"],
+    ["created", "exited"],
+    ["paused", "exited"],
+  ])("is repeated if a writer goes from %s to %s during the last pass", async (...states) => {
+    engine.stateOfJob = (count) => {
+      if (count === 2) runIn("data", "echo late > c");
+      return states[count - 1] ?? "exited";
+    };
+    const { stagings } = await snapshot();
+    expect(runIn(stagings[0], describeTree)).toBe(runIn("data", describeTree));
+    expect(engine.isPaused).toBe(false);
+  });
+
+  test("fails, and leaves nothing behind, if every attempt is disturbed", async () => {
+    engine.stateOfJob = () => "running";
     expect((await snapshot()).message).toContain("started or stopped");
+    expect([engine.isPaused, Object.keys(engine.contents())]).toEqual([false, ["data", "logs"]]);
   });
 });

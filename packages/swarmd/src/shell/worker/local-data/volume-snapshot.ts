@@ -1,13 +1,18 @@
 // Makes a crash-consistent copy of volumes that are in use. The containers are paused only for the last changes.
 import { statfs } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 import { isVolumeName } from "../../../core/engine-exchange/volume-request.ts";
 import type { Millis } from "../../../core/lib/time.ts";
+import { messageOf } from "../../base/message-of.ts";
+import type { VolumeUser } from "../executor/volume-engine.ts";
 import { runConfined, startConfined } from "./confined.ts";
 import { VolumeError } from "./volume-error.ts";
 import { jsonReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
 
 const pauseMsMax: Millis = 30_000;
+/** For a copy that a container has disturbed, and for a container that does not resume. */
+const retryDelaysMs: readonly Millis[] = [100, 1000, 3000, 10_000];
 /** The first pass copies everything, and the second what has changed meanwhile. */
 const livePasses = 2;
 /** File times come from a coarse clock, and some file systems store whole seconds. */
@@ -44,8 +49,29 @@ interface Copy {
   directories: Uint8Array;
 }
 
+/** A container may have written during the last pass. */
+class DisturbedError extends VolumeError {
+  constructor(refusal?: string) {
+    const why = "a container started or stopped each time that its volumes were copied";
+    super(409, refusal ?? `${why}; wait until its deployment or job has finished`);
+  }
+}
+
 /** Copies the volume and those in `also` at one moment. Returns the staging volumes, which the leader must remove. */
 export async function snapshot(request: VolumeRequest): Promise<VolumeReply> {
+  // Each attempt has new copies: after a disturbed pass, ctimes no longer show what the old ones lack.
+  for (const delayMs of retryDelaysMs) {
+    try {
+      return await copyVolumes(request);
+    } catch (error) {
+      if (!(error instanceof DisturbedError)) throw error;
+    }
+    await sleep(delayMs, undefined, { signal: request.signal });
+  }
+  return await copyVolumes(request);
+}
+
+async function copyVolumes(request: VolumeRequest): Promise<VolumeReply> {
   const { volumes, name, query, signal } = request;
   const names = [name, ...query.getAll("also")];
   if (!names.every(isVolumeName)) throw new VolumeError(400, "invalid volume name");
@@ -80,20 +106,52 @@ async function whilePaused(
   const running = writers.filter(({ State }) => State === "running");
   const timeout = AbortSignal.timeout(pauseMsMax);
   try {
-    await volumes.setPaused(running, true);
-    await work(AbortSignal.any([signal, timeout]));
-    const after = await volumes.listWriters(names, signal);
-    const isFrozen = ({ Id }: { readonly Id: string }): boolean =>
-      after.some((it) => it.Id === Id && it.State === "paused");
-    if (![...writers, ...after].every(isFrozen))
-      throw new VolumeError(409, "a container started or stopped while its volumes were copied");
+    // A container that has exited cannot be paused, and need not be.
+    const refusal = await volumes.setPaused(running, true).then(() => undefined, messageOf);
+    const before = await volumes.listAllWriters(names, signal);
+    if (before.some(({ State }) => State === "running")) throw new DisturbedError(refusal);
+    // A disturbance can also be why the work has failed.
+    const [copied] = await Promise.allSettled([work(AbortSignal.any([signal, timeout]))]);
+    if (mayHaveRun(before, await volumes.listAllWriters(names, signal))) throw new DisturbedError();
+    if (copied.status === "rejected") throw copied.reason;
   } catch (error) {
     if (!timeout.aborted) throw error;
     const why = `the last changes could not be copied in a pause of ${pauseMsMax / 1000} s`;
     throw new VolumeError(500, `${why}; use --backup-command`);
   } finally {
-    await volumes.setPaused(running, false);
+    await resume(volumes, names, running);
   }
+}
+
+/** Also notices a short job that has both started and exited in between. */
+function mayHaveRun(before: readonly VolumeUser[], after: readonly VolumeUser[]): boolean {
+  const isIn = (list: readonly VolumeUser[], { Id, State }: VolumeUser): boolean =>
+    list.some((it) => it.Id === Id && it.State === State);
+  return (
+    before.some((it) => it.State === "paused" && !isIn(after, it)) ||
+    after.some((it) => it.State !== "created" && !isIn(before, it))
+  );
+}
+
+/** Engines refuse to resume a container that has stopped, each in its own words, so its state decides. Cannot be canceled. */
+async function resume(
+  volumes: VolumeRequest["volumes"],
+  names: readonly string[],
+  containers: readonly VolumeUser[],
+): Promise<void> {
+  let left = containers;
+  for (const delayMs of retryDelaysMs) {
+    try {
+      return await volumes.setPaused(left, false);
+    } catch {
+      await sleep(delayMs);
+      left = await volumes.listWriters(names, AbortSignal.timeout(pauseMsMax)).then(
+        (all) => left.filter(({ Id }) => all.some((it) => it.Id === Id && it.State === "paused")),
+        () => left,
+      );
+    }
+  }
+  await volumes.setPaused(left, false);
 }
 
 async function runPass(copy: Copy, state: "live" | "paused", signal: AbortSignal): Promise<void> {
