@@ -1,66 +1,106 @@
 // Tests `swarmctl up --upgrade` on hosts with systemd and Docker Engine. The previous release's own swarmctl installs the
-// swarm and deploys the application.
+// swarm, and creates a stack, the gateway, a sticky database, a cron job and a held canary. The tests run in order.
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { runOrThrow, say } from "../../scripts/lib/base/run.ts";
+import { hasCondaProgramsFor } from "../../scripts/lib/debian/conda-programs.ts";
+import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { buildPostgresImage } from "../../scripts/lib/images/postgres-image.ts";
+import { ensureTestImage, importImage } from "../../scripts/lib/images/test-image.ts";
+import { buildTraefikImage } from "../../scripts/lib/images/traefik-image.ts";
 import {
   buildInstallTree,
   hasReleaseFor,
   previousCommit,
 } from "../../scripts/lib/swarm/previous-release.ts";
+import { Pebble } from "../lib/apps/pebble.ts";
 import { SteadyCaller } from "../lib/apps/steady-caller.ts";
-import { installEngine } from "../lib/hosts/debian-engine-host.ts";
+import { startWriter } from "../lib/apps/steady-writer.ts";
+import { installEngine, installRsync } from "../lib/hosts/debian-engine-host.ts";
 import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 import { Operator } from "../lib/hosts/operator.ts";
 
 const title = "a swarm of the previous release with an application";
 const isPossible =
   hasGoEngine("up-upgrade.test.ts") &&
+  hasProgramsFor(title, ["openssl", "pebble", "psql", "rsync"]) &&
+  hasCondaProgramsFor(title, ["traefik"]) &&
   (await hasReleaseFor(title)) &&
   (await hasDebianHostsFor(title));
 
 /** Includes a build of the previous release. */
 const setupTimeoutMs = 900_000;
+const polling = { timeout: 120_000, interval: 1000 };
 const names = ["host-1", "host-2", "host-3", "host-4"];
+const databaseHosts = ["host-1", "host-4"];
+const shop = "shop.example.com";
+const cronSeconds = 15;
 const swarmctl = "swarmctl --host ssh://host-1 --timeout 3m";
 const deploy = `${swarmctl} stack deploy --resolve-image never -f test/stacks/relay/compose.yaml app`;
+const create = `${swarmctl} service create --no-resolve-image`;
+const createServices = `
+${create} --name db --sticky-volumes --mount type=volume,source=data,target=/var/lib/postgresql/data \
+  --constraint node.hostname!=host-2 --constraint node.hostname!=host-3 -p 5432:5432 \
+  -e POSTGRES_USER=app -e POSTGRES_PASSWORD_FILE=/proc/sys/kernel/ostype postgres:17
+${create} --name shop --replicas 3 --route ${shop}:80 swarmkit-test:latest
+${swarmctl} service update shop --no-resolve-image --image swarmkit-test:2 --update-canary 1 --update-canary-weight 10%
+${create} --name tick --cron '*/${cronSeconds} * * * * *' --cron-overlap allow -e 'RUN={{.Service.Name}}' \
+  --mount type=bind,source=/srv,target=/srv swarmkit-test:latest sh -c 'echo $RUN $(date +%s) >> /srv/runs'`;
 
 let hosts: DebianHosts;
 let operator: Operator;
+let pebble: Pebble;
+let certificates: readonly string[];
+let acknowledged: readonly string[];
 
-describe.runIf(isPossible)(title, () => {
+describe.runIf(isPossible)(title, { timeout: 600_000 }, () => {
   beforeAll(async () => {
     using output = mkdtempDisposableSync(join(tmpdir(), "swarmkit-previous-"));
     const release = await buildInstallTree(output.path, previousCommit);
     hosts = await DebianHosts.start(names);
     operator = await Operator.install(hosts, release);
-    await Promise.all(names.map((name) => installEngine(hosts.host(name))));
+    await prepareHosts();
+    const local = { directory: operator.temporaryDirectory };
+    const lab = { local, runOutside, until, launcherOutside: async () => hosts.launcher };
+    pebble = await Pebble.start(lab, hosts.host("host-2").address);
     await sh(`swarmctl up ${names.join(" ")}
-      ${deploy}`);
+      ${swarmctl} gateway enable --email ops@example.com ${pebble.gatewayFlags.join(" ")}
+      ${deploy}${createServices}`);
+    await vi.waitFor(() => query("CREATE TABLE writes (id uuid)"), polling);
+    certificates = await vi.waitFor(() => readCertificates(shop), polling);
     await expectAnswers();
+    await expectCanaryShare(10);
+    await awaitRuns(1);
   }, setupTimeoutMs);
 
   afterAll(async () => {
+    pebble?.stop();
     operator?.remove();
     await hosts?.destroy();
   });
 
   test("is upgraded with no task restarted and no request failed", async () => {
     const containers = await listContainers();
-    expect(containers).toHaveLength(6);
+    expect(containers).toHaveLength(14);
     await operator.installBuilt();
-    const caller = new SteadyCaller(hosts.launcher, listUrls(), { everyMs: 50 });
+    const stopClients = startClients();
     const upgrade = await operator.run(["up", "--upgrade", ...names]);
-    const counts = await caller.stop();
-    say(`${counts.done} requests answered during the upgrade`);
+    // Outlasts the time that the last leader gives nodes to reconnect.
+    await awaitRuns(4).finally(stopClients);
     expect(upgrade.status, upgrade.stderr).toBe(0);
     expect(upgrade.stderr.match(/: upgraded$/gm)).toHaveLength(names.length);
-    expect(counts.failures).toEqual([]);
-    expect(counts.done).toBeGreaterThan(100);
+    expect(upgrade.stderr).toContain("run 'swarmctl gateway enable'");
     expect(await listContainers()).toEqual(containers);
+  });
+
+  test("has run the cron job once for every scheduled time", async () => {
+    const runs = await listRuns();
+    const times = runs.map(({ due }) => due);
+    expect(times).toEqual(times.map((_, index) => times[0] + index * cronSeconds));
+    expect(runs.filter(({ due, ran }) => ran < due || ran > due + 2 * cronSeconds)).toEqual([]);
   });
 
   test("restarts no task when the same file is deployed again", async () => {
@@ -73,27 +113,159 @@ describe.runIf(isPossible)(title, () => {
     await sh(`${swarmctl} service update --force app_back`);
     await expectAnswers();
   });
+
+  test("has every acknowledged row, before and after the database moves", async () => {
+    const readRows = async () => (await query("SELECT id FROM writes")).split("\n").sort();
+    const findDatabase = async () => (await listContainers()).filter((it) => it.includes("/db."));
+    expect(await readRows()).toEqual(acknowledged);
+    const [source] = await findDatabase();
+    const target = databaseHosts.find((name) => !source.startsWith(name));
+    await sh(`${swarmctl} service move db.1 ${target}`);
+    expect(await findDatabase()).toEqual([expect.stringContaining(`${target} `)]);
+    expect(await vi.waitFor(readRows, polling)).toEqual(acknowledged);
+  });
+
+  test("holds the canary with its share of the traffic until it is promoted", async () => {
+    expect(await sh(`${swarmctl} service ps shop 2>&1`)).toContain("held");
+    await expectCanaryShare(10);
+    await sh(`${swarmctl} service promote shop`);
+    await expectCanaryShare(100);
+  });
+
+  test("keeps its certificate, and gets one for a new route", async () => {
+    expect(await readCertificates(shop)).toEqual(certificates);
+    await sh(`${swarmctl} service update shop --route ${shop}:80,new.example.com:80`);
+    await vi.waitFor(() => readCertificates("new.example.com"), polling);
+    await expectCanaryShare(100, "new.example.com");
+  });
+
+  test("applies the gateway's new defaults on request", async () => {
+    expect(await sh(`${swarmctl} gateway status`)).toContain("run 'swarmctl gateway enable'");
+    const status = await sh(`${swarmctl} gateway enable; ${swarmctl} gateway status`);
+    expect(status).toContain("read timeout 10m");
+    expect(status).not.toContain("Warning");
+    expect(await vi.waitFor(() => readCertificates(shop), polling)).toEqual(certificates);
+  });
 });
 
-async function sh(script: string): Promise<void> {
-  const { status, stderr } = await operator.runScript(script);
+async function prepareHosts(): Promise<void> {
+  const [traefik, postgres] = await Promise.all([buildTraefikImage(), buildPostgresImage()]);
+  const prepare = async (name: string): Promise<void> => {
+    const host = hosts.host(name);
+    const socket = host.pathOf("/run/docker.sock");
+    await installEngine(host);
+    await installRsync(host);
+    await ensureTestImage(socket, "swarmkit-test:2");
+    await importImage(socket, traefik);
+    if (databaseHosts.includes(name)) await importImage(socket, postgres);
+  };
+  await Promise.all(names.map(prepare));
+}
+
+/** Returns the function that stops the clients and checks their results. */
+function startClients(): () => Promise<void> {
+  const tls = { host: shop, rootsPath: pebble.path("root.pem") };
+  const proxies = listAddresses().map((address) => `https://${address}/`);
+  const callers = [
+    new SteadyCaller(hosts.launcher, listUrls(), { everyMs: 50 }),
+    new SteadyCaller(hosts.launcher, proxies, { everyMs: 50, tls }),
+    new SteadyCaller(hosts.launcher, proxies, { everyMs: 100, tls, keeps: true }),
+  ];
+  const psql = [...hosts.launcher, ...toPsql()];
+  const writers = [startWriter(psql, "kept"), startWriter(psql, "new")];
+  return async () => {
+    const calls = await Promise.all(callers.map((caller) => caller.stop()));
+    const writes = await Promise.all(writers.map((stop) => stop()));
+    acknowledged = writes.flatMap(({ rows }) => rows).sort();
+    const counts = [...calls.map(({ done }) => done), ...writes.map(({ rows }) => rows.length)];
+    say(`Requests that each client completed during the upgrade: ${counts.join(", ")}`);
+    expect.soft(calls).toMatchObject(calls.map(() => ({ failures: [], ended: 0 })));
+    expect.soft(writes.map(({ errors }) => errors)).toEqual(["", ""]);
+    expect.soft(Math.min(...counts)).toBeGreaterThan(100);
+  };
+}
+
+async function sh(script: string): Promise<string> {
+  const { status, stderr, stdout } = await operator.runScript(script);
   expect(status, stderr).toBe(0);
+  return stdout;
+}
+
+async function runOutside(...command: readonly string[]): Promise<string> {
+  const [program = "", ...words] = [...hosts.launcher, ...command];
+  return (await runOrThrow(program, words)).stdout.trim();
+}
+
+async function until(what: string, ask: () => Promise<string>, wanted: RegExp): Promise<string> {
+  await vi.waitFor(async () => expect(await ask(), what).toMatch(wanted), polling);
+  return await ask();
+}
+
+/** Connects through the mesh, at a host that never has the database. */
+function toPsql(): readonly string[] {
+  const server = `postgres://app:Linux@${hosts.host("host-2").address}/app`;
+  return ["psql", "-qAtX", `${server}?connect_timeout=5&tcp_user_timeout=5000`];
+}
+
+function query(sql: string): Promise<string> {
+  return runOutside(...toPsql(), "-c", sql);
+}
+
+function listAddresses(): readonly string[] {
+  return names.map((name) => hosts.host(name).address);
 }
 
 function listUrls(): readonly string[] {
-  return names.map((name) => `http://${hosts.host(name).address}:8080/cgi-bin/relay`);
+  return listAddresses().map((address) => `http://${address}:8080/cgi-bin/relay`);
+}
+
+function readCertificates(host: string): Promise<readonly string[]> {
+  return Promise.all(listAddresses().map((address) => pebble.readCertificate(address, host)));
 }
 
 async function expectAnswers(): Promise<void> {
   for (const url of listUrls()) {
-    const [program = "", ...words] = [...hosts.launcher, "curl", "-sS", "--max-time", "10", url];
-    expect((await runOrThrow(program, words)).stdout).toBe("hello\nswarmkit-test:latest\n");
+    expect(await runOutside("curl", "-sS", "-m", "10", url)).toBe("hello\nswarmkit-test:latest");
   }
 }
 
-/** The name and start time of every running container. */
-async function listContainers(): Promise<readonly string[]> {
-  const script = "docker ps -q | xargs -r docker inspect -f '{{.Name}} {{.State.StartedAt}}'";
-  const lists = await Promise.all(names.map((name) => hosts.host(name).run("sh", "-c", script)));
-  return lists.flatMap((list) => list.match(/.+/g) ?? []).sort();
+/** The proxies use weighted round-robin, so the share is exact but for the position in the cycle. */
+async function expectCanaryShare(percent: number, host = shop): Promise<void> {
+  for (const address of listAddresses()) {
+    const bodies = await pebble.curl(address, `https://${host}/?[1-100]`);
+    expect(bodies.match(/^swarmkit-test:/gm)).toHaveLength(100);
+    const count = bodies.match(/:2$/gm)?.length ?? 0;
+    expect(Math.abs(count - percent), `${count}% at ${address}`).toBeLessThanOrEqual(1);
+  }
+}
+
+/** Runs a script on every host, and returns its lines with the host's name in front. */
+async function collectLines(script: string): Promise<readonly string[]> {
+  const read = async (name: string): Promise<readonly string[]> => {
+    const output = await hosts.host(name).run("sh", "-c", script);
+    return (output.match(/.+/g) ?? []).map((line) => `${name} ${line}`);
+  };
+  return (await Promise.all(names.map(read))).flat().sort();
+}
+
+/** The host, name and start time of every running container, except the cron job's. */
+function listContainers(): Promise<readonly string[]> {
+  const inspect = "docker inspect -f '{{.Name}} {{.State.StartedAt}}'";
+  return collectLines(`docker ps --format '{{.Names}}' | grep -v ^tick- | xargs -r ${inspect}`);
+}
+
+/** What the cron job's containers have recorded on the hosts, in Unix time. */
+async function listRuns(): Promise<readonly { due: number; ran: number }[]> {
+  const runs = (await collectLines("touch /srv/runs; cat /srv/runs")).map((line) => {
+    const [, name, ran] = line.split(" ");
+    const due = name.replace(/tick-(....)(..)(..)-(..)(..)(..)/, "$1-$2-$3T$4:$5:$6Z");
+    return { due: Date.parse(due) / 1000, ran: Number(ran) };
+  });
+  return runs.sort((left, right) => left.due - right.due);
+}
+
+async function awaitRuns(count: number): Promise<void> {
+  const now = Date.now() / 1000;
+  const countRuns = async () => (await listRuns()).filter(({ due }) => due > now).length;
+  await vi.waitUntil(async () => (await countRuns()) >= count, polling);
 }

@@ -5,21 +5,26 @@ import { join } from "node:path";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
 import type { ContainerHosts } from "../../../scripts/lib/hosts/container-hosts.ts";
 
+/** The part of a lab that the CA needs. */
+type Lab = Pick<ContainerHosts, "launcherOutside" | "runOutside" | "until"> & {
+  readonly local: { readonly directory: string };
+};
+
 export class Pebble {
-  readonly #hosts: ContainerHosts;
+  readonly #hosts: Lab;
   readonly #children: ChildProcess[] = [];
   #log = "";
   #onOrder: (() => void) | undefined;
   /** The address of the machine outside the swarm. */
   readonly address: string;
 
-  private constructor(hosts: ContainerHosts, address: string) {
+  private constructor(hosts: Lab, address: string) {
     this.#hosts = hosts;
     this.address = address;
   }
 
   /** Every host name resolves to `nodeAddress`, unless `resolve` changes it. */
-  static async start(hosts: ContainerHosts, nodeAddress: string): Promise<Pebble> {
+  static async start(hosts: Lab, nodeAddress: string): Promise<Pebble> {
     const card = await hosts.runOutside("ip", "-4", "-o", "addr", "show", "eth0");
     const pebble = new Pebble(hosts, /inet ([\d.]+)/.exec(card)?.[1] ?? "");
     await pebble.#start(nodeAddress).catch((error: unknown) => {

@@ -1,16 +1,24 @@
 // Sends requests at a constant rate, with a limited number in flight, until standard input closes. Then prints
 // the results. Each request opens a new connection unless --keep is given.
-// Usage: steady-caller-program.ts --every-ms=N [--keep] URL...
-import { Agent, get } from "node:http";
+// Usage: steady-caller-program.ts --every-ms=N [--keep] [--tls-host=NAME] URL...
+import http from "node:http";
+import https from "node:https";
 import { parseArgs } from "node:util";
 import type { CallCounts } from "./steady-caller.ts";
 
 const patienceMs = 5000;
 
 const { values, positionals: urls } = parseArgs({
-  options: { keep: { type: "boolean" }, "every-ms": { type: "string" } },
+  options: {
+    keep: { type: "boolean" },
+    "every-ms": { type: "string" },
+    "tls-host": { type: "string" },
+  },
   allowPositionals: true,
 });
+const host = values["tls-host"];
+const { Agent, get } = host === undefined ? http : https;
+const headers = host === undefined ? {} : { host };
 const everyMs = Number(values["every-ms"]);
 /** Without a limit, a server that is short of CPU builds up a queue until every request times out. A lost request still fails. */
 const inFlightMax = Math.max(3, 500 / everyMs);
@@ -23,7 +31,7 @@ let begun = 0;
 /** Resolves to false if the server had already closed the reused connection. */
 function isAnswered(url: string): Promise<boolean> {
   return new Promise((resolve, reject) => {
-    const request = get(url, { agent, timeout: patienceMs }, (response) => {
+    const request = get(url, { agent, headers, timeout: patienceMs }, (response) => {
       response.on("error", reject);
       response.on("end", () => {
         if (response.statusCode === 200) resolve(true);

@@ -18,6 +18,8 @@ export interface SteadyCallerOptions {
   readonly keeps?: boolean;
   /** The time between requests; 25 ms by default. */
   readonly everyMs?: number;
+  /** For HTTPS URLs: the host name to request and verify, and the file with its CA certificate. */
+  readonly tls?: { readonly host: string; readonly rootsPath: string };
 }
 
 /** Requests URLs in round-robin order at a constant rate. */
@@ -31,10 +33,12 @@ export class SteadyCaller {
     urls: readonly string[],
     options: SteadyCallerOptions = {},
   ) {
-    const { keeps = false, everyMs = 25 } = options;
+    const { keeps = false, everyMs = 25, tls } = options;
     const flags = [`--every-ms=${everyMs}`, ...(keeps ? ["--keep"] : [])];
+    if (tls !== undefined) flags.push(`--tls-host=${tls.host}`);
+    const env = { ...process.env, NODE_EXTRA_CA_CERTS: tls?.rootsPath };
     const [first = "", ...words] = [...launcher, process.execPath, program, ...flags, ...urls];
-    this.#child = spawn(first, words, { stdio: ["pipe", "pipe", "inherit"] });
+    this.#child = spawn(first, words, { env, stdio: ["pipe", "pipe", "inherit"] });
     this.#output = this.#child.stdout === null ? Promise.resolve("") : text(this.#child.stdout);
   }
 

@@ -1,5 +1,5 @@
 // Installs this machine's Docker Engine and the built release on a Debian host, both as systemd units.
-import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
 import { ensureTestImage } from "../../../scripts/lib/images/test-image.ts";
@@ -44,6 +44,14 @@ export async function installEngine(host: DebianHost): Promise<void> {
   await host.run("systemctl", "daemon-reload");
   await host.run("systemctl", "enable", "--now", "docker");
   await ensureTestImage(host.pathOf("/run/docker.sock"));
+}
+
+/** Copies this machine's rsync, with the libraries that the host lacks. */
+export async function installRsync(host: DebianHost): Promise<void> {
+  const { stdout } = await runOrThrow("ldd", ["/usr/bin/rsync"]);
+  for (const path of ["/usr/bin/rsync", ...(stdout.match(/(?<==> )\S+/g) ?? [])]) {
+    if (!existsSync(host.pathOf(path))) copyFileSync(path, host.pathOf(path));
+  }
 }
 
 /** Installs the engine and swarmd, and starts a single-node swarm with the test image. */
