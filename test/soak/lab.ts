@@ -82,6 +82,9 @@ export class Lab {
 
   /** Records the node ID of a host that has joined, and lets it run the database. */
   async register(host: Host): Promise<void> {
+    // A manager is ready before its agent has reported the host's name.
+    const isRegistered = () => host.node.hasLogged("registered with a manager") || undefined;
+    await host.node.waitFor("register", isRegistered);
     host.ids.push((await this.ctl(`node inspect ${host.name} --format {{.ID}}`)).trim());
     await this.ctl(`node update ${host.name} --label-add shop-db=true`);
   }
