@@ -25,11 +25,15 @@ export async function askEngine(
 
 /** Converts an engine's error response to a CliError that carries the engine's message. */
 export async function toRefusal(reply: EngineReply): Promise<CliError> {
-  const text = await readText(reply);
+  const message = findMessage(await readText(reply)) ?? `it returned HTTP status ${reply.status}`;
+  // The engine advises unpausing, which would spoil a backup's copy.
+  const paused = /^.* is paused/.exec(message)?.[0];
   return new CliError(kinds[reply.status] ?? "failed", {
     what: "the node's Docker Engine rejected the request",
-    why: findMessage(text) ?? `it returned HTTP status ${reply.status}`,
-    remedy: "fix the problem and try again",
+    why: paused ?? message,
+    remedy: paused
+      ? "a backup can pause a task for up to 30 seconds, so try again after that"
+      : "fix the problem and try again",
   });
 }
 

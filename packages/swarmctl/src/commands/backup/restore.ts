@@ -125,7 +125,7 @@ function adviseOnVolumes(name: string, backup: BackupEntry, volumes: readonly st
     ...volumes.map((it) => `volume export ${copy}_${it} --output ${it}.tar`),
   ]);
   const load = quote(volumes.map((it) => `volume import ${it} ${it}.tar --replace`));
-  return `to replace only ${volumes.join(", ")}, run ${save}; scale the services that use the data to 0, and run ${load}; then scale them back, and run 'swarmctl backup run --force ${name}'`;
+  return `to replace only ${volumes.join(", ")}, run ${save}; scale the services that use the data to 0, and run ${load}; then scale them back, and run 'swarmctl backup run --force ${name}'; the volumes ${copy}_* remain until you remove them`;
 }
 
 /** Without a choice of backup, the command repeats a restore that has failed and keeps the service stopped. */

@@ -144,7 +144,7 @@ describe("task exec", () => {
     expect(result).toMatchObject({
       exitCode: 5,
       stderr:
-        "Error: the node's Docker Engine rejected the request: container c1 is paused; fix the problem and try again\n",
+        "Error: the node's Docker Engine rejected the request: container c1 is paused; a backup can pause a task for up to 30 seconds, so try again after that\n",
     });
   });
 });

@@ -46,7 +46,7 @@ export async function removeLocalVolume(context: CommandContext, removal: Remova
   );
   const loss = force ? undefined : await findLoss(context, node, volume, slots);
   if (loss !== undefined) {
-    const remedy = `save it with 'swarmctl volume export ${volume} --node ${nodeName(node)}' if you need it, and then use --force`;
+    const remedy = `save it with 'swarmctl volume export ${volume} --node ${nodeName(node)} --output FILE' if you need it, and then use --force`;
     throw new CliError("failed", { what, why: loss, remedy });
   }
   const filters = encodeURIComponent(JSON.stringify({ volume: [volume] }));

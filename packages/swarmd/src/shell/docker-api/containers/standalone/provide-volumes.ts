@@ -45,7 +45,7 @@ async function provideVolume(engines: VolumeEngines, node: Node, name: string): 
   throw new ApiProblem(
     409,
     `volume ${name} is a plain local volume on node ${host}, but has a driver or driver options on node ` +
-      `${hostOf(source.node)}; save any data in it with 'swarmctl volume export ${name} --node ${host}', ` +
+      `${hostOf(source.node)}; save any data in it with 'swarmctl volume export ${name} --node ${host} --output FILE', ` +
       `then remove it with 'docker volume rm ${host}/${name}'`,
   );
 }
