@@ -70,14 +70,15 @@ export function describeFailure(taskId: string, reason: string, store: Batch, no
 }
 
 /**
- * Marks an unscheduled, outdated task that is no longer meant to run as SHUTDOWN. No agent will ever do so, and the
- * update that replaces the task is waiting for it.
+ * Marks an unscheduled task that is no longer meant to run as SHUTDOWN, if anything depends on that. No agent will ever
+ * do so, but an update waits for its outdated tasks, and only a task that has ended releases its addresses.
  */
 export function shutDownTask(task: Task, store: Batch, now: Millis): void {
   const service = store.get("service", task.serviceId);
   const newest = service?.specVersion?.index;
   const own = task.specVersion?.index;
-  if (newest === undefined || own === undefined || newest <= own) return;
+  const isOutdated = newest !== undefined && own !== undefined && newest > own;
+  if (!isOutdated && task.networks.length === 0) return;
   store.update((transaction) => {
     const current = transaction.get("task", task.id);
     if (current?.status.state !== "PENDING") return;

@@ -51,6 +51,16 @@ test("a node that is being drained gets no task while the change is in flight", 
   expect(harness.get("task", "task-1").nodeId).toBe("node-1");
 });
 
+test("a task with an address ends if it is shut down before it is assigned", () => {
+  const networks = [{ addresses: ["10.0.1.2/24"] }];
+  harness.create(
+    "task",
+    aTask({ desiredState: "SHUTDOWN", networks, status: { state: "PENDING" } }),
+  );
+  harness.settle();
+  expect(harness.get("task", "task-1").status.state).toBe("SHUTDOWN");
+});
+
 test("a pending task whose shutdown is in flight is not scheduled", () => {
   proposeNode({ spec: aNode({ spec: { availability: "DRAIN" } }).spec });
   proposeTask();
