@@ -68,7 +68,11 @@ function toCluster(
       ),
     hasConverged: async ({ name, replicas }) => {
       const { id, updateStatus } = await control.findService(name);
-      return updateStatus?.state !== "UPDATING" && (await control.countRunning(id)) === replicas;
+      // The tasks of a lost node keep the last state that it reported.
+      const running = (await control.listTasks(id)).filter(
+        ({ desiredState, status }) => desiredState === "RUNNING" && status.state === "RUNNING",
+      );
+      return updateStatus?.state !== "UPDATING" && running.length === replicas;
     },
     remove: async ({ name }) => await control.removeService((await control.findService(name)).id),
     destroy: async () => {
