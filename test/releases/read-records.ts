@@ -82,6 +82,7 @@ export async function readRecords(view: ReadView): Promise<Record<string, readon
     rebalance: await read(rebalanceRecords),
     recovery: await read(backups.recoveryRecords),
     restore: await read(backups.restoreRecords),
+    retiredRoot: await read(access.retiredRootRecords),
     revision: await read(releases.revisionRecords, (record, resource, key) => {
       const service = view.get("service", key.split("/")[0] ?? "");
       // The current revision is recognized by a stored digest of its spec, so the digest is a format too.

@@ -116,6 +116,7 @@ async function runCommands({ directory, swarmctl }: RunningRelease): Promise<voi
   const create = "service create --no-resolve-image --name";
   const image = "example.test/app:1";
   for (const line of [
+    "cluster update default --rotate-ca",
     "stack deploy --detach --resolve-image never -c shop.yaml shop",
     `${create} db --sticky-volumes --mount type=volume,src=db,dst=/data ${image}`,
     `${create} scaled --autoscale min=1,max=3,cpu=70 --reserve-cpu 0.01 ${image}`,
