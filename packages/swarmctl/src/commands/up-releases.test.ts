@@ -14,12 +14,13 @@ const deb = "--upgrade --package 0.3.0.deb";
 async function up(
   flags: string,
   { version = "0.3.0", build = version, runs = version, ...facts },
-  clusterLabels = {},
+  { settings = "", ...labels } = {},
 ) {
   const swarm = new FakeSwarmHosts(1, 0);
-  swarm.clusterLabels = clusterLabels;
+  Object.assign(swarm, labels);
   const member = swarm.member("m1");
   member.version = runs;
+  member.settings += settings;
   member.facts = {
     swarmd: `swarmd swarmkit ${version}`,
     program: "/usr/local/bin/swarmd",
@@ -122,18 +123,24 @@ test("only --upgrade restarts swarmd into another release", async () => {
   expect(upgraded).toMatchObject({ exitCode: 0, sent: ["tar.gz", "restart"] });
 });
 
-test.each(["encrypt-networks", "sticky-volumes"])("no downgrade ignores --%s", async (name) => {
-  const downgrade = (to, value) =>
-    up(
-      `--upgrade --package ${to}.tar.gz`,
-      { version: "0.5.0" },
-      { [`swarmkit.ts.${name}`]: value },
-    );
-  const stderr = expect.stringContaining(`cluster update --${name}=false`);
-  expect(await downgrade("0.3.0", "true")).toMatchObject({ exitCode: 1, sent: [], stderr });
+test.each([
+  ...["encrypt-networks", "sticky-volumes"].map((name) => [
+    `cluster update --${name}=false`,
+    (isOn) => ({ clusterLabels: { [`swarmkit.ts.${name}`]: String(isOn) } }),
+  ]),
+  [
+    "gateway enable --isolate=false",
+    (isOn) => ({ gatewayLabels: { "swarmkit.ts.gateway": isOn ? "isolated" : "true" } }),
+  ],
+  ["--setting-rm listen-users", (isOn) => ({ settings: isOn ? "listen-users = :4243\n" : "" })],
+])("a downgrade below 0.4.0 waits for %s", async (remedy, toState) => {
+  const downgrade = (to, isOn) =>
+    up(`--upgrade --package ${to}.tar.gz`, { version: "0.5.0" }, toState(isOn));
+  const stderr = expect.stringContaining(remedy);
+  expect(await downgrade("0.3.0", true)).toMatchObject({ exitCode: 1, sent: [], stderr });
   const warned = { exitCode: 0, stderr: expect.stringContaining("Warning: an older release") };
-  expect(await downgrade("0.3.0", "false")).toMatchObject(warned);
-  expect(await downgrade("0.4.0", "true")).toMatchObject(warned);
+  expect(await downgrade("0.3.0", false)).toMatchObject(warned);
+  expect(await downgrade("0.4.0", true)).toMatchObject(warned);
 });
 
 test("every earlier version in a sorted list counts as a downgrade", () => {

@@ -2,12 +2,13 @@
 // real hosts.
 
 import type { Task } from "@swarmkit/proto/types";
+import { gatewayName } from "@swarmkit/spec/gateway";
 import { swarmdVersionLabel } from "@swarmkit/spec/swarmd-version";
 import type { HostAccess } from "../cli/command/host-access.ts";
 import type { SshAnswer } from "../client/ssh/run-script.ts";
 import { factMark } from "../hosts/facts/facts-script.ts";
 import type { Role } from "../hosts/up/desired-host.ts";
-import { clusterStep, nodesStep, type Step } from "../hosts/up/steps.ts";
+import { clusterStep, gatewayStep, nodesStep, type Step } from "../hosts/up/steps.ts";
 import { surveyScript } from "../hosts/up/survey.ts";
 import { statusStep } from "../hosts/up/swarmd-steps.ts";
 import { noHosts, tellFacts } from "./fake-hosts.ts";
@@ -70,6 +71,7 @@ export class FakeSwarmHosts {
   /** The tasks that the managers list. */
   tasks: readonly Task[] = [];
   clusterLabels: Readonly<Record<string, string>> = {};
+  gatewayLabels: Readonly<Record<string, string>> | undefined;
   canListNodes: () => boolean = () => true;
   readonly access: HostAccess = {
     ...noHosts,
@@ -102,6 +104,10 @@ export class FakeSwarmHosts {
     if (step === nodesStep) return this.#listNodes(member);
     if (step === clusterStep)
       return succeed(JSON.stringify({ spec: { annotations: { labels: this.clusterLabels } } }));
+    if (step === gatewayStep && this.gatewayLabels !== undefined) {
+      const annotations = { name: gatewayName, labels: this.gatewayLabels };
+      return succeed(JSON.stringify({ spec: { annotations } }));
+    }
     if (step.script.includes("node ps"))
       return succeed(this.tasks.map((task) => `${JSON.stringify(task)}\n`).join(""));
     if (step.script.includes("restart_swarmd")) return this.#restart(member, step);
