@@ -11,7 +11,10 @@ import { checkNotHidden } from "../../operations/caller-rights.ts";
 import { warnOfDownProxies } from "../../operations/down-proxies.ts";
 import { hasIpv6 } from "../../operations/gateway/ipv6-network.ts";
 import { describeIsolation } from "../../operations/gateway/isolation.ts";
-import { describeOlderProxies } from "../../operations/gateway/older-proxies.ts";
+import {
+  describeOlderProxies,
+  describeUnlimitedProxies,
+} from "../../operations/gateway/older-proxies.ts";
 import { describeSite } from "../../operations/gateway/site-flags.ts";
 
 export const gatewayStatus: AnyCommand = defineCommand<object>({
@@ -39,6 +42,8 @@ export const gatewayStatus: AnyCommand = defineCommand<object>({
       ...(service ? describeSite(service.spec, await hasIpv6(client, service.spec)) : []),
     ];
     write(`${lines.join("\n")}\n`);
+    const unlimited = service && (await describeUnlimitedProxies(client, service));
+    if (unlimited !== undefined) tell(`Warning: ${unlimited}\n`);
     const warnings = [await describeOlderProxies(client), describeOutdatedSettings(service)];
     for (const warning of warnings.filter(Boolean)) write(`\nWarning: ${warning}\n`);
     if (certificates.length > 0) {

@@ -8,7 +8,7 @@ test.each([
   [undefined, [], false],
   [statefulEngine(), ["auth=staff"], false],
 ])(
-  "gateway status names a proxy that lacks a route's options (%#)",
+  "gateway status names a proxy that lacks a route's options or the client limit (%#)",
   async (engine, options, is) => {
     const [node, service] = [
       aNode("a", { description: { hostname: "a", engine } }),
@@ -19,8 +19,9 @@ test.each([
       ...fakeCluster({ nodes: [node], services: [service], tasks }),
       GetGateway: () => ({ serviceId: service.id, routes: [{ host: "a.test", options }] }),
     };
-    const { stdout } = await runSwarmctl("gateway status", { handlers });
+    const { stderr, stdout } = await runSwarmctl("gateway status", { handlers });
     expect(stdout).toContain("Gateway: enabled");
     expect(stdout.includes("the proxies on a do not serve a.test")).toBe(is);
+    expect(stderr.includes("on a does not limit")).toBe(engine === undefined);
   },
 );
