@@ -16,7 +16,10 @@ const reachMsMax = 5000;
 function hasDriver(driver: string): boolean {
   const probe = `ip link add v0 type veth peer name v1 && ip link add link v0 name v2 type ${driver}`;
   const { status } = spawnSync("unshare", ["--net", "sh", "-c", probe]);
-  return status === 0 || skip(`fixed addresses on ${driver}`, `this kernel lacks ${driver}`);
+  return (
+    status === 0 ||
+    skip(`fixed addresses on ${driver}`, `this kernel lacks ${driver}`, { isOptional: true })
+  );
 }
 
 /** Returns a command that prints the hostname of the container at an address. */
