@@ -5,7 +5,7 @@ import { stopMsMax } from "../../model/stop-grace.ts";
 import type { ReadView } from "../../store/types.ts";
 import { findInstanceTasks, type Instance, instanceKey } from "../instance.ts";
 import { isStopping, mustConfirmStop } from "../task-health.ts";
-import { findSpared, isPulling } from "./pull-first.ts";
+import { findSpared, hasStoppedSpared, isPulling } from "./pull-first.ts";
 
 /** A new task waits at least this long for its predecessors to stop (SwarmKit's TaskTimeout). */
 const predecessorWaitMsMin = 60_000;
@@ -25,6 +25,8 @@ interface PendingStart extends DelayedStart {
   readonly key: string;
   readonly notBefore: Millis;
   readonly addedAt: Millis;
+  /** When a task that pulls first found its predecessors stopping. A drain can stop them at any time during the pull. */
+  sparedUntil?: Millis;
 }
 
 /**
@@ -78,6 +80,9 @@ export class DelayedStarts {
     for (const taskId of this.#deadlines.takeDue(now)) {
       const pending = this.#pending.get(taskId);
       if (pending === undefined) continue;
+      const task = view.get("task", taskId);
+      if (task !== undefined && hasStoppedSpared(view, task, pending.instance))
+        pending.sparedUntil ??= now;
       const startAt = pending.notBefore > now ? pending.notBefore : findGiveUpTime(pending, view);
       if (startAt > now) {
         if (Number.isFinite(startAt)) this.#deadlines.set(taskId, startAt);
@@ -109,5 +114,5 @@ function findGiveUpTime(pending: PendingStart, view: ReadView): Millis {
         ? Number.POSITIVE_INFINITY
         : Math.max(predecessorWaitMsMin, stopMsMax(other) + stopMarginMs),
     );
-  return pending.addedAt + Math.max(0, ...waits);
+  return (pending.sparedUntil ?? pending.addedAt) + Math.max(0, ...waits);
 }

@@ -84,3 +84,19 @@ describe("a slot gets one replacement if both its old and its new task fail", ()
     expect(world.live()).toEqual(["1 node-1 RUNNING/ASSIGNED"]);
   });
 });
+
+test.each([1000, 600_000])(
+  "an old task that is stopped %i ms into the pull has a minute to exit",
+  (pullMs) => {
+    const { world, findNew } = aPull();
+    world.harness.advance(pullMs);
+    world.workers.conductOf = ({ spec }) =>
+      spec.container?.image === "web:1" ? "never-stops" : "runs";
+    world.harness.patch("task", world.tasks()[0]?.id ?? "", { desiredState: "SHUTDOWN" });
+    world.report(findNew(), "READY");
+    world.harness.advance(59_999);
+    expect(world.live()).toEqual(["1 node-1 SHUTDOWN/RUNNING", "1 node-1 READY/READY"]);
+    world.harness.advance(1);
+    expect(world.live()).toEqual(["1 node-1 SHUTDOWN/RUNNING", old]);
+  },
+);
