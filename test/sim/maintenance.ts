@@ -130,10 +130,14 @@ export class Maintenance {
     const leader = cluster.leader();
     if (leader === undefined) return "nobody leads";
     const view = leader.view();
+    const agentIds = new Set(cluster.agents.map(({ name }) => name));
     const down = view
       .find("node", { by: "role", role: "WORKER" })
       // A simulated manager has no agent, and a node that has never registered stays UNKNOWN until the next election.
-      .filter(({ description, status }) => description !== undefined || status.state !== "UNKNOWN")
+      .filter(
+        ({ description, id, status }) =>
+          (description !== undefined && agentIds.has(id)) || status.state !== "UNKNOWN",
+      )
       .find(({ status }) => status.state !== "READY");
     if (down !== undefined) return `${down.id} is neither ready nor removed`;
     const backupAgeMs = leader.now() - (checks.backups.latestAt ?? 0);

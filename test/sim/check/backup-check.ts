@@ -10,6 +10,8 @@ export class BackupCheck {
   /** When each backup started by its manager's clock, by path. */
   readonly #startedAt = new Map<string, number>();
   readonly #saved = new Set<string>();
+  /** When the backup started that a manager has saved since the latest record. */
+  readonly #uncommitted = new Map<SimManager, number | undefined>();
   /** The backups that have been recorded, in order. */
   readonly #recorded: { readonly index: number; readonly startedAt: number }[] = [];
 
@@ -23,11 +25,11 @@ export class BackupCheck {
     const { appliedIndex } = manager.replica;
     const latest = this.#recorded.findLast(({ index }) => index <= appliedIndex);
     const now = manager.now();
-    if (
-      latest !== undefined &&
-      latest.startedAt <= now &&
-      now < Math.floor(latest.startedAt) + backupIntervalMs
-    ) {
+    const isEarly = (startedAt: number): boolean =>
+      startedAt <= now && now < Math.floor(startedAt) + backupIntervalMs;
+    // A leader counts from its own backup before the record commits. If its clock is behind, that is the earlier time.
+    const own = this.#uncommitted.get(manager);
+    if (latest !== undefined && isEarly(latest.startedAt) && (own === undefined || isEarly(own))) {
       const message = `${manager.name} starts a backup ${now - latest.startedAt} ms after the last`;
       throw new Violation("backup schedule", message);
     }
@@ -36,7 +38,8 @@ export class BackupCheck {
     return path;
   }
 
-  sawSaved(path: string): void {
+  sawSaved(manager: SimManager, path: string): void {
+    this.#uncommitted.set(manager, this.#startedAt.get(path));
     this.#saved.add(path);
   }
 
@@ -49,6 +52,7 @@ export class BackupCheck {
       if (startedAt === undefined || !this.#saved.has(path))
         throw new Violation("backup schedule", `the record names "${path}", which was not saved`);
       this.#recorded.push({ index, startedAt });
+      this.#uncommitted.clear();
     }
   }
 }

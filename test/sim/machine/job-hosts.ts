@@ -74,7 +74,7 @@ function createBackupHost(manager: SimManager): AnyJobHost {
       const path = backups.sawStart(manager);
       run.finish(random.between(10, backupMsMax), () => {
         if (random.chance(backupFailureShare)) return { error: "the disk is full" };
-        backups.sawSaved(path);
+        backups.sawSaved(manager, path);
         return { nodeId, path };
       });
     },
