@@ -1,9 +1,11 @@
 // Opens the data that each release stored, and compares it with that release's own report. `toMatchObject` allows
 // fields that were added since. See docs/inside/stored-data.md.
+
 import { globSync, mkdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { getCodec } from "../../packages/proto/src/index.ts";
+import { resourceKinds } from "../../packages/spec/src/labels.ts";
 import { parseUnlockKey } from "../../packages/swarmd/src/core/model/unlock-key.ts";
 import { tableNames } from "../../packages/swarmd/src/core/store/schema.ts";
 import { type Clock, systemClock } from "../../packages/swarmd/src/shell/base/clock.ts";
@@ -27,24 +29,17 @@ import { kinds, readBlobs, readRecords } from "./read-records.ts";
 import { type Report, sampleFiles, samplesDirectory, toPlain } from "./sample.ts";
 
 /** Record kinds that were added after the latest release. Recording the next release empties this list. */
-const unreleasedKinds: readonly string[] = [
-  "swarmkit.ts.notification",
-  "swarmkit.ts.open-problem",
-  "swarmkit.ts.receiver",
-  "swarmkit.ts.join-token",
-  "swarmkit.ts.machine",
-  "swarmkit.ts.node-group",
-  "swarmkit.ts.lease",
-  "swarmkit.ts.login-rule",
-  "swarmkit.ts.user",
-  "swarmkit.ts.user-key",
-  "swarmkit.ts.backup-repository",
-  "swarmkit.ts.backup-status",
-  "swarmkit.ts.recovery",
-  "swarmkit.ts.restore",
-  "swarmkit.ts.retired-root",
-  "swarmkit.ts.revision-message",
-  "swarmkit.ts.volume-copy",
+const unreleasedKinds: readonly string[] = [];
+
+/** A restore revokes, suspends or closes these records, because they may have changed since the backup. */
+const changedByRestore: readonly string[] = [
+  resourceKinds.backupStatus,
+  resourceKinds.joinToken,
+  resourceKinds.machine,
+  resourceKinds.nodeGroup,
+  resourceKinds.notification,
+  resourceKinds.openProblem,
+  resourceKinds.userKey,
 ];
 
 const samples = globSync(join(samplesDirectory, "*.json")).map((path) => ({
@@ -55,7 +50,7 @@ const withRecords = samples.filter(({ report }) => report.kinds.length > 0);
 
 test("every release has a sample", () => {
   expect(samples.map(({ commit }) => commit)).toEqual(
-    expect.arrayContaining(["45b53cd", "a776f05", "5312ac13"]),
+    expect.arrayContaining(["45b53cd", "a776f05", "5312ac13", "c1344784"]),
   );
 });
 
@@ -149,7 +144,10 @@ test.each(samples)("$commit: the backup restores every object", async ({ commit,
     nowMs: report.recordedAtMs,
     log: silentLogger,
   });
-  await expectAllObjects(paths.root, report);
+  await expectAllObjects(paths.root, report, changedByRestore);
+  const { store } = await readBackup(join(path, sampleFiles.backup), undefined);
+  const byId = (objects) => Object.fromEntries(objects.map((object) => [object.id, object]));
+  expect(toPlain(byId(store.resources))).toMatchObject(byId(reported(report, "resource")));
 });
 
 test.each(samples)(
@@ -189,10 +187,17 @@ async function unpack(commit: string) {
   return { path, paths: statePaths(join(path, sampleFiles.state)) };
 }
 
-async function expectAllObjects(stateDirectory: string, report: Report) {
-  const objects = toPlain(Object.fromEntries(await readObjects(stateDirectory)));
-  expect(Object.keys(objects).sort()).toEqual(Object.keys(report.objects).sort());
-  expect(objects).toMatchObject(report.objects);
+async function expectAllObjects(
+  stateDirectory: string,
+  report: Report,
+  exceptKinds: readonly string[] = [],
+) {
+  const select = (entries) =>
+    Object.fromEntries([...entries].filter(([, { kind }]) => !exceptKinds.includes(kind)));
+  const objects = toPlain(select(await readObjects(stateDirectory)));
+  const expected = select(Object.entries(report.objects));
+  expect(Object.keys(objects).sort()).toEqual(Object.keys(expected).sort());
+  expect(objects).toMatchObject(expected);
 }
 
 function reported({ objects }: Report, table: string) {
