@@ -18,7 +18,7 @@ const hostSettings = ["listen-users", "listen-dns", "dns-zone", "provider-dir"];
 
 export function findDowngradeObstacles(
   { settings, wanted: { name: host } }: SurveyedHost,
-  version: string,
+  version: string | undefined,
   { cluster, gateway }: SwarmSettings,
 ): readonly Obstacle[] {
   if (!isDowngrade(introducedIn, version)) return [];
