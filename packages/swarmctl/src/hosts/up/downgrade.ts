@@ -8,7 +8,7 @@ import type { SurveyedHost } from "./survey.ts";
 import { isDowngrade } from "./versions.ts";
 
 interface SwarmSettings {
-  readonly cluster: Cluster | undefined;
+  readonly cluster: Pick<Cluster, "spec"> | undefined;
   readonly gateway: Service | undefined;
 }
 
