@@ -27,6 +27,8 @@ export const reportedLabels = {
   pressure: "swarmkit.ts.pressure",
   /** "true" while Docker Engine does not respond. The rest of the description is then the last known one. */
   engineDown: "swarmkit.ts.engine-down",
+  /** Followed by the kind of a fault that makes the node unfit. */
+  fault: "swarmkit.ts.fault.",
   meshCallers: "swarmkit.ts.mesh-callers",
   networks: "swarmkit.ts.networks",
   advertiseAddress: "swarmkit.ts.advertise-addr",
