@@ -5,6 +5,7 @@ import { status } from "@grpc/grpc-js";
 import { encodeFrame, FrameDecoder } from "@swarmkit/proto";
 import { type CancelTimer, systemClock } from "../../base/clock.ts";
 import { fromHeaders } from "../header-answer.ts";
+import { resetStream } from "../reset-stream.ts";
 
 /**
  * Trailer with which a swarmd manager reports that it did not execute a call because it is not the leader, so the call
@@ -206,7 +207,7 @@ export class RawCall {
     const isComplete = this.#trailers === outcome && this.#isSendingDone;
     // Discard any data still in flight in either direction.
     if (!stream.closed && (!isComplete || stream.writableLength > 0)) {
-      stream.close(constants.NGHTTP2_CANCEL);
+      resetStream(stream, constants.NGHTTP2_CANCEL);
     }
     stream.resume();
     this.#owner.callEnded();

@@ -1,6 +1,7 @@
 // Limits the memory that a client can fill with requests. The library buffers each message before authorization and
 // keeps it until it is complete, so many unfinished messages would add up.
 import { constants, type Http2Session, type ServerHttp2Stream } from "node:http2";
+import { resetStream } from "../reset-stream.ts";
 
 /** Maximum size of the unprocessed requests on one connection, in bytes. */
 export const connectionBytesMax: number = 64 * 1024 * 1024;
@@ -24,7 +25,7 @@ export function meterRequests(stream: ServerHttp2Stream): void {
     const before = meter.heldBytes;
     meter.push(chunk);
     const total = count(meter.heldBytes - before);
-    if (total > connectionBytesMax) stream.close(constants.NGHTTP2_ENHANCE_YOUR_CALM);
+    if (total > connectionBytesMax) resetStream(stream, constants.NGHTTP2_ENHANCE_YOUR_CALM);
   });
   stream.once("close", () => count(-meter.heldBytes));
 }
