@@ -4,6 +4,7 @@
 // server, whether a request stream was completed or canceled. Node.js HTTP/2 sends end-of-stream before a cancellation
 // unless the stream is waiting for trailers.
 
+import { lookup as systemLookup } from "node:dns";
 import {
   type ClientHttp2Session,
   connect as connectHttp2,
@@ -20,6 +21,7 @@ import { findServerFlaw } from "../../tls/peer-chain.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
 import { askForHeaders } from "../header-answer.ts";
 import { RpcError } from "../rpc-error.ts";
+import { withLastAnswer } from "./last-answer.ts";
 import { type CallListener, type CallOwner, RawCall } from "./raw-call.ts";
 
 /** How to connect to and authenticate the server. */
@@ -76,6 +78,7 @@ const connectionsMax = 100;
  */
 const connectionWindowBytes = 1024 * 1024;
 const minVersion = "TLSv1.2";
+const lookup = withLastAnswer(systemLookup, systemClock);
 
 /** A single connection and its calls. */
 export class Connection implements CallOwner {
@@ -321,7 +324,7 @@ function dial(target: string, trust: Trust): Socket {
   const { port } = address;
   const host = address.host || "localhost";
   if (trust.kind === "local") return connectPlain({ host, port });
-  const common = { host, port, ALPNProtocols: ["h2"], minVersion } as const;
+  const common = { host, port, lookup, ALPNProtocols: ["h2"], minVersion } as const;
   if (trust.kind === "unverified") {
     return connectTls({ ...common, servername: "swarm-ca", rejectUnauthorized: false });
   }
