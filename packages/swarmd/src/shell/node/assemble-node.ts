@@ -80,7 +80,8 @@ export async function assembleNode(options: AssemblyOptions): Promise<NodeParts>
   const storagePlugins = createStoragePlugins(flags, paths, log);
   const ownSocket = (): string | undefined =>
     supervisor.isServing ? flags.listenControlApi : undefined;
-  const route = new ManagerRoute({ security, remotes, prng, ownSocket });
+  const members = (): ManagerSupervisor["members"] => supervisor.members;
+  const route = new ManagerRoute({ security, remotes, prng, ownSocket, members });
   const keeper = new IdentityKeeper({
     security,
     paths,

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { createPrng } from "../../core/lib/prng.ts";
+import type { ClusterMember } from "../../core/model/cluster-member.ts";
 import type { KeyStore } from "../identity/keys/key-store.ts";
 import { SecurityConfig } from "../identity/security-config.ts";
 import { SwarmAuthority } from "../tls/testing/swarm-authority.ts";
@@ -15,16 +16,25 @@ let directory: string;
 let remotes: Remotes;
 let ownSocket: string | undefined;
 let route: ManagerRoute;
+let leader: ClusterMember;
 
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), "route-"));
   remotes = await Remotes.open(join(directory, "state.json"));
   ownSocket = own.socketPath;
+  leader = {
+    raftId: "1",
+    nodeId: "n1",
+    addr: "n1.example:4242",
+    isLeader: true,
+    reachability: "REACHABLE",
+  };
   route = new ManagerRoute({
     security: new SecurityConfig({ identity, keys: {} as KeyStore }),
     remotes,
     prng: createPrng(1),
     ownSocket: () => ownSocket,
+    members: () => [leader],
   });
 });
 
@@ -66,6 +76,21 @@ test("a session that ends, as on a leader change, reconnects to the local manage
   expect(route.isReached).toBe(false);
   expect(route.next()).toEqual(own);
 });
+
+test.each([true, false])(
+  "the agent leaves a local manager that is cut off for one that its host reaches (leader known: %s)",
+  async (isLeader) => {
+    await know("n1", "n2");
+    leader = { ...leader, isLeader, reachability: "UNREACHABLE" };
+    for (let round = 0; round < 10; round += 1) {
+      expect(route.next()).toEqual(own);
+      route.reached();
+      route.lost();
+      expect(route.next()).toEqual(remote("n2"));
+      route.reached();
+    }
+  },
+);
 
 test("the local manager is retried if there are no others", () => {
   route.next();

@@ -1,6 +1,7 @@
 // Selects the manager that this node connects to: the local one if there is one, otherwise a known remote one. An
 // unresponsive manager is not tried twice in a row.
 import type { Prng } from "../../core/lib/prng.ts";
+import type { ClusterMember } from "../../core/model/cluster-member.ts";
 import type { RenewalTarget } from "../identity/join/renew.ts";
 import type { SecurityConfig } from "../identity/security-config.ts";
 import type { Remotes } from "./remotes.ts";
@@ -14,6 +15,8 @@ export interface ManagerRouteOptions {
   readonly prng: Prng;
   /** The control socket, while the local manager is serving. */
   readonly ownSocket: () => string | undefined;
+  /** The managers as the local one sees them, while it is serving. */
+  readonly members: () => readonly ClusterMember[] | undefined;
 }
 
 export class ManagerRoute {
@@ -64,9 +67,10 @@ export class ManagerRoute {
     this.#current = undefined;
     if (target === undefined) return;
     if (target.kind === "remote") this.#options.remotes.markFailed(target.address);
-    // If an established session with the local manager ends, the leader has changed and the local manager is still
-    // usable.
-    this.#isOwnSkipped = target.kind === "local" && !this.#isReached;
+    // A local manager without a leader may be cut off. Waiting for it again would outlast the heartbeat deadline.
+    const leader = this.#options.members()?.find(({ isLeader }) => isLeader);
+    const isOwnUsable = this.#isReached && leader?.reachability === "REACHABLE";
+    this.#isOwnSkipped = target.kind === "local" && !isOwnUsable;
   }
 
   /** Whether a session is established. */
@@ -89,8 +93,12 @@ export class ManagerRoute {
 
   /** The addresses of all known remote managers, in order of preference. */
   remotes(): readonly string[] {
-    const { prng, remotes, security } = this.#options;
-    return remotes.inOrder(prng, { except: security.identity.nodeId });
+    const { members, prng, remotes, security } = this.#options;
+    const unreached = members()?.filter(({ reachability }) => reachability === "UNREACHABLE");
+    return remotes.inOrder(prng, {
+      except: security.identity.nodeId,
+      doubted: unreached?.map(({ addr }) => addr) ?? [],
+    });
   }
 
   #own(): RenewalTarget | undefined {

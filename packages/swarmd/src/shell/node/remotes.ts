@@ -56,16 +56,21 @@ export class Remotes {
   }
 
   /**
-   * Returns all managers other than `except` in the order to try them: a weighted random order, followed by those that
-   * failed recently, oldest failure first.
+   * Returns all managers other than `except` in the order to try them: a weighted random order, followed by the `doubted`
+   * addresses, and then by those that failed recently, oldest failure first.
    */
-  inOrder(prng: Prng, options: { readonly except?: string } = {}): readonly string[] {
+  inOrder(
+    prng: Prng,
+    options: { readonly except?: string; readonly doubted?: readonly string[] } = {},
+  ): readonly string[] {
     const known = [...this.#addresses]
       .filter(([nodeId]) => nodeId !== options.except)
       .map(([, address]) => address);
     const untried = known.filter((address) => !this.#failed.has(address));
     const failed = [...this.#failed].filter((address) => known.includes(address));
-    return [...this.#draw(untried, prng), ...failed];
+    const rank = (address: string): number => (options.doubted?.includes(address) ? 1 : 0);
+    const drawn = this.#draw(untried, prng).toSorted((left, right) => rank(left) - rank(right));
+    return [...drawn, ...failed];
   }
 
   /** Returns the first manager to try, or undefined if none is known. */
