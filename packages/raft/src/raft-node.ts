@@ -52,6 +52,11 @@ export class RawNode {
     campaign(this.raft);
   }
 
+  /** Gives up leadership without a successor. Does nothing on any other member. */
+  stepDown(): void {
+    if (this.raft.role === "leader") this.raft.becomeFollower(this.raft.term, undefined);
+  }
+
   /**
    * Processes a message from a peer. Drops messages that are addressed to another member, or that claim to come from
    * this member and would be mistaken for its own vote or acknowledgment.

@@ -73,6 +73,14 @@ const noLeader: Meaning = {
   kind: "unavailable",
   remedy: "start enough managers to restore a majority, then try again",
 };
+const cutOff: Meaning = {
+  kind: "unavailable",
+  remedy: "run the command on another manager first, then check the network between the managers",
+};
+const hungDisk: Meaning = {
+  kind: "unavailable",
+  remedy: "use another manager if there is one, and check this manager's disk and kernel log",
+};
 
 const meanings: Readonly<Record<GrpcStatus, Meaning>> = {
   OK: managerLog,
@@ -140,6 +148,8 @@ function getMeaning(error: RpcError, command: string): Meaning {
   const { status, message } = error;
   if (isOutOfSequence(error)) return outOfSequence;
   if (message.includes("swarm does not have a leader")) return noLeader;
+  if (message.startsWith("This manager has no contact with a leader")) return cutOff;
+  if (message.startsWith("This manager's disk is not responding")) return hungDisk;
   // A user must not be sent to the control socket.
   if (status === "PERMISSION_DENIED" && message.includes("unauthorized peer role")) return noTrust;
   const isFixed = /^(?:secret|config|network) create$/.test(command);

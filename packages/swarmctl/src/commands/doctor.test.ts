@@ -195,7 +195,7 @@ test("a missing leader and a recent swarmd failure are reported", async () => {
   };
   expect(await diagnose({ status: manager, ListNodes })).toEqual({
     exitCode: 1,
-    texts: ["managers blocks: the managers have no leader"],
+    texts: ["managers blocks: this manager has no contact with a leader"],
   });
   const failure = `${testNowMs / 1000 - 5}.25 one swarmd[7]: swarmd: error: taken [address-in-use]`;
   const { nodeId, ...starting } = manager;

@@ -135,10 +135,10 @@ function checkReach({ managers, status, swarm }: NodeSnapshot): readonly Finding
 const lostQuorum: Finding = {
   subject: "managers",
   weight: "blocks",
-  what: "the managers have no leader",
-  why: "a majority of managers must be running and able to reach each other",
+  what: "this manager has no contact with a leader",
+  why: "a majority of managers must be running and able to reach each other, and this manager's disk must respond",
   remedy:
-    "start swarmd on the other managers; if they are permanently lost, see 'Recover from quorum loss' in docs/how-to/recover-quorum.md",
+    "run 'swarmctl node ls' here for the cause, and try another manager; start swarmd on any stopped managers; if most are permanently lost, see 'Recover from quorum loss' in docs/how-to/recover-quorum.md",
 };
 
 function checkSwarm(

@@ -121,6 +121,14 @@ export class Applier {
     this.#options.host.leadershipChanged(false);
   }
 
+  /** Ends a leadership that Raft has lost during a save. The Ready that says so waits for the disk. */
+  checkLeadership(): void {
+    if (this.#softState.role !== "leader" || this.#node.status().role === "leader") return;
+    this.#softState = { leader: undefined, role: "follower" };
+    this.endLeadership();
+    this.#options.host.leaderChanged();
+  }
+
   #restore(snapshot: Snapshot): void {
     const { confState, index } = snapshot.metadata;
     const { codec, host } = this.#options;

@@ -16,3 +16,12 @@ export interface SwarmSize {
 export function electionTimeoutFactor({ nodes, tasks }: SwarmSize): number {
   return Math.min(factorMax, Math.max(1, nodes / nodesPerFactor + tasks / tasksPerFactor));
 }
+
+/**
+ * Returns the number of ticks after which an unfinished save stalls a replica: 5 s by default, which exceeds the longest
+ * election timeout. Nothing can replace a sole voter, so it waits twice as long. That is still before the heartbeat
+ * deadline of a node whose registration waits for the save.
+ */
+export function stallTicks(electionTicks: number, voterCount: number): number {
+  return electionTicks * (factorMax + 1) * (voterCount === 1 ? 2 : 1);
+}

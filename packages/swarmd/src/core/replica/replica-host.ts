@@ -26,7 +26,7 @@ export interface ReplicaHost {
    * When it stops, this member treats in-flight proposals as lost, even though they may still be committed.
    */
   leadershipChanged(isLeader: boolean): void;
-  /** The known leader changed, including to this member or to none. */
+  /** The known leader changed, including to this member or to none, or a stall began or ended. */
   leaderChanged(): void;
   /** The members or their addresses changed. */
   membersChanged(): void;

@@ -45,7 +45,20 @@ class Member implements ReplicaHost {
     this.replica.start();
   }
 
+  /** Starts a save that does not finish. Returns the function that finishes it. */
+  hang(): () => void {
+    const work = this.replica.takeWork();
+    if (work === undefined) throw new Error("there is nothing to save");
+    this.replica.apply(work);
+    this.sent.push(...work.early);
+    return () => {
+      this.sent.push(...work.messages);
+      this.replica.saved(work);
+    };
+  }
+
   work(): void {
+    this.sent.push(...this.replica.takeBeats());
     for (let work = this.replica.takeWork(); work !== undefined; work = this.replica.takeWork()) {
       this.finish(work);
     }
@@ -220,3 +233,37 @@ test("a snapshot that predates its receiver's join lists it as a voter, as etcd 
   const snapshot = sent.find((message) => message.type === "snapshot");
   expect(snapshot?.snapshot.metadata.confState).toEqual({ voters: ["1", "2"] });
 });
+
+test.each([1, 2, 3, 5])(
+  "in a group of %i, a slow save changes nothing, and a hung one withdraws its member until it ends",
+  (size) => {
+    const prng = createPrng(size);
+    const group = new Group(Array.from({ length: size }, (_, index) => String(index + 1)));
+    const replicas = [...group.members.values()].map(({ replica }) => replica);
+    const [harmlessTicks, stallTicks] = size === 1 ? [100, 100] : [10, 50];
+    for (let round = 0; round < 60; round += 1) {
+      const leader = group.elect();
+      const { term } = leader.replica.status();
+      const sick = group.member(String(1 + Math.floor(prng() * size)));
+      leader.replica.propose(Buffer.from("a"));
+      if (sick !== leader) leader.work();
+      for (const message of leader.sent.splice(0)) group.member(message.to).replica.step(message);
+      const finish = sick.hang();
+      const ticks = Math.floor(300 ** prng());
+      for (let tick = 1; tick <= ticks; tick += 1) {
+        const isDeposed = sick.replica.status().role !== "leader";
+        group.tick();
+        expect(sick.replica.isStalled).toBe(tick > stallTicks);
+        if (isDeposed || tick > stallTicks) expect(sick.replica.isLeader).toBe(false);
+        if (tick > stallTicks) expect(sick.replica.leader).toBeUndefined();
+      }
+      finish();
+      for (let tick = 0; tick < 150; tick += 1) group.tick();
+      const { replica: next } = group.elect();
+      for (const { leader: known, appliedIndex } of replicas)
+        expect([known, appliedIndex]).toEqual([next.raftId, next.lastIndex()]);
+      if (ticks <= harmlessTicks || (sick !== leader && size > 2))
+        expect(next.status().term).toBe(term);
+    }
+  },
+);

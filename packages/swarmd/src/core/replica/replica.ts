@@ -3,6 +3,9 @@
 // reach the host through applier.ts.
 //
 // All other methods may be called while a save is in progress. Their results go into the next Work.
+//
+// A save that hangs stalls the replica: it gives up leadership, knows no leader, and ignores messages and ticks, whose
+// results could only pile up. It continues as a follower when the save finishes.
 import type { RaftMember } from "@swarmkit/proto/types";
 import type {
   ConfChange,
@@ -22,6 +25,7 @@ import type {
 } from "@swarmkit/raft";
 import { assert } from "../lib/assert.ts";
 import { Applier, type ApplierOptions } from "./applier.ts";
+import { stallTicks } from "./election-timeout.ts";
 import type { Membership } from "./membership.ts";
 import { splitMessages, withVoter } from "./outgoing.ts";
 import { createRaftNode, type RaftNodeOptions } from "./raft-node.ts";
@@ -61,6 +65,9 @@ export class Replica {
   readonly #applier: Applier;
   #endIndex: number;
   #isStopped = false;
+  #isStalled = false;
+  /** Ticks since the Work in progress was taken. */
+  #savingTicks = 0;
   #savedTerm: number;
   #taken: { readonly work: Work; readonly ready: Ready } | undefined;
   #deferred: (() => void) | undefined;
@@ -106,9 +113,14 @@ export class Replica {
     );
   }
 
+  /** Whether a save has taken so long that this member has withdrawn until it finishes. */
+  get isStalled(): boolean {
+    return this.#isStalled;
+  }
+
   /** The current leader, if known. */
   get leader(): RaftId | undefined {
-    return this.#applier.softState.leader;
+    return this.#isStalled ? undefined : this.#applier.softState.leader;
   }
 
   /** Whether the leader is known to have committed an entry in its term. It accepts no changes before that. */
@@ -214,8 +226,9 @@ export class Replica {
 
   /** Advances the Raft clock. */
   tick(): void {
-    if (this.#isStopped) return;
+    if (this.#isStopped || this.#isStalled) return;
     this.#node.tick();
+    if (this.#taken !== undefined) this.#tickSave();
     this.#options.wake();
   }
 
@@ -224,7 +237,7 @@ export class Replica {
    * otherwise replace the log with it, and the manager could then neither continue nor restart.
    */
   step(message: Message): string | undefined {
-    if (this.#isStopped) return undefined;
+    if (this.#isStopped || this.#isStalled) return undefined;
     const isNewSnapshot =
       message.type === "snapshot" && message.snapshot.metadata.index > this.#applier.appliedIndex;
     const flaw = isNewSnapshot ? findSnapshotFlaw(message.snapshot.data, this.#options) : undefined;
@@ -271,6 +284,7 @@ export class Replica {
     const [early, messages] = splitMessages(outgoing, isLeading && isTermSaved);
     const work = { early, snapshot, entries, hardState, mustSync, messages };
     this.#taken = { work, ready };
+    this.#savingTicks = 0;
     return work;
   }
 
@@ -295,6 +309,10 @@ export class Replica {
     }
     this.#taken = undefined;
     this.#node.advance(ready);
+    if (this.#isStalled) {
+      this.#isStalled = false;
+      this.#options.host.leaderChanged();
+    }
     this.#campaignAlone();
     this.#options.wake();
   }
@@ -309,6 +327,15 @@ export class Replica {
     if (at.index <= storage.snapshot().metadata.index) return;
     storage.createSnapshot(at.index, at.confState, new Uint8Array());
     if (at.index > keepEntries) storage.compact(at.index - keepEntries);
+  }
+
+  #tickSave(): void {
+    const { electionTicks, host } = this.#options;
+    this.#savingTicks += 1;
+    this.#isStalled = this.#savingTicks > stallTicks(electionTicks, this.confState.voters.length);
+    if (this.#isStalled) this.#node.stepDown();
+    this.#applier.checkLeadership();
+    if (this.#isStalled) host.leaderChanged();
   }
 
   #readyOf(work: Work): Ready {

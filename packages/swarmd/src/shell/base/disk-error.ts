@@ -13,9 +13,13 @@ export function toDiskError(cause: unknown, operation: string, path: string): Sw
     );
   }
   if (code === "EACCES" || code === "EPERM" || code === "EROFS") {
+    const remedy =
+      code === "EROFS"
+        ? "check the kernel log for disk errors, make the file system writable, then restart swarmd"
+        : "grant write permission to the user that runs swarmd";
     return new SwarmdError(
       "state-dir-unwritable",
-      `cannot ${operation} ${path}: ${message}; grant write permission to the user that runs swarmd`,
+      `cannot ${operation} ${path}: ${message}; ${remedy}`,
       { cause },
     );
   }

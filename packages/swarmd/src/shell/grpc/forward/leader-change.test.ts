@@ -3,7 +3,7 @@ import { getCodec, services } from "@swarmkit/proto";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { RpcError } from "../rpc-error.ts";
 import { isDisconnected, ProxiedSwarm, waitFor } from "../testing/proxied-swarm.ts";
-import { describeNoLeader } from "./leader-proxy.ts";
+import { describeNoLeader, stalledText } from "./no-leader.ts";
 
 const { Dispatcher } = services;
 
@@ -157,9 +157,38 @@ test("streams stay open when this manager's certificate is renewed", async () =>
 
 describe("no leader", () => {
   test("the message names the unreachable managers, and the likely causes before the rare one", () => {
-    expect(describeNoLeader(["a:4242", "b:4242"])).toMatch(
+    expect(describeNoLeader({ managerCount: 3, unreached: ["a:4242", "b:4242"] })).toMatch(
       /^The swarm does not have a leader.*a:4242, b:4242: .*is running.*network.*--join-addr/,
     );
+  });
+
+  test.each([
+    [2, 1, true],
+    [3, 0, false],
+    [3, 1, false],
+    [4, 2, true],
+    [5, 2, false],
+  ])(
+    "with %i managers and %i unreachable, the quorum is blamed: %s",
+    (managerCount, count, isBlamed) => {
+      const text = describeNoLeader({ managerCount, unreached: Array(count).fill("a:4242") });
+      expect(text.includes("does not have a leader")).toBe(isBlamed);
+    },
+  );
+
+  test("a stall fails waiting calls with its cause, and calls wait again after it", async () => {
+    const { route } = swarm.follower;
+    route.setLeader(undefined);
+    const refused = expect(swarm.getNode("node1")).rejects.toMatchObject({ message: stalledText });
+    await waitFor(() => route.load.used > 0);
+    route.setStalled(true);
+    await refused;
+    swarm.clock.advance(60_000);
+    route.setStalled(false);
+    const answer = swarm.getNode("node2");
+    await waitFor(() => route.load.used > 0);
+    route.setLeader(swarm.first.member);
+    await answer;
   });
 
   test("calls wait for a leader", async () => {

@@ -13,6 +13,7 @@ import type { CallStatus, RawCall } from "../client/raw-call.ts";
 import { RpcError, StatusError } from "../rpc-error.ts";
 import type { LeaderPool } from "./leader-lanes.ts";
 import type { Leader, LeaderRoute } from "./leader-route.ts";
+import { describeNoLeader, stalledText } from "./no-leader.ts";
 
 /** A call being routed to the leader, which responds with an `Answer`. */
 export interface RoutedCall<Answer> {
@@ -56,11 +57,6 @@ const redirectedSearchMsMax = 500;
 /** Delay before retrying a leader that did not accept the call, in milliseconds. */
 const repeatDelayMs = 100;
 
-/** SwarmKit's message, which users search for and clients match. */
-const noLeader =
-  "The swarm does not have a leader. It's possible that too few managers are online. " +
-  "Make sure more than half of the managers are online.";
-
 const lostAnswer = `${leaderLost}; if the request made a change, check whether it was applied`;
 
 /** Executes a call on the leader and returns its response. */
@@ -92,25 +88,19 @@ async function findLeader(
     if (call.signal.aborted) throw new RpcError("aborted", "the client disconnected");
     const { leader } = route;
     if (leader !== undefined) return leader;
+    if (route.isStalled)
+      throw new StatusError(status.UNAVAILABLE, stalledText, { isUnexecuted: true });
     const leaderlessUntilMs = (route.leaderlessSinceMs ?? route.now()) + leaderlessMsMax;
     const waitMs = Math.min(leaderlessUntilMs, endMs) - route.now();
     if (waitMs <= 0) {
       // After this long, the error from the previous leader is no longer relevant.
       const isLost = refusal === undefined || leaderlessUntilMs <= endMs;
       if (!isLost) throw refusal;
-      const text = describeNoLeader(route.unreachedAddresses ?? []);
+      const text = describeNoLeader(route.reach);
       throw new StatusError(status.UNAVAILABLE, text, { isUnexecuted: true });
     }
     await route.changed(waitMs, call.signal);
   }
-}
-
-export function describeNoLeader(unreached: readonly string[]): string {
-  if (unreached.length === 0) return noLeader;
-  const remedy =
-    "check that swarmd is running there and that the network allows the connection. " +
-    "If the addresses have changed, start each manager with --join-addr set to the addresses of the others";
-  return `${noLeader} This manager cannot reach ${unreached.join(", ")}: ${remedy}.`;
 }
 
 type Attempt<Answer> =

@@ -4,6 +4,7 @@ import type { Clock } from "../../base/clock.ts";
 import type { Trust } from "../client/connection.ts";
 import { RpcError } from "../rpc-error.ts";
 import { LeaderLanes } from "./leader-lanes.ts";
+import type { ManagerReach } from "./no-leader.ts";
 
 /** The leader, as seen by a manager that routes calls to it. */
 export type Leader =
@@ -16,8 +17,9 @@ export interface LeaderRoute {
   readonly leader: Leader | undefined;
   /** The clock time since which no leader has been known; undefined while there is one. */
   readonly leaderlessSinceMs: number | undefined;
-  /** Addresses of managers that this one cannot reach. */
-  readonly unreachedAddresses?: readonly string[];
+  /** Whether this manager's disk hangs, so that waiting for a leader is pointless. */
+  readonly isStalled: boolean;
+  readonly reach: ManagerReach;
   /**
    * Resolves on the next leader change, after `timeoutMs`, or when the signal is aborted. Rejects with an `RpcError` if
    * too many calls are already waiting.
@@ -56,6 +58,7 @@ export class LeaderConnections implements LeaderRoute {
   #leader: Leader | undefined;
   #leaderlessSinceMs: number | undefined;
   #isClosed = false;
+  #isStalled = false;
 
   /** `trust` supplies the current certificate whenever a connection to a new leader is opened. */
   constructor(options: {
@@ -77,8 +80,12 @@ export class LeaderConnections implements LeaderRoute {
     return this.#leaderlessSinceMs;
   }
 
-  get unreachedAddresses(): readonly string[] {
-    return this.#findUnreached();
+  get isStalled(): boolean {
+    return this.#isStalled;
+  }
+
+  get reach(): ManagerReach {
+    return { managerCount: this.#others.length + 1, unreached: this.#findUnreached() };
   }
 
   /** The number of calls waiting for a leader. */
@@ -111,6 +118,15 @@ export class LeaderConnections implements LeaderRoute {
     } else {
       this.#follow(leader);
     }
+  }
+
+  /** Calls that wait for a leader fail when a stall begins, and may wait again when it ends. */
+  setStalled(isStalled: boolean): void {
+    if (isStalled === this.#isStalled) return;
+    this.#isStalled = isStalled;
+    if (this.#leader !== undefined) return;
+    this.#leaderlessSinceMs = this.#clock.now();
+    this.#change(undefined);
   }
 
   /**

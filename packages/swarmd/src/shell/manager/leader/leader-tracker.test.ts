@@ -32,6 +32,7 @@ beforeEach(() => {
       prepare: (others) => {
         prepared = others.map(({ nodeId }) => nodeId);
       },
+      setStalled: () => undefined,
       setLeader: (leader) =>
         shown.push(typeof leader === "object" ? leader.nodeId : (leader ?? "nobody")),
     },

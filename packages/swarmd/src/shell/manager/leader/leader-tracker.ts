@@ -15,7 +15,7 @@ const unheardMsMax = 2000;
 
 export interface LeaderTrackerOptions {
   readonly core: Pick<ManagerCore, "handOver" | "isLeading" | "replica">;
-  readonly connections: Pick<LeaderConnections, "prepare" | "setLeader">;
+  readonly connections: Pick<LeaderConnections, "prepare" | "setLeader" | "setStalled">;
   readonly clock: Clock;
 }
 
@@ -43,6 +43,7 @@ export class LeaderTracker {
     const isTaking = isOther && this.#isTaking(member.raftId);
     if (!isOther) this.#forgetUnheard();
     connections.setLeader(isLeading ? "self" : isTaking ? member : undefined);
+    connections.setStalled(replica.isStalled);
     const members = replica.membership.members();
     connections.prepare(members.filter(({ raftId }) => raftId !== replica.raftId));
     for (const wake of [...this.#waiters]) wake();

@@ -76,6 +76,10 @@ export class ManagerMembership implements RaftMembershipControl, RaftInbox {
     return this.#options.core.isLeading;
   }
 
+  get isStalled(): boolean {
+    return this.#replica?.isStalled ?? false;
+  }
+
   get raftId(): RaftId {
     return this.#replica?.raftId ?? nobody;
   }

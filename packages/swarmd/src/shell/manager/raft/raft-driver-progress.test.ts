@@ -17,7 +17,7 @@ class GatedDisk extends MemoryDisk {
   }
 }
 
-test("a sole leader rests while idle, and ticks without progress while a write hangs", async () => {
+test("a sole leader rests while idle, and ticks without progress until a hung write stalls it", async () => {
   const files = new GatedDisk();
   let ticked = (): void => undefined;
   const ticks = async (count: number): Promise<void> => {
@@ -39,6 +39,9 @@ test("a sole leader rests while idle, and ticks without progress while a write h
   expect(hanging).toBeGreaterThan(0);
   await ticks(3);
   expect(driver.progress).toBe(hanging);
+  await ticks(100);
+  expect(driver.replica.isStalled).toBe(true);
+  expect(driver.progress).toBeUndefined();
   opened.resolve();
   await host.until(() => host.applied.length === 1);
   await ticks(3);

@@ -87,6 +87,8 @@ export class RaftDriver {
   #isFailed = false;
   #isScheduled = false;
   #isSaving = false;
+  #isFlushing = false;
+  #wasStalled = false;
   #isResting = false;
   #progress = 0;
   /** Counts the wakeups that may have brought something to write. */
@@ -175,9 +177,12 @@ export class RaftDriver {
     }
   }
 
-  /** A counter that increases while ticks occur and writes complete. Undefined while there is nothing to do. */
+  /**
+   * A counter that increases while ticks occur and writes complete. Undefined while there is nothing to do, and during a
+   * stall: the watchdog would kill the node's agent too, and swarmd cannot start again on a hung disk.
+   */
   get progress(): number | undefined {
-    return this.#isResting ? undefined : this.#progress;
+    return this.#isResting || this.replica.isStalled ? undefined : this.#progress;
   }
 
   /** Whether a data key rotation is in progress. */
@@ -222,9 +227,23 @@ export class RaftDriver {
       if (!this.#isSaving) this.#progress += 1;
       this.replica.setTimeoutFactor(this.#options.patience?.() ?? 1);
       this.replica.tick();
+      this.#logStall();
       this.#options.ticked?.();
       this.#step({ type: "tick" });
     });
+  }
+
+  #logStall(): void {
+    const { isStalled } = this.replica;
+    if (isStalled === this.#wasStalled) return;
+    this.#wasStalled = isStalled;
+    const { directories, log } = this.#options;
+    if (isStalled) {
+      const message =
+        "a write to the Raft log hangs: this manager gives up any leadership and its agents until the write finishes; " +
+        "check the disk and the kernel log";
+      log.error(message, { directory: directories.wal });
+    } else log.info("the write to the Raft log has finished; this manager is resuming");
   }
 
   /** Every change, including a new member, starts with a save. */
@@ -249,7 +268,8 @@ export class RaftDriver {
         this.#track(this.#save(effect));
         return;
       case "flush":
-        this.#track(this.#raftLog.wal.flush({ sync: false }));
+        // On a hung disk, every tick would queue another flush.
+        if (!this.#isFlushing) this.#track(this.#flush());
         return;
       case "snapshot-over":
         this.#endSnapshot(effect);
@@ -340,6 +360,12 @@ export class RaftDriver {
     this.#isSaving = false;
     this.#progress += 1;
     this.#step({ type: "save-finished" });
+  }
+
+  async #flush(): Promise<void> {
+    this.#isFlushing = true;
+    await this.#raftLog.wal.flush({ sync: false });
+    this.#isFlushing = false;
   }
 
   async #saveSnapshot(effect: SnapshotEffect): Promise<void> {

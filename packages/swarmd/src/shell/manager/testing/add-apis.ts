@@ -22,6 +22,8 @@ export type FakeApis = { readonly [Name in keyof Apis]?: Partial<Apis[Name]> };
 export const aLeadingRoute: LeaderRoute = {
   leader: { kind: "self" },
   leaderlessSinceMs: undefined,
+  isStalled: false,
+  reach: { managerCount: 1, unreached: [] },
   now: Date.now,
   changed: async () => undefined,
 };

@@ -13,6 +13,7 @@ import type { Message, RaftId } from "@swarmkit/raft";
 import type { Caller } from "../../../core/ca/authorize.ts";
 import { hostOfPeer } from "../../base/address.ts";
 import type { Logger } from "../../base/log.ts";
+import { stalledText } from "../../grpc/forward/no-leader.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
 import type { CallContext, Gate } from "../../grpc/server/call-context.ts";
 import { addService } from "../../grpc/server/service.ts";
@@ -32,6 +33,8 @@ export interface RaftInbox {
    * an unreadable snapshot that was dropped.
    */
   step(message: Message): string | undefined;
+  /** Whether this member's disk hangs. */
+  readonly isStalled?: boolean;
   isMember(raftId: RaftId): boolean;
   /** Whether the ID belongs to a removed member. */
   isRemoved(raftId: RaftId): boolean;
@@ -52,6 +55,7 @@ export function addRaftService(
   const { inbox, log } = options;
   const reportFlaw = createFlawReporter(log);
   const take = (received: ReceivedMessage, { caller }: CallContext): void => {
+    refuseIfStalled(inbox);
     const flaw = takeMessage(received, inbox, log);
     if (flaw === undefined) return;
     reportFlaw(flaw, caller);
@@ -88,6 +92,7 @@ export function addRaftService(
     context: CallContext,
     send: (response: RaftLinkResponse) => void,
   ): Promise<void> => {
+    refuseIfStalled(inbox);
     send({ nodeId: inbox.nodeId, processId: inbox.processId });
     let senderId = "";
     for await (const { messages, processId } of requests) {
@@ -98,6 +103,11 @@ export function addRaftService(
     }
   };
   addService(server, "RaftLink", { Link: link }, options);
+}
+
+/** Makes the other managers log the cause, list this one as unreachable, and not count on it for a quorum. */
+function refuseIfStalled({ isStalled }: RaftInbox): void {
+  if (isStalled) throw new RpcError("unavailable", stalledText);
 }
 
 /** Rejects a host that runs on a copy of a member's state directory. */
