@@ -244,7 +244,7 @@ export class DockerController implements Controller {
     // The container may have been created before swarmd was restarted with fewer permissions.
     const forbidden = this.#findForbidden();
     if (forbidden !== undefined) throw new ExecutorError("rejected", forbidden);
-    await this.#options.networks.awaitFixedAddresses(own, signal);
+    await this.#options.networks.awaitAddresses(own, signal);
     if (isOneOff({ annotations: this.#task.serviceAnnotations }))
       await this.#options.attachGate.wait(taskName(this.#task), signal);
     if (findPeerAddresses(own).length === 0) return;

@@ -94,10 +94,13 @@ export class LocalNetworks {
     }
   }
 
-  /** Waits until the task's fixed addresses are routed to this node. A move prepares the task before they are. */
-  async awaitFixedAddresses(task: Task, signal: AbortSignal): Promise<void> {
+  /**
+   * Waits until the task's addresses are routed to this node. A move prepares the task before its fixed addresses are, and
+   * the node can lose a network while a prepared task waits for its predecessor to stop.
+   */
+  async awaitAddresses(task: Task, signal: AbortSignal): Promise<void> {
     for (const { attachment, isOverlay } of attachedNetworks(task)) {
-      if (!isOverlay || !isFixed(task, attachment)) continue;
+      if (!isOverlay) continue;
       const { addresses, network } = attachment;
       await this.#overlays?.ready(network?.id ?? "", addresses[0], "applied", signal);
     }

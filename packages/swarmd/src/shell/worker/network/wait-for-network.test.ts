@@ -12,11 +12,15 @@ import { waitForNetwork } from "./wait-for-network.ts";
 
 const own = aNodePlace("here", "10.0.1.2/24", "192.0.2.1");
 
-/** Waits on a node without IPsec whose kernel never gets the network. */
+/** Waits on a node without IPsec whose kernel never gets beyond the `applied` endpoints. */
 function wait(
   networks: CarriedNetwork[],
   endpoints: CarriedEndpoint[],
-  { signal = new AbortController().signal, stage = "applied" } = {},
+  {
+    signal = new AbortController().signal,
+    stage = "applied",
+    applied = [] as CarriedEndpoint[],
+  } = {},
 ) {
   const map = aMapOf({ networks, endpoints });
   return waitForNetwork("x1", "10.0.1.5/24", {
@@ -26,7 +30,7 @@ function wait(
     endpoints: { map, plans: () => planNetworks(map, "here") },
     kernel: {
       failures: new Map([["back", "nft: refused"]]),
-      find: () => undefined,
+      find: () => ({ plan: planNetworks(aMapOf({ networks, endpoints: applied }), "here")[0] }),
       nextChange: () => new Promise(() => undefined),
       nextRound: () => new Promise(() => undefined),
     },
@@ -61,4 +65,15 @@ test("a plan with the task's address is enough to create its container, but not 
   await expect(wait([aCarriedNetwork()], [own], planned)).rejects.toThrow("nft: refused");
   const encrypted = aCarriedNetwork({ options: { encrypted: "" } });
   await expect(wait([encrypted], places, planned)).rejects.toThrow("no IPsec");
+});
+
+test("a task does not start on a network that the kernel is about to remove or recreate", async () => {
+  const task = aTaskPlace({ taskId: "t1", nodeId: "here", address: "10.0.1.5/24" });
+  const applied = [own, task];
+  await wait([aCarriedNetwork()], applied, { applied });
+  for (const planned of [[], [own], [task], [{ ...own, address: "10.0.1.9/24" }, task]]) {
+    await expect(wait([aCarriedNetwork()], planned, { applied })).rejects.toMatchObject({
+      retryable: true,
+    });
+  }
 });

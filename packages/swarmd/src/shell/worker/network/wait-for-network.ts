@@ -43,13 +43,16 @@ export async function waitForNetwork(
     plan?.id === networkId &&
     (address === undefined || plan.localAddresses.includes(bare(address)));
   for (;;) {
-    if (hasTask(kernel.find(networkId)?.plan)) return;
+    const planned = endpoints.plans().find(hasTask);
+    const applied = kernel.find(networkId)?.plan;
+    // The kernel lags behind the plan, so it can still have a network that the node has left, or left and rejoined.
+    if (hasTask(applied) && applied?.address === planned?.address) return;
     signal.throwIfAborted();
     // Docker Engine managers do not know about this limitation. Rejecting the task lets them try another node.
     const network = endpoints.map.networks.get(networkId);
     const reason = isEncrypted(network?.options ?? {}) ? whyNoIpsec() : undefined;
     if (reason !== undefined) throw new ExecutorError("rejected", reason);
-    if (stage === "planned" && endpoints.plans().some(hasTask)) return;
+    if (stage === "planned" && planned !== undefined) return;
     if (clock.now() > endAt) throw new ExecutorError("unavailable", whyMissing(networkId, options));
     const progress = stage === "planned" ? kernel.nextChange() : kernel.nextRound();
     await waitAtMost(clock, retryDelayMs, progress, signal);
