@@ -42,6 +42,7 @@ const networks = new OverlayNetworks({
   log,
   gossip: new SwarmGossip({ host: "127.0.0.1", clock: systemClock, log }),
   engine: {
+    socketPath: "",
     findDriver: async () => undefined,
     removeUnused: async () => undefined,
     reconnect: async () => [],

@@ -133,6 +133,7 @@ export class DockerExecutor implements Executor {
     this.#logRetention = new LogRetention(this.#engine);
     this.#socketMounts = new SocketMounts({ engine: this.#engine, clock, log });
     const networks = overlays?.({
+      socketPath,
       findDriver: (name) => this.#engine.findNetworkDriver(name),
       removeUnused: (driver) => this.#removeUnusedNetworks(driver),
       reconnect: (endpoints) => reconnect(this.#engine, endpoints),
@@ -159,6 +160,7 @@ export class DockerExecutor implements Executor {
       hasOverlays,
       hindrance: this.networks?.unavailableReason,
       pathFaults: this.networks?.pathFaults,
+      hostFaults: this.networks?.hostFaults,
       tunnelKey: this.networks?.tunnelKey,
       takenPorts: this.networks?.takenPorts,
       problems: this.networks?.problems.all,

@@ -1,5 +1,6 @@
 import type { EngineDescription, GenericResource, PluginDescription } from "@swarmkit/proto/types";
 import { overlayDriver } from "@swarmkit/spec";
+import { type HostFault, withHostFaults } from "@swarmkit/spec/fitness";
 import {
   type NetworkProblems,
   type PathFault,
@@ -32,6 +33,7 @@ export interface OverlayFacts {
   readonly tunnelKey?: string | undefined;
   /** Published ports that are in use by other programs on this node. */
   readonly takenPorts?: TakenPorts | undefined;
+  readonly hostFaults?: readonly HostFault[] | undefined;
   readonly problems?: NetworkProblems | undefined;
 }
 
@@ -85,6 +87,7 @@ function withOverlayFacts(plain: EngineDescription, facts: OverlayFacts): Engine
   engine = withPathFaults(engine, facts.pathFaults ?? new Map());
   engine = withTakenPorts(engine, facts.takenPorts ?? new Map());
   engine = withNetworkProblems(engine, facts.problems ?? new Map());
+  engine = withHostFaults(engine, facts.hostFaults ?? []);
   return withTunnelKey(engine, facts.hasOverlays ? facts.tunnelKey : undefined);
 }
 

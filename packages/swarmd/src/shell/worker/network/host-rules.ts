@@ -42,6 +42,8 @@ export interface HostRulesOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly problems: ProblemReports;
+  /** Called when the host's firewall may have changed, unless the revision is the same as before. */
+  readonly checkFirewall?: (revision: Revision) => void;
 }
 
 export class HostRules {
@@ -80,11 +82,19 @@ export class HostRules {
       signal,
       readChecksum: readHostRulesChecksum,
       awaitChange: awaitRuleChange,
-      changed,
+      changed: () => {
+        changed();
+        this.checkFirewall();
+      },
       monitored: (revision) => {
         this.#revision = revision;
+        this.checkFirewall();
       },
     });
+  }
+
+  checkFirewall(): void {
+    this.#options.checkFirewall?.(this.#revision);
   }
 
   /** Runs no programs while the monitor reports no change. */

@@ -6,21 +6,18 @@ import type { Millis } from "../../../core/lib/time.ts";
 import type { MeshPlan } from "../../../core/network/mesh.ts";
 import { findSmallerMtu, type PathLimits } from "../../../core/network/mtu-rules.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
-import type { Clock } from "../../base/clock.ts";
-import type { Logger } from "../../base/log.ts";
 import { messageOf } from "../../base/message-of.ts";
 import { pause } from "../../base/pause.ts";
 import type { SwarmDns } from "./dns/swarm-dns.ts";
 import { DriftCheck } from "./drift-check.ts";
 import type { EncryptionPlans, HostEncryption } from "./host-encryption.ts";
-import { HostRules } from "./host-rules.ts";
+import { HostRules, type HostRulesOptions } from "./host-rules.ts";
 import { readKernelChecksum } from "./kernel-checksum.ts";
 import { changeLinks } from "./kernel-tools.ts";
 import { MeshKernel, removeMesh } from "./mesh-kernel.ts";
 import { listDetached, readLinkMtu, removeUnusedNamespaces } from "./namespaces.ts";
 import { removePlaintextTunnels } from "./network-interfaces.ts";
 import { NetworkNamespace } from "./network-namespace.ts";
-import type { ProblemReports } from "./problem-reports.ts";
 import type { PublishedPorts } from "./published-ports.ts";
 
 /** The interval between checks for external changes, such as a firewall reload or a manual cleanup. */
@@ -35,13 +32,10 @@ export interface WantedNetworks extends EncryptionPlans {
   readonly drainingTaskIds: readonly string[];
 }
 
-export interface KernelNetworksOptions {
-  readonly clock: Clock;
-  readonly log: Logger;
+export interface KernelNetworksOptions extends HostRulesOptions {
   readonly names: Pick<SwarmDns, "check" | "keepOnly" | "serve">;
   readonly encryption: HostEncryption;
   readonly ports: PublishedPorts;
-  readonly problems: ProblemReports;
   /** Whether a container that is still starting may need this interface. */
   readonly isNeeded: (iface: string) => boolean;
   /** Returns the desired state. Called in each round. */
@@ -310,6 +304,7 @@ export class KernelNetworks {
         ({ absentAddresses }) => absentAddresses,
       );
       checked(absent, isUnchanged);
+      this.#hostRules.checkFirewall();
       await pause(clock, checkIntervalMs, signal);
     }
   }

@@ -146,6 +146,13 @@ export async function readFirewallChain(chain: string): Promise<readonly string[
   return listing.split("\n").filter((line) => line.startsWith("-"));
 }
 
+/** Lists the places where Docker Engine keeps rules. Rejects if a tool fails, which does not mean that they are gone. */
+export async function readEngineRules(): Promise<string> {
+  const script =
+    "nft list tables; command -v iptables || exit 0; iptables -w -S FORWARD; iptables -w -t nat -S";
+  return await run("sh", ["-ec", script], []);
+}
+
 /** Runs one iptables transaction. */
 export async function changeFirewall(lines: readonly string[]): Promise<void> {
   if (lines.length > 0) await change("iptables-restore", ["-w", "--noflush"], lines);

@@ -20,6 +20,7 @@ export interface LostEndpoints {
 
 /** The local Docker Engine. It must not be called while it is waiting for a response from the network driver. */
 export interface NetworkedEngine {
+  readonly socketPath: string;
   /** Makes the engine look for the driver of this name. Rejects when it finds none, or does not respond. */
   findDriver(name: string): Promise<void>;
   /** Removes the networks of this driver that two calls in a row have found without a container. */

@@ -2,6 +2,7 @@
 // engine's containers.
 
 import type { EncryptionKey, Node, Task } from "@swarmkit/proto/types";
+import type { HostFault } from "@swarmkit/spec/fitness";
 import type { PathFault, TakenPorts } from "@swarmkit/spec/overlay";
 import type { Millis } from "../../../core/lib/time.ts";
 import { bare } from "../../../core/network/addresses.ts";
@@ -10,7 +11,7 @@ import { planIpsec } from "../../../core/network/ipsec.ts";
 import { type MeshPlan, planMesh } from "../../../core/network/mesh.ts";
 import { meshBackendIds } from "../../../core/network/mesh-source-ip.ts";
 import { chooseEngineRange, withoutForeign } from "../../../core/network/network-plan.ts";
-import { choosePaths } from "../../../core/network/paths.ts";
+import { chooseDataPath, choosePaths } from "../../../core/network/paths.ts";
 import type { Clock } from "../../base/clock.ts";
 import { descriptorsMax } from "../../base/descriptors.ts";
 import type { Logger } from "../../base/log.ts";
@@ -20,7 +21,9 @@ import type { SwarmGossip } from "../../gossip/swarm-gossip.ts";
 import type { EndpointSource, HostNetworks } from "../executor/port.ts";
 import { AttachedContainers } from "./attached-containers.ts";
 import { ContainerPorts } from "./container-ports.ts";
+import { DataPathWatch } from "./data-path-watch.ts";
 import { SwarmDns } from "./dns/swarm-dns.ts";
+import { EngineFirewall } from "./engine-firewall.ts";
 import { driverName } from "./engine-plugin.ts";
 import { NodeGateway } from "./gateway/node-gateway.ts";
 import { HostEncryption } from "./host-encryption.ts";
@@ -31,6 +34,7 @@ import { findMissingPrograms } from "./needed-programs.ts";
 import { type NetworkedEngine, repairEngine } from "./networked-engine.ts";
 import { NodeEndpoints } from "./node-endpoints.ts";
 import { PathProbes } from "./path-probes.ts";
+import { createPeerProbes } from "./peer-probes.ts";
 import { ProblemReports } from "./problem-reports.ts";
 import { PublishedPorts } from "./published-ports.ts";
 import { noConntrack } from "./stale-flows.ts";
@@ -57,6 +61,8 @@ export class OverlayNetworks implements HostNetworks {
   readonly #host: HostSetup;
   readonly #dns: SwarmDns;
   readonly #paths: PathProbes;
+  readonly #dataPath: DataPathWatch;
+  readonly #firewall: EngineFirewall;
   readonly #ports: PublishedPorts;
   #containerPorts: ContainerPorts | undefined;
   readonly #kernel: KernelNetworks;
@@ -74,6 +80,8 @@ export class OverlayNetworks implements HostNetworks {
   readonly #opened = Promise.withResolvers<void>();
   /** Whether the routing mesh currently preserves source IPs. */
   #preservesSourceIps = false;
+  #isWorker = false;
+  #hasSession = false;
   #describe: () => void = () => undefined;
 
   constructor(options: OverlayNetworksOptions) {
@@ -98,6 +106,14 @@ export class OverlayNetworks implements HostNetworks {
       mtuOf: (networkId) => this.#kernel.find(networkId)?.plan?.mtu,
       changed: () => this.#describe(),
     });
+    this.#dataPath = new DataPathWatch({
+      clock,
+      probes: createPeerProbes(this.#dns.servers, clock, signal),
+      choose: () => chooseDataPath(map, this.#endpoints.nodeId),
+      hasRemoteManager: () => this.#isWorker && this.#hasSession,
+      changed: () => this.#describe(),
+    });
+    this.#firewall = new EngineFirewall({ clock, log, signal, engine, problems: this.problems });
     this.#ports = new PublishedPorts({
       clock,
       log,
@@ -167,6 +183,10 @@ export class OverlayNetworks implements HostNetworks {
     return this.#paths.faults;
   }
 
+  get hostFaults(): readonly HostFault[] {
+    return [...this.#firewall.faults, ...this.#dataPath.faults];
+  }
+
   /** Published ports that are in use by other programs on this host. */
   get takenPorts(): TakenPorts {
     return this.#ports.taken;
@@ -189,6 +209,7 @@ export class OverlayNetworks implements HostNetworks {
   }
 
   configure(node: Node): void {
+    this.#isWorker = node.role === "WORKER";
     this.#endpoints.configure(node);
   }
 
@@ -206,12 +227,14 @@ export class OverlayNetworks implements HostNetworks {
 
   follow(source: EndpointSource, keys: readonly EncryptionKey[]): void {
     if (this.#encryption.setKeys(keys)) this.#endpoints.refresh();
+    this.#hasSession = true;
     this.attached.follow(source);
     this.#endpoints.follow(source);
     this.gateway.follow(source);
   }
 
   sourceLost(): void {
+    this.#hasSession = false;
     this.attached.follow(undefined);
     this.#endpoints.sourceLost();
     this.gateway.follow(undefined);
@@ -283,6 +306,7 @@ export class OverlayNetworks implements HostNetworks {
     for (const _ of [1, 2]) await engine.removeUnused(driverName).catch(() => undefined);
     await this.#options.gossip.leave();
     await this.#close({ isUsed: false });
+    if (this.#isAble) this.#firewall.forget();
   }
 
   /**
@@ -330,6 +354,7 @@ export class OverlayNetworks implements HostNetworks {
       ports: this.#ports,
       encryption: this.#encryption,
       problems: this.problems,
+      checkFirewall: (revision) => void this.#firewall.check(revision),
       isNeeded: (iface) => this.#containerPorts?.isNeeded(iface) ?? false,
       wanted: () => ({
         // Gossip remembers a Docker Engine node for a while after the managers have removed it.
@@ -377,6 +402,7 @@ export class OverlayNetworks implements HostNetworks {
     this.#set({ isAble: true, isWanted: this.#isWanted ?? previous.hadNetworks });
     this.#endpoints.refresh();
     void this.#paths.start();
+    void this.#dataPath.run(this.#closing.signal);
     const reason = await findMissingPrograms(["conntrack"]);
     if (reason !== undefined) {
       log.warn(noConntrack.why, { reason });
@@ -394,6 +420,7 @@ export class OverlayNetworks implements HostNetworks {
     if (this.#isAble || this.#dns.isResumed)
       this.#dns.changed(nodeId, () => this.#endpoints.plans());
     if (!this.#isAble) return;
+    this.#dataPath.invalidate();
     this.#kernel.changed();
     if (this.#host.canPreserveSourceIps) this.#meshTasks.note(meshBackendIds(map, nodeId));
   }

@@ -1,0 +1,93 @@
+import { expect, test } from "vitest";
+import { chooseDataPath } from "../../../core/network/paths.ts";
+import {
+  aCarriedNetwork,
+  aMapOf,
+  aNodePlace,
+  aTaskPlace,
+} from "../../../testing/endpoint-world.ts";
+import { ManualClock } from "../../../testing/manual-clock.ts";
+import { pause } from "../../base/pause.ts";
+import { DataPathWatch } from "./data-path-watch.ts";
+
+const states = ["healthy", "stopped swarmd", "blocked", "dead"] as const;
+type PeerState = (typeof states)[number];
+
+function start(peers: PeerState[], { hasRemoteManager = false, isIdle = false } = {}) {
+  const clock = new ManualClock();
+  const { signal } = new AbortController();
+  const endpoints = [...peers.keys(), 9].map((n) =>
+    aNodePlace(`n${n}`, `10.0.1.1${n}/24`, `192.0.2.1${n}`),
+  );
+  for (const n of isIdle ? [] : peers.keys())
+    endpoints.push(aTaskPlace({ taskId: `t${n}`, nodeId: `n${n}`, address: `10.0.1.2${n}/24` }));
+  const counts = { probes: 0, changes: 0 };
+  const ask = async (addresses: readonly string[], answering: number, timeoutMs: number) => {
+    counts.probes += addresses.length;
+    const isAnswered = addresses.some(
+      (it) => states.indexOf(peers[Number(it.at(-1))] ?? "dead") <= answering,
+    );
+    if (!isAnswered) await pause(clock, timeoutMs, signal);
+    return isAnswered;
+  };
+  const watch = new DataPathWatch({
+    clock,
+    probes: {
+      askSwarmd: (_, address) => ask([address], 0, 1000),
+      askKernels: (_, addresses) => ask(addresses, 1, 2500),
+      askHosts: (addresses) => ask(addresses, 2, 2000),
+    },
+    choose: () => chooseDataPath(aMapOf({ networks: [aCarriedNetwork()], endpoints }), "n9"),
+    hasRemoteManager: () => hasRemoteManager,
+    changed: () => counts.changes++,
+  });
+  void watch.run(signal);
+  const after = async (seconds: number) => {
+    for (let step = 0; step < 2 * seconds; step++) {
+      clock.advance(500);
+      await new Promise(setImmediate);
+    }
+    return watch.faults;
+  };
+  return { after, counts };
+}
+
+const fault = [{ kind: "data-path", detail: "4789/udp" }];
+
+test.each(states.flatMap((one) => states.map((other) => [one, other])))(
+  "the fault needs a live peer, and none that is reachable: %s, %s",
+  async (...next) => {
+    const peers: PeerState[] = ["healthy", "healthy"];
+    const { after, counts } = start(peers);
+    await after(6);
+    peers.splice(0, 2, ...next);
+    const isCut = next.includes("blocked") && next.every((it) => it === "blocked" || it === "dead");
+    expect(await after(8)).toEqual(isCut ? fault : []);
+    await after(60);
+    peers.fill("healthy");
+    expect(await after(2)).toEqual([]);
+    expect(counts.changes).toBe(isCut ? 2 : 0);
+  },
+);
+
+test("one peer is too few to tell which node is at fault", async () => {
+  expect(await start(["blocked"], { hasRemoteManager: true }).after(60)).toEqual([]);
+});
+
+test("a lasting session shows that a peer is alive, if no host answers", async () => {
+  const { after } = start(["dead", "dead"], { hasRemoteManager: true });
+  expect(await after(20)).toEqual([]);
+  expect(await after(10)).toEqual(fault);
+});
+
+test("a dead peer adds nothing to the idle cost", async () => {
+  const { after, counts } = start(["dead", "healthy", "healthy"]);
+  await after(5);
+  counts.probes = 0;
+  await after(60);
+  expect(counts.probes).toBe(20);
+});
+
+test("the live hosts of idle peers prove nothing, because their swarmd removes the network when it stops", async () => {
+  expect(await start(["blocked", "blocked"], { isIdle: true }).after(60)).toEqual([]);
+});
