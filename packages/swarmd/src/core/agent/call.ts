@@ -29,6 +29,7 @@ export type CallOutcome =
         readonly cause?: string | undefined;
         /** True if the task stopped because the engine or the host shut down. */
         readonly isInterrupted?: boolean;
+        readonly isHostFailure?: boolean;
       };
       readonly observed?: Observation;
     }
@@ -37,7 +38,7 @@ export type CallOutcome =
       readonly message: string;
       /** True if a retry may succeed. */
       readonly isRetryable: boolean;
-      /** Set only for `wait`: the task failed its health check but is still running. */
+      /** Set only for `wait`: the task failed its health check or, after a host failure, its exit code is not known yet. */
       readonly isUnhealthy?: boolean;
       readonly observed?: Observation;
     }

@@ -5,6 +5,7 @@
 
 import type { Task, TaskState, TaskStatus } from "@swarmkit/proto/types";
 import { compareTaskStates, engineShutdownMessage, isTerminal } from "@swarmkit/spec";
+import { hostFailurePrefix, isHostFailure } from "@swarmkit/spec/fitness";
 import {
   isUnhealthy,
   isUnrouted,
@@ -151,7 +152,13 @@ export class TaskMachine {
 
   /** True if the task must stop and fail because of its health check. */
   get #failsHealthCheck(): boolean {
+    if (this.#awaitsExitCode) return false;
     return isUnhealthy(this.#task.status) && (this.#isOverdue || !isUnrouted(this.#task));
+  }
+
+  /** True if the task is out of load balancing because its process is gone, and the engine has yet to say why. */
+  get #awaitsExitCode(): boolean {
+    return isUnhealthy(this.#task.status) && isHostFailure(this.#task.status);
   }
 
   /** Derived from the stored status, so that the limit survives a restart of swarmd. */
@@ -272,7 +279,8 @@ export class TaskMachine {
         assert(exit !== undefined, "a successful wait must return an exit code");
         if (exit.isInterrupted) {
           // COMPLETE would prevent jobs, and services that restart only on failure, from running again.
-          this.#moveTo("SHUTDOWN", { message: engineShutdownMessage, observed }, now);
+          const err = hostFailurePrefix + engineShutdownMessage;
+          this.#moveTo("SHUTDOWN", { message: engineShutdownMessage, err, observed }, now);
           return;
         }
         if (exit.exitCode === 0) {
@@ -280,7 +288,8 @@ export class TaskMachine {
           return;
         }
         const cause = exit.cause === undefined ? "" : `: ${exit.cause}`;
-        this.#fail(`task: non-zero exit (${exit.exitCode})${cause}`, observed, now);
+        const blame = exit.isHostFailure ? hostFailurePrefix : "";
+        this.#fail(`${blame}task: non-zero exit (${exit.exitCode})${cause}`, observed, now);
         return;
       }
       case "remove":
@@ -379,7 +388,7 @@ export class TaskMachine {
       case "STARTING":
         return this.#askWithDependencies("start", now);
       case "RUNNING":
-        if (isUnhealthy(this.#task.status)) {
+        if (isUnhealthy(this.#task.status) && !this.#awaitsExitCode) {
           this.#restartAt ??= Math.max(this.#unhealthyUntil, now + recoveryMsMin);
           this.#ask("awaitRecovery");
         } else {
@@ -411,7 +420,8 @@ export class TaskMachine {
   #fail(message: string, observed: Observation | undefined, now: Millis): void {
     const { status } = this.#task;
     const state = compareTaskStates(status.state, "STARTING") < 0 ? "REJECTED" : "FAILED";
-    this.#moveTo(state, { message: status.message, err: message, observed }, now);
+    const phase = this.#awaitsExitCode ? "started" : status.message;
+    this.#moveTo(state, { message: phase, err: message, observed }, now);
   }
 
   #moveTo(

@@ -50,10 +50,13 @@ export function planStart(members: readonly Member[]): readonly StartAction[] {
   return [...starts, ...each("await-health", started)];
 }
 
+/** Whether the task continues after the container has exited with code 0. */
+export function mayComplete({ completion, kind }: Member): boolean {
+  return kind === "PRE_START" || (kind === "SIDECAR" && completion !== "UNEXPECTED");
+}
+
 /** Returns the exit that ends the task. Later exits may be its consequences, or the result of stopping the pod. */
 export function findFinalExit(states: readonly MemberState[]): ExitedMember | undefined {
-  const mayComplete = ({ completion, kind }: Member): boolean =>
-    kind === "PRE_START" || (kind === "SIDECAR" && completion !== "UNEXPECTED");
   return states
     .flatMap(({ member, exit }) => (exit === undefined ? [] : [{ member, exit }]))
     .filter(({ member, exit }) => exit.exitCode !== 0 || !mayComplete(member))

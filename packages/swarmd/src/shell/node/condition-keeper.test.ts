@@ -28,7 +28,7 @@ test("a node is ready once it has started or is waiting to be accepted", () => {
   });
 });
 
-test("a node's status text gives its role and any problem", async () => {
+test("a node's status text gives its role and any problem", () => {
   const keeper = new ConditionKeeper();
   keeper.started();
   const tell = (facts: Partial<SwarmFacts>): string => keeper.look({ ...worker, ...facts }).text;
@@ -44,8 +44,8 @@ test("a node's status text gives its role and any problem", async () => {
   expect(tell({ isManager, members: [member("own", false)] })).toContain("no leader elected yet");
   const leaderless = [member("own", false), member("other", false)];
   expect(tell({ isManager, members: leaderless })).toContain("more than half of the 2 managers");
-  await expect(keeper.hear(Promise.reject(new Error("no engine")))).rejects.toThrow("no engine");
+  keeper.follow(() => [{ kind: "engine-hung", detail: "" }]);
   expect(tell({})).toContain("; cannot run tasks until Docker Engine is reachable");
-  expect(await keeper.hear(Promise.resolve(1))).toBe(1);
-  expect(tell({})).not.toContain("engine");
+  keeper.follow(() => [{ kind: "disk-hung", detail: "/" }]);
+  expect(tell({})).toMatch(/4242; host fault: disk-hung$/);
 });

@@ -1,4 +1,6 @@
 // Summarizes the state of this node in one line for the host's administrator.
+
+import { type HostFault, isEngineFault } from "@swarmkit/spec/fitness";
 import type { ClusterMember } from "../../core/model/cluster-member.ts";
 import type { NodeCondition } from "../../core/node/service-report.ts";
 
@@ -15,7 +17,7 @@ export interface SwarmFacts {
 export class ConditionKeeper {
   #applicantId = "";
   #isStarted = false;
-  #lacksEngine = false;
+  #faults: () => readonly HostFault[] = () => [];
 
   /** Records that the node is waiting for an operator to accept it. */
   applied(nodeId: string): void {
@@ -27,16 +29,8 @@ export class ConditionKeeper {
     this.#isStarted = true;
   }
 
-  /** Passes the executor's description through. An executor that cannot describe itself cannot run tasks either. */
-  async hear<Description>(description: Promise<Description>): Promise<Description> {
-    try {
-      const heard = await description;
-      this.#lacksEngine = false;
-      return heard;
-    } catch (error) {
-      this.#lacksEngine = true;
-      throw error;
-    }
+  follow(faults: () => readonly HostFault[]): void {
+    this.#faults = faults;
   }
 
   /** `swarm` is undefined until the node has joined a swarm. */
@@ -49,9 +43,13 @@ export class ConditionKeeper {
     const isReady = this.#isStarted;
     if (swarm === undefined || !isReady) return { isReady, text: "starting", raftProgress };
     const place = swarm.isManager ? describeManager(swarm) : describeWorker(swarm);
-    const lack = this.#lacksEngine ? "; cannot run tasks until Docker Engine is reachable" : "";
-    return { isReady, text: `${place}${lack}`, raftProgress };
+    return { isReady, text: `${place}${describeFaults(this.#faults())}`, raftProgress };
   }
+}
+
+function describeFaults(faults: readonly HostFault[]): string {
+  if (faults.some(isEngineFault)) return "; cannot run tasks until Docker Engine is reachable";
+  return faults.map(({ kind }) => `; host fault: ${kind}`).join("");
 }
 
 function describeManager({ members, nodeId }: SwarmFacts): string {

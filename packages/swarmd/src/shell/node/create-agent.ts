@@ -12,13 +12,13 @@ import { NodePlugins } from "../plugins/csi/node-plugins.ts";
 import { Agent } from "../worker/agent/agent.ts";
 import { readOnlyTarget } from "../worker/agent/exchange-target.ts";
 import { forwardTarget } from "../worker/agent/forward-target.ts";
+import { HostMonitor } from "../worker/agent/host-monitor.ts";
 import { Journal } from "../worker/agent/journal.ts";
-import { PressureGauge } from "../worker/agent/pressure-gauge.ts";
 import { LogArchive } from "../worker/logs/log-archive.ts";
 import type { UsageSampler } from "../worker/usage/usage-sampler.ts";
 import { journalPath, type NodeParts } from "./assemble-node.ts";
 import type { ConditionKeeper } from "./condition-keeper.ts";
-import { describeNode, withEngineState } from "./describe-node.ts";
+import { describeNode } from "./describe-node.ts";
 import { connectDispatcher, listBlobHolders } from "./manager-calls.ts";
 import { recoverRoot } from "./root-recovery.ts";
 
@@ -35,7 +35,7 @@ export interface NodeAgentOptions {
 /** Opens the task journal and creates the agent without starting it. */
 export async function createAgent(parts: NodeParts, options: NodeAgentOptions): Promise<Agent> {
   const { executor, updates, paths, renewer, route, security, supervisor } = parts;
-  const { condition, fatal, flags, gossip, log } = options;
+  const { fatal, flags, gossip, log } = options;
   // With --join-addr there are no other managers to try, so the node exits if all of these belong to another swarm. A
   // manager can continue from its own log.
   let hasOtherWays = flags.join === undefined || security.identity.role === "swarm-manager";
@@ -50,7 +50,7 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
     },
   };
   const storage = new NodePlugins(parts.storagePlugins, log);
-  const gauge = new PressureGauge(log);
+  const host = createHostMonitor(parts, options);
   const connect = async (): ReturnType<typeof connectDispatcher> => {
     // Registering makes the node READY, and whoever sees that may use its control socket next.
     await supervisor.firstListen;
@@ -71,10 +71,8 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
     connect,
     clock: systemClock,
     prng: Math.random,
-    describe: withEngineState(() => {
-      const { identity } = security;
-      return condition.hear(describeNode(executor, { identity, flags, storage, gauge }));
-    }),
+    host,
+    describe: () => describeNode(executor, { identity: security.identity, flags, storage, host }),
     exchangeTargets: [
       readOnlyTarget(usagePathPrefix, (query) => options.usage.serve(query)),
       ...(executor.connectToTask ? [forwardTarget(executor.connectToTask)] : []),
@@ -103,4 +101,19 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
       },
     },
   });
+}
+
+function createHostMonitor(
+  { executor, paths }: NodeParts,
+  { condition, log }: NodeAgentOptions,
+): HostMonitor {
+  const host = new HostMonitor({
+    executor,
+    stateDirectory: paths.root,
+    descriptionFile: join(paths.worker, "description.pb"),
+    clock: systemClock,
+    log,
+  });
+  condition.follow(() => host.faults);
+  return host;
 }

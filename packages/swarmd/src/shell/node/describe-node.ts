@@ -16,8 +16,8 @@ import type { SwarmdFlags } from "../base/swarmd-flags.ts";
 import { version } from "../base/version.ts";
 import { type NodeIdentity, readIssuerOf } from "../identity/node-identity.ts";
 import type { NodePlugins } from "../plugins/csi/node-plugins.ts";
-import type { PressureGauge } from "../worker/agent/pressure-gauge.ts";
-import { type Executor, ExecutorError } from "../worker/executor/port.ts";
+import type { HostMonitor } from "../worker/agent/host-monitor.ts";
+import type { Executor } from "../worker/executor/port.ts";
 import { resolveAdvertised } from "./node-addresses.ts";
 
 /** Caches the issuer: a node is described three times a minute, and finding the issuer is the most expensive part. */
@@ -33,12 +33,12 @@ export async function describeNode(
     readonly flags: SwarmdFlags;
     /** If absent, the node reports no storage plugins. */
     readonly storage?: NodePlugins;
-    /** If absent, the node reports no pressure. */
-    readonly gauge?: PressureGauge;
+    /** If absent, the node reports no pressure and no faults. */
+    readonly host?: HostMonitor;
   },
 ): Promise<NodeDescription> {
-  const { flags, gauge, identity, storage } = options;
-  const [description, csiInfo] = await Promise.all([executor.describe(), storage?.describe()]);
+  const { flags, host = executor, identity, storage } = options;
+  const [description, csiInfo] = await Promise.all([host.describe(), storage?.describe()]);
   const issuer = issuers.get(identity) ?? readIssuerOf(identity);
   issuers.set(identity, issuer);
   const { resources } = description;
@@ -50,8 +50,6 @@ export async function describeNode(
       hostAddresses: listOwnAddresses(),
       hostSubnets: executor.networks === undefined ? [] : readHostSubnets(),
     });
-  const directories = [flags.stateDir, executor.dataDirectory ?? []].flat();
-  const pressure = (await gauge?.measure(directories))?.join(",");
   const labels = {
     ...engine?.labels,
     [standaloneLabel]: "true",
@@ -62,7 +60,6 @@ export async function describeNode(
       isolationFeature,
       logSearchFeature,
     ].join(","),
-    ...(pressure && { [reportedLabels.pressure]: pressure }),
     ...(flags.listenUsers && { [reportedLabels.listenUsers]: formatHostPort(flags.listenUsers) }),
   };
   const { genericResources: given } = flags;
@@ -77,27 +74,6 @@ export async function describeNode(
     },
     fips: false,
     csiInfo: csiInfo ?? [],
-  };
-}
-
-/**
- * Repeats the last description with a label while the engine is unavailable, because heartbeats alone keep a node READY.
- * The label omits the error, since every change of the description opens a new session.
- */
-export function withEngineState(
-  describe: () => Promise<NodeDescription>,
-): () => Promise<NodeDescription> {
-  let last: NodeDescription | undefined;
-  return async () => {
-    try {
-      last = await describe();
-      return last;
-    } catch (error) {
-      const isDown = error instanceof ExecutorError && error.code === "unavailable";
-      if (!isDown || last?.engine === undefined) throw error;
-      const labels = { ...last.engine.labels, [reportedLabels.engineDown]: "true" };
-      return { ...last, engine: { ...last.engine, labels } };
-    }
   };
 }
 

@@ -97,8 +97,10 @@ async function select(
   if (asked === "fake") return factory.fake();
   if (asked === "process") return factory.process({ keepsImagesOut: false });
   const docker = factory.docker();
+  // The node may have running tasks, so a hung engine must not delay its registration.
+  if (kept?.kind === "docker") return docker;
   // On the first explicit use of an engine, wait without a timeout, so that a wrong address is reported at startup.
-  const isFirst = flags.executor === "docker" && kept?.kind !== "docker";
+  const isFirst = flags.executor === "docker";
   const reason = await findSilence(docker, isFirst ? Infinity : answerLimitMs);
   const hasRunProcesses = kept?.kind === "process" && asked === "auto";
   if (reason === undefined) {

@@ -21,6 +21,7 @@ import { ControllerRunner } from "./controller-runner.ts";
 import type { ConnectDispatcher, DispatcherConnection } from "./dispatcher-connection.ts";
 import { EngineExchanges } from "./engine-exchanges.ts";
 import type { ExchangeTarget } from "./exchange-target.ts";
+import type { HostMonitor } from "./host-monitor.ts";
 import type { AgentJournal } from "./journal.ts";
 import { LeftoverSweeper } from "./leftover-sweeper.ts";
 import { LogSender } from "./log-sender.ts";
@@ -39,6 +40,8 @@ export interface AgentOptions {
   readonly journal: AgentJournal;
   /** If omitted, logs are not rotated, archived or searched. The agent closes the archive when it stops. */
   readonly logArchive?: LogArchive;
+  /** If omitted, no failure is attributed to the host. The agent starts and stops the monitor. */
+  readonly host?: HostMonitor;
   readonly connect: ConnectDispatcher;
   readonly clock: Clock;
   readonly prng: Prng;
@@ -82,6 +85,7 @@ export class Agent {
   /** The reason for the last session failure since the node registered. */
   #lastFailure = "";
   #hostname = "";
+  #describing: Promise<void> | undefined;
   #observedSessionId = "";
 
   constructor(options: AgentOptions) {
@@ -97,6 +101,7 @@ export class Agent {
       describe,
       log,
       beforeStart: () => this.#sweeper.settled(),
+      reportFaults: () => this.#reportFaults(),
       finished: (taskId, call, outcome) =>
         this.#step({ type: "call-finished", taskId, call, outcome }),
     });
@@ -128,6 +133,7 @@ export class Agent {
     executor.watchVolumes?.((name) => this.#local?.changed(name));
     executor.watchDescription?.(() => this.describeAgain());
     executor.networks?.watch(() => this.describeAgain());
+    this.#options.host?.start(() => this.describeAgain());
     const tasks = await this.#options.journal.load();
     if (tasks.length > 0) this.#options.log.info("resuming tasks", { tasks: tasks.length });
     // A resumed task may never change state again, and the networks would not learn of it.
@@ -150,6 +156,7 @@ export class Agent {
     this.#exchanges.stop();
     this.#stopping.abort();
     await this.#calls.close();
+    await this.#options.host?.stop();
     await this.#options.logArchive?.close();
     await this.#options.journal.flush();
   }
@@ -239,7 +246,7 @@ export class Agent {
         this.#left.resolve();
         break;
       case "describe":
-        this.#describe();
+        this.#describing = this.#describe();
         break;
       case "configure":
         this.#configure(effect.node);
@@ -312,8 +319,16 @@ export class Agent {
     this.#step({ type: "resource-call-finished", kind, id, outcome });
   }
 
-  #describe(): void {
-    this.#options.describe().then(
+  async #reportFaults(): Promise<boolean> {
+    if (!(await this.#options.host?.hasFault())) return false;
+    // A description that was in progress when the fault appeared is followed by another.
+    await this.#describing;
+    await this.#describing;
+    return true;
+  }
+
+  #describe(): Promise<void> {
+    return this.#options.describe().then(
       (description) => {
         this.#hostname = description.hostname;
         this.#step({ type: "described", description });

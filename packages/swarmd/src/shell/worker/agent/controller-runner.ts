@@ -3,6 +3,7 @@
 
 import { inspect } from "node:util";
 import type { Task } from "@swarmkit/proto/types";
+import { hostFailurePrefix } from "@swarmkit/spec/fitness";
 import { isPod } from "@swarmkit/spec/pods";
 import type { CallOutcome, ControllerCall, Observation } from "../../../core/agent/call.ts";
 import type { TaskDependencies } from "../../../core/agent/dependencies.ts";
@@ -39,6 +40,8 @@ export interface ControllerRunnerOptions {
   readonly beforeStart?: () => Promise<void>;
   /** Undefined if tasks have no local volumes. */
   readonly volumes?: VolumeGuard | undefined;
+  /** Checks the host. A fault that it finds reaches the managers before any later status. Never rejects. */
+  readonly reportFaults?: () => Promise<boolean>;
   /** Called once for each `run`, always asynchronously. */
   readonly finished: (taskId: string, call: ControllerCall, outcome: CallOutcome) => void;
 }
@@ -107,6 +110,7 @@ export class ControllerRunner {
       controller = this.#controller(task);
       const exit = await this.#perform(controller, taskCall, signal);
       const observed = await this.#observe(controller, call, exit, mask);
+      if (exit?.isHostFailure || exit?.isInterrupted) await this.#options.reportFaults?.();
       return { type: "done", ...(exit && { exit: await maskExit(exit, mask) }), observed };
     } catch (error) {
       if (signal.aborted) return { type: "cancelled" };
@@ -179,7 +183,22 @@ export class ControllerRunner {
     }
     const observed = controller && (await this.#observe(controller, call, undefined, mask));
     const health = error instanceof UnhealthyError && { isUnhealthy: true };
-    return { type: "failed", message, isRetryable, ...health, ...(observed && { observed }) };
+    const blamed = isRetryable || health ? message : await this.#blame(call, message);
+    return {
+      type: "failed",
+      message: blamed,
+      isRetryable,
+      ...health,
+      ...(observed && { observed }),
+    };
+  }
+
+  /** The fault is reported first, so that the task's replacement is not placed on this node. */
+  async #blame(call: ControllerCall, message: string): Promise<string> {
+    const isBlamed = message.startsWith(hostFailurePrefix);
+    if (!isBlamed && call !== "prepare" && call !== "start") return message;
+    const hasFault = await this.#options.reportFaults?.();
+    return hasFault && !isBlamed ? hostFailurePrefix + message : message;
   }
 
   /** Best effort: a status without these details is better than none. */

@@ -12,8 +12,8 @@ import { isFileName } from "../../base/file-name.ts";
 import type { Logger } from "../../base/log.ts";
 import { type DecodedRecord, decodeJournalRecord, encodeJournalRecord } from "./journal-record.ts";
 
-/** Maximum number of concurrent file writes. */
-const writesInFlightMax = 4;
+/** Maximum number of concurrent file writes. On a hung disk, each occupies one of libuv's four threads. */
+const writesInFlightMax = 1;
 
 const recordSuffix = ".pb";
 const temporarySuffix = ".tmp";

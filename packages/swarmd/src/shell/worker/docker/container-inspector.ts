@@ -5,6 +5,7 @@ import { otherMarkers } from "@swarmkit/spec/labels";
 import type { ContainerInspectInfo } from "dockerode";
 import { ExecutorError } from "../executor/port.ts";
 import { taskLabels } from "./container-config.ts";
+import type { ContainerProcess } from "./container-process.ts";
 import type { Engine } from "./engine.ts";
 import { reasonOf } from "./engine-error.ts";
 import type { ContainerWatch, EngineEvents } from "./engine-events.ts";
@@ -14,6 +15,7 @@ export interface ContainerInspectorOptions {
   readonly taskId: string;
   /** Set for a sidecar or an init container. */
   readonly member?: string | undefined;
+  readonly process: ContainerProcess;
   readonly engine: Engine;
   readonly events: EngineEvents;
 }
@@ -31,6 +33,12 @@ export class ContainerInspector {
 
   /** Finds the container, even if it was renamed. Ignores an unrelated container with the same name. */
   async find(signal?: AbortSignal): Promise<ContainerInspectInfo | undefined> {
+    const info = await this.#lookUp(signal);
+    if (info !== undefined) this.#options.process.observe(info);
+    return info;
+  }
+
+  async #lookUp(signal?: AbortSignal): Promise<ContainerInspectInfo | undefined> {
     const { engine, member, name, taskId } = this.#options;
     const named = await engine.findContainer(name, signal);
     if (named !== undefined && this.#isOurs(named)) return named;

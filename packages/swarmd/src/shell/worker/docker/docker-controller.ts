@@ -16,15 +16,17 @@ import { toMemberTask } from "../../../core/container/member-task.ts";
 import { aboutMember } from "../../../core/container/pod-lifecycle.ts";
 import { selectFiles } from "../../../core/container/task-files.ts";
 import { stopGraceMs } from "../../../core/model/stop-grace.ts";
-import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { endingFiles, removeFiles, writeFiles } from "../executor/memory-files.ts";
 import { type Controller, ExecutorError, type TaskExit, type TaskFile } from "../executor/port.ts";
 import { announcing } from "./announce-addresses.ts";
 import type { AttachGate } from "./attach-gate.ts";
 import { findUnsigned } from "./check-signature.ts";
+import { ContainerProcess } from "./container-process.ts";
 import { type CreationOptions, createContainer } from "./create-container.ts";
+import { StuckError } from "./engine-error.ts";
 import type { EngineEvents } from "./engine-events.ts";
+import { EngineFallback, type EngineFallbackOptions } from "./engine-fallback.ts";
 import { type FileRules, readFileRules } from "./file-rules.ts";
 import { findForeignVolume } from "./foreign-volumes.ts";
 import { type GatewayProxy, prepareProxy } from "./gateway-proxy.ts";
@@ -39,6 +41,7 @@ import { driverVolumes } from "./mounts.ts";
 import { Pod } from "./pod.ts";
 import { findLinks } from "./pod-links.ts";
 import { toPortStatus } from "./ports.ts";
+import type { StartCheck } from "./start-check.ts";
 import { TaskContainer } from "./task-container.ts";
 import { removeVolumes } from "./task-volumes.ts";
 import { findUnsupported, usesSubpath } from "./unsupported.ts";
@@ -47,9 +50,9 @@ import { ensureVolume } from "./volume-conflict.ts";
 /** The first API version that can mount a subdirectory of a volume. */
 const subpathApi = "1.45";
 
-export interface DockerControllerOptions extends CreationOptions {
+export interface DockerControllerOptions extends CreationOptions, EngineFallbackOptions {
+  readonly startCheck: StartCheck;
   readonly events: EngineEvents;
-  readonly clock: Clock;
   readonly log: Logger;
   readonly signatureKeys: readonly string[];
   readonly attachGate: AttachGate;
@@ -63,6 +66,7 @@ export class DockerController implements Controller {
   /** By member name. */
   readonly #containers: ReadonlyMap<string, TaskContainer>;
   readonly #lifecycle: TaskContainer | Pod;
+  readonly #fallback: EngineFallback;
   #task: Task;
 
   constructor(task: Task, options: DockerControllerOptions) {
@@ -75,6 +79,7 @@ export class DockerController implements Controller {
       ...others.map((member) => [member.name, this.#toContainer(member)] as const),
     ]);
     this.#containers = containers;
+    this.#fallback = new EngineFallback(task, [...containers.values()], options);
     const isValidPod = isPod(task.spec) && findPodProblem(task.spec) === undefined;
     const { clock, engine, events } = options;
     this.#lifecycle = isValidPod
@@ -116,33 +121,39 @@ export class DockerController implements Controller {
       await this.#whileRunning(this.#start(signal), signal);
     } catch (error) {
       this.close();
+      if (error instanceof StuckError)
+        await Promise.allSettled([this.#fallback.stopProcesses(true, signal)]);
       throw error;
     }
   }
 
   async wait(signal: AbortSignal): Promise<TaskExit> {
-    const exit = await this.#whileRunning(this.#lifecycle.wait(signal), signal);
+    const waiting = this.#fallback.wait((own) => this.#lifecycle.wait(own), signal);
+    const exit = await this.#whileRunning(waiting, signal);
     removeFiles(this.#task);
     return exit;
   }
 
   async awaitRecovery(signal: AbortSignal): Promise<TaskExit | undefined> {
-    const exit = await this.#whileRunning(this.#lifecycle.awaitRecovery(signal), signal);
+    const waiting = this.#fallback.wait((own) => this.#lifecycle.awaitRecovery(own), signal);
+    const exit = await this.#whileRunning(waiting, signal);
     if (exit !== undefined) removeFiles(this.#task);
     return exit;
   }
 
   async shutdown(signal: AbortSignal): Promise<void> {
-    await this.#lifecycle.stop(signal);
+    await this.#fallback.stop((own) => this.#lifecycle.stop(own), true, signal);
     removeFiles(this.#task);
   }
 
   async terminate(signal: AbortSignal): Promise<void> {
-    await this.#lifecycle.kill(signal);
+    await this.#fallback.stop((own) => this.#lifecycle.kill(own), false, signal);
     removeFiles(this.#task);
   }
 
   async remove(signal: AbortSignal): Promise<void> {
+    // The removal has to wait for the engine, but the stop does not.
+    if (this.#main.process.state === "alive") await this.shutdown(signal);
     await this.#lifecycle.remove(signal);
     // The secrets go first, because the removal of a volume can fail.
     removeFiles(this.#task);
@@ -152,12 +163,14 @@ export class DockerController implements Controller {
   }
 
   async containerStatus(): Promise<ContainerStatus | undefined> {
+    if (this.#main.isAbandoned) return this.#main.process.unknownExit;
     const info = await this.#main.inspector.cached();
     if (info === undefined) return undefined;
     return { containerId: info.Id, pid: info.State.Pid, exitCode: info.State.ExitCode };
   }
 
   async portStatus(): Promise<PortStatus | undefined> {
+    if (this.#main.isAbandoned) return undefined;
     const info = await this.#main.inspector.cached();
     return info && toPortStatus(info);
   }
@@ -183,9 +196,14 @@ export class DockerController implements Controller {
       member: member.kind === "MAIN" ? undefined : member.name,
       engine,
       events,
+      process: new ContainerProcess(this.#task, member, this.#options),
+      startCheck: this.#options.startCheck,
       stopGraceMs: () => stopGraceMs(own()),
       connectNetworks: (info, signal) => networks.connect(own(), info, signal),
-      beforeStart: (signal) => this.#beforeStart(own(), signal),
+      beforeStart: async (signal) => {
+        await this.#beforeStart(own(), signal);
+        await this.#options.monitor.confirmResponding(signal);
+      },
       beforeRemove: (info, signal) => logs.archive(info, this.#task, signal),
     });
   }

@@ -2,6 +2,7 @@ import { hostname, totalmem } from "node:os";
 import type { GenericResource, Node, Task } from "@swarmkit/proto/types";
 import { withMeshCallers } from "@swarmkit/spec";
 import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
+import type { HostFault } from "@swarmkit/spec/fitness";
 import { isGatewayTask } from "@swarmkit/spec/gateway";
 import type { Permission } from "@swarmkit/spec/policies";
 import type { ContainerInfo, NetworkInspectInfo } from "dockerode";
@@ -44,6 +45,7 @@ import {
   resourceEvents,
 } from "./engine-events.ts";
 import type { DockerInfo } from "./engine-info.ts";
+import { EngineMonitor } from "./engine-monitor.ts";
 import { readHostAddresses } from "./host-addresses.ts";
 import { removeHostsFile, taskIdOfDirectory } from "./hosts-file.ts";
 import { ImagePuller } from "./image-puller.ts";
@@ -55,6 +57,7 @@ import { SharedEngine } from "./shared-engine.ts";
 import { SidecarFinder } from "./sidecar-finder.ts";
 import { SocketMounts } from "./socket-mounts.ts";
 import { StandaloneController } from "./standalone-controller.ts";
+import { StartCheck } from "./start-check.ts";
 import { createTaskPorts } from "./task-ports.ts";
 import { listTasksWithVolumes, removeVolumes } from "./task-volumes.ts";
 
@@ -100,6 +103,10 @@ export class DockerExecutor implements Executor {
   readonly #signatureKeys: readonly string[];
   readonly #facts = new RevisionCache<EngineFacts>();
   readonly #cleanup = new RevisionCache<true | undefined>();
+  readonly #closing = new AbortController();
+  readonly #monitor: EngineMonitor;
+  readonly #startCheck: StartCheck;
+  #strayListener: (() => void) | undefined;
   #cdi: CdiDevices | undefined;
   #nodeId: string | undefined;
 
@@ -117,7 +124,11 @@ export class DockerExecutor implements Executor {
     this.#engine = new Engine(socketPath);
     this.volumeEngine = this.#engine;
     this.connectToTask = createTaskPorts(this.#engine);
-    this.#events = new EngineEvents({ engine: this.#engine, clock, log });
+    const { signal } = this.#closing;
+    this.#monitor = new EngineMonitor(this.#engine, clock, signal);
+    this.#startCheck = new StartCheck({ socketPath, nodeId: () => this.#nodeId, clock, signal });
+    const suspect = this.#monitor.suspect.bind(this.#monitor);
+    this.#events = new EngineEvents({ engine: this.#engine, suspect, clock, log });
     // The stream of task events already resets the connection.
     const engine: EngineEventsOptions["engine"] = {
       events: (...request) => this.#engine.events(...request),
@@ -146,12 +157,23 @@ export class DockerExecutor implements Executor {
     this.shared = new SharedEngine(this.#engine, () => this.#nodeId);
   }
 
+  get faults(): readonly HostFault[] {
+    const kind = this.#monitor.fault;
+    return [kind ? { kind, detail: "" } : [], this.#startCheck.fault ?? []].flat();
+  }
+
+  watchFaults(listener: () => void): void {
+    this.#startCheck.listener = listener;
+    void this.#monitor.run(listener);
+  }
+
   async describe(): Promise<ExecutorDescription> {
     // The plugins are never cached, because that request shows whether the engine responds.
     const [[info, networks], plugins] = await Promise.all([
       this.#readFacts(),
       this.#engine.plugins(),
     ]);
+    this.#monitor.info = info;
     this.dataDirectory = info.DockerRootDir;
     const hasOverlays = (await this.networks?.isOffered()) ?? false;
     const finder = { clock: this.#clock, managed: async () => plugins };
@@ -225,6 +247,9 @@ export class DockerExecutor implements Executor {
       logs: this.#logRetention,
       allowed: this.#allowed,
       signatureKeys: this.#signatureKeys,
+      monitor: this.#monitor,
+      startCheck: this.#startCheck,
+      bypassed: () => this.#strayListener?.(),
       attachGate: this.#attachGate,
       networks: this.#localNetworks,
       proxy: isGatewayTask(task) ? this.networks?.gateway : undefined,
@@ -255,6 +280,7 @@ export class DockerExecutor implements Executor {
   }
 
   watch(listener: () => void): void {
+    this.#strayListener = listener;
     this.#events.watchStarts(listener);
   }
 
@@ -314,6 +340,8 @@ export class DockerExecutor implements Executor {
   }
 
   async close(): Promise<void> {
+    this.#closing.abort();
+    await this.#startCheck.settled();
     this.#socketMounts.close();
     await this.networks?.close();
     const streams = [this.#events, this.#standaloneEvents, this.#resourceEvents];

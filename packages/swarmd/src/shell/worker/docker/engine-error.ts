@@ -41,3 +41,11 @@ export function refused(code: "rejected" | "failed", what: string, cause: unknow
   const prefix = what === "" ? "" : `${what}: `;
   return new ExecutorError(code, `${prefix}${reasonOf(cause)}`, { cause });
 }
+
+/** The engine responds to other requests, but has not finished creating or starting one container. */
+export class StuckError extends ExecutorError {
+  constructor(timeoutMs: number) {
+    const remedy = "check that the file systems and volumes that it mounts respond on this node";
+    super("failed", `the container did not start within ${timeoutMs / 1000} s: ${remedy}`);
+  }
+}

@@ -61,6 +61,8 @@ export interface EngineEventsOptions {
   /** Task containers by default. */
   readonly subject?: EventSubject;
   readonly engine: Pick<Engine, "events" | "connectionLost">;
+  /** Called for each sign that the engine may be shutting down. */
+  readonly suspect?: (sign: "container-died" | "stream-ended") => void;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -158,6 +160,7 @@ export class EngineEvents {
       }
       this.#isConnected = false;
       engine.connectionLost();
+      this.#options.suspect?.("stream-ended");
       await pause(clock, backOffDelayMs(reconnectDelays, this.#failures), signal);
       this.#failures += 1;
     }
@@ -181,6 +184,7 @@ export class EngineEvents {
       this.#revision += 1;
       const event = parseEvent(line, this.#subject);
       if (event === undefined) continue;
+      if (event.isExit) this.#options.suspect?.("container-died");
       for (const listener of this.#anyListeners) listener(event.key);
       const watches = this.#watches.get(event.key);
       for (const watch of watches ?? []) watch.hint(event);
@@ -259,6 +263,7 @@ interface EngineEvent {
 interface ContainerEvent {
   readonly key: string;
   readonly isStart: boolean;
+  readonly isExit: boolean;
 }
 
 /** Parses a line of the event stream. Returns undefined if it is not about a container of the subject. */
@@ -266,7 +271,9 @@ function parseEvent(line: string, { keyOf }: EventSubject): ContainerEvent | und
   try {
     const event: EngineEvent = JSON.parse(line);
     const key = keyOf(event);
-    return key === undefined ? undefined : { key, isStart: event.Action === "start" };
+    return key === undefined
+      ? undefined
+      : { key, isStart: event.Action === "start", isExit: event.Action === "die" };
   } catch {
     // The stream ended mid-line. The inspection after reconnecting covers the lost event.
     return undefined;

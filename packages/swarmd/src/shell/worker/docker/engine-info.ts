@@ -10,6 +10,9 @@ export interface DockerInfo {
   readonly ServerVersion: string;
   readonly Labels: readonly string[] | null;
   readonly DockerRootDir: string;
+  readonly LiveRestoreEnabled?: boolean;
+  /** Since API 1.46. */
+  readonly Containerd?: { readonly Address?: string };
   readonly LoggingDriver?: string;
   /** The engine's own node ID in Docker's swarm mode. Empty if the engine is not in a swarm. */
   readonly Swarm?: { readonly NodeID: string };

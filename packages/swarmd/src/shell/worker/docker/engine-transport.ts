@@ -5,11 +5,13 @@ import { setTimeout as delay } from "node:timers/promises";
 import type Docker from "dockerode";
 import type { Millis } from "../../../core/lib/time.ts";
 import { orAborted } from "../../base/or-aborted.ts";
+import { Semaphore } from "../../base/semaphore.ts";
+import { withinLimit } from "../../base/within-limit.ts";
 import type { ExecutorError } from "../executor/port.ts";
 import { createAgent, createClient } from "./engine-client.ts";
-import { refused, statusCodeOf, unreachable } from "./engine-error.ts";
+import { refused, StuckError, statusCodeOf, unreachable } from "./engine-error.ts";
 
-/** Maximum number of concurrent short calls. The rest queue in the HTTP agent. */
+/** Maximum number of concurrent short calls. */
 const shortCallsMax = 32;
 /**
  * Maximum number of concurrent creates and starts. More do not increase throughput and slow down other clients (with 20
@@ -18,6 +20,10 @@ const shortCallsMax = 32;
 const heavyCallsMax = 8;
 /** Maximum number of concurrent stops and pulls. They have their own pool so that they do not block short calls. */
 const longCallsMax = 64;
+/** After this time a call no longer counts toward its limit, so that containers on a hung mount do not block others. */
+const slotMsMax = 10_000;
+/** Maximum number of connections per pool, including those of such calls. */
+const socketsMax = 512;
 /** A busy engine can take a long time to create a container. */
 const shortCallTimeoutMs = 120_000;
 /** How long an engine that is shutting down returns 500 while still answering pings (measured: 0.7 s). */
@@ -36,6 +42,8 @@ interface CallOptions {
   /** Defaults to the timeout for short calls. */
   readonly timeoutMs?: Millis | undefined;
   readonly tolerated?: Tolerated;
+  /** Set for a create or a start. */
+  readonly isHeavy?: boolean;
 }
 
 export class EngineTransport {
@@ -46,6 +54,9 @@ export class EngineTransport {
   readonly long: Docker;
   /** Log streams stay open as long as they are read, so they have their own connection pool. */
   readonly logs: Docker;
+  readonly #shortSlots = new Semaphore(shortCallsMax);
+  readonly #heavySlots = new Semaphore(heavyCallsMax);
+  #isHung = false;
   #negotiated: Promise<void> | undefined;
   /** The most recently negotiated API version. */
   #apiVersion = "";
@@ -54,9 +65,9 @@ export class EngineTransport {
 
   constructor(socketPath: string) {
     this.socketPath = socketPath;
-    const short = createAgent({ keepAlive: true, maxSockets: shortCallsMax });
+    const short = createAgent({ keepAlive: true, maxSockets: socketsMax });
     const long = createAgent({ keepAlive: false, maxSockets: longCallsMax });
-    const heavy = createAgent({ keepAlive: true, maxSockets: heavyCallsMax });
+    const heavy = createAgent({ keepAlive: true, maxSockets: socketsMax });
     const logs = createAgent();
     this.#agents = [short, heavy, long, logs];
     this.logs = createClient({ socketPath, agent: logs });
@@ -70,6 +81,12 @@ export class EngineTransport {
     this.#negotiated = undefined;
     this.#lost.abort(new Error("the connection to the engine was lost"));
     this.#lost = new AbortController();
+  }
+
+  /** While the engine hangs, all calls fail at once with a retryable error, so that nothing waits for it. */
+  setHung(isHung: boolean): void {
+    if (isHung && !this.#isHung) this.connectionLost();
+    this.#isHung = isHung;
   }
 
   /** Aborts when the current connection to the engine is lost. */
@@ -103,8 +120,19 @@ export class EngineTransport {
   }
 
   /** Throws an `ExecutorError`, except for tolerated statuses, whose errors are rethrown unchanged. */
-  async call<T>(
-    { signal = never, timeoutMs = shortCallTimeoutMs, tolerated = [] }: CallOptions,
+  async call<T>(options: CallOptions, ask: (abortSignal: AbortSignal) => Promise<T>): Promise<T> {
+    if (options.timeoutMs !== undefined) return await this.#send(options, ask);
+    const { promise, resolve } = Promise.withResolvers<T>();
+    void (options.isHeavy ? this.#heavySlots : this.#shortSlots).run(async () => {
+      const answered = Promise.withResolvers<void>();
+      resolve(this.#send(options, (signal) => ask(signal).finally(answered.resolve)));
+      await Promise.allSettled([withinLimit(Promise.race([answered.promise, promise]), slotMsMax)]);
+    });
+    return await (options.signal ? orAborted(promise, options.signal) : promise);
+  }
+
+  async #send<T>(
+    { signal = never, timeoutMs = shortCallTimeoutMs, tolerated = [], isHeavy }: CallOptions,
     ask: (abortSignal: AbortSignal) => Promise<T>,
   ): Promise<T> {
     await this.negotiate();
@@ -117,6 +145,7 @@ export class EngineTransport {
       return await orAborted(ask(abortSignal), abortSignal);
     } catch (error) {
       signal.throwIfAborted();
+      if (isHeavy && timeout.aborted) throw new StuckError(timeoutMs);
       const status = statusCodeOf(error);
       if (status !== undefined && tolerated.includes(status)) throw error;
       throw await this.explain(error, status, lost);
@@ -138,7 +167,7 @@ export class EngineTransport {
   async isStaying(lost: AbortSignal): Promise<boolean> {
     try {
       await delay(lastAnswersMs, undefined, { signal: lost });
-      await this.short.ping();
+      await orAborted(this.short.ping(), lost);
       return true;
     } catch {
       // The engine went down in the meantime, although it may be back already.
@@ -148,7 +177,8 @@ export class EngineTransport {
 
   /** Negotiates the API version, once per connection. */
   negotiate(): Promise<void> {
-    this.#negotiated ??= this.#askVersion().catch((error: unknown) => {
+    if (this.#isHung) return Promise.reject(unreachable(this.socketPath, "it is not responding"));
+    this.#negotiated ??= orAborted(this.#askVersion(), this.lost).catch((error: unknown) => {
       this.#negotiated = undefined;
       throw unreachable(this.socketPath, error);
     });

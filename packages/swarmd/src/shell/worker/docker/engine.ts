@@ -47,6 +47,15 @@ export class Engine {
     this.#api.connectionLost();
   }
 
+  setHung(isHung: boolean): void {
+    this.#api.setHung(isHung);
+  }
+
+  /** Runs a request of the caller's own with the timeout and errors of the other calls. */
+  unlessHung<T>(ask: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    return this.#api.call({}, ask);
+  }
+
   /** Whether the engine supports this API version or a newer one. */
   async hasApi(version: string): Promise<boolean> {
     return await this.#api.hasApi(version);
@@ -73,7 +82,7 @@ export class Engine {
   async createContainer({ name, ...config }: Docker.ContainerCreateOptions): Promise<string> {
     // By default, dockerode repeats the body in the URL, and an engine's debug log would show the environment.
     const request = { _query: { name }, _body: config };
-    const container = await this.#api.call({ tolerated: [409] }, (abortSignal) =>
+    const container = await this.#api.call({ tolerated: [409], isHeavy: true }, (abortSignal) =>
       this.#api.heavy.createContainer({ ...request, abortSignal }),
     );
     return container.id;
@@ -91,7 +100,7 @@ export class Engine {
 
   /** Starts a container unless it is running. An error can concern the container or one of its dependencies. */
   async startContainer(reference: string, signal: AbortSignal): Promise<void> {
-    await this.#api.find({ signal, tolerated: [304] }, (abortSignal) =>
+    await this.#api.find({ signal, tolerated: [304], isHeavy: true }, (abortSignal) =>
       this.#api.heavy.getContainer(reference).start({ abortSignal }),
     );
   }
@@ -162,6 +171,13 @@ export class Engine {
     await this.#api.find({ signal }, (abortSignal) =>
       this.#api.short.getContainer(reference).remove({ force: true, v: true, abortSignal }),
     );
+  }
+
+  /** Requests a forced removal even from a hung engine, which finds the request as soon as it continues. */
+  discardContainer(reference: string): void {
+    void Promise.allSettled([
+      this.#api.logs.getContainer(reference).remove({ force: true, v: true }),
+    ]);
   }
 
   /** Lists running and stopped containers that have all of the labels and, if given, are on the network. */

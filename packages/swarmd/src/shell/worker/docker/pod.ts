@@ -23,6 +23,7 @@ import { ExecutorError, type TaskExit, UnhealthyError } from "../executor/port.t
 import { readLastLines } from "./container-logs.ts";
 import { toMemberState } from "./container-state.ts";
 import type { Engine } from "./engine.ts";
+import { StuckError } from "./engine-error.ts";
 import type { EngineEvents } from "./engine-events.ts";
 import { wasStoppedByShutdown } from "./engine-shutdown.ts";
 import { runHook } from "./lifecycle-hook.ts";
@@ -260,5 +261,6 @@ function toCompleted(member: Member): MemberState {
 }
 
 function isPermanent(error: unknown): error is ExecutorError {
-  return error instanceof ExecutorError && !error.retryable;
+  // A stuck container cannot be inspected or stopped through the engine, so the controller handles that error.
+  return error instanceof ExecutorError && !error.retryable && !(error instanceof StuckError);
 }

@@ -6,10 +6,12 @@ import type { Millis } from "../../../core/lib/time.ts";
 import { orAborted } from "../../base/or-aborted.ts";
 import { ExecutorError, type TaskExit, UnhealthyError } from "../executor/port.ts";
 import { ContainerInspector, type ContainerInspectorOptions } from "./container-inspector.ts";
+import type { ContainerProcess } from "./container-process.ts";
 import { describeUnhealthy, isHealthy, toExit } from "./container-state.ts";
-import { reasonOf, refused, statusCodeOf } from "./engine-error.ts";
+import { reasonOf, refused, StuckError, statusCodeOf } from "./engine-error.ts";
 import { wasStoppedByShutdown } from "./engine-shutdown.ts";
 import { adviseOnDevices } from "./host-access.ts";
+import type { StartCheck } from "./start-check.ts";
 
 /** Maximum number of start attempts. A start is retried only after a removed network has been repaired. */
 const startsMax = 5;
@@ -18,6 +20,7 @@ export const restartedByHand =
   "the task's container was restarted outside the swarm: a new task will replace it";
 
 export interface TaskContainerOptions extends ContainerInspectorOptions {
+  readonly startCheck: StartCheck;
   readonly stopGraceMs: () => Millis;
   /** Connects the missing networks of a container that has not started. Returns true if anything changed. */
   readonly connectNetworks: (info: ContainerInspectInfo, signal: AbortSignal) => Promise<boolean>;
@@ -29,6 +32,11 @@ export interface TaskContainerOptions extends ContainerInspectorOptions {
 
 export class TaskContainer {
   readonly inspector: ContainerInspector;
+  readonly process: ContainerProcess;
+  /** True once the task has ended without the engine. An inspection would hang, or show an outdated state. */
+  isAbandoned = false;
+  /** True once this process has asked the engine to start the container. */
+  #isStartRequested = false;
   readonly #options: TaskContainerOptions;
   /** True if this process fully created the container and has not started it. Saves an inspection before the start. */
   #isFresh = false;
@@ -37,6 +45,7 @@ export class TaskContainer {
 
   constructor(options: TaskContainerOptions) {
     this.#options = options;
+    this.process = options.process;
     this.inspector = new ContainerInspector(options);
   }
 
@@ -54,6 +63,8 @@ export class TaskContainer {
       await orAborted(creating, signal);
       this.#isFresh = hasAllNetworks;
     } catch (error) {
+      if (error instanceof ExecutorError && !error.retryable && statusCodeOf(error.cause) === 500)
+        await orAborted(this.#options.startCheck.failed(error.message), signal);
       if (statusCodeOf(error) !== 409) throw error;
       await this.inspector.adopt(error, signal);
     }
@@ -138,6 +149,15 @@ export class TaskContainer {
     await this.#options.engine.removeContainer(info.Id, signal);
   }
 
+  /** A request to start cannot be withdrawn, so it is followed by a request to remove the container. */
+  abandon(): void {
+    const { engine, name } = this.#options;
+    if (this.#isStartRequested && this.process.state === "unstarted") engine.discardContainer(name);
+    this.#isStartRequested = false;
+    this.isAbandoned = true;
+    this.inspector.closeWatch();
+  }
+
   /** Stops observing the container, and returns its ID if it exists. */
   async #beginStop(signal: AbortSignal): Promise<string | undefined> {
     this.inspector.closeWatch();
@@ -153,6 +173,7 @@ export class TaskContainer {
     // From here on, only an inspection can tell whether the container was started. The response may be lost, and a task
     // that has since exited must not run twice.
     this.#isFresh = false;
+    this.#isStartRequested = true;
     for (let start = 1; ; start++) {
       try {
         await engine.startContainer(name, signal);
@@ -160,11 +181,17 @@ export class TaskContainer {
       } catch (error) {
         if (error instanceof ExecutorError && error.retryable) throw error;
         signal.throwIfAborted();
+        if (error instanceof StuckError) {
+          this.abandon();
+          throw error;
+        }
         const advice = adviseOnDevices(reasonOf(error));
         if (advice !== undefined)
           throw new ExecutorError("rejected", `${reasonOf(error)}; ${advice}`);
         const isRepaired = start < startsMax && (await this.#repairNetworks(signal));
-        if (!isRepaired) throw refused("failed", "starting container failed", error);
+        if (isRepaired) continue;
+        await orAborted(this.#options.startCheck.failed(reasonOf(error)), signal);
+        throw refused("failed", "starting container failed", error);
       }
     }
   }

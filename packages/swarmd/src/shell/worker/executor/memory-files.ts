@@ -69,6 +69,16 @@ export function writeFiles(
   }
 }
 
+/** Adds a small file that the task can do without, so a failure is ignored and leaves the other files in place. */
+export function writeNote(task: FilesOwner, name: string, text: string): void {
+  try {
+    claimDirectory(task);
+    writeFileSync(join(filesDirectory(task), name), text, { mode: 0o600 });
+  } catch {
+    // The directory is full or unusable.
+  }
+}
+
 /** Reads files that `writeFiles` created, even in an earlier process. Undefined if any of them is unavailable. */
 export function readFiles(
   task: FilesOwner,

@@ -27,6 +27,7 @@ import type {
   Task,
   Timestamp,
 } from "@swarmkit/proto/types";
+import type { HostFault } from "@swarmkit/spec/fitness";
 import type { TaskFile } from "../../../core/container/task-files.ts";
 import type { UsageCounters } from "../../../core/usage/usage.ts";
 import type { NetworkFacts } from "../../base/metrics/metrics.ts";
@@ -186,6 +187,10 @@ export interface Executor {
   readonly dataDirectory?: string | undefined;
   /** Undefined if the executor shares nothing with other nodes. */
   readonly shared?: SharedHost;
+  /** The engine's current faults, without debouncing. */
+  readonly faults?: readonly HostFault[];
+  /** Starts to look for `faults`, and calls `listener` when they change. */
+  watchFaults?(listener: () => void): void;
   /** Describes this host. Throws a retryable `ExecutorError` while the engine is unreachable. */
   describe(): Promise<ExecutorDescription>;
   /** Called when the node object changes. The first call precedes any call to `list`. */
@@ -235,6 +240,8 @@ export interface TaskExit {
   readonly cause?: string | undefined;
   /** The engine stopped the task when it shut down: the task has neither completed nor failed. */
   readonly isInterrupted?: boolean;
+  /** The task failed while the engine was shutting down or recovering from a crash. */
+  readonly isHostFailure?: boolean;
 }
 
 /**
@@ -297,7 +304,10 @@ export class ExecutorError extends Error {
   }
 }
 
-/** From `wait`: the task is still running. The agent takes it out of load balancing, and then calls `shutdown` or `awaitRecovery`. */
+/**
+ * From `wait`: the task has not ended yet. The agent takes it out of load balancing, and then calls `shutdown` or
+ * `awaitRecovery`, or `wait` again if the message is that of a host failure.
+ */
 export class UnhealthyError extends ExecutorError {
   constructor(message: string) {
     super("failed", message);

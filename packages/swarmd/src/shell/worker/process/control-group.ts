@@ -2,10 +2,10 @@
 // the process group.
 import { existsSync, mkdirSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { signalIfThere } from "../executor/host-process.ts";
 import { readKernelFile } from "../executor/kernel-file.ts";
 import { ExecutorError } from "../executor/port.ts";
 import { type Controller, type ControlTree, enableController } from "./control-trees.ts";
-import { signalIfThere } from "./host-process.ts";
 
 /** 0 means unlimited. */
 export interface ControlLimits {

@@ -6,7 +6,7 @@ import type { Millis } from "../../../core/lib/time.ts";
 import { ellipsis } from "../../../core/model/masking/text-views.ts";
 import type { Clock } from "../../base/clock.ts";
 import { startAsUsual } from "../../base/priority.ts";
-import { signalIfThere } from "./host-process.ts";
+import { signalIfThere } from "../executor/host-process.ts";
 
 /** Maximum number of bytes read from a health check's output. */
 const outputBytesMax = 4096;

@@ -9,7 +9,7 @@ import { aTask } from "../../../testing/builders.ts";
 import { executorContract } from "../../../testing/executor-contract.ts";
 import { systemClock } from "../../base/clock.ts";
 import { silentLogger } from "../../base/log.ts";
-import { parseStat } from "./host-process.ts";
+import { parseStat } from "../executor/host-process.ts";
 import { ProcessExecutor } from "./process-executor.ts";
 
 let directory: string;

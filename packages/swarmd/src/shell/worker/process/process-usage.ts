@@ -6,9 +6,9 @@ import type { Millis } from "../../../core/lib/time.ts";
 import { findNumber, parseProcessCpu } from "../../../core/usage/kernel-files.ts";
 import { sumPairs, type UsageCounters } from "../../../core/usage/usage.ts";
 import type { Clock } from "../../base/clock.ts";
+import { parseStat } from "../executor/host-process.ts";
 import { forEachInSlices, readKernelFile } from "../executor/kernel-file.ts";
 import type { TaskReadings } from "../executor/port.ts";
-import { parseStat } from "./host-process.ts";
 
 /** `listCgroup` returns a task's PIDs. Without cgroups, the task's process group is used. */
 export async function readProcessUsage(

@@ -6,8 +6,8 @@ import { isAbsolute } from "node:path";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";
+import { signalIfThere } from "../executor/host-process.ts";
 import { readKernelFile } from "../executor/kernel-file.ts";
-import { signalIfThere } from "./host-process.ts";
 
 /** The polling interval while waiting for processes to exit, in milliseconds. */
 const lookIntervalMs = 100;

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { isAlive, parseStat } from "./host-process.ts";
+import { isAlive, parseStat } from "../executor/host-process.ts";
 import { TaskDirectory } from "./task-directory.ts";
 
 let root: string;

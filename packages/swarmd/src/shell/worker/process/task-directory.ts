@@ -21,8 +21,8 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import type { Millis } from "../../../core/lib/time.ts";
+import { type HostProcess, isAlive, parseStat } from "../executor/host-process.ts";
 import type { TaskExit } from "../executor/port.ts";
-import { type HostProcess, isAlive, parseStat } from "./host-process.ts";
 import { OutputFile } from "./output-file.ts";
 import type { TaskUser } from "./task-user.ts";
 

@@ -1,8 +1,8 @@
 // Tracks all processes of one task, including those that have left its process group.
 import { createHash } from "node:crypto";
+import { signalIfThere } from "../executor/host-process.ts";
 import { ControlGroup, type ControlLimits } from "./control-group.ts";
 import type { ControlTree } from "./control-trees.ts";
-import { signalIfThere } from "./host-process.ts";
 import { killStrays } from "./strays.ts";
 import type { TaskDirectory } from "./task-directory.ts";
 

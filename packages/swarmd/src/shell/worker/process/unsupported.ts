@@ -12,8 +12,8 @@ import { isPod } from "@swarmkit/spec/pods";
 import { findRequiredFeatures } from "@swarmkit/spec/policies";
 import { isFileName } from "../../base/file-name.ts";
 import { hostPorts, lacksRoutingMesh } from "../executor/host-ports.ts";
+import { parseSignal } from "../executor/stop-signal.ts";
 import { hasUnknownSettings, unknownSettings } from "../executor/unknown-settings.ts";
-import { parseSignal } from "./stop-signal.ts";
 
 type Check = readonly [string, (container: ContainerSpec) => boolean];
 

@@ -1,6 +1,6 @@
 // Host processes, as seen in /proc. PIDs are reused, so a process is identified by its PID, start time and boot ID.
 import { readFileSync } from "node:fs";
-import { readKernelFile } from "../executor/kernel-file.ts";
+import { readKernelFile } from "./kernel-file.ts";
 
 /** Uniquely identifies a process on this host. */
 export interface HostProcess {
@@ -24,6 +24,11 @@ export function parseStat(line: string): ProcessStat | undefined {
   if (match === null) return undefined;
   const [, pid, state = "", groupId, , startTicks = ""] = match;
   return { pid: Number(pid), state, groupId: Number(groupId), startTicks };
+}
+
+export function findProcess(pid: number): HostProcess | undefined {
+  const stat = parseStat(readKernelFile(`/proc/${pid}/stat`));
+  return stat && { pid, startTicks: stat.startTicks, bootId: currentBootId() };
 }
 
 /** Whether the process is still running. A zombie is not. */

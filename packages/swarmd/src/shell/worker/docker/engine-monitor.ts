@@ -1,0 +1,125 @@
+// Tracks whether the engine is stopped or hung.
+import type { EngineCondition } from "../../../core/agent/unreported-exit.ts";
+import type { Millis } from "../../../core/lib/time.ts";
+import type { Clock } from "../../base/clock.ts";
+import { orAborted } from "../../base/or-aborted.ts";
+import { pause, settlesWithin, waitAtMost } from "../../base/pause.ts";
+import type { Engine } from "./engine.ts";
+import type { DockerInfo } from "./engine-info.ts";
+import { probeEngine } from "./engine-probe.ts";
+
+const probeIntervalMs: Millis = 5000;
+export const engineTickMs: Millis = 500;
+const hungMs: Millis = 10_000;
+/** A node that restarts must register before the managers consider it down. */
+const hungAtStartMs: Millis = 4000;
+/** With socket activation, a stopped engine's socket still accepts connections. */
+const stoppedMs: Millis = 1500;
+/** A single request can be stuck although the engine has recovered. */
+const probeMsMax: Millis = 60_000;
+
+type EngineFault = "engine-stopped" | "engine-hung";
+
+export class EngineMonitor {
+  fault: EngineFault | undefined;
+  /** When `fault` last changed. */
+  changedAt: Millis = -Infinity;
+  /** When the engine was last found stopped. */
+  stoppedAt: Millis = -Infinity;
+  /** The engine's last description of itself. */
+  info: DockerInfo | undefined;
+  readonly #engine: Engine;
+  readonly #clock: Clock;
+  readonly #signal: AbortSignal;
+  #listener: (() => void) | undefined;
+  #tick = Promise.withResolvers<void>();
+  #doubt = Promise.withResolvers<void>();
+  #contact: "none" | "made" | "lost" = "none";
+  #isSlow = false;
+  #confirming: Promise<unknown> | undefined;
+
+  constructor(engine: Engine, clock: Clock, signal: AbortSignal) {
+    this.#engine = engine;
+    this.#clock = clock;
+    this.#signal = signal;
+  }
+
+  get condition(): EngineCondition {
+    if (this.fault !== undefined) return "faulty";
+    return this.#isSlow ? "slow" : "responding";
+  }
+
+  /** Calls `listener` when `fault` changes. */
+  async run(listener: () => void): Promise<void> {
+    this.#listener = listener;
+    while (!this.#signal.aborted) {
+      this.#doubt = Promise.withResolvers();
+      await this.#probe();
+      await pause(this.#clock, engineTickMs, this.#signal);
+      if (this.fault !== undefined) continue;
+      const doubt = Promise.allSettled([orAborted(this.#doubt.promise, this.#signal)]);
+      await waitAtMost(this.#clock, probeIntervalMs - engineTickMs, doubt);
+      this.#doubt.resolve();
+    }
+  }
+
+  /** Probes soon. */
+  suspect(sign: "container-died" | "stream-ended"): void {
+    if (sign === "stream-ended") this.#contact = "lost";
+    this.#doubt.resolve();
+  }
+
+  /** Precedes a request that a hung engine must not find when it continues. Throws a retryable error if it hangs. */
+  async confirmResponding(signal: AbortSignal): Promise<void> {
+    if (this.#listener === undefined) return;
+    this.#confirming ??= this.#engine
+      .unlessHung((own) => this.#ask(own))
+      .finally(() => {
+        this.#confirming = undefined;
+      });
+    await orAborted(this.#confirming, signal);
+  }
+
+  /** Notices a shutdown that has just begun. */
+  async checkStopped(): Promise<void> {
+    if (this.#listener === undefined) return;
+    const timeout = AbortSignal.timeout(stoppedMs);
+    if (!(await this.#ask(timeout)) && !timeout.aborted) this.#set("engine-stopped");
+  }
+
+  /** Resolves after the next probe, or within `engineTickMs` unless the engine is responding. All tasks share this timer. */
+  nextTick(signal: AbortSignal): Promise<void> {
+    return orAborted(this.#tick.promise, signal);
+  }
+
+  #ask(signal: AbortSignal): Promise<boolean> {
+    return probeEngine(this.#engine.socketPath, this.info?.Containerd?.Address, signal);
+  }
+
+  async #probe(): Promise<void> {
+    const request = new AbortController();
+    const answer = this.#ask(request.signal);
+    for (let ms = engineTickMs; ms <= probeMsMax && !this.#signal.aborted; ms += engineTickMs) {
+      this.#isSlow = !(await settlesWithin(this.#clock, engineTickMs, answer, this.#signal));
+      if (!this.#isSlow) return this.#set((await answer) ? undefined : "engine-stopped");
+      const isHung = ms >= (this.#contact === "none" ? hungAtStartMs : hungMs);
+      const isStopped = this.#contact === "lost" && ms >= stoppedMs;
+      this.#set(
+        isHung ? "engine-hung" : (this.fault ?? (isStopped ? "engine-stopped" : undefined)),
+      );
+    }
+    request.abort();
+  }
+
+  #set(fault: EngineFault | undefined): void {
+    if (fault === undefined && !this.#isSlow) this.#contact = "made";
+    if (fault === "engine-stopped") this.stoppedAt = this.#clock.now();
+    this.#engine.setHung(fault !== undefined && this.#isSlow);
+    this.#tick.resolve();
+    this.#tick = Promise.withResolvers();
+    if (fault === this.fault) return;
+    this.fault = fault;
+    this.changedAt = this.#clock.now();
+    this.#listener?.();
+  }
+}
