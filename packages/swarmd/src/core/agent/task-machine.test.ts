@@ -146,7 +146,7 @@ describe("a task that fails", () => {
     play.resume();
     const exit = { exitCode, isInterrupted: true };
     expect(play.finish("wait", { type: "done", exit })).toBe("SHUTDOWN");
-    expect(play.machine.task.status.err).toBe("");
+    expect(play.machine.task.status.err).toMatch(/^node fault: /);
   });
 
   test("is retried after a second if the executor is unavailable, and reports that once", () => {

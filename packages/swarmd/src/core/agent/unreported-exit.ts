@@ -9,7 +9,7 @@ export type EngineCondition = "responding" | "slow" | "faulty";
 /** Milliseconds after the exit. The wait for an exit code outlasts an ordinary restart of the engine. */
 const limits = {
   responding: { unroute: 3000, fail: 15_000, exitCode: 120_000 },
-  slow: { unroute: 0, fail: 15_000, exitCode: 120_000 },
+  slow: { unroute: 1000, fail: 15_000, exitCode: 120_000 },
   faulty: { unroute: 0, fail: 1000, exitCode: 30_000 },
 } as const;
 

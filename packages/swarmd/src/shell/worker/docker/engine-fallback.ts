@@ -10,6 +10,7 @@ import { abortReason } from "../../base/abort-reason.ts";
 import type { Clock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";
 import { ExecutorError, type TaskExit, UnhealthyError } from "../executor/port.ts";
+import type { ContainerProcess } from "./container-process.ts";
 import { type EngineMonitor, engineTickMs } from "./engine-monitor.ts";
 import type { TaskContainer } from "./task-container.ts";
 
@@ -34,6 +35,8 @@ type Call<T> = (signal: AbortSignal) => Promise<T>;
 export class EngineFallback {
   readonly #task: Task;
   readonly #containers: readonly TaskContainer[];
+  /** The processes whose exit ends the task. */
+  readonly #vital: readonly ContainerProcess[];
   readonly #options: EngineFallbackOptions;
   #watchedSince: Millis | undefined;
   #deadSince: Millis | undefined;
@@ -42,6 +45,7 @@ export class EngineFallback {
   constructor(task: Task, containers: readonly TaskContainer[], options: EngineFallbackOptions) {
     this.#task = task;
     this.#containers = containers;
+    this.#vital = containers.map((it) => it.process).filter((it) => !mayComplete(it.member));
     this.#options = options;
     this.#isUnrouted = isHostFailure(task.status);
   }
@@ -50,9 +54,10 @@ export class EngineFallback {
     ask: Call<Exit>,
     signal: AbortSignal,
   ): Promise<Exit> {
-    const { clock, monitor } = this.#options;
-    this.#watchedSince ??= clock.now();
-    const result = await this.#race(ask, () => this.#judge(), signal);
+    this.#watchedSince ??= this.#options.clock.now();
+    const result = await this.#race(ask, () => this.#judge(), signal).catch((error: unknown) =>
+      this.#blamePod(error, signal),
+    );
     if (result === "unroute") {
       this.#isUnrouted = true;
       throw new UnhealthyError(unreportedExit);
@@ -61,12 +66,26 @@ export class EngineFallback {
       await this.stopProcesses(true, signal);
       throw new ExecutorError("failed", unreportedExit);
     }
-    if (result === undefined || result.exitCode === 0 || monitor.info?.LiveRestoreEnabled)
-      return result;
+    const hasFailed = result !== undefined && result.exitCode !== 0;
+    return hasFailed && (await this.#wasKilledByEngine())
+      ? { ...result, isHostFailure: true }
+      : result;
+  }
+
+  /** A pod reports the failure of a container as an error. */
+  async #blamePod(error: unknown, signal: AbortSignal): Promise<never> {
+    const hasExited =
+      error instanceof UnhealthyError && this.#vital.some((it) => it.isExitReported);
+    if (!hasExited || !(await this.#wasKilledByEngine())) throw error;
+    await this.stopProcesses(true, signal);
+    throw new ExecutorError("failed", hostFailurePrefix + error.message);
+  }
+
+  async #wasKilledByEngine(): Promise<boolean> {
+    const { clock, monitor } = this.#options;
+    if (monitor.info?.LiveRestoreEnabled) return false;
     await monitor.checkStopped();
-    const isHostFailure =
-      monitor.stoppedAt >= Math.max(this.#watchedSince, clock.now() - aftermathMs);
-    return isHostFailure ? { ...result, isHostFailure } : result;
+    return monitor.stoppedAt >= Math.max(this.#watchedSince ?? 0, clock.now() - aftermathMs);
   }
 
   async stop(ask: Call<void>, isGraceful: boolean, signal: AbortSignal): Promise<void> {
@@ -84,10 +103,9 @@ export class EngineFallback {
   #judge(): "unroute" | "fail" | undefined {
     const { clock, monitor } = this.#options;
     const { condition } = monitor;
-    const vital = this.#containers.map((it) => it.process).filter((it) => !mayComplete(it.member));
     // The rest of a pod can take long to stop after an exit that the engine has reported.
-    const isHandled = condition === "responding" && vital.some((it) => it.isExitReported);
-    const states = vital.map(({ state }) => state);
+    const isHandled = condition === "responding" && this.#vital.some((it) => it.isExitReported);
+    const states = this.#vital.map(({ state }) => state);
     const isCertain = this.#isUnrouted || states.includes("dead");
     if (isHandled || !(isCertain || states.includes("presumed-dead"))) {
       this.#deadSince = undefined;
