@@ -1,22 +1,10 @@
 // Reads the memory and CPU time of the processes on a simulated host.
-import { globSync, readdirSync, readlinkSync } from "node:fs";
+import { globSync } from "node:fs";
 import { readIfThere } from "../../lib/base/read-if-there.ts";
-import type { GoEngine } from "../../lib/hosts/go-engine.ts";
+import { executableOf } from "../../lib/hosts/host-processes.ts";
 import { readMib } from "../idle-memory.ts";
 
 const msPerTick = 10;
-
-/** Lists the host's PID namespace. This includes daemonized helpers, but not tasks, which have their own namespaces. */
-export function listHostProcesses(host: GoEngine): readonly string[] {
-  const namespace = readlinkSync(`/proc/${host.pid}/ns/pid`);
-  return readdirSync("/proc").filter(
-    (pid) => /^\d+$/.test(pid) && readProcessLink(pid, "ns/pid") === namespace,
-  );
-}
-
-export function executableOf(pid: string): string {
-  return readProcessLink(pid, "exe");
-}
 
 /**
  * Returns resident memory, with mapped files counted once per executable. The sum of RSS would count the code of 100
@@ -63,15 +51,6 @@ function readCpuMs(pids: readonly string[]): ReadonlyMap<string, number> {
     if (childTicks.length > 0) counters.set(pid, sum(childTicks) * msPerTick);
   }
   return counters;
-}
-
-function readProcessLink(pid: string, name: string): string {
-  try {
-    return readlinkSync(`/proc/${pid}/${name}`);
-  } catch {
-    // The process has exited since it was listed.
-    return "";
-  }
 }
 
 function sum(values: readonly number[]): number {

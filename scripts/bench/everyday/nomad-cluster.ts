@@ -1,6 +1,6 @@
 // Runs a Nomad server and a Nomad client with the Docker driver, on hosts that have no route to other networks.
 import { spawn } from "node:child_process";
-import { closeSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import { closeSync, openSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describeError, lastLines, waitUntil } from "../../lib/base/run.ts";
 import { searchPath } from "../../lib/base/search-path.ts";
@@ -10,8 +10,8 @@ import { isOnPath } from "../../lib/debian/debian-packages.ts";
 import { cgroupsOf, removeCgroups } from "../../lib/engine/engine-slot.ts";
 import { ContainerHosts } from "../../lib/hosts/container-hosts.ts";
 import type { GoEngine } from "../../lib/hosts/go-engine.ts";
+import { executableOf, listHostProcesses } from "../../lib/hosts/host-processes.ts";
 import type { Cluster, Workload } from "./cluster.ts";
-import { executableOf, listHostProcesses } from "./footprint.ts";
 import { deniedFingerprinters, toClientConfig, toJob, toServerConfig } from "./nomad-config.ts";
 
 const cleanupTimeoutMs = 30_000;
@@ -53,7 +53,7 @@ function toCluster(hosts: ContainerHosts, program: string): Cluster {
       ),
     addWorker: async (name) => {
       const client = await hosts.startEngine(name);
-      startAgent(program, client, toClientConfig(client, hosts.engine("manager")));
+      startAgent(program, client, toClientConfig(client, [hosts.engine("manager")]));
       const filter = encodeURIComponent(`Name == "${name}"`);
       await waitFor(hosts, client, `nodes?filter=${filter}`, /"Status":"ready"/);
       checkFingerprinters(client);
@@ -67,10 +67,16 @@ function toCluster(hosts: ContainerHosts, program: string): Cluster {
     },
     destroy: async () => {
       await hosts.destroy();
-      const what = "Nomad's cgroups to be free";
-      await waitUntil(() => removeCgroups(listCgroups()), { what, timeoutMs: cleanupTimeoutMs });
+      await removeNomadCgroups(program);
     },
   };
+}
+
+/** All clients on this machine share the cgroups, so they stay while any client runs. */
+export async function removeNomadCgroups(program: string): Promise<void> {
+  if (readdirSync("/proc").some((pid) => executableOf(pid) === program)) return;
+  const what = "Nomad's cgroups to be free";
+  await waitUntil(() => removeCgroups(listCgroups()), { what, timeoutMs: cleanupTimeoutMs });
 }
 
 async function waitFor(
@@ -88,7 +94,7 @@ async function waitFor(
 }
 
 /** The agent runs in the host's PID namespace, so it and its helpers are killed with the host. */
-function startAgent(program: string, host: GoEngine, config: string): void {
+export function startAgent(program: string, host: GoEngine, config: string): void {
   const file = join(host.path, "nomad.hcl");
   writeFileSync(file, config);
   const log = openSync(logFileOf(host), "a");
@@ -100,7 +106,7 @@ function startAgent(program: string, host: GoEngine, config: string): void {
   closeSync(log);
 }
 
-function checkFingerprinters(client: GoEngine): void {
+export function checkFingerprinters(client: GoEngine): void {
   const [skipped = ""] =
     /skipped_fingerprinters=.*/.exec(readFileSync(logFileOf(client), "utf8")) ?? [];
   const missing = deniedFingerprinters.filter((name) => !skipped.includes(name));
@@ -109,16 +115,17 @@ function checkFingerprinters(client: GoEngine): void {
 }
 
 /** Nomad has no Unix socket, and Node cannot enter the server's network namespace. */
-async function call(
+export async function call(
   hosts: ContainerHosts,
   method: string,
   path: string,
   body?: object,
+  server = "manager",
 ): Promise<string> {
-  const url = `http://${hosts.engine("manager").address}:4646/v1/${path}`;
+  const url = `http://${hosts.engine(server).address}:4646/v1/${path}`;
   const data = body === undefined ? [] : ["--data", JSON.stringify(body)];
   const flags = ["--silent", "--fail-with-body", "--noproxy", "*", "--request", method];
-  return await hosts.runOn("manager", "curl", ...flags, ...data, url);
+  return await hosts.runOn(server, "curl", ...flags, ...data, url);
 }
 
 function logFileOf({ path }: GoEngine): string {

@@ -15,20 +15,30 @@ export const deniedFingerprinters: readonly string[] = [
 const restartIntervalNanos = 60e9;
 
 export function toServerConfig(host: GoEngine): string {
-  return `${toAgentConfig(host)}
+  return toAgentConfig(host) + toServerBlock([host]);
+}
+
+export function toServerBlock(servers: readonly GoEngine[]): string {
+  const joining = `server_join { retry_join = ${toAddressList(servers)} }`;
+  return `
 server {
   enabled = true
-  bootstrap_expect = 1
+  bootstrap_expect = ${servers.length}
+  ${servers.length > 1 ? joining : ""}
   default_scheduler_config { scheduler_algorithm = "spread" }
 }
 `;
 }
 
-export function toClientConfig(host: GoEngine, server: GoEngine): string {
+export function toClientConfig(
+  host: GoEngine,
+  servers: readonly GoEngine[],
+  dockerSettings = "gc { image = false }",
+): string {
   return `${toAgentConfig(host)}
 client {
   enabled = true
-  servers = ["${server.address}"]
+  servers = ${toAddressList(servers)}
   network_interface = "eth0"
   cpu_total_compute = 4000
   options = {
@@ -39,10 +49,14 @@ client {
 plugin "docker" {
   config {
     endpoint = "unix://${host.socketPath}"
-    gc { image = false }
+    ${dockerSettings}
   }
 }
 `;
+}
+
+function toAddressList(hosts: readonly GoEngine[]): string {
+  return JSON.stringify(hosts.map(({ address }) => address));
 }
 
 /** Only the debug log names the skipped fingerprinters. */

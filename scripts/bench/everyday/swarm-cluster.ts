@@ -1,6 +1,7 @@
 // Runs swarmd or Docker's swarm mode. Both receive the same service spec through the same Control API.
 import type { DeepPartial, ServiceSpec } from "../../../packages/proto/src/index.ts";
 import { ContainerHosts, productionHeartbeat } from "../../lib/hosts/container-hosts.ts";
+import { listHostProcesses } from "../../lib/hosts/host-processes.ts";
 import { Control } from "../control.ts";
 import { connectWithTls } from "../docker-manager.ts";
 import {
@@ -12,7 +13,6 @@ import {
   updateParallelism,
   type Workload,
 } from "./cluster.ts";
-import { listHostProcesses } from "./footprint.ts";
 
 export type Network = "bridge" | "overlay";
 

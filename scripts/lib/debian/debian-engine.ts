@@ -1,8 +1,9 @@
 // Extracts Docker Engine from newer Debian suites without installing it or changing the host's package lists.
 // Containers use the host's runc.
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describeError, runOrThrow, say } from "../base/run.ts";
-import { unpackPackages } from "./debian-packages.ts";
+import { findKept, unpackPackages } from "./debian-packages.ts";
 
 /** Suites whose engine is newer than the one used to develop this project, oldest first. */
 export const newerSuites: readonly string[] = ["trixie", "sid"];
@@ -26,6 +27,19 @@ export async function unpackNewestEngine(dir: string): Promise<UnpackedEngine> {
     }
   }
   throw new Error("no newer Debian suite provides a Docker engine that runs on this host");
+}
+
+/** Like `unpackNewestEngine`, but cached for the calendar month. Several processes may call this at the same time. */
+export async function ensureNewestEngine(): Promise<UnpackedEngine> {
+  const cache = findKept("engine", [newerSuites, new Date().toISOString().slice(0, 7)]);
+  const index = join(cache, "engine.json");
+  if (!existsSync(index)) {
+    const own = join(cache, String(process.pid));
+    mkdirSync(own, { recursive: true });
+    writeFileSync(`${own}.json`, JSON.stringify(await unpackNewestEngine(own)));
+    renameSync(`${own}.json`, index);
+  }
+  return JSON.parse(readFileSync(index, "utf8"));
 }
 
 /** Extracts a suite's engine into `dir`. Throws if the download fails or dockerd cannot run on this host. */

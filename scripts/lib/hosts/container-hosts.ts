@@ -4,6 +4,7 @@
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { run, runOrThrow, waitUntil } from "../base/run.ts";
+import type { UnpackedEngine } from "../debian/debian-engine.ts";
 import { ensureTestImage } from "../images/test-image.ts";
 import { LocalNode, type NodePlace } from "../swarm/local-node.ts";
 import { LocalSwarm, testHeartbeatSeconds } from "../swarm/local-swarm.ts";
@@ -43,6 +44,10 @@ export interface HostsOptions {
   readonly routers?: Readonly<Record<string, string>>;
   /** Allows `GoEngine.crash`. */
   readonly restartsEngines?: boolean;
+  /** Runs instead of the installed engine. */
+  readonly engine?: UnpackedEngine | undefined;
+  /** Runs before a host boots for the first time. */
+  readonly prepare?: (host: GoEngine) => Promise<void>;
 }
 
 /** The heartbeat period of a real swarm. */
@@ -226,7 +231,8 @@ export class ContainerHosts {
   /** Simulates a power cycle: kills everything on a host and boots it again. */
   async restart(name: string): Promise<void> {
     const { node, engine } = await this.#end(name);
-    await this.#boot(name, engine);
+    await engine.start();
+    await this.#configure(name, engine);
     node?.start();
   }
 
@@ -234,6 +240,15 @@ export class ContainerHosts {
   async lose(name: string): Promise<void> {
     await this.runOn(name, "ip", "link", "set", "eth0", "down");
     await this.#end(name);
+  }
+
+  /** Boots a lost host with an empty network configuration. Does not wait for its swarm. */
+  async powerOn(name: string): Promise<void> {
+    const engine = this.engine(name);
+    await this.#lab.renew(name);
+    await engine.boot();
+    await this.#configure(name, engine);
+    this.local.nodes.find((node) => node.name === name)?.start();
   }
 
   async #end(name: string): Promise<{ readonly node?: LocalNode; readonly engine: GoEngine }> {
@@ -276,15 +291,16 @@ export class ContainerHosts {
       name,
       router === undefined ? undefined : await this.router(router),
     );
-    const { files, restartsEngines: isRestarted } = this.#options;
-    const engine = new GoEngine({ name, place, files: files?.[name], isRestarted });
+    const { files, restartsEngines: isRestarted, engine: unpacked, prepare } = this.#options;
+    const engine = new GoEngine({ name, place, files: files?.[name], isRestarted, unpacked });
     this.engines.set(name, engine);
-    await this.#boot(name, engine);
+    await prepare?.(engine);
+    await engine.start();
+    await this.#configure(name, engine);
     return engine;
   }
 
-  async #boot(name: string, engine: GoEngine): Promise<void> {
-    await engine.start();
+  async #configure(name: string, engine: GoEngine): Promise<void> {
     writeFileSync(hostFileOf(engine), String(engine.pid));
     symlinkSync(engine.socketPath, join(engine.path, "run", "engine.sock"));
     await ensureTestImage(engine.socketPath);

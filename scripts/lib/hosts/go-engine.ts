@@ -10,8 +10,9 @@ import { promisify } from "node:util";
 import { makeTempDir } from "../../../packages/swarmd/src/shell/manager/raft/testing/temp-dir.ts";
 import { readIfThere } from "../base/read-if-there.ts";
 import { describeError, lastLines, waitUntil } from "../base/run.ts";
-import { environment } from "../base/search-path.ts";
+import { environment, searchPath } from "../base/search-path.ts";
 import { skip } from "../base/skip.ts";
+import type { UnpackedEngine } from "../debian/debian-engine.ts";
 import { hasProgramsFor, hostPrograms } from "../debian/test-programs.ts";
 import { callEngine } from "../engine/engine-api.ts";
 import { cgroupsOf, removeCgroups } from "../engine/engine-slot.ts";
@@ -36,6 +37,8 @@ export interface GoEngineOptions {
   readonly files?: HostFiles | undefined;
   /** Makes PID 1 a shell that restarts dockerd, for `crash`. `pid` is then the shell's, and `stop` and `pause` do not work. */
   readonly isRestarted?: boolean | undefined;
+  /** Runs instead of the installed engine. */
+  readonly unpacked?: UnpackedEngine | undefined;
 }
 
 /** Configuration files for an engine's host. `resolv.conf` defaults to this machine's file. */
@@ -47,8 +50,10 @@ export class GoEngine {
   readonly name: string;
   /** The host's IP address, without a port. Swarm mode listens on port 2377. */
   readonly address: string;
+  /** The name of the parent cgroup of all containers. */
+  readonly cgroup: string;
   readonly #launcher: readonly string[];
-  readonly #cgroup: string;
+  readonly #unpacked: UnpackedEngine | undefined;
   readonly #isRestarted: boolean;
   readonly #directory: ReturnType<typeof makeTempDir>;
   #process: ChildProcess | undefined;
@@ -59,14 +64,16 @@ export class GoEngine {
     parent,
     files = {},
     isRestarted = false,
+    unpacked,
   }: GoEngineOptions = {}) {
     engineCount += 1;
     this.#directory = makeTempDir(parent);
     this.name = name;
+    this.#unpacked = unpacked;
     this.#isRestarted = isRestarted;
     this.address = place?.address.replace(/:\d+$/, "") ?? "127.0.0.1";
     this.#launcher = place?.launcher ?? ["unshare", "--net", "--"];
-    this.#cgroup = `go-engine-${process.pid}-${engineCount}`;
+    this.cgroup = `go-engine-${process.pid}-${engineCount}`;
     mkdirSync(join(this.path, "etc"));
     for (const [file, text] of Object.entries(files)) {
       writeFileSync(join(this.path, "etc", file), text);
@@ -84,6 +91,11 @@ export class GoEngine {
 
   get logFile(): string {
     return join(this.path, "dockerd.log");
+  }
+
+  /** With `isRestarted`, dockerd is not restarted while this file exists. */
+  get holdFile(): string {
+    return join(this.path, "run", "hold");
   }
 
   /** The socket on which swarm mode serves the Control API. */
@@ -108,6 +120,13 @@ export class GoEngine {
 
   /** Starts the engine and waits until it responds. On a manager, also waits for a leader. */
   async start(): Promise<void> {
+    await this.boot();
+    const { LocalNodeState: state, ControlAvailable: isManager } = await this.swarmInfo();
+    if (isManager || state === "pending") await this.#untilAnswered("/nodes");
+  }
+
+  /** Like `start`, but does not wait for a leader. */
+  async boot(): Promise<void> {
     const root = this.path;
     // Stale runtime files from a killed engine confuse the next one. A real host's /run is also empty after boot.
     for (const name of ["exec", "run", "shims"]) {
@@ -119,11 +138,13 @@ export class GoEngine {
     const log = openSync(this.logFile, "a");
     // Kill the engine if the test or script is killed.
     const words = ["--pdeathsig", "KILL", ...this.#launcher, ...this.#command()];
-    this.#process = spawn("setpriv", words, { env: environment, stdio: ["ignore", log, log] });
+    const env = {
+      ...environment,
+      ...(this.#unpacked && { PATH: `${this.#unpacked.path}:${searchPath}` }),
+    };
+    this.#process = spawn("setpriv", words, { env, stdio: ["ignore", log, log] });
     closeSync(log);
     await this.#untilAnswered("/version");
-    const { LocalNodeState: state, ControlAvailable: isManager } = await this.swarmInfo();
-    if (isManager || state === "pending") await this.#untilAnswered("/nodes");
   }
 
   /** Gracefully stops the engine and its containers. */
@@ -167,7 +188,7 @@ export class GoEngine {
   /** Kills the engine and removes its files and cgroups. */
   async destroy(): Promise<void> {
     await this.kill();
-    const cgroups = cgroupsOf({ name: this.#cgroup });
+    const cgroups = cgroupsOf({ name: this.cgroup });
     const what = `the cgroups of ${this.name} to be free`;
     await waitUntil(() => removeCgroups(cgroups), { what, timeoutMs: answerTimeoutMs });
     this.#directory.remove();
@@ -263,20 +284,23 @@ export class GoEngine {
 
   #command(): readonly string[] {
     const root = this.path;
+    const program = this.#unpacked ? "dockerd" : (engineBinary ?? "dockerd");
     // Bind-mount private directories over the paths that dockerd and containerd hard-code.
     const script =
       'hostname "$1"; shift; ip link set lo up; mkdir -p /run/docker /etc/docker /run/containerd; ' +
       `mount --bind ${root}/etc /etc/docker; mount --bind ${root}/run /run/docker; ` +
       "[ ! -e /etc/docker/resolv.conf ] || mount --bind /etc/docker/resolv.conf /etc/resolv.conf || exit; " +
       `mount --bind ${root}/shims /run/containerd; ` +
-      (this.#isRestarted ? `while :; do "$@"; done` : 'exec "$@"');
+      (this.#isRestarted
+        ? `while :; do "$@"; while [ -e ${this.holdFile} ]; do sleep 0.5; done; done`
+        : 'exec "$@"');
     return [
       ...["unshare", "--mount", "--propagation", "slave", "--uts"],
       // The engine is PID 1 in its namespace, so the kernel kills its containers when it exits.
       ...["--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c", script, "sh", this.name],
-      ...[engineBinary ?? "dockerd", "--host", `unix://${this.socketPath}`, "--pidfile", ""],
+      ...[program, "--host", `unix://${this.socketPath}`, "--pidfile", ""],
       ...["--data-root", `${root}/data`, "--exec-root", `${root}/exec`, "--bip", "172.31.9.1/24"],
-      ...["--exec-opt", "native.cgroupdriver=cgroupfs", "--cgroup-parent", `/${this.#cgroup}`],
+      ...["--exec-opt", "native.cgroupdriver=cgroupfs", "--cgroup-parent", `/${this.cgroup}`],
     ];
   }
 
@@ -294,7 +318,7 @@ export class GoEngine {
 
   /** Thaws paused containers, because frozen processes do not respond even to SIGKILL. */
   #thaw(): void {
-    for (const cgroup of cgroupsOf({ name: this.#cgroup })) {
+    for (const cgroup of cgroupsOf({ name: this.cgroup })) {
       const file = join(cgroup, "freezer.state");
       if (readIfThere(file).startsWith("FR")) writeFileSync(file, "THAWED");
     }
