@@ -14,6 +14,13 @@ import { measureDockerApi } from "./bench/docker-api.ts";
 import { measureEventHistory } from "./bench/event-history.ts";
 import { measureEveryday } from "./bench/everyday.ts";
 import { measureFailover } from "./bench/failover.ts";
+import {
+  type FaultOptions,
+  faultFlags,
+  faultUsage,
+  parseFaultOptions,
+} from "./bench/faults/options.ts";
+import { measureFaults } from "./bench/faults.ts";
 import { measureGateway } from "./bench/gateway.ts";
 import { measureIdleCron } from "./bench/idle-cron.ts";
 import { measureIdleMemory } from "./bench/idle-memory.ts";
@@ -61,6 +68,7 @@ interface LonePlace extends Place {
   readonly dockerRounds: number;
   readonly minutes: number;
   readonly baseline: string | undefined;
+  readonly faults: FaultOptions;
 }
 
 type Measure<Where> = (where: Where, rounds: number) => Promise<readonly Figure[]>;
@@ -82,6 +90,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   "docker-api": measureDockerApi,
   everyday: measureEveryday,
   failover: paired(measureFailover),
+  faults: measureFaults,
   gateway: measureGateway,
   "idle-cron": measureIdleCron,
   "image-push": measureImagePush,
@@ -107,8 +116,8 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
 };
 
 const partNames: readonly string[] = [...Object.keys(shared), ...Object.keys(alone)];
-/** Excluded by default because it runs for as long as --minutes specifies. */
-const onlyWhenNamed = "churn";
+/** Excluded by default because each takes tens of minutes. */
+const onlyWhenNamed: readonly string[] = ["churn", "faults"];
 /** The benchmarks that support --baseline. */
 const pairedNames: readonly string[] = [
   "failover",
@@ -135,7 +144,8 @@ const usage = `usage: pnpm bench [--only NAME ...] [--rounds N] [--nodes N] [--t
                     supported by ${pairedNames.join(", ")}
   --directory PATH  where to store state, which selects the disk to measure (default ${tmpdir()})
   --install         install Docker with apt-get if it is missing (requires root)
-`;
+
+${faultUsage}`;
 
 interface Options {
   readonly names: readonly string[];
@@ -146,6 +156,7 @@ interface Options {
   readonly baseline: string | undefined;
   readonly directory: string;
   readonly install: boolean;
+  readonly faults: FaultOptions;
 }
 
 /** Adds support for --baseline to a benchmark that runs the `swarmd` of its place. */
@@ -159,7 +170,8 @@ function paired(measure: Measure<LonePlace>): Measure<LonePlace> {
 }
 
 async function bench(options: Options, signal: AbortSignal): Promise<void> {
-  await buildPrograms();
+  // The fault matrix builds its own copy.
+  if (options.names.some((name) => name !== "faults")) await buildPrograms();
   const {
     names,
     rounds,
@@ -169,6 +181,7 @@ async function bench(options: Options, signal: AbortSignal): Promise<void> {
     baseline,
     directory: parent,
     install,
+    faults,
   } = options;
   const figures: Figure[] = [];
   let conditions = await describeConditions(undefined, parent);
@@ -206,7 +219,7 @@ async function bench(options: Options, signal: AbortSignal): Promise<void> {
       await measure(shared, world);
     });
   }
-  await measure(alone, { parent, signal, size, dockerRounds, minutes, baseline });
+  await measure(alone, { parent, signal, size, dockerRounds, minutes, baseline, faults });
   process.stdout.write(`Conditions: ${conditions}; ${describeStolen()}; ${rounds} rounds.\n\n`);
   if (figures.length > 0) process.stdout.write(formatTable(figures));
 }
@@ -225,6 +238,7 @@ function parseOptions(words: readonly string[]): Options | undefined {
       baseline: { type: "string" },
       directory: { type: "string" },
       install: { type: "boolean" },
+      ...faultFlags,
       help: { type: "boolean", short: "h" },
     },
   });
@@ -247,7 +261,7 @@ function parseOptions(words: readonly string[]): Options | undefined {
   const dockerRounds = count("docker-rounds", rounds, rounds, 0);
   const minutes = count("minutes", minutesDefault, minutesMax);
   const available = values.baseline === undefined ? partNames : pairedNames;
-  const only = values.only ?? available.filter((name) => name !== onlyWhenNamed);
+  const only = values.only ?? available.filter((name) => !onlyWhenNamed.includes(name));
   const unknown = only.find((name) => !available.includes(name));
   if (unknown !== undefined) {
     const why = partNames.includes(unknown) ? "does not support --baseline" : "unknown benchmark";
@@ -264,6 +278,7 @@ function parseOptions(words: readonly string[]): Options | undefined {
     baseline: values.baseline,
     directory,
     install: values.install ?? false,
+    faults: parseFaultOptions(values),
   };
 }
 
