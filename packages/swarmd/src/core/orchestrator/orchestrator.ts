@@ -21,7 +21,7 @@ import { findPlace, findPlaces, planGlobal } from "./global/plan-global.ts";
 import { omitPinned } from "./held-versions.ts";
 import { planReplicatedJob, replanDelay } from "./jobs/plan-replicated-job.ts";
 import { Mover } from "./mover/mover.ts";
-import { isRelevantChange } from "./node-fitness.ts";
+import { isRelevantChange } from "./node-eligibility.ts";
 import { planReplicated } from "./replicated/plan-replicated.ts";
 import { RestartSupervisor } from "./restart/restart-supervisor.ts";
 import { takeOverTasks } from "./restart/task-init.ts";

@@ -10,7 +10,7 @@ import { isUnsupportedPod } from "../../model/unsupported-pod.ts";
 import { findServiceOf } from "../../records/in-force.ts";
 import type { Component } from "../../store/component.ts";
 import type { Batch, Commit, ReadView } from "../../store/types.ts";
-import { isRelevantChange } from "../node-fitness.ts";
+import { isRelevantChange } from "../node-eligibility.ts";
 import { mustWrite } from "../writes.ts";
 import { NodeAllowance } from "./node-allowance.ts";
 

@@ -6,7 +6,7 @@ import { findVersionFor } from "../../records/in-force.ts";
 import type { ReadView } from "../../store/types.ts";
 import { findInstanceTasks } from "../instance.ts";
 import { planSuperseded } from "../jobs/plan-superseded.ts";
-import { judgeNode } from "../node-fitness.ts";
+import { judgeNode } from "../node-eligibility.ts";
 import {
   type Addition,
   type Ending,
@@ -56,15 +56,15 @@ export function planGlobal(
   for (const { nodeId, node, tasks: all } of places) {
     const tasks = all.filter((task) => isOfThisRun(task, service));
     ended.push(...planSuperseded(all, service));
-    const fitness = judgeNode(findVersionFor(view, service, { nodeId, slot: 0 }), node);
+    const eligibility = judgeNode(findVersionFor(view, service, { nodeId, slot: 0 }), node);
     // A job that completed on a node is not run again, whatever happens to the node.
     if (tasks.some(isDone)) continue;
-    if (fitness === "unfit") {
+    if (eligibility === "ineligible") {
       if (node === undefined && !isJob(service.spec)) discarded.push(...tasks);
       else if (tasks.some(isWanted)) ended.push({ tasks, desired: "SHUTDOWN" });
       continue;
     }
-    if (fitness === "paused") continue;
+    if (eligibility === "paused") continue;
     const standing = findStanding(tasks, service);
     if (standing.length > 0) kept.push(standing);
     else added.push(planAddition(view, { serviceId: service.id, slot: 0, nodeId }, all));

@@ -4,7 +4,7 @@ import { completionsOf, isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
 import type { RunRecord } from "@swarmkit/spec/releases";
 import { compareByCreation } from "../../model/task-time.ts";
 import type { ReadView } from "../../store/types.ts";
-import { judgeNode } from "../node-fitness.ts";
+import { judgeNode } from "../node-eligibility.ts";
 import { isDone, isNodeLost, mayRun } from "../task-health.ts";
 
 export type RunVerdict = Pick<RunRecord, "result" | "error">;
@@ -23,7 +23,7 @@ export function judgeRun(view: ReadView, job: Service): RunVerdict | undefined {
   const isPlanned = isByNode
     ? view
         .find("node", { by: "all" })
-        .every((node) => places.has(node.id) || judgeNode(job, node) !== "fit")
+        .every((node) => places.has(node.id) || judgeNode(job, node) !== "eligible")
     : places.size >= completionsOf(job);
   if (!isPlanned) return undefined;
   if (places.size === 0) return { result: "failed", error: "no node is eligible" };

@@ -27,7 +27,7 @@ import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/
 import { availabilityFor } from "../availability.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";
 import { findInstanceTasks, type Instance, instanceOf } from "../instance.ts";
-import { isOpen } from "../node-fitness.ts";
+import { isOpen } from "../node-eligibility.ts";
 import { isDone, isNodeLost, needsRestart } from "../task-health.ts";
 import { createTask, mustWrite, setDesiredState } from "../writes.ts";
 import { planBackOff } from "./back-off.ts";

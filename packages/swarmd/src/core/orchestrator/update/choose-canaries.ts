@@ -8,7 +8,7 @@ import { canaryKey } from "../../records/canaries.ts";
 import { findHold, writeHold } from "../../records/holds.ts";
 import type { Batch } from "../../store/types.ts";
 import { isSlotDirty, isTaskDirtyIn } from "../dirty-slots.ts";
-import { judgeNode } from "../node-fitness.ts";
+import { judgeNode } from "../node-eligibility.ts";
 
 /**
  * Chooses the canaries of an update that has none yet. They are never chosen again, so nothing can make the new version
@@ -39,7 +39,7 @@ export function chooseCanaries(
   };
   // A global service's canary needs a node that the new version can run on.
   const hasRoom = (nodeId: string): boolean =>
-    judgeNode(service, store.get("node", nodeId)) === "fit";
+    judgeNode(service, store.get("node", nodeId)) === "eligible";
   const candidates = isGlobal(service.spec)
     ? slots.filter(([task]) => hasRoom(task?.nodeId ?? ""))
     : slots;

@@ -19,7 +19,7 @@ import { withMoveMarker } from "../../model/task-markers.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
 import { isSlotDirty } from "../dirty-slots.ts";
 import { findInstanceTasks, type Instance, instanceOf } from "../instance.ts";
-import { isOpen } from "../node-fitness.ts";
+import { isOpen } from "../node-eligibility.ts";
 import { hasStoppedSpared, shouldPullFirst } from "../restart/pull-first.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { createTask } from "../writes.ts";

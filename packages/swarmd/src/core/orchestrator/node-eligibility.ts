@@ -11,20 +11,20 @@ import type { Instance } from "./instance.ts";
 import { isNodeLost } from "./task-health.ts";
 
 /** A `paused` node keeps its existing task but gets no new one. On a drained node, the mover stops that task. */
-export type NodeFitness = "fit" | "paused" | "unfit";
+export type Eligibility = "eligible" | "paused" | "ineligible";
 
-export function judgeNode(service: Service, node: Node | undefined): NodeFitness {
-  if (node === undefined || isNodeLost(node)) return "unfit";
+export function judgeNode(service: Service, node: Node | undefined): Eligibility {
+  if (node === undefined || isNodeLost(node)) return "ineligible";
   // Exclude pending nodes. A task there could not start, and would block the service's updates.
-  if (isPendingNode(node) || !meetsConstraints(service.spec.task, node)) return "unfit";
-  return availabilityFor(node, service.spec.annotations) === "ACTIVE" ? "fit" : "paused";
+  if (isPendingNode(node) || !meetsConstraints(service.spec.task, node)) return "ineligible";
+  return availabilityFor(node, service.spec.annotations) === "ACTIVE" ? "eligible" : "paused";
 }
 
 /** Whether the instance can get a new task. An ineligible node gets its task once it becomes eligible again. */
 export function isOpen(view: ReadView, service: Service, instance: Instance): boolean {
   if (instance.nodeId === "") return true;
   const node = view.get("node", instance.nodeId);
-  return judgeNode(findVersionFor(view, service, instance), node) === "fit";
+  return judgeNode(findVersionFor(view, service, instance), node) === "eligible";
 }
 
 /** Whether a node update may affect task placement. Most node updates concern only the session. */
