@@ -1,5 +1,6 @@
 // Counting and ordering tasks for lists.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
+import { judgeFitness } from "./fitness/index.ts";
 import { isAvailable } from "./health.ts";
 import { isOfThisRun, isWanted } from "./liveness.ts";
 import { isGlobal } from "./service-mode.ts";
@@ -37,11 +38,9 @@ export function countOwn(
   own: readonly Task[],
   findNode: (nodeId: string) => Node | undefined,
 ): TaskCounts {
-  const isNodeUp = (nodeId: string): boolean => {
-    const node = findNode(nodeId);
-    return node !== undefined && node.status.state !== "DOWN";
-  };
-  const running = own.filter(({ status, nodeId }) => isAvailable(status) && isNodeUp(nodeId));
+  const running = own.filter(
+    ({ status, nodeId }) => isAvailable(status) && judgeFitness(findNode(nodeId)).isCounted,
+  );
   const wanted = countWanted(service, own);
   return { running: running.length, wanted, completed: countCompleted(service, own) };
 }

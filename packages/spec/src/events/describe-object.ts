@@ -1,5 +1,6 @@
 import type { Object as AnyObject, Node, Service, Task } from "@swarmkit/proto/types";
 import { formatTime } from "../docker/time.ts";
+import { judgeFitness } from "../fitness/index.ts";
 import { type CertificateRecord, certificateRecords } from "../gateway/records.ts";
 import { nameVolumes } from "../local-data/local-volumes.ts";
 import { pressuresOf } from "../local-data/pressure.ts";
@@ -66,7 +67,8 @@ function describeNode(node: Node): ObjectDescription {
   const { description, id, role, spec, status } = node;
   const name = spec.annotations.name || (description?.hostname ?? "");
   const pressure = pressuresOf(node).join(", ");
-  const state = `${role} ${status.state} ${spec.availability}${pressure && ` (pressure: ${pressure})`}`;
+  const fault = judgeFitness(node).fault?.kind ?? "";
+  const state = `${role} ${status.state} ${spec.availability}${fault && ` (unfit: ${fault})`}${pressure && ` (pressure: ${pressure})`}`;
   return { kind: "node", name, state, nodeId: id };
 }
 

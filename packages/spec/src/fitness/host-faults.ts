@@ -40,14 +40,28 @@ export function withHostFaults(
   return { ...engine, labels };
 }
 
+export function withoutHostFaults(engine: EngineDescription): EngineDescription {
+  const others = Object.entries(engine.labels).filter(
+    ([key]) => key !== reportedLabels.engineDown && !key.startsWith(reportedLabels.fault),
+  );
+  return { ...engine, labels: Object.fromEntries(others) };
+}
+
 /** Returns the most fundamental fault first. */
 export function hostFaultsOf(engine: EngineDescription | undefined): readonly HostFault[] {
   const faults = hostFaultKinds.flatMap((kind) => {
     const detail = readLabel(engine?.labels, reportedLabels.fault + kind);
     return detail === undefined ? [] : [{ kind, detail: toLine(detail) }];
   });
-  const isEngineDown = readLabel(engine?.labels, reportedLabels.engineDown) === "true";
-  return isEngineDown && faults.length === 0 ? [{ kind: "engine-stopped", detail: "" }] : faults;
+  return isEngineUnobserved(engine) ? [{ kind: "engine-stopped", detail: "" }] : faults;
+}
+
+/** A node of release 0.4.0 reports that its engine is down, but not what has become of its containers. */
+export function isEngineUnobserved(engine: EngineDescription | undefined): boolean {
+  return (
+    readLabel(engine?.labels, reportedLabels.engineDown) === "true" &&
+    !Object.keys(engine?.labels ?? {}).some((key) => key.startsWith(reportedLabels.fault))
+  );
 }
 
 function toLine(text: string): string {

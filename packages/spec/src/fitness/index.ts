@@ -7,4 +7,12 @@ export {
   isEngineFault,
   isHostFailure,
   withHostFaults,
+  withoutHostFaults,
 } from "./host-faults.ts";
+export {
+  type Admission,
+  type Fitness,
+  judgeFitness,
+  outageMessages,
+  takesTasks,
+} from "./judge-fitness.ts";

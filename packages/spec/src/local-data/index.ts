@@ -61,6 +61,7 @@ export {
   movingObstacle,
   readAwaitedVolume,
   splitDataDoubt,
+  unfitObstacle,
 } from "./task-moves.ts";
 export { VolumeIndex } from "./volume-index.ts";
 export {

@@ -47,6 +47,7 @@ export function formatDoubt(volume: string, doubt: string): string {
 }
 
 export const splitDataDoubt = "but the task's other data is on";
+export const unfitObstacle = "it is unfit";
 export const movingObstacle = "the data is being moved";
 
 /** Returns the volume that keeps a task from being scheduled on any node. */

@@ -17,6 +17,7 @@ import {
   movingObstacle,
   replaceAfterMs,
   splitDataDoubt,
+  unfitObstacle,
 } from "../local-data/index.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { writerObstacles } from "../records/one-offs.ts";
@@ -32,6 +33,9 @@ export function explainAwaitedNode(task: Task): Reason {
   if (err.endsWith(movingObstacle)) return { why, remedy: "wait for the move to finish" };
   if (Object.values(writerObstacles).some((obstacle) => err.endsWith(obstacle)))
     return { why, remedy: "wait for it to exit" };
+  // Volumes cannot be copied from such a node, and giving them up is rarely needed.
+  if (err.endsWith(unfitObstacle))
+    return { why, remedy: `repair that node; if you cannot, ${adviseOnMove(task, true)}` };
   // Nothing identifies bind mounts and the volumes that are named after a node.
   const rejoin =
     listVolumeMounts(task).length > 0

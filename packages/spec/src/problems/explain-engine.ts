@@ -15,10 +15,11 @@ export function hasEngineError({ status }: Task): boolean {
   return /the Docker Engine at .* cannot be reached/.test(status.err);
 }
 
+/** For a node that has not reported the fault itself. */
 export function explainEngine(node: Node): Reason {
   const name = nodeName(node);
   return {
-    why: `Docker Engine is not responding on ${name}: its tasks may have stopped, and are not replaced until it responds`,
+    why: `Docker Engine is not responding on ${name}`,
     remedy: `start Docker on ${name} ('systemctl start docker'), or check its log ('journalctl -u docker')`,
   };
 }

@@ -1,6 +1,7 @@
 // Explains why a task or its predecessors in the slot failed, and suggests a fix.
 
 import type { Task } from "@swarmkit/proto/types";
+import { isHostFailure } from "../fitness/index.ts";
 import { restartCondition, restartDelay } from "../index.ts";
 import { backOffOf } from "../releases/index.ts";
 import { formatPast, formatRelative, formatSpan, toMs } from "../text/time.ts";
@@ -143,7 +144,7 @@ export function findFailures(
   const failed = places
     .filter((other) => toMs(other.meta.createdAt) < toMs(task.meta.createdAt))
     .filter((other) => states.includes(other.status.state) || hasExitedEarly(other))
-    .filter((other) => isAskedAlike(other, task))
+    .filter((other) => isAskedAlike(other, task) && !isHostFailure(other.status))
     .sort((left, right) => endedMs(left) - endedMs(right));
   const [first] = failed;
   const last = failed.at(-1);
@@ -207,6 +208,8 @@ export function describeEnd(task: Task): string {
 export function adviseAfter(task: Task): string {
   const { id, serviceAnnotations, status } = task;
   const words = lastWords(task);
+  if (isHostFailure(status))
+    return `the service is not at fault: run 'swarmctl node inspect ${task.nodeId}' to see whether its node has recovered`;
   const [, kind, name] = memberPrefix.exec(words) ?? [];
   if (name !== undefined) return adviseOnMember(task, kind === "step", name);
   const known = hasExitedEarly(task)

@@ -1,6 +1,7 @@
 // Explains the scheduler's reasons for not placing a task, with a remedy for each.
 
 import type { Node, PortConfig, Task } from "@swarmkit/proto/types";
+import { takesTasks } from "../fitness/index.ts";
 import { meetsConstraints } from "../index.ts";
 import { formatShellLine } from "../parse/index.ts";
 import {
@@ -15,6 +16,7 @@ import { listMembers } from "../pods/members.ts";
 import { nameSome, nodeName } from "../text/names.ts";
 import { formatBytes, formatCpus, formatGenericResource } from "../text/quantity.ts";
 import { adviseOnFeatures, meetsOwnConstraints } from "./explain-features.ts";
+import { explainFault, listFaults } from "./explain-fitness.ts";
 import { adviseOnNetworks, describeMissingOverlays } from "./explain-networks.ts";
 import { findLocalData, type LocalData, warnOfMove } from "./local-data.ts";
 import { findPredecessor, hostPorts, type Predecessor } from "./predecessor.ts";
@@ -127,8 +129,8 @@ function rank({ code }: WaitReason, { nodes }: Home): number {
   return 0;
 }
 
-function isUnavailable({ spec, status }: Node): boolean {
-  return status.state !== "READY" || spec.availability !== "ACTIVE";
+function isUnavailable(node: Node): boolean {
+  return !takesTasks(node);
 }
 
 function adviseOnUnavailable({ nodes }: Home): string | undefined {
@@ -137,13 +139,13 @@ function adviseOnUnavailable({ nodes }: Home): string | undefined {
   const name = nodeName(only);
   const steps = [
     ...(only.status.state === "READY"
-      ? []
+      ? listFaults(only).map(({ remedy }) => remedy)
       : [`wait for ${name} to come back, or start swarmd and Docker Engine on it`]),
     ...(only.spec.availability === "ACTIVE"
       ? []
       : [`run 'swarmctl node activate ${formatShellLine([name])}' to allow tasks on it again`]),
   ];
-  return steps.join("; ");
+  return steps.join("; ") || "wait a few seconds";
 }
 
 function explainPredecessor({ task, what, isStopping }: Predecessor, update: string): Reason {
@@ -234,9 +236,9 @@ function describeUnavailable(nodes: readonly Node[]): string {
   const words = nodes.flatMap((node) => {
     const { status, spec } = node;
     if (status.state !== "READY") return [`${nodeName(node)} is ${status.state}`];
-    return spec.availability === "ACTIVE"
-      ? []
-      : [`${nodeName(node)} is set to ${spec.availability}`];
+    if (spec.availability !== "ACTIVE") return [`${nodeName(node)} is set to ${spec.availability}`];
+    if (takesTasks(node)) return [];
+    return [`${nodeName(node)} ${explainFault(node)?.summary ?? "is waiting for the other nodes"}`];
   });
   return nameSome(words);
 }

@@ -2,9 +2,17 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { type BackupStatus, readRestoreHold } from "../backups/index.ts";
-import { isUnrouted, unhealthyMsMax } from "../health.ts";
+import { isHostFailure, judgeFitness } from "../fitness/index.ts";
+import { isAvailable, isUnrouted, unhealthyMsMax } from "../health.ts";
 import { engineShutdownMessage, isTerminal, isWanted } from "../index.ts";
-import { isAwaitingNode, isHeld, type MoveRecord, readAwaitedVolume } from "../local-data/index.ts";
+import {
+  formatAwaitedNode,
+  isAwaitingNode,
+  isHeld,
+  type MoveRecord,
+  readAwaitedVolume,
+  unfitObstacle,
+} from "../local-data/index.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { fullNetworksIn } from "../placement/index.ts";
 import { isPod } from "../pods/members.ts";
@@ -29,6 +37,7 @@ import {
   explainStopFailure,
   hasExitedEarly,
 } from "./explain-failure.ts";
+import { listFaults } from "./explain-fitness.ts";
 import { explainPlacement, type Reason } from "./explain-placement.ts";
 import { explainUnattached } from "./explain-subnets.ts";
 import { explainUpdate } from "./explain-update.ts";
@@ -103,7 +112,11 @@ export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
   if (volume !== undefined)
     return explain("is waiting for its data", [explainAwaitedVolume(task, volume), ...past]);
   if (isAwaitingNode(task))
-    return explain("is waiting for its node", [explainAwaitedNode(task), ...past]);
+    return explain("is waiting for its node", [
+      explainAwaitedNode(task),
+      ...explainUnfitHome(task, facts),
+      ...past,
+    ]);
   if (status.state === "PENDING" && status.err !== "") {
     const placement = explainPlacement(task, { nodes: facts.nodes, places: facts.siblings });
     return explain("is waiting for a node", [...placement, ...past]);
@@ -125,8 +138,13 @@ function explainAssigned(
   const place = `on ${nodeName(node)}`;
   const isDown = node.status.state === "DOWN";
   // Earlier failures would mislead here, because an engine kills its containers when it stops.
-  if (!isDown && (isEngineDown(node) || hasEngineError(task)))
-    return [`is waiting for Docker Engine ${place}`, [explainEngine(node)]];
+  const { isCounted, isDisabled } = judgeFitness(node);
+  const isKnownToRun = isCounted && isDisabled && isAvailable(status);
+  if (!isDown && !isKnownToRun && (isEngineDown(node) || hasEngineError(task)))
+    return [
+      `is waiting for Docker Engine ${place}`,
+      isDisabled ? listFaults(node) : [explainEngine(node)],
+    ];
   const brokenRule = facts.brokenRules?.get(id);
   const known = [
     ...explainNode(node),
@@ -141,8 +159,17 @@ function explainAssigned(
   const unattached = explainUnattached(task, node);
   if (unattached.length > 0) return [`is ${status.state} ${place}`, [...known, ...unattached]];
   // Do not suggest waiting for a start if earlier attempts have failed.
-  const start = past.length > 0 && status.err === "" ? [] : [explainStart(task)];
+  const start = (past.length > 0 || isDisabled) && status.err === "" ? [] : [explainStart(task)];
   return [`is ${status.state} ${place}`, [...known, ...start]];
+}
+
+function explainUnfitHome({ status }: Task, { nodes }: TaskFacts): readonly Reason[] {
+  const isAwaited = (node: Node): boolean =>
+    [true, false].some(
+      (hasData) =>
+        status.err === formatAwaitedNode(node.description?.hostname ?? "", hasData, unfitObstacle),
+    );
+  return listFaults(nodes.find(isAwaited));
 }
 
 function explainUnrouted(task: Task): Reason {
@@ -185,6 +212,11 @@ function offerBackup(task: Task, { backup, nodes, nowMs, service }: TaskFacts): 
 /** An evicted task is rescheduled automatically, so warn if its data stays behind. */
 function explainEnd(task: Task, { nodes }: TaskFacts): Reason {
   const reason = explainFailure(task);
+  const node = nodes.find(({ id }) => id === task.nodeId);
+  if (node !== undefined && isHostFailure(task.status)) {
+    const [{ remedy } = reason] = listFaults(node);
+    return { why: `${reason.why} (on ${nodeName(node)})`, remedy };
+  }
   const data = findLocalData(task, { nodes, places: [task] });
   if (data === undefined || !/no longer meets constraints/.test(reason.why)) return reason;
   const remedy = `make that node meet the constraints again: ${warnOfMove(data)}`;
@@ -255,7 +287,11 @@ function explainWaiting(task: Task, { service, siblings }: TaskFacts): Reason {
 
 /** The task statuses of an unreachable node may be stale. */
 export function explainNode(node: Node): readonly Reason[] {
-  if (node.status.state === "READY") return [];
+  if (node.status.state === "READY") return listFaults(node);
+  if (judgeFitness(node).contact === "outage") {
+    const why = `the leader has lost contact with ${nodeName(node)} and most other nodes at once, so it keeps their tasks for a few minutes`;
+    return [{ why, remedy: "check that the hosts are up, and can reach the managers' port" }];
+  }
   const why = `node ${nodeName(node)} is ${node.status.state}: the status of its tasks may be stale`;
   return [{ why, remedy: "check that swarmd is running on it and can reach a manager" }];
 }

@@ -5,6 +5,7 @@ export { describeBackupTime, hasLostData } from "./explain-data.ts";
 export { hasEngineError, isEngineDown } from "./explain-engine.ts";
 export { describeLoop, type Failures, findFailures } from "./explain-failure.ts";
 export { adviseOnFeatures, meetsOwnConstraints } from "./explain-features.ts";
+export { explainFault } from "./explain-fitness.ts";
 export { supportsOverlays } from "./explain-networks.ts";
 export { explainNowhere } from "./explain-nowhere.ts";
 export type { Reason } from "./explain-placement.ts";

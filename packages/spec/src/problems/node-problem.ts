@@ -1,21 +1,23 @@
 import type { Node } from "@swarmkit/proto/types";
+import { judgeFitness } from "../fitness/index.ts";
 import { type MoveRecord, pressuresOf } from "../local-data/index.ts";
-import { networkProblemsOf } from "../overlay/index.ts";
+import { networkProblemsOf, pathFaultsOf } from "../overlay/index.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { moveVolumesPolicy, readPolicy } from "../policies/index.ts";
-import { nodeName } from "../text/names.ts";
+import { nameSome, nodeName } from "../text/names.ts";
 import { toMs } from "../text/time.ts";
 import { adviseOnFailedDrain } from "./explain-data.ts";
-import { explainEngine, isEngineDown } from "./explain-engine.ts";
+import { explainFault, listFaults } from "./explain-fitness.ts";
 import type { Reason } from "./explain-placement.ts";
 import { explainNode } from "./explain-task.ts";
 import { isPending } from "./membership.ts";
 import type { Problem } from "./problem.ts";
 
-/** `moves` are the moves of existing services, by the key of their slot. */
+/** `moves` are the moves of existing services, by the key of their slot. `nodes` are the possible peers, by ID. */
 export function findNodeProblem(
   node: Node,
   moves: ReadonlyMap<string, MoveRecord> = new Map(),
+  nodes: ReadonlyMap<string, Node> = new Map(),
 ): Problem | undefined {
   const { id, managerStatus, meta, spec, status } = node;
   const name = nodeName(node);
@@ -37,20 +39,30 @@ export function findNodeProblem(
     const remedy = `check it with 'swarmctl node inspect ${id}', then accept or reject it`;
     return report("warning", "is waiting to join", [{ why: "new nodes need approval", remedy }]);
   }
+  const { contact } = judgeFitness(node);
+  const severity = spec.availability === "DRAIN" ? "warning" : "error";
+  const fault = contact === "outage" ? undefined : explainFault(node);
   if (managerStatus?.reachability === "UNREACHABLE") {
     const why = "the leader cannot reach this manager, so it does not count toward the quorum";
-    const remedy = "check that swarmd is running on it, or demote it if it will not come back";
-    return report("error", "is unreachable", [{ why, remedy }]);
+    const remedy =
+      contact === "connected"
+        ? `check swarmd's log on it, and that the other managers can connect to ${managerStatus.addr}`
+        : "check that swarmd is running on it, or demote it if it will not come back";
+    return report("error", fault?.summary ?? "is unreachable", [
+      ...listFaults(node),
+      { why, remedy },
+    ]);
   }
+  if (fault !== undefined)
+    return report(severity, fault.summary, [...listFaults(node), ...listReports(node)]);
+  if (contact === "outage") return report(severity, "is not responding", explainNode(node));
   // Every node is UNKNOWN for a moment after a leader election.
   if (status.state === "UNKNOWN") return undefined;
-  const severity = spec.availability === "DRAIN" ? "warning" : "error";
   if (status.state !== "READY") {
     return report(severity, `is ${status.state.toLowerCase()}`, explainNode(node));
   }
-  if (isEngineDown(node))
-    return report(severity, "cannot reach Docker Engine", [explainEngine(node)]);
-  const [unmoved, reasons] = [explainUnmoved(node, moves), listReports(node)];
+  const unmoved = explainUnmoved(node, moves);
+  const reasons = [...listReports(node), ...explainPaths(node, nodes)];
   if (unmoved.length > 0)
     return report("warning", "cannot finish its drain", [...unmoved, ...reasons]);
   return reasons.length === 0 ? undefined : report("warning", "needs attention", reasons);
@@ -76,14 +88,27 @@ function listReports(node: Node): readonly Reason[] {
   const name = formatShellLine([nodeName(node)]);
   const inspect = `run 'swarmctl node inspect ${name}' for details`;
   return [
-    ...(status.message === "" ? [] : [{ why: status.message, remedy: inspect }]),
+    ...(status.message === "" || judgeFitness(node).contact !== "connected"
+      ? []
+      : [{ why: status.message, remedy: inspect }]),
     ...pressuresOf(node).map((pressure) => ({
       why: `it is low on ${pressure === "disk" ? "disk space" : pressure}`,
       remedy:
         pressure === "memory"
           ? "move tasks to other nodes, or set memory limits"
-          : `run 'swarmctl node df ${name}' to see what is using the disk`,
+          : `run 'swarmctl node df ${name}' to see what is using the disk, and 'swarmctl node prune ${name}' to remove unused images`,
     })),
     ...networkProblemsOf(description?.engine).map(({ remedy, why }) => ({ why, remedy })),
   ];
+}
+
+/** Leaves out the peers that have a problem of their own, so that one fault is reported once. */
+function explainPaths(node: Node, nodes: ReadonlyMap<string, Node>): readonly Reason[] {
+  const peers = [...pathFaultsOf(node.description?.engine).keys()]
+    .flatMap((id) => nodes.get(id) ?? [])
+    .filter((peer) => judgeFitness(peer).placement === "open")
+    .filter((peer) => node.id < peer.id || !pathFaultsOf(peer.description?.engine).has(node.id));
+  if (peers.length === 0) return [];
+  const why = `overlay packets are lost between it and ${nameSome(peers.map(nodeName).sort())}`;
+  return [{ why, remedy: "run 'swarmctl network doctor' to see which port or MTU to fix" }];
 }

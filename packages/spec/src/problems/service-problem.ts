@@ -1,13 +1,13 @@
 import type { Node, Service } from "@swarmkit/proto/types";
 import { type AutoscaleRecord, autoscaleOf, isAutoscaleProblem } from "../autoscale/index.ts";
 import type { BackupRecords } from "../backups/index.ts";
+import { judgeFitness } from "../fitness/index.ts";
 import { isGateway } from "../gateway/index.ts";
 import { isGlobal, isJob, isUpdatePaused } from "../index.ts";
 import { dataLeftOn, type MoveRecord, slotKey } from "../local-data/index.ts";
 import { findHoldReason, isCronJob, ownerIdOf } from "../releases/index.ts";
 import { toMs } from "../text/time.ts";
 import { explainBackup, explainLeftData, hasLostData } from "./explain-data.ts";
-import { isEngineDown } from "./explain-engine.ts";
 import { findFailures } from "./explain-failure.ts";
 import { explainNowhere } from "./explain-nowhere.ts";
 import type { Reason } from "./explain-placement.ts";
@@ -167,7 +167,8 @@ function summarizeCrashes(
   nowMs: number,
 ): string | undefined {
   if (!isActive(task) || task.status.err !== "") return undefined;
-  if (node !== undefined && (node.status.state === "DOWN" || isEngineDown(node))) return undefined;
+  if (node !== undefined && (node.status.state === "DOWN" || judgeFitness(node).isDisabled))
+    return undefined;
   if (counts.unstable) return "has failed repeatedly";
   const crashes = findFailures(task, siblings, nowMs)?.count ?? 0;
   if (crashes > 1) return "keeps failing";

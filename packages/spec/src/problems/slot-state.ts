@@ -1,5 +1,6 @@
 // The state of one slot, or of one node's tasks of a global service. It depends on no other slot.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
+import { judgeFitness } from "../fitness/index.ts";
 import { isAvailable, isUnrouted } from "../health.ts";
 import {
   compareText,
@@ -14,7 +15,7 @@ import {
 import { dataLeftOn } from "../local-data/index.ts";
 import { awaitedServicesOf } from "../stack/index.ts";
 import { toMs } from "../text/time.ts";
-import { hasEngineError, isEngineDown } from "./explain-engine.ts";
+import { hasEngineError } from "./explain-engine.ts";
 import { findFailures, hasExitedEarly, scheduleDelayMsMin } from "./explain-failure.ts";
 import { latestTask } from "./slot-task.ts";
 import { isActive, phaseOf } from "./task-phase.ts";
@@ -56,7 +57,7 @@ export function toSlotState(siblings: readonly Task[], facts: Facts): SlotState 
   if (task === undefined) return undefined;
   const condition = current.length === 0 ? "idle" : findCondition(task, current, facts);
   const running = siblings.filter(
-    ({ nodeId, status }) => isAvailable(status) && isUp(nodes.get(nodeId)),
+    ({ nodeId, status }) => isAvailable(status) && judgeFitness(nodes.get(nodeId)).isCounted,
   );
   const counts = {
     [condition]: 1,
@@ -80,7 +81,8 @@ function findCondition(
   if (deciding.some(({ status }) => status.state === "COMPLETE")) return "completed";
   if (!isActive(task))
     return phaseOf(task) === "failed" && isNeeded(service, node) ? "dead" : "idle";
-  if (hasEngineError(task) || (node !== undefined && isEngineDown(node))) return "failing";
+  const { isCounted, isDisabled } = judgeFitness(node);
+  if (isDisabled ? !isCounted || !isAvailable(task.status) : hasEngineError(task)) return "failing";
   const crashes = findFailures(task, tasks, nowMs)?.count ?? 0;
   if (task.status.state === "RUNNING") {
     if (!isUp(node) || isUnrouted(task)) return "failing";

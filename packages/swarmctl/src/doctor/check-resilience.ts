@@ -13,7 +13,7 @@ import {
   signatureKeysPolicy,
   storesImages,
 } from "@swarmkit/spec/policies";
-import { describeProblems, explainMissedSnapshot } from "@swarmkit/spec/problems";
+import { describeProblems, explainFault, explainMissedSnapshot } from "@swarmkit/spec/problems";
 import { nameSome, nodeName, serviceName } from "../format/names.ts";
 import { formatSpan } from "../format/time.ts";
 import { type BackupFacts, checkRepository } from "./check-backups.ts";
@@ -41,6 +41,7 @@ export function checkResilience(facts: ResilienceFacts, nowMs: number): readonly
     ...checkNewerPolicies(facts),
     ...checkRoles(facts),
     ...checkSignatures(facts),
+    ...checkFitness(facts),
     ...checkPressure(facts),
   ];
 }
@@ -172,6 +173,17 @@ function checkSignatures({ cluster, nodes }: ResilienceFacts): readonly Finding[
       remedy: "run a current swarmd on these nodes",
     },
   ];
+}
+
+function checkFitness({ nodes }: ResilienceFacts): readonly Finding[] {
+  return nodes.flatMap((node) => {
+    const fault = explainFault(node);
+    if (fault === undefined) return [];
+    const { remedy, summary, why } = fault;
+    return [
+      { subject: "node", weight: "limits", what: `${nodeName(node)} ${summary}`, why, remedy },
+    ];
+  });
 }
 
 function checkPressure({ nodes }: ResilienceFacts): readonly Finding[] {

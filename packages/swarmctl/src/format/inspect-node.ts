@@ -2,6 +2,7 @@ import type { EngineDescription, Node, NodeDescription } from "@swarmkit/proto/t
 import { compareText } from "@swarmkit/spec";
 import { pressuresOf } from "@swarmkit/spec/local-data";
 import { nodePolicies } from "@swarmkit/spec/policies";
+import { explainFault } from "@swarmkit/spec/problems";
 import { type Detail, detail, formatDetails, heading } from "./details.ts";
 import { formatKeyValues } from "./key-values.ts";
 import { policyDetails } from "./policy-details.ts";
@@ -22,6 +23,8 @@ export function formatNode(node: Node, fingerprint: string | undefined): string 
     ...detail(1, "State", status.state),
     ...detail(1, "Message", status.message),
     ...detail(1, "Availability", spec.availability),
+    ...detail(1, "Unfit", explainFault(node)?.why ?? ""),
+    ...detail(1, "Remedy", explainFault(node)?.remedy ?? ""),
     ...detail(1, "Pressure", pressuresOf(node).join(", ")),
     ...policyDetails(1, nodePolicies, spec),
     ...detail(1, "Address", status.addr),

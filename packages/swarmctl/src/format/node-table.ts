@@ -1,5 +1,6 @@
 import type { Node } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
+import { judgeFitness } from "@swarmkit/spec/fitness";
 import { pressuresOf } from "@swarmkit/spec/local-data";
 import { isPending, membershipOf } from "@swarmkit/spec/problems";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
@@ -31,9 +32,16 @@ export function toNodeTable(nodes: readonly Node[], ownNodeId: string | undefine
     // The node's swarmd version.
     ["Version", swarmdVersionOf],
     ["Self", ({ id }) => (id === ownNodeId ? selfMark : "")],
+    ["Unfit", (node) => judgeFitness(node).fault?.kind ?? ""],
     ["Pressure", (node) => pressuresOf(node).join(",")],
     // A ready node has a status message only when it needs an operator's attention.
-    ["Error", ({ status }) => (status.state === "READY" ? status.message : "")],
+    [
+      "Error",
+      (node) =>
+        node.status.state === "READY" || judgeFitness(node).contact === "outage"
+          ? node.status.message
+          : "",
+    ],
   ];
   const more = others.filter(([, toCell]) => nodes.some((node) => toCell(node) !== ""));
   const rows = nodes.map((node) => [

@@ -8,8 +8,9 @@ import {
   isUpdateUnderWay,
   meetsConstraints,
 } from "@swarmkit/spec";
+import { judgeFitness } from "@swarmkit/spec/fitness";
 import { isUnrouted } from "@swarmkit/spec/health";
-import { isAwaitingLostNode, replaceAfterMs } from "@swarmkit/spec/local-data";
+import { isAwaitingLostNode, replaceAfterMs, unfitObstacle } from "@swarmkit/spec/local-data";
 import { placeName } from "@swarmkit/spec/problems";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { nameSome, nodeName } from "../../format/names.ts";
@@ -64,9 +65,10 @@ export class StrandedTasks {
 }
 
 /** `--replace-after` keeps a task on its node for a limited time, so waiting still leads to a result. */
-function findReplacementDelayMs({ nodeId }: Task, { spec }: Service): number {
+function findReplacementDelayMs({ nodeId, status }: Task, { spec }: Service): number {
   const delayMs = replaceAfterMs(spec);
-  return nodeId !== "" && Number.isFinite(delayMs) ? delayMs : 0;
+  const isKept = nodeId !== "" || status.err.endsWith(unfitObstacle);
+  return isKept && Number.isFinite(delayMs) ? delayMs : 0;
 }
 
 function findCheckIntervalMs({ spec }: Task): number {
@@ -78,17 +80,19 @@ function findObstacle(view: ServiceView, task: Task): string | undefined {
   const node = view.findDownNode(task);
   if (node !== undefined) return describeDownNode(node);
   if (task.status.state !== "PENDING" || task.nodeId !== "") return undefined;
-  if (isAwaitingLostNode(task)) return task.status.err;
+  if (isAwaitingLostNode(task) || task.status.err.endsWith(unfitObstacle)) return task.status.err;
   return findDownNodes(view.nodes, task.spec);
 }
 
-/** Names the nodes that the constraints allow, if all of them are down. */
+/** Names the nodes that the constraints allow, if all of them are down or cannot start tasks. */
 export function findDownNodes(nodes: readonly Node[], spec: TaskSpec): string | undefined {
   const isDown = ({ status }: Node): boolean => status.state === "DOWN";
-  if (!nodes.some(isDown)) return undefined;
+  const isOut = (node: Node): boolean => isDown(node) || judgeFitness(node).isDisabled;
+  if (!nodes.some(isOut)) return undefined;
   const eligible = nodes.filter((one) => meetsConstraints(spec, one));
-  if (eligible.length === 0 || !eligible.every(isDown)) return undefined;
-  return `can run only on ${nameSome(eligible.map(nodeName))}, which ${eligible.length === 1 ? "is" : "are"} down`;
+  if (eligible.length === 0 || !eligible.every(isOut)) return undefined;
+  const state = eligible.every(isDown) ? "down" : eligible.some(isDown) ? "down or unfit" : "unfit";
+  return `can run only on ${nameSome(eligible.map(nodeName))}, which ${eligible.length === 1 ? "is" : "are"} ${state}`;
 }
 
 export function describeDownNode(node: Node): string {

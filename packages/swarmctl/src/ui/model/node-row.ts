@@ -1,4 +1,5 @@
 import type { Node, Task } from "@swarmkit/proto/types";
+import { judgeFitness } from "@swarmkit/spec/fitness";
 import { labelPrefix } from "@swarmkit/spec/labels";
 import { isMoveOver, type MoveRecord } from "@swarmkit/spec/local-data";
 import { advertisedAddressOf } from "@swarmkit/spec/overlay";
@@ -46,7 +47,7 @@ export function toNodeRow(node: Node, load: NodeLoad, facts: MoveFacts): NodeSum
     labels: Object.fromEntries(
       Object.entries(spec.annotations.labels).filter(([key]) => !key.startsWith(labelPrefix)),
     ),
-    runningTasks: status.state === "DOWN" ? 0 : (load.running ?? 0),
+    runningTasks: judgeFitness(node).isCounted ? (load.running ?? 0) : 0,
     moves: describeMoves(id, facts),
     hasFailedMoves: explainUnmoved(node, facts.moves).length > 0,
     actions: isPending(node) ? [] : actions[availability],

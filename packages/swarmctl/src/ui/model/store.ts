@@ -185,7 +185,10 @@ export class ViewStore {
   #updateNode(id: string): void {
     const node = this.#objects.findNodeWithStatus(id);
     this.#tables.nodes.put(id, node && toNodeRow(node, this.#objects.loads.get(id), this.#objects));
-    this.#tables.problems.put(id, node && findNodeProblem(node, this.#objects.moves));
+    this.#tables.problems.put(
+      id,
+      node && findNodeProblem(node, this.#objects.moves, this.#objects.nodes),
+    );
   }
 
   #updateBackups(nowMs: number): void {

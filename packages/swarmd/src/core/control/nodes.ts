@@ -12,6 +12,7 @@ import type {
 import { isDemotionForced, withoutForcedDemotion } from "@swarmkit/spec";
 import { nodePolicies, withPolicy } from "@swarmkit/spec/policies";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
+import { withManagerStatus } from "../model/cluster-member.ts";
 import { canRemoveMember } from "../model/quorum.ts";
 import type { Query, ReadView, WriteTransaction } from "../store/types.ts";
 import { checkPromotion } from "./check-encryption.ts";
@@ -89,14 +90,6 @@ function passesAll(node: Node, filters: ListNodesRequestFilters): boolean {
     passes(filters.memberships, (membership) => membership === node.spec.membership) &&
     matchesLabels(node.spec.annotations.labels, filters.nodeLabels)
   );
-}
-
-/** Adds the manager's Raft status, which is not kept in the store. */
-function withManagerStatus(node: Node, members: readonly ClusterMember[]): Node {
-  const member = members.find(({ nodeId }) => nodeId === node.id);
-  if (member === undefined) return node;
-  const { raftId, addr, isLeader, reachability } = member;
-  return { ...node, managerStatus: { raftId, addr, leader: isLeader, reachability } };
 }
 
 /**

@@ -6,6 +6,7 @@ import type {
   Task,
 } from "@swarmkit/proto/types";
 import { isGlobal, isOfThisRun } from "@swarmkit/spec";
+import { judgeFitness } from "@swarmkit/spec/fitness";
 import { isAvailable } from "@swarmkit/spec/health";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import { inForce } from "../records/in-force.ts";
@@ -24,7 +25,8 @@ function countTasks(serviceId: string, view: ReadView): ListServiceStatusesRespo
   const all = view.find("task", { by: "service", serviceId });
   const tasks = service === undefined ? all : all.filter((task) => isOfThisRun(task, service));
   let runningTasks = 0;
-  for (const { status } of tasks) if (isAvailable(status)) runningTasks += 1;
+  for (const { nodeId, status } of tasks)
+    if (isAvailable(status) && judgeFitness(view.get("node", nodeId)).isCounted) runningTasks += 1;
   return {
     serviceId,
     desiredTasks: service === undefined ? 0 : countDesired(inForce(view, service), tasks),

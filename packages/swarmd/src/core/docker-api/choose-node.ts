@@ -1,6 +1,7 @@
 // Chooses the node on which a new container is created. The container stays there until it is removed.
 import type { Node } from "@swarmkit/proto/types";
 import { compareText, nodeMatches, parseConstraints } from "@swarmkit/spec";
+import { judgeFitness } from "@swarmkit/spec/fitness";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { hasEngine, hasOverlays, hostOf, knowsStandalone } from "../model/engine-support.ts";
 import type { FieldVersion } from "./read-fields.ts";
@@ -152,7 +153,9 @@ function locate(located: Located, nodes: readonly Node[]): string {
   return `${located.name} is on ${hosts.slice(0, describedNodesMax).join(", ")}`;
 }
 
-function whyUnavailable({ spec, status }: Node): string | undefined {
+function whyUnavailable(node: Node): string | undefined {
+  const { spec, status } = node;
+  if (judgeFitness(node).isDisabled) return "is unfit";
   if (status.state !== "READY") return `is ${status.state.toLowerCase()}`;
   if (spec.availability === "ACTIVE") return undefined;
   return spec.availability === "DRAIN" ? "is drained" : "is paused";

@@ -44,7 +44,7 @@ interface Members {
 const unknownNode: NodeFacts = {
   address: "",
   privateAddress: "",
-  isDown: true,
+  routing: "closed",
   byGossip: false,
   description: { hostname: "" },
 };
@@ -58,6 +58,10 @@ export class EndpointIndex {
   readonly #nodes = new Map<string, NodeFacts>();
   /** Docker Engine nodes, which learn about networks only through gossip. */
   readonly #engines = new Set<string>();
+  /** The nodes whose tasks get connections only if their service has no others. */
+  readonly #avoided = new Set<string>();
+  /** The services for which that may have changed. */
+  readonly #unsettledIds = new Set<string>();
   #changes: IndexChange[] = [];
   #encryptsAll = false;
 
@@ -67,6 +71,7 @@ export class EndpointIndex {
     this.#byOwner.clear();
     this.#nodes.clear();
     this.#engines.clear();
+    this.#avoided.clear();
     this.#putNetworks(view);
     for (const object of view.find("node", { by: "all" })) {
       this.#take({ table: "node", kind: "create", object }, view);
@@ -77,6 +82,7 @@ export class EndpointIndex {
     for (const object of view.find("task", { by: "all" })) {
       this.#take({ table: "task", kind: "create", object }, view);
     }
+    this.#keepLastBackends(view);
     this.#changes = [];
   }
 
@@ -84,6 +90,7 @@ export class EndpointIndex {
   handle(commit: Commit, view: ReadView): readonly IndexChange[] {
     this.#changes = [];
     for (const event of commit.events) this.#take(event, view);
+    this.#keepLastBackends(view);
     return this.#changes;
   }
 
@@ -141,6 +148,7 @@ export class EndpointIndex {
         return;
       }
       case "task": {
+        if (this.#avoided.size > 0) this.#unsettledIds.add(event.object.serviceId);
         if (isGone) this.#setEndpoints(event.object.id, []);
         else this.#setTask(event.object, view);
         return;
@@ -194,7 +202,34 @@ export class EndpointIndex {
   }
 
   #setTask(task: Task, view: ReadView): void {
-    const node = this.#nodes.get(task.nodeId) ?? unknownNode;
+    if (this.#avoided.size > 0) this.#unsettledIds.add(task.serviceId);
+    const node = this.#factsFor(task);
+    if (node.routing !== "last-resort") this.#routeTask(task, node, view);
+    // A standalone container has no alternative.
+    else if (task.serviceId === "") this.#routeTask(task, { ...node, routing: "open" }, view);
+  }
+
+  #factsFor({ nodeId }: Task): NodeFacts {
+    return this.#nodes.get(nodeId) ?? unknownNode;
+  }
+
+  /** Sets the endpoints of the tasks on avoided nodes, which depend on the other tasks of their services. */
+  #keepLastBackends(view: ReadView): void {
+    const isAvoided = ({ nodeId }: Task): boolean => this.#avoided.has(nodeId);
+    this.#unsettledIds.delete("");
+    for (const serviceId of this.#unsettledIds) {
+      const tasks = view.find("task", { by: "service", serviceId });
+      const hasOthers = tasks.some(
+        (it) => !isAvoided(it) && this.#byOwner.get(it.id)?.[0]?.state === "ACTIVE",
+      );
+      const routing = hasOthers ? "last-resort" : "open";
+      for (const task of tasks.filter(isAvoided))
+        this.#routeTask(task, { ...this.#factsFor(task), routing }, view);
+    }
+    this.#unsettledIds.clear();
+  }
+
+  #routeTask(task: Task, node: NodeFacts, view: ReadView): void {
     this.#setEndpoints(
       task.id,
       placesOfTask(task, node, () => findTargetPorts(view, task)),
@@ -226,6 +261,8 @@ export class EndpointIndex {
     if (isEqual(this.#nodes.get(id), facts)) return;
     if (facts === undefined) this.#nodes.delete(id);
     else this.#nodes.set(id, facts);
+    if (facts?.routing === "last-resort") this.#avoided.add(id);
+    else this.#avoided.delete(id);
     for (const task of view.find("task", { by: "node", nodeId: id })) this.#setTask(task, view);
   }
 

@@ -1,4 +1,4 @@
-import type { RaftMemberStatusReachability } from "@swarmkit/proto/types";
+import type { Node, RaftMemberStatusReachability } from "@swarmkit/proto/types";
 
 /** A member of the Raft group, as seen by a manager. */
 export interface ClusterMember {
@@ -8,4 +8,12 @@ export interface ClusterMember {
   readonly addr: string;
   readonly isLeader: boolean;
   readonly reachability: RaftMemberStatusReachability;
+}
+
+/** Adds the manager's Raft status, which is not kept in the store. */
+export function withManagerStatus(node: Node, members: readonly ClusterMember[]): Node {
+  const member = members.find(({ nodeId }) => nodeId === node.id);
+  if (member === undefined) return node;
+  const { raftId, addr, isLeader, reachability } = member;
+  return { ...node, managerStatus: { raftId, addr, leader: isLeader, reachability } };
 }

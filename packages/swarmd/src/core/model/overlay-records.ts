@@ -22,6 +22,7 @@ import {
   wantedNetworks,
 } from "@swarmkit/spec";
 import { ipv6SubnetOf, isIpv6 } from "@swarmkit/spec/addresses";
+import { type Admission, judgeFitness } from "@swarmkit/spec/fitness";
 import { isUnhealthy, isUnrouted } from "@swarmkit/spec/health";
 import { dataPathAddressOf, isSticky, privateAddressOf, tunnelKeyOf } from "@swarmkit/spec/overlay";
 import { stackLabel } from "@swarmkit/spec/stack";
@@ -36,8 +37,8 @@ export interface NodeFacts {
   readonly address: string;
   /** Empty unless NAT translates `address`. */
   readonly privateAddress: string;
-  /** True if the node is DOWN, so that no new connections should be routed to it. */
-  readonly isDown: boolean;
+  /** Whether new connections are routed to the node's tasks. */
+  readonly routing: Admission;
   /** True if the node's endpoints are announced by Docker Engine through gossip. */
   readonly byGossip: boolean;
   /** Used to expand templates in the hostnames of the node's tasks. */
@@ -45,13 +46,12 @@ export interface NodeFacts {
 }
 
 export function factsOf(node: Node): NodeFacts {
-  const isDown = node.status.state === "DOWN";
   const { hostname = "", platform } = node.description ?? {};
   const description = { hostname, platform };
   return {
     address: dataPathAddressOf(node),
     privateAddress: privateAddressOf(node),
-    isDown,
+    routing: judgeFitness(node).routing,
     byGossip: usesGossip(node),
     description,
   };
@@ -112,8 +112,8 @@ export function placesOfTask(
 
 /** Returns a node's own endpoints. */
 export function placesOfNode(node: Node): readonly CarriedEndpoint[] {
-  const { address: nodeAddress, byGossip, isDown, privateAddress } = factsOf(node);
-  const state: EndpointState = isDown ? "DRAINING" : "REACHABLE";
+  const { address: nodeAddress, byGossip, privateAddress, routing } = factsOf(node);
+  const state: EndpointState = routing === "closed" ? "DRAINING" : "REACHABLE";
   const takesCallers = doesTakeCallers(node);
   const tunnelKey = tunnelKeyOf(node.description?.engine);
   return node.attachments.flatMap((attachment) =>
@@ -162,10 +162,10 @@ function toPlace(
   return [{ id, networkId: network.id, address, nodeId, nodeAddress, state, ...nobody }];
 }
 
-function stateOf({ desiredState, status }: Task, { isDown }: NodeFacts): EndpointState {
+function stateOf({ desiredState, status }: Task, { routing }: NodeFacts): EndpointState {
   const isToStop = compareTaskStates(desiredState, "SHUTDOWN") >= 0;
-  if (isToStop || isDown || isUnhealthy(status)) return "DRAINING";
-  return status.state === "RUNNING" ? "ACTIVE" : "REACHABLE";
+  if (isToStop || routing === "closed" || isUnhealthy(status)) return "DRAINING";
+  return status.state === "RUNNING" && routing === "open" ? "ACTIVE" : "REACHABLE";
 }
 
 /** Returns a service's virtual IP and aliases on each of its overlay networks, and its published ports. */

@@ -1,6 +1,6 @@
 // Asks the real scheduler, in a dry run, whether new nodes would help or an existing one is spare.
 import type { NodeDescription } from "@swarmkit/proto/types";
-import { isEngineDown } from "@swarmkit/spec/problems";
+import { judgeFitness } from "@swarmkit/spec/fitness";
 import { succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import { createNode } from "../model/new-node.ts";
@@ -58,7 +58,7 @@ function* isSpare(planner: Planner, nodeId: string): Generator<void, boolean> {
 function* addNode(planner: Planner, group: GroupRecord, id: string): Generator<void> {
   const sample = new Census(planner.view, group)
     .withNodes("member")
-    .find(({ node }) => isReady(node) && !isEngineDown(node));
+    .find(({ node }) => judgeFitness(node).placement === "open");
   const template: NodeDescription = JSON.parse(sample ? toTemplate(sample.node) : group.template);
   const node = createNode({ id, desiredRole: "WORKER", availability: "ACTIVE" });
   const annotations = { ...node.spec.annotations, labels: labelsOf(group, id) };

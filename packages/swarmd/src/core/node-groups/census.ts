@@ -1,5 +1,7 @@
 // One group's machines and their nodes, as they are in one state of the store.
 import type { Node } from "@swarmkit/proto/types";
+import { mayBeRunning } from "@swarmkit/spec";
+import { judgeFitness } from "@swarmkit/spec/fitness";
 import {
   type GroupRecord,
   type MachinePhase,
@@ -72,11 +74,19 @@ export function isManager({ role, spec }: Node): boolean {
 }
 
 export function isReady(node: Node | undefined): boolean {
-  return node?.status.state === "READY";
+  return judgeFitness(node).placement !== "closed";
 }
 
 export function isDown(node: Node | undefined): boolean {
   return node?.status.state === "DOWN";
+}
+
+/** Whether the node can start no task, and runs no replica that deleting its machine would stop. */
+export function isUseless(view: ReadView, node: Node | undefined): boolean {
+  if (node === undefined || !judgeFitness(node).isDisabled) return false;
+  return view
+    .find("task", { by: "node", nodeId: node.id })
+    .every((task) => !mayBeRunning(task) || view.get("service", task.serviceId)?.spec.global);
 }
 
 /** Whether a user has drained or paused the node. */

@@ -1,5 +1,7 @@
 // Moves one group's machines through their phases. Reads nodes, tasks and the volume index. Writes the group's records
 // and join tokens, and drains and removes its nodes. A user's change to a node takes precedence.
+
+import { judgeFitness } from "@swarmkit/spec/fitness";
 import { nodeMarkers, readLabel } from "@swarmkit/spec/labels";
 import { drainRecords } from "@swarmkit/spec/local-data";
 import { drainDeadlinePolicy, readPolicy } from "@swarmkit/spec/policies";
@@ -13,6 +15,7 @@ import {
   isInMaintenance,
   isManager,
   isReady,
+  isUseless,
   type Machine,
   type Member,
 } from "./census.ts";
@@ -119,7 +122,7 @@ export class GroupController {
         store.update((tx) => releaseMachine(tx, machine));
         this.#provider.refresh();
       } else if (isManager(node)) store.update((tx) => setPhase(tx, machine, "kept"));
-      else if (phase === "joining" && node.description !== undefined) {
+      else if (phase === "joining" && node.description && !judgeFitness(node).isDisabled) {
         store.update((tx) => admitMachine(tx, { ...machine, node }));
         this.#backOffMs = 0;
       } else if (
@@ -156,14 +159,14 @@ export class GroupController {
     return this.#reports.plan(census.group, due, now);
   }
 
-  /** Returns the names of the machines that have failed to join, or have been down for too long. */
-  #findLost({ census }: Pass): readonly string[] {
+  /** Returns the names of the machines that have failed to join, or have been down or useless for too long. */
+  #findLost({ census, store }: Pass): readonly string[] {
     const { joinTimeoutMs, replaceAfterMs } = census.group;
     const isLost = (machine: Machine): boolean => {
       const { name, node, phase } = machine;
       if (phase !== "joining")
         return (
-          isDown(node) &&
+          (isDown(node) || isUseless(store, node)) &&
           !isInMaintenance(machine) &&
           this.#watch.hasHeld(`down ${name}`, replaceAfterMs)
         );

@@ -8,6 +8,7 @@ import type {
   ScaleNodeGroupRequest,
 } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
+import { judgeFitness } from "@swarmkit/spec/fitness";
 import { hasProjectLabel, labelPrefix } from "@swarmkit/spec/labels";
 import { findUnawareManagers } from "@swarmkit/spec/policies";
 import { findHostSetupFault } from "@swarmkit/spec/swarmd-settings";
@@ -170,6 +171,7 @@ function toStatus(census: Census): NodeGroupStatus {
 function stateOf(machine: Machine): string {
   if (machine.phase !== "member") return machine.phase;
   if (isInMaintenance(machine)) return "maintenance";
+  if (judgeFitness(machine.node).fault !== undefined) return "unfit";
   return isReady(machine.node) ? "ready" : "down";
 }
 

@@ -1,5 +1,6 @@
 // The writes that move a machine from one phase to another, together with its node and its join token.
 import type { Node, NodeSpecAvailability } from "@swarmkit/proto/types";
+import { withoutHostFaults } from "@swarmkit/spec/fitness";
 import { type Labels, nodeMarkers } from "@swarmkit/spec/labels";
 import type { ControlContext } from "../control/context.ts";
 import { removeNode } from "../control/node-removal.ts";
@@ -128,5 +129,6 @@ export function setAvailability(
 }
 
 export function toTemplate({ description }: Node): string {
-  return JSON.stringify({ ...description, tlsInfo: undefined });
+  const engine = description?.engine && withoutHostFaults(description.engine);
+  return JSON.stringify({ ...description, engine, tlsInfo: undefined });
 }

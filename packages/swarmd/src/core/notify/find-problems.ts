@@ -1,7 +1,7 @@
 // Chooses the problems to report, and their keys. The words come from `@swarmkit/spec/problems`, as in the UIs.
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
-import { isGlobal, isTerminal, isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
+import { isGlobal, isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
 import { autoscaleRecords } from "@swarmkit/spec/autoscale";
 import {
   backupRecordKinds,
@@ -9,6 +9,7 @@ import {
   readBackupRecords,
   swarmKey,
 } from "@swarmkit/spec/backups";
+import { judgeFitness } from "@swarmkit/spec/fitness";
 import { backupKey, backupRecords, dataLeftOn, moveRecords } from "@swarmkit/spec/local-data";
 import { backupIntervalPolicy, readPolicy } from "@swarmkit/spec/policies";
 import {
@@ -22,7 +23,6 @@ import {
   findServiceProblem,
   hasEngineError,
   hasPortProblem,
-  isEngineDown,
   type Reason,
   type SlotField,
   type SlotState,
@@ -42,6 +42,8 @@ import {
 import { nameSome, newestFirst, toMs } from "@swarmkit/spec/text";
 import { describeGateway } from "../gateway/gateway-status.ts";
 import type { Millis } from "../lib/time.ts";
+import { type ClusterMember, withManagerStatus } from "../model/cluster-member.ts";
+import { isPendingNode } from "../model/pending-node.ts";
 import { groupRecords } from "../records/node-groups.ts";
 import { findRecord, findResources, listRecords } from "../records/records.ts";
 import { listRuns } from "../records/runs.ts";
@@ -65,27 +67,31 @@ export class ProblemFinder {
   visitedCount = 0;
   readonly #view: ReadView;
   readonly #now: Millis;
+  readonly #members: readonly ClusterMember[];
   #cache: Surroundings | undefined;
 
-  constructor(view: ReadView, wallNow: Millis) {
+  constructor(view: ReadView, wallNow: Millis, members: readonly ClusterMember[] = []) {
+    this.#members = members;
     this.#view = view;
     this.#now = wallNow;
   }
 
   ofNode(id: string): Verdicts {
-    const node = this.#view.get("node", id);
-    const problem = node && findNodeProblem(node, this.#surroundings.moves);
+    const stored = this.#view.get("node", id);
+    if (stored === undefined) return {};
+    const { contact, fault, isCounted } = judgeFitness(stored);
     const [lost, warning] = [`node/${id}`, `node-warning/${id}`];
-    const isReady = node?.status.state === "READY" && !isEngineDown(node);
-    if (node === undefined || isReady || node.status.state === "UNKNOWN") {
-      // Every node is UNKNOWN for a moment after a leader election.
-      const unknown = node?.status.state === "UNKNOWN" ? "undecided" : undefined;
-      return { [lost]: unknown, [warning]: problem ?? unknown };
+    const isConnected = contact === "connected" || contact === "settling";
+    // A node without a session is unreachable as a matter of course.
+    const node = isConnected ? withManagerStatus(stored, this.#members) : stored;
+    const problem = findNodeProblem(node, this.#surroundings.moves, this.#surroundings.nodes);
+    if (problem?.severity !== "error") {
+      if (isConnected && fault === undefined) return { [warning]: problem };
+      // Every node reconnects after a leader election, and one that was drained first is down for maintenance.
+      return { [lost]: "undecided", [warning]: (isPendingNode(node) && problem) || "undecided" };
     }
-    // A node that was drained first is down for maintenance.
-    if (problem?.severity !== "error") return { [lost]: "undecided", [warning]: "undecided" };
     const tasks = this.#findTasks({ by: "node", nodeId: id }).filter(
-      ({ serviceId, status }) => serviceId !== "" && !isTerminal(status.state),
+      ({ serviceId, status }) => !isCounted && serviceId !== "" && status.state === "RUNNING",
     );
     const names = [...new Set(tasks.map(({ serviceAnnotations }) => serviceAnnotations.name))];
     const affected = {
@@ -315,7 +321,7 @@ export class ProblemFinder {
   }
 }
 
-/** Whether the slot last ran on a node that is down or has no engine, whose own problem covers it. */
+/** Whether the slot last ran on a node that is down or cannot start tasks, whose own problem covers it. */
 function isStranded(
   { siblings }: SlotState,
   nodes: ReadonlyMap<string, Node>,
@@ -324,7 +330,7 @@ function isStranded(
   const [last] = siblings.filter(({ nodeId }) => nodeId !== "").sort(newestFirst);
   const node = nodes.get(last?.nodeId ?? "");
   if (last === undefined || node === undefined || node.spec.availability === "DRAIN") return false;
-  if (node.status.state === "DOWN" || isEngineDown(node)) return true;
+  if (node.status.state === "DOWN" || judgeFitness(node).isDisabled) return true;
   return hasEngineError(last) && nowMs - toMs(last.status.timestamp) < engineReportMsMax;
 }
 

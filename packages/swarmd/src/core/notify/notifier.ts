@@ -3,6 +3,7 @@
 import type { RecordKind } from "@swarmkit/spec/records";
 import type { IdSource } from "../lib/ids.ts";
 import { earliest, type Millis } from "../lib/time.ts";
+import type { ClusterMember } from "../model/cluster-member.ts";
 import { changedKey, listRecords, removeRecord } from "../records/records.ts";
 import type { JobPlanner, JobWorld } from "../store/job-planner.ts";
 import type { Commit, StoreEvent } from "../store/types.ts";
@@ -18,6 +19,8 @@ const stepPauseMs = 20;
 export interface NotifierOptions {
   readonly ids: IdSource;
   readonly wallNow: () => Millis;
+  /** Returns the Raft members as this leader sees them. */
+  readonly managers?: () => readonly ClusterMember[];
 }
 
 export class Notifier implements JobPlanner<Delivery, DeliveryResult> {
@@ -55,7 +58,7 @@ export class Notifier implements JobPlanner<Delivery, DeliveryResult> {
     const { committed, now, store } = world;
     if (this.#scan !== undefined && now >= this.#scanAt) {
       const wallNow = Math.floor(this.#options.wallNow());
-      const verdicts = this.#scan.step(committed, now, wallNow);
+      const verdicts = this.#scan.step(committed, now, wallNow, this.#options.managers?.());
       this.#scanAt = now + (verdicts === undefined ? stepPauseMs : this.#roundIntervalMs);
       if (verdicts === undefined) return [];
       for (const announcer of this.#announcers.values())

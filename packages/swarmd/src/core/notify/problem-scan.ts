@@ -7,6 +7,7 @@ import { resourceKinds } from "@swarmkit/spec/labels";
 import { moveRecords } from "@swarmkit/spec/local-data";
 import { cronRecords, ownerIdOf, runRecords } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
+import type { ClusterMember } from "../model/cluster-member.ts";
 import { changedKey } from "../records/records.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
 import { ProblemFinder, type Verdict, type Verdicts } from "./find-problems.ts";
@@ -26,6 +27,7 @@ export class ProblemScan {
   readonly #marked = new Set<string>();
   /** The subjects that the current round has yet to examine. */
   #round: string[] = [];
+  #members: readonly ClusterMember[] = [];
   #areAllMarked = true;
   #refreshAt: Millis = 0;
 
@@ -64,9 +66,18 @@ export class ProblemScan {
   }
 
   /** Returns the problems by key once a round is complete, or undefined if it needs another step. */
-  step(view: ReadView, now: Millis, wallNow: Millis): ReadonlyMap<string, Verdict> | undefined {
+  step(
+    view: ReadView,
+    now: Millis,
+    wallNow: Millis,
+    members: readonly ClusterMember[] = [],
+  ): ReadonlyMap<string, Verdict> | undefined {
+    // Reachability is not in the store, so no event announces a change.
+    if (!isEqual(members, this.#members))
+      for (const { nodeId } of [...members, ...this.#members]) this.#marked.add(`node/${nodeId}`);
+    this.#members = members;
     if (this.#round.length === 0) this.#startRound(view, now);
-    const finder = new ProblemFinder(view, wallNow);
+    const finder = new ProblemFinder(view, wallNow, members);
     while (this.#round.length > 0) {
       if (finder.visitedCount++ > tasksPerStepMax) return undefined;
       const subject = this.#round.pop() ?? "";

@@ -2,6 +2,7 @@
 
 import type { Node, Service } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
+import { judgeFitness } from "@swarmkit/spec/fitness";
 import { isEqual } from "../lib/equal.ts";
 import { isPendingNode } from "../model/pending-node.ts";
 import { findVersionFor } from "../records/in-force.ts";
@@ -17,6 +18,7 @@ export function judgeNode(service: Service, node: Node | undefined): Eligibility
   if (node === undefined || isNodeLost(node)) return "ineligible";
   // Exclude pending nodes. A task there could not start, and would block the service's updates.
   if (isPendingNode(node) || !meetsConstraints(service.spec.task, node)) return "ineligible";
+  if (judgeFitness(node).isDisabled) return "paused";
   return availabilityFor(node, service.spec.annotations) === "ACTIVE" ? "eligible" : "paused";
 }
 

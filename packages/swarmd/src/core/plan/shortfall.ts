@@ -1,6 +1,7 @@
 // Says by how much a task misses the node that comes closest to having room for it.
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, meetsConstraints } from "@swarmkit/spec";
+import { takesTasks } from "@swarmkit/spec/fitness";
 import { parseReasons } from "@swarmkit/spec/placement";
 import { hostOf } from "../model/engine-support.ts";
 import { formatAmounts } from "../scheduler/filters.ts";
@@ -13,7 +14,7 @@ export function* findShortfall(task: Task, view: ReadView): Generator<void, stri
   if (!parseReasons(task.status.err).some(({ code }) => code === "resources")) return "";
   let best = { share: Number.POSITIVE_INFINITY, text: "" };
   for (const node of view.find("node", { by: "all" })) {
-    const isAvailable = node.status.state === "READY" && node.spec.availability === "ACTIVE";
+    const isAvailable = takesTasks(node);
     if (!isAvailable || !meetsConstraints(task.spec, node) || ![node.id, ""].includes(task.nodeId))
       continue;
     const info = new NodeInfo(node);

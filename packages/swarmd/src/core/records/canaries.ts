@@ -1,6 +1,7 @@
 // Finds the instances and tasks that a held update has given the new version.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isTaskDirty, isTerminal, isWanted } from "@swarmkit/spec";
+import { isHostFailure, judgeFitness } from "@swarmkit/spec/fitness";
 import { isAvailable } from "@swarmkit/spec/health";
 import type { HoldRecord } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
@@ -57,7 +58,7 @@ export function findHealthySince(
     if (wanted.length === 0 && isGlobal(service.spec)) continue;
     const running = wanted.filter(
       ({ nodeId, status }) =>
-        isAvailable(status) && view.get("node", nodeId)?.status.state !== "DOWN",
+        isAvailable(status) && judgeFitness(view.get("node", nodeId)).isCounted,
     );
     if (running.length === 0) return undefined;
     since = Math.max(since ?? 0, Math.min(...running.map(statusTime)));
@@ -82,6 +83,7 @@ function hasCrashed(task: Task, siblings: readonly Task[], since: Millis): boole
   const endedAt = statusTime(task);
   if (!isTerminal(state) || state === "SHUTDOWN" || state === "ORPHANED" || endedAt < since)
     return false;
+  if (isHostFailure(task.status)) return false;
   return !siblings.some(
     (other) => creationTime(other) > creationTime(task) && creationTime(other) < endedAt,
   );

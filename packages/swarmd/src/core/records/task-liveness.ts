@@ -2,6 +2,7 @@
 
 import type { Node, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
+import { judgeFitness } from "@swarmkit/spec/fitness";
 import { moveMarkerOf } from "@swarmkit/spec/local-data";
 import { readPolicy, replaceAfterPolicy } from "@swarmkit/spec/policies";
 import { isFixed } from "../model/fixed-addresses.ts";
@@ -10,7 +11,7 @@ import { findReplaceAfterMs } from "./slot-data.ts";
 
 /** Whether the node is removed or DOWN, so that no more status reports are expected from it. */
 export function isNodeLost(node: Node | undefined): boolean {
-  return node === undefined || node.status.state === "DOWN";
+  return judgeFitness(node).contact === "down";
 }
 
 /**

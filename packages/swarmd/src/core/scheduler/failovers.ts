@@ -3,6 +3,7 @@
 // slower ones must not overtake their dependencies.
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
+import { judgeFitness } from "@swarmkit/spec/fitness";
 import type { Millis } from "../lib/time.ts";
 import { creationTime, statusTime } from "../model/task-time.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
@@ -68,8 +69,9 @@ export class Failovers {
   }
 }
 
-function isEvicting({ spec, status }: Node): boolean {
-  return status.state === "DOWN" || spec.availability === "DRAIN";
+function isEvicting(node: Node): boolean {
+  const { contact, isDisabled } = judgeFitness(node);
+  return contact === "down" || isDisabled || node.spec.availability === "DRAIN";
 }
 
 function isOut({ spec, status }: Node): boolean {

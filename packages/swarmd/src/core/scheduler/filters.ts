@@ -2,6 +2,7 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { nodeMatches, parseConstraints } from "@swarmkit/spec";
+import { judgeFitness, takesTasks } from "@swarmkit/spec/fitness";
 import { isGatewayTask } from "@swarmkit/spec/gateway";
 import { isPlatform } from "@swarmkit/spec/images";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
@@ -47,17 +48,29 @@ export function filtersFor(
 
 const readyFilter: Filter = {
   isStatic: true,
-  passes: ({ node }) => node.status.state === "READY" && node.spec.availability === "ACTIVE",
+  passes: ({ node }) => takesTasks(node),
   reason: "unavailable",
-  diagnose: ({ node: { status, spec } }) => {
+  diagnose: ({ node }) => {
+    const { spec, status } = node;
     if (status.state === "DOWN") return diagnoses.down;
     if (status.state !== "READY") return status.state.toLowerCase();
+    if (spec.availability === "ACTIVE") return judgeFitness(node).isDisabled ? "unfit" : "settling";
     return spec.availability === "DRAIN" ? "drained" : "paused";
   },
 };
 
 /** The gateway also runs on drained and paused nodes: see `availabilityFor`. */
-const upFilter: Filter = { ...readyFilter, passes: ({ node }) => node.status.state === "READY" };
+const upFilter: Filter = {
+  ...readyFilter,
+  passes: ({ node }) => judgeFitness(node).placement !== "closed",
+};
+
+/** Applied only while some fit node can take the task. */
+export const fitFilter: Filter = {
+  isStatic: true,
+  passes: ({ node }) => judgeFitness(node).placement !== "last-resort",
+  reason: "unavailable",
+};
 
 /** Applied only while some node without pressure can take the task. */
 export const pressureFilter: Filter = {

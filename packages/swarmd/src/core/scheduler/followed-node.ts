@@ -6,13 +6,13 @@ import { moveMarkerOf } from "@swarmkit/spec/local-data";
 import { formatNoNode } from "@swarmkit/spec/placement";
 import type { Millis } from "../lib/time.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
-import { pressureFilter } from "./filters.ts";
+import { fitFilter, pressureFilter } from "./filters.ts";
 import type { HomeDecision } from "./home-node.ts";
 import type { NodeInfo } from "./node-info.ts";
 import type { PlacementRules } from "./rules/placement-rules.ts";
 import type { RuleWorld } from "./rules/rule-filters.ts";
 import { findLastPlaced } from "./slot-history.ts";
-import { groupKey } from "./task-group.ts";
+import { failureKey } from "./task-group.ts";
 
 export interface FollowedNode {
   readonly node: NodeInfo;
@@ -39,7 +39,8 @@ export function chooseFollowedNode(
   filters: readonly Filter[],
   now: Millis,
 ): HomeDecision {
-  const isUnsound = node.isFaulty(groupKey(task), now) || !pressureFilter.passes(node);
+  const isUnsound =
+    node.isFaulty(failureKey(task), now) || !fitFilter.passes(node) || !pressureFilter.passes(node);
   if (isUnsound || filters.some((filter) => filter.isStatic && !filter.passes(node)))
     return { kind: "anywhere" };
   const verdict = judge(filters, node);

@@ -3,6 +3,7 @@
 
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
+import { judgeFitness } from "@swarmkit/spec/fitness";
 import { readLabel, serviceMarkers, taskMarkers } from "@swarmkit/spec/labels";
 import {
   formatAwaitedNode,
@@ -16,27 +17,30 @@ import {
   movingObstacle,
   slotKey,
   splitList,
+  unfitObstacle,
   type VolumeMount,
 } from "@swarmkit/spec/local-data";
 import { hasFeature, moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { exclusiveOneOff, writerObstacles } from "@swarmkit/spec/records";
 import { ownerIdOf } from "@swarmkit/spec/releases";
+import type { Millis } from "../lib/time.ts";
 import { hostOf } from "../model/engine-support.ts";
 import { type DataHome, findDataHome, listEarlierWriters } from "../records/data-home.ts";
 import { findServiceOf } from "../records/in-force.ts";
 import { listRecords } from "../records/records.ts";
-import { findDataNode, isSticky } from "../records/slot-data.ts";
+import { findDataNode, findReplaceAfterMs, isSticky } from "../records/slot-data.ts";
 import type { VolumeLocator } from "../records/volume-locator.ts";
 import type { ReadView } from "../store/types.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
 import type { NodeSet } from "./node-set.ts";
 import { findSharedNode } from "./shared-place.ts";
+import { findUnfitWait } from "./unfit-wait.ts";
 
 export type HomeDecision =
   | { readonly kind: "assign"; readonly node: NodeInfo }
   /** The reason is empty while the task only waits for its predecessor to stop. */
-  | { readonly kind: "wait"; readonly reason: string }
+  | { readonly kind: "wait"; readonly reason: string; readonly until?: Millis | undefined }
   | { readonly kind: "anywhere" };
 
 interface Home extends DataHome {
@@ -53,6 +57,7 @@ export function mayHaveHome(task: Task, view: ReadView): boolean {
   return (
     isStateful(service.spec) ||
     listVolumeMounts(task).length > 0 ||
+    findReplaceAfterMs(view, service) > 0 ||
     moveMarkerOf(task) === "planned" ||
     findSharedNode(task, view) !== undefined
   );
@@ -63,6 +68,7 @@ export function chooseHome(
   locator: VolumeLocator,
   nodes: Pick<NodeSet, "get">,
   filters: readonly Filter[],
+  now: Millis,
 ): HomeDecision {
   const { view } = locator;
   const service = findServiceOf(view, task);
@@ -80,7 +86,7 @@ export function chooseHome(
   const silent = isOpen ? findSilentNode(task, service, view) : undefined;
   if (silent !== undefined)
     return { kind: "wait", reason: formatAwaitedNode(hostOf(silent), false, reconnecting) };
-  if (home === undefined) return anywhere;
+  if (home === undefined) return findUnfitWait(view, task, undefined, now) ?? anywhere;
   const wait = (obstacle: string): HomeDecision => {
     const name = node === undefined ? home.hostname : hostOf(node.node);
     return { kind: "wait", reason: formatAwaitedNode(name, home.hasData, obstacle) };
@@ -98,7 +104,8 @@ export function chooseHome(
   }
   const isTransient =
     mayReturn(node.node) || (user !== undefined && node.node.status.state !== "DOWN");
-  return home.isRequired || isTransient ? wait(obstacle) : anywhere;
+  if (home.isRequired || isTransient) return wait(obstacle);
+  return findUnfitWait(view, task, home.hasData ? node.node : undefined, now) ?? anywhere;
 }
 
 function findHome(task: Task, service: Service, locator: VolumeLocator): Home | undefined {
@@ -169,15 +176,19 @@ function findPredecessor({ id, serviceId, slot }: Task, view: ReadView): Task | 
 function mayReturn(node: Node): boolean {
   const { spec, status } = node;
   if (status.state === "DOWN") return false;
-  return spec.availability === "DRAIN" ? readPolicy(moveVolumesPolicy, spec) : isReconnecting(node);
+  if (spec.availability === "DRAIN") return readPolicy(moveVolumesPolicy, spec);
+  return judgeFitness(node).contact !== "connected";
 }
 
 function isReconnecting({ status }: Node): boolean {
   return status.state !== "READY" && status.state !== "DOWN";
 }
 
-function describeUnavailable({ spec, status }: Node): string | undefined {
-  if (status.state === "DOWN") return lostNodeObstacles.down;
-  if (spec.availability === "ACTIVE") return status.state === "READY" ? undefined : reconnecting;
+function describeUnavailable(node: Node): string | undefined {
+  const { spec } = node;
+  const { contact, isDisabled } = judgeFitness(node);
+  if (contact === "down") return lostNodeObstacles.down;
+  if (isDisabled) return unfitObstacle;
+  if (spec.availability === "ACTIVE") return contact === "connected" ? undefined : reconnecting;
   return spec.availability === "DRAIN" ? "it is drained" : "it is paused";
 }

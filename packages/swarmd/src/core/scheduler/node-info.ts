@@ -35,7 +35,7 @@ export class NodeInfo {
   readonly #activeByService = new Map<string, number>();
   readonly #ports = new Map<string, number>();
   readonly #generic = new GenericLedger();
-  /** The times of recent failures, oldest first, keyed by service and spec version. */
+  /** When each recent failure stops counting, oldest first, by `failureKey`. */
   readonly #failures = new Map<string, readonly Millis[]>();
   #activeCount = 0;
   #nanoCpusReserved = 0;
@@ -152,8 +152,17 @@ export class NodeInfo {
 
   recordFailure(key: string, now: Millis): void {
     const times = this.#failures.get(key) ?? [];
+    this.#setFailures(key, [...times, now + failureWindowMs].slice(-failuresMax));
+  }
+
+  /** Makes the node faulty for these tasks at once. */
+  avoid(key: string, until: Millis): void {
+    this.#setFailures(key, new Array<Millis>(failuresMax).fill(until));
+  }
+
+  #setFailures(key: string, times: readonly Millis[]): void {
     this.#failures.delete(key);
-    this.#failures.set(key, [...times, now].slice(-failuresMax));
+    this.#failures.set(key, times);
     if (this.#failures.size <= failureKeysMax) return;
     for (const oldest of this.#failures.keys()) {
       this.#failures.delete(oldest);
@@ -166,7 +175,7 @@ export class NodeInfo {
     const times = this.#failures.get(key);
     const first = times?.[0];
     if (times === undefined || first === undefined) return false;
-    return times.length >= failuresMax && now - first < failureWindowMs;
+    return times.length >= failuresMax && now < first;
   }
 
   #count(share: TaskShare, sign: 1 | -1): void {

@@ -1,17 +1,16 @@
 // Assigns as many of a group's tasks as fit. Nodes are compared in this order: suitable for the other users of its
-// volumes, without pressure, with room that a hook need not borrow, not faulty, soft affinities as listed, zones, strategy.
+// volumes, fit, without pressure, with room that a hook need not borrow, not faulty, soft affinities as listed, zones, strategy.
 // There are no scores, so a lesser criterion never outvotes a greater one.
 import type { Task } from "@swarmkit/proto/types";
-import { pressuresOf } from "@swarmkit/spec/local-data";
 import type { Millis } from "../lib/time.ts";
 import type { ReadView } from "../store/types.ts";
 import { lenderIdOf } from "./borrow-reservations.ts";
 import type { Filter } from "./filter.ts";
-import { pressureFilter, resourceFilter } from "./filters.ts";
+import { fitFilter, pressureFilter, resourceFilter } from "./filters.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { PlacementTree } from "./placement-tree.ts";
 import { findStrategy, seedOf } from "./strategy.ts";
-import { groupKey, type Rejection, type TaskGroup } from "./task-group.ts";
+import { failureKey, type Rejection, type TaskGroup } from "./task-group.ts";
 
 export interface GroupPlacement {
   readonly view: ReadView;
@@ -38,8 +37,7 @@ export function placeGroup(group: TaskGroup, placement: GroupPlacement): readonl
 function listPreferences(group: TaskGroup, placement: GroupPlacement): readonly Filter[] {
   const { nodes, now, view, preferred } = placement;
   const { sample, softFilters: soft } = group;
-  const key = groupKey(sample);
-  const hasPressure = nodes.some(({ node }) => pressuresOf(node).length > 0);
+  const key = failureKey(sample);
   // Otherwise the ranking within each zone puts faulty nodes last.
   const avoidsFaulty = soft.length > 0 || findStrategy(sample, view) === "random";
   const soundFilter: Filter = {
@@ -50,7 +48,7 @@ function listPreferences(group: TaskGroup, placement: GroupPlacement): readonly 
   const roomFilter = lenderIdOf(sample) === undefined ? undefined : resourceFilter(sample.spec);
   return [
     ...preferred,
-    ...(hasPressure ? [pressureFilter] : []),
+    ...[fitFilter, pressureFilter].filter((filter) => !nodes.every((node) => filter.passes(node))),
     ...(roomFilter === undefined ? [] : [roomFilter]),
     ...(avoidsFaulty ? [soundFilter] : []),
     ...soft,
@@ -80,7 +78,7 @@ function fill(
 ): readonly Rejection[] {
   const { assign, nodes, now, replaced, view } = placement;
   const { rules, sample } = group;
-  const key = groupKey(sample);
+  const key = failureKey(sample);
   const strategy = findStrategy(sample, view);
   const rejected: Rejection[] = [];
   const tree = new PlacementTree({

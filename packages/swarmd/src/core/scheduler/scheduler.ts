@@ -7,7 +7,7 @@
 // writes move records.
 
 import type { Task } from "@swarmkit/proto/types";
-import { compareTaskStates, isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
+import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import { isStateful, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { earliest, type Millis } from "../lib/time.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
@@ -33,6 +33,7 @@ import { Rebalancer, type RebalancerOptions } from "./rebalance/rebalancer.ts";
 import { ReplacedTasks } from "./replaced-tasks.ts";
 import { findLeavingNodes, PlacementRules, selectFilters } from "./rules/placement-rules.ts";
 import { findSharedNode } from "./shared-place.ts";
+import { countFailure } from "./task-failures.ts";
 import { groupKey, TaskGroup, uniqueKey } from "./task-group.ts";
 import { listVolumePreferences } from "./volume-preferences.ts";
 import { VolumeSet } from "./volume-set.ts";
@@ -107,7 +108,7 @@ export class Scheduler implements Component {
     this.#rooms.review(store, this.#nodes);
     if (!this.#hasWork) return;
     if (this.#groupOf.size - waitingBefore < massTasksMin) this.#pass(store, now);
-    else this.#passAt ??= now + massWaitMs;
+    else this.#passAt = earliest([this.#passAt, now + massWaitMs]);
   }
 
   tick(store: Batch, now: Millis): void {
@@ -218,10 +219,7 @@ export class Scheduler implements Component {
     this.#rooms.note(task, store);
     if (isTerminal(state)) {
       const node = this.#dropTask(task.id);
-      const isFailure = state === "FAILED" || state === "REJECTED";
-      if (isFailure && node !== undefined && !isOfGlobalService(task, store)) {
-        node.recordFailure(groupKey(task), now);
-      }
+      if (node !== undefined) countFailure(task, node, store, now);
     } else if (state === "PENDING") {
       this.#putWaiting(task, store, now);
     } else if (compareTaskStates(state, "PENDING") > 0) {
@@ -389,14 +387,16 @@ export class Scheduler implements Component {
         continue;
       }
       this.#leaveGroup(taskId);
-      if (decision.kind === "wait") describeFailure(taskId, decision.reason, store, now);
-      else this.#assign(task, decision.node, store, now);
+      if (decision.kind === "wait") {
+        describeFailure(taskId, decision.reason, store, now);
+        this.#passAt = earliest([this.#passAt, decision.until]);
+      } else this.#assign(task, decision.node, store, now);
     }
   }
 
   #chooseHome(task: Task, store: Batch, now: Millis): HomeDecision {
     const filters = this.#filtersForOne(task, store);
-    const decision = chooseHome(task, this.#locate(store), this.#nodes, filters);
+    const decision = chooseHome(task, this.#locate(store), this.#nodes, filters, now);
     const followed = decision.kind === "anywhere" ? this.#findFollowed(task, store) : undefined;
     return followed === undefined ? decision : chooseFollowedNode(task, followed, filters, now);
   }
@@ -483,10 +483,4 @@ export class Scheduler implements Component {
         describeFailure(taskId, group.explanation, store, now);
     }
   }
-}
-
-/** A global task is tied to its node, so its failures are irrelevant to placement. */
-function isOfGlobalService(task: Task, store: Batch): boolean {
-  const service = store.get("service", task.serviceId);
-  return service !== undefined && isGlobal(service.spec);
 }

@@ -1,5 +1,6 @@
 import type { Task } from "@swarmkit/proto/types";
 import { formatNoNode } from "@swarmkit/spec/placement";
+import { ownerIdOf } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
 import type { ReadView } from "../store/types.ts";
@@ -30,6 +31,11 @@ export function groupKey(task: Task): string {
   // Without a spec version, tasks cannot be assumed to be equivalent.
   if (task.specVersion === undefined) return uniqueKey(task);
   return `${task.serviceId} ${task.specVersion.index}`;
+}
+
+/** Tasks with the same key learn from each other's failures. Each run of a cron job is a service of its own. */
+export function failureKey(task: Task): string {
+  return ownerIdOf({ annotations: task.serviceAnnotations }) ?? groupKey(task);
 }
 
 /** The key of a group with only this task. */

@@ -2,6 +2,7 @@
 import type { Node, PortConfig, Service, Task } from "@swarmkit/proto/types";
 import { isWanted, parseAddress } from "@swarmkit/spec";
 import { isIpv6 } from "@swarmkit/spec/addresses";
+import { judgeFitness } from "@swarmkit/spec/fitness";
 import { isAvailable } from "@swarmkit/spec/health";
 import {
   advertisedAddressOf,
@@ -18,7 +19,8 @@ import type { ReadView } from "../store/types.ts";
 export interface Host {
   readonly nodeId: string;
   readonly address: string;
-  readonly isDrained: boolean;
+  /** A drained node is probably about to be shut down, and one with a broken data path reaches few tasks. */
+  readonly isAvoided: boolean;
   readonly servesMesh: boolean;
   readonly takenPorts: TakenPorts;
 }
@@ -37,9 +39,9 @@ export function findHosts(view: ReadView): ReadonlyMap<string, Host> {
     if (!isUp(node) || isBehindNat(node) || parseAddress(address) === undefined) continue;
     const isOnIngress = node.attachments.some(({ network }) => network?.id === ingressId);
     const servesMesh = isOnIngress && hasOverlays(node);
-    const isDrained = node.spec.availability === "DRAIN";
+    const isAvoided = node.spec.availability === "DRAIN" || judgeFitness(node).routing !== "open";
     const takenPorts = takenPortsOf(node.description?.engine);
-    hosts.set(node.id, { nodeId: node.id, address, isDrained, servesMesh, takenPorts });
+    hosts.set(node.id, { nodeId: node.id, address, isAvoided, servesMesh, takenPorts });
   }
   return hosts;
 }
@@ -64,8 +66,7 @@ export function findPortTargets(
     const serving = [...hosts.values()].filter(
       ({ servesMesh, takenPorts }) => servesMesh && !takenPorts.has(key),
     );
-    // A drained node still forwards connections, but is probably about to be shut down.
-    const staying = serving.filter(({ isDrained }) => !isDrained);
+    const staying = serving.filter(({ isAvoided }) => !isAvoided);
     return (staying.length > 0 ? staying : serving).map((host) => ({
       host,
       port: port.publishedPort,

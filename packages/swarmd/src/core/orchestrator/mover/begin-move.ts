@@ -1,6 +1,7 @@
 // Turns a request into a move: finds its source and what moves along, and creates the new task.
 import type { Node } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
+import { takesTasks } from "@swarmkit/spec/fitness";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import type { MoveRecord } from "@swarmkit/spec/local-data";
 import { slotOfService } from "@swarmkit/spec/local-data";
@@ -84,7 +85,7 @@ function chooseTarget({ transaction: view }: MoveWorld, { volumes, services }: M
   const countTasks = ({ id }: Node): number => view.find("task", { by: "node", nodeId: id }).length;
   const [node] = view
     .find("node", { by: "all" })
-    .filter(({ spec, status }) => status.state === "READY" && spec.availability === "ACTIVE")
+    .filter(takesTasks)
     .filter((it) => services.every(({ spec }) => meetsConstraints(spec.task, it)))
     .filter(
       (it) => supportsStateful(it) && !volumes.some((name) => hasOtherData(view, name, it.id)),

@@ -8,6 +8,7 @@ import {
   meetsConstraints,
   restartCondition,
 } from "@swarmkit/spec";
+import { judgeFitness } from "@swarmkit/spec/fitness";
 import {
   hasStickyVolumes,
   isWritableBind,
@@ -134,6 +135,7 @@ function checkNodes(
   const target = view.get("node", move.targetId);
   if (target === undefined) return "the target node was removed";
   if (isNodeLost(target)) return `${hostOf(target)} is down`;
+  if (judgeFitness(target).isDisabled) return `${hostOf(target)} is unfit`;
   if (target.spec.availability === "DRAIN") return `${hostOf(target)} is drained`;
   if (target.id === move.sourceId) return "no other node can run the task";
   return copiesVolumes(move) ? (checkAgent(target) ?? checkGroup(world, move, target)) : undefined;

@@ -1,5 +1,5 @@
 // Takes tasks off nodes for reasons other than a failure or an update: a drain, a requested move, a restore, or a node
-// that has been down for long enough. It follows each service's update order and availability budget, and never edits a spec.
+// that has been down or unfit for long enough. It follows each service's update order and availability budget, and never edits a spec.
 import { earliest, type Millis } from "../../lib/time.ts";
 import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
@@ -7,17 +7,20 @@ import { Drains } from "./drains.ts";
 import { LostNodes } from "./lost-nodes.ts";
 import { Moves } from "./moves.ts";
 import { RestoreStops } from "./restore-stops.ts";
+import { UnfitNodes } from "./unfit-nodes.ts";
 
 export class Mover {
   readonly #moves: Moves;
   readonly #drains: Drains;
   readonly #lostNodes: LostNodes;
+  readonly #unfitNodes: UnfitNodes;
   readonly #restores: RestoreStops;
 
   constructor(restarts: RestartSupervisor) {
     this.#moves = new Moves(restarts);
     this.#drains = new Drains(restarts);
     this.#lostNodes = new LostNodes(restarts);
+    this.#unfitNodes = new UnfitNodes(restarts);
     this.#restores = new RestoreStops(restarts);
   }
 
@@ -25,6 +28,7 @@ export class Mover {
     this.#moves.start(store, now);
     this.#drains.start(store, now);
     this.#lostNodes.start(store, now);
+    this.#unfitNodes.start(store, now);
     this.#restores.start(store);
   }
 
@@ -32,6 +36,7 @@ export class Mover {
     this.#moves.observe(event, now);
     this.#drains.observe(event, now);
     this.#lostNodes.observe(event, view, now);
+    this.#unfitNodes.observe(event, view, now);
     this.#restores.observe(event, view);
   }
 
@@ -44,12 +49,15 @@ export class Mover {
   evict(store: Batch, now: Millis): void {
     this.#restores.run(store, now);
     this.#lostNodes.run(store, now);
+    this.#unfitNodes.run(store, now);
     this.#drains.run(store, now);
   }
 
   nextDeadline(): Millis | undefined {
     return earliest(
-      [this.#moves, this.#drains, this.#lostNodes].map((part) => part.nextDeadline()),
+      [this.#moves, this.#drains, this.#lostNodes, this.#unfitNodes].map((part) =>
+        part.nextDeadline(),
+      ),
     );
   }
 }

@@ -2,6 +2,7 @@
 // desired state READY, and its delayed start stops the old task once it is prepared.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isWanted } from "@swarmkit/spec";
+import { judgeFitness } from "@swarmkit/spec/fitness";
 import { moveMarkerOf } from "@swarmkit/spec/local-data";
 import { listImages } from "@swarmkit/spec/pods";
 import { pullsFirst } from "@swarmkit/spec/policies";
@@ -18,7 +19,8 @@ export function shouldPullFirst(
   const images = listImages(spec.task);
   const lacksImage = (task: Task): boolean =>
     images.some((image) => !listImages(task.spec).includes(image));
-  if (!standing.some((task) => isServing(view, task) && lacksImage(task))) return false;
+  const isAtRisk = (task: Task): boolean => lacksImage(task) || isOnDisabledNode(view, task);
+  if (!standing.some((task) => isServing(view, task) && isAtRisk(task))) return false;
   return view.find("node", { by: "role", role: "MANAGER" }).every(pullsFirst);
 }
 
@@ -39,7 +41,13 @@ export function hasStoppedSpared(view: ReadView, task: Task, instance: Instance)
 export function isPulling(view: ReadView, task: Task, spared: readonly Task[]): boolean {
   const { err, state } = task.status;
   if (needsRestart(view, task) || !spared.some((other) => isServing(view, other))) return false;
+  if (state === "PENDING" && spared.every((other) => isOnDisabledNode(view, other))) return true;
   return compareTaskStates(state, "ASSIGNED") < 0
     ? err === ""
     : compareTaskStates(state, "READY") < 0;
+}
+
+/** Stopping such a task makes no room that its replacement could use, unless it releases a cluster volume. */
+function isOnDisabledNode(view: ReadView, { nodeId, volumes }: Task): boolean {
+  return volumes.length === 0 && judgeFitness(view.get("node", nodeId)).isDisabled;
 }

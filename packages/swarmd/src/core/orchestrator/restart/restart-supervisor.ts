@@ -12,11 +12,13 @@ import {
   restartCondition,
   restartDelay,
 } from "@swarmkit/spec";
+import { isHostFailure, judgeFitness } from "@swarmkit/spec/fitness";
 import { isHeld, isIncoming, type MoveMarker, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { backOffOf, withBackOff } from "@swarmkit/spec/releases";
 import type { IdSource } from "../../lib/ids.ts";
 import type { Millis } from "../../lib/time.ts";
 import { newTask } from "../../model/new-task.ts";
+import { wasRefusedByHost } from "../../model/start-failure.ts";
 import { withMoveMarker } from "../../model/task-markers.ts";
 import { compareByCreation, creationTime } from "../../model/task-time.ts";
 import { findVersionFor } from "../../records/in-force.ts";
@@ -68,10 +70,17 @@ export class RestartSupervisor {
     const backOff = planBackOff(transaction, version, { task, successor: moved, isCrash, now });
     const successor = backOff === undefined ? moved : withBackOff(moved, backOff);
     createTask(transaction, successor);
-    this.#history.record(instance, successor);
+    if (!wasRefusedByHost(task.status)) this.#history.record(instance, successor);
     const delayMs = backOff?.delayMs ?? (isCrash ? restartDelay(task) : 0);
     if (backOff !== undefined) this.#dependents.add(successor.id, service);
     this.#starts.add({ taskId: successor.id, instance, delayMs, waitsForStop: true }, now);
+  }
+
+  /** Like `restart`, but also for a task whose start is still delayed. */
+  restartNow(transaction: WriteTransaction, task: Task, service: Service, now: Millis): void {
+    this.#starts.cancel(task.id);
+    this.#dependents.delete(task.id);
+    this.restart(transaction, task, service, now);
   }
 
   /** Creates a replacement that starts while the task is still running. The task stops once its replacement runs. */
@@ -98,8 +107,9 @@ export class RestartSupervisor {
     return { ...task, desiredState: "READY" };
   }
 
-  /** Whether the task's restart policy allows another restart. */
+  /** Whether the task's restart policy allows another restart. A task that its host refused has had no attempt. */
   shouldRestart(task: Task, service: Service): boolean {
+    if (wasRefusedByHost(task.status)) return true;
     const condition = restartCondition(task);
     if (condition === "NONE") return false;
     // For a job, completion is success.
@@ -175,7 +185,10 @@ export class RestartSupervisor {
       for (const task of store.find("task", event.table === "service" ? own : { by: "all" })) {
         this.#observeTask(task, store, now);
       }
-    } else if (event.table === "node" && isNodeInvalid(store.get("node", event.object.id))) {
+    } else if (
+      event.table === "node" &&
+      (isNodeInvalid(store.get("node", event.object.id)) || hasRecovered(event))
+    ) {
       for (const task of store.find("task", { by: "node", nodeId: event.object.id })) {
         this.#observeTask(task, store, now);
       }
@@ -237,6 +250,11 @@ export class RestartSupervisor {
   }
 }
 
+function hasRecovered(event: StoreEvent & { readonly table: "node" }): boolean {
+  if (event.kind !== "update") return false;
+  return judgeFitness(event.old).isDisabled && !judgeFitness(event.object).isDisabled;
+}
+
 /**
  * During an update or a move, an instance has two tasks, and both can fail. One replacement covers both, so the other
  * task must not be restarted as well. Returns the tasks that remain.
@@ -270,12 +288,14 @@ function isDoneByOther(view: ReadView, task: Task, service: Service): boolean {
 
 /**
  * Whether the task is being replaced because of its node, in which case the restart delay is skipped. SwarmKit skips it
- * only for drained nodes. Here it is also skipped if the node is down or removed and the task had not terminated,
+ * only for drained nodes. Here it is also skipped if the node is down, removed or unfit and the task did not fail by itself,
  * because the delay exists to slow crash loops.
  */
 function isNodesFault(view: ReadView, task: Task): boolean {
   if (task.nodeId === "") return false;
   const node = view.get("node", task.nodeId);
   if (node !== undefined && availabilityFor(node, task.serviceAnnotations) === "DRAIN") return true;
+  if (judgeFitness(node).isDisabled)
+    return isHostFailure(task.status) || !isTerminal(task.status.state);
   return isNodeLost(node) && !isTerminal(task.status.state);
 }

@@ -2,6 +2,7 @@
 // is not running, so replacing it does not reduce availability.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted, meetsConstraints } from "@swarmkit/spec";
+import { takesTasks } from "@swarmkit/spec/fitness";
 import { isHeld, localVolumesOf } from "@swarmkit/spec/local-data";
 import { hostPorts } from "../../model/host-ports.ts";
 import { compareByCreation } from "../../model/task-time.ts";
@@ -61,7 +62,7 @@ function hadNoPlace(view: ReadView, task: Task): boolean {
  */
 export function needsPlaceOf(view: ReadView, task: Task, old: Task): boolean {
   const node = view.get("node", old.nodeId);
-  if (node?.status.state !== "READY" || node.spec.availability !== "ACTIVE") return false;
+  if (node === undefined || !takesTasks(node)) return false;
   if (isTerminal(old.status.state) || !meetsConstraints(task.spec, node)) return false;
   const isInTheWay =
     localVolumesOf(task.spec).length > 0 ||

@@ -267,6 +267,8 @@ export class Updater {
     const end = task === undefined ? undefined : this.#watched.endOf(taskId);
     // The state is ahead of the commits. Wait for the commit, which shows whether the termination was a failure.
     if (hasEnded && end === undefined) return;
+    // The task's host has failed it, and its replacement is about to be created.
+    if (hasEnded && end === "stopped" && isWanted(task)) return;
     const successor = findReusable(store, service, findInstanceTasks(store, slot.instance));
     if (end === "by-itself" || successor === undefined) {
       this.#pause(slot, now);

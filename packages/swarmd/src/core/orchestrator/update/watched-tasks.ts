@@ -1,5 +1,6 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
+import { isHostFailure } from "@swarmkit/spec/fitness";
 import { isUnrouted } from "@swarmkit/spec/health";
 import type { Millis } from "../../lib/time.ts";
 
@@ -9,7 +10,8 @@ export interface TaskChange {
   readonly before: Task | undefined;
 }
 
-type TaskEnd = "by-itself" | "as-told";
+/** A task that the leader or a fault of its host has `stopped` says nothing about its version. */
+type TaskEnd = "by-itself" | "stopped";
 
 interface WatchedTask {
   /** When the task started running. */
@@ -68,7 +70,7 @@ export class WatchedTasks {
     const hasEnded =
       before !== undefined && !isTerminal(before.status.state) && isTerminal(task.status.state);
     if (watched === undefined || !hasEnded) return "no-failure";
-    const end = isWanted(before) ? "by-itself" : "as-told";
+    const end = isWanted(before) && !isHostFailure(task.status) ? "by-itself" : "stopped";
     this.#tasks.set(task.id, { ...watched, end });
     if (watched.wasUnrouted) return "no-failure";
     const ranMs = now - (watched.startedAt ?? now);

@@ -1,5 +1,6 @@
 // Starts the rebalance of the services that ask for it, once a node has been available for long enough.
 import type { Node, Service } from "@swarmkit/proto/types";
+import { judgeFitness } from "@swarmkit/spec/fitness";
 import { autoRebalancePolicy } from "@swarmkit/spec/placement";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { earliest, type Millis } from "../../lib/time.ts";
@@ -74,6 +75,6 @@ export class AutoRebalance {
   }
 }
 
-function isAvailable({ spec, status }: Node): boolean {
-  return status.state === "READY" && spec.availability === "ACTIVE";
+function isAvailable(node: Node): boolean {
+  return judgeFitness(node).placement === "open" && node.spec.availability === "ACTIVE";
 }

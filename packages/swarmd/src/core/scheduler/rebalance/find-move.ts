@@ -7,7 +7,7 @@ import { fixedAttachmentsOf } from "../../model/fixed-addresses.ts";
 import { listZones } from "../../model/spread-labels.ts";
 import type { ReadView } from "../../store/types.ts";
 import type { Filter } from "../filter.ts";
-import { pressureFilter } from "../filters.ts";
+import { fitFilter, pressureFilter } from "../filters.ts";
 import type { NodeInfo } from "../node-info.ts";
 import type { NodeSet } from "../node-set.ts";
 import type { PlacementRules } from "../rules/placement-rules.ts";
@@ -129,7 +129,11 @@ function findTargets(
   const sample = tasks.at(-1);
   if (sample === undefined) return [];
   // A task keeps its old placement if an update changed only that and its node still qualifies.
-  const filters = [...placement.filtersFor({ ...sample, spec: service.spec.task }), pressureFilter];
+  const filters = [
+    ...placement.filtersFor({ ...sample, spec: service.spec.task }),
+    fitFilter,
+    pressureFilter,
+  ];
   const zoneOf = listZones(service).at(-1);
   const suitable = [...placement.nodes.values()].filter(
     (node) =>

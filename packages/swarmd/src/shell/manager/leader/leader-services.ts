@@ -11,6 +11,7 @@ import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Prng } from "../../../core/lib/prng.ts";
 import { distrustMachines } from "../../../core/manager/distrust-machines.ts";
+import type { ClusterMember } from "../../../core/model/cluster-member.ts";
 import { NodeGroupPlanner } from "../../../core/node-groups/node-group-planner.ts";
 import { Notifier } from "../../../core/notify/notifier.ts";
 import type { Commit } from "../../../core/store/types.ts";
@@ -61,7 +62,7 @@ export interface LeaderServicesOptions extends Pick<RepositoryServices, "blobs" 
   readonly prng: Prng;
   readonly log: Logger;
   /** Returns the current managers that agents can connect to. */
-  readonly managers: DispatcherApiOptions["managers"];
+  readonly managers: () => readonly ClusterMember[];
   readonly secrets: DispatcherApiOptions["secrets"];
   readonly storagePlugins: StoragePlugins;
   readonly facts: ServiceFacts;
@@ -167,7 +168,7 @@ export class LeaderServices implements LeaderService {
       ),
       new JobRunner(
         options,
-        () => new Notifier({ ids, wallNow: Date.now }),
+        () => new Notifier({ ids, managers: options.managers, wallNow: Date.now }),
         (job, signal) => this.notify.deliver(job, signal),
       ),
     ];

@@ -1,0 +1,80 @@
+// The one judgment of a node's health. Scheduling, routing, replica counts, node groups and problems all read it.
+import type { Node } from "@swarmkit/proto/types";
+import { type HostFault, hostFaultsOf, isEngineUnobserved } from "./host-faults.ts";
+
+/** The status messages with which the leader records an outage. Other implementations only display them. */
+export const outageMessages = {
+  /** On an UNKNOWN node. */
+  awaited: "lost contact together with most nodes; its tasks are kept for now",
+  /** On a DOWN node. */
+  expired: "heartbeat failure together with most nodes",
+  /** On a READY node. */
+  settling: "back after an outage; new tasks wait briefly for the other nodes",
+} as const;
+
+/** A node of `last-resort` is used only if no better one will do. */
+export type Admission = "open" | "last-resort" | "closed";
+
+export interface Fitness {
+  /** `reconnecting` and `settling` pass within seconds. In an `outage`, the fault may be the leader's. */
+  readonly contact: "connected" | "settling" | "reconnecting" | "outage" | "down";
+  /** The most fundamental fault of the host. A node that is down has none, because its report is outdated. */
+  readonly fault: HostFault | undefined;
+  /** Whether a fault keeps the host from starting tasks. Its running tasks may be healthy. */
+  readonly isDisabled: boolean;
+  /** For new tasks. Availability is the user's decision, and is not included. */
+  readonly placement: Admission;
+  /** For new connections to the node's running tasks. */
+  readonly routing: Admission;
+  /** Whether the tasks that the node has reported as running count as replicas. */
+  readonly isCounted: boolean;
+}
+
+/** The scheduler asks about every node for every group of tasks, and node objects are immutable. */
+const verdicts = new WeakMap<Node, Fitness>();
+
+const lost: Fitness = {
+  contact: "down",
+  fault: undefined,
+  isDisabled: false,
+  placement: "closed",
+  routing: "closed",
+  isCounted: false,
+};
+
+/** `node` is undefined if it has been removed. */
+export function judgeFitness(node: Node | undefined): Fitness {
+  if (node === undefined || node.status.state === "DOWN") return lost;
+  const known = verdicts.get(node);
+  if (known !== undefined) return known;
+  const engine = node.description?.engine;
+  const faults = hostFaultsOf(engine);
+  const contact = contactOf(node);
+  const disabling = faults.find((fault) => !isNetworkFault(fault));
+  const isClosed = disabling !== undefined || contact !== "connected";
+  const fitness: Fitness = {
+    contact,
+    fault: disabling ?? faults[0],
+    isDisabled: disabling !== undefined,
+    placement: isClosed ? "closed" : faults.length > 0 ? "last-resort" : "open",
+    routing: faults.some(({ kind }) => kind === "data-path") ? "last-resort" : "open",
+    isCounted: !isEngineUnobserved(engine),
+  };
+  verdicts.set(node, fitness);
+  return fitness;
+}
+
+/** Whether both the node's health and its availability allow new tasks. */
+export function takesTasks(node: Node): boolean {
+  return node.spec.availability === "ACTIVE" && judgeFitness(node).placement !== "closed";
+}
+
+/** Tasks still start, and one firewall change can affect every node. Refusing them all would cause the outage. */
+function isNetworkFault({ kind }: HostFault): boolean {
+  return kind === "data-path" || kind === "firewall-rules";
+}
+
+function contactOf({ status: { message, state } }: Node): Fitness["contact"] {
+  if (state === "READY") return message === outageMessages.settling ? "settling" : "connected";
+  return message === outageMessages.awaited ? "outage" : "reconnecting";
+}

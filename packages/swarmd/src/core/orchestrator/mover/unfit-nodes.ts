@@ -1,0 +1,71 @@
+// Replaces the tasks that wait on a node that cannot start them. The node reports on its running tasks itself.
+import type { Task } from "@swarmkit/proto/types";
+import { compareTaskStates, isJob, isWanted } from "@swarmkit/spec";
+import { judgeFitness } from "@swarmkit/spec/fitness";
+import { isHeld, moveMarkerOf } from "@swarmkit/spec/local-data";
+import { DeadlineQueue } from "../../lib/deadline-queue.ts";
+import type { Millis } from "../../lib/time.ts";
+import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/types.ts";
+import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
+
+/** Outlasts a quick restart of Docker, and the statuses that were on their way when the fault began. */
+const unstartedWaitMs: Millis = 10_000;
+/** A starting task may have a live container that only needs its health check, and a job may have only one attempt. */
+const startingWaitMs: Millis = 30_000;
+const retryMs: Millis = 5000;
+
+export class UnfitNodes {
+  readonly #restarts: RestartSupervisor;
+  /** By task ID. A new leader starts the periods again. */
+  readonly #deadlines = new DeadlineQueue();
+
+  constructor(restarts: RestartSupervisor) {
+    this.#restarts = restarts;
+  }
+
+  start(view: ReadView, now: Millis): void {
+    for (const node of view.find("node", { by: "all" }))
+      if (judgeFitness(node).isDisabled) this.#watch(node.id, view, now);
+  }
+
+  observe(event: StoreEvent, view: ReadView, now: Millis): void {
+    if (event.table !== "node" || event.kind !== "update") return;
+    if (judgeFitness(event.object).isDisabled && !judgeFitness(event.old).isDisabled)
+      this.#watch(event.object.id, view, now);
+  }
+
+  run(store: Batch, now: Millis): void {
+    for (const taskId of this.#deadlines.takeDue(now))
+      store.update((transaction) => this.#replace(transaction, taskId, now));
+  }
+
+  nextDeadline(): Millis | undefined {
+    return this.#deadlines.next();
+  }
+
+  #watch(nodeId: string, view: ReadView, now: Millis): void {
+    for (const task of view.find("task", { by: "node", nodeId }).filter(isWaiting)) {
+      const isCheap = task.status.state !== "STARTING" && task.jobIteration === undefined;
+      this.#deadlines.set(task.id, now + (isCheap ? unstartedWaitMs : startingWaitMs));
+    }
+  }
+
+  #replace(transaction: WriteTransaction, taskId: string, now: Millis): void {
+    const task = transaction.get("task", taskId);
+    const service = task && transaction.get("service", task.serviceId);
+    if (task === undefined || service === undefined || !isWaiting(task)) return;
+    const { contact, isDisabled } = judgeFitness(transaction.get("node", task.nodeId));
+    // A global service's task has nowhere else to go.
+    if (!isDisabled || service.spec.global !== undefined) return;
+    // A silent node may have started the task. A replacement would skip the rest of a restart delay.
+    const isDelayed = this.#restarts.isStartDelayed(taskId) && moveMarkerOf(task) !== "pull-first";
+    if (contact !== "connected" || isDelayed) this.#deadlines.set(taskId, now + retryMs);
+    // A job is stopped even without another attempt, because it would block the next runs.
+    else if (isJob(service.spec) || this.#restarts.shouldRestart(task, service))
+      this.#restarts.restartNow(transaction, task, service, now);
+  }
+}
+
+function isWaiting(task: Task): boolean {
+  return isWanted(task) && !isHeld(task) && compareTaskStates(task.status.state, "RUNNING") < 0;
+}
