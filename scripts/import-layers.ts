@@ -110,7 +110,8 @@ export const layers: readonly Layer[] = [
   component("control", `${core}/container`),
   component("csi"),
   component("docker-api"),
-  component("dispatcher", `${core}/log-search`),
+  // Checks the placement rules of the tasks that a returning node keeps.
+  component("dispatcher", `${core}/log-search`, `${core}/scheduler`),
   component("endpoints"),
   component("engine-exchange"),
   component("events"),

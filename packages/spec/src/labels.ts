@@ -80,6 +80,8 @@ export const taskMarkers = {
   awaitsVolumes: "swarmkit.ts.awaits-volumes",
   dataLeftOn: "swarmkit.ts.data-left-on",
   volumeClaims: "swarmkit.ts.volume-claims",
+  /** The task was shut down while its node was down, so the node has not been told yet. */
+  lost: "swarmkit.ts.lost",
   crashes: "swarmkit.ts.crashes",
   backOff: "swarmkit.ts.back-off-ms",
 } as const;

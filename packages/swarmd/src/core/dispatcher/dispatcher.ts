@@ -5,6 +5,7 @@
 // agents. `store` is the latest state, and is used for writes.
 
 import type { Cluster, Node, Peer } from "@swarmkit/proto/types";
+import { outageMessages } from "@swarmkit/spec/fitness";
 import { encryptsNetworks } from "@swarmkit/spec/overlay";
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import type { IdSource } from "../lib/ids.ts";
@@ -31,6 +32,7 @@ import {
   type VolumeStatusInput,
 } from "./effects.ts";
 import { orphanAfterMs, unknownNodesMax, unknownNodesMs } from "./limits.ts";
+import { reinstateLostTasks } from "./lost-tasks.ts";
 import {
   heartbeatFailure,
   markDown,
@@ -40,6 +42,7 @@ import {
   orphanTasks,
   unknownHeartbeatFailure,
 } from "./node-writes.ts";
+import { isOutage, Outage } from "./outage.ts";
 import { isExcluded } from "./plaintext-nodes.ts";
 import {
   dispatcherStopped,
@@ -70,6 +73,7 @@ export class Dispatcher {
   readonly #clones: CloneDetector;
   readonly #assignments = new AssignmentStreams();
   readonly #statuses: TaskStatusQueue;
+  readonly #outage = new Outage();
   /** When the tasks of each DOWN node become ORPHANED. */
   readonly #orphanings = new DeadlineQueue();
   /** Nodes that have not contacted this leader and still have to be marked UNKNOWN, and when to mark the next batch. */
@@ -102,6 +106,7 @@ export class Dispatcher {
       if (isPendingNode(node)) continue;
       if (node.status.state === "DOWN") {
         this.#orphanings.set(node.id, now + orphanAfterMs);
+        this.#outage.inherit(node);
       } else {
         awaited.push(node.id);
       }
@@ -145,7 +150,9 @@ export class Dispatcher {
         effects.push(...this.#closeStreams(replaced, sessionInvalid));
       }
     }
-    markReady(nodeId, { ...input, message: this.#clones.messageFor(nodeId) }, store);
+    if (node.status.state === "DOWN") reinstateLostTasks(node, store);
+    for (const id of this.#outage.noteReturn(nodeId, now)) this.#noteReady(id, store);
+    markReady(nodeId, { ...input, message: this.#messageFor(nodeId) }, store);
     this.#orphanings.delete(nodeId);
     this.#clusterInfo.shares.set(nodeId, input.forwardedBy ?? this.#leaderId);
     this.#sessions.recordHeartbeat(nodeId, this.#clusterInfo.heartbeatPeriodMs, now);
@@ -261,12 +268,8 @@ export class Dispatcher {
   }
 
   tick(committed: ReadView, store: Batch, now: Millis): DispatcherEffects {
-    const effects = this.#sessions
-      .takeExpired(now, this.#clusterInfo.heartbeatPeriodMs)
-      .flatMap((nodeId) => this.#loseNode(nodeId, store, now));
-    for (const nodeId of this.#clones.takeExpired(now)) {
-      noteReady(nodeId, this.#clones.messageFor(nodeId), store);
-    }
+    const effects = this.#expireNodes(store, now);
+    for (const nodeId of this.#clones.takeExpired(now)) this.#noteReady(nodeId, store);
     for (const nodeId of this.#orphanings.takeDue(now)) {
       orphanTasks(nodeId, { leaderId: this.#leaderId, now }, store);
     }
@@ -280,6 +283,7 @@ export class Dispatcher {
     return earliest([
       this.#sessions.nextDeadline(),
       this.#clones.nextDeadline(),
+      this.#outage.nextDeadline(),
       this.#orphanings.next(),
       this.#markAt,
       this.#clusterInfo.absences.nextDeadline(),
@@ -309,7 +313,7 @@ export class Dispatcher {
     const message = this.#clusterInfo.toMessage(spare.id, node);
     const effects = [{ kind: "session-message", streamId, message }] as const;
     if (!isNew) return effects;
-    noteReady(nodeId, this.#clones.messageFor(nodeId), store);
+    this.#noteReady(nodeId, store);
     const original = { hostname: node.description?.hostname ?? "", address: node.status.addr };
     return [...effects, { kind: "clone-found", streamId, nodeId, original, clone: spare.machine }];
   }
@@ -371,20 +375,46 @@ export class Dispatcher {
     });
   }
 
-  #loseNode(nodeId: string, store: Batch, now: Millis): DispatcherEffects {
-    const session = this.#sessions.end(nodeId);
-    this.#clusterInfo.shares.delete(nodeId);
-    const reason = session === undefined ? unknownHeartbeatFailure : heartbeatFailure;
+  #messageFor(nodeId: string): string {
+    const isSettling = this.#outage.isSettling(nodeId);
+    return isSettling ? outageMessages.settling : this.#clones.messageFor(nodeId);
+  }
+
+  #noteReady(nodeId: string, store: Batch): void {
+    noteReady(nodeId, this.#messageFor(nodeId), store);
+  }
+
+  #expireNodes(store: Batch, now: Millis): DispatcherEffects {
+    const { heartbeatPeriodMs } = this.#clusterInfo;
+    const areMostSilent = (): boolean => isOutage(store, (id) => this.#sessions.isSilent(id, now));
+    const { lost, settled } = this.#outage.takeExpired(now, areMostSilent);
+    for (const nodeId of lost) this.#loseNode(nodeId, outageMessages.expired, store, now);
+    for (const nodeId of settled) this.#noteReady(nodeId, store);
+    const expired = this.#sessions.takeExpired(now, heartbeatPeriodMs);
+    const waits = expired.length > 0 && (this.#outage.isOngoing || areMostSilent());
+    return expired.flatMap((nodeId) => {
+      const session = this.#sessions.end(nodeId);
+      if (waits) {
+        this.#outage.await(nodeId, heartbeatPeriodMs, now);
+        markUnknown(nodeId, store, outageMessages.awaited);
+      } else
+        this.#loseNode(nodeId, session ? heartbeatFailure : unknownHeartbeatFailure, store, now);
+      return this.#disconnect(nodeId, session);
+    });
+  }
+
+  #loseNode(nodeId: string, reason: string, store: Batch, now: Millis): void {
     markDown(nodeId, reason, store);
     this.#orphanings.set(nodeId, now + orphanAfterMs);
-    const released = this.#releaseClones(nodeId);
-    if (session === undefined) return released;
-    return [...this.#closeStreams(session, mustDisconnect), ...released];
   }
 
   #forgetNode(nodeId: string): DispatcherEffects {
     this.#orphanings.delete(nodeId);
-    const session = this.#sessions.forget(nodeId);
+    this.#outage.forget(nodeId);
+    return this.#disconnect(nodeId, this.#sessions.forget(nodeId));
+  }
+
+  #disconnect(nodeId: string, session: Session | undefined): DispatcherEffects {
     this.#clusterInfo.shares.delete(nodeId);
     const released = this.#releaseClones(nodeId);
     if (session === undefined) return released;

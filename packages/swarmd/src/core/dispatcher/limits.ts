@@ -42,6 +42,9 @@ export const heartbeatStepShareMax = 0.02;
 export const gracePeriods = 3;
 export const silenceStepMs: Millis = 250;
 
+/** When one node times out, those that were cut off with it have been silent for about two periods or more. */
+export const overduePeriods = 1.4;
+
 /** The number of grace periods after a leader change, when agents still have to find the new leader. */
 export const gracePeriodsUnknown = 6;
 
@@ -67,6 +70,12 @@ export const reconnectMsPerNodeMax: Millis = 50;
  */
 export const unknownNodesMax = 100;
 export const unknownNodesMs: Millis = 500;
+
+/** How many heartbeat periods the leader waits for nodes that have timed out together: 3 minutes by default. */
+export const outagePeriods = 36;
+
+/** How long after one node's return from an outage the next may follow: a connection timeout and a full backoff. */
+export const stragglerMs: Millis = 20_000;
 
 /** A timer that fires later than this means that the manager was stalled and has unread heartbeats. */
 export const timerLatenessMsMax: Millis = 1000;

@@ -3,6 +3,7 @@
 
 import type { Node, NodeDescription, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
+import { outageMessages } from "@swarmkit/spec/fitness";
 import { encryptsNetworks } from "@swarmkit/spec/overlay";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
@@ -51,11 +52,11 @@ export function noteReady(nodeId: string, message: string, store: Batch): void {
   });
 }
 
-/** Marks the node UNKNOWN, unless it is already DOWN. */
-export function markUnknown(nodeId: string, store: Batch): void {
+/** Marks the node UNKNOWN, unless it is already DOWN or awaited in an outage. */
+export function markUnknown(nodeId: string, store: Batch, message: string = unknownMessage): void {
   changeNode(nodeId, store, (node) => {
-    if (node.status.state === "DOWN") return node;
-    return { ...node, status: { ...node.status, state: "UNKNOWN", message: unknownMessage } };
+    if (node.status.state === "DOWN" || node.status.message === outageMessages.awaited) return node;
+    return { ...node, status: { ...node.status, state: "UNKNOWN", message } };
   });
 }
 

@@ -14,6 +14,7 @@ import {
   heartbeatStepMsMax,
   heartbeatStepShareMax,
   heartbeatsPerSecondMax,
+  overduePeriods,
   reconnectMsMin,
   reconnectMsPerNode,
   reconnectMsPerNodeMax,
@@ -48,6 +49,8 @@ export interface Session {
   isUsed: boolean;
   /** The earliest known registration time of the machine that holds the session. */
   readonly since: Millis;
+  /** When the next heartbeat is clearly late. */
+  overdueAt: Millis;
 }
 
 export interface RegisterOptions {
@@ -116,7 +119,14 @@ export class SessionTable {
     const isNew = !this.#sessions.has(nodeId);
     if (isNew && this.#sessions.size >= sessionsMax) return tooManySessions;
     if (!isUrgent && !this.#admitRegistration(nodeId, now)) return tooManyRegistrations(nodeId);
-    const session: Session = { id: this.#ids(), nodeId, stream: undefined, isUsed: false, since };
+    const session: Session = {
+      id: this.#ids(),
+      nodeId,
+      stream: undefined,
+      isUsed: false,
+      since,
+      overdueAt: now,
+    };
     this.#sessions.set(nodeId, session);
     if (this.#awaited.delete(nodeId)) this.#lastReconnectAt = now;
     return succeed(session);
@@ -133,7 +143,14 @@ export class SessionTable {
     const chosenMs = Math.floor((now + aboutMs) / stepMs) * stepMs - now;
     // A heartbeat read after a stall was sent during it, and its sender may have lost the session since.
     this.#deadlines.set(nodeId, Math.max(now + chosenMs * gracePeriods, this.#extendedUntil));
+    const session = this.#sessions.get(nodeId);
+    if (session !== undefined) session.overdueAt = now + chosenMs * overduePeriods;
     return chosenMs;
+  }
+
+  /** Whether the node has no session or has missed a heartbeat. It need not have timed out yet. */
+  isSilent(nodeId: string, now: Millis): boolean {
+    return (this.#sessions.get(nodeId)?.overdueAt ?? now) <= now;
   }
 
   /**

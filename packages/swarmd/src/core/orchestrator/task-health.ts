@@ -33,7 +33,7 @@ export function isStopping(view: ReadView, task: Task): boolean {
   return !isWanted(task) && mayRun(view, task);
 }
 
-/** Whether `desired` is later than the task's current desired state. Desired states never move backward. */
+/** Whether `desired` is later than the task's current desired state. No agent ever sees one move backward. */
 export function isForward(task: Task, desired: TaskState): boolean {
   return compareTaskStates(desired, task.desiredState) > 0;
 }

@@ -1,9 +1,11 @@
 // Writes that are safe against stale state. Each reads the latest object and changes it only if the change still
 // applies.
 import type { Service, Task, TaskState } from "@swarmkit/proto/types";
-import { isTerminal } from "@swarmkit/spec";
+import { compareTaskStates, isTerminal } from "@swarmkit/spec";
+import { taskMarkers } from "@swarmkit/spec/labels";
 import { assert } from "../lib/assert.ts";
-import type { Batch, WriteResult, WriteTransaction } from "../store/types.ts";
+import { withTaskLabels } from "../model/task-markers.ts";
+import type { Batch, ReadView, WriteResult, WriteTransaction } from "../store/types.ts";
 import { isForward, isWrittenOff } from "./task-health.ts";
 
 /**
@@ -17,8 +19,16 @@ export function setDesiredState(
 ): boolean {
   const task = transaction.get("task", taskId);
   if (task === undefined || !isForward(task, desired)) return false;
-  mustWrite(transaction.update("task", { ...task, desiredState: desired }));
+  const isRevocable = desired === "SHUTDOWN" && mayRunOnDownNode(transaction, task);
+  const marked = isRevocable ? withTaskLabels(task, { [taskMarkers.lost]: "true" }) : task;
+  mustWrite(transaction.update("task", { ...marked, desiredState: desired }));
   return true;
+}
+
+/** The dispatcher may reinstate such a task when its node returns (`core/dispatcher/lost-tasks.ts`). */
+function mayRunOnDownNode(view: ReadView, { desiredState, nodeId, status }: Task): boolean {
+  const isOnNode = compareTaskStates(status.state, "ASSIGNED") >= 0 && !isTerminal(status.state);
+  return isOnNode && desiredState !== "READY" && view.get("node", nodeId)?.status.state === "DOWN";
 }
 
 /**

@@ -1,0 +1,135 @@
+// Lets a node that was down keep the tasks that nothing has replaced.
+//
+// While the node is down, the store looks as it does in SwarmKit: its tasks are shut down and have replacements. The node
+// has no session, so it has heard nothing of that. The shutdowns are revoked before it is marked READY, and therefore
+// before it gets its assignments, so no agent sees a desired state move backward.
+import type { Node, Service, Task } from "@swarmkit/proto/types";
+import {
+  compareTaskStates,
+  isGlobal,
+  isOfThisRun,
+  isTaskDirty,
+  isTerminal,
+  isUpdatePaused,
+  isWanted,
+} from "@swarmkit/spec";
+import { taskMarkers } from "@swarmkit/spec/labels";
+import { moveMarkerOf } from "@swarmkit/spec/local-data";
+import { ownerIdOf } from "@swarmkit/spec/releases";
+import { isEqual } from "../lib/equal.ts";
+import { isFixed } from "../model/fixed-addresses.ts";
+import { hasStarted } from "../model/start-failure.ts";
+import { findDataHome } from "../records/data-home.ts";
+import { findHold } from "../records/holds.ts";
+import { findVersionFor } from "../records/in-force.ts";
+import { RestoreHolds } from "../records/restore-holds.ts";
+import { listRuns } from "../records/runs.ts";
+import { mayRun } from "../records/task-liveness.ts";
+import { VolumeLocator } from "../records/volume-locator.ts";
+import { selectWithinRules } from "../scheduler/rules/within-rules.ts";
+import type { Batch, ReadView, WriteTransaction } from "../store/types.ts";
+
+export function reinstateLostTasks(node: Node, store: Batch): void {
+  const lost = store
+    .find("task", { by: "node", nodeId: node.id })
+    .filter(({ annotations }) => taskMarkers.lost in annotations.labels);
+  if (lost.length === 0) return;
+  const holds = new RestoreHolds();
+  holds.refresh(store);
+  const locator = new VolumeLocator(store);
+  const needed = lost.filter(
+    (task) =>
+      isNeeded(store, task, node) &&
+      holds.explain(task) === undefined &&
+      !isReplaced(locator, task),
+  );
+  const kept = new Set(selectWithinRules(store, node, needed));
+  for (const task of lost) {
+    const { [taskMarkers.lost]: _, ...labels } = task.annotations.labels;
+    const unmarked = { ...task, annotations: { ...task.annotations, labels } };
+    // An interrupted update leaves two tasks of one slot, and the first one to be reinstated replaces the other.
+    const isKept = kept.has(task) && !isReplaced(locator, task);
+    store.update((transaction) => {
+      transaction.update("task", isKept ? reinstate(transaction, unmarked) : unmarked);
+    });
+  }
+}
+
+/** Whether the task would still be meant to run if its node had never been down. */
+function isNeeded(view: ReadView, task: Task, node: Node): boolean {
+  const service = view.get("service", task.serviceId);
+  if (service === undefined || task.desiredState !== "SHUTDOWN") return false;
+  if (isTerminal(task.status.state) || moveMarkerOf(task) === "abandoned") return false;
+  if (node.spec.availability === "DRAIN") return false;
+  if (!isOfThisRun(task, service) || isFinishedRun(view, service)) return false;
+  const version = findVersionFor(view, service, task);
+  // A failed update leaves the remaining tasks of the old version alone. A hold names the version of each slot.
+  const isStalled = isUpdatePaused(service) && findHold(view, service) === undefined;
+  return isStalled || !isTaskDirty(version, task, node);
+}
+
+function isFinishedRun(view: ReadView, { id, spec }: Service): boolean {
+  const ownerId = ownerIdOf(spec);
+  const runs = ownerId === undefined ? [] : listRuns(view, ownerId);
+  return runs.some(({ result, serviceId }) => serviceId === id && result !== "running");
+}
+
+function isReplaced(locator: VolumeLocator, task: Task): boolean {
+  const { view } = locator;
+  const home = findDataHome(locator, task);
+  if (home !== undefined && home.nodeId !== task.nodeId) return true;
+  if (recoverAddresses(view, task) === undefined) return true;
+  // A replacement that has a node may have started unseen. That is harmless only if the two share nothing.
+  const mayOverlap =
+    task.status.state === "RUNNING" &&
+    task.jobIteration === undefined &&
+    home === undefined &&
+    task.volumes.length === 0;
+  return findSiblings(view, task).some((other) => {
+    if (other.jobIteration !== undefined && other.status.state === "COMPLETE") return true;
+    if (!isWanted(other)) return mayRun(view, other) && (!mayOverlap || hasStarted(other));
+    if (moveMarkerOf(other) === "planned" || other.nodeId === task.nodeId) return true;
+    return isAssigned(other) && (!mayOverlap || hasStarted(other));
+  });
+}
+
+/** Withdraws the task's replacements, and returns the task as it was before its node went down. */
+function reinstate(transaction: WriteTransaction, task: Task): Task {
+  const networks = recoverAddresses(transaction, task) ?? task.networks;
+  for (const other of findSiblings(transaction, task).filter(isWanted)) {
+    if (isAssigned(other)) transaction.update("task", { ...other, desiredState: "REMOVE" });
+    else transaction.remove("task", other.id);
+  }
+  const desiredState = task.jobIteration === undefined ? "RUNNING" : "COMPLETE";
+  return { ...task, desiredState, networks };
+}
+
+/** The allocator passes a lost task's fixed addresses to its replacement. Returns undefined if one cannot be taken back. */
+function recoverAddresses(view: ReadView, task: Task): Task["networks"] | undefined {
+  const unused = findSiblings(view, task)
+    .filter((other) => isWanted(other) && !isAssigned(other))
+    .filter((other) => isEqual(other.spec.networks, task.spec.networks))
+    .flatMap((other) => other.networks.filter((attachment) => isFixed(other, attachment)));
+  const networks = task.networks.map((attachment) => {
+    const id = attachment.network?.id;
+    const isRevoked =
+      attachment.addresses.length === 0 &&
+      task.spec.networks.some(({ addresses, target }) => target === id && addresses.length > 0);
+    return isRevoked ? unused.find(({ network }) => network?.id === id) : attachment;
+  });
+  return networks.every((attachment) => attachment !== undefined) ? networks : undefined;
+}
+
+/** Returns the other tasks of the slot or, for a global service, of the node. */
+function findSiblings(view: ReadView, task: Task): readonly Task[] {
+  const { id, nodeId, serviceId, slot } = task;
+  const service = view.get("service", serviceId);
+  if (service === undefined) return [];
+  return view
+    .find("task", isGlobal(service.spec) ? { by: "node", nodeId } : { by: "slot", serviceId, slot })
+    .filter((it) => it.serviceId === serviceId && it.id !== id && isOfThisRun(it, service));
+}
+
+function isAssigned({ status }: Task): boolean {
+  return compareTaskStates(status.state, "ASSIGNED") >= 0;
+}
