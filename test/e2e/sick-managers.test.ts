@@ -2,7 +2,7 @@
 import { renameSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { run, runOrThrow } from "../../scripts/lib/base/run.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import type { LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";
@@ -114,7 +114,9 @@ async function startOnLoopDisks(count: number): Promise<ManagersWorld> {
     });
     await runOrThrow("cp", ["-aT", `${stateDirectory}.old`, stateDirectory]);
   }
-  await world.restart(...world.managers);
+  // One hung write then blocks the whole thread pool, as several do on a busy host.
+  vi.stubEnv("UV_THREADPOOL_SIZE", "1");
+  await world.restart(...world.managers).finally(() => vi.unstubAllEnvs());
   await world.local.waitUntilReachable();
   await world.swarm.untilNodesReady();
   return world;
