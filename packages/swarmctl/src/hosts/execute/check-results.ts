@@ -1,5 +1,7 @@
 // Verifies the outcome of `up` by querying each host and the swarm, instead of deriving it from the plan.
 import type { Node } from "@swarmkit/proto/types";
+import { judgeFitness } from "@swarmkit/spec/fitness";
+import { explainFault } from "@swarmkit/spec/problems";
 import { inTurns } from "../../base/in-turns.ts";
 import type { HostResult } from "../up/format-up.ts";
 import type { HostPlan, UpPlan } from "../up/plan.ts";
@@ -74,6 +76,9 @@ function findFailure({ node, plan, status }: HostResult): FailureDetails | undef
   if (node === undefined || status !== "READY") {
     return { what: "it is not a READY node", why: `its status is ${status}`, remedy };
   }
+  const fault = judgeFitness(node).isDisabled ? explainFault(node) : undefined;
+  if (fault !== undefined)
+    return { what: `it ${fault.summary}`, why: fault.why, remedy: fault.remedy };
   if (plan.role === "manager" ? isReachable(node) : node.managerStatus === undefined)
     return undefined;
   const why =
