@@ -110,6 +110,7 @@ export const layers: readonly Layer[] = [
   component("control", `${core}/container`),
   component("csi"),
   component("docker-api"),
+  component("scheduler"),
   // Checks the placement rules of the tasks that a returning node keeps.
   component("dispatcher", `${core}/log-search`, `${core}/scheduler`),
   component("endpoints"),
@@ -124,7 +125,6 @@ export const layers: readonly Layer[] = [
   component("orchestrator"),
   component("images"),
   component("role-manager"),
-  component("scheduler"),
   component("usage", `${core}/engine-exchange`),
   component("volume-copy", `${core}/container`, `${core}/engine-exchange`),
   component("zone"),

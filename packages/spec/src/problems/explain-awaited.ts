@@ -1,7 +1,7 @@
 // Explains a task that is waiting for its service's dependencies.
 import type { Task } from "@swarmkit/proto/types";
 import { type AwaitedService, awaitedServicesOf, dependenciesLabel } from "../stack/index.ts";
-import type { Reason } from "./explain-placement.ts";
+import type { Reason } from "./reason.ts";
 
 const aims: Readonly<Record<AwaitedService["condition"], string>> = {
   started: "must start first",

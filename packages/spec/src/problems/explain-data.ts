@@ -23,7 +23,7 @@ import { formatShellLine } from "../parse/index.ts";
 import { writerObstacles } from "../records/one-offs.ts";
 import { nodeName } from "../text/names.ts";
 import { formatRelative } from "../text/time.ts";
-import type { Reason } from "./explain-placement.ts";
+import type { Reason } from "./reason.ts";
 import { placeName } from "./task-phase.ts";
 
 export function explainAwaitedNode(task: Task): Reason {

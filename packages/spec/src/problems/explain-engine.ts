@@ -2,7 +2,7 @@
 import type { Node, Task } from "@swarmkit/proto/types";
 import { readLabel, reportedLabels } from "../labels.ts";
 import { nodeName } from "../text/names.ts";
-import type { Reason } from "./explain-placement.ts";
+import type { Reason } from "./reason.ts";
 
 /** False for a node that is down, whose last report may be outdated. */
 export function isEngineDown({ description, status }: Node): boolean {

@@ -5,7 +5,7 @@ import { isHostFailure } from "../fitness/index.ts";
 import { restartCondition, restartDelay } from "../index.ts";
 import { backOffOf } from "../releases/index.ts";
 import { formatPast, formatRelative, formatSpan, toMs } from "../text/time.ts";
-import type { Reason } from "./explain-placement.ts";
+import type { Reason } from "./reason.ts";
 
 /** A task that has run this long has recovered from earlier failures, unless those spanned a longer time. */
 const recoveredMs = 10 * 60_000;

@@ -3,7 +3,7 @@ import type { Node } from "@swarmkit/proto/types";
 import { type HostFault, judgeFitness } from "../fitness/index.ts";
 import { formatShellLine } from "../parse/index.ts";
 import { nodeName } from "../text/names.ts";
-import type { Reason } from "./explain-placement.ts";
+import type { Reason } from "./reason.ts";
 
 export interface FaultExplanation extends Reason {
   /** Completes the sentence "Node X …". */

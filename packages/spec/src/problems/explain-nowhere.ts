@@ -1,6 +1,6 @@
 import type { Node, ServiceSpec } from "@swarmkit/proto/types";
 import { meetsConstraints } from "../index.ts";
-import type { Reason } from "./explain-placement.ts";
+import type { Reason } from "./reason.ts";
 
 /** Explains why a global service has no eligible node. Returns undefined if it has one. */
 export function explainNowhere(spec: ServiceSpec, nodes: readonly Node[]): Reason | undefined {

@@ -20,12 +20,7 @@ import { explainFault, listFaults } from "./explain-fitness.ts";
 import { adviseOnNetworks, describeMissingOverlays } from "./explain-networks.ts";
 import { findLocalData, type LocalData, warnOfMove } from "./local-data.ts";
 import { findPredecessor, hostPorts, type Predecessor } from "./predecessor.ts";
-
-/** A reason why a task is not running, and its remedy. */
-export interface Reason {
-  readonly why: string;
-  readonly remedy: string;
-}
+import type { Reason } from "./reason.ts";
 
 /** The nodes that a pending task could run on. */
 interface Home {

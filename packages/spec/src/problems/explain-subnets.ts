@@ -13,8 +13,8 @@ import {
 import { hostSubnetsOf } from "../overlay/index.ts";
 import { adviseOnFullNetwork, fullNetworksIn } from "../placement/index.ts";
 import { nameSome, nodeName } from "../text/names.ts";
-import type { Reason } from "./explain-placement.ts";
 import { findNetworkUse, type SwarmObjects } from "./network-members.ts";
+import type { Reason } from "./reason.ts";
 
 export function explainOverlaps(network: Network, nodes: readonly Node[]): readonly Reason[] {
   if (isLocal(network)) return [];

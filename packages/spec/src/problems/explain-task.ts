@@ -38,11 +38,12 @@ import {
   hasExitedEarly,
 } from "./explain-failure.ts";
 import { listFaults } from "./explain-fitness.ts";
-import { explainPlacement, type Reason } from "./explain-placement.ts";
+import { explainPlacement } from "./explain-placement.ts";
 import { explainUnattached } from "./explain-subnets.ts";
 import { explainUpdate } from "./explain-update.ts";
 import { findLocalData, warnOfMove } from "./local-data.ts";
 import { placeOf } from "./predecessor.ts";
+import type { Reason } from "./reason.ts";
 import { latestTask } from "./slot-task.ts";
 import { findPortProblems } from "./taken-ports.ts";
 

@@ -6,7 +6,7 @@ import { findHoldReason, findHookObstacle } from "../releases/index.ts";
 import { stackOf } from "../stack/index.ts";
 import { formatPast, toMs } from "../text/time.ts";
 import { adviseAfter, describeEnd } from "./explain-failure.ts";
-import type { Reason } from "./explain-placement.ts";
+import type { Reason } from "./reason.ts";
 
 /** A rollback starts right after the failure that triggers it. Older failures belong to earlier updates. */
 const failureLeadMsMax = 60_000;

@@ -8,7 +8,6 @@ export { adviseOnFeatures, meetsOwnConstraints } from "./explain-features.ts";
 export { explainFault } from "./explain-fitness.ts";
 export { supportsOverlays } from "./explain-networks.ts";
 export { explainNowhere } from "./explain-nowhere.ts";
-export type { Reason } from "./explain-placement.ts";
 export { explainFull, explainOverlaps } from "./explain-subnets.ts";
 export { chooseTask, explainTask, type TaskExplanation, type TaskFacts } from "./explain-task.ts";
 export { adviseOnPause, explainUpdate } from "./explain-update.ts";
@@ -17,6 +16,7 @@ export { type AddressCount, findNetworkUse, type NetworkUse } from "./network-me
 export { explainUnmoved, findNodeProblem } from "./node-problem.ts";
 export { findPredecessor, placeOf, type TasksByPlace, wasAlive } from "./predecessor.ts";
 export { explainMissedSnapshot, type Problem, toBackupProblem } from "./problem.ts";
+export type { Reason } from "./reason.ts";
 export {
   findHealth,
   type Health,

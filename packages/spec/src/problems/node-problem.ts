@@ -8,10 +8,10 @@ import { nameSome, nodeName } from "../text/names.ts";
 import { toMs } from "../text/time.ts";
 import { adviseOnFailedDrain } from "./explain-data.ts";
 import { explainFault, listFaults } from "./explain-fitness.ts";
-import type { Reason } from "./explain-placement.ts";
 import { explainNode } from "./explain-task.ts";
 import { isPending } from "./membership.ts";
 import type { Problem } from "./problem.ts";
+import type { Reason } from "./reason.ts";
 
 /** `moves` are the moves of existing services, by the key of their slot. `nodes` are the possible peers, by ID. */
 export function findNodeProblem(

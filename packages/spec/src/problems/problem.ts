@@ -1,5 +1,5 @@
 import type { BackupProblem } from "../backups/problems.ts";
-import type { Reason } from "./explain-placement.ts";
+import type { Reason } from "./reason.ts";
 
 /** What is wrong with a service or a node, in the words of `task why`. Each has at most one problem, apart from those of backups. */
 export interface Problem {

@@ -3,7 +3,8 @@ import type { Node, Service } from "@swarmkit/proto/types";
 import { networkProblemOf, portLimitProblem, takenPortsOf } from "../overlay/index.ts";
 import { nameSome, nodeName } from "../text/names.ts";
 import { toPrintable } from "../text/printable.ts";
-import { formatPort, type Reason } from "./explain-placement.ts";
+import { formatPort } from "./explain-placement.ts";
+import type { Reason } from "./reason.ts";
 
 /** Returns a reason for each conflicting port of a service, keyed like `22/tcp`. */
 export function findTakenPorts(

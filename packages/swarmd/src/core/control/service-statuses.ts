@@ -25,8 +25,11 @@ function countTasks(serviceId: string, view: ReadView): ListServiceStatusesRespo
   const all = view.find("task", { by: "service", serviceId });
   const tasks = service === undefined ? all : all.filter((task) => isOfThisRun(task, service));
   let runningTasks = 0;
-  for (const { nodeId, status } of tasks)
-    if (isAvailable(status) && judgeFitness(view.get("node", nodeId)).isCounted) runningTasks += 1;
+  for (const { nodeId, status } of tasks) {
+    const node = view.get("node", nodeId);
+    const isStale = node !== undefined && !judgeFitness(node).isCounted;
+    if (isAvailable(status) && !isStale) runningTasks += 1;
+  }
   return {
     serviceId,
     desiredTasks: service === undefined ? 0 : countDesired(inForce(view, service), tasks),

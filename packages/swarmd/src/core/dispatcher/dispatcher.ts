@@ -395,7 +395,7 @@ export class Dispatcher {
     return expired.flatMap((nodeId) => {
       const session = this.#sessions.end(nodeId);
       if (waits) {
-        this.#outage.await(nodeId, heartbeatPeriodMs, now);
+        this.#outage.waitFor(nodeId, heartbeatPeriodMs, now);
         markUnknown(nodeId, store, outageMessages.awaited);
       } else
         this.#loseNode(nodeId, session ? heartbeatFailure : unknownHeartbeatFailure, store, now);

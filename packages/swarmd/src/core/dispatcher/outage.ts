@@ -55,7 +55,7 @@ export class Outage {
     return this.#awaited.size > 0;
   }
 
-  await(nodeId: string, periodMs: Millis, now: Millis): void {
+  waitFor(nodeId: string, periodMs: Millis, now: Millis): void {
     if (!this.isOngoing) this.#awaitedUntil = now + outagePeriods * periodMs;
     this.#awaited.add(nodeId);
     this.#reviewAt ??= Math.min(now + stragglerMs, this.#awaitedUntil);
