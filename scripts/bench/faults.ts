@@ -51,11 +51,16 @@ export async function runMatrix(
     `Docker Engine ${programs.engine.version}, one run per row.\n\n${tableHead}`,
   );
   const queue = options.rows.values();
+  let starting = Promise.resolve();
   const lanes = Array.from(
     { length: Math.min(options.parallel, options.rows.length) },
     async () => {
       for (const row of queue) {
-        const results = await runRow(row, systems, programs, signal);
+        // Starting clusters takes most of the CPU time, so only one row does it at a time.
+        const [previous, started] = [starting, Promise.withResolvers<void>()];
+        starting = started.promise;
+        await previous;
+        const results = await runRow(row, systems, programs, signal, started.resolve);
         if (signal.aborted) return;
         process.stdout.write(formatRow(row.name, results));
       }
@@ -72,21 +77,21 @@ async function runRow(
   systems: readonly System[],
   programs: Programs,
   signal: AbortSignal,
+  onStarted: () => void,
 ): Promise<Results> {
   say(`faults: ${row.name}: starting the clusters`);
   const trials = systems.map((system) => ({ system, ready: Promise.withResolvers<void>() }));
-  const allReady = Promise.all(trials.map(({ ready }) => ready.promise)).then(() =>
-    say(`faults: ${row.name}: injecting`),
-  );
+  const allReady = Promise.all(trials.map(({ ready }) => ready.promise)).then(onStarted);
   const results = trials.map(async ({ system, ready }) => {
-    const beforeFault = (): Promise<void> => {
+    const awaitPeers = (): Promise<void> => {
       ready.resolve();
       return allReady;
     };
     try {
+      signal.throwIfAborted();
       const reason = row.notFor?.[system];
       if (reason !== undefined) return [system, `n/a: ${reason}`] as const;
-      return [system, await runTrial(row, system, programs, signal, beforeFault)] as const;
+      return [system, await runTrial(row, system, programs, signal, awaitPeers)] as const;
     } catch (error) {
       process.exitCode = 1;
       const errors = error instanceof SuppressedError ? [error.suppressed, error.error] : [error];

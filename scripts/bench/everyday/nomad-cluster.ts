@@ -101,6 +101,7 @@ export function startAgent(program: string, host: GoEngine, config: string): voi
   const enter = ["--target", String(host.pid), "--mount", "--net", "--pid", "--"];
   spawn("nsenter", [...enter, program, "agent", "-config", file], {
     env: { PATH: searchPath, TMPDIR: host.path },
+    detached: true,
     stdio: ["ignore", log, log],
   });
   closeSync(log);

@@ -1,4 +1,4 @@
-// The application under test: `web` and `api` with one replica per host, and `proxy` on the bystander.
+// The application under test: `web` with one replica per host, and `proxy` on the bystander.
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { TarEntry } from "../../../packages/swarmctl/src/local/tar.ts";
@@ -42,13 +42,12 @@ export async function deployApplication(lab: Lab, signal: AbortSignal): Promise<
   const shared = join(lab.hosts.local.directory, "shared");
   mkdirSync(shared);
   const services = [
-    toServer("api", image, lab.runners.length),
     { ...toServer("web", image, lab.runners.length), meshPort, bind: shared },
     { ...toServer("proxy", image, 1), host: lab.bystander, hostPort: proxyPort, upstream: "web" },
   ];
   for (const service of services) await rollOut(lab, service, signal);
   const places = new Set(listTasks(lab).map(({ host, service }) => `${service} on ${host.name}`));
-  if (places.size !== 2 * lab.runners.length + 1)
+  if (places.size !== lab.runners.length + 1)
     throw new Error(`the tasks are not spread evenly: ${[...places].join(", ")}`);
   return { image, services, shared };
 }

@@ -84,7 +84,7 @@ export class Observer {
       process.execPath,
       join(import.meta.dirname, "client-program.ts"),
       `http://${bystander.address}:${proxyPort}/cgi-bin/every?${callsOutside ? "cgi-bin/fetch?OUTSIDE" : "ok"}`,
-      ...mesh.map(({ address }) => `http://${address}:${meshPort}/cgi-bin/fetch?api`),
+      ...mesh.map(({ address }) => `http://${address}:${meshPort}/cgi-bin/fetch?web`),
     ];
     const client = spawn(program, words, { stdio: ["ignore", "pipe", "inherit"] });
     cleanup.defer(() => void client.kill());

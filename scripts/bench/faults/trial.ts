@@ -56,17 +56,18 @@ export interface Outcome {
   readonly notes: readonly string[];
 }
 
-/** `beforeFault` lets the systems of a row start their faults together, and so under the same load. */
+/** `awaitPeers` lets the systems of a row start their faults together, and so under the same load. */
 export async function runTrial(
   row: Row,
   system: System,
   programs: Programs,
   signal: AbortSignal,
-  beforeFault: () => Promise<unknown>,
+  awaitPeers: () => Promise<unknown>,
 ): Promise<Outcome> {
   await using cleanup = new AsyncDisposableStack();
   const lab = await startLab(system, programs, row, cleanup);
   const application = await deployApplication(lab, signal);
+  await awaitPeers();
   const observer = new Observer(lab, application);
   await observer.start(row.callsOutside ?? false, cleanup);
   const options = {
@@ -75,7 +76,6 @@ export async function runTrial(
     signal,
   };
   await waitUntil(() => observer.calmMs >= calmMsMin || undefined, options);
-  await beforeFault();
   observer.recording = new Recording();
   const lifts = cleanup.use(new AsyncDisposableStack());
   const scene: Scene = {

@@ -142,7 +142,8 @@ export class GoEngine {
       ...environment,
       ...(this.#unpacked && { PATH: `${this.#unpacked.path}:${searchPath}` }),
     };
-    this.#process = spawn("setpriv", words, { env, stdio: ["ignore", log, log] });
+    // The kernel may share CPU time per session, and each swarmd has its own.
+    this.#process = spawn("setpriv", words, { env, detached: true, stdio: ["ignore", log, log] });
     closeSync(log);
     await this.#untilAnswered("/version");
   }
