@@ -1,0 +1,297 @@
+// What an agent reports about its host and its tasks while a real engine, its runtime or a disk fails.
+import { execFileSync } from "node:child_process";
+import { closeSync, mkdirSync, openSync, readdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, describe, expect, onTestFinished, test } from "vitest";
+import type { DeepPartial, Task, TaskSpec } from "../../packages/proto/gen/types.ts";
+import { hostFaultsOf, isHostFailure } from "../../packages/spec/src/fitness/index.ts";
+import { joinMembers, listMembers } from "../../packages/spec/src/pods/index.ts";
+import { systemClock as clock } from "../../packages/swarmd/src/shell/base/clock.ts";
+import { silentLogger as log } from "../../packages/swarmd/src/shell/base/log.ts";
+import { withinLimit } from "../../packages/swarmd/src/shell/base/within-limit.ts";
+import { makeTempDir } from "../../packages/swarmd/src/shell/manager/raft/testing/temp-dir.ts";
+import { Agent } from "../../packages/swarmd/src/shell/worker/agent/agent.ts";
+import { HostMonitor } from "../../packages/swarmd/src/shell/worker/agent/host-monitor.ts";
+import { Journal } from "../../packages/swarmd/src/shell/worker/agent/journal.ts";
+import { DockerExecutor } from "../../packages/swarmd/src/shell/worker/docker/docker-executor.ts";
+import { aNode } from "../../packages/swarmd/src/testing/builders.ts";
+import { FakeDispatcher } from "../../packages/swarmd/src/testing/fake-dispatcher.ts";
+import { readIfThere } from "../../scripts/lib/base/read-if-there.ts";
+import { GoEngine, hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
+import { anEngineTask } from "../lib/specs/engine-task.ts";
+
+const nodeId = `faults-${process.pid}`;
+const image = "swarmkit-test:latest";
+let directory: ReturnType<typeof makeTempDir>;
+let engine: GoEngine;
+let manager: FakeDispatcher;
+let stopAgent: () => Promise<void>;
+
+describe.runIf(hasGoEngine("node faults"))("a node", { timeout: 240_000 }, () => {
+  afterEach(async () => {
+    await stopAgent();
+    await engine.destroy();
+    rmSync(`/dev/shm/swarmkit-${nodeId}`, { recursive: true, force: true });
+  });
+  test("reports a stopped engine before the tasks that it stopped", testStopped);
+  test.each(["dockerd", "containerd"])("follows its tasks while %s hangs", testHung);
+  test("keeps its tasks when an engine with live-restore crashes", testLiveRestore);
+  test("is unfit if its runtime is broken, but not if a service is", testRuntime);
+  test("runs tasks while its state directory hangs or is read-only", testDisk);
+  test("follows its tasks while the engine's disk hangs", testEngineDisk);
+  test("fails the tasks on a hung mount, and runs the others", testHungMount);
+});
+
+async function testStopped(): Promise<void> {
+  await open();
+  await run("web");
+  await run("job", { restart: { condition: "ON_FAILURE" } });
+  const stopped = engine.stop();
+  expect(isHostFailure(await manager.reported("web", "FAILED"))).toBe(true);
+  expect(faults()).toBe("engine-stopped");
+  await untilUnrouted("job");
+  await stopped;
+  await engine.start();
+  expect(isHostFailure(await manager.reported("job", "COMPLETE"))).toBe(true);
+  await untilFaults("");
+}
+
+async function testHung(program: string): Promise<void> {
+  await open();
+  const [drained] = await Promise.all([run("drained"), run("killed"), run("kept"), run("later")]);
+  const [[main], [side]] = [
+    listMembers(build("pod", {}).spec),
+    listMembers(build("side", {}).spec),
+  ];
+  await run(
+    "pod",
+    joinMembers([
+      { ...main, name: "app" },
+      { ...side, name: "side", kind: "SIDECAR" },
+    ]),
+  );
+  const late = assign("late", {}, "READY");
+  await manager.reported("late", "READY");
+  const pid = program === "dockerd" ? engine.pid : Number(sh(`pgrep -xP ${engine.pid} containerd`));
+  process.kill(pid, "SIGSTOP");
+  manager.assign({ ...late, desiredState: "RUNNING" });
+  kill("killed");
+  await untilUnrouted("killed");
+  expect(isHostFailure(await manager.reported("killed", "FAILED"))).toBe(true);
+  await untilFaults("engine-hung");
+  manager.assign({ ...late, desiredState: "SHUTDOWN" });
+  expect((await manager.reported("late", "COMPLETE")).state).toBe("SHUTDOWN");
+
+  await stopAgent();
+  kill("later");
+  kill("side");
+  await startAgent();
+  await manager.reported("later", "FAILED");
+  await manager.reported("pod", "FAILED");
+  expect(readIfThere(at("pod"))).toBe("started\nstopped\n");
+  expect(faults()).toBe("engine-hung");
+  expect(manager.sessions.at(-1)?.description?.resources?.nanoCpus).toBeGreaterThan(0);
+  manager.assign({ ...drained, desiredState: "SHUTDOWN" });
+  expect((await manager.reported("drained", "COMPLETE")).state).toBe("SHUTDOWN");
+  expect(readIfThere(at("drained"))).toBe("started\nstopped\n");
+
+  process.kill(pid, "SIGCONT");
+  await untilFaults("");
+  await run("next");
+  expect(readIfThere(at("late"))).toBe("");
+  expect(manager.statuses.get("kept")).toMatchObject({ state: "RUNNING", message: "started" });
+}
+
+async function testLiveRestore(): Promise<void> {
+  await open(true);
+  await run("kept");
+  await engine.crash();
+  await run("next");
+  await untilFaults("");
+  expect(manager.statuses.get("kept")).toMatchObject({ state: "RUNNING", message: "started" });
+}
+
+async function testRuntime(): Promise<void> {
+  await open();
+  const fail = async (id: string, container: object): Promise<boolean> => {
+    assign(id, { container });
+    return isHostFailure(await manager.reported(id, "FAILED"));
+  };
+  expect(await fail("command", { command: ["/missing"] })).toBe(false);
+  const mounts = [{ type: "BIND", source: directory.path, target: "/bin/busybox" }];
+  expect(await fail("mount", { mounts })).toBe(false);
+  expect(await fail("user", { user: "missing" })).toBe(false);
+  expect(manager.sessions).toHaveLength(1);
+  const inside = `nsenter --mount --pid --target ${engine.pid}`;
+  for (const substitute of ["/bin/false", "/dev/null"]) {
+    sh(`${inside} mount --bind ${substitute} $(command -v runc)`);
+    expect(await fail(`good-${substitute.slice(5)}`, {})).toBe(true);
+    expect(faults()).toBe("starts-failing");
+    sh(`${inside} umount --lazy $(command -v runc)`);
+    await untilFaults("");
+  }
+  expect(await engine.docker("images", "--format", "{{.Repository}}")).toBe("swarmkit-test\n");
+  expect(await engine.docker("ps", "--all")).not.toContain("self-test");
+}
+
+async function testDisk(): Promise<void> {
+  await open();
+  await stopAgent();
+  mountDisk("state");
+  await startAgent();
+  sh("fsfreeze --freeze state");
+  try {
+    const runs = ["a", "b", "c", "d"].map((id) => run(id));
+    await withinLimit(Promise.all([...runs, untilFaults("disk-hung")]), 90_000);
+  } finally {
+    sh("fsfreeze --unfreeze state");
+  }
+  await untilFaults("");
+  sh("mount -o remount,abort state");
+  await untilFaults("disk-unwritable");
+  await run("e");
+}
+
+async function testEngineDisk(): Promise<void> {
+  await open(false, true);
+  const [drained] = await Promise.all([run("drained"), run("killed")]);
+  sh("fsfreeze --freeze engine");
+  try {
+    kill("killed");
+    manager.assign({ ...drained, desiredState: "SHUTDOWN" });
+    const ends = ["killed", "drained"].map((id) => manager.reported(id, "COMPLETE"));
+    await withinLimit(
+      Promise.all([...ends, manager.until(() => /disk-hung/.exec(faults()) ?? undefined)]),
+      90_000,
+    );
+  } finally {
+    sh("fsfreeze --unfreeze engine");
+  }
+  await untilFaults("");
+}
+
+async function testHungMount(): Promise<void> {
+  await open();
+  mkdirSync(at("hung"));
+  // A FUSE file system whose server never responds.
+  const device = openSync("/dev/fuse", "r+");
+  try {
+    const mount = "mount -i -t fuse -o fd=0,rootmode=40000,user_id=0,group_id=0,allow_other hung";
+    const words = `--mount --pid --target ${engine.pid} ${mount} ${at("hung")}`.split(" ");
+    execFileSync("nsenter", words, { stdio: [device] });
+    const mounts = [{ type: "BIND", source: at("hung/data"), target: "/data" }] as const;
+    for (let index = 0; index < 10; index++) assign(`hung${index}`, { container: { mounts } });
+    await manager.reported("hung9", "PREPARING");
+    await withinLimit(
+      run("other", { container: { mounts: [], command: ["sleep", "999"] } }),
+      60_000,
+    );
+    const { err } = await withinLimit(manager.reported("hung0", "FAILED"), 150_000);
+    expect(err).toMatch(/^the container did not start within 120 s/);
+    expect(manager.sessions).toHaveLength(1);
+  } finally {
+    closeSync(device);
+  }
+}
+
+function mountDisk(name: string): void {
+  sh(
+    `mkdir -p ${name} && truncate -s 200M disk && mkfs.ext4 -q disk && mount -o loop disk ${name}`,
+  );
+  onTestFinished(() => void sh(`umount --lazy ${name}`));
+}
+
+async function open(hasLiveRestore = false, hasOwnDisk = false): Promise<void> {
+  directory = makeTempDir();
+  onTestFinished(() => directory.remove());
+  mkdirSync(at("state"));
+  if (hasOwnDisk) mountDisk("engine");
+  const files = { "daemon.json": JSON.stringify({ "live-restore": hasLiveRestore }) };
+  engine = new GoEngine({
+    files,
+    parent: hasOwnDisk ? at("engine") : undefined,
+    isRestarted: hasLiveRestore,
+  });
+  manager = new FakeDispatcher(aNode({ id: nodeId }));
+  await engine.start();
+  await ensureTestImage(engine.socketPath);
+  await startAgent();
+}
+
+async function startAgent(): Promise<void> {
+  const executor = new DockerExecutor({ socketPath: engine.socketPath, clock, log });
+  const [stateDirectory, descriptionFile] = [at("state"), at("state/description")];
+  const host = new HostMonitor({ executor, stateDirectory, descriptionFile, clock, log });
+  const agent = new Agent({
+    executor,
+    host,
+    journal: await Journal.open(at("state/tasks"), log),
+    connect: manager.connect,
+    describe: async () => ({ ...(await host.describe()), fips: false, csiInfo: [] }),
+    prng: Math.random,
+    clock,
+    log,
+  });
+  stopAgent = () => agent.stop().then(() => executor.close());
+  await agent.start();
+}
+
+function assign(...options: Parameters<typeof build>): Task {
+  const task = build(...options);
+  manager.assign(task);
+  return task;
+}
+
+function build(
+  id: string,
+  spec: DeepPartial<TaskSpec>,
+  desiredState: Task["desiredState"] = "RUNNING",
+): Task {
+  const script = `exec >/out/${id}; trap 'echo stopped; exit 0' USR1; echo started; sleep 999 & wait`;
+  const mounts = [{ type: "BIND", source: directory.path, target: "/out" }] as const;
+  const command = ["sh", "-c", script, at(id)];
+  const container = { image, command, mounts, stopSignal: "SIGUSR1", ...spec.container };
+  const status = { state: "ASSIGNED" } as const;
+  // The engine is private, so the ID needs no suffix.
+  return {
+    ...anEngineTask({ id, nodeId, desiredState, status, spec: { ...spec, container } }),
+    id,
+  };
+}
+
+async function run(id: string, spec: DeepPartial<TaskSpec> = {}): Promise<Task> {
+  const task = assign(id, spec);
+  expect(await manager.reported(id, "RUNNING")).toMatchObject({ state: "RUNNING", err: "" });
+  return task;
+}
+
+function findPids(id: string): readonly number[] {
+  const pids = readdirSync("/proc").map(Number).filter(Boolean);
+  return pids.filter((pid) => readIfThere(`/proc/${pid}/cmdline`).endsWith(`${at(id)}\0`));
+}
+
+function kill(id: string): void {
+  process.kill(Math.min(...findPids(id)), "SIGKILL");
+}
+
+function faults(): string {
+  const found = hostFaultsOf(manager.sessions.at(-1)?.description?.engine);
+  return found.map(({ kind }) => kind).join();
+}
+
+function untilFaults(wanted: string): Promise<true> {
+  return manager.until(() => faults() === wanted || undefined);
+}
+
+function untilUnrouted(id: string): Promise<true> {
+  return manager.until(() => manager.statuses.get(id)?.message === "unhealthy" || undefined);
+}
+
+function at(name: string): string {
+  return join(directory.path, name);
+}
+
+function sh(script: string): string {
+  return execFileSync("sh", ["-c", script], { cwd: directory.path, encoding: "utf8" });
+}
