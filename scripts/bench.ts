@@ -220,7 +220,8 @@ async function bench(options: Options, signal: AbortSignal): Promise<void> {
     });
   }
   await measure(alone, { parent, signal, size, dockerRounds, minutes, baseline, faults });
-  process.stdout.write(`Conditions: ${conditions}; ${describeStolen()}; ${rounds} rounds.\n\n`);
+  const repeats = figures.length > 0 ? `; ${rounds} rounds` : "";
+  process.stdout.write(`Conditions: ${conditions}; ${describeStolen()}${repeats}.\n\n`);
   if (figures.length > 0) process.stdout.write(formatTable(figures));
 }
 

@@ -2,7 +2,6 @@
 import { spawn } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { enter } from "../../lib/hosts/faults/fault.ts";
 import { ensureTestImage } from "../../lib/images/test-image.ts";
 import { rollOut, toServer } from "./application.ts";
 import type { Row, Scene } from "./trial.ts";
@@ -39,7 +38,7 @@ async function startRegistry({ hosts, worker, hold }: Scene): Promise<void> {
   const file = join(worker.path, "registry.yml");
   const storage = { filesystem: { rootdirectory: join(worker.path, "registry") } };
   writeFileSync(file, JSON.stringify({ version: "0.1", storage, http: { addr: registry } }));
-  const words = ["--pdeathsig", "KILL", ...enter(worker), "docker-registry", "serve", file];
+  const words = ["--pdeathsig", "KILL", ...worker.launcher, "docker-registry", "serve", file];
   const server = spawn("setpriv", words, { stdio: "ignore" });
   hold(async () => void server.kill());
   const ping = (): Promise<string> =>

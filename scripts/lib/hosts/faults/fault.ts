@@ -8,9 +8,9 @@ import type { GoEngine } from "../go-engine.ts";
 /** Call it once, and before the lab is destroyed. */
 export type Lift = () => Promise<void>;
 
-/** Returns the command prefix that runs a program in a host's mount and network namespaces. */
+/** Returns the command prefix that runs a program on a host. */
 export function enter({ pid }: GoEngine): readonly string[] {
-  return ["nsenter", "--target", String(pid), "--mount", "--net", "--"];
+  return ["nsenter", "--target", String(pid), "--mount", "--net", "--pid", "--"];
 }
 
 export async function runScript(script: string, launcher: readonly string[] = []): Promise<void> {
