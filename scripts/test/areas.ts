@@ -89,8 +89,9 @@ export const areas: Readonly<Record<string, Area>> = {
     swarmctl("commands/backup operations/backup"),
   ),
   images: area(
-    "cosign-verdicts images-docker multi-platform-push pods-mixed pushed-images shop shop-deployer signed-*",
+    "cosign-verdicts image-collection images-docker multi-platform-push pods-mixed pushed-images shop shop-deployer signed-*",
     core("images"),
+    ["packages/swarmd/src/shell/worker/docker/image-"],
     shell("manager/images manager/registry"),
     spec("images"),
     swarmctl("commands/image operations/images"),

@@ -48,7 +48,7 @@ const forAdmins = [
 ];
 const forNodes = words(`
   AnswerExchange Apply Assignments AttachNetwork AwaitDrained Check DetachNetwork FetchBlob FollowEndpoints FollowGateway
-  GetRootCACertificate Heartbeat IssueNodeCertificate Join JudgeLeftovers Leave LeaveSwarm Link ListenExchanges
+  GetRootCACertificate Heartbeat IssueNodeCertificate Join JudgeImages JudgeLeftovers Leave LeaveSwarm Link ListenExchanges
   ListenSubscriptions NodeCertificateStatus ProcessRaftMessage PublishLogs RenewExpired ReplicateBlobs
   ReportContainerNames ReportCopies ReportDrained RequestExchange ResolveAddress Session StreamRaftMessage Tasks
   UpdateTaskStatus UpdateVolumeStatus`);

@@ -1166,6 +1166,10 @@ export const messages: Readonly<Record<string, string>> = {
   JoinTokens: `docker.swarmkit.v1.JoinTokens
 1 worker string
 2 manager string`,
+  JudgeImagesRequest: `swarmkit.extension.v1.JudgeImagesRequest
+1 images PulledImage repeated`,
+  JudgeImagesResponse: `swarmkit.extension.v1.JudgeImagesResponse
+1 removable_ids string repeated`,
   JudgeLeftoversRequest: `swarmkit.extension.v1.JudgeLeftoversRequest
 1 tasks Leftover repeated`,
   JudgeLeftoversResponse: `swarmkit.extension.v1.JudgeLeftoversResponse
@@ -1728,6 +1732,10 @@ export const messages: Readonly<Record<string, string>> = {
 2 messages LogMessage repeated
 3 close bool`,
   PublishLogsResponse: `docker.swarmkit.v1.PublishLogsResponse`,
+  PulledImage: `swarmkit.extension.v1.PulledImage
+1 id string
+2 names string repeated
+3 source string`,
   PushBlobHead: `swarmkit.extension.v1.PushBlobHead
 1 blob BlobReference
 2 offset uint64`,

@@ -357,13 +357,18 @@ export interface Services {
      */
     readonly ResolveImage: Method<"ResolveImageRequest", "ResolveImageResponse", false, false>;
   };
-  /** Lets a node ask about tasks that other nodes started on the same host. */
+  /** Lets a node ask about tasks that other nodes started on the same host, and about images that its own tasks left. */
   readonly Leftovers: {
     /**
      * Returns the tasks that must be stopped, and the nodes that are unknown because they belong to another swarm
      * or were removed long ago. Returns INVALID_ARGUMENT for more than 1,000 tasks.
      */
     readonly JudgeLeftovers: Method<"JudgeLeftoversRequest", "JudgeLeftoversResponse", false, false>;
+    /**
+     * Returns the images that no task, service or rollback needs, except pushed images that the leader cannot serve again.
+     * Returns none if the swarm has --keep-images, and INVALID_ARGUMENT for more than 1,000 images or 16 names each.
+     */
+    readonly JudgeImages: Method<"JudgeImagesRequest", "JudgeImagesResponse", false, false>;
   };
   /** A client API, served by the leader. */
   readonly Lists: {
@@ -704,6 +709,7 @@ export interface Rpcs {
   readonly Check: Services["Health"]["Check"];
   readonly ResolveImage: Services["Images"]["ResolveImage"];
   readonly JudgeLeftovers: Services["Leftovers"]["JudgeLeftovers"];
+  readonly JudgeImages: Services["Leftovers"]["JudgeImages"];
   readonly CountTasks: Services["Lists"]["CountTasks"];
   readonly ListServicesInPages: Services["Lists"]["ListServicesInPages"];
   readonly ListTasksInPages: Services["Lists"]["ListTasksInPages"];
@@ -1920,6 +1926,18 @@ export const services: Services = {
       path: "/swarmkit.extension.v1.Leftovers/JudgeLeftovers",
       request: "JudgeLeftoversRequest",
       response: "JudgeLeftoversResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-worker","swarm-manager"],
+        insecure: false,
+      },
+    },
+    JudgeImages: {
+      path: "/swarmkit.extension.v1.Leftovers/JudgeImages",
+      request: "JudgeImagesRequest",
+      response: "JudgeImagesResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

@@ -2215,6 +2215,16 @@ export interface JoinTokens extends Message {
   readonly manager: string;
 }
 
+/** The images that a node wants to remove. */
+export interface JudgeImagesRequest extends Message {
+  readonly images: readonly PulledImage[];
+}
+
+/** The caller must keep all other images. */
+export interface JudgeImagesResponse extends Message {
+  readonly removableIds: readonly string[];
+}
+
 /** The tasks that a node found on its host. */
 export interface JudgeLeftoversRequest extends Message {
   readonly tasks: readonly Leftover[];
@@ -3386,6 +3396,16 @@ export interface PublishLogsMessage extends Message {
 
 /** An empty response. */
 export interface PublishLogsResponse extends Message {}
+
+/** An image that the calling node has pulled. */
+export interface PulledImage extends Message {
+  /** The engine's ID. */
+  readonly id: string;
+  /** The engine's tags and digests. */
+  readonly names: readonly string[];
+  /** A reference with a digest, by which the node would pull the image again. */
+  readonly source: string;
+}
 
 /** Describes an upload. */
 export interface PushBlobHead extends Message {
@@ -5225,6 +5245,8 @@ export interface MessageTypes {
   readonly JoinResponse: JoinResponse;
   readonly JoinTokenStatus: JoinTokenStatus;
   readonly JoinTokens: JoinTokens;
+  readonly JudgeImagesRequest: JudgeImagesRequest;
+  readonly JudgeImagesResponse: JudgeImagesResponse;
   readonly JudgeLeftoversRequest: JudgeLeftoversRequest;
   readonly JudgeLeftoversResponse: JudgeLeftoversResponse;
   readonly KeyRotation: KeyRotation;
@@ -5364,6 +5386,7 @@ export interface MessageTypes {
   readonly ProxySettings: ProxySettings;
   readonly PublishLogsMessage: PublishLogsMessage;
   readonly PublishLogsResponse: PublishLogsResponse;
+  readonly PulledImage: PulledImage;
   readonly PushBlobHead: PushBlobHead;
   readonly PushBlobRequest: PushBlobRequest;
   readonly PushBlobResponse: PushBlobResponse;

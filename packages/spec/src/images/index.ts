@@ -1,5 +1,6 @@
 // Images that users push to the swarm instead of a registry.
 export { isPlatform } from "../platform.ts";
+export { keepImagesPolicy } from "../policies/cluster-policies.ts";
 export {
   type Blob,
   blobsMax,
@@ -15,6 +16,7 @@ export {
   parsePlatform,
   proofPrefix,
 } from "./manifest.ts";
+export { listImageNames, matchNeededImages } from "./needed.ts";
 export { findUnrunnable, formatPlatform, toPlacementPlatform } from "./platforms.ts";
 export {
   findPushedDigest,

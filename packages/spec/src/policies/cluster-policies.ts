@@ -117,6 +117,14 @@ export const encryptNetworksPolicy: Policy<boolean> = definePolicy({
   leaderFeature: "encrypt-networks",
 });
 
+export const keepImagesPolicy: Policy<boolean> = definePolicy({
+  name: "keep-images",
+  title: "Keep Images",
+  summary: "stop nodes from removing unused images when their disk is 85% full",
+  type: booleanType,
+  default: false,
+});
+
 export const clusterPolicies: readonly Policy[] = [
   backupDirectoryPolicy,
   backupIntervalPolicy,
@@ -125,6 +133,7 @@ export const clusterPolicies: readonly Policy[] = [
   defaultStrategyPolicy,
   encryptNetworksPolicy,
   expiryGracePolicy,
+  keepImagesPolicy,
   ...logPolicies,
   mixedManagersPolicy,
   removeDownNodesPolicy,

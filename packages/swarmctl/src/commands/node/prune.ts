@@ -1,7 +1,5 @@
 import type { Node } from "@swarmkit/proto/types";
-import { parseImageName } from "@swarmkit/spec";
-import { listImageUses, toEngineImage } from "@swarmkit/spec/images";
-import { listImages } from "@swarmkit/spec/pods";
+import { listImageNames, matchNeededImages } from "@swarmkit/spec/images";
 import { CliError } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command/context.ts";
 import { type AnyCommand, defineCommand } from "../../cli/command/define-command.ts";
@@ -38,16 +36,11 @@ export const nodePrune: AnyCommand = defineCommand<Flags>({
   async run(context, { more: names, flags }) {
     const { services } = await context.client.call("ListServices", {});
     // An image that no registry has could not be pulled again for a restart or a rollback.
-    const images = [
-      ...services.flatMap(({ spec }) => listImages(spec.task)),
-      ...listImageUses(services, await loadStackRecords(context.client)).map(({ image }) => image),
-    ];
-    const needed = new Set(images.map(toEngineImage).flatMap(toIdentities));
+    const isUsed = matchNeededImages(services, await loadStackRecords(context.client));
     const found = await askNodes(context, names, async (node) => {
       const { Images, LayersSize = 0 } = await readImages(context, node);
       const isNeeded = (image: Image): boolean =>
-        image.Containers !== 0 ||
-        [image.Id, ...namesOf(image)].flatMap(toIdentities).some((name) => needed.has(name));
+        image.Containers !== 0 || isUsed([image.Id, ...listImageNames(image)]);
       return {
         node,
         bytes: LayersSize,
@@ -56,7 +49,7 @@ export const nodePrune: AnyCommand = defineCommand<Flags>({
     });
     for (const { node, unused } of found) {
       for (const image of unused)
-        context.write(`${nodeName(node)}  ${namesOf(image)[0] ?? image.Id}\n`);
+        context.write(`${nodeName(node)}  ${listImageNames(image)[0] ?? image.Id}\n`);
     }
     const count = found.flatMap(({ unused }) => unused).length;
     if (count === 0) context.tell("There are no unused images\n");
@@ -74,22 +67,9 @@ async function readImages(context: CommandContext, { id }: Node): Promise<ImageU
   return (await askDiskUsage(context, id, "?type=image")) as ImageUsage;
 }
 
-function namesOf({ RepoTags, RepoDigests }: Image): readonly string[] {
-  return [...(RepoTags ?? []), ...(RepoDigests ?? [])].filter((name) => !name.startsWith("<none>"));
-}
-
-/** Returns the forms under which an image can be recognized: by digest, and by its full name and tag. */
-function toIdentities(reference: string): readonly string[] {
-  const name = parseImageName(reference);
-  if (name === undefined || reference.startsWith("sha256:")) return [reference];
-  const { registry, repository, tag, digest } = name;
-  const tagged = tag || !digest ? [`${registry}/${repository}:${tag || "latest"}`] : [];
-  return [...tagged, ...(digest ? [digest] : [])];
-}
-
 /** Never forces the removal, so that the engine keeps an image that a container has started to use since. */
 async function removeImage(context: CommandContext, node: Node, image: Image): Promise<void> {
-  const tags = namesOf({ ...image, RepoDigests: [] });
+  const tags = listImageNames({ ...image, RepoDigests: [] });
   for (const name of [...tags.slice(1), image.Id]) {
     try {
       await askEngine(context, { nodeId: node.id, method: "DELETE", path: `/images/${name}` });

@@ -19,6 +19,7 @@ import type { UsageSampler } from "../worker/usage/usage-sampler.ts";
 import { journalPath, type NodeParts } from "./assemble-node.ts";
 import type { ConditionKeeper } from "./condition-keeper.ts";
 import { describeNode } from "./describe-node.ts";
+import { judgeImages } from "./judge-images.ts";
 import { connectDispatcher, listBlobHolders } from "./manager-calls.ts";
 import { recoverRoot } from "./root-recovery.ts";
 
@@ -63,6 +64,7 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
   executor.connectImages?.((request, signal) =>
     fetchBlob(listBlobHolders(route.renewalTargets(), security.identity), request, signal),
   );
+  await executor.collectImages?.(join(paths.worker, "images.json"), (it) => judgeImages(parts, it));
   const directory = join(paths.worker, "logs");
   return new Agent({
     executor,

@@ -36,7 +36,7 @@ export function listBlobHolders(
   return targets.map((target) => toDialTarget(target, identity));
 }
 
-function toDialTarget(target: RenewalTarget, identity: NodeIdentity): BlobHolder {
+export function toDialTarget(target: RenewalTarget, identity: NodeIdentity): BlobHolder {
   if (target.kind === "local")
     return { address: `unix:${target.socketPath}`, trust: { kind: "local" } };
   const { rootPem } = identity;

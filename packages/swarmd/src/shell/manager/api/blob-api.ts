@@ -10,11 +10,14 @@ import type {
   FindBlobsRequest,
   FindBlobsResponse,
   FindMissingImagesResponse,
+  JudgeImagesRequest,
+  JudgeImagesResponse,
   PushBlobRequest,
   ReplicateBlobsRequest,
 } from "@swarmkit/proto/types";
 import { type Blob, blobsMax, imageRecords, parseBlobs, proofPrefix } from "@swarmkit/spec/images";
 import type { Caller } from "../../../core/ca/authorize.ts";
+import { findUnneededImages } from "../../../core/images/node-images.ts";
 import { listBlobs, mayWorkerRead } from "../../../core/images/pushed-images.ts";
 import { listRecords } from "../../../core/records/records.ts";
 import type { ReadView } from "../../../core/store/types.ts";
@@ -66,6 +69,18 @@ export class BlobApi {
       parseBlobs(record).some(({ digest }) => lost.has(digest)),
     );
     return { digests: missing.map(([digest]) => digest) };
+  }
+
+  /** A restored swarm can have the record of an image without its blobs. A node's copy is then the last one. */
+  async judgeImages(request: JudgeImagesRequest): Promise<JudgeImagesResponse> {
+    const { files, view } = this.#options;
+    const unneeded = findUnneededImages(request, view());
+    if (!unneeded.ok) throw new RefusalError(unneeded.code, unneeded.message);
+    const absent = new Set<string>();
+    for (const digest of new Set(unneeded.value.flatMap(({ blobs }) => blobs)))
+      if (!(await files.find(digest)).isComplete) absent.add(digest);
+    const removable = unneeded.value.filter(({ blobs }) => !blobs.some((it) => absent.has(it)));
+    return { removableIds: removable.map(({ id }) => id) };
   }
 
   /** Starts replicating the blob right away, while the client sends the next one. */

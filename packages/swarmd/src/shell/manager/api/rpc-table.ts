@@ -414,6 +414,7 @@ export const rpcTable: RpcTable = {
   FetchBlob: onAnyManager("participate", "image", ({ blobs }, request, { caller }) =>
     blobs.fetch(request, caller),
   ),
+  JudgeImages: onLeader("participate", "image", ({ blobs }, request) => blobs.judgeImages(request)),
   ReplicateBlobs: onAnyManager("participate", "image", ({ blobs }, request) =>
     blobs.replicate(request),
   ),

@@ -175,6 +175,7 @@ function attacks(ownSessionId: string): readonly Attack[] {
     attack(ContainerNames.ReportContainerNames, { taskId, names: ["db"] }),
     attack(Drains.ReportDrained, { taskIds: [taskId] }),
     attack(Drains.AwaitDrained, { taskId }),
+    attack(Leftovers.JudgeImages, { images: [] }),
     attack(Leftovers.JudgeLeftovers, { tasks: [{ taskId, nodeId }] }),
     attack(services.VolumeCopies.ReportCopies, { copies: [] }),
     attack(Admission.Apply, { csr, nodeId }),

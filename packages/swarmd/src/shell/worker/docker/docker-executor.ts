@@ -16,6 +16,7 @@ import type {
   Executor,
   ExecutorDescription,
   FetchBlob,
+  JudgeImages,
   LogKeeper,
   OutputOptions,
   OutputPiece,
@@ -48,6 +49,8 @@ import type { DockerInfo } from "./engine-info.ts";
 import { EngineMonitor } from "./engine-monitor.ts";
 import { readHostAddresses } from "./host-addresses.ts";
 import { removeHostsFile, taskIdOfDirectory } from "./hosts-file.ts";
+import { ImageCollector } from "./image-collector.ts";
+import { ImageLedger } from "./image-ledger.ts";
 import { ImagePuller } from "./image-puller.ts";
 import { LocalNetworks } from "./local-networks.ts";
 import { LogRetention } from "./log-retention.ts";
@@ -273,6 +276,13 @@ export class DockerExecutor implements Executor {
 
   connectImages(fetchBlob: FetchBlob): void {
     this.#images.fetchBlob = fetchBlob;
+  }
+
+  async collectImages(ledgerPath: string, judge: JudgeImages): Promise<void> {
+    const [clock, engine, log] = [this.#clock, this.#engine, this.#log];
+    const ledger = await ImageLedger.open({ path: ledgerPath, clock, log });
+    this.#images.ledger = ledger;
+    void new ImageCollector({ clock, engine, judge, ledger, log }).run(this.#closing.signal);
   }
 
   keepLogs(keeper: LogKeeper): void {

@@ -225,12 +225,35 @@ export class Engine {
     }
   }
 
+  /** Includes the intermediate images of builds. */
+  async listImages(): Promise<readonly Docker.ImageInfo[]> {
+    return await this.#api.call({}, (abortSignal) =>
+      this.#api.short.listImages({ all: true, abortSignal }),
+    );
+  }
+
+  /** Whether the registry serves the image's manifest to this engine. */
+  async canPull(reference: string, authentication: string): Promise<boolean> {
+    const options = authentication === "" ? {} : { authconfig: { key: authentication } };
+    const found = await this.#api.find({ tolerated: pullRefusals }, () =>
+      this.#api.logs.getImage(encodeURIComponent(reference)).distribution(options),
+    );
+    return found !== undefined;
+  }
+
+  /** Removes a name, and the image with its last name. Does nothing if the image is in use. */
+  async removeImage(reference: string): Promise<void> {
+    await this.#api.find({ tolerated: [404, 409] }, () =>
+      this.#api.short.getImage(encodeURIComponent(reference)).remove({ noprune: true }),
+    );
+  }
+
   /** `to` has a tag. */
   async renameImage(from: string, to: string): Promise<void> {
     const at = to.lastIndexOf(":");
     const image = (): Docker.Image => this.#api.short.getImage(encodeURIComponent(from));
     await this.#api.call({}, () => image().tag({ repo: to.slice(0, at), tag: to.slice(at + 1) }));
-    await this.#api.find({ tolerated: [404, 409] }, () => image().remove({ noprune: true }));
+    await this.removeImage(from);
   }
 
   async createVolume(options: Docker.VolumeCreateOptions, signal?: AbortSignal): Promise<void> {

@@ -1,16 +1,24 @@
-import { isPushedImage, toEngineImage } from "@swarmkit/spec/images";
+import { isPushedImage, listImageNames, toEngineImage } from "@swarmkit/spec/images";
 import type { PullPolicy } from "@swarmkit/spec/policies";
+import type { ImageInfo } from "dockerode";
+import type { ImageNames, ImageUse } from "../../../core/model/pulled-images.ts";
 import { registryAuthFor } from "../../base/registry-credentials.ts";
 import { ExecutorError, type FetchBlob } from "../executor/port.ts";
 import type { Engine } from "./engine.ts";
+import type { ImageLedger } from "./image-ledger.ts";
 import { pullPushedImage } from "./pull-pushed-image.ts";
+
+interface FoundImage extends ImageUse {
+  readonly volumes: readonly string[];
+}
 
 /** Pulls the images of tasks. Concurrent requests for the same image share one pull. */
 export class ImagePuller {
   /** Undefined until the node can reach managers. */
   fetchBlob: FetchBlob | undefined;
+  ledger: ImageLedger | undefined;
   readonly #engine: Engine;
-  readonly #ensuring: Map<string, Promise<readonly string[]>> = new Map();
+  readonly #ensuring: Map<string, Promise<FoundImage>> = new Map();
 
   constructor(engine: Engine) {
     this.#engine = engine;
@@ -30,18 +38,21 @@ export class ImagePuller {
   ): Promise<readonly string[]> {
     // Whether a pull succeeds depends on the credentials, so only tasks with the same credentials share one.
     const key = JSON.stringify([reference, authentication, policy]);
+    const find = (): Promise<FoundImage> => this.#ensure(reference, authentication, policy);
     const ensuring =
       this.#ensuring.get(key) ??
-      this.#ensure(reference, authentication, policy).finally(() => this.#ensuring.delete(key));
+      (this.ledger?.use(registryAuthFor(reference, authentication), find) ?? find()).finally(() =>
+        this.#ensuring.delete(key),
+      );
     this.#ensuring.set(key, ensuring);
-    return await ensuring;
+    return (await ensuring).volumes;
   }
 
   async #ensure(
     reference: string,
     authentication: string,
     policy: PullPolicy,
-  ): Promise<readonly string[]> {
+  ): Promise<FoundImage> {
     // A digest always refers to the same image.
     const isRefreshed = policy === "always" && !reference.includes("@");
     const there = isRefreshed ? undefined : await this.#engine.findImage(toEngineImage(reference));
@@ -50,9 +61,15 @@ export class ImagePuller {
       const why = "it is not on this node, and the service's pull policy is never";
       throw new ExecutorError("rejected", `No such image: ${reference} (${why})`);
     }
+    // Without the listing, the image counts as the user's.
+    const before =
+      there || !this.ledger
+        ? undefined
+        : await this.#engine.listImages().then(toImageNames, () => undefined);
     if (there === undefined) await this.#pull(reference, authentication, isRefreshed);
     const image = there ?? (await this.#engine.findImage(toEngineImage(reference)));
-    return Object.keys(image?.Config.Volumes ?? {});
+    const volumes = Object.keys(image?.Config.Volumes ?? {});
+    return { id: image?.Id ?? "", names: listImageNames(image ?? {}), reference, before, volumes };
   }
 
   async #pull(reference: string, authentication: string, isRefreshed: boolean): Promise<void> {
@@ -68,6 +85,10 @@ export class ImagePuller {
       `No such image: ${reference} (${need}, and pulling it failed: ${reason}${adviceFor(reason)})`,
     );
   }
+}
+
+export function toImageNames(images: readonly ImageInfo[]): ImageNames {
+  return new Map(images.map((image) => [image.Id, listImageNames(image)]));
 }
 
 /** Suggests registry authentication, because registries do not distinguish private images from missing ones. */

@@ -22,6 +22,7 @@ import type {
   Node,
   NodeDescription,
   PortStatus,
+  PulledImage,
   ReportContainerNamesRequest,
   ReportDrainedRequest,
   Task,
@@ -150,6 +151,9 @@ export type FetchBlob = (
   signal: AbortSignal,
 ) => AsyncIterable<Uint8Array>;
 
+/** Returns the IDs of the images that the leader lets this node remove. Rejects if it does not answer. */
+export type JudgeImages = (images: readonly PulledImage[]) => Promise<readonly string[]>;
+
 /** The resource usage of running tasks. */
 export interface TaskReadings {
   /** By task ID, or `TASK/NAME` for a sidecar. A task that has just exited is missing. */
@@ -172,6 +176,8 @@ export type TaskPorts = (
 export interface Executor {
   /** Called before the first task, if the executor can run pushed images. */
   connectImages?(fetchBlob: FetchBlob): void;
+  /** Called before the first task. From then on, pulled images are recorded in the file, and removed if the disk fills. */
+  collectImages?(ledgerPath: string, judge: JudgeImages): Promise<void>;
   /** Called before the first task. From then on, a task's log is saved before it is removed. */
   keepLogs?(keeper: LogKeeper): void;
   readonly kind: ExecutorKind;
