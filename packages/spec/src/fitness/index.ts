@@ -12,6 +12,7 @@ export {
 export {
   type Admission,
   type Fitness,
+  isDisabling,
   judgeFitness,
   outageMessages,
   takesTasks,

@@ -50,7 +50,7 @@ export function judgeFitness(node: Node | undefined): Fitness {
   const engine = node.description?.engine;
   const faults = hostFaultsOf(engine);
   const contact = contactOf(node);
-  const disabling = faults.find((fault) => !isNetworkFault(fault));
+  const disabling = faults.find(isDisabling);
   const isClosed = disabling !== undefined || contact !== "connected";
   const fitness: Fitness = {
     contact,
@@ -69,9 +69,9 @@ export function takesTasks(node: Node): boolean {
   return node.spec.availability === "ACTIVE" && judgeFitness(node).placement !== "closed";
 }
 
-/** Tasks still start, and one firewall change can affect every node. Refusing them all would cause the outage. */
-function isNetworkFault({ kind }: HostFault): boolean {
-  return kind === "data-path" || kind === "firewall-rules";
+/** Tasks still start with a network fault. One firewall change can affect every node, and must not close them all. */
+export function isDisabling({ kind }: HostFault): boolean {
+  return kind !== "data-path" && kind !== "firewall-rules";
 }
 
 function contactOf({ status: { message, state } }: Node): Fitness["contact"] {

@@ -53,8 +53,8 @@ function describeFault({ detail, kind }: HostFault, name: string): FaultExplanat
     case "disk-unwritable":
       return {
         summary: "cannot write to its disk",
-        why: `a disk of ${name} is read-only or full${details}`,
-        remedy: `if it is full ('df', 'df -i'), free space, for example with 'swarmctl node prune ${argument}'; otherwise check 'dmesg' on ${name}, and repair the file system`,
+        why: `a disk of ${name} is read-only or failing${details}`,
+        remedy: `check 'dmesg' on ${name}, repair the file system, and mount it read-write`,
       };
     case "starts-failing":
       return {

@@ -53,6 +53,7 @@ export class WatchedTasks {
     const watched = this.#tasks.get(task.id);
     if (watched === undefined || watched.wasUnrouted || !isUnrouted(task) || !isWanted(task))
       return false;
+    if (isHostFailure(task.status)) return false;
     if (now - (watched.startedAt ?? now) > this.#monitorMs) return false;
     this.#tasks.set(task.id, { ...watched, wasUnrouted: true });
     return true;

@@ -4,6 +4,7 @@ import { getCodec } from "@swarmkit/proto";
 import {
   type HostFault,
   hostFaultsOf,
+  isDisabling,
   isEngineFault,
   withHostFaults,
 } from "@swarmkit/spec/fitness";
@@ -91,11 +92,11 @@ export class HostMonitor {
     return { ...description, engine: withHostFaults({ ...engine, labels }, this.faults) };
   }
 
-  /** Checks now, because a task can fail before the next periodic probe. */
+  /** Whether a fault keeps tasks from starting. Checks now, because a task can fail before the next periodic probe. */
   async hasFault(): Promise<boolean> {
-    if (this.faults.length === 0)
+    if (!this.faults.some(isDisabling))
       await waitAtMost(this.#options.clock, diskWaitMs, this.#disks.check());
-    return this.faults.length > 0;
+    return this.faults.some(isDisabling);
   }
 
   async #readDescription(): Promise<ExecutorDescription> {
@@ -140,6 +141,6 @@ export class HostMonitor {
     for (const { kind } of before.filter((fault) => !this.faults.includes(fault)))
       log.info("a fault of this host has cleared", { fault: kind });
     for (const { kind, detail } of this.faults.filter((fault) => !before.includes(fault)))
-      log.warn("this host has a fault and gets no new tasks", { fault: kind, detail });
+      log.warn("this host has a fault; new tasks avoid it", { fault: kind, detail });
   }
 }
