@@ -446,8 +446,8 @@ const bugs: readonly PlantedBug[] = [
   },
 ];
 
-/** The maintenance phase would only slow down the search for a bug that does not ask for it. */
+/** The long phases would only slow down the search for a bug that does not ask for them. */
 export const plantedBugs: readonly PlantedBug[] = bugs.map((bug) => ({
   ...bug,
-  config: { hasMaintenance: false, ...bug.config },
+  config: { hasMaintenance: false, sickHosts: [], ...bug.config },
 }));

@@ -29,7 +29,22 @@ const faultNames = [
 /** Faults on worker nodes: draining or pausing, reduced resources and storage failures. */
 const nodeFaultNames = ["availability", "less room", "storage failures"] as const;
 
-export type FaultName = (typeof faultNames)[number] | (typeof nodeFaultNames)[number];
+/** The kinds of the fault "sick host". */
+export const hostFaultNames = [
+  "engine stopped",
+  "live restore",
+  "engine hung",
+  "starts fail",
+  "leader's disk hung",
+  "follower's disk hung",
+  "node cut",
+  "all nodes cut",
+  "flapping",
+] as const;
+
+export type HostFaultName = (typeof hostFaultNames)[number];
+
+export type FaultName = "sick host" | (typeof faultNames)[number] | (typeof nodeFaultNames)[number];
 
 /** The protocol points at which a crash or partition is most dangerous. */
 export type BadMoment = "lead" | "commit" | "conf-change" | "vote" | "append" | "install";
@@ -61,6 +76,8 @@ export interface RunConfig {
   readonly hasMaintenance: boolean;
   /** Whether a run without a maintenance phase ends with a node group. */
   readonly hasNodeGroups: boolean;
+  /** The faults of the phase in sick-hosts.ts, which ends a run that has neither of the other two phases. */
+  readonly sickHosts: readonly HostFaultName[];
   /** The number of root CA rotations during the fault phase. */
   readonly rotationsCount: number;
   readonly snapshotIntervalEntries: number;
@@ -93,14 +110,7 @@ export function drawConfig(seed: number, forced: Partial<RunConfig> = {}): RunCo
   const random = new Random(seed, "config");
   const managersCount = random.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 7]);
   const intensity = random.pick([0.3, 0.6, 1, 1, 1.5]);
-  const faults: Partial<Record<FaultName, number>> = {};
-  for (const name of faultNames) {
-    if (random.chance(0.45)) faults[name] = random.between(4000, 20_000) / intensity;
-  }
-  const nodeRandom = new Random(seed, "node faults");
-  for (const name of nodeFaultNames) {
-    if (nodeRandom.chance(0.3)) faults[name] = nodeRandom.between(4000, 20_000) / intensity;
-  }
+  const faults = drawFaults(seed, random, intensity);
   const changeRandom = new Random(seed, "membership changes");
   const confChangeShare = changeRandom.chance(0.4) ? changeRandom.pick([0.1, 0.3, 0.6]) : 0;
   if (confChangeShare > 0) {
@@ -126,6 +136,7 @@ export function drawConfig(seed: number, forced: Partial<RunConfig> = {}): RunCo
     hasAutoscaling: false,
     hasMaintenance: new Random(seed, "has maintenance").chance(0.25),
     hasNodeGroups: new Random(seed, "has node groups").chance(0.08),
+    sickHosts: drawSickHosts(seed),
     rotationsCount: new Random(seed, "rotations").pick([0, 0, 1, 2]),
     snapshotIntervalEntries: random.pick([10, 20, 50, 200]),
     keptEntries: random.pick([0, 0, 5, 20, 100]),
@@ -151,4 +162,26 @@ export function drawConfig(seed: number, forced: Partial<RunConfig> = {}): RunCo
     ...forced,
     forced,
   };
+}
+
+function drawFaults(
+  seed: number,
+  random: Random,
+  intensity: number,
+): Partial<Record<FaultName, number>> {
+  const faults: Partial<Record<FaultName, number>> = {};
+  for (const name of faultNames) {
+    if (random.chance(0.45)) faults[name] = random.between(4000, 20_000) / intensity;
+  }
+  const nodeRandom = new Random(seed, "node faults");
+  for (const name of nodeFaultNames) {
+    if (nodeRandom.chance(0.3)) faults[name] = nodeRandom.between(4000, 20_000) / intensity;
+  }
+  if (nodeRandom.chance(0.3)) faults["sick host"] = nodeRandom.between(3000, 10_000);
+  return faults;
+}
+
+function drawSickHosts(seed: number): readonly HostFaultName[] {
+  const random = new Random(seed, "has sick hosts");
+  return random.chance(0.2) ? [random.pick(hostFaultNames), random.pick(hostFaultNames)] : [];
 }

@@ -21,10 +21,12 @@ import { Releases } from "./machine/releases.ts";
 import { findRootTrouble } from "./machine/roots.ts";
 import { findServiceTrouble } from "./machine/services.ts";
 import { findVolumeTrouble } from "./machine/volumes.ts";
-import { Maintenance } from "./maintenance.ts";
+import { Witnesses } from "./machine/witnesses.ts";
+import { Maintenance, type MaintenanceOptions } from "./maintenance.ts";
 import { NodeGroups } from "./node-groups.ts";
 import { RunFailure } from "./report.ts";
 import { drawConfig, healingMsMax, type RunConfig } from "./run-config.ts";
+import { SickHosts } from "./sick-hosts.ts";
 
 export interface RunOptions {
   readonly config?: Partial<RunConfig>;
@@ -81,6 +83,7 @@ class Simulation {
   readonly #releases: Releases;
   readonly #placements: Placements | undefined;
   readonly #elastic: ElasticService | undefined;
+  readonly #witnesses: Witnesses;
   #isJudged = false;
 
   constructor(config: RunConfig, { makeManager, watcher }: RunOptions) {
@@ -96,6 +99,7 @@ class Simulation {
     });
     this.#faults = new Faults(this.#world, this.#cluster, config);
     const submit: Submit = (label, change) => this.#cluster.operator.requestWrite(label, change);
+    this.#witnesses = new Witnesses(submit);
     this.#releases = new Releases(config.seed, this.#checks.releases, submit);
     const { agentsCount, hasPlacements, hasServices, seed } = config;
     this.#placements =
@@ -112,8 +116,7 @@ class Simulation {
       this.#suffer();
       const healingMs = this.#heal();
       this.#finish();
-      if (this.#config.hasMaintenance) this.#runPhase(Maintenance);
-      else if (this.#config.hasNodeGroups) this.#runPhase(NodeGroups);
+      this.#runLastPhase();
       return this.#result(healingMs);
     } catch (error) {
       const { nowMs, steps, trace } = this.#world;
@@ -140,6 +143,10 @@ class Simulation {
   #suffer(): void {
     const { faultsMs, hasServices, rotationsCount } = this.#config;
     let rotationsLeft = rotationsCount;
+    if (hasServices && "sick host" in this.#config.faults) {
+      this.#witnesses.addEachKind();
+      this.#world.runUntil(this.#world.nowMs + 1500);
+    }
     this.#cluster.addClients();
     this.#faults.start();
     const untilMs = this.#world.nowMs + faultsMs;
@@ -205,15 +212,19 @@ class Simulation {
     if (this.#config.hasServices || this.#config.hasAutoscaling) this.#removeAll();
   }
 
-  #runPhase(Phase: typeof Maintenance | typeof NodeGroups): void {
-    new Phase({
+  #runLastPhase(): void {
+    const { hasMaintenance, hasNodeGroups, sickHosts } = this.#config;
+    const options: MaintenanceOptions = {
       world: this.#world,
       cluster: this.#cluster,
       checks: this.#checks,
       faults: this.#faults,
       seed: this.#config.seed,
       findManagerTrouble: () => this.#findManagerTrouble(),
-    }).run();
+    };
+    if (hasMaintenance) new Maintenance(options).run();
+    else if (hasNodeGroups) new NodeGroups(options).run();
+    else if (sickHosts.length > 0) new SickHosts(options).run(sickHosts);
   }
 
   #rebalanceTwice(placements: Placements): void {
@@ -267,6 +278,7 @@ class Simulation {
     if (this.#hasReleases) this.#releases.removeAll();
     this.#placements?.removeAll();
     this.#elastic?.remove();
+    this.#witnesses.removeAll();
     const untilMs = this.#world.nowMs + removalMsMax;
     const findTrouble = (): string | undefined =>
       operator.isContent ? findLeftover(this.#cluster) : "services or networks cannot be removed";

@@ -16,6 +16,7 @@ import { checkImages } from "./image-check.ts";
 import { LogCheck } from "./log-check.ts";
 import { checkPlacement } from "./placement-check.ts";
 import { ReleaseCheck } from "./release-check.ts";
+import { StopCheck } from "./stop-check.ts";
 import { StoreCheck } from "./store-check.ts";
 import { TaskCheck } from "./task-check.ts";
 
@@ -30,6 +31,7 @@ export class Checks {
   readonly backups: BackupCheck = new BackupCheck();
   readonly downNodes: DownNodeCheck = new DownNodeCheck();
   readonly groups: GroupCheck = new GroupCheck();
+  readonly stops: StopCheck = new StopCheck();
   readonly #crons = new CronCheck();
 
   /** The index of the newest commit on any manager. */
@@ -74,6 +76,7 @@ export class Checks {
     this.backups.take(commit);
     this.downNodes.take(commit);
     this.groups.take(commit);
+    this.stops.take(commit, manager.view());
     this.#crons.take(commit);
     this.releases.take(commit);
     for (const { object, table } of commit.events) {

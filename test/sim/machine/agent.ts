@@ -1,6 +1,7 @@
 // A simulated agent: the real agent core with a simulated network, executor and storage.
 
 import type { EndpointsMessage } from "../../../packages/proto/gen/types.ts";
+import { reportedLabels } from "../../../packages/spec/src/labels.ts";
 import {
   AgentCore,
   type AgentEffect,
@@ -17,7 +18,7 @@ import type { World } from "../engine/world.ts";
 import { AgentLink } from "./agent-link.ts";
 import { Caller } from "./caller.ts";
 import type { AgentStream, StreamMessage } from "./dispatcher-host.ts";
-import { SimExecutor } from "./executor.ts";
+import { type EngineState, killedExitCode, SimExecutor } from "./executor.ts";
 import type { LocalDisks } from "./local-disks.ts";
 import type { SimManager } from "./manager.ts";
 import { NodeEndpoints } from "./node-endpoints.ts";
@@ -158,6 +159,17 @@ export class SimAgent implements Endpoint {
     if (this.isUp) this.#step({ type: "outdated" });
   }
 
+  setEngine(state: EngineState): void {
+    this.#options.world.note(this.name, `engine: ${state}`);
+    this.executor.engine = state;
+    this.#calls.engineChanged();
+  }
+
+  killContainer(taskId: string): void {
+    this.#options.world.note(this.name, "container dies", taskId);
+    this.#calls.endContainer(taskId, killedExitCode);
+  }
+
   pause(untilMs: number): void {
     this.pausedUntilMs = untilMs;
   }
@@ -181,7 +193,12 @@ export class SimAgent implements Endpoint {
           description: {
             tlsInfo,
             engine: {
-              labels: { ...features, ...this.#labels, zone: zoneOf(this.name) },
+              labels: {
+                ...features,
+                ...this.#labels,
+                zone: zoneOf(this.name),
+                ...(this.executor.engine === "stopped" && { [reportedLabels.engineDown]: "true" }),
+              },
               plugins: [{ type: "Network", name: "overlay" }],
             },
             resources: resourcesOf(this.name, this.#room),
@@ -224,7 +241,7 @@ export class SimAgent implements Endpoint {
     const { storage, world } = this.#options;
     switch (effect.type) {
       case "call":
-        this.#calls.run(effect.taskId, effect.call);
+        this.#calls.run(effect.task, effect.call);
         break;
       case "cancel":
         this.#calls.cancel(effect.taskId);
@@ -240,7 +257,9 @@ export class SimAgent implements Endpoint {
         if (this.#random.next() < 0.7) world.post(200, this, "drained", effect.taskId);
         break;
       case "list-traces":
-        this.#step({ type: "traces-listed", traces: this.executor.traces() });
+        if (this.executor.isAnswering)
+          this.#step({ type: "traces-listed", traces: this.executor.traces() });
+        else this.#step({ type: "traces-failed" });
         break;
       case "remove-orphan":
         this.executor.remove(effect.taskId);

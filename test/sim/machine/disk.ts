@@ -42,6 +42,8 @@ export interface Recovered {
 
 export class SimDisk {
   conditions: DiskConditions = goodDisk;
+  /** No fsync starts before this time. */
+  hungUntilMs = 0;
   protected records: DiskRecord[] = [];
   protected snapshots: Snapshot[] = [];
   /** The number of compacted records before `records`. The counts below include them. */
@@ -92,7 +94,7 @@ export class SimDisk {
     this.#handedCount = this.#count;
     const { syncMs, stallShare, stallMsMax } = this.conditions;
     const stallMs = this.#random.chance(stallShare) ? this.#random.next() * stallMsMax : 0;
-    const begunAtMs = Math.max(nowMs, this.#freeAtMs);
+    const begunAtMs = Math.max(nowMs, this.#freeAtMs, this.hungUntilMs);
     this.#freeAtMs = begunAtMs + syncMs * (0.5 + this.#random.next()) + stallMs;
     return { doneAtMs: this.#freeAtMs, position: this.#count };
   }

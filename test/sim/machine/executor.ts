@@ -1,4 +1,5 @@
 // Simulates the containers of one machine, with delays, random failures and spontaneous exits.
+import type { Task } from "../../../packages/proto/gen/types.ts";
 import type { CallOutcome, ControllerCall } from "../../../packages/swarmd/src/core/agent/call.ts";
 import type { Trace } from "../../../packages/swarmd/src/core/agent/worker.ts";
 import type { Random } from "../engine/random.ts";
@@ -11,20 +12,52 @@ export interface ExecutorConduct {
   lifetimeMs: number;
 }
 
+export type EngineState = "healthy" | "stopped" | "hung" | "cannot start";
+
+export interface ContainerObserver {
+  sawStart?(task: Task): void;
+  /** Called when the agent stops or removes a live container. */
+  sawStop(task: Task): void;
+}
+
 interface Container {
+  readonly task: Task;
   state: "created" | "running" | "ended";
   exitCode: number;
 }
 
-const killedExitCode = 137;
+export const killedExitCode = 137;
+
+const unreachable: CallOutcome = {
+  type: "failed",
+  message: "the Docker Engine at /run/docker.sock cannot be reached",
+  isRetryable: true,
+};
+const brokenRuntime: CallOutcome = {
+  type: "failed",
+  message: "starting container failed: fork/exec /usr/bin/runc: exec format error",
+  isRetryable: false,
+};
 
 export class SimExecutor {
   readonly conduct: ExecutorConduct = { failureShare: 0, lifetimeMs: Infinity };
+  readonly observers: ContainerObserver[] = [];
+  engine: EngineState = "healthy";
   readonly #random: Random;
   readonly #containers = new Map<string, Container>();
 
   constructor(random: Random) {
     this.#random = random;
+  }
+
+  get isAnswering(): boolean {
+    return this.engine !== "stopped" && this.engine !== "hung";
+  }
+
+  /** Returns the tasks whose containers are alive, whether or not the engine can say so. */
+  running(): readonly Task[] {
+    const live = [...this.#containers.values()].filter(({ state }) => state === "running");
+    return live.map(({ task }) => task);
   }
 
   traces(): readonly Trace[] {
@@ -52,7 +85,9 @@ export class SimExecutor {
   }
 
   /** Applies a call after its duration has elapsed. */
-  perform(taskId: string, call: ControllerCall): CallOutcome {
+  perform(task: Task, call: ControllerCall): CallOutcome {
+    if (!this.isAnswering) return unreachable;
+    const { id: taskId } = task;
     const container = this.#containers.get(taskId);
     const mayFail = call === "prepare" || call === "start";
     if (mayFail && this.#random.chance(this.conduct.failureShare)) {
@@ -62,22 +97,25 @@ export class SimExecutor {
     switch (call) {
       case "prepare":
         if (container === undefined)
-          this.#containers.set(taskId, { state: "created", exitCode: 0 });
+          this.#containers.set(taskId, { task, state: "created", exitCode: 0 });
         break;
       case "start":
         if (container === undefined) return { type: "failed", message: "gone", isRetryable: false };
-        if (container.state === "created") container.state = "running";
+        if (container.state !== "created") break;
+        if (this.engine === "cannot start") return brokenRuntime;
+        container.state = "running";
+        for (const observer of this.observers) observer.sawStart?.(task);
         break;
       case "awaitRecovery":
-        return this.isRunning(taskId) ? { type: "done" } : this.perform(taskId, "wait");
+        return this.isRunning(taskId) ? { type: "done" } : this.perform(task, "wait");
       case "wait":
         return { type: "done", exit: { exitCode: container?.exitCode ?? killedExitCode } };
       case "shutdown":
       case "terminate":
-        this.end(taskId, 143);
+        this.#stop(taskId);
         break;
       case "remove":
-        this.#containers.delete(taskId);
+        this.remove(taskId);
         break;
       case "update":
         break;
@@ -95,7 +133,14 @@ export class SimExecutor {
   }
 
   remove(taskId: string): void {
+    this.#stop(taskId);
     this.#containers.delete(taskId);
+  }
+
+  #stop(taskId: string): void {
+    const container = this.#containers.get(taskId);
+    if (container === undefined || !this.end(taskId, 143)) return;
+    for (const observer of this.observers) observer.sawStop(container.task);
   }
 
   /** Kills all containers, as in a power failure. */

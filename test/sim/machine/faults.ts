@@ -3,10 +3,11 @@ import type { Endpoint } from "../engine/network.ts";
 import { goodNetwork } from "../engine/network.ts";
 import { Random } from "../engine/random.ts";
 import type { World } from "../engine/world.ts";
-import type { BadMoment, FaultName, RunConfig } from "../run-config.ts";
+import { type BadMoment, type FaultName, hostFaultNames, type RunConfig } from "../run-config.ts";
 import type { SimAgent } from "./agent.ts";
 import type { Cluster } from "./cluster.ts";
 import { type DiskConditions, goodDisk } from "./disk.ts";
+import { HostFaults } from "./host-faults.ts";
 import type { SimManager } from "./manager.ts";
 
 /** The maximum number of managers in a run, including demoted ones. */
@@ -17,6 +18,7 @@ export class Faults implements Endpoint {
   readonly address = -1;
   epoch = 0;
   readonly pausedUntilMs = 0;
+  readonly hosts: HostFaults;
   readonly #world: World;
   readonly #cluster: Cluster;
   readonly #config: RunConfig;
@@ -54,12 +56,14 @@ export class Faults implements Endpoint {
     availability: () => this.#changeAvailability(),
     "less room": () => this.#takeRoom(),
     "storage failures": () => this.#spoilStorage(),
+    "sick host": () => this.#sickenHost(),
   };
 
   constructor(world: World, cluster: Cluster, config: RunConfig) {
     this.#world = world;
     this.#cluster = cluster;
     this.#config = config;
+    this.hosts = new HostFaults(world, cluster, config.seed);
     this.#random = new Random(config.seed, this.name);
   }
 
@@ -267,6 +271,13 @@ export class Faults implements Endpoint {
     const agent = this.#random.pick(agents);
     agent.setRoom("half");
     this.#later(this.#lastsMs(), "all room", agent);
+  }
+
+  /** The fault is over before `heal`, because an fsync that has been delayed cannot be brought forward. */
+  #sickenHost(): void {
+    const leftMs = this.#endsAtMs - this.#world.nowMs - 1;
+    const lastsMs = Math.min(leftMs, this.#random.between(2000, 45_000));
+    if (lastsMs > 0) this.hosts.inject(this.#random.pick(hostFaultNames), lastsMs);
   }
 
   #spoilStorage(): void {

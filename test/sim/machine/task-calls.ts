@@ -14,6 +14,7 @@ const healthyMs = 1000;
 
 export interface RunningCall {
   readonly taskId: string;
+  readonly task: Task;
   readonly call: ControllerCall;
   isOver: boolean;
 }
@@ -38,9 +39,10 @@ export class TaskCalls {
     this.#options = options;
   }
 
-  run(taskId: string, call: ControllerCall): void {
+  run(task: Task, call: ControllerCall): void {
+    const { id: taskId } = task;
     const { world, agent, executor, random } = this.#options;
-    const running = { taskId, call, isOver: false };
+    const running = { taskId, task, call, isOver: false };
     this.#running.set(taskId, running);
     const durationMs = executor.durationMs(taskId, call);
     if (durationMs !== undefined) world.post(durationMs, agent, "call-done", running);
@@ -84,18 +86,32 @@ export class TaskCalls {
       });
       return true;
     }
-    if (!executor.end(taskId, this.#exitCodeOf(taskId))) return false;
-    if (running?.call === "wait" && !running.isOver) {
-      this.#finish(running, executor.perform(taskId, "wait"));
-    }
+    return this.endContainer(taskId, this.#exitCodeOf(taskId));
+  }
+
+  /** Returns false if the container was not running. */
+  endContainer(taskId: string, exitCode: number): boolean {
+    if (!this.#options.executor.end(taskId, exitCode)) return false;
+    const running = this.#running.get(taskId);
+    if (running?.call === "wait") this.#perform(running);
     return true;
+  }
+
+  /** A stopped engine fails the calls in progress, and a recovered one answers those that it has kept waiting. */
+  engineChanged(): void {
+    const { agent, executor, world } = this.#options;
+    for (const running of this.#running.values()) {
+      const isBlocked = running.call === "wait" && executor.isRunning(running.taskId);
+      if (!isBlocked) world.post(1, agent, "call-done", running);
+    }
   }
 
   #perform(running: RunningCall): boolean {
     if (running.isOver || this.#running.get(running.taskId) !== running) return false;
     const { taskId, call } = running;
     const { world, agent, executor, findTask, started } = this.#options;
-    const outcome = executor.perform(taskId, call);
+    if (executor.engine === "hung") return false;
+    const outcome = executor.perform(running.task, call);
     if (call === "start" && outcome.type === "done") {
       const task = findTask(taskId);
       if (task !== undefined) started(task);
