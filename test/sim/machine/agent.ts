@@ -1,7 +1,7 @@
 // A simulated agent: the real agent core with a simulated network, executor and storage.
 
 import type { EndpointsMessage } from "../../../packages/proto/gen/types.ts";
-import { reportedLabels } from "../../../packages/spec/src/labels.ts";
+import { withHostFaults } from "../../../packages/spec/src/fitness/index.ts";
 import {
   AgentCore,
   type AgentEffect,
@@ -19,6 +19,7 @@ import { AgentLink } from "./agent-link.ts";
 import { Caller } from "./caller.ts";
 import type { AgentStream, StreamMessage } from "./dispatcher-host.ts";
 import { type EngineState, killedExitCode, SimExecutor } from "./executor.ts";
+import { SimHostMonitor } from "./host-monitor.ts";
 import type { LocalDisks } from "./local-disks.ts";
 import type { SimManager } from "./manager.ts";
 import { NodeEndpoints } from "./node-endpoints.ts";
@@ -61,6 +62,7 @@ export class SimAgent implements Endpoint {
   readonly #volumes: NodeVolumes;
   /** Survives crashes. */
   readonly #journal = new Map<string, StoredTask>();
+  readonly #host: SimHostMonitor;
   readonly #calls: TaskCalls;
   /** The root CA that issued the node's certificate. Survives crashes. */
   #root = firstRoot;
@@ -79,10 +81,14 @@ export class SimAgent implements Endpoint {
     this.clock = new LocalClock(options.skewMs);
     this.timers = new Timers(options.world, this, this.clock);
     this.executor = new SimExecutor(new Random(options.seed, `${this.name} executor`));
+    this.#host = new SimHostMonitor(this.executor, this.timers, () =>
+      this.#step({ type: "outdated" }),
+    );
     this.#calls = new TaskCalls({
       world: options.world,
       agent: this,
       executor: this.executor,
+      host: this.#host,
       random: this.#random,
       findTask: (taskId) => this.#journal.get(taskId)?.task,
       started: (task) => {
@@ -126,6 +132,7 @@ export class SimAgent implements Endpoint {
     this.#options.world.note(this.name, "starts");
     this.#core = new AgentCore({ prng: this.#random.next });
     this.#step({ type: "start", tasks: [...this.#journal.values()] });
+    this.#host.probe();
     this.endpoints.start();
   }
 
@@ -139,6 +146,7 @@ export class SimAgent implements Endpoint {
     this.#caller.clear();
     this.#isRenewing = false;
     this.#calls.clear();
+    this.#host.clear();
     this.#link.close();
     this.endpoints.stop();
     if (kind !== "power") return;
@@ -162,7 +170,7 @@ export class SimAgent implements Endpoint {
   setEngine(state: EngineState): void {
     this.#options.world.note(this.name, `engine: ${state}`);
     this.executor.engine = state;
-    this.#calls.engineChanged();
+    if (this.isUp) this.#host.probeSoon();
   }
 
   killContainer(taskId: string): void {
@@ -179,35 +187,17 @@ export class SimAgent implements Endpoint {
     switch (kind) {
       case "timer":
         if (!this.timers.take(first, second)) return false;
-        this.#step({ type: "tick" });
+        if (first === "probe") this.#host.probe();
+        else this.#step({ type: "tick" });
         return true;
       case "stream":
         return this.#takeMessage(first as AgentStream, second as StreamMessage);
       case "look-at-endpoints":
         this.endpoints.look();
         return true;
-      case "described": {
-        const tlsInfo = describeIssuer(this.#root);
-        const { description } = aNode({
-          id: this.name,
-          description: {
-            tlsInfo,
-            engine: {
-              labels: {
-                ...features,
-                ...this.#labels,
-                zone: zoneOf(this.name),
-                ...(this.executor.engine === "stopped" && { [reportedLabels.engineDown]: "true" }),
-              },
-              plugins: [{ type: "Network", name: "overlay" }],
-            },
-            resources: resourcesOf(this.name, this.#room),
-            csiInfo: [{ pluginName: storageDriver, nodeId: this.name }],
-          },
-        });
-        if (description !== undefined) this.#step({ type: "described", description });
+      case "described":
+        this.#describe();
         return true;
-      }
       case "renew":
         this.#renew();
         return true;
@@ -225,6 +215,24 @@ export class SimAgent implements Endpoint {
       default:
         return this.#calls.handle(kind, first) || this.#caller.handle(kind, first);
     }
+  }
+
+  #describe(): void {
+    const engine = {
+      engineVersion: "20.10.24",
+      labels: { ...features, ...this.#labels, zone: zoneOf(this.name) },
+      plugins: [{ type: "Network", name: "overlay" }],
+    };
+    const { description } = aNode({
+      id: this.name,
+      description: {
+        tlsInfo: describeIssuer(this.#root),
+        engine: withHostFaults(engine, this.#host.faults),
+        resources: resourcesOf(this.name, this.#room),
+        csiInfo: [{ pluginName: storageDriver, nodeId: this.name }],
+      },
+    });
+    if (description !== undefined) this.#step({ type: "described", description });
   }
 
   #takeMessage(stream: AgentStream, message: StreamMessage): boolean {
@@ -262,7 +270,8 @@ export class SimAgent implements Endpoint {
         else this.#step({ type: "traces-failed" });
         break;
       case "remove-orphan":
-        this.executor.remove(effect.taskId);
+        if (this.executor.isAnswering) this.executor.remove(effect.taskId);
+        else this.#step({ type: "orphan-remains" });
         break;
       case "resource-call":
         world.post(storage.mountMs(), this, "resource-call", effect);

@@ -28,11 +28,6 @@ interface Container {
 
 export const killedExitCode = 137;
 
-const unreachable: CallOutcome = {
-  type: "failed",
-  message: "the Docker Engine at /run/docker.sock cannot be reached",
-  isRetryable: true,
-};
 const brokenRuntime: CallOutcome = {
   type: "failed",
   message: "starting container failed: fork/exec /usr/bin/runc: exec format error",
@@ -86,7 +81,6 @@ export class SimExecutor {
 
   /** Applies a call after its duration has elapsed. */
   perform(task: Task, call: ControllerCall): CallOutcome {
-    if (!this.isAnswering) return unreachable;
     const { id: taskId } = task;
     const container = this.#containers.get(taskId);
     const mayFail = call === "prepare" || call === "start";
@@ -112,7 +106,7 @@ export class SimExecutor {
         return { type: "done", exit: { exitCode: container?.exitCode ?? killedExitCode } };
       case "shutdown":
       case "terminate":
-        this.#stop(taskId);
+        this.stop(taskId);
         break;
       case "remove":
         this.remove(taskId);
@@ -133,11 +127,11 @@ export class SimExecutor {
   }
 
   remove(taskId: string): void {
-    this.#stop(taskId);
+    this.stop(taskId);
     this.#containers.delete(taskId);
   }
 
-  #stop(taskId: string): void {
+  stop(taskId: string): void {
     const container = this.#containers.get(taskId);
     if (container === undefined || !this.end(taskId, 143)) return;
     for (const observer of this.observers) observer.sawStop(container.task);

@@ -80,7 +80,9 @@ export class PeerLinks {
     const receiver = findManager(message.to);
     const isSent =
       receiver !== undefined && network.send(manager, receiver, "raft", message, transfer);
-    if ((isSent && receiver.isUp) || this.#failing.has(message.to)) return;
+    // A manager whose disk hangs refuses Raft messages.
+    const isTaken = isSent && receiver.isUp && !receiver.replica.isStalled;
+    if (isTaken || this.#failing.has(message.to)) return;
     this.#failing.add(message.to);
     world.post(manager.random.between(100, 1500), manager, "unreachable", message.to);
   }

@@ -1,21 +1,24 @@
 // Simulates an agent's executor calls, each of which takes time and can be canceled.
 import type { Task } from "../../../packages/proto/gen/types.ts";
+import { hostFailurePrefix } from "../../../packages/spec/src/fitness/index.ts";
 import { unhealthyMsMax } from "../../../packages/spec/src/health.ts";
 import type { CallOutcome, ControllerCall } from "../../../packages/swarmd/src/core/agent/call.ts";
 import type { EventTarget } from "../engine/event-queue.ts";
 import type { Random } from "../engine/random.ts";
 import type { World } from "../engine/world.ts";
+import { type EngineCall, performWithoutEngine } from "./engine-fallback.ts";
 import type { SimExecutor } from "./executor.ts";
+import { engineTickMs, type SimHostMonitor } from "./host-monitor.ts";
 
 /** The mean run time of a job task. */
 const workMs = 300;
 /** The mean time for which a task with the health action unroute stays healthy on a faulty machine. */
 const healthyMs = 1000;
+/** Lets the node describe a fault before it reports a task that the fault has failed. */
+const blameMs = 5;
 
-export interface RunningCall {
+export interface RunningCall extends EngineCall {
   readonly taskId: string;
-  readonly task: Task;
-  readonly call: ControllerCall;
   isOver: boolean;
 }
 
@@ -24,6 +27,7 @@ export interface TaskCallsOptions {
   /** Receives a "call-finished" event with each call and its outcome, and the events to pass to `handle`. */
   readonly agent: EventTarget;
   readonly executor: SimExecutor;
+  readonly host: SimHostMonitor;
   readonly random: Random;
   readonly findTask: (taskId: string) => Task | undefined;
   /** Called when a task starts running. */
@@ -77,7 +81,8 @@ export class TaskCalls {
     // Ignore an exit that was scheduled during the faults if they have since ended, so that the swarm can converge.
     if (executor.conduct.lifetimeMs === Infinity && !this.#isJob(taskId)) return false;
     const running = this.#running.get(taskId);
-    if (running?.call === "wait" && !running.isOver && this.#mayUnroute(taskId)) {
+    const isWatched = running?.call === "wait" && !running.isOver && executor.isAnswering;
+    if (isWatched && this.#mayUnroute(taskId)) {
       this.#finish(running, {
         type: "failed",
         message: "unhealthy container",
@@ -97,21 +102,22 @@ export class TaskCalls {
     return true;
   }
 
-  /** A stopped engine fails the calls in progress, and a recovered one answers those that it has kept waiting. */
-  engineChanged(): void {
-    const { agent, executor, world } = this.#options;
-    for (const running of this.#running.values()) {
-      const isBlocked = running.call === "wait" && executor.isRunning(running.taskId);
-      if (!isBlocked) world.post(1, agent, "call-done", running);
-    }
-  }
-
   #perform(running: RunningCall): boolean {
     if (running.isOver || this.#running.get(running.taskId) !== running) return false;
     const { taskId, call } = running;
-    const { world, agent, executor, findTask, started } = this.#options;
-    if (executor.engine === "hung") return false;
-    const outcome = executor.perform(running.task, call);
+    const { world, agent, executor, findTask, host, started } = this.#options;
+    const outcome = executor.isAnswering
+      ? executor.perform(running.task, call)
+      : performWithoutEngine(running, executor, host.engine, world.nowMs);
+    if (outcome === undefined) {
+      world.post(engineTickMs, agent, "call-done", running);
+      return true;
+    }
+    const isStarting = call === "prepare" || call === "start";
+    if (isStarting && outcome.type === "failed" && !outcome.isRetryable && host.startFailed()) {
+      this.#finish(running, { ...outcome, message: hostFailurePrefix + outcome.message }, blameMs);
+      return true;
+    }
     if (call === "start" && outcome.type === "done") {
       const task = findTask(taskId);
       if (task !== undefined) started(task);
@@ -139,8 +145,8 @@ export class TaskCalls {
   }
 
   /** Delivers the result as a separate event, never during the worker's own step. */
-  #finish(running: RunningCall, outcome: CallOutcome): void {
+  #finish(running: RunningCall, outcome: CallOutcome, delayMs = 0): void {
     running.isOver = true;
-    this.#options.world.post(0, this.#options.agent, "call-finished", running, outcome);
+    this.#options.world.post(delayMs, this.#options.agent, "call-finished", running, outcome);
   }
 }
