@@ -33,6 +33,7 @@ import { placementBugs } from "./placement-bugs.ts";
 import { crowded, noFaults, type PlantedBug, replace } from "./planted-bug.ts";
 import { releaseBugs } from "./release-bugs.ts";
 import type { RunConfig } from "./run-config.ts";
+import { sickHostBugs } from "./sick-host-bugs.ts";
 import { sendEntriesAlone, spoilCommitRule, tellLeaversAtOnce } from "./spoil-raft.ts";
 import { HastyInstaller, ImpatientMachine, withMachine } from "./spoilt-log-machines.ts";
 import { statefulBugs } from "./stateful-bugs.ts";
@@ -198,6 +199,7 @@ function waitWithUnplaced(): () => void {
 const bugs: readonly PlantedBug[] = [
   ...maintenanceBugs,
   ...agentBugs,
+  ...sickHostBugs,
   ...statefulBugs,
   ...releaseBugs,
   ...placementBugs,

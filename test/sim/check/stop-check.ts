@@ -6,6 +6,10 @@ import { Violation } from "../engine/world.ts";
 import type { ContainerObserver } from "../machine/executor.ts";
 import { instanceOf, isWitness } from "../machine/witnesses.ts";
 
+function isServing({ desiredState, status }: Task): boolean {
+  return desiredState === "RUNNING" && status.state === "RUNNING";
+}
+
 export class StopCheck implements ContainerObserver {
   /** The tasks that the swarm knows to be running and has no reason to stop, by ID. */
   readonly #protected = new Map<string, Task>();
@@ -28,8 +32,7 @@ export class StopCheck implements ContainerObserver {
   }
 
   #sawTask(task: Task, old: Task): void {
-    const hasStarted = task.status.state === "RUNNING" && old.status.state !== "RUNNING";
-    if (hasStarted && task.desiredState === "RUNNING") this.#protected.set(task.id, task);
+    if (isServing(task) && !isServing(old)) this.#protected.set(task.id, task);
     if (task.nodeId === old.nodeId) return;
     for (const other of this.#protected.values()) {
       if (instanceOf(other) === instanceOf(task) && other.nodeId !== task.nodeId)

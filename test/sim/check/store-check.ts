@@ -126,7 +126,7 @@ export class StoreCheck {
     const known = this.#commits.get(commit.index);
     if (known === undefined) {
       for (const event of commit.events) {
-        expectForward(event);
+        expectForward(event, this.#tasks);
         this.#tasks.sawEvent(event);
       }
       this.#numbers.take(commit.events);
@@ -197,12 +197,13 @@ export class StoreCheck {
 }
 
 /** Checks that a task's states only move forward and that its node never changes. */
-function expectForward(event: StoreEvent): void {
+function expectForward(event: StoreEvent, tasks: TaskCheck): void {
   if (event.table !== "task" || event.kind !== "update") return;
   const { old, object } = event;
   const isForward =
     compareTaskStates(object.status.state, old.status.state) >= 0 &&
-    compareTaskStates(object.desiredState, old.desiredState) >= 0;
+    (compareTaskStates(object.desiredState, old.desiredState) >= 0 ||
+      tasks.isReinstated(old, object));
   if (isForward && (old.nodeId === "" || old.nodeId === object.nodeId)) return;
   const from = `${old.desiredState}/${old.status.state} on ${old.nodeId}`;
   const to = `${object.desiredState}/${object.status.state} on ${object.nodeId}`;

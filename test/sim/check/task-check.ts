@@ -39,6 +39,11 @@ export class TaskCheck {
     else if (event.table === "task") this.#sawTask(event);
   }
 
+  /** A shutdown can be revoked while the node is down, because its agent has not heard of it. */
+  isReinstated(old: Task, task: Task): boolean {
+    return old.desiredState === "SHUTDOWN" && mayRun(task) && this.#lostNodes.has(task.nodeId);
+  }
+
   #sawNode({ kind, object }: Extract<StoreEvent, { table: "node" }>): void {
     if (kind === "remove") this.#knownNodes.delete(object.id);
     else this.#knownNodes.add(object.id);
@@ -81,6 +86,9 @@ export class TaskCheck {
       }
       if (!this.#isRunning(other.task) || this.#startFirstIds.has(task.serviceId)) continue;
       if (other.stop !== undefined && this.#isOverdue(other.stop, task)) continue;
+      // A reinstated task has been running all along, and its replacement is withdrawn before it is known to run.
+      const isWithdrawn = other.stop !== undefined && status.state !== "RUNNING";
+      if (task.status.state === "RUNNING" && isWithdrawn) continue;
       const message = `task ${task.id} is told to run beside ${id} at ${key}`;
       throw new Violation("one task at a place", message);
     }

@@ -1,7 +1,8 @@
 // A simulated agent: the real agent core with a simulated network, executor and storage.
 
-import type { EndpointsMessage } from "../../../packages/proto/gen/types.ts";
+import type { AssignmentsMessage, EndpointsMessage } from "../../../packages/proto/gen/types.ts";
 import { withHostFaults } from "../../../packages/spec/src/fitness/index.ts";
+import { isWanted } from "../../../packages/spec/src/index.ts";
 import {
   AgentCore,
   type AgentEffect,
@@ -14,7 +15,7 @@ import { aNode } from "../../../packages/swarmd/src/testing/builders.ts";
 import { LocalClock } from "../engine/local-clock.ts";
 import type { Endpoint, Network } from "../engine/network.ts";
 import { Random } from "../engine/random.ts";
-import type { World } from "../engine/world.ts";
+import { Violation, type World } from "../engine/world.ts";
 import { AgentLink } from "./agent-link.ts";
 import { Caller } from "./caller.ts";
 import type { AgentStream, StreamMessage } from "./dispatcher-host.ts";
@@ -240,7 +241,18 @@ export class SimAgent implements Endpoint {
     return this.endpoints.take(stream, message as EndpointsMessage | undefined);
   }
 
+  /** Agents ignore a desired state that moves backward, so the task would stop against the leader's intent. */
+  #expectForward({ changes }: AssignmentsMessage): void {
+    for (const { action, assignment } of changes) {
+      const task = action === "UPDATE" ? assignment?.task : undefined;
+      const known = task && this.#journal.get(task.id)?.task;
+      if (task === undefined || known === undefined || isWanted(known) || !isWanted(task)) continue;
+      throw new Violation("task states", `${this.name} sees the shutdown of ${task.id} revoked`);
+    }
+  }
+
   #step(input: AgentInput): void {
+    if (input.type === "assignments-message") this.#expectForward(input.message);
     for (const effect of this.#core.step(input, this.timers.now())) this.#perform(effect);
     this.timers.arm("deadline", this.#core.nextDeadline());
   }
