@@ -1,4 +1,4 @@
-// The faults of the matrix. docs/benchmarks.md describes each row.
+// The faults of the matrix. docs/benchmarks-faults.md describes each row.
 import { type Disk, hangMount } from "../../lib/hosts/faults/disk-faults.ts";
 import type { Lift } from "../../lib/hosts/faults/fault.ts";
 import {
