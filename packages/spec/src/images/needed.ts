@@ -25,8 +25,11 @@ export function listImageNames(image: {
   readonly RepoTags?: readonly string[] | null | undefined;
   readonly RepoDigests?: readonly string[] | null | undefined;
 }): readonly string[] {
-  const names = new Set([...(image.RepoTags ?? []), ...(image.RepoDigests ?? [])]);
-  return [...names].filter((name) => !name.startsWith("<none>"));
+  const names = [...(image.RepoTags ?? []), ...(image.RepoDigests ?? [])]
+    .filter((name) => !name.startsWith("<none>"))
+    // The containerd image store shows NAME:TAG@DIGEST in some responses, although the image does not have that tag.
+    .map((name) => name.replace(/:[^:/@]+@/, "@"));
+  return [...new Set(names)];
 }
 
 /** Returns the forms under which an image can be recognized: by digest, and by its full name and tag. */
