@@ -1,7 +1,6 @@
 // Names the fault that makes a node unfit, and its remedy.
 import type { Node } from "@swarmkit/proto/types";
 import { type HostFault, judgeFitness } from "../fitness/index.ts";
-import { formatShellLine } from "../parse/index.ts";
 import { nodeName } from "../text/names.ts";
 import type { Reason } from "./reason.ts";
 
@@ -29,7 +28,6 @@ export function listFaults(node: Node | undefined): readonly Reason[] {
 }
 
 function describeFault({ detail, kind }: HostFault, name: string): FaultExplanation {
-  const argument = formatShellLine([name]);
   const details = detail === "" ? "" : ` (${detail})`;
   switch (kind) {
     case "engine-stopped":
@@ -60,7 +58,7 @@ function describeFault({ detail, kind }: HostFault, name: string): FaultExplanat
       return {
         summary: "cannot start containers",
         why: `Docker Engine cannot start any container on ${name}${details}`,
-        remedy: `check Docker's log on ${name} ('journalctl -u docker'), and repair its runtime; 'swarmctl node pause ${argument}' keeps new tasks away while you do`,
+        remedy: `check Docker's log on ${name} ('journalctl -u docker'), and repair its runtime`,
       };
     case "firewall-rules":
       return {

@@ -15,7 +15,7 @@ test("the hold grows while a fault recurs, and is short again after a quiet peri
     expect(holds.nextDeadline()).toBeUndefined();
     return now - endedAt;
   });
-  expect(lengths).toEqual([2000, 8000, 32_000, 120_000, 120_000, 2000]);
+  expect(lengths).toEqual([2000, 8000, 32_000, 60_000, 60_000, 2000]);
 });
 
 test.each([1, 2, 3, 5, 8, 13])(

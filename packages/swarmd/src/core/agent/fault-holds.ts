@@ -4,8 +4,8 @@ import { backOffDelayMs } from "@swarmkit/spec";
 import type { HostFault, HostFaultKind } from "@swarmkit/spec/fitness";
 import { earliest, type Millis } from "../lib/time.ts";
 
-/** The first hold is short, because it delays tasks after every restart of the engine. */
-export const faultHolds = { firstMs: 2000, maxMs: 120_000 } as const;
+/** The first hold is short, because it delays tasks after every restart of the engine. The longest is well below a task's wait for its data. */
+export const faultHolds = { firstMs: 2000, maxMs: 60_000 } as const;
 /** A fault that has been absent for this long starts with the first hold again. */
 export const faultMemoryMs: Millis = 300_000;
 

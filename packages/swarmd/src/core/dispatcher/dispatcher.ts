@@ -104,9 +104,9 @@ export class Dispatcher {
     const awaited: string[] = [];
     for (const node of store.find("node", { by: "all" })) {
       if (isPendingNode(node)) continue;
+      this.#outage.inherit(node);
       if (node.status.state === "DOWN") {
         this.#orphanings.set(node.id, now + orphanAfterMs);
-        this.#outage.inherit(node);
       } else {
         awaited.push(node.id);
       }

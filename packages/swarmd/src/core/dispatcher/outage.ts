@@ -46,9 +46,10 @@ export class Outage {
   /** When to check whether the outage is over. Postponed by each node that returns. */
   #reviewAt: Millis | undefined;
 
-  /** Takes over a DOWN node from the previous leader. */
+  /** Takes over a node from the previous leader. One that was settling does so again when it registers. */
   inherit({ id, status }: Node): void {
-    if (status.message === outageMessages.expired) this.#lost.add(id);
+    if (status.message === outageMessages.expired || status.message === outageMessages.settling)
+      this.#lost.add(id);
   }
 
   get isOngoing(): boolean {

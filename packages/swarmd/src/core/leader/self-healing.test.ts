@@ -330,7 +330,7 @@ describe("an unfit node with work in progress", () => {
   it("loses a task that does not start", () => {
     const swarm = new Swarm();
     swarm.agent("a").conduct.ailing = new Set(["web"]);
-    swarm.create("web");
+    swarm.create("web", { task: { restart: { condition: "NONE" } } });
     swarm.setFaults("a", "engine-hung");
     swarm.world.advance(31 * second);
     expect(swarm.places()).toBe("b");
@@ -421,4 +421,61 @@ it("a manager that is ready but unreachable is a problem", () => {
     reachability: "UNREACHABLE",
   };
   expect(new Swarm().problems([member])).toEqual(["Node manager is unreachable"]);
+});
+
+it("a task stays with its data if Docker is restarted after an update has waited for it", () => {
+  const swarm = new Swarm();
+  swarm.create("db", { container: volume });
+  swarm.setFaults("a", "engine-hung");
+  swarm.update("db");
+  swarm.world.advance(5 * minute);
+  swarm.agent("a").loseAll();
+  swarm.world.advance(20 * second);
+  swarm.setFaults("a");
+  swarm.world.advance(20 * second);
+  expect(swarm.places()).toBe("a");
+});
+
+it("replace-after does not hold up an update", () => {
+  const swarm = new Swarm();
+  swarm.create("web", { replicas: 3, policies: { "replace-after": "1h" } });
+  swarm.setFaults("a", "engine-hung");
+  swarm.update("web");
+  swarm.world.advance(2 * minute);
+  expect(swarm.service("web").updateStatus.state).toBe("COMPLETED");
+});
+
+it("a revoked loss uses no restart attempt", () => {
+  const swarm = new Swarm();
+  swarm.create("web", { task: { ...onA, restart: { condition: "ANY", maxAttempts: 1 } } });
+  swarm.cut(["a"], minute);
+  swarm.cut([], minute);
+  const places = [1, 2].map(() => {
+    swarm.agent("a").loseAll();
+    swarm.world.advance(minute);
+    return swarm.places();
+  });
+  expect(places).toEqual(["a", ""]);
+});
+
+it("a new leader also waits for the nodes that follow the first one back", () => {
+  const swarm = new Swarm();
+  swarm.create("web", { replicas: 3 });
+  swarm.cut(workers, 5 * minute);
+  swarm.cut(["b", "c"], 5 * second);
+  swarm.world.changeLeader();
+  swarm.cut(["b", "c"], 12 * second);
+  swarm.cut([], minute);
+  expect(swarm.places()).toBe("abc");
+});
+
+it("the replacement of a start that hung goes to another node", () => {
+  const swarm = new Swarm();
+  swarm.agent("a").conduct.ailing = new Set(["web"]);
+  swarm.create("web");
+  swarm.world.advance(2 * minute);
+  swarm.agent("a").conduct.ailing = new Set();
+  swarm.agent("a").enter = (_, state) => (state === "RUNNING" ? "the start timed out" : undefined);
+  swarm.world.advance(7 * second);
+  expect(swarm.places()).toBe("b");
 });

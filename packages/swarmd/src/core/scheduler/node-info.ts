@@ -9,7 +9,7 @@ import { GenericLedger, type GenericRequest } from "./generic-resources.ts";
 export const failuresMax = 5;
 
 /** How long a failure counts as recent. */
-const failureWindowMs: Millis = 5 * 60 * 1000;
+export const failureWindowMs: Millis = 5 * 60 * 1000;
 
 /**
  * Maximum number of services whose failures are tracked per node. The least recently updated entry is evicted first.

@@ -4,8 +4,9 @@ import { isGlobal } from "@swarmkit/spec";
 import { ownerIdOf } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
 import { hasFailedToStart } from "../model/start-failure.ts";
+import { creationTime } from "../model/task-time.ts";
 import type { ReadView } from "../store/types.ts";
-import type { NodeInfo } from "./node-info.ts";
+import { failuresMax, failureWindowMs, type NodeInfo } from "./node-info.ts";
 import { failureKey } from "./task-group.ts";
 
 /** Covers the next run of a daily job. */
@@ -17,8 +18,13 @@ export function countFailure(task: Task, node: NodeInfo, view: ReadView, now: Mi
   const service = view.get("service", task.serviceId);
   // A global task is tied to its node, so its failures are irrelevant to placement.
   if (service !== undefined && isGlobal(service.spec)) return;
-  // Runs are too rare for their failures to add up, and the node that cannot start them stays the emptiest.
-  const isRun = ownerIdOf({ annotations: task.serviceAnnotations }) !== undefined;
-  if (isRun && hasFailedToStart(task.status)) node.avoid(failureKey(task), now + runAvoidsNodeMs);
+  const avoidMs = hasFailedToStart(task.status) ? findAvoidanceMs(task, now) : 0;
+  if (avoidMs > 0) node.avoid(failureKey(task), now + avoidMs);
   else node.recordFailure(failureKey(task), now);
+}
+
+/** Runs, and starts that hang, are too rare for their failures to add up, while their node stays the emptiest. */
+function findAvoidanceMs(task: Task, now: Millis): Millis {
+  if (ownerIdOf({ annotations: task.serviceAnnotations }) !== undefined) return runAvoidsNodeMs;
+  return now - creationTime(task) > failureWindowMs / failuresMax ? failureWindowMs : 0;
 }

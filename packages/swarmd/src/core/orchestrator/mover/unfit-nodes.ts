@@ -1,11 +1,12 @@
 // Replaces the tasks that wait on a node that cannot start them. The node reports on its running tasks itself.
-import type { Task } from "@swarmkit/proto/types";
+import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isJob, isWanted } from "@swarmkit/spec";
 import { judgeFitness } from "@swarmkit/spec/fitness";
 import { isHeld, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import type { Millis } from "../../lib/time.ts";
 import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/types.ts";
+import { findInstanceTasks, instanceOf } from "../instance.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 
 /** Outlasts a quick restart of Docker, and the statuses that were on their way when the fault began. */
@@ -60,9 +61,15 @@ export class UnfitNodes {
     // A silent node may have started the task. A replacement would skip the rest of a restart delay.
     const isDelayed = this.#restarts.isStartDelayed(taskId) && moveMarkerOf(task) !== "pull-first";
     if (contact !== "connected" || isDelayed) this.#deadlines.set(taskId, now + retryMs);
-    // A job is stopped even without another attempt, because it would block the next runs.
-    else if (isJob(service.spec) || this.#restarts.shouldRestart(task, service))
-      this.#restarts.restartNow(transaction, task, service, now);
+    else this.#withdraw(transaction, task, service, now);
+  }
+
+  #withdraw(transaction: WriteTransaction, task: Task, service: Service, now: Millis): void {
+    this.#restarts.restartNow(transaction, task, service, now);
+    // A replica that never came up has had no attempt. A job's task may have done its work unseen.
+    const instance = instanceOf(task, service);
+    if (!isJob(service.spec) && !findInstanceTasks(transaction, instance).some(isWanted))
+      this.#restarts.refill(transaction, instance, service, now);
   }
 }
 

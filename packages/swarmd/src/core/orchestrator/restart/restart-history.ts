@@ -44,6 +44,15 @@ export class RestartHistory {
     });
   }
 
+  /** Takes back the restart that was to replace `kept`, if there was one. */
+  revoke(instance: Instance, kept: Task): void {
+    const instances = this.#byService.get(instance.serviceId);
+    const known = instances?.get(instanceKey(instance));
+    if (known === undefined || known.last.id === kept.id) return;
+    const [restarts, times] = [Math.max(0, known.restarts - 1), known.times.slice(0, -1)];
+    instances?.set(instanceKey(instance), { last: kept, restarts, times });
+  }
+
   /** Whether the restart policy's limit allows another restart of this task. */
   hasAttemptLeft(instance: Instance, task: Task): boolean {
     const limit = restartAttemptsMax(task);

@@ -170,6 +170,7 @@ export class RestartSupervisor {
 
   /** Watches for stopped tasks and lost nodes, which delayed starts may be waiting for. */
   observe(event: StoreEvent, store: Batch, now: Millis): void {
+    this.#observeReinstatement(event, store);
     if (this.#starts.isEmpty) return;
     if (event.table === "task") {
       this.#observeTask(event.object, store, now);
@@ -209,6 +210,14 @@ export class RestartSupervisor {
 
   nextDeadline(): Millis | undefined {
     return this.#starts.nextDeadline();
+  }
+
+  /** A task that its returning node has kept has used no restart attempt. */
+  #observeReinstatement(event: StoreEvent, view: ReadView): void {
+    if (event.table !== "task" || event.kind !== "update") return;
+    const { object: task, old } = event;
+    const service = !isWanted(old) && isWanted(task) && view.get("service", task.serviceId);
+    if (service) this.#history.revoke(instanceOf(task, service), task);
   }
 
   #observeTask(task: Task, view: ReadView, now: Millis): void {

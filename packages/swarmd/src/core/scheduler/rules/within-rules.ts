@@ -3,7 +3,8 @@ import { compareTaskStates, isTerminal } from "@swarmkit/spec";
 import type { ReadView } from "../../store/types.ts";
 import { NodeInfo } from "../node-info.ts";
 import { NodeSet } from "../node-set.ts";
-import { findLeavingNodes, PlacementRules, selectFilters } from "./placement-rules.ts";
+import { findLeavingNodes, PlacementRules } from "./placement-rules.ts";
+import type { RuleFilter } from "./rule-filter.ts";
 
 /**
  * Returns those of a returning node's `tasks` that can stay without breaking a hard rule. Other tasks may have taken
@@ -18,7 +19,13 @@ export function selectWithinRules(
   for (const { id } of view.find("service", { by: "all" })) rules.put(id, view);
   if (rules.isEmpty) return tasks;
   const world = { view, nodes: new NodeSet() };
-  const countedIds = new Set(tasks.flatMap((task) => [...rules.build(task, world).countedIds]));
+  // Nothing was placed on the node itself while it was down, so only rules about wider places can be broken.
+  const isWide = ({ attribute, isSoft }: RuleFilter): boolean =>
+    !isSoft && attribute(node) !== node.id;
+  const relevant = tasks
+    .map((task) => rules.build(task, world))
+    .filter(({ filters }) => filters.some(isWide));
+  const countedIds = new Set(relevant.flatMap((own) => [...own.countedIds]));
   if (countedIds.size === 0) return tasks;
   for (const other of view.find("node", { by: "all" })) world.nodes.put(other);
   for (const serviceId of countedIds) {
@@ -32,8 +39,8 @@ export function selectWithinRules(
   const info = new NodeInfo(node);
   return tasks.filter((task) => {
     const leaving = [node, ...findLeavingNodes(task, view)];
-    const filters = selectFilters(rules.build(task, world), false, leaving);
-    const mayStay = filters.every((filter) => filter.passes(info));
+    const filters = rules.build(task, world).filters.filter(isWide);
+    const mayStay = filters.every((filter) => filter.passes(info, leaving));
     if (!mayStay) world.nodes.deleteTask(task.id);
     return mayStay;
   });
