@@ -1,4 +1,5 @@
 // Exit code 0 means that the tasks are running on nodes that are up.
+import { withHostFaults } from "@swarmkit/spec/fitness";
 import { expect, test } from "vitest";
 import { Swarm } from "./user-swarm.ts";
 
@@ -82,4 +83,18 @@ test("a deployment waits for a task that is replaced after a delay", async () =>
   const { nodeId } = loseDatabase(swarm);
   await swarm.ctl("stack deploy", delayed);
   expect(swarm.tasksOf("shop_db")[0]?.nodeId).not.toBe(nodeId);
+});
+
+test.each([
+  ["mode: global", "node-1, which has a hung Docker Engine"],
+  [pinned, "node-1, which has its data: it is unfit"],
+])("a deployment with '%s' names the unfit node that it waits for", async (deploy, text) => {
+  const swarm = new Swarm();
+  await swarm.ctl("stack deploy", files(deploy));
+  swarm.swarm.write((tx) => {
+    const node = tx.get("node", "node-1");
+    const engine = withHostFaults(node.description.engine, [{ kind: "engine-hung", detail: "" }]);
+    return tx.update("node", { ...node, description: { ...node.description, engine } });
+  });
+  expect(await swarm.ctl("stack deploy", files(deploy, 1, 2), 7)).toContain(text);
 });

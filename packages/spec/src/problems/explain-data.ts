@@ -26,7 +26,7 @@ import { formatRelative } from "../text/time.ts";
 import type { Reason } from "./reason.ts";
 import { placeName } from "./task-phase.ts";
 
-export function explainAwaitedNode(task: Task): Reason {
+export function explainAwaitedNode(task: Task, siblings: readonly Task[] = []): Reason {
   const { err } = task.status;
   const why = `it ${err}`;
   if (moveMarkerOf(task) === "planned") return { why, remedy: "move the task to another node" };
@@ -34,8 +34,12 @@ export function explainAwaitedNode(task: Task): Reason {
   if (Object.values(writerObstacles).some((obstacle) => err.endsWith(obstacle)))
     return { why, remedy: "wait for it to exit" };
   // Volumes cannot be copied from such a node, and giving them up is rarely needed.
-  if (err.endsWith(unfitObstacle))
-    return { why, remedy: `repair that node; if you cannot, ${adviseOnMove(task, true)}` };
+  if (err.endsWith(unfitObstacle)) {
+    const rest = siblings.some(({ status }) => status.state === "RUNNING")
+      ? "the previous task keeps running until then"
+      : `if you cannot, ${adviseOnMove(task, true)}`;
+    return { why, remedy: `repair that node; ${rest}` };
+  }
   // Nothing identifies bind mounts and the volumes that are named after a node.
   const rejoin =
     listVolumeMounts(task).length > 0

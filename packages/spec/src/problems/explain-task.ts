@@ -114,7 +114,7 @@ export function explainState(task: Task, facts: TaskFacts): TaskExplanation {
     return explain("is waiting for its data", [explainAwaitedVolume(task, volume), ...past]);
   if (isAwaitingNode(task))
     return explain("is waiting for its node", [
-      explainAwaitedNode(task),
+      explainAwaitedNode(task, facts.siblings),
       ...explainUnfitHome(task, facts),
       ...past,
     ]);

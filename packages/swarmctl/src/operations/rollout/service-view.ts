@@ -51,9 +51,13 @@ export class ServiceView {
     return this.#nodes?.().all ?? [];
   }
 
+  findNode({ nodeId }: Task): Node | undefined {
+    return this.#nodes?.().find(nodeId);
+  }
+
   /** Returns the task's node if it is down. The task's status is then only the node's last report. */
-  findDownNode({ nodeId }: Task): Node | undefined {
-    const node = this.#nodes?.().find(nodeId);
+  findDownNode(task: Task): Node | undefined {
+    const node = this.findNode(task);
     return node?.status.state === "DOWN" ? node : undefined;
   }
 

@@ -1,4 +1,4 @@
-// Ends a wait for a task that can run only on a node that is down, or that stays unrouted, because no manager will
+// Ends a wait for a task that can run only on a node that is down or unfit, or that stays unrouted, because no manager will
 // ever replace it.
 import type { Node, Service, Task, TaskSpec } from "@swarmkit/proto/types";
 import {
@@ -11,7 +11,7 @@ import {
 import { judgeFitness } from "@swarmkit/spec/fitness";
 import { isUnrouted } from "@swarmkit/spec/health";
 import { isAwaitingLostNode, replaceAfterMs, unfitObstacle } from "@swarmkit/spec/local-data";
-import { placeName } from "@swarmkit/spec/problems";
+import { explainFault, placeName } from "@swarmkit/spec/problems";
 import { findHoldReason } from "@swarmkit/spec/releases";
 import { nameSome, nodeName } from "../../format/names.ts";
 import type { Verdict } from "./judge.ts";
@@ -49,7 +49,7 @@ export class StrandedTasks {
     const isByNode = isGlobal(service.spec);
     let checkAtMs = verdict.checkAtMs ?? Infinity;
     for (const task of view.tasks.filter(isCurrent)) {
-      const obstacle = findObstacle(view, task);
+      const obstacle = findObstacle(view, task) ?? findUnfitNode(view, task, service);
       // An update in progress reaches its own result.
       const isUnhealthy = isUnrouted(task) && view.isUpToDate(task) && !isUpdateUnderWay(service);
       if (obstacle === undefined && (!isUnhealthy || awaitsOthers)) continue;
@@ -82,6 +82,16 @@ function findObstacle(view: ServiceView, task: Task): string | undefined {
   if (task.status.state !== "PENDING" || task.nodeId !== "") return undefined;
   if (isAwaitingLostNode(task) || task.status.err.endsWith(unfitObstacle)) return task.status.err;
   return findDownNodes(view.nodes, task.spec);
+}
+
+/** The leader leaves a global service's task on an unfit node as it is, and updates the other nodes. */
+function findUnfitNode(view: ServiceView, task: Task, service: Service): string | undefined {
+  const isRunning = task.status.state === "RUNNING";
+  if (service.spec.global === undefined) return undefined;
+  if (isRunning && (view.isUpToDate(task) || isUpdateUnderWay(service))) return undefined;
+  const node = view.findNode(task);
+  if (node === undefined || !judgeFitness(node).isDisabled) return undefined;
+  return `waits for ${nodeName(node)}, which ${explainFault(node)?.summary}`;
 }
 
 /** Names the nodes that the constraints allow, if all of them are down or cannot start tasks. */

@@ -1,6 +1,6 @@
 // Replaces the tasks that wait on a node that cannot start them. The node reports on its running tasks itself.
 import type { Service, Task } from "@swarmkit/proto/types";
-import { compareTaskStates, isJob, isWanted } from "@swarmkit/spec";
+import { compareTaskStates, isWanted } from "@swarmkit/spec";
 import { judgeFitness } from "@swarmkit/spec/fitness";
 import { isHeld, moveMarkerOf } from "@swarmkit/spec/local-data";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
@@ -9,11 +9,11 @@ import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/
 import { findInstanceTasks, instanceOf } from "../instance.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 
-/** Outlasts a quick restart of Docker, and the statuses that were on their way when the fault began. */
-const unstartedWaitMs: Millis = 10_000;
+/** Outlasts the statuses that were on their way when the fault began. */
+const unstartedWaitMs: Millis = 2000;
 /** A starting task may have a live container that only needs its health check, and a job may have only one attempt. */
 const startingWaitMs: Millis = 30_000;
-const retryMs: Millis = 5000;
+const retryMs: Millis = 2000;
 
 export class UnfitNodes {
   readonly #restarts: RestartSupervisor;
@@ -56,8 +56,9 @@ export class UnfitNodes {
     const service = task && transaction.get("service", task.serviceId);
     if (task === undefined || service === undefined || !isWaiting(task)) return;
     const { contact, isDisabled } = judgeFitness(transaction.get("node", task.nodeId));
-    // A global service's task has nowhere else to go.
-    if (!isDisabled || service.spec.global !== undefined) return;
+    // A global service's task would hold up an update, but must stay if the node would not get another one.
+    const mustStay = service.spec.global !== undefined && !this.#restarts.shouldRestart(task, service);
+    if (!isDisabled || mustStay) return;
     // A silent node may have started the task. A replacement would skip the rest of a restart delay.
     const isDelayed = this.#restarts.isStartDelayed(taskId) && moveMarkerOf(task) !== "pull-first";
     if (contact !== "connected" || isDelayed) this.#deadlines.set(taskId, now + retryMs);
@@ -68,7 +69,7 @@ export class UnfitNodes {
     this.#restarts.restartNow(transaction, task, service, now);
     // A replica that never came up has had no attempt. A job's task may have done its work unseen.
     const instance = instanceOf(task, service);
-    if (!isJob(service.spec) && !findInstanceTasks(transaction, instance).some(isWanted))
+    if (service.spec.replicated !== undefined && !findInstanceTasks(transaction, instance).some(isWanted))
       this.#restarts.refill(transaction, instance, service, now);
   }
 }
