@@ -189,6 +189,8 @@ export const rows: readonly Row[] = [
   },
   {
     name: "mount-hung",
+    // Outlasts the timeout of a start.
+    holdSeconds: 150,
     inject: async (scene) => {
       scene.hold(await hangMount(scene.worker, scene.application.shared));
       crashTask(scene, scene.worker);

@@ -1,6 +1,6 @@
 // Exit code 0 means that the tasks are running on nodes that are up.
-import { withHostFaults } from "@swarmkit/spec/fitness";
 import { expect, test } from "vitest";
+import { withHostFaults } from "../../../packages/spec/src/fitness/index.ts";
 import { Swarm } from "./user-swarm.ts";
 
 const sticky = "labels: {swarmkit.ts.sticky-volumes: 'true'}";
