@@ -43,7 +43,9 @@ test("a node's status text gives its role and any problem", () => {
   expect(tell({ isManager, members: followed })).toBe("manager; the leader is at other:4242");
   expect(tell({ isManager, members: [member("own", false)] })).toContain("no leader elected yet");
   const leaderless = [member("own", false), member("other", false)];
-  expect(tell({ isManager, members: leaderless })).toContain("more than half of the 2 managers");
+  expect(tell({ isManager, members: leaderless })).toMatch(
+    /no leader known: .* 2 managers.* reachable.* disk/,
+  );
   keeper.follow(() => [{ kind: "engine-hung", detail: "" }]);
   expect(tell({})).toContain("; cannot run tasks until Docker Engine is reachable");
   keeper.follow(() => [{ kind: "disk-hung", detail: "/" }]);

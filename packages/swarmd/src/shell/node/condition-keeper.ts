@@ -58,7 +58,7 @@ function describeManager({ members, nodeId }: SwarmFacts): string {
   if (leader?.nodeId === nodeId) return "manager; this node is the leader";
   if (leader !== undefined) return `manager; the leader is at ${leader.addr}`;
   if (members.length < 2) return "manager; no leader elected yet";
-  return `manager; no leader: more than half of the ${members.length} managers must be running`;
+  return `manager; no leader known: more than half of the ${members.length} managers, including the leader, must be reachable, and this node's disk must respond`;
 }
 
 function describeWorker({ managerAddress }: SwarmFacts): string {
