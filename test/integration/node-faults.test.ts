@@ -1,5 +1,6 @@
 // What an agent reports about its host and its tasks while a real engine, its runtime or a disk fails.
 import { execFileSync } from "node:child_process";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { closeSync, mkdirSync, openSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, onTestFinished, test } from "vitest";
@@ -36,6 +37,7 @@ describe.runIf(hasGoEngine("node faults"))("a node", { timeout: 240_000 }, () =>
   });
   test("reports a stopped engine before the tasks that it stopped", testStopped);
   test.each(["dockerd", "containerd"])("follows its tasks while %s hangs", testHung);
+  test("stops a container whose start was the last response of its engine", testUninspected);
   test("keeps its tasks when an engine with live-restore crashes", testLiveRestore);
   test("is unfit if its runtime is broken, but not if a service is", testRuntime);
   test("runs tasks while its state directory hangs or is read-only", testDisk);
@@ -101,6 +103,26 @@ async function testHung(program: string): Promise<void> {
   await run("next");
   expect(readIfThere(at("late"))).toBe("");
   expect(manager.statuses.get("kept")).toMatchObject({ state: "RUNNING", message: "started" });
+}
+
+async function testUninspected(): Promise<void> {
+  await open();
+  const channel = "http.client.response.finish";
+  const hang = (message: unknown): void => {
+    const { request } = message as { request: { path: string } };
+    if (request.path.includes("/start")) process.kill(engine.pid, "SIGSTOP");
+  };
+  subscribe(channel, hang);
+  onTestFinished(() => void unsubscribe(channel, hang));
+  const task = assign("writer", {});
+  await untilFaults("engine-hung");
+  expect(manager.statuses.get("writer")?.state).toBe("STARTING");
+  await stopAgent();
+  await startAgent();
+  manager.assign({ ...task, desiredState: "SHUTDOWN" });
+  expect((await manager.reported("writer", "COMPLETE")).state).toBe("SHUTDOWN");
+  expect(readIfThere(at("writer"))).toBe("started\nstopped\n");
+  process.kill(engine.pid, "SIGCONT");
 }
 
 async function testLiveRestore(): Promise<void> {

@@ -40,6 +40,8 @@ export type CallOutcome =
       readonly isRetryable: boolean;
       /** Set only for `wait`: the task failed its health check or, after a host failure, its exit code is not known yet. */
       readonly isUnhealthy?: boolean;
+      /** True if the task may have had a process. */
+      readonly mayHaveRun?: boolean;
       readonly observed?: Observation;
     }
   | { readonly type: "cancelled" };

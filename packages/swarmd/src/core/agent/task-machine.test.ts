@@ -1,6 +1,8 @@
 import type { DeepPartial, Task, TaskState } from "@swarmkit/proto/types";
+import { hostFailurePrefix } from "@swarmkit/spec/fitness";
 import { describe, expect, test } from "vitest";
 import { aTask, testEpoch } from "../../testing/builders.ts";
+import { wasRefusedByHost } from "../model/start-failure.ts";
 import type { CallOutcome, ControllerCall } from "./call.ts";
 import type { DependencyState } from "./dependencies.ts";
 import {
@@ -388,4 +390,16 @@ describe("an unhealthy task with the action unroute", () => {
     const play = new Play({ ...unroute("never").machine.task, jobIteration: { index: 1 } });
     expect(play.resume()).toBe("shutdown");
   });
+});
+
+test.each([true, false])("a host has refused a task unless it may have run: %s", (mayHaveRun) => {
+  const play = new Play({ status: { state: "READY" } });
+  play.resume();
+  play.finish("start", {
+    type: "failed",
+    message: hostFailurePrefix,
+    isRetryable: false,
+    mayHaveRun,
+  });
+  expect(wasRefusedByHost(play.machine.task.status)).toBe(!mayHaveRun);
 });

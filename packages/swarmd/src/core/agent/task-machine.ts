@@ -325,6 +325,10 @@ export class TaskMachine {
     } else if (failure.isUnhealthy) {
       const status = { ...this.#task.status, message: unhealthyMessage, err: failure.message };
       this.#setStatus(status, now);
+    } else if (failure.mayHaveRun && failure.message.startsWith(hostFailurePrefix)) {
+      // A task that its host failed while "starting" would run again regardless of its restart policy.
+      const { message: err, observed } = failure;
+      this.#moveTo("FAILED", { message: "started", err, observed }, now);
     } else {
       this.#fail(failure.message, failure.observed, now);
     }

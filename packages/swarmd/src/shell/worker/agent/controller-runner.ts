@@ -189,6 +189,7 @@ export class ControllerRunner {
       message: blamed,
       isRetryable,
       ...health,
+      ...(!isRetryable && controller?.mayHaveRun && { mayHaveRun: true }),
       ...(observed && { observed }),
     };
   }

@@ -1,6 +1,5 @@
 // A container's main process as the kernel shows it, for the times when the engine cannot be asked.
 
-import { readdirSync } from "node:fs";
 import type { ContainerStatus, Task } from "@swarmkit/proto/types";
 import type { Member } from "@swarmkit/spec/pods";
 import type { ContainerInspectInfo } from "dockerode";
@@ -8,11 +7,11 @@ import type { Millis } from "../../../core/lib/time.ts";
 import { stopGraceMs } from "../../../core/model/stop-grace.ts";
 import type { Clock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";
-import { findProcess, type HostProcess, isAlive } from "../executor/host-process.ts";
-import { readKernelFile } from "../executor/kernel-file.ts";
+import { checkProcess, type HostProcess, isAlive } from "../executor/host-process.ts";
 import { type FilesOwner, readFiles, writeNote } from "../executor/memory-files.ts";
 import { parseSignal } from "../executor/stop-signal.ts";
 import type { EngineMonitor } from "./engine-monitor.ts";
+import { locateByPid, locateOldest } from "./locate-process.ts";
 
 /** An engine without live-restore stops its containers when it shuts down, by default within this time. */
 const presumedDeadMs: Millis = 10_000;
@@ -21,8 +20,8 @@ const stopPollMs: Millis = 100;
 
 interface ProcessRecord {
   readonly containerId: string;
-  /** In the engine's PID namespace. */
-  readonly pid: number;
+  /** In the engine's PID namespace. Undefined from the request to start until an inspection shows it. */
+  readonly pid: number | undefined;
   /** Undefined if swarmd cannot see the process, for example from another PID namespace. */
   readonly visible: HostProcess | undefined;
   readonly stopSignal: string | undefined;
@@ -49,14 +48,15 @@ export class ContainerProcess {
     if (saved?.length) this.#record = JSON.parse(Buffer.from(saved).toString());
     // The host has rebooted, or an earlier release started the container.
     else if (member.kind === "MAIN" && state === "RUNNING")
-      this.#identify(container?.containerId, container?.pid, member.spec.container?.stopSignal);
+      this.#identify(container?.containerId, container?.pid ?? 0);
   }
 
   get state(): "unstarted" | "alive" | "dead" | "presumed-dead" | "unknown" {
     if (this.isExitReported) return "dead";
     if (this.#record === undefined) return "unstarted";
-    const { hasLiveRestore, visible } = this.#record;
-    if (visible !== undefined) return isAlive(visible) ? "alive" : "dead";
+    const found = this.#find();
+    if (found !== undefined) return found === "none" ? "dead" : checkProcess(found);
+    const { hasLiveRestore } = this.#record;
     const { changedAt, fault, info } = this.#monitor;
     const isGone = fault === "engine-stopped" && this.#clock.now() - changedAt >= presumedDeadMs;
     return isGone && !(info?.LiveRestoreEnabled ?? hasLiveRestore) ? "presumed-dead" : "unknown";
@@ -67,6 +67,22 @@ export class ContainerProcess {
     return this.#record && { containerId: this.#record.containerId, pid: 0, exitCode: 255 };
   }
 
+  /** Whether a start was requested, and the engine has not shown its result. */
+  get isStartPending(): boolean {
+    return this.#record !== undefined && this.#record.pid === undefined && !this.isExitReported;
+  }
+
+  /** Precedes the request, because the engine can start the container and never respond again. */
+  expectStart(containerId: string): void {
+    this.#identify(containerId);
+    this.#save();
+  }
+
+  startRefused(): void {
+    this.#record = undefined;
+    this.#save();
+  }
+
   /** Takes the result of each inspection. */
   observe({ Config, Id, State }: ContainerInspectInfo): void {
     this.isExitReported = State.Status === "exited" || State.Status === "dead";
@@ -74,8 +90,7 @@ export class ContainerProcess {
     if (State.Pid === this.#record?.pid && this.#isObserved) return;
     this.#isObserved = true;
     this.#identify(Id, State.Pid, (Config as { StopSignal?: string }).StopSignal);
-    // Only a swarmd that restarts without its engine needs the record.
-    writeNote(this.#owner, this.#path, JSON.stringify(this.#record));
+    this.#save();
   }
 
   /** Stops the process as the engine would. Returns false if it may still be running. */
@@ -83,27 +98,43 @@ export class ContainerProcess {
     const stopSignal = parseSignal(this.#record?.stopSignal ?? "") ?? "SIGTERM";
     if (isGraceful) await this.#signal(stopSignal, stopGraceMs(this.member), signal);
     await this.#signal("SIGKILL", killMsMax, signal);
-    return this.state !== "alive" && this.state !== "unknown";
+    const { state } = this;
+    return state !== "alive" && state !== "unknown";
   }
 
   get #path(): string {
     return `.swarmkit-process-${this.member.name}`;
   }
 
-  #identify(containerId = "", pid = 0, stopSignal?: string): void {
+  /** Only a swarmd that restarts without its engine needs the saved record. */
+  #save(): void {
+    writeNote(this.#owner, this.#path, this.#record ? JSON.stringify(this.#record) : "");
+  }
+
+  /** The result for a pending start is not kept, because it can be a short-lived process of the runtime. */
+  #find(): HostProcess | "none" | undefined {
+    const record = this.#record;
+    return record && this.isStartPending ? locateOldest(record.containerId) : record?.visible;
+  }
+
+  #identify(
+    containerId = "",
+    pid?: number,
+    stopSignal = this.member.spec.container?.stopSignal,
+  ): void {
     const hasLiveRestore = this.#monitor.info?.LiveRestoreEnabled;
     this.#record = {
       containerId,
       pid,
-      visible: locate(containerId, pid),
+      visible: pid ? locateByPid(containerId, pid) : undefined,
       stopSignal,
       hasLiveRestore,
     };
   }
 
   async #signal(name: NodeJS.Signals | number, waitMs: Millis, signal: AbortSignal): Promise<void> {
-    const visible = this.#record?.visible;
-    if (visible === undefined || !isAlive(visible)) return;
+    const visible = this.#find();
+    if (typeof visible !== "object" || checkProcess(visible) !== "alive") return;
     try {
       process.kill(visible.pid, name);
     } catch {
@@ -116,17 +147,4 @@ export class ContainerProcess {
       signal.throwIfAborted();
     }
   }
-}
-
-/** The cgroup proves that a process is the container's. An engine in a nested PID namespace knows it by another PID. */
-function locate(containerId: string, pid: number): HostProcess | undefined {
-  if (containerId === "" || readKernelFile("/proc/self/cgroup") === "") return undefined;
-  const isInside = (own: number): boolean =>
-    readKernelFile(`/proc/${own}/cgroup`).includes(containerId);
-  if (isInside(pid)) return findProcess(pid);
-  const alias = new RegExp(`^NSpid:.*\\t${pid}\\b`, "m");
-  const own = readdirSync("/proc")
-    .map(Number)
-    .findLast((it) => it > 0 && isInside(it) && alias.test(readKernelFile(`/proc/${it}/status`)));
-  return own === undefined ? undefined : findProcess(own);
 }

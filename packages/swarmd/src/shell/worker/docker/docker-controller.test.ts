@@ -10,6 +10,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { aTask } from "../../../testing/builders.ts";
 import { type Clock, systemClock } from "../../base/clock.ts";
 import { silentLogger } from "../../base/log.ts";
+import { removeFiles } from "../executor/memory-files.ts";
 import type { Controller } from "../executor/port.ts";
 import { taskLabels } from "./container-config.ts";
 import { DockerExecutor } from "./docker-executor.ts";
@@ -56,7 +57,19 @@ afterEach(async () => {
   server.closeAllConnections();
   server.close();
   await executor.close();
+  removeFiles(task);
   rmSync(directory, { recursive: true, force: true });
+});
+
+test.each([
+  [503, true],
+  [400, false],
+])("after a start with status %i and a restart, the task may have run: %s", async (code, may) => {
+  behaviour = { start: (response) => response.writeHead(code).end("{}") };
+  await controller.prepare(signal);
+  expect(controller.mayHaveRun).toBe(false);
+  await expect(controller.start(signal)).rejects.toThrow();
+  expect([controller.mayHaveRun, executor.controller(task).mayHaveRun]).toEqual([may, may]);
 });
 
 test("a container whose creation was aborted is removed once it exists", async () => {

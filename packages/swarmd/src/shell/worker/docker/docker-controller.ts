@@ -175,6 +175,10 @@ export class DockerController implements Controller {
     return info && toPortStatus(info);
   }
 
+  get mayHaveRun(): boolean {
+    return [...this.#containers.values()].some((it) => it.process.state !== "unstarted");
+  }
+
   get stopFailure(): string | undefined {
     return this.#lifecycle instanceof Pod ? this.#lifecycle.stopFailure : undefined;
   }

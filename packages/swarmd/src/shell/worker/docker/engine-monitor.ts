@@ -84,7 +84,8 @@ export class EngineMonitor {
   async checkStopped(): Promise<void> {
     if (this.#listener === undefined) return;
     const timeout = AbortSignal.timeout(stoppedMs);
-    if (!(await this.#ask(timeout)) && !timeout.aborted) this.#set("engine-stopped");
+    const isUp = await this.#ask(timeout).catch(() => undefined);
+    if (isUp === false && !timeout.aborted) this.#set("engine-stopped");
   }
 
   /** Resolves after the next probe, or within `engineTickMs` unless the engine is responding. All tasks share this timer. */
@@ -98,10 +99,10 @@ export class EngineMonitor {
 
   async #probe(): Promise<void> {
     const request = new AbortController();
-    const answer = this.#ask(request.signal);
+    const answer = this.#ask(request.signal).catch(() => undefined);
     for (let ms = engineTickMs; ms <= probeMsMax && !this.#signal.aborted; ms += engineTickMs) {
       this.#isSlow = !(await settlesWithin(this.#clock, engineTickMs, answer, this.#signal));
-      if (!this.#isSlow) return this.#set((await answer) ? undefined : "engine-stopped");
+      if (!this.#isSlow) return this.#conclude(await answer);
       const isHung = ms >= (this.#contact === "none" ? hungAtStartMs : hungMs);
       const isStopped = this.#contact === "lost" && ms >= stoppedMs;
       this.#set(
@@ -111,12 +112,22 @@ export class EngineMonitor {
     request.abort();
   }
 
+  /** A probe that could not be sent says nothing about the engine. */
+  #conclude(isUp: boolean | undefined): void {
+    if (isUp === undefined) this.#wakeTasks();
+    else this.#set(isUp ? undefined : "engine-stopped");
+  }
+
+  #wakeTasks(): void {
+    this.#tick.resolve();
+    this.#tick = Promise.withResolvers();
+  }
+
   #set(fault: EngineFault | undefined): void {
     if (fault === undefined && !this.#isSlow) this.#contact = "made";
     if (fault === "engine-stopped") this.stoppedAt = this.#clock.now();
     this.#engine.setHung(fault !== undefined && this.#isSlow);
-    this.#tick.resolve();
-    this.#tick = Promise.withResolvers();
+    this.#wakeTasks();
     if (fault === this.fault) return;
     this.fault = fault;
     this.changedAt = this.#clock.now();

@@ -35,11 +35,9 @@ export class TaskContainer {
   readonly process: ContainerProcess;
   /** True once the task has ended without the engine. An inspection would hang, or show an outdated state. */
   isAbandoned = false;
-  /** True once this process has asked the engine to start the container. */
-  #isStartRequested = false;
   readonly #options: TaskContainerOptions;
-  /** True if this process fully created the container and has not started it. Saves an inspection before the start. */
-  #isFresh = false;
+  /** The ID, if this process fully created the container and has not started it. Saves an inspection before the start. */
+  #freshId: string | undefined;
   /** Settles when the engine has answered the last create request, even if the caller has stopped waiting. */
   #creating: Promise<unknown> = Promise.resolve();
 
@@ -60,8 +58,8 @@ export class TaskContainer {
     const creating = this.#options.engine.createContainer({ ...config, name: this.#options.name });
     this.#creating = creating.catch(() => undefined);
     try {
-      await orAborted(creating, signal);
-      this.#isFresh = hasAllNetworks;
+      const id = await orAborted(creating, signal);
+      this.#freshId = hasAllNetworks ? id : undefined;
     } catch (error) {
       if (error instanceof ExecutorError && !error.retryable && statusCodeOf(error.cause) === 500)
         await orAborted(this.#options.startCheck.failed(error.message), signal);
@@ -80,14 +78,14 @@ export class TaskContainer {
 
   /** Like `start`, but does not wait. */
   async launch(signal: AbortSignal): Promise<void> {
-    if (!this.#isFresh) {
+    if (this.#freshId === undefined) {
       const info = await this.inspector.inspect(signal);
-      const isCreated = info.State.Status === "created";
+      if (info.State.Status !== "created") return;
       // The process that created the container may have exited before connecting all networks.
-      if (isCreated) await this.#options.connectNetworks(info, signal);
-      this.#isFresh = isCreated;
+      await this.#options.connectNetworks(info, signal);
+      this.#freshId = info.Id;
     }
-    if (this.#isFresh) await this.#startFresh(signal);
+    await this.#startFresh(this.#freshId, signal);
   }
 
   async wait(signal: AbortSignal): Promise<TaskExit> {
@@ -152,8 +150,7 @@ export class TaskContainer {
   /** A request to start cannot be withdrawn, so it is followed by a request to remove the container. */
   abandon(): void {
     const { engine, name } = this.#options;
-    if (this.#isStartRequested && this.process.state === "unstarted") engine.discardContainer(name);
-    this.#isStartRequested = false;
+    if (this.process.isStartPending && !this.isAbandoned) engine.discardContainer(name);
     this.isAbandoned = true;
     this.inspector.closeWatch();
   }
@@ -166,16 +163,16 @@ export class TaskContainer {
     return info?.Id;
   }
 
-  async #startFresh(signal: AbortSignal): Promise<void> {
+  async #startFresh(id: string, signal: AbortSignal): Promise<void> {
     const { beforeStart, engine, name } = this.#options;
     await beforeStart(signal);
     this.inspector.invalidate();
     // From here on, only an inspection can tell whether the container was started. The response may be lost, and a task
     // that has since exited must not run twice.
-    this.#isFresh = false;
-    this.#isStartRequested = true;
+    this.#freshId = undefined;
     for (let start = 1; ; start++) {
       try {
+        this.process.expectStart(id);
         await engine.startContainer(name, signal);
         return;
       } catch (error) {
@@ -185,6 +182,7 @@ export class TaskContainer {
           this.abandon();
           throw error;
         }
+        this.process.startRefused();
         const advice = adviseOnDevices(reasonOf(error));
         if (advice !== undefined)
           throw new ExecutorError("rejected", `${reasonOf(error)}; ${advice}`);

@@ -279,6 +279,8 @@ export interface Controller {
   remove(signal: AbortSignal): Promise<void>;
   /** Returns the status of the task's container, once it exists. */
   containerStatus(): Promise<ContainerStatus | undefined>;
+  /** Whether the task may have had a process, even if `start` has failed. */
+  readonly mayHaveRun?: boolean;
   /** Ports published on this host, once known. */
   portStatus(): Promise<PortStatus | undefined>;
   /** Set once a `pre_stop` step has failed, which does not keep the task from stopping. */

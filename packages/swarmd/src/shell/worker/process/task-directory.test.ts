@@ -21,7 +21,13 @@ const ownStat = readFileSync("/proc/self/stat", "utf8").trim();
 
 test("a process name may contain spaces and parentheses", () => {
   const line = `42 (a) b (c)) S 1 7 7 ${"0 ".repeat(15)}12345 0 0`;
-  expect(parseStat(line)).toEqual({ pid: 42, state: "S", groupId: 7, startTicks: "12345" });
+  expect(parseStat(line)).toEqual({
+    pid: 42,
+    state: "S",
+    groupId: 7,
+    threads: 0,
+    startTicks: "12345",
+  });
 });
 
 test("a process that reuses a PID is not mistaken for the earlier one", () => {
