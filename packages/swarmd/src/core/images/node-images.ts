@@ -35,12 +35,14 @@ export function findUnneededImages(
   }
   const cluster = findCluster(view);
   if (cluster === undefined || readPolicy(keepImagesPolicy, cluster.spec)) return succeed([]);
-  const isNeeded = matchNeededImages(
-    view.find("service", { by: "all" }),
-    listRecords(view, stackRecords),
-    view.find("task", { by: "all" }).filter(({ status }) => !isTerminal(status.state)),
-  );
-  const unneeded = images.filter(({ id, names }) => !isNeeded([id, ...names]));
+  const records = listRecords(view, stackRecords);
+  const isOfService = matchNeededImages(view.find("service", { by: "all" }), records);
+  const rest = images.filter(({ id, names }) => !isOfService([id, ...names]));
+  // A node with a full disk proposes the same images repeatedly, so avoid the scan of all tasks.
+  if (rest.length === 0) return succeed([]);
+  const tasks = view.find("task", { by: "all" }).filter(({ status }) => !isTerminal(status.state));
+  const isOfTask = matchNeededImages([], records, tasks);
+  const unneeded = rest.filter(({ id, names }) => !isOfTask([id, ...names]));
   return succeed(unneeded.flatMap((image) => withBlobs(view, image) ?? []));
 }
 

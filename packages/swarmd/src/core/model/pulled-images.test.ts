@@ -1,6 +1,12 @@
 import { expect, test } from "vitest";
 import { createPrng } from "../lib/prng.ts";
-import { chooseCandidates, type ImageEntry, noteImageUse, unusedMsMin } from "./pulled-images.ts";
+import {
+  CollectionBackOff,
+  chooseCandidates,
+  type ImageEntry,
+  noteImageUse,
+  unusedMsMin,
+} from "./pulled-images.ts";
 
 test("the candidates are the idle images that only swarmd has touched, least recently used first", () => {
   let candidateCount = 0;
@@ -41,4 +47,17 @@ test("the candidates are the idle images that only swarmd has touched, least rec
     }
   }
   expect(candidateCount).toBeGreaterThan(1000);
+});
+
+test("requests that free nothing become rare, unless the disk keeps filling", () => {
+  const backOff = new CollectionBackOff();
+  const minutes: number[] = [];
+  for (let minute = 0; minute <= 40; minute += 0.5) {
+    const share = minute < 30 ? 0.86 : 0.88;
+    if (minute === 38) backOff.reset();
+    if (!backOff.isDue(share, minute * 60_000)) continue;
+    backOff.asked(share, minute * 60_000);
+    minutes.push(minute);
+  }
+  expect(minutes).toEqual([0, 1, 3, 7, 15, 25, 30, 38, 39]);
 });

@@ -57,3 +57,26 @@ export function chooseCandidates(
       : [];
   });
 }
+
+const askDelayMsMin: Millis = 60_000;
+const askDelayMsMax: Millis = 600_000;
+const growthShare = 0.01;
+
+/** Spaces out a node's requests to the leader while they free nothing, unless the disk keeps filling. */
+export class CollectionBackOff {
+  #last: { readonly at: Millis; readonly delayMs: Millis; readonly share: number } | undefined;
+
+  isDue(share: number, now: Millis): boolean {
+    const last = this.#last;
+    return !last || now >= last.at + last.delayMs || share >= last.share + growthShare;
+  }
+
+  asked(share: number, now: Millis): void {
+    const delayMs = this.#last ? Math.min(2 * this.#last.delayMs, askDelayMsMax) : askDelayMsMin;
+    this.#last = { at: now, delayMs, share };
+  }
+
+  reset(): void {
+    this.#last = undefined;
+  }
+}

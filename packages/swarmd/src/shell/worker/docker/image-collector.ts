@@ -6,6 +6,7 @@ import { statfs } from "node:fs/promises";
 import { isPushedImage, listImageNames } from "@swarmkit/spec/images";
 import type { Millis } from "../../../core/lib/time.ts";
 import {
+  CollectionBackOff,
   chooseCandidates,
   collectFromShare,
   collectToShare,
@@ -35,6 +36,7 @@ export interface ImageCollectorOptions {
 
 export class ImageCollector {
   readonly #options: ImageCollectorOptions;
+  readonly #backOff = new CollectionBackOff();
   /** The candidates that their registry did not serve, by ID. */
   readonly #refusals = new Map<string, { readonly at: Millis; readonly delayMs: Millis }>();
 
@@ -57,21 +59,25 @@ export class ImageCollector {
   }
 
   async #collect(signal: AbortSignal): Promise<void> {
-    const { judge, ledger, log } = this.#options;
-    if (ledger.entries.length === 0 || (await this.#readUsedShare()) < collectFromShare) return;
+    const { clock, judge, ledger, log } = this.#options;
+    const used = ledger.entries.length === 0 ? 0 : await this.#readUsedShare();
+    if (used < collectFromShare) return this.#backOff.reset();
+    if (!this.#backOff.isDue(used, clock.now())) return;
     const candidates = await this.#findCandidates();
     const removable = candidates.length === 0 ? [] : await judge(candidates);
+    if (candidates.length > 0) this.#backOff.asked(used, clock.now());
     for (const id of this.#refusals.keys()) if (!removable.includes(id)) this.#refusals.delete(id);
     for (const image of candidates.filter(({ id }) => removable.includes(id))) {
       const share = await this.#readUsedShare();
       if (share <= collectToShare || signal.aborted) return;
       // Registries can be slow, so the leader's first answer may be minutes old.
       if (!(await this.#canPull(image)) || (await judge([image])).length === 0) continue;
-      if (await ledger.remove(image, () => this.#remove(image)))
-        log.info("removed an unused image to free disk space", {
-          image: image.source,
-          used: `${Math.round(100 * share)}%`,
-        });
+      if (!(await ledger.remove(image, () => this.#remove(image)))) continue;
+      this.#backOff.reset();
+      log.info("removed an unused image to free disk space", {
+        image: image.source,
+        used: `${Math.round(100 * share)}%`,
+      });
     }
   }
 
