@@ -9,8 +9,8 @@ import { instanceOf, type Witness } from "../machine/witnesses.ts";
 
 /** How long a replica may be missing while a fit node could run it. */
 const missingMsMax = 45_000;
-/** How long the swarm may distrust a host after its engine has recovered. */
-const distrustMsMax = 60_000;
+/** How long the swarm may distrust a host after its engine has recovered: the hold of a fault that keeps recurring. */
+const distrustMsMax = 120_000;
 /** Nodes that return within this time of the majority count as returning with it. */
 const togetherMs = 2000;
 
